@@ -117,7 +117,7 @@ function gaugesOf({ Gauge }: Prom, registers: Registry[], shared: SharedCounters
   });
 }
 
-/** What was added since the last call. */
+/** Returns a function that gives the increase since its last call. */
 function since(shared: SharedCounters, slot: Slot): () => number {
   let before = 0;
   return () => {

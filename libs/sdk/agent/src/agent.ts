@@ -227,7 +227,7 @@ export class Agent {
     this.close();
   }
 
-  /** With `vitalsOf`: tells the coordinators how that program has ended. Call it before `stop`. Never rejects. */
+  /** With `vitalsOf`: reports to the coordinators how that program has ended. Call it before `stop`. Never rejects. */
   reportExit(ending: Ending): Promise<void> {
     return reportExit(this.exiting(), ending);
   }
@@ -237,7 +237,9 @@ export class Agent {
     return this.leases.lease(name, options);
   }
 
-  /** The same without waiting: null if it is held, or this instance leaves. Rejects if no majority answers in 10 s. */
+  /**
+   * Like `lease`, without waiting: null if it is held, or this instance leaves. Rejects if no majority answers in 10 s.
+   */
   tryLease(name: string, options?: LeaseOptions): Promise<Lease | null> {
     return this.leases.tryLease(name, options);
   }
@@ -261,8 +263,8 @@ export class Agent {
   }
 
   /**
-   * Adds a check that counts in the health score. While a critical one fails, the member gets no requests.
-   * A check that exceeds its time limit has failed. Returns a function that takes it away.
+   * Adds a check that counts in the health score. While a critical one fails, the member gets no requests. A check that
+   * exceeds its time limit has failed. Returns a function that removes it.
    */
   registerCheck(name: string, run: AnyCheck, options: CheckOptions = {}): () => void {
     return this.source.checks.register(name, run, this.intervalMs, options);
@@ -306,12 +308,12 @@ export class Agent {
     return this.consumers().consumer(consumer, options);
   }
 
-  /** The same for any other client: the application tells the port what its consumer does. */
+  /** Like `watchConsumer`, for any other client: the application reports its consumer's activity to the port. */
   consumerPort(group: string, options: WatchOptions = {}): ConsumerPort {
     return this.consumers().port(group, options);
   }
 
-  /** The same for Muster's own bus: returns a `subscribe` whose subscriptions are watched. */
+  /** Like `watchConsumer`, for Muster's own bus: returns a `subscribe` whose subscriptions are watched. */
   watchBus(bus: MessageBus, options: WatchOptions = {}): MessageBus['subscribe'] {
     return this.consumers().bus(bus, options);
   }

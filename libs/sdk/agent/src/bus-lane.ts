@@ -10,7 +10,7 @@ export class BusLane {
 
   constructor(
     private readonly bus: Pick<MessageBus, 'publish'>,
-    /** After this the beat goes another way, although the bus may deliver it still. Milliseconds, > 0. */
+    /** After this time the beat takes the direct lanes, although the bus may still deliver it. Milliseconds, > 0. */
     private readonly timeLimitMs: number,
     private readonly timers: Timers = systemTimers,
   ) {}

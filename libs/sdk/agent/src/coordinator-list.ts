@@ -14,9 +14,9 @@ export interface CoordinatorListOptions {
   readonly logger: Pick<Logger, 'warn'>;
 }
 
-/** Longest wait for the first list before things go on without one. Milliseconds. */
+/** Longest wait for the first list before the agent starts without one. Milliseconds. */
 const FIRST_MS_MAX = 1000;
-/** Longest wait for a later one. Milliseconds. */
+/** Longest wait for a later list. Milliseconds. */
 const ANSWER_MS_MAX = 5000;
 /** Time between lookups while all coordinators are reachable. Milliseconds. */
 const ASK_MS = 15_000;

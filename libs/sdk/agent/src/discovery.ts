@@ -6,7 +6,7 @@ import { fieldsOf } from './hooks/guards.js';
 export interface Seeds {
   /** Base URLs, which may begin with `dns+`. */
   readonly urls: readonly string[];
-  /** They are all coordinators, so nobody is asked. */
+  /** `urls` already lists all coordinators, so no discovery request is made. */
   readonly isComplete: boolean;
 }
 
@@ -18,7 +18,7 @@ export interface DiscoveryOptions {
 }
 
 export interface Discovered {
-  /** Base URLs, each with a slash at its end. With a fault they are the seeds, which may take agents all the same. */
+  /** Base URLs, each with a slash at its end. After a fault these are the seeds, which may still accept agents. */
   readonly urls: readonly string[];
   readonly fault: string | null;
 }
@@ -75,7 +75,7 @@ async function besideGateway(
   throw new Error(`its coordinator is not at ${beside.origin}: open that port too, under the same number`);
 }
 
-/** Reads the answer of `seed` to `GET /cluster/coordinators`. Throws what the user has to change. */
+/** Reads the answer of `seed` to `GET /cluster/coordinators`. Its errors say what the user has to change. */
 export function coordinatorsIn(seed: string, status: number, body: unknown): string[] {
   if (status === 401) throw new Error('it wants a token that it knows (401): set MUSTER_TOKEN');
   if (status === 403)

@@ -1,6 +1,6 @@
 /**
- * What an agent observes in its process without being asked: calls, requests, consumers, limits and the exit.
- * These belong to the whole process, so of several agents only the first observes them.
+ * What an agent observes in its process automatically: calls, requests, consumers, limits and the exit. These belong to
+ * the whole process, so of several agents only the first observes them.
  */
 import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
 import { CallTable } from './calls/call-table.js';

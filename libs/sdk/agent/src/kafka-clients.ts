@@ -9,10 +9,10 @@ import type { WatchableConsumer } from './consumers/port.js';
 import { after, fieldsOf, onChannel, safely, type Undo } from './hooks/guards.js';
 import { prototypeOf, whenLoaded } from './hooks/libraries.js';
 
-/** `group` is given where the consumer does not tell it. */
+/** `group` is given where the consumer does not expose it. */
 type Watcher = (consumer: WatchableConsumer, group: string | undefined) => void;
 
-/** As many as a heartbeat has room for. */
+/** Limited to the number of consumers that a heartbeat can report. */
 const WAITING_MAX = 32;
 /** Consumers that were made while no agent watched. */
 const waiting: [WeakRef<WatchableConsumer>, string | undefined][] = [];

@@ -32,7 +32,7 @@ export class LastBeats {
     return busFault === null || wasAccepted === true;
   }
 
-  /** By direct lanes alone, because the bus needs the event loop. */
+  /** Uses only the direct lanes, because the bus needs the event loop. */
   sendAndWait(unstamped: Beat): void {
     this.engine.sayAndWait(this.stamped(unstamped));
   }

@@ -16,11 +16,11 @@ import { versionOf } from './version.js';
 
 interface Reporter {
   readonly hasMessages: boolean;
-  /** Must have finished when it returns. */
+  /** Must be synchronous, because the process is exiting. */
   readonly report: (ending: Ending) => void;
 }
 
-/** A handler of the application may log an uncaught error before it exits. An older error was survived. */
+/** The application may log an uncaught error before it exits. An error older than this did not cause the exit. */
 const FATAL_WITHIN_MS = 5000;
 
 let reporter: Reporter | null = null;
@@ -40,7 +40,7 @@ function endingOf(code: number, { hasMessages }: Reporter): Ending {
   return { cause, code, error: hasMessages ? redactedError(error) : errorClassOf(error), ...(frames && { frames }) };
 }
 
-/** Replaces the reporter before it. */
+/** Replaces the previous reporter. */
 export function reportLastWords(next: Reporter): Undo {
   if (reporter === null) process.on('uncaughtExceptionMonitor', noteFatal).on('exit', onExit);
   reporter = next;

@@ -1,4 +1,4 @@
-/** Tells the application of a drain, and of a new incarnation. */
+/** Notifies the application of a drain, and of a new incarnation. */
 import type { Logger } from '@muster/contracts';
 import type { AgentOptions, DrainListener } from './options.js';
 

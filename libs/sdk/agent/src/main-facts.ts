@@ -1,7 +1,4 @@
-/**
- * What the main thread knows of the service for a beat: its address, how late its loop runs, its operations and its
- * checks.
- */
+/** The main thread's part of a beat: the service's address, event-loop delay, operations and checks. */
 import {
   type Faulted,
   FAULTED_MAX,

@@ -60,7 +60,7 @@ export const memberOptions = (parts: MemberParts): MemberAgentOptions => {
     probe: { host: config.http.host, port: config.node.probePort },
     // Producers and consumers count their operations, and a gateway only passes errors on.
     countRequests: false,
-    // They have checks for bus and database, watch their own subscriptions, and call dead members on purpose.
+    // These services have checks for bus and database, watch their own subscriptions, and call dead members on purpose.
     countCalls: false,
     watchConsumers: false,
     metrics,

@@ -44,13 +44,14 @@ export interface AgentOptions {
   /** A bus of the program that carries beats. It takes precedence over `heartbeat.kafka`. */
   readonly bus?: MessageBus | undefined;
   /**
-   * Base URLs of all coordinators, or a function that is asked for them now and then: at the start, every 15 s, and
-   * every 2 s while one cannot be reached. A node keeps a lane to each, up to 5. May be empty when there is a bus.
+   * Base URLs of all coordinators, or a function that returns them. It is called at the start, every 15 s, and every 2
+   * s while one cannot be reached. A node keeps a lane to each, up to 5. May be empty when there is a bus.
    */
   readonly coordinators: CoordinatorSource;
   /**
    * A token with the role `agent`, for coordinators that require one to open a direct lane. A function is called at
-   * every beat, so that the token can be renewed. Default: none.
+   * every beat, so that the token can be renewed. Default: none. Unlike the preload, `Agent` does not read
+   * `MUSTER_TOKEN`.
    */
   readonly token?: string | (() => string | undefined) | undefined;
   /**
@@ -84,8 +85,8 @@ export interface AgentOptions {
     | false
     | undefined;
   /**
-   * Whether beats are made in a thread of their own, so that they go on while the main loop stands still.
-   * Default true, but false when TypeScript sources are run without being built.
+   * Whether beats are made in a thread of their own, so that they go on while the main loop is stalled. Default true,
+   * but false when TypeScript sources are run without being built.
    */
   readonly worker?: boolean | undefined;
   /**
@@ -112,9 +113,9 @@ export interface AgentOptions {
   readonly readiness?: boolean | undefined;
   /** Where the agent's counters are registered. Default: it counts nothing. */
   readonly metrics?: Registry | undefined;
-  /** Called with the number of this boot before the first beat, and again should the cluster make it grow. */
+  /** Called with the incarnation before the first beat, and again whenever it is raised. */
   readonly onIncarnation?: ((incarnation: number) => void) | undefined;
-  /** Called when an operator wants the node to take no new work, and when that is taken back. */
+  /** Called when an operator drains the node, and when the drain is cancelled. */
   readonly onDrain?: DrainListener | undefined;
   /**
    * A structured logger such as pino, a text logger such as NestJS' `Logger`, or false for none. Default: warnings and
@@ -123,7 +124,7 @@ export interface AgentOptions {
   readonly logger?: Logger | TextLogger | false | undefined;
 }
 
-/** What stands in for the options of an agent with `enabled: false`. */
+/** Placeholder options for an agent with `enabled: false`. */
 export const SWITCHED_OFF: AgentOptions = {
   service: 'disabled',
   nodeId: 'disabled',

@@ -11,7 +11,7 @@ export const seedsIn = (options: AgentOptions): Seeds | undefined => (options as
 /** A channel, because the preload is another copy of this code, and may be of another version. */
 export const OWN_AGENTS = 'muster:agent:created';
 
-/** Makes a preload give way, so that the process is one member. */
+/** Makes a preload stand down, so that the process does not join twice. */
 export function announceAgent(options: AgentOptions): void {
   const isOff = options === SWITCHED_OFF || options.enabled === false;
   if (!isOff && seedsIn(options) === undefined) channel(OWN_AGENTS).publish({ service: options.service });

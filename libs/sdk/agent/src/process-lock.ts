@@ -13,7 +13,7 @@ export interface ProcessLock {
   release(): void;
 }
 
-/** `unsupported`: nobody can tell whether another process has it. */
+/** `unsupported`: this system cannot show whether another process holds the lock. */
 export type Locking = ProcessLock | 'taken' | 'unsupported';
 
 /** The full address length after the leading NUL. Node 20 pads shorter names; later versions do not. */

@@ -4,7 +4,7 @@ import { safely } from './hooks/guards.js';
 import { Preload } from './preload/preload.js';
 import { readProgram } from './preload/read-program.js';
 
-/** Registered, because `muster run` and NODE_OPTIONS may each bring a copy. */
+/** A global symbol, because `muster run` and NODE_OPTIONS may each bring a copy. */
 const LOADED = Symbol.for('muster.preload');
 
 if (isMainThread && !(LOADED in process)) {

@@ -64,7 +64,7 @@ const OF_A_CLIENT = new Set(['url', 'timeoutMs', 'waitMs']);
 const REQUIRED = new Set(['service', 'coordinators']);
 /** Null has always meant "not given" for these. */
 const NULLABLE = new Set('nodeId zone tags resources httpUrl heartbeat probe worker logger onIncarnation'.split(' '));
-/** Their values stay out of messages. */
+/** The values of these options stay out of messages. */
 const SECRET = new Set(['token', 'tls', 'bus']);
 
 /** Unknown names are allowed unless they are a misspelt option: programs pass in whole configurations. */
@@ -93,7 +93,7 @@ export function requireDestination(options: AgentOptions): void {
     );
 }
 
-/** What is allowed, but probably not meant. */
+/** Warnings about options that are valid, but probably unintended. */
 export function warningsAbout(options: AgentOptions): string[] {
   const unknown = Object.keys(options).filter((name) => !Object.hasOwn(RULES, name) && !OF_A_CLIENT.has(name));
   const warnings =

@@ -50,7 +50,7 @@ export class SharedCounters {
     Atomics.store(this.numbers, INDEX.get(slot) as number, value);
   }
 
-  /** The new value. */
+  /** Returns the new value. */
   add(slot: Slot, by = 1): number {
     return Atomics.add(this.numbers, INDEX.get(slot) as number, by) + by;
   }

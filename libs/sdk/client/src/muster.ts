@@ -1,6 +1,6 @@
 /**
  * A client of the cluster: one view for all services that it calls. It begins to follow the cluster with the first
- * service that is asked for.
+ * service that is requested.
  */
 import { ClientTls } from '@muster/net';
 import { type Callee, ruleOf, type ServiceOptions } from './call/callee.js';

@@ -32,6 +32,7 @@ export interface CallInit {
 
 export type InstancesListener = (instances: readonly Instance[]) => void;
 
+/** @internal Applications get a `Service` from `Muster.service`, and do not construct one. */
 export interface ServiceParts {
   readonly callee: Callee;
   readonly caller: Caller;

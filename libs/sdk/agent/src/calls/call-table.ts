@@ -1,4 +1,4 @@
-/** The targets that a process calls, and what its heartbeat says of them. */
+/** The targets that a process calls, and their figures for its heartbeat. */
 import { urlHost } from '@muster/base';
 import { CALL_TARGETS_MAX, type CallReport } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
@@ -8,11 +8,11 @@ import { Target } from './target.js';
 export interface CallTableOptions {
   readonly nowMs: () => number;
   readonly hasMessages: boolean;
-  /** Asked once for each target, such as `https://hooks.example.com:443`. */
+  /** Called once for each target, such as `https://hooks.example.com:443`. */
   readonly isWanted: (target: string) => boolean;
 }
 
-/** For each scheme, so that a crawler's hosts do not displace its database. */
+/** The limit is per scheme, so that a crawler's many hosts do not displace its database. */
 const TARGETS_MAX = 64;
 const BROKERS_MAX = 1000;
 const ADDRESS = /^[\w.:[\]/-]{1,260}$/;
@@ -25,7 +25,7 @@ export const addressOf = (host: unknown, port: unknown): string =>
   `${urlHost(typeof host === 'string' && host !== '' ? host.toLowerCase() : 'localhost')}:${Number(port)}`;
 
 export class CallTable {
-  /** Where the hooks in libraries count. They stay for the life of the process, and do nothing without a table. */
+  /** The table in which the library hooks count. Hooks stay installed for good, and do nothing without a table. */
   static current: CallTable | null = null;
   private readonly schemes = new Map<string, Map<string, Target>>();
   private readonly brokers = new Set<string>();
@@ -65,7 +65,7 @@ export class CallTable {
       .slice(0, CALL_TARGETS_MAX);
   }
 
-  /** A driver that retries or queues has no error yet, so that of its sockets says why its calls wait. */
+  /** A driver that retries or queues has no error yet, so the error of its sockets explains why its calls wait. */
   private ofDriver(target: Target, nowMs: number): CallReport {
     const report = target.report(nowMs);
     if ((report.overdue ?? report.slow) === undefined || report.failures !== undefined) return report;
@@ -75,7 +75,7 @@ export class CallTable {
     return { ...report, failures: { ...failures, failed: 0, streak: 0, streakMs: 0, ...topic } };
   }
 
-  /** Connections count only where the calls on them are not seen. */
+  /** Connections are reported only if the calls on them are not observed. */
   private ofSockets(target: Target, drivers: readonly Target[], nowMs: number): CallReport[] {
     const { address } = target;
     if (drivers.some((driver) => driver.address === address || isResolved(driver, address))) return [];
@@ -111,7 +111,7 @@ const isResolved = (driver: Target, address: string): boolean =>
   IP_ADDRESS.test(address) &&
   driver.address.endsWith(address.slice(address.lastIndexOf(':')));
 
-/** A crawler's failing hosts must not hide how its database does. */
+/** Ranks targets, so that a crawler's failing hosts do not push its database out of the report. */
 const rankOf = (report: CallReport): number => (/^(?:postgres|kafka)/.test(report.to) ? 1 : 0);
 
 const troubleIn = ({ overdue = 0, failures }: CallReport): number =>

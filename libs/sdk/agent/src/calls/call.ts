@@ -11,11 +11,11 @@ export interface CallRule {
    * Default: a call that expects an answer.
    */
   readonly kind?: 'connect' | 'pool' | 'open-ended' | 'long-poll';
-  /** Nothing for a mistake of the caller, such as a duplicate key: the target has answered. */
+  /** Returns nothing for a mistake of the caller, such as a duplicate key, because the target did answer. */
   readonly failureOf?: (error: unknown) => Failure | undefined;
 }
 
-/** A caller that cancels sooner has lost interest, and says nothing about the target. */
+/** A call that is cancelled sooner than this does not count against the target. */
 const GIVEN_UP_MS = 1000;
 const GIVEN_UP = /^(?:timeout|ECONNABORTED|UND_ERR_HEADERS_TIMEOUT)$/;
 
@@ -77,7 +77,7 @@ export class Call implements Outcome {
   }
 }
 
-/** Libraries wrap the system's error, whose code says most. */
+/** Libraries wrap the system error, whose code is the most informative. */
 export function failureOf(error: unknown): Failure {
   const { cause } = fieldsOf(error);
   const codes = [fieldsOf(cause).cause, cause, error].map((one) => fieldsOf(one).code);

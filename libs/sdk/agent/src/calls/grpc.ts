@@ -25,7 +25,7 @@ export const observeGrpc = (): void =>
     });
   });
 
-/** A channel does not know which calls are streams, so none is overdue. Deadlines make failures of those that hang. */
+/** A channel does not know which calls are streams, so none is overdue. Calls that hang fail at their deadline. */
 function begin(target: string, method: string): Call | undefined {
   const [, resolver, name = ''] = TARGET.exec(target) ?? [];
   const scheme = method.startsWith('/opentelemetry.') ? TELEMETRY : resolver === 'muster' ? 'muster' : 'grpc';

@@ -9,7 +9,7 @@ export interface KafkaJsClient {
   on(event: string, listener: (event: { readonly payload: { readonly broker: string } }) => void): unknown;
 }
 
-/** Undefined until a broker has answered. Until then, the failures of its sockets speak for a client. */
+/** Undefined until a broker has answered. Until then, the client's socket failures are reported instead. */
 type FirstBroker = () => string | undefined;
 
 const TOPIC_LENGTH_MAX = 249;

@@ -15,7 +15,7 @@ const OVERDUE_MS = 5000;
 const TIMES_USUAL = 4;
 /** Weight of one call in the usual duration. */
 const WEIGHT = 0.1;
-/** The baseline learns from slow calls by the clock, so that an incident does not become the usual within seconds. */
+/** Slow calls raise the baseline by elapsed time, so that an incident does not become the norm within seconds. */
 const SLOW = { leastMs: 500, timesBaseline: 5, learningMs: 3_600_000 };
 const OLD_MS = 4000;
 const GRAIN_MS = 500;

@@ -1,7 +1,7 @@
 /** Finds out whether the brokers answer a consumer, by a request of its own client. */
 import type { BrokerAnswer, ConsumerJudge } from '@muster/consumption';
 
-/** Brokers that take longer count as away. Shorter than the lead time with which the judge requests an answer. */
+/** Brokers that take longer count as down. Shorter than the lead time with which the judge requests an answer. */
 export const ANSWER_MS_MAX = 3000;
 const ASK_EVERY_MS = 2000;
 

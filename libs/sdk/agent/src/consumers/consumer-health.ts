@@ -31,7 +31,7 @@ export class ConsumerHealth {
     );
   }
 
-  /** @internal The one that shares the watches of an agent. */
+  /** @internal Creates the instance that shares the watches of an agent. Applications use `Agent.consumerHealth`. */
   static of(watches: Watches): ConsumerHealth {
     const health = new ConsumerHealth({ logger: false });
     health.watches = watches;
@@ -43,12 +43,12 @@ export class ConsumerHealth {
     return this.watches.consumer(consumer, { ...this.defaults, ...options });
   }
 
-  /** For any other client: the application tells the port what its consumer does. */
+  /** For any other client: the application reports its consumer's activity to the port. */
   consumerPort(group: string, options: WatchOptions = {}): ConsumerPort {
     return this.watches.port(group, { ...this.defaults, ...options });
   }
 
-  /** Answers at once, from what was observed. Not alive only for what a restart cures. */
+  /** Answers at once, from past observations. Liveness fails only for faults that a restart would cure. */
   status(): Liveness {
     const consumers = this.watches.statuses();
     const reasons = consumers.filter(({ needsRestart }) => needsRestart).map(({ reason }) => reason);

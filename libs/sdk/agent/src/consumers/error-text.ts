@@ -2,7 +2,7 @@
 import { errorClassOf, redact } from '@muster/base';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
 
-/** Agents of this process with `errorMessages: false`. */
+/** Number of agents in this process with `errorMessages: false`. */
 let objections = 0;
 
 export function withoutMessages(): Undo {

@@ -78,7 +78,7 @@ const watchedBatches =
     }
     if (isResolvedOnReturn) work.finished(Number(batch.lastOffset()));
     else if (work.offset > first || !payload.isRunning()) work.released();
-    // After a seek it may go on elsewhere.
+    // After a seek the consumer may continue at another offset.
     else if (payload.isStale()) work.finished(first);
     else work.failed('its handler returns without resolving it');
   };

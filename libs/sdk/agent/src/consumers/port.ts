@@ -14,7 +14,7 @@ export interface WatchOptions {
   readonly remedy?: 'exit' | ((reason: string) => unknown) | undefined;
   /** How long a consumer must stay stuck before it fails liveness. Milliseconds. Default 30000. */
   readonly livenessGraceMs?: number | undefined;
-  /** The id of the group. Needed only for `@confluentinc/kafka-javascript`, whose consumers do not tell it. */
+  /** The id of the group. Needed only for `@confluentinc/kafka-javascript`, whose consumers do not expose it. */
   readonly group?: string | undefined;
 }
 
@@ -23,12 +23,12 @@ type Offset = string | number | bigint;
 
 export interface RecordPlace extends TopicPartition {
   readonly offset: Offset;
-  /** The high watermark of the partition, if the client tells it. */
+  /** The high watermark of the partition, if the client reports it. */
   readonly endOffset?: Offset | undefined;
 }
 
 export interface ConsumerWatch {
-  /** Ends the watch and takes its check away. The consumer goes on. */
+  /** Ends the watch and removes its check. The consumer keeps running. */
   close(): void;
 }
 
@@ -75,14 +75,14 @@ export interface ConsumerStatus {
   /** Only when it is stuck. */
   readonly cause?: 'hanging' | 'failing' | 'not-fetching' | 'crashed';
   readonly reason?: string;
-  /** It is stuck in a way that a restart cures, and its `livenessGraceMs` is over. */
+  /** The consumer is stuck in a way that a restart cures, and its `livenessGraceMs` is over. */
   readonly needsRestart: boolean;
 }
 
 export interface Liveness {
   /** False if any consumer needs a restart. */
   readonly isAlive: boolean;
-  /** Why not; empty while it is alive. */
+  /** Why `isAlive` is false; otherwise empty. */
   readonly reason: string;
   readonly consumers: readonly ConsumerStatus[];
 }

@@ -1,6 +1,6 @@
 /**
- * Follows how an application reads a stream of records. A record is in its hands from when the stream gives it out until
- * the application asks for the next one. A listener for `data` would make the stream flow, so its methods are wrapped.
+ * Follows how an application reads a stream of records. A record is in progress from when the stream emits it until the
+ * application asks for the next one. A listener for `data` would make the stream flow, so its methods are wrapped.
  */
 import type { Readable } from 'node:stream';
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
@@ -23,12 +23,12 @@ export class StreamReading {
     stream.emit = (name: string | symbol, ...args: unknown[]): boolean => {
       this.note(name, args[0]);
       const hadListeners = emit(name, ...args);
-      // Nothing holds a flowing stream back, so what its listeners still do cannot be seen.
+      // A flowing stream has no back-pressure, so the unfinished work of its listeners cannot be observed.
       if (name === 'data' && stream.readableFlowing === true) this.done();
       return hadListeners;
     };
     stream.read = (size) => {
-      // The stream itself reads nothing to fill its buffer.
+      // `read(0)` comes from the stream itself, to fill its buffer.
       if (size !== 0) this.done();
       return read(size) as unknown;
     };

@@ -1,4 +1,7 @@
-/** Tells the judge what a consumer of `@confluentinc/kafka-javascript` does. It has no events, so it is polled. */
+/**
+ * Reports to `ConsumerJudge` what a consumer of `@confluentinc/kafka-javascript` does. It has no events, so it is
+ * polled.
+ */
 import type { TopicPartition } from '@muster/contracts';
 import { ANSWER_MS_MAX, BrokerCheck } from './broker-check.js';
 import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
@@ -53,7 +56,7 @@ function heldBy(consumer: Consumer): readonly TopicPartition[] {
   try {
     return consumer.assignment();
   } catch {
-    // It is not connected.
+    // The consumer is not connected.
     return [];
   }
 }

@@ -1,4 +1,4 @@
-/** Tells the judge what a consumer of kafkajs does, through its public events and methods alone. */
+/** Reports to `ConsumerJudge` what a consumer of kafkajs does, through its public events and methods alone. */
 import type { TopicPartition } from '@muster/contracts';
 import { before, type Method, wrap } from '../hooks/guards.js';
 import { BrokerCheck } from './broker-check.js';
@@ -46,7 +46,7 @@ export function isKafkaJs(consumer: WatchableConsumer): consumer is Consumer {
   try {
     return 'events' in consumer && 'GROUP_JOIN' in consumer.events && typeof consumer.run === 'function';
   } catch {
-    // Look-alikes have no events, or throw when asked for them.
+    // Clients that imitate kafkajs have no events, or throw when they are accessed.
     return false;
   }
 }

@@ -1,4 +1,7 @@
-/** Tells the judge what a consumer of `@platformatic/kafka` does. It has no handler: the reader of its streams is watched. */
+/**
+ * Reports to `ConsumerJudge` what a consumer of `@platformatic/kafka` does. It has no handler: the reader of its
+ * streams is watched.
+ */
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { ANSWER_MS_MAX } from './broker-check.js';
@@ -60,7 +63,7 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
   };
 }
 
-/** Its heartbeats go on beside the reader, so they tell whether the brokers answer. */
+/** Group heartbeats continue independently of the reader, so they show whether the brokers answer. */
 function followHeartbeats(consumer: Consumer): { areFailing(): boolean; stop(): void } {
   let unansweredSinceMs = Infinity;
   const sent = (): void => void (unansweredSinceMs = Math.min(unansweredSinceMs, performance.now()));

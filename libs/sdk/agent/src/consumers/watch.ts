@@ -6,7 +6,7 @@ import type { CheckFunction } from '../vitals/checks.js';
 import type { ConsumerStatus, WatchOptions } from './port.js';
 
 export interface Enrolment {
-  /** Adds or takes away the check that carries the member id of a stuck consumer. */
+  /** Adds or removes the check that carries the member id of a stuck consumer. */
   sendMemberId(isWanted: boolean): void;
   sendAtOnce?(): void;
   withdraw(): void;
@@ -25,12 +25,12 @@ export interface WatchHost {
 export class Watch {
   readonly judge: ConsumerJudge;
   verdict: ConsumerVerdict = { state: 'joining' };
-  /** Tells the judge what the client does not announce by itself. */
+  /** Called before each evaluation, to report state for which the client emits no events. */
   beforeLook: () => void = () => undefined;
   private joinedAs: string | null = null;
   private timer: NodeJS.Timeout | undefined;
   private enrolment: Enrolment | null = null;
-  /** Observed time for which a restart has been the cure; null while it is not. */
+  /** How long the consumer has been stuck in a way that a restart would cure; null while it is not. */
   private curableMs: number | null = null;
   private isClosed = false;
 
@@ -63,7 +63,10 @@ export class Watch {
     return this.joinedAs;
   }
 
-  /** A new id is sent at once: in turn it takes up to two intervals, and a process that dies before gets no hand-over. */
+  /**
+   * A new id is sent at once. The regular schedule takes up to two intervals, and a process that dies meanwhile gets no
+   * hand-over.
+   */
   set memberId(memberId: string | null) {
     const isNew = memberId !== null && memberId !== this.joinedAs;
     this.joinedAs = memberId;

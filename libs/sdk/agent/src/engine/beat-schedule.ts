@@ -1,8 +1,8 @@
 /**
  * When the next beat is due: on a grid laid once from the first beat, so that late timers do not add up.
  *
- * Grid points that a busy or paused process slept through are skipped and counted, never made up for: a burst of
- * old beats would tell nothing.
+ * Grid points that a busy or paused process slept through are skipped and counted, never made up for: a burst of old
+ * beats would be useless.
  */
 export interface NextBeat {
   readonly atMs: number;

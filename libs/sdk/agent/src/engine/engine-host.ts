@@ -18,7 +18,7 @@ export interface EngineHostOptions {
   readonly useWorker: boolean;
   /** With false, the process ends when nothing else is left to do. Default true. */
   readonly holdsProcess?: boolean;
-  /** Other timers than the system's cannot reach a worker, so the engine then runs in the main thread. */
+  /** Custom timers cannot be passed to a worker, so with them the engine runs in the main thread. */
   readonly timers: Timers;
   readonly shared: SharedCounters;
   readonly logger: Logger;

@@ -36,7 +36,10 @@ import { StallSampler } from './stall-sampler.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
 const POLL_MS = 50;
-/** The same while the main loop moves and no probe is under way: every wake-up costs an idle process CPU. */
+/**
+ * The interval while the main loop runs and no probe is pending. Longer, because each wake-up costs an idle process
+ * CPU.
+ */
 const POLL_MS_AT_REST = 200;
 /** Time between checks on the main thread while no lane owes an answer. Must be below a lane's `SILENT_MS_MAX`. */
 const POLL_MS_IDLE = 1000;
@@ -87,7 +90,7 @@ export class Engine {
   private hasBeaten: boolean;
   private isStalled = false;
   private stalledSinceMs = 0;
-  /** The latest drain order that this engine received. */
+  /** The latest drain state that this engine received. */
   private isDraining: boolean | null = null;
   private isRivalReported = false;
   private logsPosted: number;
@@ -131,7 +134,7 @@ export class Engine {
         this.log('warn', { coordinator, reason }, `${coordinator} refuses the direct lane of this node: ${reason}`),
       onProbe: (message, answer) => this.probe(message, answer),
       onDrain: (isDraining, reason) => this.drain(isDraining, reason),
-      // A stalled main loop would get it after it has expired.
+      // A stalled main loop would get the message only after it has expired.
       onOutlier: (message) => this.isStalled || post(message),
     });
     const note = new LaneChangeLog({

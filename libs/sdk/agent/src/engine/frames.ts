@@ -17,7 +17,7 @@ const framesIn = (stack: string): Frame[] =>
     return file === undefined ? [] : { name, file, line: Number(line) };
   });
 
-/** Those of an error's stack. Its message is left out, because it may hold lines that look like frames. */
+/** The frames of an error's stack. The message is skipped, because it may hold lines that look like frames. */
 export function framesOf(error: unknown): Frame[] {
   const { stack, message } = Object(error) as Partial<Error>;
   return framesIn(String(stack).replace(String(message), ''));

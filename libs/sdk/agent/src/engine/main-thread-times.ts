@@ -1,10 +1,10 @@
-/** What the kernel's scheduler says of the main thread. Linux only. */
+/** Scheduler statistics of the main thread. Linux only. */
 import { readFileSync } from 'node:fs';
 import type { ThreadTimes } from './main-watch.js';
 
 const read = (file: string): string => readFileSync(`/proc/self/task/${process.pid}/${file}`, 'latin1');
 
-/** Null where the system does not say. */
+/** Null if the system does not provide them. */
 export function mainThreadTimes(): ThreadTimes | null {
   try {
     const [ranNs = 0, queuedNs = 0] = read('schedstat').split(' ').map(Number);

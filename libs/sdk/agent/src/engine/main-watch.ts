@@ -16,7 +16,7 @@ export interface MainWatchConfig {
 /** Totals since the start of the thread. Milliseconds. */
 export interface ThreadTimes {
   readonly ranMs: number;
-  /** Without a wait that still lasts. */
+  /** Time spent waiting for a processor, excluding a wait that is still in progress. */
   readonly queuedMs: number;
   readonly isRunnable: boolean;
 }

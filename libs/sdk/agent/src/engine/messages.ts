@@ -5,7 +5,7 @@ import type { ClientTlsOptions } from '@muster/net';
 /** What only the main thread knows. */
 export interface MainFacts {
   readonly httpUrl: string | null;
-  /** For coordinators that want one. Never part of a beat. */
+  /** For coordinators that require a token. Never part of a beat. */
   readonly token?: string | undefined;
   readonly vitals: Pick<Vitals, 'eventLoopDelayMs' | 'errorRate' | 'checks'>;
   readonly unreached?: Beat['unreached'];
@@ -35,7 +35,7 @@ export interface EngineSetup {
   readonly vitalsOf?: number | false | undefined;
   /** Moves the beats to the same moments as those of the other members on this machine. */
   readonly beatsTogether?: boolean;
-  /** Whether the main loop is another thread's, and can stand still while the engine runs. */
+  /** Whether the main loop is in another thread, and so can stall while the engine runs. */
   readonly watchesMain: boolean;
   readonly shared: SharedArrayBuffer;
 }

@@ -1,6 +1,6 @@
 /**
- * Notices an agent that was given only some of the coordinators. They accept its heartbeats, so nothing else shows that
- * a leader which is not among them does not see it. A list that was once whole may shrink, as in DNS during a restart.
+ * Detects an agent that was given only some of the coordinators. Those accept its heartbeats, so nothing else reveals
+ * that an unlisted leader cannot see it. A list that was once complete may shrink, as in DNS during a restart.
  */
 import { LANES_MAX } from '../lane/lane-choice.js';
 
@@ -11,7 +11,9 @@ export class PartialListCheck {
   private sinceMs: number | null = null;
   private isSettled = false;
 
-  /** Call while lanes carry the heartbeats. Returns the warning once. `running` is null if no coordinator says it. */
+  /**
+   * Call while lanes carry the heartbeats. Returns the warning once. `running` is null if no coordinator reports it.
+   */
   poll(listed: number, running: number | null, nowMs: number): string | null {
     if (this.isSettled || running === null) return null;
     const isShort = listed < Math.min(running, LANES_MAX);

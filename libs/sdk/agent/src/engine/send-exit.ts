@@ -1,4 +1,4 @@
-/** Tells every coordinator how a process has ended. */
+/** Reports to every coordinator how a process has ended. */
 import { withinMs } from '@muster/base';
 import type { ExitReport } from '@muster/contracts';
 import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
@@ -8,7 +8,7 @@ export interface ExitDelivery {
   readonly report: ExitReport;
   /** Base URLs, each with a slash at its end. */
   readonly coordinators: readonly string[];
-  /** Asked if no coordinator is known yet. */
+  /** Queried if no coordinator is known yet. */
   readonly seeds?: Seeds | undefined;
   readonly token: string | undefined;
   readonly tls: ClientTlsOptions | undefined;

@@ -1,5 +1,5 @@
 /**
- * Finds where a blocked main thread stands: the worker pauses it through the inspector, reads the frames and disconnects.
+ * Finds where the main thread is blocked: the worker pauses it through the inspector, reads the frames and disconnects.
  * No port is opened, and no code runs in the application. The profiler would not pause, but misses optimised loops.
  */
 import { createRequire } from 'node:module';

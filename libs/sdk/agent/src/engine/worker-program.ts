@@ -1,6 +1,6 @@
 /**
- * What the worker thread runs: a file beside this one. Packages that may be bundled once more, away from their files,
- * have the text of it here instead.
+ * What the worker thread runs: a file beside this one. Packages embed its source text here instead, because a user's
+ * bundler would leave the file behind.
  *
  * A worker runs compiled JavaScript, because it does not pass through what jest or a loader makes of TypeScript. From
  * the sources the file is taken from the last build (`npm test` builds first).

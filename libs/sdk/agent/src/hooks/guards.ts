@@ -1,4 +1,4 @@
-/** Ways into the application's code that keep our own errors out of it. */
+/** Helpers that hook into the application's code without letting our own errors reach it. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 export type Undo = () => void;
@@ -80,7 +80,7 @@ export const after = (
 export interface Outcome {
   succeeded(result?: unknown): void;
   failed(error: unknown): void;
-  /** It says nothing about the other side. */
+  /** Discards a call whose outcome says nothing about its target. */
   drop(): void;
 }
 

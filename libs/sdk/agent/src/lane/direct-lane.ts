@@ -47,7 +47,7 @@ export class DirectLane {
   coordinatorId: string | null = null;
   /** At least one connection attempt has succeeded or failed. */
   hasTried = false;
-  /** As the latest welcome said. */
+  /** From the latest welcome. */
   wantsCompactBeats = false;
   coordinatorCount: number | null = null;
   private readonly backOff = new LaneBackOff();
@@ -58,9 +58,9 @@ export class DirectLane {
   /** Send times by sequence number. */
   private readonly unacknowledged = new Map<number, number>();
   private retry: Timer | undefined;
-  /** As the latest answer said. */
+  /** The reconnect spread from the latest answer. */
   private spreadMs = 0;
-  /** `retry` includes a part of the spread. */
+  /** The pending `retry` includes a random delay from the reconnect spread. */
   private isSpreading = false;
   private isResting = true;
   private isRefusalReported = false;
@@ -77,7 +77,7 @@ export class DirectLane {
     return this.isResting;
   }
 
-  /** Why it is not open. */
+  /** Why the lane is not open. */
   get fault(): string {
     return `${this.origin}: ${this.latestFault}`;
   }
@@ -110,7 +110,7 @@ export class DirectLane {
     return true;
   }
 
-  /** True when it went out. */
+  /** True if the message was sent. */
   say(message: AgentMessage): boolean {
     return this.connection?.send(message) ?? false;
   }

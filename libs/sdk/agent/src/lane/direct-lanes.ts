@@ -38,7 +38,7 @@ export interface DirectLanesOptions {
     message: Extract<CoordinatorMessage, { kind: 'probe' }>,
     answer: (message: AgentMessage) => boolean,
   ) => void;
-  /** Called with the newest drain order, possibly more than once. */
+  /** Called with the newest drain state, possibly more than once. */
   readonly onDrain: (isDraining: boolean, reason: string) => void;
   readonly onOutlier: (message: OutlierMessage) => void;
 }
@@ -62,7 +62,7 @@ export class DirectLanes implements LaneListener {
   private waiting: Beat | null = null;
   private isOpened = false;
   private isClosed = false;
-  /** Log index of the current drain order. */
+  /** Log index of the current drain state. */
   private drainIndex = 0;
 
   constructor(private readonly options: DirectLanesOptions) {
@@ -79,7 +79,7 @@ export class DirectLanes implements LaneListener {
     return this.lanes.size;
   }
 
-  /** How many coordinators ran when an open lane was welcomed; null if none has said. */
+  /** How many coordinators ran when an open lane was welcomed; null if none has reported it. */
   get coordinatorCount(): number | null {
     return this.openLanes.find(({ coordinatorCount }) => coordinatorCount !== null)?.coordinatorCount ?? null;
   }

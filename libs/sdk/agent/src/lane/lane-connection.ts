@@ -23,7 +23,7 @@ export interface ConnectionOptions {
   readonly onMessage: (message: CoordinatorMessage) => void;
   /** Called for a line that is unreadable or precedes the welcome; it is skipped. */
   readonly onUnread: () => void;
-  /** The address, our token or a certificate has to be changed; the end follows. */
+  /** The address, our token or a certificate has to be changed. `onEnd` follows. */
   readonly onRefused?: (reason: string) => void;
   /** Called once, whatever the cause. */
   readonly onEnd: (reason: string) => void;
@@ -65,7 +65,7 @@ export class LaneConnection {
     this.request.end();
   }
 
-  /** False when it cannot go now: not open, or the other side does not read. */
+  /** False if the message cannot be sent now: the connection is not open, or the other side does not read. */
   send(message: AgentMessage): boolean {
     const { socket } = this;
     if (socket === null || this.hasEnded || socket.writableLength > UNSENT_BYTES_MAX) return false;

@@ -20,7 +20,7 @@ export interface MemberOptions {
 export class Member {
   readonly agent: Agent;
   private readonly probe: { host?: string; advertiseHost?: string; port: number | undefined };
-  /** Null until the cluster has heard of this process: before that there is nothing to leave. */
+  /** Null until a heartbeat has reached the cluster. Before that, no leave needs to be sent. */
   private signals: Undo[] | null = null;
   /** Undefined until the first search for coordinators has ended. */
   private lookupFault: string | null | undefined;
@@ -66,7 +66,7 @@ export class Member {
     if (this.isDelivering) this.agent.announceLeaving().catch(() => undefined);
   }
 
-  /** The output is the application's, so of the agent's log only the changes of its lane are passed on. */
+  /** The output belongs to the application, so only the agent's log lines about lane changes are passed on. */
   private logged(facts: object, message: string): void {
     const { lane, reason } = fieldsOf(facts);
     if (lane === undefined) return;

@@ -40,7 +40,7 @@ export class Preload {
   private text = 'it has not opened a TCP port or run a Kafka consumer yet';
   private readonly printed = new Set<PreloadStatus['state']>();
   private readonly undo: Undo[] = [];
-  /** For the hook that an agent takes over. */
+  /** Removes the hook that an agent takes over. */
   private handOver: Undo = () => undefined;
   private endpoints: Endpoint[] = [];
   private endpoint: Endpoint | undefined;
@@ -180,7 +180,7 @@ export class Preload {
     });
   }
 
-  /** A script that fails is no service that fails. */
+  /** A failing script must not be reported as a failing service. */
   private endedAtStart(ending: Ending): void {
     if (this.state === 'failing') return;
     if ((this.seen.service || this.program.isEntry) && !this.isForbidden())

@@ -6,9 +6,9 @@ import type { Program } from './program.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Tells children that a parent stands for them. Services would refuse a name that begins with MUSTER_. */
+/** Marks child processes whose parent is the member. No MUSTER_ prefix, because services refuse unknown ones. */
 export const PARENT_VARIABLE = '_MUSTER_PARENT';
-/** Its value. It does not match in a child that was given another `MUSTER_SERVICE`. */
+/** The value of `PARENT_VARIABLE`. It does not match in a child that was given another `MUSTER_SERVICE`. */
 export const parentMark = (env: Environment): string => `service=${valueOf(env, 'MUSTER_SERVICE') ?? ''}`;
 
 export interface Settings {
@@ -45,7 +45,7 @@ export function serviceOf(env: Environment, { name }: Pick<Program, 'name'>): st
   return valueOf(env, 'MUSTER_SERVICE') ?? (fitted || undefined);
 }
 
-/** Throws what the user has to change. */
+/** Throws an error that says what the user has to change. */
 export function settingsOf(env: Environment, program: Pick<Program, 'name' | 'version'>): Settings {
   const value = (name: string): string | undefined => valueOf(env, `MUSTER_${name}`);
   const service = serviceOf(env, program);

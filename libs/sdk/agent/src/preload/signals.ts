@@ -13,12 +13,12 @@ export interface SignalObserver {
 }
 
 export function observeSignals(observer: SignalObserver): Undo[] {
-  // There, `process.kill` ends a process with another exit code than Ctrl-C does.
+  // On Windows, `process.kill` ends a process with another exit code than Ctrl-C does.
   if (process.platform === 'win32') return [];
   return [
     observe('SIGTERM', observer),
     observe('SIGINT', observer),
-    // nodemon restarts by it. An application that handles it means something else.
+    // nodemon restarts with this signal. If the application handles it, it is not a request to stop.
     observe('SIGUSR2', { ...observer, onStopping: () => undefined }),
   ];
 }
@@ -27,7 +27,7 @@ function observe(signal: NodeJS.Signals, { onStopping, onFatal }: SignalObserver
   let isOver = false;
   /** A `once` listener before ours is gone when ours runs. */
   let wasJustHandled = false;
-  // tsx hides its own from `listeners`.
+  // tsx hides its own listener from `listeners`.
   const isHandled = (): boolean => process.rawListeners(signal).some((one) => one !== listener);
   const onRemoved = (name: unknown, removed: unknown): void => {
     if (name !== signal || removed === listener) return;

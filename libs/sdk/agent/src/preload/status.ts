@@ -1,6 +1,6 @@
 /**
- * How a preload tells `muster doctor` and its children what it has decided: on an abstract socket, which only this host
- * reaches and which leaves nothing behind. It reads nothing from the socket. Linux only.
+ * Reports the status of a preload to `muster doctor` and to child processes. It uses an abstract socket, which only
+ * this host reaches and which leaves nothing behind. It reads nothing from the socket. Linux only.
  */
 import { connect, createServer } from 'node:net';
 import { jsonIn } from '@muster/base';
@@ -8,10 +8,10 @@ import { fieldsOf, safely } from '../hooks/guards.js';
 import { abstractPath, knowsAbstractNames } from '../process-lock.js';
 
 export interface PreloadStatus {
-  /** `passive`: another agent or process stands for this one, or it was told not to join. */
+  /** `passive`: another agent or process represents this one, or joining is turned off. */
   readonly state: 'waiting' | 'joining' | 'joined' | 'failing' | 'passive';
   readonly service: string | undefined;
-  /** What it has found, or why it is no member. */
+  /** What the preload has found, or why the process is not a member. */
   readonly text: string;
 }
 

@@ -16,7 +16,7 @@ export interface Found {
 }
 
 const OBSERVED = ['express', 'fastify', 'pg', 'ioredis', '@grpc/grpc-js', 'kafkajs'];
-/** Of these, only connections that fail or break are seen. */
+/** For these libraries, only connections that fail or break are observed. */
 const UNOBSERVED = ['mysql', 'mysql2', 'mongodb', 'tedious', 'amqplib', 'nats', '@prisma/client', 'node-rdkafka'];
 
 export function summaryOf(found: Found): string {

@@ -15,7 +15,7 @@ export class Exchange {
   constructor(
     readonly request: IncomingMessage,
     readonly response: ServerResponse,
-    /** As it came: routers rewrite it. */
+    /** The original URL, because routers rewrite it. */
     readonly url: string,
     readonly startedMs: number,
     /** Its place among the requests that are not counted yet; -1 once it is. */

@@ -9,11 +9,14 @@ import { onChannel, safely, wrap } from '../hooks/guards.js';
 
 /** The agent answers this path itself. */
 const OWN_PROBE = '/muster/ready';
-/** The application answers a URL with this end, unless it is ejected. A liveness probe on the same path is left alone. */
+/**
+ * The application answers a URL with this suffix, unless it is ejected. A liveness probe on the same path is left
+ * alone.
+ */
 const SHARED_PROBE = '?muster=ready';
 /** Without a probe for this long, an ejection would move no traffic. */
 const PROBED_MS = 60_000;
-/** Registered, because the preload and an agent of the application are two copies of this code. */
+/** A global symbol, because the preload and an agent of the application are two copies of this code. */
 const INSTALLED = Symbol.for('muster.readiness');
 
 const holder = process as { [INSTALLED]?: Readiness };
@@ -30,7 +33,7 @@ export class Readiness {
     return holder[INSTALLED];
   }
 
-  /** It stays until the process ends, so that a pod is also ready when its agent has failed. */
+  /** The handler stays until the process ends, so that a pod is also ready when its agent has failed. */
   static install(): void {
     if (INSTALLED in holder) return;
     const readiness = new Readiness(() => performance.now());
@@ -61,7 +64,8 @@ export class Readiness {
 
   private answers(request: IncomingMessage, response: ServerResponse): boolean {
     const nowMs = this.nowMs();
-    // A Service moves no open connection. Closing an idle one instead could cut a request that is just being sent.
+    // A Kubernetes Service moves no open connection, so disable keep-alive. Closing an idle connection instead could
+    // cut a request that is just being sent.
     if (nowMs < this.outlierUntilMs) response.shouldKeepAlive = false;
     if (!isReadinessProbe(request)) return false;
     this.probedAtMs = nowMs;

@@ -1,4 +1,4 @@
-/** What can be told from the head of a request. */
+/** Classifies a request by its URL and headers. */
 import type { IncomingMessage } from 'node:http';
 import { pathOf } from '@muster/base';
 
@@ -10,7 +10,7 @@ const PLAIN_START = /^(?:\/(?:api|v\d{1,2})(?=\/)){0,2}(?:\/[a-z_-]{1,24}(?=\/|$
 export const isProbe = ({ method, url = '', headers }: IncomingMessage): boolean =>
   (method === 'GET' || method === 'HEAD') && (PROBE_PATH.test(url) || PROBE_AGENT.test(headers['user-agent'] ?? ''));
 
-/** Long polls and streams that say what they are. */
+/** Whether the request declares itself a long poll or a stream. */
 export const isMeantToWait = (url: string, { accept = '', prefer = '' }: IncomingMessage['headers']): boolean =>
   WAITING_URL.test(url) || accept.includes('text/event-stream') || prefer.includes('wait');
 

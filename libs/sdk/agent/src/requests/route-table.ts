@@ -5,13 +5,13 @@ import { safely } from '../hooks/guards.js';
 import { type Failure, ResultWindow } from '../vitals/result-window.js';
 
 const ROUTES_MAX = 256;
-/** A failure that nothing has followed is reported for this long. */
+/** A failure with no later request is reported for this long. */
 const KEPT_MS = 600_000;
 /** A route that is not known yet may be a long poll, which rarely lasts beyond a minute. */
 const HUNG_MS = { known: 10_000, unknown: 65_000 };
 const KNOWN_FROM_ANSWERS = 20;
 const ABANDONED_MS = 1000;
-/** After so many quick answers in a row, a slow one was an incident, and is not the habit of the route. */
+/** After this many quick answers in a row, an earlier slow one no longer counts as normal for the route. */
 const FORGETTING_ANSWERS = 200;
 
 interface Route {

@@ -23,7 +23,7 @@ export class CheckDamping {
     return true;
   }
 
-  /** Whether a failure is reported. One that `isSure` needs no second. */
+  /** Whether a failure is reported. With `isSure` it needs no second failure to confirm it. */
   failed(nowMs: number, isSure: boolean): boolean {
     const isConfirmed = isSure || nowMs - this.failedAtMs <= CONFIRM_WINDOW_MS;
     this.failedAtMs = nowMs;

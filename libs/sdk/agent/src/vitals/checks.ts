@@ -63,7 +63,7 @@ export class Checks {
   /** `hasMessages`: the option `errorMessages`. */
   constructor(private readonly hasMessages = true) {}
 
-  /** Returns a function that takes the check away again. `beatMs` is the default time limit. */
+  /** Returns a function that removes the check. `beatMs` is the default time limit. */
   register(name: string, run: Check['run'], beatMs: number, options: CheckOptions = {}): () => void {
     const intervalMs = options.intervalMs ?? (options.critical ? CRITICAL_INTERVAL_MS : null);
     const timeLimitMs = options.timeLimitMs ?? intervalMs ?? beatMs;

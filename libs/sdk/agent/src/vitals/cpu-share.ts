@@ -24,7 +24,7 @@ export function cpuTimesOfProcStat(text: string): CpuTimes | null {
   return Number.isFinite(busy + idle + ioWait) ? { busy, total: busy + idle + ioWait } : null;
 }
 
-/** The same where there is no `/proc`. */
+/** The fallback for systems without `/proc`. */
 export function cpuTimesOf(cpus: readonly CpuInfo[]): CpuTimes {
   let busy = 0;
   let idle = 0;

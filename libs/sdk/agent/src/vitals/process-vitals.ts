@@ -10,12 +10,12 @@ import { type CpuTimes, cpuTimesOf, cpuTimesOfProcStat, hostShare, processShare,
 import type { HostLimits } from './host-limits.js';
 import { treeCpuMicros } from './process-tree.js';
 
-/** A reading over less time than this is noise; the one before is given again. Milliseconds. */
+/** A reading over a shorter time is noise, so the previous one is repeated. Milliseconds. */
 const WINDOW_MS_MIN = 10;
 
 export type ProcessReadings = Pick<Vitals, 'cpuProcess' | 'cpuHost' | 'memory' | 'unmeasured'>;
 
-/** What nobody sees of a program from outside. */
+/** The vitals that cannot be measured from outside a program. */
 const INSIDE = { eventLoop: true, errors: true };
 const NO_READINGS = { cpuProcess: 0, cpuHost: 0, memory: 0, unmeasured: { ...INSIDE, cpu: true, memory: true } };
 
@@ -71,7 +71,7 @@ export class ProcessVitals {
   }
 }
 
-/** Three decimals are more than the readings are good for, and a beat is read by people too. */
+/** Rounds to three decimals: the readings are no more precise, and people read beats too. */
 function rounded(vitals: ProcessReadings): ProcessReadings {
   const round = (value: number): number => Math.round(value * 1000) / 1000;
   return {

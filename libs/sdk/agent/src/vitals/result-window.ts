@@ -1,4 +1,4 @@
-/** The results of one target or route in a sliding window, in constant memory. The caller brings the time. */
+/** The results of one target or route in a sliding window, in constant memory. The caller supplies the time. */
 import { errorClassOf, redactedError } from '@muster/base';
 import { type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 
@@ -100,7 +100,7 @@ export class ResultWindow {
   }
 }
 
-/** Of equally common ones, the newest. */
+/** The most common failure; the newest wins a tie. */
 function commonest(buckets: readonly Bucket[]): Described | undefined {
   const counts = new Map<string, number>();
   let best: { count: number; described: Described } | undefined;

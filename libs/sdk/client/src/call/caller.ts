@@ -30,7 +30,7 @@ export interface Answered<T> {
   readonly instance: Instance;
 }
 
-/** A view older than this may call instances DOWN that have come back. Milliseconds. */
+/** A view older than this may list instances as DOWN that have come back. Milliseconds. */
 const VIEW_STALE_MS = 30_000;
 /** Time between checks for stalled instances while requests are pending. Milliseconds. */
 const POLL_MS = 100;

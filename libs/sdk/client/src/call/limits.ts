@@ -4,7 +4,7 @@ import { late } from './refusals.js';
 
 export interface CallOptions {
   readonly signal: AbortSignal | undefined;
-  /** Until an answer begins. Milliseconds. */
+  /** Time limit until an answer begins. Milliseconds. */
   readonly timeoutMs: number;
 }
 

@@ -11,7 +11,7 @@ export function targetOf(service: string, given: string | URL): string {
     throw new TypeError(
       `'${text}' is no path at the service ${service}: write one with a single slash in front, such as /invoices/7; which host answers is chosen for you`,
     );
-  // The parser has already followed `..`, so the text as it was given is judged.
+  // The URL parser has already resolved `..`, so check the original text.
   const path = pathIn(text.replace(/^[a-z]+:\/\/[^/?#]*/i, ''));
   if (leadsElsewhere(path))
     throw new TypeError(

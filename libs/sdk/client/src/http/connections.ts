@@ -4,7 +4,7 @@ import { type ClientTls, secureHttp, type TlsConnectOptions } from '@muster/net'
 
 /** Below gunicorn's idle time of 2 s: requests can be lost if the server closes first. Milliseconds. */
 const KEEP_ALIVE_MS = 1000;
-/** Those in use have no limit, as with `fetch`, so that open streams delay no other call. */
+/** Only idle connections are limited, as with `fetch`, so that open streams delay no other call. */
 const IDLE_PER_INSTANCE = 256;
 /** How often the certificate files are checked for a change. Milliseconds. */
 const CHECK_FILES_EVERY_MS = 10_000;

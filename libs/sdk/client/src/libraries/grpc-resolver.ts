@@ -40,7 +40,7 @@ export function registerGrpcResolver(grpc: Grpc, parts: ResolverParts): void {
       const [name = '', query] = target.path.split('?', 2);
       const config = options['grpc.service_config'] === undefined ? ROUND_ROBIN : null;
       super(parts, parts.calleeOf(name, Object.fromEntries(new URLSearchParams(query))), (found) => {
-        // Told of an error, gRPC would go on calling the instances that it had.
+        // Report an empty list: given an error, gRPC would go on calling its previous instances.
         const [instances, note] = found instanceof Error ? [[], found.message] : [found, ''];
         listener({ ok: true, value: instances.map(endpointOf) }, {}, config, note);
       });
@@ -64,7 +64,10 @@ class Resolver {
     private readonly emit: (found: readonly Instance[] | Error) => void,
   ) {}
 
-  /** gRPC asks at the first call, after each lost connection, and after an idle time. The answer must come later. */
+  /**
+   * gRPC calls this at the first call, after each lost connection, and after idling. It must be answered
+   * asynchronously.
+   */
   updateResolution(): void {
     this.lastEmitted = null;
     try {

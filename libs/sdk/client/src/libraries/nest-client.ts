@@ -22,7 +22,7 @@ export type NestClientOptions<C extends TcpClientClass> = Omit<
 export interface NestClientParts {
   readonly callee: Callee;
   readonly caller: Caller;
-  /** Until an answer begins. Milliseconds. */
+  /** Time limit until an answer begins. Milliseconds. */
   readonly timeoutMs: number;
 }
 

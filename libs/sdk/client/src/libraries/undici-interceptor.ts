@@ -12,7 +12,7 @@ export type Interceptor = <D extends (options: never, handler: never) => boolean
 
 export interface InterceptorParts {
   readonly caller: Caller;
-  /** Unless a request says otherwise. Milliseconds. */
+  /** Default time limit of a request. Milliseconds. */
   readonly timeoutMs: number;
 }
 

@@ -84,7 +84,7 @@ export class ClientFollower {
     return faults.length === 0 ? 'nobody was asked yet' : faults.slice(0, 3).join('; ');
   }
 
-  /** The configured addresses, then those learnt from the view. Asked for only while a better source is sought. */
+  /** The configured addresses, then those learnt from the view. Called only while a better source is sought. */
   private addresses(): readonly string[] {
     if (performance.now() >= this.nextLookUpMs) void this.lookUp();
     const members = [...this.view.members.values()].filter(({ status }) => status !== 'DOWN' && status !== 'LEFT');

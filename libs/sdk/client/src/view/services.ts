@@ -45,7 +45,7 @@ export class Services {
     for (const [service, route] of this.routes) fill(service, route, view);
   }
 
-  /** Members that take requests and answer none any more. */
+  /** Members that still get requests but have stopped answering. */
   stalled(nowMs: number): readonly string[] {
     return [...this.routes.values()].flatMap(({ router }) => router.stalled(nowMs));
   }
@@ -59,7 +59,7 @@ export function selectionOf({ instances, selections }: ServiceRoute, rule: TagRu
   return selection;
 }
 
-/** For a service in which nobody answers HTTP. */
+/** For a service in which no instance serves HTTP. */
 function atRpcUrl(member: Member): Instance[] {
   const url = rpcUrlOf(member);
   return url === null ? [] : [{ ...member, url }];
