@@ -1,8 +1,8 @@
 /**
  * Writes the fast reader of beats from `beatSchema`; `--check` fails when it is not up to date. Needs a build.
  *
- * The reader is generated because the agent runs it without zod, and because a reader written by hand drops every field
- * that it was not told of.
+ * The reader is generated because the agent runs it without zod, and because a hand-written reader would silently drop
+ * fields that are added to the schema.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -107,8 +107,8 @@ const readings = [
 const source = `/**
  * Generated from \`beatSchema\` by \`npm run generate\`: do not edit.
  *
- * Reads typical beats several times as fast as the schema, and without zod. Null leaves a value to the schema: it is
- * invalid, or unusual, such as a URL with a user name.
+ * Reads typical beats several times as fast as the schema, and without zod. Null means that the schema must decide:
+ * the value is invalid, or unusual, such as a URL with a user name.
  */
 /* oxlint-disable max-lines-per-function */
 import type { Beat } from './beat.js';

@@ -42,7 +42,7 @@ const COMMAND_LINE = /(Command failed[\w ]{0,30}: \S+) .*/g;
 const COLOUR = /\u001B\[[\d;]*[A-Za-z]/g;
 
 export function redact(given: string, lengthMax = LENGTH_DEFAULT): string {
-  // A secret that the cut goes through would no longer match its pattern, so the last word goes too.
+  // A truncated secret would no longer match its pattern, so drop the last word too.
   const searched = given.length > SEARCHED_MAX ? `${given.slice(0, given.lastIndexOf(' ', SEARCHED_MAX) + 1)}…` : given;
   const line = searched
     .replaceAll(COLOUR, '')

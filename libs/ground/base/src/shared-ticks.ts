@@ -18,7 +18,7 @@ export const untilTickMs = (periodMs: number, nowMs: number): number => nextTick
 /** A timer that is armed for one tick at a time. */
 export class TickTimer {
   private timer: NodeJS.Timeout | undefined;
-  /** Kept from the start: a tick that went to the fake timers of an application's test would be the last one. */
+  /** Captured at the start: a tick scheduled on the fake timers of an application's test would never fire. */
   private readonly clock = { setTimeout, clearTimeout, hrtime: process.hrtime };
 
   constructor(
@@ -26,12 +26,12 @@ export class TickTimer {
     private readonly holdsProcess = true,
   ) {}
 
-  /** On the clock that the timer runs on. */
+  /** The current time on the timer's clock. */
   nowMs(): number {
     return Number(this.clock.hrtime.bigint()) / 1e6;
   }
 
-  /** Returns when the tick is due. */
+  /** Returns the time at which the tick is due. */
   arm(periodMs: number): number {
     const nowMs = this.nowMs();
     this.timer = this.clock.setTimeout(this.wake, untilTickMs(periodMs, nowMs));

@@ -52,7 +52,7 @@ export const systemTimers: Timers = {
 /** The injection token of the port, and its key in options whose published types must not name it. */
 export const TIMERS = Symbol('TIMERS');
 
-/** To be spread into such options. */
+/** Spread the result into options to pass `timers` under the key `TIMERS`. */
 export const onTimers = (timers: Timers): object => ({ [TIMERS]: timers });
 
 /** What `onTimers` has put into the options; else the system's timers. */

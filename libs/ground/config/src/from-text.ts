@@ -14,9 +14,7 @@ const BOOLEANS: Readonly<Record<string, boolean>> = {
   off: false,
 };
 
-/**
- * Text that does not fit is given back as it is, so that the schema refuses it and the message shows what was written.
- */
+/** Text that cannot be converted is returned unchanged, so that the schema's error shows what was written. */
 export function fromText(kind: LeafKind, text: string): unknown {
   switch (kind) {
     case 'number':
@@ -32,7 +30,7 @@ export function fromText(kind: LeafKind, text: string): unknown {
   }
 }
 
-/** `INFO` is `info`. */
+/** Matches a choice in any case: `INFO` gives `info`. */
 export function choiceOf(choices: readonly string[], text: string): string | undefined {
   const word = text.toLowerCase();
   return choices.find((choice) => choice.toLowerCase() === (word === 'warning' ? 'warn' : word));

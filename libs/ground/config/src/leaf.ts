@@ -12,7 +12,7 @@ export type ConfigSchema<C> = z.ZodType<C>;
 export interface SettingMeta {
   /** Meaning, in one or two sentences. */
   readonly doc?: string;
-  /** Unit of the value: `ms`, `bytes`, `count`. Absent for words. */
+  /** Unit of the value: `ms`, `bytes`, `count`. Absent for text. */
   readonly unit?: string;
   /** What is accepted and what is sensible, for people. */
   readonly range?: string;
@@ -98,7 +98,7 @@ function leafOf(section: string, name: string, schema: z.ZodType): Leaf {
   };
 }
 
-/** The words that a setting takes; empty if it takes any text. */
+/** The allowed values of a setting; empty if it takes any text. */
 export const choicesOf = ({ schema }: Leaf): string[] =>
   layersOf(schema).flatMap((layer) => Object.values(defOf(layer).entries ?? {}));
 

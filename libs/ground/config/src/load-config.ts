@@ -72,7 +72,7 @@ function load<S extends z.ZodType>(schema: S, source: ConfigSource): z.output<S>
   return deepFreeze(parseWhole(schema, { values, leaves, given }));
 }
 
-/** Rules that a service puts on its whole schema are judged here; single values were judged before. */
+/** Checks the rules that span a service's whole schema. Single values were checked before. */
 function parseWhole<S extends z.ZodType>(
   schema: S,
   at: { values: Values; leaves: readonly Leaf[]; given: ReadonlyMap<string, Given> },
@@ -146,14 +146,14 @@ function givenBy(leaf: Leaf, written: unknown, from: string, env: Environment): 
 const whyMissing = (names: readonly string[]): string =>
   `${names.join(' and ')} must be set in the environment, or write $\${ for the text itself`;
 
-/** Their values stay out of messages, which end up in logs. */
+/** The values of these settings stay out of messages, which end up in logs. */
 const SECRET = /(password|secret|token|key)s?$|^notify\.(?!page)\w+Url$/i;
 
 /** A connection string of an unknown form cannot be masked in part. */
 const mayBeSecret = (key: string, value: unknown): boolean =>
   SECRET.test(key) ||
   (/^(database|redis)\.url$/.test(key) && typeof value === 'string' && !/^[\w+:]+:\/|^$/.test(value));
-/** A mistyped name does not tell whether its value is a secret, so only short numbers and switches are repeated. */
+/** A mistyped name may hold a secret, so only short numbers and booleans are quoted. */
 const HARMLESS = /^(\d{0,6}|true|false)$/i;
 
 function problemOf(leaf: Leaf, given: Given | null, rule: string): string {
@@ -163,7 +163,7 @@ function problemOf(leaf: Leaf, given: Given | null, rule: string): string {
         ? 'not set'
         : `${shown(leaf.defaultValue)} (default)`
       : `${mayBeSecret(leaf.key, given.written) ? 'a secret' : shown(given.written)} from ${given.from}`;
-  // The rule of an address may quote a part of it.
+  // The error message for an address may quote a part of it.
   return `${leaf.key} (${leaf.env}) is ${value}: ${leaf.key.endsWith('.url') ? withoutNamedSecrets(rule) : rule}`;
 }
 
@@ -228,7 +228,7 @@ function readYaml(path: string, { source, own }: { source: ConfigSource; own: st
 
 const textOf = (path: string, source: ConfigSource): string => source.readFile?.(path) ?? savedText(readFileSync(path));
 
-/** By shape: an error of the parser or the disk may come from another realm. */
+/** Checks the shape, because an error of the parser or the disk may come from another realm. */
 const whyUnread = (error: unknown): string =>
   ((error as { message?: string }).message ?? String(error)).split('\n')[0] ?? '';
 

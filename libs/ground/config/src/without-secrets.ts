@@ -27,7 +27,7 @@ export const withoutSecretsInProse = (text: string): string =>
 
 function masked(place: string, isUrl: boolean): string {
   if (!isUrl) return withoutNamedSecrets(place);
-  // What stands where a port belongs, and is no number, is a password whose host was left out.
+  // Text in the place of the port that is not a number is a password whose host was left out.
   return withoutNamedSecrets(
     place.replace(/([?#;]).+/s, '$1***').replace(/^([^/:,[]*:)(?!\d*(?:[/,?#;]|$)).*/s, '$1***'),
   );

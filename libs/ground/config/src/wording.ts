@@ -58,7 +58,7 @@ function issueText(issue: Issue): string {
   }
 }
 
-/** A message that the schema gives is better than one made up here. */
+/** Whether the schema supplies its own message, which is preferred to a generated one. */
 const saysItself = (issue: Issue): string | null => (issue.message.startsWith('must ') ? issue.message : null);
 
 const countOf = (origin: string): string =>

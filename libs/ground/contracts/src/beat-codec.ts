@@ -3,7 +3,7 @@ import { readBeat } from './beat-reader.js';
 import { type Beat, beatSchema } from './beat.js';
 import { decode, type Decoded, decodeJson, encode, type Format, isValid } from './decoded.js';
 
-/** Every beat that the schema allows fits, each character escaped. */
+/** The size limit fits every valid beat, even with each character escaped. */
 export const BEAT_FORMAT: Format<Beat> = {
   name: 'beat',
   version: 1,
@@ -11,14 +11,17 @@ export const BEAT_FORMAT: Format<Beat> = {
   read: readBeat,
   bytesMax: 131_072,
 };
-/** Values in a beat, or in a message on a lane. The largest beat has about 1,100. */
+/** Maximum number of JSON values in a beat or a lane message. The largest beat has about 1,100. */
 export const BEAT_VALUES_MAX = 2000;
 
 export const encodeBeat = (beat: Beat): Uint8Array => encode(BEAT_FORMAT, beat);
 export const decodeBeat = (bytes: Uint8Array): Decoded<Beat> => decode(BEAT_FORMAT, bytes, BEAT_VALUES_MAX);
 export const decodeBeatJson = (json: unknown): Decoded<Beat> => decodeJson(BEAT_FORMAT, json, BEAT_VALUES_MAX);
 
-/** Faulty beats of one request that get a reason of their own. Describing a fault costs a hundred times finding it. */
+/**
+ * Limit of invalid beats per request that get a detailed reason. Describing a fault costs 100 times as much as finding
+ * it.
+ */
 const REASONS_MAX = 20;
 
 /** The beats of one request, in order. */

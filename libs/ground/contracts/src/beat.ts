@@ -1,8 +1,8 @@
 /**
- * A beat: what a member says of itself once per interval, over Kafka or HTTP.
+ * A beat: the heartbeat that a member sends once per interval, over Kafka or HTTP.
  *
- * Carries identity, sequence and the sender's monotonic clock, so that gaps are measured where they arise;
- * liveness is judged by the receiver's own clock.
+ * Carries identity, sequence and the sender's monotonic clock, so that gaps are measured where they arise; liveness is
+ * judged by the receiver's own clock.
  */
 import { z } from 'zod';
 import { FRAMES_LENGTH_MAX } from './exits.js';
@@ -82,23 +82,23 @@ const httpStatus = z.int().min(100).max(999);
 export const resultsSchema = z.object({
   count,
   failed: count,
-  /** The commonest HTTP status of its latest failures. Absent: they were no HTTP answers. */
+  /** The most common HTTP status of recent failures. Absent if they were not HTTP responses. */
   status: httpStatus.optional(),
-  /** Its routes that have failed of late. Absent: none. */
+  /** The routes that have failed recently. Absent: none. */
   routes: z.array(routeReportSchema).max(FAILING_ROUTES_MAX).optional(),
   /** Routes with a request that has waited for its answer for over 3 s. Absent: none. */
   waiting: z
     .array(routeReportSchema.pick({ route: true }))
     .max(WAITING_ROUTES_MAX)
     .optional(),
-  /** How its own calls go. They are no part of `count` and `failed`. Absent: it makes none, or does not count them. */
+  /** Outgoing calls, which are not included in `count` and `failed`. Absent if none are made or counted. */
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
   /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */
   isEjected: z.boolean().optional(),
 });
 export type Results = z.infer<typeof resultsSchema>;
 
-/** A member that a gateway finds failing or slow, with the figures since that began, of 30 s at most. */
+/** A member that a gateway finds failing or slow. The figures cover the time since that began, at most 30 s. */
 export const faultedSchema = z.object({
   nodeId: nodeIdSchema,
   incarnation: incarnationSchema,
@@ -148,9 +148,9 @@ export const beatSchema = z.object({
   faulted: z.array(faultedSchema).max(FAULTED_MAX).optional(),
   /** Absent until the process has finished something. */
   results: resultsSchema.optional(),
-  /** Where the stalled main loop stands: `rateOf (tax.js:41)`. Absent: it runs, or that is not known. */
+  /** Where the main loop is blocked: `rateOf (tax.js:41)`. Absent if it runs, or the place is unknown. */
   blockedAt: z.string().max(FRAMES_LENGTH_MAX).optional(),
-  /** Resources of which the process has used nearly all that it may. Absent: none. */
+  /** Resources whose limit the process has nearly reached. Absent: none. */
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;

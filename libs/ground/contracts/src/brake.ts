@@ -1,4 +1,4 @@
-/** The brake on verdicts: who is protected from being declared dead by silence, and why. */
+/** The brake (mass-failure protection): which silent members must not be declared dead, and why. */
 import { z } from 'zod';
 import { nodeIdSchema, zoneSchema } from './identity.js';
 
@@ -8,7 +8,9 @@ export const brakeSchema = z.object({
   reason: z.string().max(512),
   /** When the brake engaged. Wall time, milliseconds since 1970. */
   sinceUnixMs: z.int().min(0),
-  /** When rate-limited removal of silent members may begin, provided others are heard. Milliseconds since 1970. */
+  /**
+   * When rate-limited removal of silent members may begin, provided others still send beats. Milliseconds since 1970.
+   */
   holdsUntilUnixMs: z.int().min(0),
   /** Members it protects: silent, and not declared dead for it. Sorted. */
   nodeIds: z.array(nodeIdSchema),

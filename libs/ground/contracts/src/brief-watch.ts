@@ -48,7 +48,7 @@ export const briefFactsSchema = z.object({
 });
 export type BriefFacts = z.infer<typeof briefFactsSchema>;
 
-/** As `WatchMessage`; a pulse tells only what changed since the one before. */
+/** Like `WatchMessage`, but a pulse holds only what changed since the previous one. */
 export const briefMessageSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('snapshot'), status: briefStatusSchema }),
   z.object({

@@ -38,11 +38,11 @@ export const memberEventDataSchema = z.object({
   /** Time from the last beat to the decision; null where silence was not the reason. Milliseconds. */
   silenceMs: z.number().min(0).nullable(),
   /**
-   * What changed beside the status, in words: `drained by ada: new kernel`. Absent in transitions, whose reason is the
-   * member's.
+   * Describes a change other than of the status: `drained by ada: new kernel`. Absent in status transitions, whose
+   * reason is in the member record.
    */
   update: z.string().max(512).optional(),
-  /** The services whose state this change has changed. */
+  /** The services whose state changed as a result. */
   services: serviceChangesSchema,
 });
 

@@ -13,7 +13,7 @@ export const clusterHistorySchema = z.object({
   stepMs: z.int().min(1),
   /** Members that were SUSPECT, DEGRADED or DOWN. Null for steps before the start of the retained history. */
   notWell: z.array(z.int().min(0).nullable()),
-  /** Those of them that were DOWN. */
+  /** The members in `notWell` that were DOWN. */
   down: z.array(z.int().min(0).nullable()),
 });
 export type ClusterHistory = z.infer<typeof clusterHistorySchema>;
@@ -25,7 +25,7 @@ export const EVENTS_LIMIT_DEFAULT = 100;
 /** Onwards from `since`: oldest first. */
 export const eventPageSchema = z.object({
   events: z.array(clusterEventSchema),
-  /** Give it as `since` to read on. */
+  /** Pass as `since` for the next page. */
   nextSince: z.int().min(0),
   /** Changes after `since` up to this index are no longer kept; null when none is missing. */
   missingUpToIndex: z.int().min(0).nullable(),

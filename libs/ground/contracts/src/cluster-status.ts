@@ -46,7 +46,7 @@ export const memberStatusViewSchema = memberRecordSchema.omit({ v: true }).exten
    * would take to suspect the member. Absent or false otherwise.
    */
   isUnknown: z.boolean().optional(),
-  /** Null where time alone changes nothing. Absent where that is not known. */
+  /** The next status if nothing changes. Null if time alone changes nothing; absent if unknown. */
   next: nextStatusSchema.nullable().optional(),
   /** Null where the terms add up to the score. Absent where that is not known. */
   healthGate: healthGateSchema.nullable().optional(),
@@ -59,14 +59,14 @@ export const clusterStatusSchema = z.object({
   healthyNodes: z.int().min(0),
   hasQuorum: z.boolean(),
   leaderId: z.string().nullable(),
-  /** Log index and term that this answer stands for. */
+  /** Log index and term that this answer reflects. */
   index: z.int().min(0),
   term: z.int().min(0),
   /** Time since the last contact: of a coordinator with its group, of a gateway with a coordinator. Milliseconds. */
   ageMs: z.number().min(0),
   /** The requested read consistency. */
   consistency: consistencySchema.optional(),
-  /** The coordinator that gave it. */
+  /** The coordinator that answered. */
   servedBy: z.string().optional(),
   /** True if the coordinator listens beyond loopback and requires no token: whoever reaches it can change members. */
   isExposed: z.boolean().optional(),
@@ -120,7 +120,7 @@ export const removedMessageSchema = z.object({
 /**
  * Server-sent events of `GET /cluster/watch`; the SSE `event:` name is `kind`, `id:` the log index. First a `snapshot`,
  * then a `member` per change (several may share an index: they were agreed together, and only the last has the id),
- * `brakes` when one engages, grows or lets go, a `removed` per reaped member, and a `pulse` every second and when
+ * `brakes` when one engages, grows or is released, a `removed` per reaped member, and a `pulse` every second and when
  * quorum or leader change.
  */
 export const watchMessageSchema = z.discriminatedUnion('kind', [

@@ -28,7 +28,7 @@ const RESULTS_MARK = '],{"count":';
 /** Characters of all remembered descriptions; enough for 100,000 typical members. */
 const REMEMBERED_LENGTH_MAX = 32 * 1024 * 1024;
 
-/** The fields that version 1 has a place for. */
+/** The fields that version 1 can encode. */
 const FIELDS = new Set(
   `v nodeId incarnation seq sentMonoMs sentUnixMs intervalMs state service zone tags resources httpUrl probeUrl
   mainLagMs vitals unreached faulted results`.split(/\s+/),

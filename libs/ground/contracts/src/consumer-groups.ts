@@ -23,7 +23,7 @@ const progress = {
   detail: z.string(),
   /** Offsets between the committed one and the end. Null: not known. */
   lagRecords: z.number().nullable(),
-  /** How long the oldest of these has been seen to wait. Null: not known. */
+  /** How long the oldest unread record has been seen waiting. Null: not known. */
   lagSeconds: z.number().nullable(),
 };
 
@@ -32,7 +32,7 @@ export const groupPartitionSchema = z.object({
   partition: z.int(),
   ...progress,
   offset: z.number().nullable(),
-  /** Who holds it. `nodeId` is null for a consumer that is no known member of the cluster. */
+  /** The consumer that holds the partition. `nodeId` is null if it is not a known member of the cluster. */
   owner: z.object({ clientId: z.string(), host: z.string(), nodeId: z.string().nullable() }).nullable(),
 });
 export type GroupPartition = z.infer<typeof groupPartitionSchema>;
@@ -43,7 +43,7 @@ export const consumerGroupSchema = z.object({
   group: z.string(),
   ...progress,
   stuckPartitions: z.int(),
-  /** Only while it is stuck: one for each consumer that stands still, at most 20. `nodeId` as in a partition's owner. */
+  /** Only while the group is stuck: one per stalled consumer, at most 20. `nodeId` as in a partition's owner. */
   reasons: z.array(z.object({ nodeId: z.string().nullable(), reason: z.string() })).optional(),
   /** Members of the cluster that consume in it. */
   members: z.array(z.string()),
@@ -55,7 +55,7 @@ export const consumerGroupSchema = z.object({
 export type ConsumerGroup = z.infer<typeof consumerGroupSchema>;
 
 export const consumerGroupsSchema = z.object({
-  /** Each Kafka that is asked. `problem` says what cannot be seen and why; empty when all is well. */
+  /** Each Kafka cluster that is queried. `problem` says what cannot be read and why; empty when all is well. */
   kafkas: z.array(
     z.object({
       name: z.string(),

@@ -36,7 +36,7 @@ export const OPERATOR_ORDERS = OPERATOR_ACTIONS;
 /** @deprecated Use `OperatorAction`. */
 export type OperatorOrder = OperatorAction;
 
-/** The body of an action. Both are kept with the change and shown to whoever asks why. */
+/** The body of an operator action. Both fields are stored with the change, and shown in its explanation. */
 export const operatorRequestSchema = z.strictObject({
   reason: z.string().max(256).default(''),
   /** Who requests the action: a name, a script, a ticket. */
@@ -45,12 +45,12 @@ export const operatorRequestSchema = z.strictObject({
 export type OperatorRequest = z.input<typeof operatorRequestSchema>;
 
 export const operatorResultSchema = z.object({
-  /** False when the member was like that already. */
+  /** False if the member was already in that state. */
   changed: z.boolean(),
   /** Log index and term of the change; of the latest one when nothing had to change. */
   index: z.int().min(0),
   term: z.int().min(0),
-  /** The member as it is now; one that was forgotten, as it was last. */
+  /** The member's current record, or its last one if it was forgotten. */
   member: memberStatusViewSchema,
 });
 export type OperatorResult = z.infer<typeof operatorResultSchema>;

@@ -5,15 +5,15 @@ import { RAFT_STATES } from './raft.js';
 export const coordinatorViewSchema = z.object({
   nodeId: z.string(),
   /**
-   * A Raft state, or `silent` (does not answer), or `unknown` (not heard by the answering coordinator, because only the
-   * leader hears all).
+   * A Raft state, `silent` (does not answer), or `unknown` (the answering coordinator has no contact with it, because
+   * only the leader has contact with all).
    */
   state: z.enum([...RAFT_STATES, 'silent', 'unknown']),
   /** Whether it has a vote. */
   voter: z.boolean(),
   /** Log entries that it lacks; null where only the leader knows, and it was not reached. */
   behind: z.int().min(0).nullable(),
-  /** Time since it was last heard; null for the one that was asked, and for one that was never heard. Milliseconds. */
+  /** Time since its last message; null for the answering coordinator, and if there was none. Milliseconds. */
   silentMs: z.number().min(0).nullable(),
   /** Round trip of a heartbeat of the leader; null where that is not known. Milliseconds. */
   rttMs: z.number().min(0).nullable(),

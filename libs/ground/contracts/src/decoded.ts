@@ -48,7 +48,7 @@ const sizeReason = ({ name, bytesMax }: { name: string; bytesMax: number }, byte
 
 const valuesReason = (name: string, valuesMax: number): string => `${name} has more than ${valuesMax} values`;
 
-/** Counts before anything is built. Null if the text may be parsed. */
+/** Counts the values before parsing. Null if the text may be parsed. */
 export function whyTooManyValues(name: string, text: string, valuesMax: number): string | null {
   // Each value takes two characters, so ordinary texts need no count.
   if (text.length <= 2 * valuesMax) return null;

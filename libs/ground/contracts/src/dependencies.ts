@@ -17,7 +17,7 @@ export const callerFiguresSchema = z.object({
 export type CallerFigures = z.infer<typeof callerFiguresSchema>;
 
 export const callTargetSchema = z.object({
-  /** That of its problem: `dependency/db:5432` or `service/billing`. */
+  /** The key that a problem about this target has: `dependency/db:5432` or `service/billing`. */
   key: z.string(),
   /** `PostgreSQL at db:5432`, or the name of a service. */
   name: z.string(),

@@ -23,9 +23,9 @@ export const exitReportSchema = endingSchema.extend({
   nodeId: nodeIdSchema,
   service: serviceSchema,
   incarnation: incarnationSchema,
-  /** Its tag `version`. */
+  /** The member's tag `version`. */
   version: z.string().max(256).optional(),
-  /** It ended before its first heartbeat. */
+  /** The process ended before its first heartbeat. */
   isAtStart: z.boolean(),
 });
 export type ExitReport = z.infer<typeof exitReportSchema>;

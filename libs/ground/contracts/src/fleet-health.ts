@@ -1,6 +1,6 @@
 /**
- * What `GET /api/cluster/health-check` answers. Names and words are a contract with clients outside this project; times
- * without a zone are UTC.
+ * What `GET /api/cluster/health-check` answers. Field names and values are a contract with clients outside this
+ * project; times without a zone are UTC.
  */
 import { z } from 'zod';
 

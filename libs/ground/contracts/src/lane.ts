@@ -28,7 +28,7 @@ export type ProbeTarget = z.infer<typeof probeTargetSchema>;
 
 const v = z.literal(1);
 
-/** What an agent says. */
+/** Messages from an agent to a coordinator. */
 export const agentMessageSchema = z.discriminatedUnion('kind', [
   /** The first message, repeated when the incarnation increases. */
   z.object({ v, kind: z.literal('hello'), nodeId: nodeIdSchema, incarnation: incarnationSchema }),
@@ -46,7 +46,7 @@ export const agentMessageSchema = z.discriminatedUnion('kind', [
 ]);
 export type AgentMessage = z.infer<typeof agentMessageSchema>;
 
-/** What a coordinator says. */
+/** Messages from a coordinator to an agent. */
 export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
   /**
    * Answers `hello`, and is repeated when another process of the node joins or ends. `isGone`: the known incarnation
@@ -60,7 +60,7 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     isGone: z.boolean().optional(),
     /** Every coordinator of the group reads compact beats from the bus, and this one asks for them. */
     wantsCompactBeats: z.boolean().optional(),
-    /** The coordinators that run, without the node that is welcomed. */
+    /** Number of running coordinators, not counting the welcomed node. */
     coordinatorCount: z.int().min(0).optional(),
   }),
   z.object({
@@ -68,7 +68,7 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     kind: z.literal('heard'),
     seq: z.int().min(1),
     result: beatResultSchema,
-    /** If this lane ends while the agent can do without it, each attempt to reopen it waits a random part of this. */
+    /** Limit of the random delay before each reconnect, applied only while the agent can do without this lane. */
     reconnectSpreadMs: z.int().min(0).optional(),
   }),
   /** Asks the agent to probe a member; answered by `probed` with the same id. */
@@ -91,8 +91,8 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     index: z.int().min(0).optional(),
   }),
   /**
-   * From the leader, and only to an agent that answers a readiness probe. For `forMs` it keeps no connection alive, and
-   * with `isEjected` it fails that probe. The leader repeats the message, so a pod becomes ready when Muster is away.
+   * Sent by the leader, only to an agent that answers a readiness probe. For `forMs` the agent disables keep-alive, and
+   * with `isEjected` it fails that probe. The leader must repeat the message, so a pod becomes ready if Muster is down.
    */
   z.object({ v, kind: z.literal('outlier'), isEjected: z.boolean(), forMs: z.int().min(0).max(10_000) }),
 ]);

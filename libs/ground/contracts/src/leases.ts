@@ -27,11 +27,11 @@ export type LeaseUse = z.infer<typeof leaseUseSchema>;
 export const jobFailureSchema = z.object({ count: z.int().min(1), error: z.string().max(JOB_ERROR_LENGTH_MAX) });
 export type JobFailure = z.infer<typeof jobFailureSchema>;
 
-/** Sent by a caller that is willing to give way and to take over. While it waits, it asks again every 10 s. */
+/** Sent by a caller that is willing to hand the lease over and to take it over. Repeated every 10 s while it waits. */
 export const candidateStatusSchema = z.object({
   /** Why another member should have the lease: a critical check fails, it is drained, or its runs keep failing. */
   impairment: z.enum(['check', 'drain', 'runs']).nullable(),
-  /** Under its present grant. `pending`: none has succeeded yet, and too few have failed. */
+  /** The result of the runs under the current grant. `pending`: none has succeeded yet, and too few have failed. */
   runs: z.enum(['pending', 'ok', 'failing']),
   /** Only with `failing`. */
   failure: jobFailureSchema.optional(),
@@ -54,7 +54,7 @@ export const leaseStepSchema = z.discriminatedUnion('kind', [
     name,
     /** Renewals and the release must name it. Random for each acquisition. */
     owner: id,
-    /** The same in each repetition, which then finds its own earlier success. */
+    /** The same in each retry, so that a retry finds an earlier success. */
     requestId: id,
     use: leaseUseSchema.default('job'),
     ttlMs,
@@ -80,7 +80,7 @@ const caller = { service: serviceSchema, nodeId: nodeIdSchema } as const;
 
 export const leaseRequestSchema = z.object({
   ...caller,
-  /** Of the member that holds the lease in its own process. Without it, no crash frees the lease. */
+  /** The incarnation of the member that holds the lease in its own process. Without it, no crash frees the lease. */
   incarnation: incarnationSchema.optional(),
   /** The `group` of the last answer that the caller got. */
   group: id.optional(),
@@ -90,16 +90,16 @@ export type LeaseRequest = z.infer<typeof leaseRequestSchema>;
 
 export const leaseResultSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('granted'), token }),
-  /** Another owner has it, with that token. */
+  /** Another owner holds the lease, with that token. */
   z.object({ kind: z.literal('held'), token, nodeId: z.string() }),
-  /** It is not given out just now. */
+  /** The lease cannot be granted at the moment. */
   z.object({ kind: z.literal('later'), reason: z.string(), retryInMs: z.int().min(0) }),
   /** A limit is reached. */
   z.object({ kind: z.literal('refused'), reason: z.string() }),
-  /** With `successor`, the holder is impaired and that member is not: it should end its work, and then release. */
+  /** `successor` names a healthy member if the holder is impaired. The holder should then end its work and release. */
   z.object({ kind: z.literal('renewed'), successor: z.string().optional() }),
   z.object({ kind: z.literal('released') }),
-  /** The owner does not hold it. */
+  /** The owner does not hold the lease. */
   z.object({ kind: z.literal('lost'), reason: z.string() }),
 ]);
 export type LeaseResult = z.infer<typeof leaseResultSchema>;
@@ -107,7 +107,7 @@ export type LeaseResult = z.infer<typeof leaseResultSchema>;
 export const leaseAnswerSchema = z.object({
   /** Identifies the group of coordinators. It changes with a new founding, and with a recovery. */
   group: z.string(),
-  /** The coordinator that was asked does not lead. Asking the leader costs less. */
+  /** The request was forwarded to the leader. Sending it there directly costs less. */
   isForwarded: z.boolean(),
   /** One for each step, in their order. */
   results: z.array(leaseResultSchema),
@@ -122,7 +122,7 @@ export const leaseWaitSchema = z.object({
 export type LeaseWait = z.infer<typeof leaseWaitSchema>;
 
 export const leaseWaitAnswerSchema = z.object({
-  /** The tokens whose grants have ended. When the time is up: those that this coordinator does not know. */
+  /** The tokens whose grants have ended. After a timeout: the tokens that this coordinator does not know. */
   ended: z.array(token),
 });
 export type LeaseWaitAnswer = z.infer<typeof leaseWaitAnswerSchema>;
@@ -147,7 +147,7 @@ export const leaseViewSchema = z.object({
       freeInMs: z.int().min(0),
     })
     .nullable(),
-  /** The holder before; null if none is known. */
+  /** The previous holder; null if none is known. */
   last: z
     .object({
       nodeId: z.string(),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { clusterEventSchema } from './cluster-event.js';
 import { logRecordSchema } from './log-record.js';
 
-/** `POST /logs` at a producer: the bus has them. */
+/** The response of `POST /logs` at a producer, sent once the bus has the records. */
 export const logsAcceptedSchema = z.object({
   accepted: z.int().min(1),
   /** In the order of the request. */
@@ -19,7 +19,7 @@ export const missingPartsSchema = z.object({
   /** The databases that should hold these parts. */
   databases: z.array(z.string()),
   parts: z.array(z.int()),
-  /** The errors of the databases that this query asked in vain. */
+  /** The errors of the databases that failed to answer this query. */
   detail: z.string().optional(),
 });
 export type MissingParts = z.infer<typeof missingPartsSchema>;

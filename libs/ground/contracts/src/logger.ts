@@ -1,4 +1,4 @@
-/** What shells log through; pino satisfies it. Facts first, then the sentence. */
+/** The logger interface, which pino satisfies: structured fields first, then the message. */
 export interface Logger {
   debug(facts: object, message: string): void;
   info(facts: object, message: string): void;

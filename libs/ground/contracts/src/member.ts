@@ -30,7 +30,7 @@ export type MemberMark = z.infer<typeof memberMarkSchema>;
 
 /**
  * The mark `failing`: the member is alive and does not do its job. It has a field of its own, because released readers
- * refuse a record with an unknown word in `marks`.
+ * refuse a record with an unknown value in `marks`.
  */
 export const failingSchema = z.object({
   /**
@@ -40,9 +40,9 @@ export const failingSchema = z.object({
   cause: z.string().min(1).max(32),
   /** For people, with names and figures, as of the time of the mark: `it fails the check database: refused`. */
   detail: z.string().max(512),
-  /** It does none of its job, or hardly any. History counts it as down. */
+  /** The member does hardly any of its job, or none. History counts it as down. */
   isTotal: z.boolean(),
-  /** It gets no requests while another member can take them. */
+  /** The member gets no requests while another member can take them. */
   isOut: z.boolean(),
   sinceUnixMs: z.int().min(0),
 });
@@ -65,9 +65,11 @@ export const memberRecordSchema = z.object({
   marks: z.array(memberMarkSchema).max(MEMBER_MARKS.length).default([]),
   /** From version 3 of the agreed state on. */
   failing: failingSchema.optional(),
-  /** It is DOWN, and its service has as many HEALTHY members as before. From version 3 of the agreed state on. */
+  /**
+   * The member is DOWN, and its service has as many HEALTHY members as before. From version 3 of the agreed state on.
+   */
   isReplaced: z.boolean().optional(),
-  /** It has no agent, and coordinators check it. From version 3 of the agreed state on. */
+  /** The member has no agent, and coordinators check it. From version 3 of the agreed state on. */
   checked: checkedSchema.optional(),
   /** Wall time of the change to this status, by the coordinator that proposed it. Milliseconds since 1970. */
   changedAtUnixMs: z.int().min(0),
@@ -77,7 +79,7 @@ export const memberRecordSchema = z.object({
 });
 export type MemberRecord = z.infer<typeof memberRecordSchema>;
 
-/** Every record that the schema allows fits, each character escaped. */
+/** The size limit fits every valid record, even with each character escaped. */
 export const MEMBER_FORMAT: Format<MemberRecord> = {
   name: 'member record',
   version: 1,

@@ -1,7 +1,7 @@
 /**
  * The port through which everything talks to Kafka, or to the embedded bus on one machine.
  *
- * Types only; adapters live in `messaging`, and one contract suite holds them to what is said here.
+ * Types only; adapters live in `messaging`, and one contract suite tests them against this interface.
  */
 import type { TopicSpec } from './topics.js';
 
@@ -72,7 +72,7 @@ export interface SubscribeOptions {
   readonly onBatch: (batch: RecordBatch) => Promise<void>;
 }
 
-/** Thrown by a handler when the fault lies outside the records (database away): nothing is skipped, the bus waits. */
+/** Thrown by a handler when the fault lies outside the records (database down): nothing is skipped, the bus waits. */
 export class RetryLater extends Error {
   override readonly name = 'RetryLater';
 }
@@ -111,7 +111,7 @@ export interface BusStatus {
   readonly sinceUnixMs: number;
   /** Whether it was up at some time before this state began. A bus is `down` after its first failed attempt, too. */
   readonly wasUp?: boolean;
-  /** Absent when nothing is refused. A refusal ends when the same is tried again and works. */
+  /** Absent when nothing is refused. A refusal ends when a retry of the operation succeeds. */
   readonly refusals?: readonly BusRefusal[];
 }
 
@@ -125,9 +125,9 @@ export interface MessageBus {
   /** Partitions that a topic has now. Absent where topics always have as many as their specification says. */
   partitionCount?(topic: string): Promise<number>;
   /**
-   * Resolves when all in-sync replicas have every record. Rejects with a `BusError`; its `retriable` tells whether the
+   * Resolves when all in-sync replicas have every record. Rejects with a `BusError`; its `retriable` says whether the
    * same call may work later. Rejects at once with `BUS_BACKPRESSURE` when too much is waiting, and with `BUS_DOWN`
-   * when the bus is known to be away.
+   * when the bus is known to be down.
    */
   publish(topic: string, records: readonly OutgoingRecord[]): Promise<void>;
   subscribe(options: SubscribeOptions): Promise<Subscription>;

@@ -11,7 +11,7 @@ const URL_LENGTH_MAX = 512;
 const PLAIN_URL =
   /^https?:\/\/(?:(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)\.){3}(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)|(?:(?!0x|xn--)\d*[a-z][a-z0-9-]*\.)*(?!0x|xn--)\d*[a-z][a-z0-9-]*)(?::(?:[1-5]?\d{1,4}|6[0-4]\d{3}))?(?:\/[A-Za-z0-9._~/-]*)?$/;
 
-/** True for a URL that `urlSchema` obviously takes; about any other, ask the schema. */
+/** True for a URL that `urlSchema` certainly accepts. Any other URL must be checked by the schema. */
 export const isPlainUrl = (value: unknown): value is string =>
   isText(value, 0, URL_LENGTH_MAX) && PLAIN_URL.test(value);
 

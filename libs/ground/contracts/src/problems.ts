@@ -66,7 +66,7 @@ export const problemCauseSchema = z.object({
 });
 export type ProblemCause = z.infer<typeof problemCauseSchema>;
 
-/** A service or consumer group that suffers from the cause of a problem, and so has no problem of its own for that. */
+/** A service or consumer group that is affected by the cause of a problem, and so gets no separate problem. */
 export const affectedSchema = z.object({
   /** The key that its own problem would have: `service/web` or `group/mailer`. */
   key: z.string(),
@@ -91,7 +91,7 @@ export const timelineEntrySchema = z.object({
    * More may be added.
    */
   kind: z.string(),
-  /** Holds names, and no other text of members. */
+  /** Contains names, but no other text supplied by members. */
   text: z.string(),
 });
 export type TimelineEntry = z.infer<typeof timelineEntrySchema>;
@@ -103,10 +103,10 @@ export const problemSchema = z.object({
    * One problem is open for a key at most.
    */
   key: z.string(),
-  /** It may change while the problem is open, as may everything below but the opening. */
+  /** May change while the problem is open, like all fields below except the opening time. */
   kind: z.enum(PROBLEM_KINDS),
   severity: severitySchema,
-  /** What has happened: `billing-2 has crashed`. Holds names, and no other text of members. */
+  /** What has happened: `billing-2 has crashed`. Contains names, but no other text supplied by members. */
   title: z.string(),
   /** May quote members, such as the last error of a handler. */
   reason: z.string(),
@@ -119,7 +119,7 @@ export const problemSchema = z.object({
   /** The first ten members that it is about, the worst first. */
   nodeIds: z.array(z.string()),
   memberCount: z.int().min(0),
-  /** When the trouble began. With the key, it tells this problem from earlier and later ones. */
+  /** When the problem began. Together with the key, this identifies the problem. */
   openedAtUnixMs: z.int().min(0),
   /** When the trouble ended; the other fields then describe it at its worst. Absent while it lasts. */
   closedAtUnixMs: z.int().min(0).optional(),
@@ -131,7 +131,7 @@ export const problemSchema = z.object({
   cause: problemCauseSchema.optional(),
   /** The nearest first, 100 at most. Absent: none. */
   affected: z.array(affectedSchema).optional(),
-  /** Those that are DOWN among the members that it is about. Absent: none. */
+  /** How many of the problem's members are DOWN. Absent: none. */
   downCount: z.int().min(0).optional(),
   /** The highest share of failing requests among its services, in the last 10 s. 0..1. Absent: none is known to fail. */
   failedShare: z.number().min(0).max(1).optional(),

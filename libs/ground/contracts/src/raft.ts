@@ -11,7 +11,7 @@ export const raftUrlSchema = z.string().regex(RAFT_URL, 'must be raft://host:por
 /** Determines which commands and rules apply. The first release supports version 1 and reports no version. */
 export const stateVersionSchema = z.int().min(1);
 
-/** Made when the data folder is made: a wiped disk is another member. */
+/** Created with the data folder, so a coordinator with a wiped disk counts as a different member. */
 export const storeIdSchema = z.uuid();
 export const clusterIdSchema = z.uuid();
 
@@ -143,7 +143,7 @@ export const CONSISTENCIES = ['stale', 'leader', 'linearizable'] as const;
 export const consistencySchema = z.enum(CONSISTENCIES);
 export type Consistency = z.infer<typeof consistencySchema>;
 
-/** On every answer about the cluster: the log index, term and age that it stands for, and who gave it. */
+/** Headers of every answer about the cluster: the log index, term and age of its data, and who served it. */
 export const READ_HEADERS = {
   index: 'x-muster-index',
   term: 'x-muster-term',
@@ -160,7 +160,7 @@ export const raftTransferSchema = z.strictObject({ to: nodeIdSchema.optional() }
 export const raftTransferAnswerSchema = z.object({
   from: nodeIdSchema,
   leaderId: nodeIdSchema,
-  /** Time from the request at the old leader until the new leader is heard. Milliseconds. */
+  /** Time from the request at the old leader until the new leader is known. Milliseconds. */
   tookMs: z.number().min(0),
 });
 export type RaftTransferAnswer = z.infer<typeof raftTransferAnswerSchema>;
@@ -187,7 +187,9 @@ export const savedStateSchema = z.object({
   savedBy: nodeIdSchema,
   /** SHA-256 of the JSON of `state`. Hex. */
   digest: z.string().regex(/^[0-9a-f]{64}$/),
-  /** SHA-256 of the state with sorted keys; either digest vouches for it. Absent in snapshots of earlier releases. */
+  /**
+   * SHA-256 of the state with sorted keys; a match of either digest is enough. Absent in snapshots of earlier releases.
+   */
   sortedDigest: z
     .string()
     .regex(/^[0-9a-f]{64}$/)

@@ -14,7 +14,7 @@ export function isCheckUrl(text: string): boolean {
   return /^https?:$/.test(url.protocol) || (/^(tcp|grpcs?):$/.test(url.protocol) && url.port !== '');
 }
 
-/** Headers that would change how the request is framed, or that Muster's own services believe. */
+/** Headers that would change how the request is framed, or that Muster's own services trust. */
 const RESERVED_HEADER = /^(connection|content-length|transfer-encoding|upgrade|expect|te|x-muster-.*)$/i;
 const headersSchema = z
   .record(
@@ -66,13 +66,13 @@ export type Check = Omit<CheckRequest, 'name'> & { readonly name: string };
 export const registrationSchema = z.strictObject({
   nodeId: nodeIdSchema,
   service: serviceSchema,
-  /** Absent: it takes no requests. */
+  /** Absent if the member takes no requests. */
   address: addressSchema.optional(),
   zone: zoneSchema.default('default'),
   tags: tagsSchema.default({}),
-  /** None: its address is checked by TCP. */
+  /** Without any, the member's address is checked by TCP. */
   checks: z.array(checkSchema).max(CHECKS_MAX).default([]),
-  /** It is deregistered once it has been DOWN for so long. Milliseconds. */
+  /** The member is deregistered once it has been DOWN for this long. Milliseconds. */
   removeAfterMs: z.int().min(60_000).optional(),
   /** Set by gateways. */
   consul: consulServiceSchema.optional(),
@@ -107,7 +107,7 @@ export const REGISTRATION_BODIES = {
     check: name.optional(),
     status: z.enum(['passing', 'warning', 'failing']).default('passing'),
     note: z.string().max(256).default(''),
-    /** Set by the leader, when it tells the other coordinators. */
+    /** Set by the leader when it relays the report to the other coordinators. */
     isRelayed: z.boolean().optional(),
   }),
 } as const;
@@ -118,7 +118,7 @@ export type RegistrationAction = {
 
 export const registrationResultSchema = z.object({
   nodeId: nodeIdSchema,
-  /** False when it was like that already, and for a report. */
+  /** False if nothing had to change, and for a report. */
   changed: z.boolean(),
   /** Log index of the member's latest change. */
   index: z.int().min(0),

@@ -15,9 +15,9 @@ export const serviceStatusSchema = z.object({
   reason: serviceReasonSchema,
   /** Members that are meant to serve: not LEAVING, LEFT, cordoned, drained or replaced. */
   expectedCount: z.int().min(0),
-  /** Those of them that serve, even if badly. */
+  /** Expected members that serve, even if badly. */
   servingCount: z.int().min(0),
-  /** Those of them that impair the service. 0 for a service that is down because it was stopped or cordoned. */
+  /** Expected members that impair the service. 0 for a service that is down because it was stopped or cordoned. */
   faultyCount: z.int().min(0),
   /** The first ten faulty members, the worst first. */
   faultyNodeIds: z.array(z.string()),
@@ -42,7 +42,7 @@ export const serviceChangeSchema = z.object({
 export type ServiceChange = z.infer<typeof serviceChangeSchema>;
 
 /**
- * The services whose state a change of one member has changed: its own, and the one that it came from if it moved.
- * Absent if there is none, and before state version 3.
+ * The services whose state changed with a member: its own, and the one that it came from if it moved. Absent if there
+ * is none, and before state version 3.
  */
 export const serviceChangesSchema = z.array(serviceChangeSchema).max(2).optional();

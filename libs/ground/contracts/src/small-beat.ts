@@ -16,7 +16,7 @@ export const smallBeatSchema = z
   .strictObject({
     nodeId: nodeIdSchema,
     service: serviceSchema,
-    /** Absent: it takes no requests. */
+    /** Absent if the member takes no requests. */
     address: addressSchema.optional(),
     zone: zoneSchema.default('default'),
     tags: tagsSchema.default({}),

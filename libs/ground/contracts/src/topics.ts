@@ -1,7 +1,7 @@
 /**
- * The topics of the wire: how many partitions each has, how long it is kept, what may be in it.
+ * The topics: their partition counts, retention and content.
  *
- * Decides names and shapes only; creating them is the business of `messaging`.
+ * Defines only names and settings; `messaging` creates the topics.
  */
 
 export interface TopicSpec {

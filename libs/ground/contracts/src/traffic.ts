@@ -1,5 +1,5 @@
 /**
- * What a heartbeat says of a member's outgoing calls, its failing routes and its resource limits.
+ * What a heartbeat reports about a member's outgoing calls, its failing routes and its resource limits.
  *
  * The figures cover a sliding window, so the latest heartbeat is enough: a lost one, or a new leader, misses nothing.
  * Fields that every heartbeat repeats have short names.
@@ -49,13 +49,13 @@ export const callReportSchema = z.object({
   to: z.string().min(1).max(TARGET_LENGTH_MAX),
   /** Calls that ended in the window, failed ones included. For `tcp`: connections. */
   n: count,
-  /** Their mean duration. */
+  /** Mean duration of those calls. */
   ms: durationMs,
-  /** None of them ended in the last 4 s, so they say nothing about trouble that began since. Absent: false. */
+  /** No call ended in the last 4 s, so the figures cannot show a failure that began since. Absent: false. */
   old: z.boolean().optional(),
   /** The mean wait for a connection of the pool. Absent: under 1 ms. */
   poolMs: durationMs.optional(),
-  /** Calls that are under way for much longer than any recent one has needed, and for 5 s at least. Absent: none. */
+  /** Pending calls that have taken much longer than any recent one, and at least 5 s. Absent: none. */
   overdue: count.optional(),
   /** Calls, ended in the window or under way, that took five times the usual and 0.5 s at least. Absent: none. */
   slow: count.optional(),

@@ -42,14 +42,14 @@ export const evidenceSchema = z.object({
   /** Observed time since the last sign of life. Milliseconds. */
   silenceMs: z.number().min(0),
   phi: z.number().min(0).max(300),
-  /** Silence at which the member is suspected, and at which it is given up whatever probes say. Milliseconds. */
+  /** Silence after which the member is suspected, and after which it is DOWN regardless of probes. Milliseconds. */
   suspectAfterMs: z.number().min(0),
   givenUpAfterMs: z.number().min(0),
   /** Mean and deviation of the gaps between its beats. Milliseconds. */
   gapMeanMs: z.number().min(0),
   gapDeviationMs: z.number().min(0),
   mainLagMs: z.number().min(0),
-  /** It has no agent inside, so nobody sees its event loop, if it has one. Missing: no. */
+  /** The member has no embedded agent, so its event loop, if any, is not measured. Absent: false. */
   isLoopUnmeasured: z.boolean().optional(),
   /** The direct lane to this coordinator. */
   lane: z.enum(['open', 'closed', 'none']),
@@ -89,7 +89,7 @@ export const whySchema = z.object({
   httpUrl: urlSchema.nullable().optional(),
   /** Only for a checked member, which has no evidence from heartbeats. */
   checks: z.array(checkSeenSchema).optional(),
-  /** What is seen now; null for a member that this coordinator did not see. */
+  /** The current evidence; null for a member that this coordinator has not observed. */
   now: evidenceSchema.nullable(),
   /** Why a verdict is withheld despite the evidence (self-check, brake, damping, no leader); empty if none is. */
   withheld: z.string(),
@@ -121,9 +121,9 @@ export const whySchema = z.object({
     .object({
       older: processSchema,
       newer: processSchema,
-      /** When the older one was last heard. Milliseconds since 1970. */
+      /** When the older process was last seen. Milliseconds since 1970. */
       seenUnixMs: z.int().min(0),
-      /** Whether the older one still beats beside the newer one. */
+      /** Whether the older process still sends beats. */
       isLive: z.boolean(),
       /** For people: what is wrong, with both addresses, and what to do. */
       detail: z.string().max(512),

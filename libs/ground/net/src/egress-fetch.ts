@@ -20,7 +20,7 @@ export async function egressFetch(address: string, init: EgressInit): Promise<Re
   try {
     return await follow(new URL(address), init, REDIRECTS_MAX);
   } catch (error) {
-    // Its cause, because the advice of `exchange` is about certificates of the cluster.
+    // Pass on the underlying cause, because the advice that `exchange` adds is about the cluster's certificates.
     throw new TypeError('fetch failed', { cause: (error as Error).cause ?? error });
   }
 }

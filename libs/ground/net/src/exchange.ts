@@ -12,9 +12,12 @@ export type ExchangeOptions = ({ readonly timeoutMs: number } | { readonly signa
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly tls?: TlsConnectOptions | undefined;
-  /** Of the answer. Any program may be listening at an address. */
+  /** Size limit of the response, because any program may be listening at an address. */
   readonly bytesMax: number;
-  /** Reuses connections: these, or with true those of the process. A server may close one just then, so that is only for requests that can be repeated. */
+  /**
+   * Reuses connections from this pool or, with true, from the shared one. A server may close a connection just as it is
+   * reused, so set this only for requests that can be repeated.
+   */
   readonly keepAlive?: boolean | Connections;
   /** From `proxyOf`, for a request that leaves the cluster. Default: a direct connection, whatever the environment says. */
   readonly proxy?: EgressProxy | null;

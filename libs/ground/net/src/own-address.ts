@@ -1,4 +1,4 @@
-/** Under which address others reach this machine. */
+/** Finds the address at which others reach this machine. */
 import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';

@@ -1,7 +1,7 @@
 /** How Muster's own traffic appears to an agent that counts the calls of its process. */
 import { channel } from 'node:diagnostics_channel';
 
-/** Registered, because agent and client may come from different copies of the package. */
+/** A global symbol, because agent and client may come from different copies of the package. */
 const OWN = Symbol.for('muster.own');
 
 /** Keeps a request, socket or client from being counted as a call of the application. */

@@ -8,9 +8,9 @@ import { unescape } from 'node:querystring';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface EgressProxy {
-  /** The variable that names it. Messages give this instead of the address. */
+  /** The environment variable that names the proxy. Messages show this instead of the address. */
   readonly variable: string;
-  /** Without the log-in. */
+  /** Without user name and password. */
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
 }

@@ -36,7 +36,7 @@ export class FileLock {
     this.database?.exec('rollback');
   }
 
-  /** Also releases. */
+  /** Also releases the lock. */
   close(): void {
     this.database?.close();
     this.database = null;
