@@ -1,8 +1,8 @@
 /**
  * Generated from `beatSchema` by `npm run generate`: do not edit.
  *
- * Reads typical beats several times as fast as the schema, and without zod. Null leaves a value to the schema: it is
- * invalid, or unusual, such as a URL with a user name.
+ * Reads typical beats several times as fast as the schema, and without zod. Null means that the schema must decide:
+ * the value is invalid, or unusual, such as a URL with a user name.
  */
 /* oxlint-disable max-lines-per-function */
 import type { Beat } from './beat.js';
