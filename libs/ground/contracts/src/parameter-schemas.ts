@@ -20,8 +20,6 @@ export const PARAMETER_SCHEMAS = {
   whole: (minimum: number, maximum = Number.MAX_SAFE_INTEGER): object => ({ type: 'integer', minimum, maximum }),
   text: (maxLength: number): object => ({ type: 'string', minLength: 1, maxLength }),
   /** One or more of the values, separated by commas. */
-  enumList: (values: readonly string[]): object => several(values.join('|')),
-  /** @deprecated Use `enumList`. */
   words: (words: readonly string[]): object => several(words.join('|')),
   /** A form that the description of the parameter explains. */
   form: (format: 'moment' | 'go-duration' | 'cursor' | 'event-id'): object => ({

@@ -11,7 +11,7 @@ const OTHERS: readonly string[] = ['consistency'];
 
 /** The OpenAPI schema of a filter of members or events. */
 export const filterSchema = (name: string): object =>
-  name === 'status' ? PARAMETER_SCHEMAS.enumList(MEMBER_STATUSES) : { type: 'string' };
+  name === 'status' ? PARAMETER_SCHEMAS.words(MEMBER_STATUSES) : { type: 'string' };
 
 /** For OpenAPI documents. */
 export const MEMBER_FILTERS = FILTERS.map((name) =>

@@ -21,7 +21,7 @@ export const STATUS_PARAMETERS = [
   optionalParameter(
     'fields',
     'Only `nodeId` and these fields of each member; separate several with commas.',
-    PARAMETER_SCHEMAS.enumList(Object.keys(memberStatusViewSchema.shape)),
+    PARAMETER_SCHEMAS.words(Object.keys(memberStatusViewSchema.shape)),
   ),
   optionalParameter('limit', 'At most so many members, in the order of their names; 0 for none.', {
     type: 'integer',
