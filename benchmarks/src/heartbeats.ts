@@ -119,7 +119,7 @@ class State {
             by: effect.by,
             result: null,
             mainLagMs: 0,
-            askedAtMs: effect.askedAtMs,
+            requestedAtMs: effect.requestedAtMs,
             lateMs: 0,
           }),
         );

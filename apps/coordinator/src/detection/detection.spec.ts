@@ -219,7 +219,7 @@ test('an alarm that was moved after it rang and before its turn is not given', a
 
 test('a probe of our own is made here, and answered with how late our own loop was meanwhile', async () => {
   const it = started();
-  it.when('beats', { kind: 'probe', target, by: 'self', timeLimitMs: 500, askedAtMs: 77 });
+  it.when('beats', { kind: 'probe', target, by: 'self', timeLimitMs: 500, requestedAtMs: 77 });
   it.hear();
   expect(it.polled).toEqual([{ nodeId: 'n', timeLimitMs: 500 }]);
   it.timers.pause(2000);
@@ -233,14 +233,14 @@ test('a probe of our own is made here, and answered with how late our own loop w
     by: 'self',
     result: 'accepted',
     mainLagMs: 0,
-    askedAtMs: 77,
+    requestedAtMs: 77,
     lateMs: 1750,
   });
 });
 
 test('another member is asked over its lane; one that has no opinion is answered for', async () => {
   const it = started();
-  it.when('beats', { kind: 'probe', target, by: 'm', timeLimitMs: 500, askedAtMs: 77 });
+  it.when('beats', { kind: 'probe', target, by: 'm', timeLimitMs: 500, requestedAtMs: 77 });
   it.hear();
   expect(it.asked).toEqual([{ by: 'm', nodeId: 'n' }]);
   it.probes.helper.resolve({ result: 'refused', mainLagMs: 3, lateMs: 4 });
@@ -252,15 +252,15 @@ test('another member is asked over its lane; one that has no opinion is answered
     by: 'm',
     result: 'refused',
     mainLagMs: 3,
-    askedAtMs: 77,
+    requestedAtMs: 77,
     lateMs: 4,
   });
   it.probes.helper = Promise.withResolvers();
-  it.when('beats', { kind: 'probe', target, by: 'm', timeLimitMs: 500, askedAtMs: 78 });
+  it.when('beats', { kind: 'probe', target, by: 'm', timeLimitMs: 500, requestedAtMs: 78 });
   it.hear();
   it.probes.helper.resolve(null);
   await turns();
-  expect(it.inputs.at(-1)).toMatchObject({ kind: 'probed', by: 'm', result: null, askedAtMs: 78 });
+  expect(it.inputs.at(-1)).toMatchObject({ kind: 'probed', by: 'm', result: null, requestedAtMs: 78 });
 });
 
 test('commands that were decided together are one entry, a single one is itself', () => {
@@ -340,7 +340,7 @@ test('after its end it tells the observer nothing, and wakes for nothing', async
   it.when(
     'beats',
     { kind: 'arm', atMs: it.timers.nowMs() + 10 },
-    { kind: 'probe', target, by: 'self', timeLimitMs: 500, askedAtMs: 1 },
+    { kind: 'probe', target, by: 'self', timeLimitMs: 500, requestedAtMs: 1 },
   );
   it.hear();
   it.kinds();

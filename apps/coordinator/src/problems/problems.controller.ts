@@ -1,6 +1,6 @@
 /** Operator routes that mute a problem or send a test notification. Any coordinator accepts them. */
 import { TIMERS, type Timers } from '@muster/base';
-import { ApiMute, ApiTrial, type ClusterRequest, Incoming, muteAsked, actionReason } from '@muster/cluster-api';
+import { ApiMute, ApiTrial, type ClusterRequest, Incoming, parseMuteRequest, actionReason } from '@muster/cluster-api';
 import type { MuteResult, TrialResult } from '@muster/contracts';
 import { type ProblemEdit, MUTES_MAX, openKeys } from '@muster/problems';
 import { Access, Allow, AppError, SMALL_BODY_BYTES, speaksFor } from '@muster/service-host';
@@ -25,7 +25,7 @@ export class ProblemsController {
   @ApiMute()
   mute(@Incoming() request: ClusterRequest): Promise<MuteResult> {
     const { headers, body } = request;
-    const { key, forMs, ...given } = muteAsked(body);
+    const { key, forMs, ...given } = parseMuteRequest(body);
     const token = this.access.grant(headers.authorization) ?? undefined;
     const reason = actionReason('mute', given, { person: speaksFor(headers), token });
     return this.atLeader.perform(request, () => this.setMute(key, forMs, reason));

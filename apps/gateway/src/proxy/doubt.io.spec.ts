@@ -231,12 +231,12 @@ describe('under a brake', () => {
       expect(await proxy.ask('/api/logs')).toMatchObject({ status: 200, headers: { 'x-muster-tier': 'braked' } });
     const tries = () => proxy.metric('gateway_retries_total{service="consumer",reason="not-sent"}');
     // Each failure lowers its weight, so the time until the third is random.
-    const askedAtMs = await until('it has failed 3 times in a row', async () => {
+    const requestedAtMs = await until('it has failed 3 times in a row', async () => {
       const nowMs = performance.now();
       await ask();
       return (await tries()) === 3 && nowMs;
     });
-    await whileEjected(askedAtMs, ask, async () => expect(await tries()).toBe(3));
+    await whileEjected(requestedAtMs, ask, async () => expect(await tries()).toBe(3));
   });
 
   test('a frozen one among them is asked no longer than the time limit of doubt when the request may be repeated', async () => {

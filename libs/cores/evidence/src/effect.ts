@@ -49,7 +49,7 @@ export type Effect =
       readonly target: ProbeTarget;
       readonly by: string;
       readonly timeLimitMs: number;
-      readonly askedAtMs: number;
+      readonly requestedAtMs: number;
     }
   /** Append to the log, as one entry, what `stillHolds(ticket)` returns at that time. The result comes back as `settled`. */
   | { readonly kind: 'propose'; readonly ticket: number; readonly commands: readonly SingleCommand[] }

@@ -209,13 +209,13 @@ export class Facts {
     const isOwn = by === this.options.nodeId;
     if (isOwn && result !== null && result !== 'silent') this.lastReceivedAtMs = nowMs;
     // A prober that stood still, or received nothing, sees silence everywhere. Other results are true all the same.
-    const isDeaf = isOwn && this.lastReceivedAtMs < input.askedAtMs - DEAF_MS;
-    const wasAway = input.lateMs > PROBER_LATE_MS_MAX || isDeaf || (isOwn && input.askedAtMs < this.resumedAtMs);
+    const isDeaf = isOwn && this.lastReceivedAtMs < input.requestedAtMs - DEAF_MS;
+    const wasAway = input.lateMs > PROBER_LATE_MS_MAX || isDeaf || (isOwn && input.requestedAtMs < this.resumedAtMs);
     const isDoubtful = wasAway && (result === 'silent' || result === 'accepted');
     const opinion = isDoubtful && !(isOwn && this.isSeconded(input, nowMs)) ? null : result;
     if (investigation !== undefined && isOwn) this.planNextProbe(investigation, opinion, nowMs);
     // If we were stalled meanwhile, the answer may be waiting unread.
-    if (!isOwn && result === null && input.askedAtMs >= this.resumedAtMs) investigation?.unanswered(by, nowMs);
+    if (!isOwn && result === null && input.requestedAtMs >= this.resumedAtMs) investigation?.unanswered(by, nowMs);
     if (node?.incarnation !== input.incarnation || opinion === null) return false;
     if (opinion === 'answered' || (opinion === 'silent' && (isOwn || this.isTrusted(by))))
       this.nodes.probeReturned(
@@ -224,7 +224,7 @@ export class Facts {
         nowMs,
       );
     if (opinion === 'answered') {
-      this.nodes.probeAnswered(nodeId, input.askedAtMs, mainLagMs);
+      this.nodes.probeAnswered(nodeId, input.requestedAtMs, mainLagMs);
       investigation?.signOfLife();
     }
     investigation?.addReport({ by, result: opinion, atMs: nowMs, mainLagMs });

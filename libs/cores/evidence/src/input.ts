@@ -42,7 +42,7 @@ export type ObserverInput =
       /** For how long the main loop of the target has not moved. Milliseconds; 0 unless `answered`. */
       readonly mainLagMs: number;
       /** As in the effect. */
-      readonly askedAtMs: number;
+      readonly requestedAtMs: number;
       /** How late the event loop of the prober was meanwhile. Milliseconds. */
       readonly lateMs: number;
     }

@@ -35,7 +35,7 @@ export class Investigation {
   /** Rounds begun. Count. */
   rounds = 0;
   /** When the last round began, and who was asked to probe. */
-  askedAtMs = -Infinity;
+  requestedAtMs = -Infinity;
   queried: readonly string[] = [];
   /** Who got an answer last: this witness is asked again in every round. */
   reachedBy: string | null = null;

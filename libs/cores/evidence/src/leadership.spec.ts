@@ -142,9 +142,9 @@ test('a thousand members that are only known from the log, none of which beats, 
       step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'local', partition: null }, ms);
       for (const partition of [0, 1]) step({ kind: 'beats', beats: [{ beat, count: 1 }], lane: 'bus', partition }, ms);
     }
-    const timedOut = queried.filter(({ askedAtMs }) => ms - askedAtMs >= rules.probeTimeLimitMs);
-    queried = queried.filter(({ askedAtMs }) => ms - askedAtMs < rules.probeTimeLimitMs);
-    for (const { target, by, askedAtMs } of timedOut)
+    const timedOut = queried.filter(({ requestedAtMs }) => ms - requestedAtMs >= rules.probeTimeLimitMs);
+    queried = queried.filter(({ requestedAtMs }) => ms - requestedAtMs < rules.probeTimeLimitMs);
+    for (const { target, by, requestedAtMs } of timedOut)
       step(
         {
           kind: 'probed',
@@ -153,7 +153,7 @@ test('a thousand members that are only known from the log, none of which beats, 
           by,
           result: 'silent',
           mainLagMs: 0,
-          askedAtMs,
+          requestedAtMs,
           lateMs: 0,
         },
         ms,
@@ -341,7 +341,7 @@ test('a peer that restarts with us, and takes connections before it answers them
           by: effect.by,
           result: 'accepted',
           mainLagMs: 0,
-          askedAtMs: effect.askedAtMs,
+          requestedAtMs: effect.requestedAtMs,
           lateMs: 0,
         });
       }

@@ -157,24 +157,24 @@ export class NodeTable {
     health.read(readings, this.rhythm(node, nowMs), nowMs);
   }
 
-  /** A probe sent at `askedAtMs` was answered by this process. Its silence ends, although heartbeats may be missing. */
-  probeAnswered(nodeId: string, askedAtMs: number, mainLagMs: number): void {
+  /** A probe sent at `requestedAtMs` was answered by this process. Its silence ends, although heartbeats may be missing. */
+  probeAnswered(nodeId: string, requestedAtMs: number, mainLagMs: number): void {
     const node = this.nodes.get(nodeId);
     if (node === undefined) return;
     node.isProbeable = true;
-    node.aliveAtMs = Math.max(node.aliveAtMs, askedAtMs);
+    node.aliveAtMs = Math.max(node.aliveAtMs, requestedAtMs);
     node.excuses = 0;
-    if (askedAtMs >= (node.hungUpAtMs ?? Infinity)) node.hungUpAtMs = null;
-    if (askedAtMs >= node.mainLagAtMs) {
+    if (requestedAtMs >= (node.hungUpAtMs ?? Infinity)) node.hungUpAtMs = null;
+    if (requestedAtMs >= node.mainLagAtMs) {
       node.mainLagMs = mainLagMs;
-      node.mainLagAtMs = askedAtMs;
+      node.mainLagAtMs = requestedAtMs;
     }
-    const wasLate = this.detectors.isLate(nodeId, askedAtMs);
-    const before = this.detectors.stage(nodeId, askedAtMs);
-    this.detectors.answered(nodeId, askedAtMs);
+    const wasLate = this.detectors.isLate(nodeId, requestedAtMs);
+    const before = this.detectors.stage(nodeId, requestedAtMs);
+    this.detectors.answered(nodeId, requestedAtMs);
     if (!wasLate) return;
     const wasSilent = before === 'overdue' || before === 'silent';
-    node.answeringSinceMs = wasSilent ? askedAtMs : Math.min(node.answeringSinceMs, askedAtMs);
+    node.answeringSinceMs = wasSilent ? requestedAtMs : Math.min(node.answeringSinceMs, requestedAtMs);
   }
 
   /** A new status was agreed on. It changes nothing if it is about an older process of the node. */

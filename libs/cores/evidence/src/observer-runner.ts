@@ -73,11 +73,11 @@ export class ObserverRunner {
   }
 
   private probe(task: ProbeTask): void {
-    const { target, by, askedAtMs } = task;
+    const { target, by, requestedAtMs } = task;
     const { nodeId, incarnation } = target;
     this.host.probe(task, (found) => {
       const { result, mainLagMs, lateMs } = found ?? NO_RESULT;
-      this.give({ kind: 'probed', nodeId, incarnation, by, result, mainLagMs, askedAtMs, lateMs });
+      this.give({ kind: 'probed', nodeId, incarnation, by, result, mainLagMs, requestedAtMs, lateMs });
     });
   }
 

@@ -128,9 +128,12 @@ export class ProbePlan {
   }
 
   /** Until when answers of the last round may still come; -Infinity if all are there. */
-  awaitedUntilMs(nodeId: string, { queried, askedAtMs }: Pick<KnownInvestigation, 'queried' | 'askedAtMs'>): number {
+  awaitedUntilMs(
+    nodeId: string,
+    { queried, requestedAtMs }: Pick<KnownInvestigation, 'queried' | 'requestedAtMs'>,
+  ): number {
     return queried.some((by) => this.ledger.isUnderway(nodeId, by))
-      ? askedAtMs + this.timeLimitMs + ANSWERS_LATE_MS
+      ? requestedAtMs + this.timeLimitMs + ANSWERS_LATE_MS
       : -Infinity;
   }
 
@@ -170,7 +173,7 @@ export class ProbePlan {
       this.witnesses.has(reachedBy) &&
       witnessProfile(reachedBy) !== null;
     investigation.queried = [this.ownId, ...(isMissed ? [reachedBy, ...chosen.slice(0, count - 1)] : chosen)];
-    investigation.askedAtMs = nowMs;
+    investigation.requestedAtMs = nowMs;
     for (const by of investigation.queried) this.ask(node, by, nowMs, effects);
     investigation.rounds += 1;
     investigation.probeAtMs = Infinity;
@@ -192,7 +195,7 @@ export class ProbePlan {
       target: { nodeId, incarnation, probeUrl: profile.probeUrl, httpUrl: profile.httpUrl },
       by,
       timeLimitMs: this.timeLimitMs,
-      askedAtMs: nowMs,
+      requestedAtMs: nowMs,
     });
   }
 }

@@ -271,7 +271,7 @@ export class World {
     }
   }
 
-  private probe({ target, by, timeLimitMs, askedAtMs }: Extract<Effect, { kind: 'probe' }>): void {
+  private probe({ target, by, timeLimitMs, requestedAtMs }: Extract<Effect, { kind: 'probe' }>): void {
     const asker = by === SELF ? 'well' : this.deaf.has(by) ? 'gone' : this.node(by).mode;
     const { result, tookMs } = this.hides(target.nodeId, by)
       ? { result: 'silent' as const, tookMs: timeLimitMs }
@@ -287,7 +287,7 @@ export class World {
         by,
         result: known,
         mainLagMs,
-        askedAtMs,
+        requestedAtMs,
         lateMs: 0,
       });
     });

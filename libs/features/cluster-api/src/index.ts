@@ -3,7 +3,7 @@ export { clusterEvent } from './events/cluster-events.js';
 export {
   holderOf,
   isCarriedOut,
-  muteAsked,
+  parseMuteRequest,
   PAST_TENSE,
   actionReason,
   stillBeats,

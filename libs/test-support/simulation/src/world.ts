@@ -114,7 +114,7 @@ export class World {
       findTarget: (nodeId) => this.byId.get(nodeId),
       onStarted: (incarnation, atMs) => this.truth.started(COORDINATOR, incarnation, atMs),
       onArrival: (beats, partition) => this.arrived(beats, partition),
-      onAnswer: (nodeId, askedAtMs) => this.truth.answered(nodeId, askedAtMs),
+      onAnswer: (nodeId, requestedAtMs) => this.truth.answered(nodeId, requestedAtMs),
       onApplied: (entry, outcome, changes) => this.applied(entry, outcome, changes),
     });
     this.invariants = new Invariants({

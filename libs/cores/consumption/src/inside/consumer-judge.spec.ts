@@ -152,7 +152,7 @@ test('a restart cures a hang, also beside a record that fails, but not while the
   const { judge, work, after } = consumer();
   judge.partition('orders', 4).started(0, 1);
   expect(after(7, () => work.failed('no such customer'))).toMatchObject({ cause: 'hanging' });
-  expect([judge.needsRestart, judge.wantsBrokersAsked]).toEqual([true, true]);
+  expect([judge.needsRestart, judge.needsBrokerCheck]).toEqual([true, true]);
   judge.brokers('away');
   expect([after(1).state, judge.needsRestart]).toEqual(['stuck', false]);
 });
@@ -171,9 +171,9 @@ test('a crash names the record that caused it, and needs a restart', () => {
 
 test('fetches that end are the fault of the consumer only while brokers answer', () => {
   const { judge, after } = consumer();
-  expect([after(60, () => judge.fetched()).state, judge.wantsBrokersAsked]).toEqual(['idle', false]);
+  expect([after(60, () => judge.fetched()).state, judge.needsBrokerCheck]).toEqual(['idle', false]);
   expect(after(60, () => judge.brokers('rebalancing')).state).toBe('idle');
-  expect(after(600, () => judge.wantsBrokersAsked && judge.brokers('away')).state).toBe('waiting');
+  expect(after(600, () => judge.needsBrokerCheck && judge.brokers('away')).state).toBe('waiting');
   expect(after(50).state).toBe('waiting');
   expect(after(15)).toMatchObject({ cause: 'not-fetching' });
 });

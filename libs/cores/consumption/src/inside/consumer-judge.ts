@@ -123,7 +123,7 @@ export class ConsumerJudge {
   }
 
   /** True while the consumer makes no progress. Whether the brokers answer then decides who is at fault. */
-  get wantsBrokersAsked(): boolean {
+  get needsBrokerCheck(): boolean {
     if (this.isJoining) return false;
     if (this.verdict.state === 'stuck') return this.verdict.cause === 'hanging';
     if (this.silentMs >= FETCH_MS_MIN / 2) return true;

@@ -75,7 +75,7 @@ export function actionReason(
 }
 
 /** Throws an `AppError` for an invalid body. */
-export function muteAsked(body: unknown): Required<MuteRequest> {
+export function parseMuteRequest(body: unknown): Required<MuteRequest> {
   const parsed = muteRequestSchema.safeParse(body);
   const invalid = (message: string): AppError => new AppError('ORDER_INVALID', message, { statusCode: 400 });
   if (!parsed.success)

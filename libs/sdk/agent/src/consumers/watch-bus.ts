@@ -30,7 +30,7 @@ export async function watchedSubscribe(
     watch.memberId = subscription.memberId?.() ?? null;
     judge.assigned(held);
     judge.paused(isPaused ? held : []);
-    if (judge.wantsBrokersAsked && bus.status().state === 'down') judge.brokers('away');
+    if (judge.needsBrokerCheck && bus.status().state === 'down') judge.brokers('away');
   };
   watch.begin(options.group);
   return {

@@ -36,7 +36,7 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
   watch.beforeLook = () => {
     judge.assigned(heldBy(consumer));
     judge.paused(placesIn(consumer.paused()));
-    if (judge.wantsBrokersAsked) brokers.ask();
+    if (judge.needsBrokerCheck) brokers.ask();
   };
   const { run, disconnect } = consumer;
   consumer.run = async (config = {}) => {

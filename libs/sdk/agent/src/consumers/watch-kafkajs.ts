@@ -73,7 +73,7 @@ class KafkaJsWatch implements ConsumerWatch {
     this.followBatches();
     watch.beforeLook = () => {
       watch.judge.paused(placesIn(consumer.paused()));
-      if (watch.judge.wantsBrokersAsked) this.brokers.ask();
+      if (watch.judge.needsBrokerCheck) this.brokers.ask();
     };
   }
 

@@ -47,7 +47,7 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
     const held = placesIn(consumer.assignments ?? []);
     judge.assigned(held);
     judge.paused([...readings].filter((reading) => reading.restsOnPurpose()).length === readings.size ? held : []);
-    if (judge.wantsBrokersAsked && heartbeats.areFailing()) judge.brokers('away');
+    if (judge.needsBrokerCheck && heartbeats.areFailing()) judge.brokers('away');
   };
   const { consume } = consumer;
   consumer.consume = (options, callback) =>

@@ -124,7 +124,7 @@ class ConsumerWorld {
 
   private pollInside(): void {
     const { judge } = this.consumer;
-    if (this.nowMs % 2000 === 0 && judge.wantsBrokersAsked) judge.brokers(this.isAway ? 'away' : 'answering');
+    if (this.nowMs % 2000 === 0 && judge.needsBrokerCheck) judge.brokers(this.isAway ? 'away' : 'answering');
     const verdict = judge.poll(this.nowMs + this.jumpedMs);
     this.says = verdict.state;
     if (verdict.state === 'stuck') this.alarms.inside ??= { atMs: this.nowMs, cause: verdict.cause };

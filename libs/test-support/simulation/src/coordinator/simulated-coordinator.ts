@@ -39,7 +39,7 @@ export interface SimulatedCoordinatorOptions {
   readonly onApplied: (entry: Entry, outcome: Outcome, changes: readonly Change[]) => void;
   /** Heartbeats have reached the coordinator's host, even if its process is not running. */
   readonly onArrival: (beats: readonly SimulatedBeat[], partition: number | null) => void;
-  readonly onAnswer: (nodeId: string, askedAtMs: number) => void;
+  readonly onAnswer: (nodeId: string, requestedAtMs: number) => void;
 }
 
 /** Allowance for the round trip to a helper, on top of the probe's time limit. */
@@ -223,7 +223,7 @@ export class SimulatedCoordinator implements LaneServer {
       arm: (atMs) => this.alarm.arm(atMs),
       probe: (task, done) => {
         const answer = (found: ProbeAnswer | null): void => {
-          if (found?.result === 'answered') this.options.onAnswer(task.target.nodeId, task.askedAtMs);
+          if (found?.result === 'answered') this.options.onAnswer(task.target.nodeId, task.requestedAtMs);
           done(found);
         };
         if (task.by === this.options.nodeId) this.probe(task, answer);

@@ -13,10 +13,10 @@ export class SimulatedPeerClient implements PeerClient {
 
   async ask(): ReturnType<PeerClient['ask']> {
     const { world } = this.site;
-    const askedAtMs = world.clock.nowMs();
+    const requestedAtMs = world.clock.nowMs();
     const answers = await Promise.all(world.discover(this.site).map((url) => this.introduction(url)));
     const byStore = new Map(answers.filter((answer) => answer !== null).map((answer) => [answer.storeId, answer]));
-    return { introductions: [...byStore.values()], problems: new Map(), tookMs: world.clock.nowMs() - askedAtMs };
+    return { introductions: [...byStore.values()], problems: new Map(), tookMs: world.clock.nowMs() - requestedAtMs };
   }
 
   async of(url: string): Promise<RaftIntroduction> {
