@@ -151,7 +151,7 @@ export class Sender {
       const [startedMs, caller] = [performance.now(), affinity?.key];
       const onHead = (status: number): boolean => {
         const nowMs = performance.now();
-        router.heard({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status, caller });
+        router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status, caller });
         return status < 400 || !tries.mayRepeat(status, bodyUse.isUsed, this.moment());
       };
       router.started(nodeId, startedMs);

@@ -50,7 +50,7 @@ export function handleAlive(state: State, broadcast: Alive, nowMs: number): void
   spread(state, broadcast, nowMs);
   if (before === 'dead' || before === 'left') {
     member.isLeaving = false;
-    member.heardMs = nowMs;
+    member.lastSeenMs = nowMs;
     state.report({ kind: 'member', name: member.name, is: 'joined' });
     return;
   }
@@ -81,7 +81,7 @@ export function enter(state: State, broadcast: Omit<Alive, 'kind'>, nowMs: numbe
     incarnation,
     condition: 'alive',
     sinceMs: nowMs,
-    heardMs: nowMs,
+    lastSeenMs: nowMs,
     suspicion: null,
     successor: null,
     isLeaving: early?.kind === 'leaves',
@@ -159,7 +159,7 @@ function setEnd(state: State, member: Member, suspicion: Suspicion, nowMs: numbe
   const shorter = confirmations === 0 ? 1 : Math.log(suspicion.by.size) / Math.log(confirmations + 1);
   const byOthersMs = suspicion.sinceMs + Math.max(minMs, maxMs - (maxMs - minMs) * shorter);
   const objectedMs = suspicion.sinceMs + objectionMs(settings, clusterSize);
-  const silentMs = settings.silenceMs === null ? byOthersMs : member.heardMs + settings.silenceMs;
+  const silentMs = settings.silenceMs === null ? byOthersMs : member.lastSeenMs + settings.silenceMs;
   const endMs = Math.max(objectedMs, isRefused ? 0 : silentMs);
   // A deadline only moves earlier, so one that a refusal shortened stays short.
   const atMs = Math.max(nowMs, suspicion.end.atMs > suspicion.sinceMs ? Math.min(endMs, suspicion.end.atMs) : endMs);
@@ -180,7 +180,7 @@ export const isDeaf = ({ settings, members, lastReceivedAtMs }: State, nowMs: nu
 export function convict(state: State, name: string, nowMs: number): void {
   const member = state.members.get(name);
   if (member?.condition !== 'suspect' || member.suspicion === null) return;
-  if (member.heardMs > member.suspicion.sinceMs) {
+  if (member.lastSeenMs > member.suspicion.sinceMs) {
     // The member has answered us since, so wait for its refutation.
     suspectAnew(state, member, state.name, nowMs);
     return;

@@ -33,7 +33,7 @@ export interface MemberView {
   readonly incarnation: number;
   /** Since when it is in this condition, and when it last answered us. */
   readonly sinceMs: number;
-  readonly heardMs: number;
+  readonly lastSeenMs: number;
   /** Round-trip time from us, estimated by network coordinates; null until we have its coordinate. */
   readonly rttMs: number | null;
 }
@@ -80,7 +80,7 @@ export class Gossip {
     const { state, startedMs: sinceMs } = this;
     const { node: name, address, meta, incarnation } = aliveSelf(state);
     const condition = state.is === 'here' ? 'alive' : state.is === 'leaving' ? 'leaving' : 'left';
-    const self = { name, address, meta, incarnation, condition, sinceMs, heardMs: nowMs, rttMs: 0 } as const;
+    const self = { name, address, meta, incarnation, condition, sinceMs, lastSeenMs: nowMs, rttMs: 0 } as const;
     return [self, ...state.members.all().map((member) => viewOf(state, member))];
   }
 
@@ -177,10 +177,10 @@ export class Gossip {
 }
 
 const viewOf = ({ coordinate }: State, member: Member): MemberView => {
-  const { name, address, meta, incarnation, sinceMs, heardMs } = member;
+  const { name, address, meta, incarnation, sinceMs, lastSeenMs } = member;
   const condition = member.isLeaving && isLive(member) ? 'leaving' : member.condition;
   const rttMs = member.path === null ? null : estimateRttMs(coordinate, member.path.coordinate);
-  return { name, address, meta, incarnation, condition, sinceMs, heardMs, rttMs };
+  return { name, address, meta, incarnation, condition, sinceMs, lastSeenMs, rttMs };
 };
 
 function receive(state: State, message: Message, from: Address, nowMs: number): void {

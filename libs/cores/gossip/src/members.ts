@@ -24,7 +24,7 @@ export interface Member {
   /** Since when it is in this condition. */
   sinceMs: number;
   /** When it last answered us, or was first discovered. */
-  heardMs: number;
+  lastSeenMs: number;
   suspicion: Suspicion | null;
   /** A later process of its name at another address, which takes over when this one is gone. */
   successor: Alive | null;

@@ -138,8 +138,8 @@ test('in rounds, everybody is probed once within the time that was set', () => {
 test('a limit on silence holds whoever confirms it', () => {
   const member = new LoneMember(['b', 'c'], { probeRoundMs: 2000, silenceMs: 5000 });
   member.run(3000, answering(member));
-  const heardMs = member.core.member('b')?.heardMs ?? 0;
-  member.run(heardMs + 4900 - member.nowMs, answering(member, 'b'));
+  const lastSeenMs = member.core.member('b')?.lastSeenMs ?? 0;
+  member.run(lastSeenMs + 4900 - member.nowMs, answering(member, 'b'));
   expect(member.is('b')).toBe('suspect');
   member.run(200, answering(member, 'b'));
   expect(member.is('b')).toBe('dead');

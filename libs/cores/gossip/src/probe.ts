@@ -78,7 +78,7 @@ function answered(state: State, seq: number, nowMs: number): void {
   state.probes.delete(seq);
   probe.end.task = null;
   probe.late.task = null;
-  probe.member.heardMs = nowMs;
+  probe.member.lastSeenMs = nowMs;
   state.doubt(-1);
 }
 

@@ -99,8 +99,8 @@ describe('waiters', () => {
 
 test('a caller from another group pauses grants only while this group is young', () => {
   const [young, old] = [new Ledger(), new Ledger()];
-  young.lessor.heardOfAnotherGroup(29_999);
-  old.lessor.heardOfAnotherGroup(30_000);
+  young.lessor.noteAnotherGroup(29_999);
+  old.lessor.noteAnotherGroup(30_000);
   expect(young.apply([acquire('a')], young.lessor.due(29_999))).toMatchObject([
     { kind: 'later', reason: expect.stringContaining('founded anew') },
   ]);

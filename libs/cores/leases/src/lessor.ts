@@ -83,7 +83,7 @@ export class Lessor {
   }
 
   /** A caller names an earlier Raft group. Its leases have expired once this group is `pauseMs` old. */
-  heardOfAnotherGroup(nowMs: number): void {
+  noteAnotherGroup(nowMs: number): void {
     if (this.table().pause === null && nowMs - this.foundedMs < this.rules.pauseMs) this.isPauseWanted = true;
   }
 

@@ -2,7 +2,7 @@
 
 export interface ContactTimeouts {
   /** A running member answers within this time. */
-  readonly heardMs: number;
+  readonly responseMs: number;
   /** After this much silence, another node may claim the member's name. */
   readonly touchMs: number;
 }
@@ -20,7 +20,7 @@ export function contactTimeouts({
   readonly electionTimeoutMs: number;
 }): ContactTimeouts {
   return {
-    heardMs: Math.max(RESPONSE_MS_MIN, HEARTBEATS * heartbeatMs),
+    responseMs: Math.max(RESPONSE_MS_MIN, HEARTBEATS * heartbeatMs),
     touchMs: Math.max(TOUCH_MS_MIN, HEARTBEATS * heartbeatMs, electionTimeoutMs),
   };
 }

@@ -16,7 +16,7 @@ test('contact is as old as the question, not as its answer, and one answer of th
   const contacts = new PeerContacts();
   contacts.sending([heartbeat(1)], 100);
   expect(contacts.majorityAtMs(config, 'a', 130)).toBeNull();
-  contacts.heard(reply('b', 1), 2, 140);
+  contacts.received(reply('b', 1), 2, 140);
   expect(contacts.majorityAtMs(config, 'a', 150)).toBe(100);
   expect(contacts.of('b')).toEqual({ lastSeenMs: 140, answeredAtMs: 100, rttMs: 40 });
 });
@@ -25,21 +25,21 @@ test('an answer to an older question takes nothing back, and the round trip is s
   const contacts = new PeerContacts();
   contacts.sending([heartbeat(1)], 100);
   contacts.sending([heartbeat(2)], 200);
-  contacts.heard(reply('b', 2), 2, 210);
-  contacts.heard(reply('b', 1), 2, 260);
+  contacts.received(reply('b', 2), 2, 210);
+  contacts.received(reply('b', 1), 2, 260);
   expect(contacts.of('b')).toEqual({ lastSeenMs: 260, answeredAtMs: 200, rttMs: 10 + 150 / 8 });
 });
 
 test('what was answered in an earlier term does not count, nor does a majority of one half of a joint configuration', () => {
   const contacts = new PeerContacts();
   contacts.sending([heartbeat(1)], 100);
-  contacts.heard(reply('b', 1), 2, 110);
+  contacts.received(reply('b', 1), 2, 110);
   expect(
     contacts.majorityAtMs({ voters: ['a', 'b', 'd'], outgoing: ['a', 'c', 'e'], learners: [] }, 'a', 120),
   ).toBeNull();
-  contacts.heard(reply('c', 1, 3), 3, 130);
+  contacts.received(reply('c', 1, 3), 3, 130);
   expect(contacts.majorityAtMs(config, 'a', 140)).toBe(100);
-  contacts.heard(
+  contacts.received(
     { kind: 'vote', from: 'b', to: 'a', term: 4, isPre: false, lastIndex: 0, lastTerm: 0, isTransfer: false },
     4,
     150,
@@ -62,7 +62,7 @@ test('a vote is a sign of contact, a pre-vote and a refusal are not', () => {
     [false, true, 100],
   ] as const) {
     const contacts = new PeerContacts();
-    contacts.heard(vote(isPre, granted), 2, 100);
+    contacts.received(vote(isPre, granted), 2, 100);
     expect(contacts.majorityAtMs(config, 'a', 120)).toBe(atMs);
   }
 });
@@ -70,7 +70,7 @@ test('a vote is a sign of contact, a pre-vote and a refusal are not', () => {
 test('one that leads alone is always in touch, and those that left are forgotten', () => {
   const contacts = new PeerContacts();
   expect(contacts.majorityAtMs({ voters: ['a'], outgoing: [], learners: [] }, 'a', 70)).toBe(70);
-  contacts.heard(reply('b', 1), 2, 100);
+  contacts.received(reply('b', 1), 2, 100);
   contacts.keep(['a', 'c']);
   expect(contacts.of('b')).toBeNull();
 });

@@ -37,7 +37,7 @@ export class PeerContacts {
   }
 
   /** `term` is the local term after the message was handled. */
-  heard(message: Message, term: number, nowMs: number): void {
+  received(message: Message, term: number, nowMs: number): void {
     if (term !== this.term) {
       this.term = term;
       for (const contact of this.contacts.values()) contact.answeredAtMs = null;

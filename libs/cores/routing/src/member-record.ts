@@ -49,7 +49,7 @@ export class MemberRecord {
   }
 
   /** The response headers arrived, `latencyMs` after the request was sent. A fast error does not lower the latency. */
-  heard(latencyMs: number, nowMs: number, config: RoutingConfig, isError: boolean): void {
+  responded(latencyMs: number, nowMs: number, config: RoutingConfig, isError: boolean): void {
     this.unanswered = 0;
     if (isError && latencyMs <= this.latencyMs(nowMs, config)) return;
     this.latency.observe(latencyMs, nowMs, config.latencyMemoryMs);

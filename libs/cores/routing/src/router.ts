@@ -161,13 +161,13 @@ export class Router {
   }
 
   /** An answer begins, `latencyMs` after its request was sent. */
-  heard(answer: RequestResult & { readonly latencyMs: number }): void {
+  responded(answer: RequestResult & { readonly latencyMs: number }): void {
     const { latencyMs, nowMs, status = 200 } = answer;
     this.lastResponseMs = nowMs;
     const record = this.recordOf(answer);
     if (record === null) return;
     const isError = isFailureStatus(status);
-    record.heard(latencyMs, nowMs, this.config, isError);
+    record.responded(latencyMs, nowMs, this.config, isError);
     // A bound caller may send slow requests only, such as long polls.
     if (!isError && answer.caller === undefined) record.results.slowness.note(latencyMs, nowMs);
   }

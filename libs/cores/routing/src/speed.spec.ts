@@ -47,7 +47,7 @@ function shareOf(nodeId: string, router: Router, nowMs: number): number {
 }
 function answer(router: Router, nodeId: string, latencyMs: number, nowMs: number): void {
   router.started(nodeId, nowMs - latencyMs);
-  router.heard({ nodeId, incarnation: 1, latencyMs, nowMs });
+  router.responded({ nodeId, incarnation: 1, latencyMs, nowMs });
   router.finished({ nodeId, incarnation: 1, outcome: 'answered', nowMs });
 }
 
@@ -138,7 +138,7 @@ test('a member that says nothing any more is avoided before anybody gives up on 
   router.started('frozen', 1000);
   router.started('a', 1000);
   router.started('a', 1050);
-  router.heard({ nodeId: 'a', incarnation: 1, latencyMs: 50, nowMs: 1050 });
+  router.responded({ nodeId: 'a', incarnation: 1, latencyMs: 50, nowMs: 1050 });
   expect(shareOf('frozen', router, 1300)).toBe(0);
 });
 
@@ -158,7 +158,7 @@ describe('a member stands still', () => {
 
   test('but not when it answers others meanwhile, one alone waits, or it always was that slow', () => {
     const answering = asked(stallCountMin);
-    answering.heard({ nodeId: 'frozen', incarnation: 1, latencyMs: 5, nowMs: 1500 });
+    answering.responded({ nodeId: 'frozen', incarnation: 1, latencyMs: 5, nowMs: 1500 });
     expect(answering.stalled(60_000)).toEqual([]);
     expect(asked(1).stalled(60_000)).toEqual([]);
     const slow = routerOf('slow');
@@ -171,7 +171,7 @@ describe('a member stands still', () => {
     const router = routerOf('a', 'b');
     for (const nodeId of ['a', 'b']) for (let n = 0; n < stallCountMin; n++) router.started(nodeId, 1000);
     expect(router.stalled(60_000)).toEqual([]);
-    router.heard({ nodeId: 'a', incarnation: 1, latencyMs: 59_000, nowMs: 60_000 });
+    router.responded({ nodeId: 'a', incarnation: 1, latencyMs: 59_000, nowMs: 60_000 });
     expect(router.stalled(60_000)).toEqual(['b']);
   });
 
@@ -186,7 +186,7 @@ describe('a member stands still', () => {
 test('of two members a dead one is not asked first because it is idle, and is tried again later', () => {
   const router = routerOf('busy', 'dead');
   for (let n = 0; n < 3; n++) router.started('busy', 0);
-  router.heard({ nodeId: 'busy', incarnation: 1, latencyMs: 1, nowMs: 0 });
+  router.responded({ nodeId: 'busy', incarnation: 1, latencyMs: 1, nowMs: 0 });
   for (let n = 0; n < 3; n++) {
     router.started('dead', 0);
     router.finished({ nodeId: 'dead', incarnation: 1, outcome: 'unreachable', nowMs: 0 });

@@ -48,7 +48,7 @@ export function simulate({ router, members, perSecond, requests, random }: SimOp
       const latencyMs = nowMs - job.arrivedMs;
       waits.push(latencyMs);
       const to = { nodeId, incarnation: 1, nowMs };
-      router.heard({ ...to, latencyMs });
+      router.responded({ ...to, latencyMs });
       router.finished({ ...to, outcome: 'answered' });
       const queue = queues.get(nodeId);
       if (queue === undefined) continue;

@@ -90,7 +90,7 @@ export class Traffic {
   private finishUntil(untilMs: number): void {
     for (let next = this.pending[0]; next !== undefined && next.nowMs <= untilMs; next = this.pending[0]) {
       this.pending.shift();
-      this.router.heard(next);
+      this.router.responded(next);
       this.router.finished(next);
       if (next.status >= 500 || next.latencyMs >= 100) this.onFindings(this.router.findings(next.nowMs));
     }

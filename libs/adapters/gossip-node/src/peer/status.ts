@@ -64,7 +64,7 @@ export function statusOf(members: readonly NodeMember[], pid: number, now: Clock
   };
 }
 
-function rowOf({ name, condition, address, tags, heardMs, rttMs }: NodeMember, now: Clock): PeerRow {
+function rowOf({ name, condition, address, tags, lastSeenMs, rttMs }: NodeMember, now: Clock): PeerRow {
   const where = formatAddress(address);
   const pid = Number(tags[PID_TAG]);
   const isPeer = Number.isInteger(pid) && pid > 0;
@@ -74,7 +74,7 @@ function rowOf({ name, condition, address, tags, heardMs, rttMs }: NodeMember, n
     address: where,
     url: isPeer ? `http://${where}` : null,
     pid: isPeer ? pid : null,
-    lastHeartbeatTime: new Date(now.unixMs - (now.ms - heardMs)).toISOString(),
+    lastHeartbeatTime: new Date(now.unixMs - (now.ms - lastSeenMs)).toISOString(),
     rttMs: rttMs === null ? null : Number(rttMs.toFixed(3)),
     tags,
   };

@@ -233,7 +233,7 @@ export class RaftLoop {
   private step(message: Message): void {
     this.raft.step(message);
     if (message.kind === 'snapshot') this.stage(message);
-    this.contacts.heard(message, this.raft.term, systemTimers.nowMs());
+    this.contacts.received(message, this.raft.term, systemTimers.nowMs());
   }
 
   /** Writes a leader's snapshot chunk by chunk, to keep the final write short. A stale chunk does no harm. */

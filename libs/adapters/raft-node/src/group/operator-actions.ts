@@ -61,9 +61,9 @@ export class OperatorActions {
     if (peer === null)
       throw new RaftUnavailable('refused', `'${nodeId}' is no member and cannot be removed: the members are ${names}`);
     // Wait first: a member that has just died still looks responsive.
-    const { heardMs } = this.timeouts;
-    await this.member.platform.timers.sleep(heardMs);
-    const refusal = removalRefusal(await node.status(), nodeId, heardMs / this.member.platform.tickMs);
+    const { responseMs } = this.timeouts;
+    await this.member.platform.timers.sleep(responseMs);
+    const refusal = removalRefusal(await node.status(), nodeId, responseMs / this.member.platform.tickMs);
     if (refusal !== null) throw new RaftUnavailable('refused', refusal);
     await this.command({ kind: 'leave', nodeId, storeId: peer.storeId });
     await this.until(`'${nodeId}' is removed`, () => this.isGone(nodeId, peer.storeId));

@@ -74,7 +74,7 @@ export class LeaseKeeper {
     const { log, timers } = this.options;
     if (!this.leads) return null;
     const nowMs = timers.nowMs();
-    if (request.group !== undefined && request.group !== log.group()) this.lessor.heardOfAnotherGroup(nowMs);
+    if (request.group !== undefined && request.group !== log.group()) this.lessor.noteAnotherGroup(nowMs);
     const steps = stepsOf(request);
     const screened = steps.map((step) => this.lessor.screen(step, nowMs));
     const open = steps.filter((_, at) => screened[at] === null).map(forLog);

@@ -200,7 +200,7 @@ export class Caller {
     const onHead = (given = 200): void => {
       status = given;
       const nowMs = performance.now();
-      router.heard({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status });
+      router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status });
     };
     const attempt = carrier.begin(instance, onHead);
     router.started(nodeId, startedMs);

@@ -87,7 +87,7 @@ export class SimulatedThread implements RaftThread, LoopObserver {
   }
 
   received(message: Message, { term }: Raft): void {
-    this.contacts.heard(message, term, this.options.timers.nowMs());
+    this.contacts.received(message, term, this.options.timers.nowMs());
   }
 
   restored(snapshot: Snapshot | null): void {
