@@ -1,5 +1,5 @@
 /** The response of `GET /cluster/routes`: the routes, and this gateway's statistics for their members. Pure. */
-import type { Standing, TagRule } from '@muster/routing';
+import type { RoutingState, TagRule } from '@muster/routing';
 import { type Route, TAGGED_PREFIX } from '../routes/route.js';
 import type { OutcomeCounts } from './member-outcomes.js';
 import type { ServiceReport } from './service-routers.js';
@@ -16,7 +16,8 @@ export interface RouteView extends TagRule {
   readonly from: 'built-in' | 'file' | 'tag';
 }
 
-export interface MemberView extends Omit<Standing, 'tier' | 'isStalled' | 'isOnTrial'>, Omit<OutcomeCounts, 'service'> {
+export interface MemberView
+  extends Omit<RoutingState, 'tier' | 'isStalled' | 'isOnTrial'>, Omit<OutcomeCounts, 'service'> {
   readonly service: string;
   /** `routable` gets requests. Any other value says why the member is avoided. */
   readonly tier: string;
@@ -67,13 +68,13 @@ export function routesView(
           from: 'tag',
         })),
     ],
-    members: services.flatMap(({ service, standings }) =>
-      standings.map(({ isStalled, isOnTrial, tier, weight, latencyMs, ...standing }): MemberView => {
-        const counts = countsByNode.get(standing.nodeId);
+    members: services.flatMap(({ service, routingStates }) =>
+      routingStates.map(({ isStalled, isOnTrial, tier, weight, latencyMs, ...routingState }): MemberView => {
+        const counts = countsByNode.get(routingState.nodeId);
         return {
           ...NOTHING_YET,
-          ...(counts?.incarnation === standing.incarnation ? counts : {}),
-          ...standing,
+          ...(counts?.incarnation === routingState.incarnation ? counts : {}),
+          ...routingState,
           service,
           tier: isStalled ? 'stalled' : isOnTrial && tier === 'routable' ? 'trial' : (tier ?? 'left'),
           weight: rounded(weight),

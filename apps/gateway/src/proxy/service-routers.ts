@@ -1,6 +1,6 @@
 /** One router and one retry budget per service, fed from the live view; only members that answer HTTP take part. */
 import type { MemberStatusView } from '@muster/contracts';
-import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, Selection, type Standing } from '@muster/routing';
+import { type Finding, RetryBudget, Router, ROUTING_DEFAULTS, Selection, type RoutingState } from '@muster/routing';
 import type { Route } from '../routes/route.js';
 import { hasTag, isOpenedByTag } from './exposure.js';
 
@@ -21,7 +21,7 @@ export interface ServiceReport {
   readonly service: string;
   /** A member exposes the service by a tag. */
   readonly isOpen: boolean;
-  readonly standings: readonly Standing[];
+  readonly routingStates: readonly RoutingState[];
 }
 
 export class ServiceRouters {
@@ -95,7 +95,7 @@ export class ServiceRouters {
     return [...this.routes].map(([service, { router, openCount }]) => ({
       service,
       isOpen: openCount > 0,
-      standings: router.standings(nowMs),
+      routingStates: router.routingStates(nowMs),
     }));
   }
 

@@ -6,7 +6,7 @@ export { type Finding, isFailureStatus } from './member-results.js';
 export { leadsElsewhere, pathIn, plainPath } from './plain-path.js';
 export { RetryBudget } from './retry-budget.js';
 export { type RetryPolicy, retryVerdict } from './retry-rule.js';
-export { type Choice, Router, type Standing } from './router.js';
+export { type Choice, Router, type RoutingState } from './router.js';
 export { type Chosen, type Moment, Tries } from './tries.js';
 export { type Doubt, isLivenessInDoubt, PendingAttempts, VIEW_CURRENT_MS } from './pending-attempts.js';
 export { isContent, isPreferred, type WatchCandidate, type WatchCurrent } from './watch-choice.js';

@@ -52,7 +52,7 @@ export type Choice =
   | { readonly kind: 'nobody'; readonly known: number; readonly tried: number };
 
 /** The routing state of one member at this caller. */
-export interface Standing {
+export interface RoutingState {
   readonly nodeId: string;
   readonly incarnation: number;
   /** Null: the member never gets requests. */
@@ -236,7 +236,7 @@ export class Router {
   }
 
   /** For display only. */
-  standings(nowMs: number): readonly Standing[] {
+  routingStates(nowMs: number): readonly RoutingState[] {
     const troubles = new Map(this.findings(nowMs).map(({ nodeId, why }) => [nodeId, why]));
     const ejected = this.ejected(nowMs);
     return this.candidates.map((candidate) => {

@@ -96,9 +96,13 @@ export class Caller {
     const route = this.services.of(service, this.options.view());
     const { router, instances } = route;
     const excluded = selectionOf(route, rule)?.excluded;
-    const standings = router.standings(performance.now()).filter(({ nodeId }) => excluded?.has(nodeId) !== true);
-    const best = TIERS.find((tier) => tier !== 'down' && standings.some((standing) => standing.tier === tier));
-    return standings.flatMap(({ nodeId, tier }) => (tier === best ? (instances.get(nodeId) ?? []) : []));
+    const routingStates = router
+      .routingStates(performance.now())
+      .filter(({ nodeId }) => excluded?.has(nodeId) !== true);
+    const best = TIERS.find(
+      (tier) => tier !== 'down' && routingStates.some((routingState) => routingState.tier === tier),
+    );
+    return routingStates.flatMap(({ nodeId, tier }) => (tier === best ? (instances.get(nodeId) ?? []) : []));
   }
 
   /** Returns the result of `choose`. Waits up to `waitMs` for an instance to appear, then rejects. */
