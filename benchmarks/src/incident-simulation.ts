@@ -46,7 +46,7 @@ export function simulatedIncidents({ fleets }: { readonly fleets: number }): Ben
       'to the first message',
       single.map(({ firstAfterSeconds }) => firstAfterSeconds),
     ),
-    share('two faults', 'both are told', double, ({ isEachTold }) => isEachTold),
+    share('two faults', 'both are told', double, ({ isEachReported }) => isEachReported),
     share('a good version', 'is blamed', good, (one) => one !== null),
     share('a version fails 2 % of requests', 'is blamed', bad, (one) => one !== null),
     ...seconds('a version fails 2 % of requests', 'from the start of the rollout', bad),

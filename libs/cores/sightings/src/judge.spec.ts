@@ -145,7 +145,7 @@ test('those that stay silent under a brake are removed after it, one after the o
 
 test('what another gateway heard keeps a member alive, and what this one could not hear is nobody’s silence', () => {
   const gateway = Gateway.with('a');
-  gateway.observations.tell([{ nodeId: 'a', incarnation: 1, seq: 30, silentMs: 2000, healthScore: 90 }], 32_000);
+  gateway.observations.setReported([{ nodeId: 'a', incarnation: 1, seq: 30, silentMs: 2000, healthScore: 90 }], 32_000);
   expect(gateway.poll(34_000)).toBe('HEALTHY');
   gateway.observations.doubt(60_000);
   expect(gateway.poll(74_000)).toBe('HEALTHY');

@@ -71,7 +71,7 @@ export class Observations {
   }
 
   /** Replaces the sightings reported by other gateways. */
-  tell(sightings: readonly Sighting[], nowMs: number): void {
+  setReported(sightings: readonly Sighting[], nowMs: number): void {
     const newest = new Map<string, ReportedSighting>();
     for (const sighting of sightings) {
       const reported = { ...sighting, atMs: nowMs - sighting.silentMs };

@@ -350,7 +350,7 @@ export class BackendView {
           healthScore,
         })),
       );
-    this.observations.tell(sightings, performance.now());
+    this.observations.setReported(sightings, performance.now());
   }
 
   private tick(): void {

@@ -3,11 +3,11 @@ import { simulateIncident } from './simulate-incident.js';
 
 // Each of these has shown a wrong rule: ordinary errors beside a cut connection, a cycle, the end of an incident.
 test.each([49, 124, 181, 360, 429])('the fault of seed %i is named, and no other cause is', (seed) => {
-  expect(simulateIncident(seed, 1)).toMatchObject({ isNamed: true, isWrong: false, isEachTold: true });
+  expect(simulateIncident(seed, 1)).toMatchObject({ isNamed: true, isWrong: false, isEachReported: true });
 });
 
 test.each([64, 154, 479])('both faults of seed %i are told', (seed) => {
-  expect(simulateIncident(seed, 2)).toMatchObject({ isEachTold: true });
+  expect(simulateIncident(seed, 2)).toMatchObject({ isEachReported: true });
 });
 
 test.each([1, 2, 3])('rollout %i is blamed for a bug, and not for cold starts and a sick member', (seed) => {

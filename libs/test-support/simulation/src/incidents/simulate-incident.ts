@@ -11,7 +11,7 @@ export interface IncidentOutcome {
   /** Some message, also during the recovery, names a wrong cause. */
   readonly isWrong: boolean;
   /** Each fault had a problem of its own while it lasted. */
-  readonly isEachTold: boolean;
+  readonly isEachReported: boolean;
   readonly openedCount: number;
   readonly firstAfterSeconds: number | undefined;
   /** The faults, and then each notification. */
@@ -41,7 +41,7 @@ export function simulateIncident(seed: number, faultCount: 1 | 2): IncidentOutco
     kinds: faults.map(({ kind }) => kind),
     isNamed: named.some(({ second }) => second === all[0]?.second),
     isWrong: named.some(({ problem }) => !faults.some(({ isCause }) => isCause(problem))),
-    isEachTold: faults.every(({ keys }) => keys.some((key) => during.includes(key))),
+    isEachReported: faults.every(({ keys }) => keys.some((key) => during.includes(key))),
     openedCount: all.filter(({ change }) => change === 'opened').length,
     firstAfterSeconds: all[0]?.second,
     trace: [
