@@ -3,7 +3,7 @@
  * be agreed without a majority, so each coordinator tracks the loss of the majority in a local state.
  */
 import { LogThrottle, type Timers, withinMs } from '@muster/base';
-import type { ClusterProblems, Logger, TrialResult } from '@muster/contracts';
+import type { ClusterProblems, Logger, TestNotificationResult } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { type Finding, find, listed, MAJORITY_KEY, muteOf, NO_MEMORY, openKeys, type Sender } from '@muster/problems';
 import type { Registry } from 'prom-client';
@@ -107,7 +107,7 @@ export class ProblemWatch {
     };
   }
 
-  async sendTest(): Promise<TrialResult> {
+  async sendTest(): Promise<TestNotificationResult> {
     const { clock, nodeId } = this.options;
     const startedMs = clock.nowMs();
     const tests = [...this.notifiers, ...this.alive].map(async (one) => ({

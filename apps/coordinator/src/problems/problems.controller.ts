@@ -1,7 +1,14 @@
 /** Operator routes that mute a problem or send a test notification. Any coordinator accepts them. */
 import { TIMERS, type Timers } from '@muster/base';
-import { ApiMute, ApiTrial, type ClusterRequest, Incoming, parseMuteRequest, actionReason } from '@muster/cluster-api';
-import type { MuteResult, TrialResult } from '@muster/contracts';
+import {
+  ApiMute,
+  ApiTestNotification,
+  type ClusterRequest,
+  Incoming,
+  parseMuteRequest,
+  actionReason,
+} from '@muster/cluster-api';
+import type { MuteResult, TestNotificationResult } from '@muster/contracts';
 import { type ProblemEdit, MUTES_MAX, openKeys } from '@muster/problems';
 import { Access, Allow, AppError, SMALL_BODY_BYTES, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
@@ -34,8 +41,8 @@ export class ProblemsController {
   @Post('notifications/test')
   @Allow('operator-or-gateway', SMALL_BODY_BYTES)
   @HttpCode(200)
-  @ApiTrial()
-  trial(@Incoming() request: ClusterRequest): Promise<TrialResult> {
+  @ApiTestNotification()
+  trial(@Incoming() request: ClusterRequest): Promise<TestNotificationResult> {
     // Refuses a request without a JSON body, which any web page could make a browser send.
     actionReason('mute', request.body);
     return this.atLeader.perform(request, () => this.watch.sendTest());

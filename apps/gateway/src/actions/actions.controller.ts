@@ -1,6 +1,6 @@
 /** Operator actions, mutes and test notifications at the gateway: forwarded on behalf of the signed-in user. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { ApiMute, ApiAction, ApiTrial, holderOf } from '@muster/cluster-api';
+import { ApiMute, ApiAction, ApiTestNotification, holderOf } from '@muster/cluster-api';
 import { Allow, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, Inject, Post, Req, Res } from '@nestjs/common';
 import { whyNotAllowed } from '../access/may-call.js';
@@ -74,7 +74,7 @@ export class ActionsController {
 
   @Post('notifications/test')
   @Allow('operator', SMALL_BODY_BYTES)
-  @ApiTrial()
+  @ApiTestNotification()
   testNotification(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.forward(request, reply);
   }

@@ -17,7 +17,7 @@ export interface RouteView extends TagRule {
 }
 
 export interface MemberView
-  extends Omit<RoutingState, 'tier' | 'isStalled' | 'isOnTrial'>, Omit<OutcomeCounts, 'service'> {
+  extends Omit<RoutingState, 'tier' | 'isStalled' | 'isHalfOpen'>, Omit<OutcomeCounts, 'service'> {
   readonly service: string;
   /** `routable` gets requests. Any other value says why the member is avoided. */
   readonly tier: string;
@@ -69,14 +69,14 @@ export function routesView(
         })),
     ],
     members: services.flatMap(({ service, routingStates }) =>
-      routingStates.map(({ isStalled, isOnTrial, tier, weight, latencyMs, ...routingState }): MemberView => {
+      routingStates.map(({ isStalled, isHalfOpen, tier, weight, latencyMs, ...routingState }): MemberView => {
         const counts = countsByNode.get(routingState.nodeId);
         return {
           ...NOTHING_YET,
           ...(counts?.incarnation === routingState.incarnation ? counts : {}),
           ...routingState,
           service,
-          tier: isStalled ? 'stalled' : isOnTrial && tier === 'routable' ? 'trial' : (tier ?? 'left'),
+          tier: isStalled ? 'stalled' : isHalfOpen && tier === 'routable' ? 'trial' : (tier ?? 'left'),
           weight: rounded(weight),
           latencyMs: rounded(latencyMs),
         };

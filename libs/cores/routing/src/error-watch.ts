@@ -84,7 +84,7 @@ export class ErrorWatch {
     return this.verdict !== null && nowMs < this.verdict.pausedUntilMs && !this.doPeersFailToo(this.verdict);
   }
 
-  isOnTrial(nowMs: number): boolean {
+  isHalfOpen(nowMs: number): boolean {
     return this.verdict !== null && nowMs >= this.verdict.pausedUntilMs;
   }
 

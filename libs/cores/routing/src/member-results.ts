@@ -64,14 +64,14 @@ export class MemberResults {
   /** True if the member is due for a test request, which then counts as sent. */
   takeTestRequest(nowMs: number): boolean {
     if (nowMs < this.nextTestRequestMs) return false;
-    if (!(this.errors.isOut ? this.errors.isOnTrial(nowMs) : this.slowness.wantsTestRequest(nowMs))) return false;
+    if (!(this.errors.isOut ? this.errors.isHalfOpen(nowMs) : this.slowness.wantsTestRequest(nowMs))) return false;
     this.nextTestRequestMs = nowMs + TEST_REQUEST_MS_MAX;
     return true;
   }
 
   /** Share of its usual requests that it gets, apart from test requests, while others have room. 0..1. */
   share(nowMs: number): number {
-    return this.errors.isOnTrial(nowMs) || this.slowness.finding() !== null ? 0 : this.errors.share;
+    return this.errors.isHalfOpen(nowMs) || this.slowness.finding() !== null ? 0 : this.errors.share;
   }
 
   finding(nodeId: string, incarnation: number, members: number): Finding | null {

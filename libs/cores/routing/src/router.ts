@@ -69,7 +69,7 @@ export interface RoutingState {
   /** What its results show; null if nothing. */
   readonly trouble: Finding['why'] | null;
   /** Half-open: the member gets single test requests to show that it has recovered. */
-  readonly isOnTrial: boolean;
+  readonly isHalfOpen: boolean;
 }
 
 interface Weighted {
@@ -251,7 +251,7 @@ export class Router {
         latencyMs: record.latencyMs(nowMs, this.config),
         isStalled: this.isStalled(record, nowMs),
         trouble: troubles.get(candidate.nodeId) ?? null,
-        isOnTrial: record.results.share(nowMs) === 0,
+        isHalfOpen: record.results.share(nowMs) === 0,
       };
     });
   }

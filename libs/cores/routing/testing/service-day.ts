@@ -17,7 +17,9 @@ export function serviceDay(seed: number): { requests: number; wrong: string | nu
   const day = { requests: 0, wrong: null as string | null };
   traffic.onFindings = (findings) => {
     if (findings.length === 0) return;
-    const wronged = router.routingStates(traffic.nowMs).find(({ tier, isOnTrial }) => tier !== 'routable' || isOnTrial);
+    const wronged = router
+      .routingStates(traffic.nowMs)
+      .find(({ tier, isHalfOpen }) => tier !== 'routable' || isHalfOpen);
     if (wronged !== undefined)
       day.wrong ??= `seed ${seed} at ${Math.round(traffic.nowMs)} ms: ${JSON.stringify(findings)}`;
   };

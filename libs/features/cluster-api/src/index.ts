@@ -13,7 +13,7 @@ export { wholeIn } from './past/whole.js';
 export { BeatReceiver, BeatsController } from './http/beats.controller.js';
 export { ClusterReads } from './http/cluster-reads.js';
 export { ClusterController } from './http/cluster.controller.js';
-export { ApiMute, ApiAction, ApiRead, ApiTrial, NODE_ID, UNKNOWN_MEMBER } from './http/descriptions.js';
+export { ApiMute, ApiAction, ApiRead, ApiTestNotification, NODE_ID, UNKNOWN_MEMBER } from './http/descriptions.js';
 export { StreamsController } from './http/streams.controller.js';
 export { clusterPart, type Cursor, eventIdOf } from './live/cursor.js';
 export { entryFrames, EventStream, frame } from './live/event-stream.js';

@@ -1,5 +1,5 @@
 /** `muster notify test`: the leader sends a test notification to every receiver. */
-import type { TrialResult } from '@muster/contracts';
+import type { TestNotificationResult } from '@muster/contracts';
 import { plain, formatShort } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';
 import type { CliContext } from '../../context.js';
@@ -17,7 +17,7 @@ export async function runTestNotification(context: CliContext, options: ClusterO
     {},
     { token: tokenFor(context, options) },
   );
-  const { receivers, sentBy = '' } = (answer ?? {}) as Partial<TrialResult>;
+  const { receivers, sentBy = '' } = (answer ?? {}) as Partial<TestNotificationResult>;
   if (!Array.isArray(receivers))
     throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));

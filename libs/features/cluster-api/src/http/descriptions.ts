@@ -93,7 +93,7 @@ export const ApiMute = (): MethodDecorator =>
     }),
   );
 
-export const ApiTrial = (): MethodDecorator =>
+export const ApiTestNotification = (): MethodDecorator =>
   applyDecorators(
     ApiOperation({ operationId: 'testNotifications', summary: 'The leader sends a trial message to every receiver.' }),
     ApiJsonBody(operatorRequestSchema),
