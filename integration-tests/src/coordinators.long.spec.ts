@@ -8,7 +8,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { clusterStatusSchema, decodeClusterEvent, errorBodySchema, EVENTS_TOPIC } from '@muster/contracts';
 import { createMessageBus } from '@muster/messaging';
-import { CoordinatorGroup, membersOf, OrderHistory, type Seat, until } from '@muster/test-cluster';
+import { CoordinatorGroup, membersOf, ActionHistory, type Seat, until } from '@muster/test-cluster';
 import { checkLinearizable } from '@muster/testing';
 
 /** Above every time limit, so that what takes longer is broken and not slow. */
@@ -18,7 +18,7 @@ const TEST_MS = 300_000;
 const FORGIVEN_MS = 13_000;
 
 let group: CoordinatorGroup;
-let history: OrderHistory;
+let history: ActionHistory;
 let keys: readonly string[];
 
 const status = async ({ url }: Seat) =>
@@ -68,7 +68,7 @@ beforeAll(async () => {
   });
   await untilWell();
   keys = await membersOf(group.urls[0] ?? '');
-  history = new OrderHistory({ urls: () => group.urls, keys, clients: 3, paceMs: 50, timeoutMs: 10_000 });
+  history = new ActionHistory({ urls: () => group.urls, keys, clients: 3, intervalMs: 50, timeoutMs: 10_000 });
 }, TEST_MS);
 const leaderUrl = async (): Promise<string> => (await group.leader(LIMIT_MS)).url;
 afterAll(async () => {

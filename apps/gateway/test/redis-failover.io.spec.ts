@@ -96,8 +96,8 @@ function survives(): void {
       await redis.fill(true);
       const fullMs = performance.now();
       const [one] = gateways;
-      const order = { nodeId: 'a', kind: 'cordon', reason: '' } as const;
-      for (const work of [() => one!.view.order(order), () => sessions.signIn(BOB)])
+      const action = { nodeId: 'a', kind: 'cordon', reason: '' } as const;
+      for (const work of [() => one!.view.applyAction(action), () => sessions.signIn(BOB)])
         expect((await failureOf(work())).message).toMatch(/maxmemory/);
       let wasSignedIn = true;
       await until('that was a trial', async () => {

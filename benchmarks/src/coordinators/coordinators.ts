@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { clusterStatusSchema, type ErrorBody } from '@muster/contracts';
-import { CoordinatorGroup, furnish, membersOf, OrderHistory, type Seat, until } from '@muster/test-cluster';
+import { CoordinatorGroup, furnish, membersOf, ActionHistory, type Seat, until } from '@muster/test-cluster';
 import { machineConditions } from '../conditions.js';
 import { printLine, printProgress } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
@@ -33,7 +33,7 @@ const SETTLE_MS = 700;
 
 interface Drill {
   readonly group: CoordinatorGroup;
-  readonly history: OrderHistory;
+  readonly history: ActionHistory;
   readonly judge: Judge;
   readonly trials: number;
 }
@@ -56,11 +56,11 @@ export async function coordinators({ trials, only, isApart }: CoordinatorsOption
   try {
     await until('all coordinators to be HEALTHY members', HEALTHY_MS_MAX, () => allHealthy(group));
     const keys = await membersOf(group.urls[0] ?? '');
-    const history = new OrderHistory({
+    const history = new ActionHistory({
       urls: () => group.urls,
       keys,
       clients: CLIENTS,
-      paceMs: INTERVAL_MS,
+      intervalMs: INTERVAL_MS,
       timeoutMs: ANSWER_MS_MAX,
     });
     const judge = new Judge();
@@ -95,7 +95,7 @@ export async function coordinators({ trials, only, isApart }: CoordinatorsOption
 }
 
 /** Totals over all faults. `wrong` counts false DOWN verdicts. */
-function totals(history: OrderHistory, judge: Judge, wrong: number): readonly BenchResult[] {
+function totals(history: ActionHistory, judge: Judge, wrong: number): readonly BenchResult[] {
   const counted = (about: string, metric: string, unit: string, value: number): BenchResult => ({
     case: about,
     metric,

@@ -3,7 +3,7 @@
  * long writes paused, which requests failed, and which members were suspected.
  */
 import { type ClusterEvent, isMemberEvent } from '@muster/contracts';
-import { type HistoryPiece, OrderHistory, type Seat, until } from '@muster/test-cluster';
+import { type HistoryPiece, ActionHistory, type Seat, until } from '@muster/test-cluster';
 import { HistoryCheck } from '@muster/testing';
 import type { Fleet } from './fleet.js';
 import { Place } from './place.js';
@@ -31,7 +31,7 @@ export interface Step {
 
 export class Drill {
   readonly steps: Step[] = [];
-  private readonly history: OrderHistory;
+  private readonly history: ActionHistory;
   readonly traffic: Traffic;
   /** Members were not cordoned when it began. Null since an answer did not fit: what comes after it proves nothing. */
   private check: HistoryCheck | null = new HistoryCheck('false');
@@ -43,11 +43,11 @@ export class Drill {
     /** Of the log records; no others have it. */
     service: string,
   ) {
-    this.history = new OrderHistory({
+    this.history = new ActionHistory({
       urls: () => fleet.group.urls,
       keys: fleet.agents.map(({ nodeId }) => nodeId),
       clients: ORDERING,
-      paceMs: ACTION_INTERVAL_MS,
+      intervalMs: ACTION_INTERVAL_MS,
       timeoutMs: ORDER_MS_MAX,
       onEvent: (event) => this.heed(event),
     });

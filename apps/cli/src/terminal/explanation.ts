@@ -1,7 +1,7 @@
 /** How the answer to "why" is laid out on a terminal: a sentence, then the facts, then what would change it. */
 import type { Evidence, LeaseView, ProbeResult, Why } from '@muster/contracts';
 import {
-  EVIDENCE_WORDS,
+  EVIDENCE_LABELS,
   isVerdictAgreed,
   type Reader,
   formatCheck,
@@ -56,7 +56,7 @@ export function explain(why: Why, options: ExplainOptions): string[] {
   const reader: Reader = {
     nowUnixMs,
     clock: formatClock,
-    order: (action, nodeId) => `\`${options.command(`${action} ${nodeId}`)}\``,
+    formatAction: (action, nodeId) => `\`${options.command(`${action} ${nodeId}`)}\``,
   };
   return [
     `${bold(why.nodeId)}  ${paintMember(colours, why)}${marks}${why.isUnknown ? '' : `  ${since}`}`,
@@ -119,7 +119,7 @@ function goneFacts({ class: evidence, silenceMs, probes }: Evidence): Fact[] {
   return [
     [
       'seen now',
-      `${isExpected ? '' : `${evidence}: ${EVIDENCE_WORDS[evidence]}; `}last sign of life ${formatDuration(silenceMs)} ago`,
+      `${isExpected ? '' : `${evidence}: ${EVIDENCE_LABELS[evidence]}; `}last sign of life ${formatDuration(silenceMs)} ago`,
     ],
     ...(probes.length === 0 ? [] : [['probes', ...probeLines(probes)] as const]),
   ];
@@ -128,7 +128,7 @@ function goneFacts({ class: evidence, silenceMs, probes }: Evidence): Fact[] {
 function evidenceFacts(now: Evidence, isFailing: boolean): Fact[] {
   // The class `overloaded` also stands for faults that have nothing to do with load.
   const seen =
-    isFailing && now.class === 'overloaded' ? EVIDENCE_WORDS.alive : `${now.class}: ${EVIDENCE_WORDS[now.class]}`;
+    isFailing && now.class === 'overloaded' ? EVIDENCE_LABELS.alive : `${now.class}: ${EVIDENCE_LABELS[now.class]}`;
   const { silenceMs, phi } = now;
   const rhythm = formatRhythm(now);
   const unreached = formatUnreached(now);

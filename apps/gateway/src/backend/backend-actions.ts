@@ -24,7 +24,7 @@ export async function carryOut(view: BackendView, path: string, body: unknown): 
   // Evict and forget apply to this incarnation, not to one that replaces it meanwhile.
   const about = action === 'evict' || action === 'forget' ? { incarnation } : {};
   const outcome = await withBackend(`it is not known whether ${nodeId} was ${PAST_TENSE[action]}`, () =>
-    view.order({ kind: action, nodeId, reason, ...about }),
+    view.applyAction({ kind: action, nodeId, reason, ...about }),
   );
   const changed = isCarriedOut(outcome, action, nodeId);
   return { changed, index: view.members.index, term: TERM, member: view.member(nodeId) ?? before };

@@ -34,10 +34,10 @@ export function causeOf(agreed: string): Cause {
   if (/^no (heartbeat|beat) for /.test(reason))
     return hasReportedExit(agreed) ? { kind: 'ended' } : { kind: 'silent', forMs: msIn(reason) };
   if (reason.startsWith('its beats are lost again and again')) return { kind: 'lossy' };
-  if (/ cannot connect to \S+: /.test(reason) && !ORDERED.test(reason)) return { kind: 'unserved', text: reason };
+  if (/ cannot connect to \S+: /.test(reason) && !BY_OPERATOR.test(reason)) return { kind: 'unserved', text: reason };
   const score = /^health score (\d+(?:\.\d+)?)(?:: ([^]*))?$/.exec(reason);
   if (score !== null) return { kind: 'score', text: reason, score: Number(score[1]), symptom: score[2] ?? '' };
-  return ORDERED.test(reason) ? { kind: 'ordered', text: reason } : { kind: 'other', text: reason };
+  return BY_OPERATOR.test(reason) ? { kind: 'ordered', text: reason } : { kind: 'other', text: reason };
 }
 
 const FAILED_CHECK = 'it fails the check ';
@@ -57,10 +57,10 @@ export function isOfFailedRequests(agreed: string): boolean {
 }
 
 /** Matches the reason of an operator action. */
-export const ORDERED = /^(evicted|drained|cordoned|uncordoned|forgotten) by /;
+export const BY_OPERATOR = /^(evicted|drained|cordoned|uncordoned|forgotten) by /;
 
 /** What kind of evidence there is, in a few words: the classes of `docs/concepts/detection.md`. */
-export const EVIDENCE_WORDS: Readonly<Record<EvidenceClass, string>> = {
+export const EVIDENCE_LABELS: Readonly<Record<EvidenceClass, string>> = {
   alive: 'heartbeats arrive on time',
   late: 'the next heartbeat is overdue',
   left: 'it shut down by itself',

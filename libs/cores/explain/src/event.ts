@@ -1,6 +1,6 @@
 /** What happened, as a line of history. */
 import type { BrakeStep, MemberStatus } from '@muster/contracts';
-import { causeOf, ORDERED, formatReason } from './cause.js';
+import { causeOf, BY_OPERATOR, formatReason } from './cause.js';
 import { lastWordsIn } from './last-words.js';
 import { brakeTitle } from './many.js';
 import { formatZone, withStop } from './format.js';
@@ -25,7 +25,7 @@ export function happened(change: {
 /** The plural form of `happened`. Text written by users stays unchanged. */
 export function happenedTogether(change: Parameters<typeof happened>[0]): string {
   const text = happened(change);
-  if (ORDERED.test(text)) return text;
+  if (BY_OPERATOR.test(text)) return text;
   return PLURAL.reduce((so, [one, many]) => so.replace(one, many), text);
 }
 

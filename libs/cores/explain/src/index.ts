@@ -12,7 +12,14 @@ export {
   formatZone,
 } from './format.js';
 export { briefly, isServing, type State, stateOf, STATES, stateWord } from './brief.js';
-export { causeOf, EVIDENCE_WORDS, failedCheckIn, isOfFailedRequests, ORDERED, formatFailedCheck } from './cause.js';
+export {
+  causeOf,
+  EVIDENCE_LABELS,
+  failedCheckIn,
+  isOfFailedRequests,
+  BY_OPERATOR,
+  formatFailedCheck,
+} from './cause.js';
 export { isConsumerCheck, formatSymptom, type Symptom, WELL_FROM, worstTerm, worstSymptom } from './symptom.js';
 export { brakeSentences, brakeTitle, type ListedMember, together, type IncidentRow, incidentRows } from './many.js';
 export { brakeHappened, happened, happenedTogether } from './event.js';

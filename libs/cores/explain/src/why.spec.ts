@@ -5,7 +5,7 @@ const NOW = 1_795_218_053_000;
 const reader: Reader = {
   nowUnixMs: NOW,
   clock: (unixMs) => `T+${(unixMs - NOW) / 1000}`,
-  order: (action, nodeId) => `muster ${action} ${nodeId}`,
+  formatAction: (action, nodeId) => `muster ${action} ${nodeId}`,
 };
 const evidence = (more: Partial<Evidence> = {}): Evidence => ({
   class: 'alive',

@@ -4,7 +4,7 @@
  */
 import type { Evidence, OperatorAction, Why } from '@muster/contracts';
 import { briefly, stateOf } from './brief.js';
-import { type Cause, causeOf, EVIDENCE_WORDS } from './cause.js';
+import { type Cause, causeOf, EVIDENCE_LABELS } from './cause.js';
 import { checkedLines } from './checked.js';
 import { lastWordsIn, NO_LAST_WORDS, withoutLastWords } from './last-words.js';
 import { markSentence } from './marks.js';
@@ -17,7 +17,7 @@ export interface Reader {
   /** A time of day: `12:03:59`. */
   readonly clock: (unixMs: number) => string;
   /** Formats an action: `` `muster uncordon orders-1` ``. Omit it where buttons replace these hints. */
-  readonly order?: (action: OperatorAction, nodeId: string) => string;
+  readonly formatAction?: (action: OperatorAction, nodeId: string) => string;
 }
 
 /** A short summary of the member's state. */
@@ -81,7 +81,7 @@ function suspicion(now: Evidence | null, cause: Cause): string {
     case 'left':
     case 'replaced':
     case 'evicted':
-      return `It was suspected; now ${EVIDENCE_WORDS[now.class]}.`;
+      return `It was suspected; now ${EVIDENCE_LABELS[now.class]}.`;
   }
 }
 
@@ -233,12 +233,12 @@ export function whatToDo(why: Why, reader: Reader): string[] {
   const { nodeId, marks, status } = why;
   const lines = why.withheld.startsWith(LEADERLESS) ? ['Start the missing coordinators.'] : remedies(why);
   if (why.doubled?.isLive === true) lines.unshift('Two processes use this node id: give each its own node.id.');
-  if (reader.order === undefined) return lines;
+  if (reader.formatAction === undefined) return lines;
   // Draining ends with the process; a cordon is for the next one as well.
   const isGone = status === 'DOWN' || status === 'LEFT';
   if (marks.includes('cordoned') || (marks.includes('draining') && !isGone))
-    lines.push(`To send it requests again: ${reader.order('uncordon', nodeId)}.`);
-  if (isGone) lines.push(`To drop it from the list now: ${reader.order('forget', nodeId)}.`);
+    lines.push(`To send it requests again: ${reader.formatAction('uncordon', nodeId)}.`);
+  if (isGone) lines.push(`To drop it from the list now: ${reader.formatAction('forget', nodeId)}.`);
   return lines;
 }
 

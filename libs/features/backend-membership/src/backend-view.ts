@@ -251,7 +251,9 @@ export class BackendView {
   }
 
   /** Rejects when the backend is unavailable. */
-  async order(action: Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>): Promise<SingleOutcome> {
+  async applyAction(
+    action: Pick<OperatorCommand, 'kind' | 'nodeId' | 'reason' | 'incarnation'>,
+  ): Promise<SingleOutcome> {
     const [outcome] = await this.agreed.propose(() => [{ ...action, term: TERM, atUnixMs: Date.now() }]);
     this.wasRead();
     if (outcome === undefined) throw new Error('one order has one outcome');

@@ -2,7 +2,7 @@
  * The bus: records are published singly to partitions, and delivered in batches. A stopped bus refuses records. A
  * stalled partition accepts records but delivers none, like a broker that hangs.
  */
-import { Happening, type VirtualClock } from '@muster/testing';
+import { ScheduledEvent, type VirtualClock } from '@muster/testing';
 import type { SimulatedBeat } from './simulated-beat.js';
 import { type Link, LOST, type SimulatedNetwork } from './simulated-network.js';
 
@@ -27,7 +27,7 @@ export interface SimulatedBusOptions {
 }
 
 /** The records of one fetch, by partition. Instances are reused. */
-class Batch extends Happening {
+class Batch extends ScheduledEvent {
   readonly beats = Array.from({ length: PARTITIONS }, (): SimulatedBeat[] | null => null);
   /** Non-empty partitions, in order of their first record. */
   readonly touched: number[] = [];

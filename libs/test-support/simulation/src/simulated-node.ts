@@ -4,7 +4,7 @@
  */
 import type { Beat, Vitals } from '@muster/contracts';
 import type { Profile } from '@muster/membership';
-import { Happening, SimulatedProcess, type VirtualClock } from '@muster/testing';
+import { ScheduledEvent, SimulatedProcess, type VirtualClock } from '@muster/testing';
 import type { Life } from './ground-truth.js';
 import { SimulatedBeat } from './simulated-beat.js';
 import { BUS, PARTITIONS, REFUSED, type SimulatedBus } from './simulated-bus.js';
@@ -49,7 +49,7 @@ const WELL: Vitals = { cpuProcess: 0.1, cpuHost: 0.2, memory: 0.4, eventLoopDela
 const NO_LOAD: Load = { beatLateMs: 0, probeLateMs: 0 };
 
 /** The heartbeat timer of one incarnation. */
-class BeatTimer extends Happening {
+class BeatTimer extends ScheduledEvent {
   constructor(
     private readonly node: SimulatedNode,
     private readonly incarnation: number,

@@ -3,7 +3,7 @@
  * process may answer. Lost packets are not retransmitted within the time limit.
  */
 import type { ProbeResult } from '@muster/contracts';
-import { Happening, type Planned, type SimulatedProcess, type VirtualClock } from '@muster/testing';
+import { ScheduledEvent, type Planned, type SimulatedProcess, type VirtualClock } from '@muster/testing';
 import { type Link, LOST, type SimulatedNetwork } from './simulated-network.js';
 
 /** What can be probed. */
@@ -41,7 +41,7 @@ export function probe(
 }
 
 /** One event, scheduled twice: for the arrival at the target, and for the reply. */
-class Probe extends Happening {
+class Probe extends ScheduledEvent {
   private readonly startedAtMs: number;
   private readonly way: Link;
   private timer: Planned | null = null;

@@ -2,7 +2,7 @@
  * One direction of a reliable connection. Messages arrive once and in order, so a loss delays later messages until it
  * is retransmitted. On a cut link they wait until the link heals or the stream is closed.
  */
-import { Happening, type VirtualClock } from '@muster/testing';
+import { ScheduledEvent, type VirtualClock } from '@muster/testing';
 import { type Link, LOST } from './simulated-network.js';
 
 /** Initial retransmission delay. It doubles with each attempt. */
@@ -12,7 +12,7 @@ const RETRANSMIT_MS_MAX = 10_000;
 const WAITING_MAX = 1000;
 
 /** One message that will arrive. */
-class Delivery extends Happening {
+class Delivery extends ScheduledEvent {
   constructor(
     private readonly stream: SimulatedStream,
     private readonly deliver: () => void,

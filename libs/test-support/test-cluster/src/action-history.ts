@@ -28,7 +28,7 @@ export interface ActionHistoryOptions {
   readonly keys: readonly string[];
   readonly clients: number;
   /** Pause between two operations of a client. Milliseconds. */
-  readonly paceMs: number;
+  readonly intervalMs: number;
   /** Must be longer than any fault, because late replies are the ones that may be stale. */
   readonly timeoutMs: number;
   /** Called for every change in the log, once and in order. */
@@ -42,7 +42,7 @@ export interface HistoryPiece {
   readonly contradictions: readonly string[];
 }
 
-export class OrderHistory {
+export class ActionHistory {
   /** What was answered since the last cut. */
   private answered: Operation[] = [];
   /** When actions were carried out, and how long each took. Milliseconds. */
@@ -105,7 +105,7 @@ export class OrderHistory {
   }
 
   private async work(client: string, seat: number): Promise<void> {
-    const { urls, keys, paceMs } = this.options;
+    const { urls, keys, intervalMs } = this.options;
     for (let count = seat; !this.stopping.signal.aborted; count++) {
       while (this.held !== null) await this.held.promise;
       // Each client keeps to one coordinator. If they rotated, all would soon wait for the unresponsive one.
@@ -116,7 +116,7 @@ export class OrderHistory {
       this.asking.add(turn);
       await turn;
       this.asking.delete(turn);
-      await pause(paceMs);
+      await pause(intervalMs);
     }
   }
 

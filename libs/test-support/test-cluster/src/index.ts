@@ -5,7 +5,7 @@ export { furnish, HUB_ADDRESS, INSIDE, isApart, Link, runInside } from './own-ne
 export { type App, programOf, ROOT, scratchFolder, Service, until } from './service.js';
 export { type Turn, Verdicts } from './verdicts.js';
 export { CoordinatorGroup, SECRET, Seat } from './coordinator-group.js';
-export { type HistoryPiece, membersOf, OrderHistory } from './action-history.js';
+export { type HistoryPiece, membersOf, ActionHistory } from './action-history.js';
 export { type Crowd, membersOfZone, NotifyingCluster } from './notifying-cluster.js';
 export { OwnHost } from './own-host.js';
 export { agentPatchIn, isReady, nameOf, Namespace, output, WAIT_SECONDS_MAX } from './namespace.js';

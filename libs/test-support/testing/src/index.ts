@@ -15,5 +15,5 @@ export { ForwardProxy } from './forward-proxy.js';
 export { Inbox, type Received } from './inbox.js';
 export { type Presence, SimulatedProcess } from './time/simulated-process.js';
 export { TestTimers, turns } from './time/test-timers.js';
-export { Happening, type Planned, VirtualClock } from './time/virtual-clock.js';
+export { ScheduledEvent, type Planned, VirtualClock } from './time/virtual-clock.js';
 export { VirtualTimers } from './time/virtual-timers.js';

@@ -4,7 +4,7 @@ import {
   brakeHappened,
   happened,
   happenedTogether,
-  ORDERED,
+  BY_OPERATOR,
   formatNumber,
   formatZone,
   type State,
@@ -81,7 +81,12 @@ function withoutEchoes(newestFirst: readonly Change[]): Change[] {
     const { nodeId, status, failing } = change.member;
     const next = later.get(nodeId);
     later.set(nodeId, change);
-    if (change.update === undefined || ORDERED.test(change.update) || next === undefined || next.update !== undefined)
+    if (
+      change.update === undefined ||
+      BY_OPERATOR.test(change.update) ||
+      next === undefined ||
+      next.update !== undefined
+    )
       return true;
     const follows = failing === undefined ? 'HEALTHY' : 'DEGRADED';
     return !(status !== 'JOINING' && next.member.status === follows && next.atUnixMs - change.atUnixMs < ECHO_MS);

@@ -1,7 +1,7 @@
 /** The observer's timer. Each heartbeat postpones it, so it is rescheduled only when the earlier time is reached. */
-import { Happening, type SimulatedProcess, type VirtualClock } from '@muster/testing';
+import { ScheduledEvent, type SimulatedProcess, type VirtualClock } from '@muster/testing';
 
-class Ring extends Happening {
+class Ring extends ScheduledEvent {
   constructor(private readonly ring: (ring: Ring) => void) {
     super();
   }

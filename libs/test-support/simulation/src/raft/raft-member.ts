@@ -15,7 +15,7 @@ import {
   type Ready,
   type Snapshot,
 } from '@muster/raft';
-import { Happening, type VirtualClock } from '@muster/testing';
+import { ScheduledEvent, type VirtualClock } from '@muster/testing';
 import type { SeededRandom } from '../seeded-random.js';
 import { StoreModel } from './store-model.js';
 
@@ -67,7 +67,7 @@ const CRASH_POINTS: readonly CrashPoint[] = [
   'between messages',
 ];
 
-class Ticker extends Happening {
+class Ticker extends ScheduledEvent {
   constructor(
     private readonly member: RaftMember,
     private readonly life: number,

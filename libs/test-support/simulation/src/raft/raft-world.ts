@@ -1,6 +1,6 @@
 /** A Raft group with the real core, its network, clients and monitors. `raft-faults.ts` injects the faults. */
 import type { ConfigChange, Configuration, Entry, Message, PeerId, Raft, ReadAnswer, RaftOptions } from '@muster/raft';
-import { Happening, VirtualClock } from '@muster/testing';
+import { ScheduledEvent, VirtualClock } from '@muster/testing';
 import type { SeededRandom } from '../seeded-random.js';
 import { ANY, LOST, SimulatedNetwork } from '../simulated-network.js';
 import { StateHash } from '../state-hash.js';
@@ -15,7 +15,7 @@ const STALE_MS_MAX = 30_000;
 /** Limit of unanswered reads; the oldest are dropped. */
 const READS_MAX = 1000;
 
-class Delivery extends Happening {
+class Delivery extends ScheduledEvent {
   constructor(
     private readonly world: RaftWorld,
     private readonly message: Message,

@@ -4,12 +4,12 @@
  * Timers and messages queue up during a pause. They then run in Node's order: late timers, input, immediates. A thread
  * that can stall separately is modelled as its own process.
  */
-import { Happening, type Planned, type VirtualClock } from './virtual-clock.js';
+import { ScheduledEvent, type Planned, type VirtualClock } from './virtual-clock.js';
 
 export type Presence = 'running' | 'paused' | 'gone';
 
 /** A timer that ends with its process. */
-class Timer extends Happening implements Planned {
+class Timer extends ScheduledEvent implements Planned {
   constructor(
     private readonly process: SimulatedProcess,
     private readonly life: number,
@@ -32,7 +32,7 @@ class Timer extends Happening implements Planned {
 }
 
 /** A callback that runs after all events that are due now. */
-class Immediate extends Happening {
+class Immediate extends ScheduledEvent {
   constructor(
     private readonly process: SimulatedProcess,
     private readonly life: number,

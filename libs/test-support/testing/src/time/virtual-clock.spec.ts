@@ -1,4 +1,4 @@
-import { Happening, VirtualClock } from './virtual-clock.js';
+import { ScheduledEvent, VirtualClock } from './virtual-clock.js';
 
 /** The wheel reaches about 8 s: the second span needs the heap as well. */
 test.each([50, 50_000])(
@@ -44,7 +44,7 @@ test('what is due after the end of a run waits for the next one', () => {
 });
 
 test('one happening can be planned again each time it has happened', () => {
-  class Beat extends Happening {
+  class Beat extends ScheduledEvent {
     readonly atMs: number[] = [];
     happen(nowMs: number): void {
       this.atMs.push(nowMs);

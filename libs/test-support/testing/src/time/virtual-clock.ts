@@ -7,9 +7,9 @@
  */
 
 /** An event. It must not be scheduled again before it has run. */
-export abstract class Happening {
+export abstract class ScheduledEvent {
   /** The next event of the same millisecond; set by the clock. */
-  next: Happening | null = null;
+  next: ScheduledEvent | null = null;
   /** Set by the clock while the event is in the heap. */
   dueAtMs = 0;
   order = 0;
@@ -21,7 +21,7 @@ export interface Planned {
   cancel(): void;
 }
 
-class Once extends Happening implements Planned {
+class Once extends ScheduledEvent implements Planned {
   constructor(private run: (() => void) | null) {
     super();
   }
@@ -40,14 +40,14 @@ class Once extends Happening implements Planned {
 /** Slots of the wheel. Milliseconds, a power of two. */
 const WHEEL_MS = 8192;
 const SLOT = WHEEL_MS - 1;
-const EMPTY_WHEEL = Array.from({ length: WHEEL_MS }, (): Happening | null => null);
+const EMPTY_WHEEL = Array.from({ length: WHEEL_MS }, (): ScheduledEvent | null => null);
 
 export class VirtualClock {
   /** Number of events run so far. */
   steps = 0;
   private readonly heads = EMPTY_WHEEL.slice();
   private readonly tails = EMPTY_WHEEL.slice();
-  private readonly later: Happening[] = [];
+  private readonly later: ScheduledEvent[] = [];
   /** Due time of the heap's first event. */
   private laterAtMs = Infinity;
   private order = 0;
@@ -59,7 +59,7 @@ export class VirtualClock {
   }
 
   /** Schedules an event, rounding up to a whole millisecond. A past time means now. */
-  plan(atMs: number, happening: Happening): void {
+  plan(atMs: number, happening: ScheduledEvent): void {
     const dueAtMs = Math.max(this.now, Math.ceil(atMs));
     if (dueAtMs - this.now < WHEEL_MS) return this.append(dueAtMs & SLOT, happening);
     happening.dueAtMs = dueAtMs;
@@ -122,7 +122,7 @@ export class VirtualClock {
     }
   }
 
-  private take(slot: number, first: Happening): void {
+  private take(slot: number, first: ScheduledEvent): void {
     this.heads[slot] = first.next;
     if (first.next === null) this.tails[slot] = null;
     first.next = null;
@@ -130,7 +130,7 @@ export class VirtualClock {
     first.happen(this.now);
   }
 
-  private append(slot: number, happening: Happening): void {
+  private append(slot: number, happening: ScheduledEvent): void {
     const tail = this.tails[slot];
     if (tail === null || tail === undefined) this.heads[slot] = happening;
     else tail.next = happening;
@@ -147,7 +147,7 @@ export class VirtualClock {
     this.laterAtMs = later[0]?.dueAtMs ?? Infinity;
   }
 
-  private push(happening: Happening): void {
+  private push(happening: ScheduledEvent): void {
     const { later } = this;
     let at = later.length;
     later.push(happening);
@@ -180,6 +180,6 @@ export class VirtualClock {
   }
 }
 
-function isBefore(a: Happening, b: Happening): boolean {
+function isBefore(a: ScheduledEvent, b: ScheduledEvent): boolean {
   return a.dueAtMs < b.dueAtMs || (a.dueAtMs === b.dueAtMs && a.order < b.order);
 }
