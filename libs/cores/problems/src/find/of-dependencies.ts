@@ -66,6 +66,11 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
     isWaiting && scheme === 'postgres'
       ? 'Look for a lock or a slow query in pg_stat_activity, and for connections that are never released.'
       : `Look at what differs for ${formatNames(services)}: its calls, its credentials and its network.`;
+  // A Kafka cluster is named after one of its brokers, which need not be the one that fails.
+  const serverAdvice =
+    scheme === 'kafka'
+      ? `Check every broker of this Kafka, not only ${nameIn(key)}, and the network to them.`
+      : `Check the server at ${nameIn(key)}, ${isProxy ? 'and what it passes requests on to' : isWaiting ? 'its load, and the network to it' : 'and the network to it'}.`;
   const members = [...new Set(failing.map(({ from }) => from))];
   const peers = [...new Set(calls.map(({ from }) => from))].filter((one) => services.includes(one.service));
   return {
@@ -79,9 +84,7 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
         : dependency({ scheme, place: nameIn(key) }),
     title,
     reason: `${summaryOf(target)} ${sharedSentence(members, peers)}`,
-    advice: isPartial
-      ? ownAdvice
-      : `Check the server at ${nameIn(key)}, ${isProxy ? 'and what it passes requests on to' : isWaiting ? 'its load, and the network to it' : 'and the network to it'}.`,
+    advice: isPartial ? ownAdvice : serverAdvice,
     ...(service !== undefined && services.length === 1 && { service }),
     ...about(members),
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(failing)),

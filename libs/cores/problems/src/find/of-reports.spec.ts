@@ -162,3 +162,10 @@ test('sends that are not overdue yet are named when a consumer notices the outag
   expect(titles()).toEqual(['critical: Kafka at k:9092 refuses connections']);
   expect(world.open[0]?.reason).toMatch(/^4 sends to the topic paid have waited .*, in orders/);
 });
+
+test('the advice for a Kafka does not single out the broker that it is named after', () => {
+  for (const nodeId of ['orders-1', 'billing-1'])
+    world.report(nodeId, calling('kafka://k:9092', { failures: streak(7, 5000) }));
+  expect(titles()).toHaveLength(1);
+  expect(world.open[0]?.advice).toBe('Check every broker of this Kafka, not only k:9092, and the network to them.');
+});
