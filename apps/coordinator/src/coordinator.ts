@@ -303,7 +303,10 @@ export class Coordinator {
       membersMax: this.parts.config.coordinator.membersMax,
       nodeId: this.parts.nodeId,
       authenticated: this.authenticated,
-      known: (nodeId) => ({ heard: this.detection.latest(nodeId), agreed: this.cluster.membership.member(nodeId) }),
+      known: (nodeId) => ({
+        latestBeat: this.detection.latest(nodeId),
+        agreed: this.cluster.membership.member(nodeId),
+      }),
       amend: (beat) => this.consumerGroups.amend(beat),
     });
   }

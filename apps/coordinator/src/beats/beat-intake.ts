@@ -32,7 +32,7 @@ export interface BeatIntakeOptions {
 type Unreadable = Exclude<Decoded<unknown>, { kind: 'ok' }>;
 type Outcome = 'accepted' | 'stale' | 'full';
 
-const UNKNOWN: KnownNode = { heard: undefined, agreed: undefined };
+const UNKNOWN: KnownNode = { latestBeat: undefined, agreed: undefined };
 
 export class BeatIntake {
   private readonly decoder = new BeatDecoder();

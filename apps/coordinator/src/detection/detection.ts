@@ -148,7 +148,7 @@ export class Detection {
     return this.options.observer.incarnation(nodeId);
   }
 
-  latest(nodeId: string): KnownNode['heard'] {
+  latest(nodeId: string): KnownNode['latestBeat'] {
     return this.options.observer.latest(nodeId);
   }
 

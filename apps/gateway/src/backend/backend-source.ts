@@ -116,7 +116,7 @@ function lanesOf(view: BackendView, { nodeId, metrics, logger }: ServiceHost, ac
 
 const beatsOf = (view: BackendView): BeatReceiver => ({
   receive: (beats) =>
-    decodeHttpBeats(beats, (nodeId) => ({ heard: view.latest(nodeId), agreed: view.members.member(nodeId) })).map(
+    decodeHttpBeats(beats, (nodeId) => ({ latestBeat: view.latest(nodeId), agreed: view.members.member(nodeId) })).map(
       (beat) =>
         beat.kind === 'ok'
           ? view.beat(beat.value)

@@ -6,21 +6,21 @@ const NEW = 1000 * 1024;
 const beatOf = (given: object, known: Partial<KnownNode> = {}): Beat =>
   fullBeat(
     smallBeatSchema.parse({ nodeId: 'a', service: 'web', address: 'host:80', ...given }),
-    { heard: undefined, agreed: undefined, ...known },
+    { latestBeat: undefined, agreed: undefined, ...known },
     { ms: 5, unixMs: 1000 },
   );
-const heard = (incarnation: number, seq: number) => ({ heard: { incarnation, seq } });
+const latestBeat = (incarnation: number, seq: number) => ({ latestBeat: { incarnation, seq } });
 const heardAt = (lastBeatUnixMs: number) => ({
-  heard: { incarnation: 7, seq: 3, state: 'running' as const, lastBeatUnixMs },
+  latestBeat: { incarnation: 7, seq: 3, state: 'running' as const, lastBeatUnixMs },
 });
 
 test.each([
   ['an unknown node begins', {}, {}, [NEW, 1]],
-  ['a heard node goes on', {}, heard(7, 3), [7, 4]],
-  ['the agreed number counts if it is greater', {}, { ...heard(1, 3), agreed: unchecked('a', {}, 9) }, [1, 10]],
+  ['a heard node goes on', {}, latestBeat(7, 3), [7, 4]],
+  ['the agreed number counts if it is greater', {}, { ...latestBeat(1, 3), agreed: unchecked('a', {}, 9) }, [1, 10]],
   ['a node that was DOWN goes on', {}, { agreed: unchecked('a', { status: 'DOWN' }, 2) }, [1, 3]],
   ['a node that has left begins again', {}, { agreed: unchecked('a', { status: 'LEFT' }, 2) }, [NEW, 1]],
-  ['it begins again only once', {}, { ...heard(7, 1), agreed: unchecked('a', { status: 'LEFT' }) }, [7, 2]],
+  ['it begins again only once', {}, { ...latestBeat(7, 1), agreed: unchecked('a', { status: 'LEFT' }) }, [7, 2]],
   ['it follows an agent', {}, { agreed: unchecked('a', { probeUrl: 'tcp://host:1' }) }, [NEW, 1]],
   ['it follows a checked member', {}, { agreed: unchecked('a', { checked: registered('a').checked }) }, [NEW, 1]],
   ['a slow clock does no harm', {}, { agreed: unchecked('a', { status: 'LEFT', incarnation: NEW + 5 }) }, [NEW + 6, 1]],
@@ -28,7 +28,7 @@ test.each([
   ['a beat after half an interval is no copy', {}, heardAt(500), [7, 4]],
   ['a beat with another state is no copy', { state: 'left' }, heardAt(900), [7, 4]],
   ['a beat after the clock was set back is no copy', {}, heardAt(5000), [7, 4]],
-  ['a given incarnation holds', { incarnation: 8 }, heard(7, 3), [8, 1]],
+  ['a given incarnation holds', { incarnation: 8 }, latestBeat(7, 3), [8, 1]],
 ])('%s', (_, given, known, numbers) => {
   const { incarnation, seq } = beatOf(given, known);
   expect([incarnation, seq]).toEqual(numbers);

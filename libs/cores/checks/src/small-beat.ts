@@ -5,7 +5,7 @@ import { profileOf } from './profile.js';
 
 export interface KnownNode {
   /** The latest beat that this receiver knows of. A receiver that also gets relayed beats gives its state and time. */
-  readonly heard:
+  readonly latestBeat:
     | (Pick<Beat, 'incarnation' | 'seq'> & { readonly state?: Beat['state']; readonly lastBeatUnixMs?: number })
     | undefined;
   readonly agreed: Member | undefined;
@@ -16,12 +16,12 @@ const COPY_SHARE = 0.3;
 
 export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; unixMs: number }): Beat {
   const { nodeId, intervalMs, state, cpu, memory, errorRate, checks } = small;
-  const { heard, agreed } = known;
+  const { latestBeat, agreed } = known;
   const incarnation = small.incarnation ?? incarnationOf(known, now.unixMs);
-  const receivedSeq = heard?.incarnation === incarnation ? heard.seq : 0;
+  const receivedSeq = latestBeat?.incarnation === incarnation ? latestBeat.seq : 0;
   const agreedSeq = agreed?.record.incarnation === incarnation ? agreed.seq : 0;
-  const ageMs = now.unixMs - (heard?.lastBeatUnixMs ?? -Infinity);
-  const isCopy = receivedSeq > 0 && heard?.state === state && ageMs >= 0 && ageMs < intervalMs * COPY_SHARE;
+  const ageMs = now.unixMs - (latestBeat?.lastBeatUnixMs ?? -Infinity);
+  const isCopy = receivedSeq > 0 && latestBeat?.state === state && ageMs >= 0 && ageMs < intervalMs * COPY_SHARE;
   return {
     v: 1,
     nodeId,
@@ -51,9 +51,9 @@ export function fullBeat(small: SmallBeat, known: KnownNode, now: { ms: number; 
 }
 
 /** Keeps the known incarnation, unless that one has left, had a probe port or was a checked member. */
-function incarnationOf({ heard, agreed }: KnownNode, nowUnixMs: number): number {
+function incarnationOf({ latestBeat, agreed }: KnownNode, nowUnixMs: number): number {
   const record = agreed?.record;
-  const latest = Math.max(heard?.incarnation ?? 0, record?.incarnation ?? 0);
+  const latest = Math.max(latestBeat?.incarnation ?? 0, record?.incarnation ?? 0);
   const isOver =
     record?.incarnation === latest &&
     (record.status === 'LEFT' || record.probeUrl !== null || record.checked !== undefined);

@@ -127,7 +127,7 @@ export class Observer {
   }
 
   /** The latest beat that is known of a node. */
-  latest(nodeId: string): KnownNode['heard'] {
+  latest(nodeId: string): KnownNode['latestBeat'] {
     return this.facts.nodes.get(nodeId);
   }
 
