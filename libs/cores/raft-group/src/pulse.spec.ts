@@ -18,7 +18,7 @@ test('one that has lost its leader still tells how old its last contact is, grow
   const contacts = new PeerContacts();
   const heartbeat: Message = { kind: 'heartbeat', from: 'a', to: 'b', term: 1, commit: 0, round: 1 };
   raft.step(heartbeat);
-  contacts.heard(heartbeat, raft.term, 1000);
+  contacts.received(heartbeat, raft.term, 1000);
   const { transport, counts, diskFreeBytes } = NO_PULSE;
   const parts = { contacts, connected: [], transport, counts, diskFreeBytes };
   const led = pulseOf({ ...parts, status: raft.status(), contactBeforeMs: null, nowMs: 1050 });

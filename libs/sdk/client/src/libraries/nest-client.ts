@@ -62,14 +62,14 @@ export function nestClientOf<C extends TcpClientClass>(
     }
 
     override publish(packet: object, onAnswer: OnAnswer): () => void {
-      return send((client, callback) => client.publish(packet, callback), onAnswer);
+      return send((client, respond) => client.publish(packet, respond), onAnswer);
     }
 
     override dispatchEvent(packet: object): Promise<void> {
-      const deliver: Deliver = (client, callback) => {
+      const deliver: Deliver = (client, respond) => {
         client.dispatchEvent(packet).then(
-          () => callback({}),
-          (err: unknown) => callback({ err }),
+          () => respond({}),
+          (err: unknown) => respond({ err }),
         );
         return () => {};
       };
