@@ -59,6 +59,21 @@ test(
 );
 
 test(
+  'a coordinator that was frozen blames neither the majority nor its disk',
+  async () => {
+    const cluster = await started(HASTY);
+    await cluster.untilAll(cluster.group.seats, 'HEALTHY');
+    const frozen = await cluster.group.leader(TEST_MS);
+    frozen.pause();
+    await cluster.untilNotified('opened', 'service/coordinator');
+    frozen.resume();
+    await cluster.untilNotified('closed', 'service/coordinator');
+    expect(cluster.messages.flat().filter(({ key }) => key !== 'service/coordinator')).toEqual([]);
+  },
+  TEST_MS,
+);
+
+test(
   'a leader that is killed between sending and recording is repeated under the same id',
   async () => {
     const cluster = await started({ ...HASTY, MUSTER_NOTIFY_WAIT_MS: '0' });

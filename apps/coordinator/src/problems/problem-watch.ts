@@ -27,6 +27,8 @@ export interface ProblemWatchOptions extends Sources {
 const TICK_MS = 1000;
 /** Longer than an election, and than coordinators that are stopped together wait for each other. */
 const ALONE_MS = 6000;
+/** After a pause of this process the last contact is old, although nothing is wrong. So the loss must be seen this often. */
+const ALONE_TICKS = 4;
 /** Shorter than a gateway's timeout for an operator action. */
 const TEST_MS_MAX = 5000;
 /** A message that is under way at shutdown gets this long, so that the next leader need not repeat it. */
@@ -39,6 +41,7 @@ export class ProblemWatch {
   private readonly alive: readonly AliveCalls[];
   private readonly startedUnixMs: number;
   private leadsSinceUnixMs: number;
+  private ticksAlone = 0;
   private memory = NO_MEMORY;
   private timer: { cancel(): void } | null = null;
   private readonly errors = new LogThrottle();
@@ -135,8 +138,10 @@ export class ProblemWatch {
   private lasting(nowUnixMs: number): Finding[] {
     const { cluster, settings } = this.options;
     const finding = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
+    this.ticksAlone = finding === null ? 0 : this.ticksAlone + 1;
     if (finding === null) return [];
     if (openKeys(this.alone.state).has(MAJORITY_KEY)) return [finding];
+    if (this.ticksAlone < ALONE_TICKS) return [];
     const waitMs = cluster.status().contactAgeMs === null ? Math.max(ALONE_MS, settings.graceMs) : ALONE_MS;
     const isMuted = muteOf(this.agreed.state, MAJORITY_KEY, nowUnixMs) !== undefined;
     return isMuted || nowUnixMs - finding.openedAtUnixMs < waitMs ? [] : [finding];
