@@ -55,6 +55,17 @@ export function hasHungUp(
   return laneClosedAtMs !== null && (wasClosedWhileBehind || laneClosedAtMs < lateAtMs);
 }
 
+/**
+ * An agent closes its lane when we answer too slowly. If it has no bus, its heartbeats then miss us although our own
+ * still come through. So once a lane of it was closed, its silence counts only together with a failed probe.
+ */
+function mayHaveLostLane(
+  { isOnBus, hadLane, isProbeable }: NodeFacts,
+  investigation: KnownInvestigation | undefined,
+): boolean {
+  return !isOnBus && hadLane && isProbeable && (investigation?.failingSinceMs ?? Infinity) === Infinity;
+}
+
 function evidenceAbout(
   node: NodeFacts,
   observation: Observation,
@@ -71,7 +82,8 @@ function evidenceAbout(
   // to the member's deadline.
   const isUnproven = facts.reception.isLagging(nowMs) && !investigation?.opinions().size;
   const readUpToMs = silentSinceMs + ((isUnproven ? rhythm?.suspectAfterMs : rhythm?.lateAfterMs) ?? 0);
-  const wouldReceive = facts.reception.wouldReceive(node, readUpToMs, nowMs);
+  const isLaneInDoubt = mayHaveLostLane(node, investigation);
+  const wouldReceive = !isLaneInDoubt && facts.reception.wouldReceive(node, readUpToMs, nowMs);
   // Until a probe failed, the node may have sent heartbeats that did not reach us.
   const provenMs = wouldReceive ? Infinity : Math.max(0, nowMs - (investigation?.failingSinceMs ?? nowMs));
   return {
@@ -79,7 +91,9 @@ function evidenceAbout(
     observation,
     investigation: investigation?.incarnation === node.incarnation ? investigation : undefined,
     wouldReceive,
-    doubt: facts.reception.doubtAbout(node, nowMs),
+    doubt:
+      facts.reception.doubtAbout(node, nowMs) ||
+      (isLaneInDoubt ? 'its lane is unreliable, and no probe has failed' : ''),
     isSilentAlone: () => facts.majority.isSilentAlone(node, nowMs),
     noContactMs: nowMs - node.aliveAtMs,
     mainLoopStallMs: mainLoopStallMs(node, nowMs),

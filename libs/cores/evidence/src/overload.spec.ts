@@ -114,3 +114,37 @@ test('a lag of the bus does not use up the pause that a member may take', () => 
   world.runUntil(world.nowMs + 10_000);
   expect(world.commits).toEqual([]);
 });
+
+describe('a member without Kafka that has given up its lane to a slow coordinator', () => {
+  /** For `slowMs`, every probe comes back without a result. */
+  function withoutLane(slowMs: number): World {
+    const world = settled({ nodes: 5 });
+    world.loses = ({ nodeId }) => nodeId === 'web';
+    const web = world.add('web', 0);
+    for (let count = 0; count < 20; count++) {
+      web.seq = count;
+      world.speak(web);
+      world.runUntil(world.nowMs + 1000);
+    }
+    expect(world.status('web')).toBe('HEALTHY');
+    world.commits.length = 0;
+    const [step, untilMs] = [world.step.bind(world), world.nowMs + slowMs];
+    world.step = (input) => step(input.kind === 'probed' && world.nowMs < untilMs ? { ...input, result: null } : input);
+    world.step({ kind: 'lane', nodeId: 'web', incarnation: 1, is: 'closed' });
+    return world;
+  }
+
+  test('is not known, and not suspected, until a probe has a result', () => {
+    const world = withoutLane(20_000);
+    world.runUntil(world.nowMs + 19_000);
+    expect(world.observer.pulse('web', world.nowMs)?.isUnknown).toBe(true);
+    world.runUntil(world.nowMs + 10_000);
+    expect(world.commits.flat().filter((line) => /SUSPECT|DOWN/.test(line))).toEqual([]);
+  });
+
+  test.each(['killed', 'gone'] as const)('is DOWN soon after probes work again, if it is %s', (mode) => {
+    const world = withoutLane(5000);
+    world.set('web', mode);
+    expect(until(world, 'web', 'DOWN', 20_000)).toBeLessThan(9000);
+  });
+});
