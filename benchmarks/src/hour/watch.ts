@@ -49,18 +49,19 @@ export class Watch {
     return changes;
   }
 
-  /** Only between faults, when every member runs. */
+  /** Call it only between faults. */
   sampleMemory(): void {
     const nowMs = performance.now();
-    for (const { name, member } of this.stage.targets) {
+    for (const { name, member, crashes = [] } of this.stage.targets) {
       if (member === undefined) continue;
       const process = `${name} (pid ${member.pid})`;
       const firstMs = this.firstSeenMs.get(process) ?? nowMs;
       this.firstSeenMs.set(process, firstMs);
       try {
         this.memory.push({ process, ageMs: nowMs - firstMs, bytes: memoryOf(member.pid).anonymousBytes });
-      } catch {
-        // It has crashed, which the judge reports.
+      } catch (error) {
+        // An instance of the shop may be waiting for its restart. Every other member has to run.
+        if (crashes.length === 0) throw error;
       }
     }
   }
