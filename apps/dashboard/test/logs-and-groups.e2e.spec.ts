@@ -62,7 +62,8 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
     await page.getByText('during the break').waitFor();
     for (let at = 1; at <= 600; at += 1)
       standIn.logs.add({ source: 'tailed', message: `n${at}`, time: new Date(Date.now() + at).toISOString() });
-    await page.getByText('n600').waitFor();
+    // Exact, because 'n60' followed by the next row's time contains 'n600' before 10:00.
+    await page.getByText('n600', { exact: true }).waitFor();
     expect(await messages(page)).toHaveLength(500);
     await page.getByRole('button', { name: 'Pause' }).click();
     await page.getByText(/^Paused\. /).waitFor();
