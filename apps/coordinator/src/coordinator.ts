@@ -283,7 +283,11 @@ export class Coordinator {
       ...laneLimit(config.coordinator.lanesMax, logger),
       whyNot: (authorization, nodeIds) => access.whyBody('agent', authorization, nodeIds),
       whyNotBeat: (authorization, beat) => access.whyBody('agent', authorization, [beat]),
-      beat: (beat, authorization) => this.intake.fromLane(beat, authorization),
+      beat: (beat, authorization) => {
+        const result = this.intake.fromLane(beat, authorization);
+        this.relay.handOnLeave(beat, result, authorization);
+        return result;
+      },
       knownIncarnation: (id) => this.detection.incarnation(id),
       isGone: (id, incarnation) => hasEnded(this.cluster.membership.member(id), incarnation),
       coordinatorCount: (id) => this.livingPeersBeside(id).length,

@@ -1,4 +1,4 @@
-import type { BeatResult } from '@muster/contracts';
+import type { Beat, BeatResult } from '@muster/contracts';
 import { Registry } from 'prom-client';
 import type { Passed, PassedOn } from '../connections/leader-client.js';
 import { BeatRelay } from './beat-relay.js';
@@ -77,4 +77,15 @@ test('after the end nothing is sent, and what is under way is waited for no long
   it.handOn(['b'], [became('accepted')]);
   expect(asked.map((isOver) => isOver())).toEqual([true]);
   expect(sent).toHaveLength(1);
+});
+
+test("of a lane's heartbeats, only new ones that announce a leave are relayed, with the lane's token", () => {
+  const { it, sent } = relay({ one: TAKEN }, 'one');
+  for (const state of ['running', 'leaving', 'left'])
+    for (const outcome of ['accepted', 'stale'] as const)
+      it.handOnLeave({ v: 1, state } as Beat, became(outcome), 'Bearer t');
+  expect(sent.map(({ text, headers }) => [JSON.parse(text ?? '')[0].state, headers['authorization']])).toEqual([
+    ['leaving', 'Bearer t'],
+    ['left', 'Bearer t'],
+  ]);
 });

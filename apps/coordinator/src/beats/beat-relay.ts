@@ -4,7 +4,7 @@
  *
  * A relay is neither awaited nor retried: the next heartbeat supersedes it. Relayed heartbeats are not relayed again.
  */
-import { type BeatResult, FORWARDED_HEADER, isSmallBeat, type RaftPeer } from '@muster/contracts';
+import { type Beat, type BeatResult, FORWARDED_HEADER, isSmallBeat, type RaftPeer } from '@muster/contracts';
 import { Counter, type Registry } from 'prom-client';
 import { passOn } from '../connections/leader-client.js';
 
@@ -30,7 +30,7 @@ export class BeatRelay {
     this.pass = options.pass ?? passOn;
     this.counted = new Counter({
       name: 'coordinator_beats_handed_on_total',
-      help: 'Heartbeats received by HTTP and relayed to another coordinator: accepted, lost, or not sent because too many were in flight.',
+      help: 'Heartbeats from HTTP, and leaves from lanes, relayed to another coordinator: accepted, lost, or not sent because too many were in flight.',
       labelNames: ['outcome'],
       registers: [options.metrics],
     });
@@ -49,6 +49,14 @@ export class BeatRelay {
     if (newBeats.length === 0 || others.length === 0 || this.isClosed) return;
     const text = JSON.stringify(newBeats);
     for (const peer of others) void this.send(peer, text, newBeats.length, authorization);
+  }
+
+  /**
+   * Relays a heartbeat from a lane if it announces a leave. The member's lane to the leader may be closed just then.
+   * Probes make up for other heartbeats that the leader misses, but a missed leave looks like a crash.
+   */
+  handOnLeave(beat: Beat, result: BeatResult, authorization?: string): void {
+    if (beat.state !== 'running') this.handOn([beat], [result], authorization);
   }
 
   /** Stops relaying and abandons requests in flight. */
