@@ -33,8 +33,12 @@ test('hot loops on every core lower the score of a member within 10 s, their end
   const before = await eventually('a score to begin with', score, (now) => now >= 90, START_MS);
   for (let at = 0; at < availableParallelism(); at++)
     loops.push(launch(process.execPath, ['-e', 'for (;;);'], { stdio: 'ignore' }));
-  const busy = await eventually('a lower score', score, (now) => now <= before - COST / 2, FOLLOWS_MS);
-  expect((await member())?.healthTerms.find(({ name }) => name === 'cpu')?.value).toBeLessThan(0.6);
+  const cpu = async (): Promise<number> => (await member())?.healthTerms.find(({ name }) => name === 'cpu')?.value ?? 1;
+  // Other terms fall too, so either may come first.
+  const [busy] = await Promise.all([
+    eventually('a lower score', score, (now) => now <= before - COST / 2, FOLLOWS_MS),
+    eventually('a lower term for the CPU', cpu, (now) => now < 0.6, FOLLOWS_MS),
+  ]);
   await new Promise((resolve) => setTimeout(resolve, FOLLOWS_MS));
   endLoops();
   await eventually('the score is up again', score, (now) => now > busy + 2 && now >= before - 2, 2 * FOLLOWS_MS);
