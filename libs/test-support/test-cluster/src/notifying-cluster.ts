@@ -55,7 +55,10 @@ export class NotifyingCluster {
         .slice(from)
         .flat()
         .find((one) => one.change === change && one.key === key);
-    return until(`'${change} ${key}' to be told`, WAIT_MS, find);
+    return until(`'${change} ${key}' to be told`, WAIT_MS, find).catch((error: unknown) => {
+      const sent = this.messages.flat().map((one) => `${one.change} ${one.key}: ${one.title}`);
+      throw new Error(`${String(error)}; sent: ${sent.join('; ') || 'nothing'}`);
+    });
   }
 
   /** Starts the members in one process, and waits until they are HEALTHY. */
