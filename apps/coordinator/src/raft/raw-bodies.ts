@@ -61,9 +61,13 @@ export function keepRawBodies(app: INestApplication, { stateBytesMax, mayRestore
       restoreBytesMax,
       `the body has more than ${restoreBytesMax} bytes, and a state of at most ${stateBytesMax} is restored: raise coordinator.stateBytesMax at all coordinators, and restart them`,
     );
-    countJson(body, Math.ceil(restoreBytesMax / VALUE_BYTES_MIN));
-    // Unlike `toString`, the decoder drops a byte order mark.
-    request.rawText = new TextDecoder().decode(body);
+    try {
+      countJson(body, Math.ceil(restoreBytesMax / VALUE_BYTES_MIN));
+      // Unlike `toString`, the decoder drops a byte order mark.
+      request.rawText = new TextDecoder().decode(body);
+    } finally {
+      free(body);
+    }
     // Only the coordinator that restores the state parses it.
     return replayOf(Buffer.from('{}'), bytes);
   };
@@ -79,16 +83,20 @@ async function collected(
   tooLong: string,
 ): Promise<{ readonly body: Buffer; readonly bytes: number }> {
   // Pages that are never written take no memory, and the chunks need not be kept for a second copy.
-  const body = Buffer.allocUnsafe(bytesMax);
+  const body = Buffer.allocUnsafeSlow(bytesMax);
   let bytes = 0;
   for await (const chunk of payload) {
     if (bytes < bytesMax) chunk.copy(body, bytes);
     bytes += chunk.length;
     if (bytes > DRAIN_FACTOR_MAX * bytesMax) break;
   }
-  if (bytes > bytesMax) throw Object.assign(new Error(tooLong), { statusCode: 413 });
-  return { body: body.subarray(0, bytes), bytes };
+  if (bytes <= bytesMax) return { body: body.subarray(0, bytes), bytes };
+  free(body);
+  throw Object.assign(new Error(tooLong), { statusCode: 413 });
 }
+
+/** Frees the memory at once. Left to the garbage collector, several bodies of the largest size pile up. */
+const free = (body: Buffer): void => void (body.buffer as ArrayBuffer).transfer(0);
 
 function replayOf(body: Buffer, receivedEncodedLength: number): AsyncIterable<Buffer> {
   return Object.assign(Readable.from([body]), { receivedEncodedLength });
