@@ -25,8 +25,8 @@ const RULES = {
   HighErrorRate: `${rate('{status=~"5.."}')} / ${rate('')} > 0.05`,
   HighLatency: 'histogram_quantile(0.95, sum by (job, le) (rate(http_request_duration_seconds_bucket[1m]))) > 1',
   TooManyRestarts: 'changes(process_start_time_seconds[15m]) > 2',
-  // prom-client exports no heap limit. This is 80% of that of the instance that leaks.
-  HeapNearLimit: 'sum by (job, instance) (nodejs_heap_space_size_used_bytes{space=~"old|large_object"}) > 64 * 2^20',
+  // prom-client exports no heap limit. This is 70% of that of the instance that leaks.
+  HeapNearLimit: 'sum by (job, instance) (nodejs_heap_space_size_used_bytes{space=~"old|large_object"}) > 56 * 2^20',
   PostgresqlDown: 'pg_up == 0',
   PostgresqlLongTransaction: 'max by (job) (pg_stat_activity_max_tx_duration) > 10',
   ProbeFailed: 'probe_success == 0',

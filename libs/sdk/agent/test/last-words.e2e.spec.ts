@@ -81,12 +81,12 @@ test('a thread whose stack was read goes on', async () => {
   expect(program.process.output).toBe('');
 });
 
-test('a heap of garbage is not near its limit, and one that stays full is', async () => {
+test('a heap of garbage is not near its limit, and one that stays full is, before V8 may give up at 80%', async () => {
   const program = await run(
     `${STARTED} const turn = () => new Promise((go) => setTimeout(go, 5)); let kept = [];
      for (let n = 0; n < 300; n++) { kept[n % 10] = new Array(131072).fill(1.5); await turn(); }
      agent.operation(true); await new Promise((go) => process.once('SIGUSR2', go));
-     gc(); while (process.memoryUsage().heapUsed < 85 * 2 ** 20) kept.push(new Array(131072).fill(1.5));
+     gc(); while (process.memoryUsage().heapUsed < 76 * 2 ** 20) kept.push(new Array(131072).fill(1.5));
      gc(); setInterval(() => kept, 1000);`,
     [process.execPath, '--max-old-space-size=100', '--expose-gc'],
   );

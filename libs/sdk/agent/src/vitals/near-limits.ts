@@ -6,7 +6,9 @@ import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import type { NearLimit } from '@muster/contracts';
 import { fieldsOf, safely } from '../hooks/guards.js';
 
-const NEAR_SHARE = { from: 0.8, until: 0.7 };
+/** From 80% of the heap limit on, V8 ends a process whose collections take most of its time. The warning must come first. */
+const HEAP_SHARE = { from: 0.7, until: 0.6 };
+const FILES_SHARE = { from: 0.8, until: 0.7 };
 const LIST_EVERY_MS = 5000;
 const DESCRIPTORS = '/proc/self/fd';
 
@@ -64,8 +66,8 @@ export class NearLimits {
 
   private note(reading: NearLimit): void {
     const { resource, used, limit } = reading;
-    if (used >= limit * (this.near.has(resource) ? NEAR_SHARE.until : NEAR_SHARE.from))
-      this.near.set(resource, reading);
+    const { from, until } = resource === 'heap' ? HEAP_SHARE : FILES_SHARE;
+    if (used >= limit * (this.near.has(resource) ? until : from)) this.near.set(resource, reading);
     else this.near.delete(resource);
   }
 }
