@@ -26,6 +26,10 @@ beforeAll(async () => {
   // A name with an empty label fails without a query.
   running = await server.start({ ...env, MUSTER_NODE_ADVERTISE_HOST: 'first..invalid' });
   billing = await server.join('billing', { MUSTER_TOKEN });
+  // The parts serve before their own agents have joined.
+  await Promise.all(
+    ['coordinator-1', 'gateway-1'].map((id) => server.answers(`/cluster/members/${id}`, '"status":"HEALTHY"')),
+  );
 }, WAIT_MS);
 afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
 
