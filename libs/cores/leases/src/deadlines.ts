@@ -56,6 +56,13 @@ export class Deadlines {
     return timed === undefined ? Infinity : this.endMs(timed);
   }
 
+  /** Whether a crash that was declared after `sinceMs` frees this lease. */
+  isFreedByCrash(token: number, sinceMs: number): boolean {
+    const timed = this.timed.get(token);
+    if (timed?.holding.state !== 'crashed' || timed.holding.afterCrashMs === null) return false;
+    return this.rules.freeOnCrash && timed.crashedMs > sinceMs;
+  }
+
   /** What a leader should propose now. A step stays due until it is applied. */
   due(nowMs: number): LeaderStep[] {
     const steps: LeaderStep[] = [];

@@ -6,7 +6,7 @@ import { isHeldBy, type LeaseTable } from './lease-table.js';
 import { ScriptRuns, type ScriptView } from './script-runs.js';
 import { DEFERRED, type JobView, type Serves, Succession } from './succession.js';
 import { Turns } from './turns.js';
-import { lossText } from './texts.js';
+import { lossText, TAKEN_FOR_CRASHED } from './texts.js';
 
 const TURN_RETRY_MS = 50;
 /** Renewals are batched into one log entry. They wait for this share of their time to live, up to the cap below. */
@@ -111,6 +111,17 @@ export class Lessor {
     if (this.succession.mustDefer(step, nowMs)) return DEFERRED;
     if (this.turns.mayTake(keyOf(step), step.owner, nowMs)) return null;
     return { kind: 'later', reason: 'another instance has waited longer', retryInMs: TURN_RETRY_MS };
+  }
+
+  /**
+   * Answers a renewal whose holder was declared crashed while it waited for its batch; null for any other step. In the
+   * log it would follow the verdict and refute it, although it is older.
+   */
+  screenQueued(step: HolderStep, arrivedMs: number): LeaseResult | null {
+    const lease = this.table().lease(step);
+    if (step.kind !== 'renew' || !isHeldBy(lease, step.owner)) return null;
+    if (!this.deadlines.isFreedByCrash(lease.holding.token, arrivedMs)) return null;
+    return { kind: 'lost', reason: TAKEN_FOR_CRASHED };
   }
 
   /** The agreed result of a step, with the advice to give way if that is due. */

@@ -2,6 +2,8 @@
 import type { CandidateStatus, LeaseEnd } from '@muster/contracts';
 import type { Lease, LeaseChange, Loss, Pause } from './lease.js';
 
+export const TAKEN_FOR_CRASHED = 'the coordinators took this process for crashed';
+
 const ENDS: Readonly<Record<LeaseEnd, string>> = {
   released: 'released it',
   expired: 'did not renew it in time',
@@ -34,7 +36,7 @@ export const givingWayText = (name: string, impairment: keyof typeof IMPAIRMENTS
 /** Explains to a node that believes it holds the lease why it does not. */
 export function lostText(lease: Lease | undefined, nodeId: string): string {
   const { holding = null, last = null } = lease ?? {};
-  if (last?.nodeId === nodeId && last.cause === 'crashed') return 'the coordinators took this process for crashed';
+  if (last?.nodeId === nodeId && last.cause === 'crashed') return TAKEN_FOR_CRASHED;
   if (holding !== null) return holding.state === 'released' ? 'it was released' : `${holding.nodeId} holds it`;
   return last === null ? 'the coordinators do not know it' : `it has ended: ${lossText(last)}`;
 }

@@ -34,6 +34,7 @@ export interface LeaseKeeperOptions {
 
 interface Queued {
   readonly steps: readonly HolderStep[];
+  readonly arrivedMs: number;
   readonly resolve: (results: readonly LeaseResult[] | null) => void;
 }
 
@@ -80,10 +81,8 @@ export class LeaseKeeper {
     const open = steps.filter((_, at) => screened[at] === null).map(forLog);
     const agreed = open.length === 0 ? [] : await this.enqueue(open, nowMs, isUrgent);
     if (agreed === null) return null;
-    let next = 0;
-    return steps.map(
-      (step, at) => screened[at] ?? this.lessor.advised(step, agreed[next++] as LeaseResult, timers.nowMs()),
-    );
+    const results = merged(screened, agreed);
+    return steps.map((step, at) => this.lessor.advised(step, results[at] as LeaseResult, timers.nowMs()));
   }
 
   close(): void {
@@ -102,7 +101,7 @@ export class LeaseKeeper {
     isUrgent: boolean,
   ): Promise<readonly LeaseResult[] | null> {
     return new Promise((resolve) => {
-      this.queue.push({ steps, resolve });
+      this.queue.push({ steps, arrivedMs: nowMs, resolve });
       this.queuedSteps += steps.length;
       this.flushMs = Math.min(this.flushMs, nowMs + this.lessor.gatherMs(steps, nowMs, isUrgent));
       if (this.queuedSteps >= ENTRY_STEPS_MAX) void this.flush();
@@ -146,14 +145,22 @@ export class LeaseKeeper {
     if (queue.length === 0 && own.length === 0 && (state.table.group ?? group) === group) return this.arm();
     const { perServiceMax, totalMax } = settings;
     const head = { kind: 'leases', term: log.leaderState().term, atUnixMs: Math.floor(nowUnixMs()) } as const;
-    const steps = queue.flatMap((one) => one.steps);
+    const screened = queue.flatMap((one) => one.steps.map((step) => this.lessor.screenQueued(step, one.arrivedMs)));
+    const steps = queue.flatMap((one) => one.steps).filter((_, at) => screened[at] === null);
     this.underwayCount += 1;
-    const results =
+    const agreed =
       group === null ? null : await log.propose({ ...head, group, limits: { perServiceMax, totalMax }, own, steps });
     this.underwayCount -= 1;
+    const results = agreed && merged(screened, agreed);
     if (results === null) this.notBeforeMs = timers.nowMs() + RETRY_MS;
     let at = 0;
     for (const one of queue) one.resolve(results?.slice(at, (at += one.steps.length)) ?? null);
     this.arm();
   }
+}
+
+/** Fills the gaps in `screened` with the agreed results, in order. */
+function merged(screened: readonly (LeaseResult | null)[], agreed: readonly LeaseResult[]): LeaseResult[] {
+  let next = 0;
+  return screened.map((result) => result ?? (agreed[next++] as LeaseResult));
 }
