@@ -13,6 +13,8 @@ import { repositoryFile } from './repository.js';
 
 const TEST_MS = 600_000;
 const WAIT_MS = 90_000;
+/** Anchored, because the text about a JOINING member has the word too. */
+const HEALTHY = /^\S+ +HEALTHY/;
 const cluster = new StartedCluster();
 const root = mkdtempSync(join(tmpdir(), 'muster-examples-'));
 const running: Started[] = [];
@@ -47,7 +49,7 @@ test(
     const doomed = run('node billing.mjs', { PORT: String(first) });
     run('node billing.mjs', { PORT: String(second) });
     run('node shop.mjs', { PORT: String(shop) });
-    for (const nodeId of [`billing-${first}`, `billing-${second}`, `shop-${shop}`]) await untilWhy(nodeId, /HEALTHY/);
+    for (const nodeId of [`billing-${first}`, `billing-${second}`, `shop-${shop}`]) await untilWhy(nodeId, HEALTHY);
     const statuses = new Set<number>();
     const order = async (): Promise<void> => {
       for (let count = 0; count < 20; count++) statuses.add((await atGateway('/svc/shop/orders/7')).status);
@@ -68,7 +70,7 @@ test(
   async () => {
     const port = await freePort();
     (await install('nest-http'))('npm start', { PORT: String(port) });
-    await untilWhy(`stock-${port}`, /HEALTHY/);
+    await untilWhy(`stock-${port}`, HEALTHY);
     expect(await (await atGateway('/svc/stock/items/7')).json()).toEqual({ id: '7', count: 3 });
     await fetch(`http://127.0.0.1:${port}/database/toggle`, { method: 'POST' });
     await untilWhy(`stock-${port}`, /DEGRADED[^]*database/);
@@ -90,7 +92,7 @@ test(
       await producer.connect();
       await producer.send({ topic, messages: [{ value: 'first' }] });
       await cluster.eventually('the first record', () => mailer.output().includes('confirmed first'), WAIT_MS);
-      await untilWhy('mailer-1', /HEALTHY/);
+      await untilWhy('mailer-1', HEALTHY);
       await producer.send({ topic, messages: [{ value: 'hang' }] });
       await untilWhy('mailer-1', /DEGRADED[^]*hangs at offset 1\b/);
     } finally {
@@ -109,7 +111,7 @@ test(
     const first = run('npm start', { NODE_ID: 'invoices-1' });
     await cluster.eventually('the first ticks', () => ticksOf(first).length > 0, WAIT_MS);
     const second = run('node dist/main.js', { NODE_ID: 'invoices-2' });
-    for (const nodeId of ['invoices-1', 'invoices-2']) await untilWhy(nodeId, /HEALTHY/);
+    for (const nodeId of ['invoices-1', 'invoices-2']) await untilWhy(nodeId, HEALTHY);
     expect(ticksOf(second)).toEqual([]);
     await first.stop('SIGKILL');
     await cluster.eventually('ticks of the second', () => ticksOf(second).length > 0, WAIT_MS);
