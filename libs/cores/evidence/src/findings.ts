@@ -57,13 +57,15 @@ export function hasHungUp(
 
 /**
  * An agent closes its lane when we answer too slowly. If it has no bus, its heartbeats then miss us although our own
- * still come through. So once a lane of it was closed, its silence counts only together with a failed probe.
+ * still come through. So once a lane of it was closed, its silence counts only together with a failed probe. The same
+ * holds until its first heartbeat since our start, because its agent may still be waiting to reconnect.
  */
 function mayHaveLostLane(
-  { isOnBus, hadLane, isProbeable }: NodeFacts,
+  { isOnBus, hadLane, isProbeable, vitals }: NodeFacts,
   investigation: KnownInvestigation | undefined,
 ): boolean {
-  return !isOnBus && hadLane && isProbeable && (investigation?.failingSinceMs ?? Infinity) === Infinity;
+  const mayBeReconnecting = hadLane || vitals === null;
+  return !isOnBus && mayBeReconnecting && isProbeable && (investigation?.failingSinceMs ?? Infinity) === Infinity;
 }
 
 function evidenceAbout(
