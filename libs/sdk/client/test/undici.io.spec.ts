@@ -43,7 +43,13 @@ describe.each([
       const { instances, dispatcher } = await billingThrough(undici, 2);
       if (instances[0] !== undefined) instances[0].behaviour = 'failing';
       const ask = async () => (await undici.request('http://billing/', { dispatcher, ...options })).statusCode;
-      return new Set(await Promise.all(Array.from({ length: 8 }, ask)));
+      const received: number[] = [];
+      const areBothAsked = () => instances.every(({ seen }) => seen.length > 0);
+      // The choice of an instance is random, so one round may miss one of them.
+      for (let round = 0; round < 20 && !areBothAsked(); round += 1)
+        received.push(...(await Promise.all(Array.from({ length: 8 }, ask))));
+      expect(areBothAsked()).toBe(true);
+      return new Set(received);
     };
     expect(await statuses({})).toEqual(new Set([200, 500]));
     expect(await statuses({ retryOn: [500] })).toEqual(new Set([200]));
