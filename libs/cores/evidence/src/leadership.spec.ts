@@ -10,6 +10,7 @@ import {
   type SingleOutcome,
 } from '@muster/membership';
 import { beatOf, profile, T0 } from '../testing/fixtures.js';
+import { restarted } from '../testing/restarted.js';
 import { settled, until } from '../testing/settled.js';
 import type { Effect } from './effect.js';
 import { Observer } from './observer.js';
@@ -172,28 +173,7 @@ function learning(itsProfile: Profile = profile): {
   readonly membership: Membership;
   readonly run: (fromMs: number, untilMs: number, step: (kinds: string[]) => void) => void;
 } {
-  const membership = new Membership(membershipRules({ stabilisationMs: 30_000 }));
-  const rules = {
-    failureTimeoutMs: 15_000,
-    hungTimeoutMs: 60_000,
-    brakeFraction: 0.3,
-    brakeHoldMs: 60_000,
-    probeTimeLimitMs: 500,
-  };
-  const observer = new Observer(
-    {
-      nodeId: 'self',
-      membership,
-      detector: detectorConfig({ phiThreshold: 8, failureTimeoutMs: 15_000 }),
-      score: SCORE_DEFAULTS,
-      intervalMs: 1000,
-      rules,
-    },
-    { ms: 0, unixMs: T0 },
-  );
-  const about = { term: 1, atUnixMs: T0, reason: 'test', nodeId: 'n1', incarnation: 1, seq: 5 };
-  membership.apply({ index: 1, term: 1, command: { kind: 'join', ...about, profile: itsProfile } });
-  membership.apply({ index: 2, term: 1, command: { kind: 'admit', ...about } });
+  const { observer, membership } = restarted(itsProfile);
   const run = (fromMs: number, untilMs: number, reported: (kinds: string[]) => void): void => {
     for (let ms = fromMs; ms < untilMs; ms += TICK_MS) {
       const now = { ms, unixMs: T0 + ms };

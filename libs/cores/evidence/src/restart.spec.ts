@@ -1,11 +1,8 @@
 /** After a coordinator's restart, a member without a bus sends nothing until its agent has reconnected. */
 import type { ProbeResult } from '@muster/contracts';
-import { detectorConfig } from '@muster/failure-detector';
-import { SCORE_DEFAULTS } from '@muster/health-score';
-import { Membership, membershipRules } from '@muster/membership';
 import { beatOf, profile, T0 } from '../testing/fixtures.js';
+import { restarted } from '../testing/restarted.js';
 import { ObserverRunner } from './observer-runner.js';
-import { Observer } from './observer.js';
 import { TICK_MS } from './policy.js';
 
 /**
@@ -13,34 +10,10 @@ import { TICK_MS } from './policy.js';
  * have the result `later`. The bus delivers every 2 s, so it is behind when the member becomes late.
  */
 function verdictAtMs(later: ProbeResult): number {
-  const membership = new Membership(membershipRules({ stabilisationMs: 30_000 }));
-  const about = { term: 1, atUnixMs: T0, reason: 'test', nodeId: 'n1', incarnation: 1, seq: 5 };
-  const probeable = { ...profile, probeUrl: 'tcp://10.0.0.1:9000' };
-  membership.apply({ index: 1, term: 1, command: { kind: 'join', ...about, profile: probeable } });
-  membership.apply({ index: 2, term: 1, command: { kind: 'admit', ...about } });
+  const { observer } = restarted({ ...profile, probeUrl: 'tcp://10.0.0.1:9000' }, () => 0);
   let [ms, alarmMs, proposedMs] = [0, Infinity, Infinity];
-  const now = () => ({ ms, unixMs: T0 + ms });
-  const failureTimeoutMs = 15_000;
-  const observer = new Observer(
-    {
-      nodeId: 'self',
-      membership,
-      detector: detectorConfig({ phiThreshold: 8, failureTimeoutMs }),
-      score: SCORE_DEFAULTS,
-      intervalMs: 1000,
-      partitionOf: () => 0,
-      rules: {
-        failureTimeoutMs,
-        hungTimeoutMs: 60_000,
-        brakeFraction: 0.3,
-        brakeHoldMs: 60_000,
-        probeTimeLimitMs: 500,
-      },
-    },
-    now(),
-  );
   const runner = new ObserverRunner(observer, {
-    now,
+    now: () => ({ ms, unixMs: T0 + ms }),
     arm: (atMs) => void (alarmMs = atMs ?? Infinity),
     probe: (_, answer) => answer({ result: ms === 0 ? 'answered' : later, mainLagMs: 0, lateMs: 0 }),
     propose: ({ command }) => {
