@@ -125,7 +125,7 @@ export async function writeCoordinator({ release, load, folder, work }) {
 function firstTerm(log, proposer) {
   log.lead(2);
   proposer.term = 2;
-  proposer.agree({ kind: 'rules', rules: RULES, ...proposer.told('the first rules') });
+  proposer.agree({ kind: 'rules', rules: RULES, ...proposer.commonFields('the first rules') });
   liveThrough(proposer, 'a');
   // So that the snapshot and the saved state hold the newest version too.
   if (log.release.versionMax >= LEASES_FROM) raised(log, proposer, 'a', 'd');
@@ -152,12 +152,12 @@ function restored({ Membership, encodeState, partEntry, partsOf }, log, proposer
   const saved = new Membership(RULES, log.machine.agreed.snapshot());
   for (let number = 1; number <= ACTIONS; number++) {
     const kind = number % 2 === 0 ? 'uncordon' : 'cordon';
-    const command = { kind, nodeId: 'a-healthy', ...proposer.told(`order ${number}`) };
+    const command = { kind, nodeId: 'a-healthy', ...proposer.commonFields(`order ${number}`) };
     saved.apply({ index: log.index + number, term: log.term, command });
   }
   proposer.healthy('a-too-late');
   proposer.act('a-cordoned', 'uncordon');
-  proposer.agree({ kind: 'release', zone: null, ...proposer.told('all are back') });
+  proposer.agree({ kind: 'release', zone: null, ...proposer.commonFields('all are back') });
   const state = { ...saved.snapshot(), ...savedLeases(log.machine.agreed) };
   const command = { kind: 'restore', term: log.term, atUnixMs: proposer.unixMs, state };
   const parts = partsOf('0b7f7c1e-6f0e-4c5c-9a51-2f6f1f6e6d11', encodeState(command));
@@ -170,7 +170,7 @@ function restored({ Membership, encodeState, partEntry, partsOf }, log, proposer
 function lastTerm(log, proposer) {
   log.lead(3);
   proposer.term = 3;
-  proposer.agree({ kind: 'rules', rules: { ...RULES, joiningBeats: 5 }, ...proposer.told('other settings') });
+  proposer.agree({ kind: 'rules', rules: { ...RULES, joiningBeats: 5 }, ...proposer.commonFields('other settings') });
   log.directory({ kind: 'enter', peer: peer(4), replaces: 'coordinator-3' });
   log.directory({ kind: 'enter', peer: { ...peer(2), httpUrl: 'https://[fd00::2]:8081' }, replaces: null });
   log.directory({ kind: 'enter', peer: peer(2, 'another-store'), replaces: null });
@@ -195,7 +195,11 @@ function raised(log, proposer, nameBefore, name) {
   for (let to = 2; to <= versionMax; to++) log.directory({ kind: 'raise', to, readBy });
   if (log.machine.agreed.membership.stateVersion !== versionMax) throw new Error('the state version was not raised');
   log.store.raise(versionMax);
-  proposer.agree({ kind: 'rules', rules: { ...RULES, replacedAfterMs: 600_000 }, ...proposer.told('version 2') });
+  proposer.agree({
+    kind: 'rules',
+    rules: { ...RULES, replacedAfterMs: 600_000 },
+    ...proposer.commonFields('version 2'),
+  });
   liveThrough(proposer, name);
   proposer.act(`${name}-healthy`, 'forget');
   proposer.act(`${name}-left`, 'forget');
@@ -233,7 +237,9 @@ function checkKinds(release, { store, release: { openEntry, decodeState }, outco
       known('libs/problems/src/state/problem-state.ts', 'libs/problems/src/book/book.ts'),
       within('edits'),
     );
-    expectAll('leases', known('libs/leases/src/lease.ts'), new Set([...kinds(commands), ...within('own')]));
+    // `stale-term` is an outcome, which is not stored.
+    const ofLeases = known('libs/leases/src/lease.ts').filter((kind) => kind !== 'stale-term');
+    expectAll('leases', ofLeases, new Set([...kinds(commands), ...within('own')]));
     expectAll('steps of holders', ['acquire', 'renew', 'release'], within('steps'));
   }
   const changes = machine.agreed.membership.changesAfter(0, Infinity);

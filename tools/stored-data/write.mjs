@@ -20,6 +20,7 @@ import { writeBus } from './bus.mjs';
 import { writeConsumer } from './consumer.mjs';
 import { writeCoordinator } from './coordinator.mjs';
 import { recordsOf } from './records.mjs';
+import { writeServer } from './server.mjs';
 import { writeShared } from './shared.mjs';
 import { writeFollowed, writeView } from './small.mjs';
 import { inRelease } from './kinds.mjs';
@@ -65,6 +66,7 @@ async function writeOthers(state) {
     ...(await writeView(place, state)),
     ...(await writeFollowed(place)),
     ...(await writeShared(place)),
+    ...(await writeServer(place)),
   };
 }
 

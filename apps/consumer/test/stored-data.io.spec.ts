@@ -92,34 +92,31 @@ describe.each(DATABASE_KINDS)('the database of the first release on %s', (kind) 
   });
 });
 
-test.each(['831d973a', '28d27d14'].flatMap((commit) => DATABASE_KINDS.map((kind) => [commit, kind] as const)))(
-  'the database of commit %s on %s has each row, finds it, and takes new ones',
-  async (commit, kind) => {
-    const target = await storedDatabase(kind, commit);
-    const database = await openDatabase(target.url);
-    for (const [table, before] of Object.entries(expectedOf<typeof expected>(commit, 'consumer'))) {
-      const rows = JSON.parse(
-        JSON.stringify(await rowsOf(database, `SELECT * FROM ${table} ORDER BY 1, 2, 3`)),
-      ) as Row[];
-      // Migrations may have come since.
-      expect(table === 'consumer_migration' ? rows.slice(0, before.length) : rows).toMatchObject(before);
+test.each(
+  ['831d973a', '28d27d14', '41f285a8'].flatMap((commit) => DATABASE_KINDS.map((kind) => [commit, kind] as const)),
+)('the database of commit %s on %s has each row, finds it, and takes new ones', async (commit, kind) => {
+  const target = await storedDatabase(kind, commit);
+  const database = await openDatabase(target.url);
+  for (const [table, before] of Object.entries(expectedOf<typeof expected>(commit, 'consumer'))) {
+    const rows = JSON.parse(JSON.stringify(await rowsOf(database, `SELECT * FROM ${table} ORDER BY 1, 2, 3`))) as Row[];
+    // Migrations may have come since.
+    expect(table === 'consumer_migration' ? rows.slice(0, before.length) : rows).toMatchObject(before);
+  }
+  const records = await rowsOf<LogRecord>(database, 'SELECT * FROM log_record');
+  // Only commit 831d973a wrote blocks without the terms of ids.
+  for (const unindexed of [commit === '831d973a' ? await countOf(database, 'log_block') : 0, 0]) {
+    expect(await countOf(database, 'log_block WHERE id_terms IS NULL')).toBe(unindexed);
+    for (const { id, source, attributes } of records) {
+      const attribute = Object.entries(attributes).map(([name, value]) => ({ name, value: String(value) }));
+      expect(await pagedIds(database, { source, attribute }, 100)).toContain(id);
+      expect(await countOf(database, `log_record_by_id('${id}')`)).toBe(1);
     }
-    const records = await rowsOf<LogRecord>(database, 'SELECT * FROM log_record');
-    // Only commit 831d973a wrote blocks without the terms of ids.
-    for (const unindexed of [commit === '831d973a' ? await countOf(database, 'log_block') : 0, 0]) {
-      expect(await countOf(database, 'log_block WHERE id_terms IS NULL')).toBe(unindexed);
-      for (const { id, source, attributes } of records) {
-        const attribute = Object.entries(attributes).map(([name, value]) => ({ name, value: String(value) }));
-        expect(await pagedIds(database, { source, attribute }, 100)).toContain(id);
-        expect(await countOf(database, `log_record_by_id('${id}')`)).toBe(1);
-      }
-      await reindex(database);
-    }
-    expect(await store(database, [logRecord()])).toBe(1);
-    await database.stop();
-    await target.drop();
-  },
-);
+    await reindex(database);
+  }
+  expect(await store(database, [logRecord()])).toBe(1);
+  await database.stop();
+  await target.drop();
+});
 
 if (DATABASE_KINDS.includes('postgres')) {
   test.each([2, 3])(

@@ -33,8 +33,8 @@ test('a record is read as it was written, and whatever else is there is none', (
   fc.assert(fc.property(fc.string(), (text) => decoded(text) === null));
 });
 
-test('a session that commit 28d27d14 stored is what it was', () => {
-  const { stored, read } = expectedOf<{ stored: string; read: object }>('28d27d14', 'session');
+test.each(['28d27d14', '41f285a8'])('a session that commit %s stored is what it was', (commit) => {
+  const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'session');
   expect(decoded(stored)).toMatchObject(read);
 });
 
