@@ -2,10 +2,11 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ClusterProblems, clusterProblemsSchema, type PastEvents } from '@muster/contracts';
-import { expectedOf, Inbox, unpackStored } from '@muster/testing';
+import { eventually, expectedOf, Inbox, unpackStored } from '@muster/testing';
 import { TestServer, WAIT_MS } from './test-server.js';
 
 const expected = expectedOf<{ problems: ClusterProblems; events: PastEvents }>('41f285a8', 'server');
+const PRIVATE = /made-up-pw-\w+|555 0100|jane\.roe|Zk3a9aQxP2mLw7/g;
 let server: TestServer;
 let inbox: Inbox;
 
@@ -13,7 +14,7 @@ beforeAll(async () => {
   [server, inbox] = await Promise.all([TestServer.plan(), Inbox.open()]);
   unpackStored('41f285a8', 'server', server.home);
   cpSync(join(server.home, 'server'), server.home, { recursive: true });
-  await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+  await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, MUSTER_NOTIFY_REPEAT_MS: '1000' });
 }, WAIT_MS);
 afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
 
@@ -32,6 +33,62 @@ test(
     expect((JSON.parse(past) as PastEvents).events).toEqual(expect.arrayContaining([...expected.events.events]));
     expect(await server.read('/cluster/members/resets-1')).toContain('"cordoned"');
     expect(readFileSync(join(server.home, 'secret'))).toEqual(readFileSync(join(server.home, 'server', 'secret')));
+  },
+  WAIT_MS,
+);
+
+test(
+  'the private values in its problems are neither shown nor sent',
+  async () => {
+    expect(new Set(JSON.stringify(expected.problems).match(PRIVATE)).size).toBe(5);
+    const shown = JSON.stringify(await problems());
+    expect(shown).toContain('GET /orders failed 13 of its last 13 requests on passwords-1: Failed query: [SQL]');
+    const messages = (): string => inbox.received.map(({ text }) => text).join();
+    const sent = await eventually(
+      'both open problems to be told again',
+      messages,
+      (all) => all.includes('service/mailer') && all.includes('service/signup'),
+      WAIT_MS,
+    );
+    expect((shown + sent).match(PRIVATE)).toBeNull();
+  },
+  WAIT_MS,
+);
+
+test(
+  'the last words that an agent of release 1.1.0 sends are redacted',
+  async () => {
+    const path = '/cluster/members/billing';
+    const billing = await server.join('billing');
+    const incarnation = Number(/"incarnation":(\d+)/.exec(await server.read(path))?.[1]);
+    const ending = { cause: 'exception', error: 'Error: no jane.roe@163.example', isAtStart: false };
+    const { status } = await fetch(`http://127.0.0.1:${server.port + 1}/cluster/exits`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ nodeId: 'billing', service: 'billing', incarnation, ...ending }),
+    });
+    expect(status).toBe(204);
+    process.kill(billing.pid, 'SIGKILL');
+    expect(await server.answers(path, 'last words')).toContain('Error: no …@…');
+  },
+  WAIT_MS,
+);
+
+test(
+  'an operator erases the texts through the gateway',
+  async () => {
+    await server.muster(['erase-texts', '--all', '--url', server.url]).succeeds(WAIT_MS);
+    await server.answers('/cluster/problems', 'erased');
+    const { closed } = await problems();
+    for (const { key, service, openedAtUnixMs } of expected.problems.closed)
+      expect(closed).toContainEqual(
+        expect.objectContaining({
+          key,
+          openedAtUnixMs,
+          title: `${service} fails GET /…`,
+          reason: 'An operator has erased this text.',
+        }),
+      );
   },
   WAIT_MS,
 );

@@ -267,3 +267,46 @@ test.each([
   expect(load).toThrow(advice);
   expect(load).not.toThrow('T0PSECRET');
 });
+
+test('a text that release 1.1.0 stored is redacted in its closing, and a follower has it erased everywhere', async () => {
+  const trio = await CoordinatorTrio.start({ ...QUICK, MUSTER_NOTIFY_WEBHOOK_URL: inbox.url + HOOK });
+  try {
+    const leader = await trio.leader();
+    await until('problems are agreed on', () => leader.cluster.hasProblemState);
+    const opening = { key: 'service/web', openedAtUnixMs: Date.now() - 1000, severity: 'warning' } as const;
+    const texts = { title: 'web fails GET /mail', reason: 'No jane@163.example.', advice: '' };
+    await leader.cluster.propose({
+      kind: 'problems',
+      term: leader.cluster.leaderState().term,
+      edits: [
+        { kind: 'told', told: { ...opening, receiver: 'webhook', atUnixMs: Date.now() } },
+        {
+          kind: 'close',
+          problem: { ...opening, ...texts, kind: 'failing', nodeIds: [], memberCount: 1, closedAtUnixMs: Date.now() },
+        },
+      ],
+    });
+    const { text } = await until('the closing is told', () =>
+      inbox.at(HOOK).find((one) => one.text.includes('service/web')),
+    );
+    expect(text).toContain('No …@….');
+    expect(text).not.toContain('jane');
+    const followers = trio.others(leader);
+    const erase = (body: string): Promise<Response> =>
+      fetch(`${followers[0]?.url}/cluster/problems/erase-texts`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body,
+      });
+    expect((await erase('{}')).status).toBe(400);
+    expect(await (await erase('{"key":"service/web"}')).json()).toMatchObject({ erasedCount: 1 });
+    await until('all have erased it', () =>
+      [leader, ...followers].every(({ cluster }) =>
+        cluster.problemState.closed.some(({ reason }) => reason.includes('erased')),
+      ),
+    );
+    expect(JSON.stringify(leader.cluster.problemState)).not.toContain('jane');
+  } finally {
+    await trio.close();
+  }
+});

@@ -1,6 +1,15 @@
 /** Keeps one problem state up to date with the findings. */
+import { redactStored } from '@muster/base';
 import type { Logger, Problem } from '@muster/contracts';
-import { type ProblemState, type ProblemEdit, type Findings, review, withPresent } from '@muster/problems';
+import {
+  type ProblemState,
+  type ProblemEdit,
+  type Findings,
+  erasure,
+  redacted,
+  review,
+  withPresent,
+} from '@muster/problems';
 import type { ProblemStore } from './problem-store.js';
 
 export interface ProblemTrackerOptions {
@@ -15,6 +24,7 @@ export class ProblemTracker {
   omitted: readonly Problem[] = [];
   private present: readonly Problem[] = [];
   private isWriting = false;
+  private readonly redactions = new WeakMap<Problem, Problem>();
 
   constructor(private readonly options: ProblemTrackerOptions) {}
 
@@ -22,8 +32,15 @@ export class ProblemTracker {
     return this.omitted.length;
   }
 
+  /** Redacted, because release 1.1.0 stored private values. Everything that is shown or sent comes from here. */
   get state(): ProblemState {
-    return withPresent(this.options.store.state, this.present);
+    const state = withPresent(this.options.store.state, this.present);
+    const shown = (problem: Problem): Problem => {
+      const result = this.redactions.get(problem) ?? redacted(problem, redactStored);
+      this.redactions.set(problem, result);
+      return result;
+    };
+    return { ...state, open: state.open.map(shown), closed: state.closed.map(shown) };
   }
 
   write(edits: readonly ProblemEdit[]): Promise<boolean> {
@@ -35,7 +52,8 @@ export class ProblemTracker {
     if (this.isWriting) return;
     const { store, receivers, closeAfterMs } = this.options;
     const before = store.state;
-    const { edits, present, omitted } = review(before, findings, this.present, {
+    const found = findings.found.map((finding) => redacted(finding, redactStored));
+    const { edits, present, omitted } = review(before, { ...findings, found }, this.present, {
       nowUnixMs,
       closeAfterMs,
       receivers,
@@ -45,6 +63,22 @@ export class ProblemTracker {
     this.isWriting = true;
     if (await store.write(edits)) this.log(edits, before);
     this.isWriting = false;
+  }
+
+  /** Resolves with the number of problems, or with null if it must be tried again. A `key` of null means all. */
+  async eraseTexts(key: string | null, reason: string): Promise<number | null> {
+    // Both this and `take` write whole problems, so one would undo the other.
+    if (this.isWriting) return null;
+    const { store, logger } = this.options;
+    const { edits, erasedCount } = erasure(store.state, key);
+    if (erasedCount === 0) return 0;
+    this.isWriting = true;
+    const isWritten = await store.write(edits);
+    this.isWriting = false;
+    if (!isWritten) return null;
+    this.present = this.present.filter((one) => key !== null && one.key !== key);
+    logger.info({ problem: key, erasedCount, reason }, 'the texts of problems were erased');
+    return erasedCount;
   }
 
   /** Call when the leader changes: the current texts are no longer ours. */

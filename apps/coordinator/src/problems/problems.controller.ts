@@ -1,20 +1,29 @@
-/** Operator routes that mute a problem or send a test notification. Any coordinator accepts them. */
+/** Operator routes that mute a problem, erase its texts or send a test notification. Any coordinator accepts them. */
 import { TIMERS, type Timers } from '@muster/base';
 import {
+  ApiEraseTexts,
   ApiMute,
   ApiTestNotification,
   type ClusterRequest,
   Incoming,
+  parseEraseTextsRequest,
   parseMuteRequest,
   actionReason,
 } from '@muster/cluster-api';
-import type { MuteResult, TestNotificationResult } from '@muster/contracts';
+import type { EraseTextsResult, MuteResult, TestNotificationResult } from '@muster/contracts';
 import { type ProblemEdit, MUTES_MAX, openKeys } from '@muster/problems';
 import { Access, Allow, AppError, SMALL_BODY_BYTES, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import { AtLeader, NotNow } from '../leader/at-leader.js';
 import { ProblemWatch } from './problem-watch.js';
+
+const REMAINS = [
+  'A problem that lasts shows what its members report now. Upgrade their agents, and restart or forget those that are DOWN.',
+  "The Raft log and its snapshot keep the old texts until the next compaction, and the files' free space may keep them longer. Only new data folders are sure to be without them.",
+  'The last words of crashed members stay in events, history and saved states, until these expire or are deleted.',
+  'Backups of data folders, and notifications that were sent, are unchanged. Delete them where they are.',
+];
 
 @Controller('cluster')
 export class ProblemsController {
@@ -31,11 +40,24 @@ export class ProblemsController {
   @HttpCode(200)
   @ApiMute()
   mute(@Incoming() request: ClusterRequest): Promise<MuteResult> {
-    const { headers, body } = request;
-    const { key, forMs, ...given } = parseMuteRequest(body);
-    const token = this.access.grant(headers.authorization) ?? undefined;
-    const reason = actionReason('mute', given, { person: speaksFor(headers), token });
+    const { key, forMs, ...given } = parseMuteRequest(request.body);
+    const reason = this.reasonOf('mute', given, request);
     return this.atLeader.perform(request, () => this.setMute(key, forMs, reason));
+  }
+
+  @Post('problems/erase-texts')
+  @Allow('operator-or-gateway', SMALL_BODY_BYTES)
+  @HttpCode(200)
+  @ApiEraseTexts()
+  eraseTexts(@Incoming() request: ClusterRequest): Promise<EraseTextsResult> {
+    const { key, ...given } = parseEraseTextsRequest(request.body);
+    const reason = this.reasonOf('erase', given, request);
+    return this.atLeader.perform(request, async () => {
+      if (!this.watch.leads) throw new NotNow('this coordinator has not caught up with the log yet');
+      const erasedCount = await this.watch.agreed.eraseTexts(key, reason);
+      if (erasedCount === null) throw new NotNow('the erasure was not agreed on');
+      return { erasedCount, remains: REMAINS };
+    });
   }
 
   @Post('notifications/test')
@@ -46,6 +68,11 @@ export class ProblemsController {
     // Refuses a request without a JSON body, which any web page could make a browser send.
     actionReason('mute', request.body);
     return this.atLeader.perform(request, () => this.watch.sendTest());
+  }
+
+  private reasonOf(action: 'mute' | 'erase', given: object, { headers }: ClusterRequest): string {
+    const token = this.access.grant(headers.authorization) ?? undefined;
+    return actionReason(action, given, { person: speaksFor(headers), token });
   }
 
   private async setMute(key: string, forMs: number, reason: string): Promise<MuteResult> {

@@ -6,6 +6,7 @@ import { Reports } from '@muster/reports';
 import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation } from '@nestjs/swagger';
+import { redactedExit } from '../beats/redacted-reports.js';
 
 @Controller('cluster/exits')
 export class ExitsController {
@@ -26,6 +27,6 @@ export class ExitsController {
     if (error !== undefined)
       throw new AppError('QUERY_INVALID', `the body is no exit report: ${describeIssues(error)}`, { statusCode: 400 });
     this.access.check('agent', headers.authorization, [data]);
-    this.reports.takeExit(data, this.timers.nowMs());
+    this.reports.takeExit(redactedExit(data), this.timers.nowMs());
   }
 }

@@ -44,9 +44,13 @@ export class BackendReads implements ConsistentReads {
 
   async perform(path: string, { body }: ActionRequest): Promise<ConsistentAnswer> {
     if (!path.startsWith('/cluster/members/'))
-      throw new AppError('CONFLICT', 'mutes and notifications need coordinators, and this cluster has none', {
-        statusCode: 409,
-      });
+      throw new AppError(
+        'CONFLICT',
+        'stored problems, mutes and notifications need coordinators, and this cluster has none',
+        {
+          statusCode: 409,
+        },
+      );
     return { statusCode: 200, headers: {}, body: await carryOut(this.options.view, path, body) };
   }
 

@@ -1,4 +1,5 @@
 /** Derives past events, history and the state of services from the retained events and the current members. Pure. */
+import { redactStored } from '@muster/base';
 import { historyOf, minutesOf, pageOf, pastQuery, type PastQuery, refuseForeign, type Turn } from '@muster/cluster-api';
 import { MemberReports } from '@muster/consumption';
 import {
@@ -13,7 +14,7 @@ import {
   type PastEvents,
 } from '@muster/contracts';
 import { servicesOf } from '@muster/membership';
-import { problemsOfView } from '@muster/problems';
+import { problemsOfView, redacted } from '@muster/problems';
 
 /** All retained events, oldest first. */
 export interface Kept {
@@ -38,7 +39,8 @@ export const servicesFrom = ({ hasQuorum, membership }: ClusterStatus): ClusterS
 /** `seenBy`: the name of this gateway; null in a cluster without coordinators. */
 export function problemsFrom(status: ClusterStatus, seenBy: string | null): ClusterProblems {
   const groups = new MemberReports(Object.values(status.membership)).merged([]);
-  return problemsOfView({ status, groups, nowUnixMs: Date.now(), seenBy });
+  const answer = problemsOfView({ status, groups, nowUnixMs: Date.now(), seenBy });
+  return { ...answer, problems: answer.problems.map((problem) => redacted(problem, redactStored)) };
 }
 
 /** Answers the queries that gateways without coordinators support; null for others. `path` includes the query. */

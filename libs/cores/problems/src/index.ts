@@ -8,6 +8,7 @@ export {
   OPEN_MAX,
 } from './state/problem-state.js';
 export { GRACE_MS_DEFAULT, problemsOfView } from './state/of-view.js';
+export { erasure, redacted } from './state/quoted-texts.js';
 export { listed, openKeys, review, withPresent } from './state/review.js';
 export { type Facts, type Finding, type Findings, type Outage, type Watched } from './find/facts.js';
 export { find, type Memory, NO_MEMORY } from './causes/find.js';

@@ -3,6 +3,7 @@ export { clusterEvent } from './events/cluster-events.js';
 export {
   holderOf,
   isCarriedOut,
+  parseEraseTextsRequest,
   parseMuteRequest,
   PAST_TENSE,
   actionReason,
@@ -13,7 +14,15 @@ export { wholeIn } from './past/whole.js';
 export { BeatReceiver, BeatsController } from './http/beats.controller.js';
 export { ClusterReads } from './http/cluster-reads.js';
 export { ClusterController } from './http/cluster.controller.js';
-export { ApiMute, ApiAction, ApiRead, ApiTestNotification, NODE_ID, UNKNOWN_MEMBER } from './http/descriptions.js';
+export {
+  ApiEraseTexts,
+  ApiMute,
+  ApiAction,
+  ApiRead,
+  ApiTestNotification,
+  NODE_ID,
+  UNKNOWN_MEMBER,
+} from './http/descriptions.js';
 export { StreamsController } from './http/streams.controller.js';
 export { clusterPart, type Cursor, eventIdOf } from './live/cursor.js';
 export { entryFrames, EventStream, frame } from './live/event-stream.js';

@@ -190,6 +190,20 @@ export const muteResultSchema = z.object({
 });
 export type MuteResult = z.infer<typeof muteResultSchema>;
 
+export const eraseTextsRequestSchema = operatorRequestSchema.extend({
+  /** Null: every problem. */
+  key: problemKeySchema.nullable(),
+});
+export type EraseTextsRequest = z.input<typeof eraseTextsRequestSchema>;
+
+export const eraseTextsResultSchema = z.object({
+  /** Open and closed problems. */
+  erasedCount: z.int().min(0),
+  /** Where copies may remain, and how to remove them. */
+  remains: z.array(z.string()),
+});
+export type EraseTextsResult = z.infer<typeof eraseTextsResultSchema>;
+
 export const testNotificationResultSchema = z.object({
   /** The coordinator that sent the test notification. */
   sentBy: z.string(),

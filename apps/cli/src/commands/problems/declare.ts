@@ -1,4 +1,4 @@
-/** Declares `muster problems`, `mute`, `unmute` and `notify test`. Each is loaded only when it runs. */
+/** Declares `muster problems`, `mute`, `unmute`, `erase-texts` and `notify test`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -61,6 +61,17 @@ export function declareProblems(program: Command, context: CliContext, done: (co
       done(await runMute(context, { ...clusterOptionsOf(flags), key, forMs: 0, reason: '' }));
     },
   );
+  withClusterOptions(
+    program
+      .command('erase-texts')
+      .description('erase the reasons and the paths of routes from stored problems, for good')
+      .argument('[key]', 'a key as `problems --closed` shows it, such as service/billing')
+      .option('--all', 'of every problem, open or closed'),
+  ).action(async (key: string | undefined, flags: ClusterFlags & { readonly all?: boolean }) => {
+    if ((key === undefined) !== (flags.all === true))
+      throw new CliError(EXIT.usage, 'give either a key, such as service/billing, or --all');
+    done(await (await import('./erase-texts.js')).runEraseTexts(context, clusterOptionsOf(flags), key ?? null));
+  });
   withClusterOptions(
     program
       .command('notify')

@@ -106,3 +106,16 @@ test('an address names a dependency, also ahead of time and as an error prints i
     'dependency/localhost:6379',
   ]);
 });
+
+test('erase-texts needs either a key or --all, says what remains, and fails for a key without problems', async () => {
+  const bodies: unknown[] = [];
+  const url = await visit.serve(({ body }) => [
+    200,
+    { erasedCount: bodies.push(body) === 1 ? 2 : 0, remains: ['Backups.'] },
+  ]);
+  const erase = (...args: string[]) => visit.muster(['erase-texts', ...args, '--url', url]);
+  expect([(await erase()).code, (await erase('service/web', '--all')).code]).toEqual([EXIT.usage, EXIT.usage]);
+  expect((await erase('--all')).out).toContain('2 problems are erased. Copies may remain:\n  - Backups.');
+  expect((await erase('service/wep')).code).toBe(EXIT.failed);
+  expect(bodies).toMatchObject([{ key: null }, { key: 'service/wep' }]);
+});

@@ -1,6 +1,8 @@
 /** Texts for operator actions: the reason stored with a change, and the errors for a refusal. */
 import {
   describeIssues,
+  type EraseTextsRequest,
+  eraseTextsRequestSchema,
   type MuteRequest,
   muteRequestSchema,
   type OperatorAction,
@@ -52,7 +54,7 @@ export function holderOf(tokenName: string | undefined, claimed: string): string
  * because any web page can make a browser send a request without one.
  */
 export function actionReason(
-  action: OperatorAction | 'mute',
+  action: OperatorAction | 'mute' | 'erase',
   body: unknown,
   { person, token }: ActionAuthor = {},
 ): string {
@@ -71,7 +73,8 @@ export function actionReason(
     );
   const { reason } = parsed.data;
   const by = person?.slice(0, 128) ?? (token === undefined ? parsed.data.by : holderOf(token.name, parsed.data.by));
-  return `${action === 'mute' ? 'muted' : PAST_TENSE[action]} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
+  const done = { ...PAST_TENSE, mute: 'muted', erase: 'erased' }[action];
+  return `${done} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
 }
 
 /** Throws an `AppError` for an invalid body. */
@@ -86,6 +89,16 @@ export function parseMuteRequest(body: unknown): Required<MuteRequest> {
   const fault = parsed.data.forMs === 0 ? null : problemKeyFault(parsed.data.key);
   if (fault !== null) throw invalid(fault);
   return parsed.data;
+}
+
+export function parseEraseTextsRequest(body: unknown): Required<EraseTextsRequest> {
+  const parsed = eraseTextsRequestSchema.safeParse(body);
+  if (parsed.success) return parsed.data;
+  throw new AppError(
+    'ORDER_INVALID',
+    `${describeIssues(parsed.error)}: the body is JSON such as {"key":"service/billing"}, or {"key":null} for all problems`,
+    { statusCode: 400 },
+  );
 }
 
 /** Whether the action changed anything. Throws an `AppError` if it was refused. */

@@ -4,6 +4,8 @@ import {
   CONSISTENCIES,
   muteRequestSchema,
   muteResultSchema,
+  eraseTextsRequestSchema,
+  eraseTextsResultSchema,
   type OperatorAction,
   operatorRequestSchema,
   operatorResultSchema,
@@ -91,6 +93,20 @@ export const ApiMute = (): MethodDecorator =>
       409: 'There are too many mutes, or the cluster lacks coordinators or state version 3.',
       503: 'No leader answers.',
     }),
+  );
+
+export const ApiEraseTexts = (): MethodDecorator =>
+  applyDecorators(
+    ApiOperation({
+      operationId: 'eraseProblemTexts',
+      summary: 'Erases the reasons and the paths of routes from stored problems.',
+    }),
+    ApiJsonBody(eraseTextsRequestSchema),
+    ApiOkResponse({
+      description: 'how many problems, and where copies may remain',
+      standardSchema: eraseTextsResultSchema,
+    }),
+    ApiRefusals({ 400: 'The body is invalid.', 409: 'The cluster has no coordinators.', 503: 'No leader answers.' }),
   );
 
 export const ApiTestNotification = (): MethodDecorator =>
