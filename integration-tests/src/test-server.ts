@@ -41,7 +41,7 @@ export class TestServer {
   async join(name: string, env: Env = {}): Promise<Service> {
     const file = join(this.home, `${name}.cjs`);
     writeFileSync(file, "require('node:http').createServer((_, out) => out.end()).listen(0, '127.0.0.1');");
-    const args = ['--import', repositoryFile('libs/sdk/agent/dist/register.js'), file];
+    const args = ['--require', repositoryFile('libs/sdk/agent/dist/register.js'), file];
     const member = this.run(args, { MUSTER_URL: this.url, MUSTER_SERVICE: name, MUSTER_NODE_ID: name, ...env });
     await this.answers(`/cluster/members/${name}`, '"status":"HEALTHY"');
     return member;

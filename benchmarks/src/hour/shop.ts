@@ -46,7 +46,7 @@ export function shopProgram(
   servers: ShopServers,
 ): { command: string[]; env: Env } {
   return {
-    // Node resolves `--import` from the working directory.
+    // Node resolves `--require` from the working directory.
     command: ['env', '--chdir', shopFolder(), process.execPath, join('dist', `${service}.js`)],
     env: {
       ...serversEnv(servers),

@@ -11,7 +11,7 @@ import { freePort, TestProcess } from '@muster/testing';
 import { processTree } from '../processes.js';
 import { type Env, releaseWith, type Repair, SERVICES, type ShopDeployment } from './deployment.js';
 
-export const PRELOAD = '--import muster-agent/register';
+export const PRELOAD = '--require muster-agent/register';
 export const RESTART_MS = 2000;
 const STEP_MS_MAX = 300_000;
 

@@ -23,7 +23,7 @@ export interface ServiceFacts {
 }
 
 const NAMES_MAX = 10;
-const PRELOAD = 'start it with MUSTER_URL and NODE_OPTIONS="--import muster-agent/register"';
+const PRELOAD = 'start it with MUSTER_URL and NODE_OPTIONS="--require muster-agent/register"';
 
 const finding = (topic: string, state: Finding['state'], text: string, remedy: string | null = null): Finding => ({
   topic,
