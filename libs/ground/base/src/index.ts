@@ -18,4 +18,5 @@ export {
 export { withinMs, withinMsOrThrow } from './within-ms.js';
 export { pathOf } from './path-of.js';
 export { messageOf } from './message-of.js';
-export { errorClassOf, redact, redactedError } from './redact.js';
+export { errorClassOf, harmlessCode, redact, redactedError, redactedMessage } from './redact.js';
+export { redactStored } from './redact-stored.js';

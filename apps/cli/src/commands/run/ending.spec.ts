@@ -8,6 +8,12 @@ const PYTHON =
 test.each([
   [1, NODE, false, { cause: 'exit', code: 1, stderr: 'Error: no URL' }],
   [1, PYTHON, false, { stderr: 'ValueError: password=…' }],
+  [
+    1,
+    'Error: Failed query: call a($1)\nparams: Ada\nLondon\n    at a.js:1:1',
+    false,
+    { stderr: 'Error: Failed query: [SQL]' },
+  ],
   [2, 'a\nb\nc\nd', true, { cause: 'exit', stderr: 'b | c | d' }],
   [
     134,

@@ -19,6 +19,8 @@ const NOISE = /^(?:\s|[}\]^~]*$|Node\.js v\d|npm (?:error|ERR!|notice)|error Com
 /** What comes before such a line is source code, or older output. */
 const ERROR_LINE = /^(?:[\w.$]*(?:Error|Exception)\b|panic: )/;
 const KEY_BLOCK = /-----BEGIN [^]*?(?:-----END [^\n]*|$)/g;
+/** Drizzle's statement and parameters take any number of lines, up to the stack. */
+const QUERY_BLOCK = /(Failed query: |^params: )[^]*?(?=\n {4}at |(?![^]))/gm;
 
 export function endingOf({ code, stderr, wasOomKill }: Exit): Ending {
   const signal = Object.entries(constants.signals).find(([, number]) => 128 + number === code)?.[0];
@@ -30,6 +32,7 @@ export function endingOf({ code, stderr, wasOomKill }: Exit): Ending {
 function lastLines(stderr: string): string {
   const all = stripVTControlCharacters(stderr)
     .replaceAll(KEY_BLOCK, '')
+    .replaceAll(QUERY_BLOCK, '$1…')
     .split(/[\r\n]+/);
   const last = all.filter((line) => !NOISE.test(line)).slice(-LINES_MAX);
   const lines = last.slice(

@@ -1,5 +1,5 @@
 /** The error of a consumer or of its handler, as heartbeats may carry it. */
-import { errorClassOf, redact } from '@muster/base';
+import { errorClassOf, redactedMessage } from '@muster/base';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
 
 /** Number of agents in this process with `errorMessages: false`. */
@@ -13,5 +13,5 @@ export function withoutMessages(): Undo {
 /** Handlers throw anything; NestJS throws plain objects with a message. Any other object may be the record itself. */
 export function errorText(error: unknown): string {
   const message = safely(() => fieldsOf(error).message) ?? error;
-  return objections > 0 || Object(message) === message ? errorClassOf(error) : redact(String(message));
+  return objections > 0 || Object(message) === message ? errorClassOf(error) : redactedMessage(error);
 }

@@ -10,9 +10,11 @@ const FRAMES_MAX = 3;
 const PART_LENGTH_MAX = 50;
 const STACK_LINES_MAX = 100;
 const STACK_LINE = /^ +at (?:async )?(?:([^()]{1,200}) \()?(.{1,500}):(\d+):\d+\)?$/;
+/** A function that is stored under a computed key has that key in its name. */
+const FUNCTION_NAME = /^[\p{L}\d_$#.<>[\] ]+$/u;
 
-const framesIn = (stack: string): Frame[] =>
-  stack.split('\n', STACK_LINES_MAX).flatMap((text) => {
+const framesIn = (lines: readonly string[]): Frame[] =>
+  lines.flatMap((text) => {
     const [, name = '', file, line] = STACK_LINE.exec(text) ?? [];
     return file === undefined ? [] : { name, file, line: Number(line) };
   });
@@ -20,7 +22,10 @@ const framesIn = (stack: string): Frame[] =>
 /** The frames of an error's stack. The message is skipped, because it may hold lines that look like frames. */
 export function framesOf(error: unknown): Frame[] {
   const { stack, message } = Object(error) as Partial<Error>;
-  return framesIn(String(stack).replace(String(message), ''));
+  const [all, text] = [String(stack), String(message)];
+  const lines = all.replace(text, '').split('\n', STACK_LINES_MAX);
+  // Knex extends the message after the stack was made.
+  return framesIn(all.includes(text) ? lines : lines.filter((line) => !text.includes(line)));
 }
 
 /** The application's innermost frame. Empty if there is none. */
@@ -46,5 +51,5 @@ function formatFrame({ name, file, line }: Frame): string {
   const at = parts.lastIndexOf('node_modules') + 1;
   const library = at === 0 ? [] : parts.slice(at, at + (parts[at]?.startsWith('@') ? 2 : 1));
   const place = `${[...library, parts.at(-1)].join('/').slice(-PART_LENGTH_MAX)}:${line}`;
-  return name === '' ? place : `${name.slice(0, PART_LENGTH_MAX)} (${place})`;
+  return FUNCTION_NAME.test(name) ? `${name.slice(0, PART_LENGTH_MAX)} (${place})` : place;
 }

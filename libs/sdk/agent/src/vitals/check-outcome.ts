@@ -1,6 +1,6 @@
 /** Reads whatever a check returns or throws, the results of `@nestjs/terminus` included. */
 import { inspect } from 'node:util';
-import { errorClassOf } from '@muster/base';
+import { errorClassOf, harmlessCode, redactedMessage } from '@muster/base';
 
 export interface Outcome {
   readonly ok: boolean;
@@ -23,19 +23,17 @@ export function outcomeOf(value: unknown, hasMessages = true): Outcome {
     ofIndicators(details, hasMessages) ??
     described(
       false,
-      `the check returned ${hasMessages ? inspect(value) : `a value of type ${typeof value}`}: it must return true, false or { ok, detail }`,
+      `the check returned ${value === undefined || value === null ? String(value) : `a value of type ${typeof value}`}: it must return true, false or { ok, detail }`,
     )
   );
 }
 
 /** Older indicators throw their result as `causes`; `HealthCheckService` throws an exception with a `response`. */
 export function outcomeOfError(error: unknown, hasMessages = true): Outcome {
-  const { causes, response, message, code } = Object(error) as Fields;
+  const { causes, response, code } = Object(error) as Fields;
   const found = ofIndicators(causes, hasMessages) ?? ofIndicators((Object(response) as Fields)['details'], hasMessages);
   if (found?.ok === false) return found;
-  if (!hasMessages) return described(false, code || errorClassOf(error));
-  // A refused connection to a name with several addresses has a code and an empty message.
-  return described(false, message || code || error);
+  return described(false, hasMessages ? redactedMessage(error) : (harmlessCode(code) ?? errorClassOf(error)));
 }
 
 /** Null unless the value has the form `{ database: { status: 'down', message } }`. */
@@ -46,8 +44,9 @@ function ofIndicators(value: unknown, hasMessages: boolean): Outcome | null {
   const down = all.filter(({ state }) => state['status'] === 'down');
   if (down.length === 0) return { ok: true };
   const sentences = down.map(({ name, state }) => {
-    const reason = (hasMessages && (state['message'] || state['error'])) || state['code'];
-    return reason ? `${name} is down: ${textOf(reason)}` : `${name} is down`;
+    const error = hasMessages && (state['message'] || state['error']);
+    const reason = error ? redactedMessage(error) : harmlessCode(state['code']);
+    return reason ? `${name} is down: ${reason}` : `${name} is down`;
   });
   return described(false, sentences.join('; '));
 }

@@ -30,6 +30,15 @@ test('without messages, a check reports the code or class of its error, and its 
   expect(details).toEqual(['RangeError', 'EPIPE', 'db is down', 'disk full']);
 });
 
+test('what a check throws, and the message of an indicator, are redacted', async () => {
+  const checks = new Checks();
+  checks.register('thrown', () => Promise.reject(new Error('no way to app:pw@db:5432')), 1000);
+  checks.register('indicator', () => ({ mail: { status: 'down', message: 'refused ada@example.com' } }), 1000);
+  checks.register('coded', () => ({ mail: { status: 'down', code: 'ada@example.com' } }), 1000);
+  const details = (await resultsOf(checks, 3)).map(({ detail }) => detail);
+  expect(details).toEqual(['no way to …@db:5432', 'mail is down: refused …@…', 'mail is down']);
+});
+
 test('a check that hangs is reported as failed and is not started again while it hangs', async () => {
   const checks = new Checks();
   let started = 0;
@@ -97,13 +106,17 @@ test('whatever a check returns, it becomes a result that a coordinator reads', a
       ok: false,
       detail: 'the check returned undefined: it must return true, false or { ok, detail }',
     },
-    { name: 'word', ok: false, detail: "the check returned 'fine': it must return true, false or { ok, detail }" },
+    {
+      name: 'word',
+      ok: false,
+      detail: 'the check returned a value of type string: it must return true, false or { ok, detail }',
+    },
     { name: 'number', ok: true, detail: '42' },
     { name: 'noDetail', ok: true },
     {
       name: 'okWord',
       ok: false,
-      detail: "the check returned { ok: 'yes' }: it must return true, false or { ok, detail }",
+      detail: 'the check returned a value of type object: it must return true, false or { ok, detail }',
     },
   ]);
 });

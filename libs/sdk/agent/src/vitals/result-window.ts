@@ -1,5 +1,5 @@
 /** The results of one target or route in a sliding window, in constant memory. The caller supplies the time. */
-import { errorClassOf, redactedError } from '@muster/base';
+import { errorClassOf, harmlessCode, redactedError } from '@muster/base';
 import { type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 
 export interface Failure {
@@ -91,9 +91,11 @@ export class ResultWindow {
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
   private describe({ code, error, topic }: Failure): Described {
     const at = this.originOf?.(error);
+    // Coordinators look for a call's message in the errors of routes, which may quote it without the code.
+    const text = (): string => redactedError(error).replace(` (${code})`, '');
     return {
-      code: /^[\w.-]{1,64}$/.test(code) ? code : 'Error',
-      ...(error !== undefined && { error: this.hasMessages ? redactedError(error) : errorClassOf(error) }),
+      code: harmlessCode(code) ?? errorClassOf(error),
+      ...(error !== undefined && { error: this.hasMessages ? text() : errorClassOf(error) }),
       ...(at && { at }),
       ...(topic !== undefined && { topic: topic.slice(0, 256) }),
     };

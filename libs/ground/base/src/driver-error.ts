@@ -1,0 +1,58 @@
+/** Finds the server's own message in the error of a database driver or of an ORM, by the error's structure. */
+import { messageOf } from './message-of.js';
+import { afterStatement, withoutArguments } from './statements.js';
+
+type Fields = Readonly<Partial<Record<string, unknown>>>;
+
+export interface Reason {
+  /** Not yet redacted. */
+  readonly message: string;
+  /** Only that of a driver. */
+  readonly code?: unknown;
+}
+
+const DEPTH_MAX = 5;
+const PARAMETERS_MAX = 200;
+const SEARCHED_MAX = 4000;
+const INNER = ['driverError', 'original', 'parent', 'originalError', 'nativeError', 'cause'];
+/** Fields of the errors of pg, mysql2, MongoDB and Prisma. */
+const DRIVER_FIELDS = ['routine', 'sqlState', 'errorResponse', 'clientVersion'];
+
+const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+
+export function reasonOf(error: unknown, outerParameters: readonly unknown[] = [], depth = 0): Reason {
+  const fields = fieldsOf(error);
+  const { sql, query, sqlMessage, code, params, parameters, bindings, command } = fields;
+  const statement = [sql, query].find(isText);
+  const own: unknown = [params, parameters, bindings, fieldsOf(command)['args']].find(Array.isArray);
+  const values = (own as unknown[] | undefined) ?? outerParameters;
+  const message = isText(sqlMessage) ? sqlMessage : messageOf(error);
+  const inner = INNER.map((name) => fields[name]).find((one) => typeof fieldsOf(one)['message'] === 'string');
+  if (inner !== undefined && depth < DEPTH_MAX) {
+    const reason = reasonOf(inner, values, depth + 1);
+    if (statement !== undefined || own !== undefined) return reason;
+    // An application's own error, which may quote its cause.
+    const quoted = messageOf(inner);
+    if (message.includes(quoted)) return { ...reason, message: message.replaceAll(quoted, () => reason.message) };
+  }
+  const isDriver = DRIVER_FIELDS.some((name) => name in fields) || (isText(code) && code.startsWith('SQLITE_'));
+  if (!isDriver && statement === undefined) return { message: withoutValues(message, values) };
+  const text = withoutArguments(statement ? message.replace(statement, '[SQL]') : message);
+  return { code, message: withoutValues(afterStatement(text) ?? text, values) };
+}
+
+/** Triggers and scripts put parameters into their messages without quotation marks. */
+function withoutValues(message: string, values: readonly unknown[]): string {
+  return values
+    .slice(0, PARAMETERS_MAX)
+    .filter((value): value is string => isText(value) && value.length > 2)
+    .toSorted((a, b) => b.length - a.length)
+    .reduce(
+      (text, value) =>
+        text.replaceAll(value, (_, at: number) =>
+          /\w/.test(text.charAt(at - 1) + text.charAt(at + value.length)) ? value : '…',
+        ),
+      values.length === 0 ? message : message.slice(0, SEARCHED_MAX),
+    );
+}
