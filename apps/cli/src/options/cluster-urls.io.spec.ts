@@ -42,8 +42,9 @@ test('a cluster that runs here counts before the one that a service would be a m
   expect(asked({ MUSTER_URL: 'http://gateway:8080' })).toEqual(['http://gateway:8080']);
 });
 
-test('an address without its protocol is refused with the variable that holds it', () => {
-  expect(() => asked({ MUSTER_URL: 'gateway:8080' })).toThrow(
-    'MUSTER_URL gateway:8080 is not an address to ask: did you mean http://gateway:8080?',
+test('a host with a port means HTTP, and a bare name is refused with the variable that holds it', () => {
+  expect(asked({ MUSTER_URL: 'gateway:8080' })).toEqual(['http://gateway:8080']);
+  expect(() => asked({ MUSTER_URL: 'gateway' })).toThrow(
+    'MUSTER_URL gateway is not an address to ask: did you mean http://gateway?',
   );
 });

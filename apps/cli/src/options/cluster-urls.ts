@@ -1,5 +1,6 @@
 /** Decides which addresses a command queries. */
 import { variableOf, withoutSecrets } from '@muster/config';
+import { withScheme } from '@muster/net';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
 import { COORDINATOR_COUNT, coordinatorUrlsAt, gatewayUrlAt } from '../local-cluster/cluster-plan.js';
@@ -36,7 +37,7 @@ export function urlsFor(context: CliContext, options: ClusterOptions): readonly 
 /** Drops a `dns+` prefix: any one of the name's addresses can answer for the cluster. */
 function urlsIn({ env }: CliContext, variable: string): readonly string[] {
   const args = (variableOf(env, variable) ?? '').split(/[\s,"']+/).filter((arg) => arg !== '');
-  return args.map((arg) => usableUrl(arg.replace(/^dns\+/, ''), variable));
+  return args.map((arg) => usableUrl(withScheme(arg.replace(/^dns\+/, '')), variable));
 }
 
 /** Rewrites each `muster …` in a text to the local command name, with the options that select this cluster. */

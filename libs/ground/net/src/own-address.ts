@@ -8,6 +8,10 @@ export const plainHost = (host: string): string => host.replace(/^\[|\]$/g, '');
 export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(plainHost(host));
 export const isHost = (host: string): boolean => /^[\w.-]+$/.test(host) || isIP(host) === 6;
 
+/** `localhost:8080` means HTTP, as it does for curl. Anything but a host with a port stays as it is. */
+export const withScheme = (address: string): string =>
+  /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+\/?$/i.test(address) ? `http://${address}` : address;
+
 /** Where to listen to be reached at `host`. A name, or an address behind NAT, need not be one of this machine. */
 export const bindHostFor = (host: string): string => (isLoopback(host) ? host : isIP(host) === 4 ? '0.0.0.0' : '::');
 

@@ -202,7 +202,7 @@ describe('with bad input a program serves, ends by itself with its code, and one
   test.each([
     ['MUSTER_URL', 'http://127.0.0.1:CLOSED', /cannot join.*127.0.0.1:\d+: .*ECONNREFUSED/],
     ['MUSTER_URL', 'http://127.0.0.1:MUTE', /cannot join.*answer/],
-    ['MUSTER_URL', 'muster:8080', /not joining: MUSTER_URL holds 'muster:8080'/],
+    ['MUSTER_URL', 'ftp://muster', /not joining: MUSTER_URL holds 'ftp:..muster'/],
     ['MUSTER_TOKEN', 'unknown', /cannot join.*does not know ours \(401\)/],
     ['MUSTER_ACCESS_TOKEN_FILE', 'missing', /MUSTER_ACCESS_TOKEN_FILE cannot be read/],
     ['MUSTER_NODE_ID', 'a b', /not joining.*nodeId/],

@@ -9,6 +9,7 @@ test.each([
   [{ OTEL_RESOURCE_ATTRIBUTES }, { service: 'service-3d-print', tags: { version: '2' } }],
   [{ OTEL_RESOURCE_ATTRIBUTES, OTEL_SERVICE_NAME: 'Cart' }, { service: 'cart' }],
   [{ OTEL_SERVICE_NAME: 'cart', MUSTER_SERVICE: ' "till" ' }, { service: 'till' }],
+  [{ MUSTER_URL: 'localhost:8080,[::1]:81' }, { seeds: { urls: ['http://localhost:8080', 'http://[::1]:81'] } }],
   [{ MUSTER_NODE_ADVERTISE_HOST: '$(POD_IP)' }, { host: undefined }],
   [{ MUSTER_NODE_TAGS: 'version=3, query=a=b' }, { tags: { version: '3', query: 'a=b' } }],
   [

@@ -1,5 +1,5 @@
 /** The settings of the preload, from the environment and the program's `package.json`. Pure. */
-import { type ClientTlsOptions, isHost, plainHost } from '@muster/net';
+import { type ClientTlsOptions, isHost, plainHost, withScheme } from '@muster/net';
 import type { Seeds } from '../discovery.js';
 import { safely } from '../hooks/guards.js';
 import type { Program } from './program.js';
@@ -84,7 +84,10 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
 function seedsOf(env: Environment): Seeds {
   const isComplete = valueOf(env, 'MUSTER_CLUSTER_COORDINATORS') !== undefined;
   const name = isComplete ? 'MUSTER_CLUSTER_COORDINATORS' : 'MUSTER_URL';
-  const urls = (valueOf(env, name) ?? '').split(/[\s,"']+/).filter((url) => url !== '');
+  const urls = (valueOf(env, name) ?? '')
+    .split(/[\s,"']+/)
+    .filter((url) => url !== '')
+    .map(withScheme);
   if (urls.length === 0) throw new Error('MUSTER_URL is not set: give it the address of a gateway or coordinator');
   const wrong = urls.find((url) => !/^(dns\+)?https?:\/\//.test(url) || !URL.canParse(url.replace(/^dns\+/, '')));
   if (wrong === undefined) return { urls, isComplete };
