@@ -11,10 +11,10 @@ const facts: MainFacts = { httpUrl: 'http://127.0.0.1:1', vitals: { eventLoopDel
 const accepted: BeatResult = { nodeId: 'node-1', outcome: 'accepted', knownIncarnation: 1 };
 const beat = (seq: number, more: Partial<Beat> = {}): Beat => ({ ...sampleBeat, seq, sentMonoMs: monoMs(), ...more });
 
-function routerWith({ isOpen = true, lastAckMs = monoMs(), intervalMs = 60_000 } = {}) {
+function routerWith({ isOpen = true, isOpening = false, lastAckMs = monoMs(), intervalMs = 60_000 } = {}) {
   const [carried, posted, lanes, counts] = [[] as Beat[], [] as FromEngine[], [] as string[], { sent: 0, failed: 0 }];
   const note = new LaneChangeLog({ log: () => {}, onChange: (lane) => void lanes.push(lane) });
-  const direct = { isOpen, fault: 'refused', lastAckMs, send: (one: Beat) => void carried.push(one) };
+  const direct = { isOpen, isOpening, fault: 'refused', lastAckMs, send: (one: Beat) => void carried.push(one) };
   const router = new HeartbeatRouter({
     timers: systemTimers,
     lanes: direct,
@@ -32,6 +32,13 @@ afterEach(() => {
   for (const router of open.splice(0)) router.close();
 });
 const seqs = (beats: readonly Beat[]) => beats.map(({ seq }) => seq);
+
+test('a lane that is opening for the first time is not reported as a fault', () => {
+  const { router, carried, lanes } = routerWith({ isOpen: false, isOpening: true });
+  router.hand(beat(1), 0);
+  router.confirmed(1, 'there is no bus', facts);
+  expect([seqs(carried), lanes]).toEqual([[1], []]);
+});
 
 test('a beat that the bus took stays off the direct lane', () => {
   const { router, carried, posted, lanes } = routerWith();

@@ -10,7 +10,7 @@ import { LaneChangeLog } from './lane-change-log.js';
 import { completed, type FromEngine, type MainFacts } from './messages.js';
 
 export interface HeartbeatRouterOptions {
-  readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'fault' | 'lastAckMs'>;
+  readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'isOpening' | 'fault' | 'lastAckMs'>;
   readonly post: (message: FromEngine) => void;
   readonly note: LaneChangeLog;
   readonly timers: Timers;
@@ -112,7 +112,7 @@ export class HeartbeatRouter {
     if (this.carried.size > CARRIED_MAX) this.forgetBefore(beat.seq);
     if (!lanes.isOpen) {
       onFailed();
-      note.note('none', `${reason ?? 'it could not wait'}; ${lanes.fault}`, beat);
+      if (!lanes.isOpening) note.note('none', `${reason ?? 'it could not wait'}; ${lanes.fault}`, beat);
     }
     lanes.send(beat);
   }

@@ -89,6 +89,11 @@ export class DirectLanes implements LaneListener {
     return [...this.lanes.values()].every(({ hasTried }) => hasTried);
   }
 
+  /** The first attempt of some lane is still under way. */
+  get isOpening(): boolean {
+    return [...this.lanes.values()].some(({ hasTried, isAtRest }) => !hasTried && !isAtRest);
+  }
+
   /** Why the closed lanes are closed. */
   get fault(): string {
     if (this.lanes.size === 0) return 'no coordinator is known';

@@ -17,6 +17,9 @@ export interface MemberOptions {
   readonly onFault: (reason: string) => void;
 }
 
+/** On a busy machine the first attempt may time out. This leaves time for a second one. */
+const SECOND_ATTEMPT_MS = 4000;
+
 export class Member {
   readonly agent: Agent;
   private readonly probe: { host?: string; advertiseHost?: string; port: number | undefined };
@@ -77,6 +80,14 @@ export class Member {
     }
     // The first part says why the bus was not used.
     const ofLanes = typeof reason === 'string' ? reason.replace(/^[^;]*; /, '') : formatLine(facts, message);
+    if (this.signals !== null) return this.reportFault(ofLanes);
+    const reportIfOut = (): void => {
+      if (!this.agent.isAdmitted) this.reportFault(ofLanes);
+    };
+    setTimeout(() => safely(reportIfOut), SECOND_ATTEMPT_MS).unref();
+  }
+
+  private reportFault(ofLanes: string): void {
     const { lookupFault = 'the address of the cluster does not answer' } = this;
     this.options.onFault(lookupFault ?? ofLanes);
   }
