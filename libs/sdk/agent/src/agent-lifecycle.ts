@@ -19,6 +19,7 @@ import { Agent } from './agent.js';
 import type { AgentAsyncOptions } from './agent.module.js';
 import { ConsumerHealth } from './consumers/consumer-health.js';
 import { watchNestConsumers } from './consumers/watch-nest.js';
+import { isEnabled } from './hooks/disabled.js';
 import { FirstToStop } from './nest/first-to-stop.js';
 import { countMessages, type StreamClass, wrapHandlers } from './nest/messages.js';
 import { terminusCheck } from './nest/terminus.js';
@@ -133,7 +134,7 @@ function agentOf(options: AgentOptions, modules: ModulesContainer): Agent {
   const agent = new Agent(options);
   // This also finds the consumers of a bundled kafkajs.
   const { watchConsumers = options.enabled !== false && 'getRpcTargetRegistry' in modules } = options;
-  if (watchConsumers)
+  if (watchConsumers && isEnabled('kafkajs'))
     watchNestConsumers(modules, (consumer) =>
       agent.watchConsumer(consumer, watchConsumers === true ? {} : watchConsumers),
     );

@@ -423,7 +423,7 @@ export class Agent {
   private take(message: FromEngine): void {
     switch (message.kind) {
       case 'draft':
-        return void this.publish(message.beat, message.dueMonoMs);
+        return void this.publish(message.beat, message.dueMonoMs).catch(() => this.metrics.failedByBus());
       case 'incarnation':
         this.currentIncarnation = message.incarnation;
         return this.listeners.emitIncarnation();

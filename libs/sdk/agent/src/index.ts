@@ -1,3 +1,7 @@
+import { installEarlyHooks } from './early-hooks.js';
+
+installEarlyHooks();
+
 export { Agent } from './agent.js';
 export { type AgentAsyncOptions, AgentModule, ConsumerHealthModule } from './agent.module.js';
 export { type RequestSource } from './requests/requests.js';

@@ -5,17 +5,18 @@
 import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
 import { CallTable } from './calls/call-table.js';
 import { observeGrpc } from './calls/grpc.js';
-import { observeHttp } from './calls/http.js';
+import { observeFetch, observeHttp, observeServiceCalls } from './calls/http.js';
 import { observePostgres } from './calls/postgres.js';
 import { observeRedis } from './calls/redis.js';
 import { observeSockets } from './calls/sockets.js';
 import { withoutMessages } from './consumers/error-text.js';
 import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
+import { installEarlyHooks } from './early-hooks.js';
+import { isEnabled } from './hooks/disabled.js';
 import { safely, type Undo } from './hooks/guards.js';
-import { findKafkaClients, observePlatformatic, watchEveryConsumer } from './kafka-clients.js';
+import { observePlatformatic, watchEveryConsumer } from './kafka-clients.js';
 import { reportLastWords } from './last-words.js';
 import type { AgentOptions } from './options.js';
-import { observeFrameworks } from './requests/exchange.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
 import { NearLimits } from './vitals/near-limits.js';
@@ -26,9 +27,6 @@ export interface InstrumentedAgent {
   readonly onExit: (ending: Ending) => void;
   readonly onHeapNear: () => void;
 }
-
-// At import, because programs make their Kafka clients before their agent.
-safely(findKafkaClients);
 
 const nowMs = (): number => performance.now();
 let isProcessTaken = false;
@@ -57,10 +55,11 @@ export class Instrumentation {
     if (!hasMessages) add(withoutMessages);
     if (isProcessTaken || vitalsOf !== undefined) return;
     isProcessTaken = true;
+    installEarlyHooks();
     this.undo.push(() => void (isProcessTaken = false));
     add(() => reportLastWords({ hasMessages, report: onExit }));
     if (countCalls !== false) add(() => this.countCalls());
-    if (countRequests !== false) add(() => [this.requests.countAll(), ...observeFrameworks()]);
+    if (countRequests !== false) add(() => this.requests.countAll());
     if (options.readiness === true) safely(() => Readiness.install());
     this.readiness = Readiness.installed;
     // A remedy may end the process, so it applies only to consumers that the application has named.
@@ -101,9 +100,16 @@ export class Instrumentation {
     const table = new CallTable({ nowMs, hasMessages: this.hasMessages, isWanted });
     CallTable.current = table;
     this.calls = () => table.report();
-    observePostgres();
-    observeRedis();
-    observeGrpc();
-    return [() => void (CallTable.current = null), observeSockets(table), observePlatformatic(), ...observeHttp(table)];
+    if (isEnabled('pg')) observePostgres();
+    if (isEnabled('ioredis')) observeRedis();
+    if (isEnabled('@grpc/grpc-js')) observeGrpc();
+    return [
+      () => void (CallTable.current = null),
+      observePlatformatic(),
+      observeServiceCalls(table),
+      ...(isEnabled('net') ? [observeSockets(table)] : []),
+      ...(isEnabled('http-client') ? observeHttp(table) : []),
+      ...(isEnabled('fetch') ? observeFetch(table) : []),
+    ];
   }
 }

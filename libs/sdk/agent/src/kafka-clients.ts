@@ -6,6 +6,7 @@ import type { EventEmitter } from 'node:events';
 import { isOwn } from '@muster/net';
 import { countSends, followKafkaJs, followPlatformatic, type KafkaJsClient } from './calls/kafka.js';
 import type { WatchableConsumer } from './consumers/port.js';
+import { isEnabled } from './hooks/disabled.js';
 import { after, fieldsOf, onChannel, safely, type Undo } from './hooks/guards.js';
 import { prototypeOf, whenLoaded } from './hooks/libraries.js';
 
@@ -19,6 +20,9 @@ const waiting: [WeakRef<WatchableConsumer>, string | undefined][] = [];
 let watcher: Watcher | null = null;
 let onFound: ((consumer: WatchableConsumer) => void) | null = null;
 
+const onPlatformatic = (take: (made: never) => void): Undo =>
+  isEnabled('@platformatic/kafka') ? onChannel('plt:kafka:instances', take) : () => undefined;
+
 function found(consumer: WatchableConsumer, group?: string): void {
   onFound?.(consumer);
   if (watcher !== null) watcher(consumer, group);
@@ -28,7 +32,7 @@ function found(consumer: WatchableConsumer, group?: string): void {
 /** Calls `take` with each new consumer. An agent that `take` makes still watches that consumer. */
 export function onConsumer(take: (consumer: WatchableConsumer) => void): Undo {
   onFound = take;
-  const undo = onChannel('plt:kafka:instances', ({ type, instance }: { type: string; instance: WatchableConsumer }) => {
+  const undo = onPlatformatic(({ type, instance }: { type: string; instance: WatchableConsumer }) => {
     if (type === 'consumer') (watcher === null ? found : take)(instance);
   });
   return () => {
@@ -43,7 +47,7 @@ export function watchEveryConsumer(watch: Watcher): Undo {
     const consumer = reference.deref();
     if (consumer !== undefined) safely(() => watch(consumer, group));
   }
-  const undo = onChannel('plt:kafka:instances', ({ type, instance }: { type: string; instance: WatchableConsumer }) => {
+  const undo = onPlatformatic(({ type, instance }: { type: string; instance: WatchableConsumer }) => {
     if (type === 'consumer') watch(instance, undefined);
   });
   return () => {
@@ -53,12 +57,17 @@ export function watchEveryConsumer(watch: Watcher): Undo {
 }
 
 export const observePlatformatic = (): Undo =>
-  onChannel('plt:kafka:instances', ({ type, instance }: { type: string; instance: EventEmitter }) => {
+  onPlatformatic(({ type, instance }: { type: string; instance: EventEmitter }) => {
     if (type === 'producer') countSends(instance, followPlatformatic(instance));
     else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
   });
 
 export function findKafkaClients(): void {
+  if (isEnabled('kafkajs')) findKafkaJs();
+  if (isEnabled('@confluentinc/kafka-javascript')) findConfluent();
+}
+
+function findKafkaJs(): void {
   whenLoaded('kafkajs/index.js', (kafkajs) => {
     const kafka = prototypeOf(kafkajs, 'Kafka');
     after(kafka, 'admin', followKafkaJs);
@@ -71,6 +80,9 @@ export function findKafkaClients(): void {
       found(consumer);
     });
   });
+}
+
+function findConfluent(): void {
   whenLoaded('@confluentinc/kafka-javascript/lib/kafkajs/index.js', (confluent) => {
     after(prototypeOf(confluent, 'Kafka'), 'consumer', (consumer: WatchableConsumer, _, [config]) => {
       const group = fieldsOf(config)['group.id'] ?? fieldsOf(fieldsOf(config).kafkaJS).groupId;

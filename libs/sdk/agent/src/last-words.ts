@@ -8,6 +8,7 @@ import type { Ending } from '@muster/contracts';
 import { sendExitAndWait } from './engine/engine-host.js';
 import { formatFrames, framesOf } from './engine/frames.js';
 import { safely, type Undo } from './hooks/guards.js';
+import { onProcess } from './hooks/process-events.js';
 import { defaultNodeId, incarnationAt } from './incarnation.js';
 import { monoMs } from './mono-clock.js';
 import { type AgentOptions, coordinatorUrl } from './options.js';
@@ -24,6 +25,7 @@ interface Reporter {
 const FATAL_WITHIN_MS = 5000;
 
 let reporter: Reporter | null = null;
+let hooks: Undo[] = [];
 let fatal: { readonly cause: string; readonly error: unknown; readonly atMs: number } | null = null;
 
 /** Also for a framework that catches an error, and then exits. */
@@ -31,7 +33,7 @@ export function noteFatal(error: unknown, origin?: string): void {
   fatal = { cause: origin === 'unhandledRejection' ? 'rejection' : 'exception', error, atMs: monoMs() };
 }
 
-const onExit = (code: number): void => safely(() => reporter?.report(endingOf(Number(code) & 255, reporter)));
+const onExit = (code: number): void => reporter?.report(endingOf(Number(code) & 255, reporter));
 
 function endingOf(code: number, { hasMessages }: Reporter): Ending {
   if (fatal === null || monoMs() - fatal.atMs > FATAL_WITHIN_MS) return { cause: 'exit', code };
@@ -42,12 +44,12 @@ function endingOf(code: number, { hasMessages }: Reporter): Ending {
 
 /** Replaces the previous reporter. */
 export function reportLastWords(next: Reporter): Undo {
-  if (reporter === null) process.on('uncaughtExceptionMonitor', noteFatal).on('exit', onExit);
+  if (reporter === null) hooks = [onProcess('uncaughtExceptionMonitor', noteFatal), onProcess('exit', onExit)];
   reporter = next;
   return () => {
     if (reporter !== next) return;
     reporter = fatal = null;
-    process.off('uncaughtExceptionMonitor', noteFatal).off('exit', onExit);
+    for (const undo of hooks) undo();
   };
 }
 

@@ -1,5 +1,6 @@
 /** Validates options at run time, with one-line errors: for untyped callers and values from the environment. */
 import { inspect } from 'node:util';
+import { unknownHooksWarning } from './hooks/disabled.js';
 import { type AgentOptions, kafkaOf } from './options.js';
 
 type Fields = Readonly<Partial<Record<string, unknown>>>;
@@ -102,7 +103,7 @@ export function warningsAbout(options: AgentOptions): string[] {
     warnings.push(
       "this node cannot be probed, so a crash is noticed late: set httpUrl, or probe: { host: '<its address>' }; probe: false accepts that",
     );
-  return warnings;
+  return warnings.concat(unknownHooksWarning() ?? []);
 }
 
 const stemOf = (name: string): string => name.toLowerCase().replaceAll(/[-_]|s$/g, '');

@@ -1,5 +1,5 @@
 /** Queries of `pg`, and the wait for its pool. The text and the values of a query are never read. */
-import { fieldsOf, follow } from '../hooks/guards.js';
+import { fieldsOf, follow, safely } from '../hooks/guards.js';
 import { prototypeOf, whenLoaded } from '../hooks/libraries.js';
 import { addressOf, CallTable } from './call-table.js';
 import { type CallRule, failureOf } from './call.js';
@@ -58,7 +58,7 @@ export const observePostgres = (): void =>
       const address = addresses.get(pool);
       if (address === undefined) {
         addresses.set(pool, null);
-        pool.once('acquire', (first) => addresses.set(pool, addressOfClient(first)));
+        pool.once('acquire', (first) => safely(() => addresses.set(pool, addressOfClient(first))));
       }
       const isExhausted = pool.totalCount - pool.idleCount + pool.waitingCount >= pool.options.max;
       return address && isExhausted ? CallTable.current?.begin('postgres', address, POOL) : undefined;

@@ -5,7 +5,7 @@
 import { errorMonitor, type EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import { isOwn } from '@muster/net';
-import { after, fieldsOf, safely, type Undo } from '../hooks/guards.js';
+import { after, allowOneMoreListener, fieldsOf, safely, type Undo } from '../hooks/guards.js';
 import type { Failure } from '../vitals/result-window.js';
 import { addressOf, type CallTable } from './call-table.js';
 import { failureOf } from './call.js';
@@ -45,6 +45,7 @@ function followSocket(socket: EventEmitter, address: string, table: CallTable): 
     hasFailed = true;
     safely(() => add(failureOf(error)));
   };
+  allowOneMoreListener(socket);
   socket.once('connect', onConnect).once(errorMonitor, onError);
   socket.once('close', () => {
     // A socket may connect again.

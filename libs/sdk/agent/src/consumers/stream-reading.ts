@@ -4,6 +4,7 @@
  */
 import type { Readable } from 'node:stream';
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
+import { safely } from '../hooks/guards.js';
 import type { RecordPlace } from './port.js';
 import { errorText } from './error-text.js';
 
@@ -21,7 +22,7 @@ export class StreamReading {
   ) {
     const [emit, read, pipe] = [stream.emit.bind(stream), stream.read.bind(stream), stream.pipe.bind(stream)];
     stream.emit = (name: string | symbol, ...args: unknown[]): boolean => {
-      this.note(name, args[0]);
+      safely(() => this.note(name, args[0]));
       const hadListeners = emit(name, ...args);
       // A flowing stream has no back-pressure, so the unfinished work of its listeners cannot be observed.
       if (name === 'data' && stream.readableFlowing === true) this.done();

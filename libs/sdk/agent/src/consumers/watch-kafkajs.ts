@@ -1,6 +1,6 @@
 /** Reports to `ConsumerJudge` what a consumer of kafkajs does, through its public events and methods alone. */
 import type { TopicPartition } from '@muster/contracts';
-import { before, type Method, wrap } from '../hooks/guards.js';
+import { before, type Method, safely, wrap } from '../hooks/guards.js';
 import { BrokerCheck } from './broker-check.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
@@ -83,7 +83,7 @@ class KafkaJsWatch implements ConsumerWatch {
   }
 
   private on<Name extends keyof Events>(name: Name, listener: (payload: Events[Name]) => void): void {
-    this.undo.push(this.consumer.on<Name>(`consumer.${name}`, ({ payload }) => listener(payload)));
+    this.undo.push(this.consumer.on<Name>(`consumer.${name}`, ({ payload }) => safely(() => listener(payload))));
   }
 
   /** A crash emits the same events as a stop by the application, but does not go through these methods. */

@@ -2,6 +2,7 @@
 import { inspect } from 'node:util';
 import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } from '@muster/consumption';
 import type { Logger } from '@muster/contracts';
+import { safely } from '../hooks/guards.js';
 import type { CheckFunction } from '../vitals/checks.js';
 import type { ConsumerStatus, WatchOptions } from './port.js';
 
@@ -56,7 +57,7 @@ export class Watch {
     if (this.isClosed || this.enrolment !== null) return;
     this.judge.group = group;
     this.enrolment = this.host.enrol(this, () => checkOf(this.verdict, this.memberId));
-    if (this.enrolment !== null) this.timer = setInterval(() => this.poll(), POLL_INSIDE_MS).unref();
+    if (this.enrolment !== null) this.timer = setInterval(() => safely(() => this.poll()), POLL_INSIDE_MS).unref();
   }
 
   get memberId(): string | null {

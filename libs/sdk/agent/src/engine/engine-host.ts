@@ -4,15 +4,17 @@
  *
  * The next engine continues the same incarnation, and takes the sequence number from the shared counters.
  */
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { systemTimers, type Timers } from '@muster/base';
 import { type Beat, LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL, type Logger } from '@muster/contracts';
+import { safely } from '../hooks/guards.js';
 import type { SharedCounters } from '../shared-counters.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
 import type { ExitDelivery, ExitJob } from './send-exit.js';
+import { serveStack } from './stall-sampler.js';
+import { startWorker } from './start-worker.js';
 import { WorkerDeaths } from './worker-deaths.js';
-import { IS_PROGRAM_TEXT, WORKER_PROGRAM } from './worker-program.js';
 
 export interface EngineHostOptions {
   readonly useWorker: boolean;
@@ -28,30 +30,18 @@ export interface EngineHostOptions {
   readonly onDeath: () => void;
 }
 
-/** Far more than an engine uses (about 5 MB); a leak in it ends the worker and not the service. */
-const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 2, stackSizeMb: 1 };
 const WIRE = { path: LANE_PATH, protocol: LANE_PROTOCOL, lineBytesMax: LANE_LINE_BYTES_MAX };
 /** The longest delay of an exit, with the start of a thread on a busy machine. */
 const EXIT_MS_MAX = 2000;
 /** The longest delay of an exit by its final beat. */
 const LEAVE_MS_MAX = 500;
 
-/** The worker must not inherit process flags, such as a debugger's. */
-const newWorker = (workerData: EngineSetup | ExitJob): Worker =>
-  new Worker(WORKER_PROGRAM, {
-    eval: IS_PROGRAM_TEXT,
-    workerData,
-    name: 'muster-agent',
-    execArgv: [],
-    resourceLimits: RESOURCE_LIMITS,
-  });
-
 /** The event loop of an exiting process runs no more, so a worker sends the report while this thread waits. */
 export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null): void {
   if (delivery.coordinators.length === 0 && delivery.seeds === undefined) return;
   const job: ExitJob = { kind: 'exit', ...delivery, done: new Int32Array(new SharedArrayBuffer(4)) };
   if (worker === null)
-    newWorker(job)
+    startWorker(job)
       .on('error', () => undefined)
       .unref();
   else worker.postMessage(job);
@@ -68,7 +58,7 @@ export class EngineHost {
 
   start(): void {
     if (!this.options.useWorker || this.options.timers !== systemTimers) return this.startInThread();
-    this.startWorker();
+    this.startInWorker();
   }
 
   post(message: ToEngine): void {
@@ -106,7 +96,7 @@ export class EngineHost {
     void this.engine.start();
   }
 
-  private startWorker(): void {
+  private startInWorker(): void {
     const { options } = this;
     const workerData: EngineSetup = {
       ...options.setup(),
@@ -114,13 +104,15 @@ export class EngineHost {
       watchesMain: true,
       shared: options.shared.buffer,
     };
-    const worker = newWorker(workerData);
+    const worker = startWorker(workerData);
+    serveStack(worker);
     let fault: unknown = 'it ended';
     worker.on('message', (message: FromEngine) => {
-      if (!this.isStopped) options.onMessage(message);
+      if (!this.isStopped) safely(() => options.onMessage(message));
     });
     worker.on('error', (error) => (fault = error));
-    worker.on('exit', () => this.died(fault));
+    // Starting the next thread throws if the process may have no more.
+    worker.on('exit', () => safely(() => this.died(fault)));
     if (options.holdsProcess === false) worker.unref();
     this.worker = worker;
   }
@@ -135,7 +127,7 @@ export class EngineHost {
     switch (this.deaths.next(this.options.timers.nowMs())) {
       case 'worker':
         logger.warn({ err: fault }, 'the heartbeat thread died: starting it again');
-        return this.startWorker();
+        return this.startInWorker();
       case 'in-thread':
         // The sockets of an engine in this thread would keep the process alive.
         if (this.options.holdsProcess === false)

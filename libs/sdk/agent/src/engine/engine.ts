@@ -174,6 +174,8 @@ export class Engine {
         if (this.hasBeaten && this.state === 'running')
           this.router.handAtOnce(completed(this.makeBeat('running'), this.facts));
         return;
+      case 'stack':
+        return this.sampler.sampled(message.frames);
       case 'coordinators':
         return this.lanes.keepTo(message.urls);
       case 'say':

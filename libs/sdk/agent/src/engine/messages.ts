@@ -1,6 +1,7 @@
 /** Messages between the main thread and the engine. Plain data, because they cross threads. */
 import type { Beat, OutlierMessage, Vitals } from '@muster/contracts';
 import type { ClientTlsOptions } from '@muster/net';
+import type { Frame } from './frames.js';
 
 /** What only the main thread knows. */
 export interface MainFacts {
@@ -57,6 +58,8 @@ export type ToEngine =
   | { readonly kind: 'confirmed'; readonly seq: number; readonly reason: string | null; readonly facts: MainFacts }
   /** A critical check changed its result: an extra beat says so at once. */
   | { readonly kind: 'urgent'; readonly facts: MainFacts }
+  /** Where the main thread was when the engine interrupted it. */
+  | { readonly kind: 'stack'; readonly frames: readonly Frame[] }
   | { readonly kind: 'coordinators'; readonly urls: readonly string[] }
   /** A `leaving` or `left` beat made by the main thread. After `left` the engine stops beating. See `wake`. */
   | { readonly kind: 'say'; readonly beat: Beat; readonly done?: Int32Array };

@@ -1,16 +1,24 @@
 /**
- * Finds where the main thread is blocked: the worker pauses it through the inspector, reads the frames and disconnects.
- * No port is opened, and no code runs in the application. The profiler would not pause, but misses optimised loops.
+ * Finds where the main thread is blocked: the worker interrupts it through the inspector, and it posts its own stack.
+ * No port is opened, and no code of the application runs.
+ *
+ * The debugger is not used: it copies every inline source map, and stops at `debugger` statements. The profiler misses
+ * optimised loops.
  */
 import { createRequire } from 'node:module';
-import { withinMs } from '@muster/base';
+import { threadId, type Worker } from 'node:worker_threads';
+import { isEnabled } from '../hooks/disabled.js';
+import { safely } from '../hooks/guards.js';
 import { formatFrames, type Frame } from './frames.js';
 
-/** Attaching costs the main thread time, so shorter stalls are left alone, and samples are rare. */
+/** Shorter stalls are left alone, and samples are rare. */
 const STALLED_MS = 2000;
 const PAUSE_MS = 60_000;
-/** A thread inside a native call does not answer before that returns. */
-const ANSWER_MS_MAX = 5000;
+const FRAMES_MAX = 100;
+const TEXT_LENGTH_MAX = 1000;
+
+/** A process may have several agents, each with its thread. */
+const keyOf = (thread: number): string => `muster.stack.${thread}`;
 
 export class StallSampler {
   private stall: { blockedAt?: string } | null = null;
@@ -25,45 +33,57 @@ export class StallSampler {
     if (lagMs < STALLED_MS) this.stall = null;
     else if (nowMs - this.sampledAtMs >= PAUSE_MS) {
       this.sampledAtMs = nowMs;
-      const stall = (this.stall ??= {});
-      sampleMainThread().then(
-        (frames) => frames !== '' && (stall.blockedAt = frames),
-        // Some builds of Node have no inspector.
-        () => undefined,
-      );
+      this.stall ??= {};
+      // Some builds of Node have no inspector.
+      if (isEnabled('stalls')) safely(requestStack);
     }
+  }
+
+  sampled(frames: readonly Frame[]): void {
+    const text = formatFrames(frames);
+    if (this.stall !== null && text !== '') this.stall.blockedAt = text;
   }
 }
 
-async function sampleMainThread(): Promise<string> {
-  const { Session } = createRequire(import.meta.url)(
-    'node:inspector/promises',
-  ) as typeof import('node:inspector/promises');
+/** It waits for no answer: a process that exits with an open session prints "Waiting for the debugger to disconnect". */
+function requestStack(): void {
+  const { Session } = createRequire(import.meta.url)('node:inspector') as typeof import('node:inspector');
   const session = new Session();
   session.connectToMainThread();
-  const files = new Map<string, string>();
-  session.on('Debugger.scriptParsed', ({ params: { scriptId, url } }) => files.set(scriptId, url));
-  const paused = new Promise<Frame[]>((resolve, reject) => {
-    session.once('Debugger.paused', ({ params: { callFrames } }) =>
-      resolve(
-        callFrames.map(({ functionName: name, location: { scriptId, lineNumber } }) => ({
-          name,
-          file: files.get(scriptId) ?? '',
-          line: lineNumber + 1,
-        })),
-      ),
-    );
-    Promise.all([session.post('Debugger.enable'), session.post('Debugger.pause')]).catch(reject);
-  });
   try {
-    return formatFrames(
-      (await withinMs(
-        paused.catch(() => []),
-        ANSWER_MS_MAX,
-      )) ?? [],
-    );
+    session.post('Runtime.evaluate', { expression: `void this[Symbol.for('${keyOf(threadId)}')]()`, silent: true });
   } finally {
-    // This resumes the thread, unless a person's debugger holds it too.
     session.disconnect();
+  }
+}
+
+/** The main thread's part: it answers the requests of `worker` while that runs. */
+export function serveStack(worker: Worker): void {
+  if (!isEnabled('stalls')) return;
+  const key = Symbol.for(keyOf(worker.threadId));
+  const value = (): void => worker.postMessage({ kind: 'stack', frames: framesBelow(value) });
+  Reflect.defineProperty(globalThis, key, { value, configurable: true });
+  worker.once('exit', () => Reflect.deleteProperty(globalThis, key));
+}
+
+/** Bypasses the application's `prepareStackTrace`, which may load source maps. */
+function framesBelow(callee: () => void): Frame[] {
+  const ours = { prepareStackTrace: (_: unknown, sites: unknown) => sites, stackTraceLimit: FRAMES_MAX };
+  const theirs = Object.getOwnPropertyDescriptors(Error);
+  try {
+    for (const [name, value] of Object.entries(ours)) Object.defineProperty(Error, name, { value, configurable: true });
+    const holder: { stack?: NodeJS.CallSite[] } = {};
+    Error.captureStackTrace(holder, callee);
+    return (holder.stack ?? []).map((site) => ({
+      name: (site.getFunctionName() ?? '').slice(0, TEXT_LENGTH_MAX),
+      file: (site.getFileName() ?? '').slice(0, TEXT_LENGTH_MAX),
+      line: site.getLineNumber() ?? 0,
+    }));
+  } finally {
+    for (const name of Object.keys(ours)) {
+      const descriptor = theirs[name];
+      if (descriptor === undefined) Reflect.deleteProperty(Error, name);
+      else Reflect.defineProperty(Error, name, descriptor);
+    }
   }
 }

@@ -1,5 +1,6 @@
 /** Helpers that hook into the application's code without letting our own errors reach it. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { EventEmitter } from 'node:events';
 
 export type Undo = () => void;
 export type Method = (this: unknown, ...args: unknown[]) => unknown;
@@ -32,17 +33,37 @@ export function onChannel(name: string, take: (message: never) => void): Undo {
   return () => void unsubscribe(name, subscriber);
 }
 
-/** Does nothing if there is no such method. Undoing leaves the wrapper in place once somebody else has wrapped it. */
+/** Call it before adding a listener to an object of the application, so that ours causes no warning about a leak. */
+export function allowOneMoreListener(emitter: EventEmitter): void {
+  const limit = emitter.getMaxListeners();
+  if (limit > 0) emitter.setMaxListeners(limit + 1);
+}
+
+/**
+ * The wrapper has the name and length of the method, and adds no enumerable property. Does nothing if there is no such
+ * method. Undoing leaves the wrapper in place once somebody else has wrapped it.
+ */
 export function wrap(owner: unknown, name: string, wrapperOf: (original: Method) => Method): Undo {
   const methods = Object(owner) as Record<string, unknown>;
   const original = methods[name];
   if (typeof original !== 'function') return () => undefined;
-  const wrapper = wrapperOf(original as Method);
-  Reflect.set(methods, name, wrapper);
+  const isInherited = !Object.hasOwn(methods, name);
+  const wrapper = wrapperOf(isInherited ? inherited(methods, name) : (original as Method));
+  Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } });
+  if (isInherited) Reflect.defineProperty(methods, name, { value: wrapper, writable: true, configurable: true });
+  else Reflect.set(methods, name, wrapper);
   return () => {
-    if (methods[name] === wrapper) Reflect.set(methods, name, original);
+    if (methods[name] !== wrapper) return;
+    if (isInherited) Reflect.deleteProperty(methods, name);
+    else Reflect.set(methods, name, original);
   };
 }
+
+/** Looked up at each call, because `node:domain` and tracers may still patch the prototype. */
+const inherited = (owner: object, name: string): Method =>
+  function (...args) {
+    return (fieldsOf(Object.getPrototypeOf(owner))[name] as Method).apply(this, args);
+  };
 
 /** Calls `take` before each call of a method. It may replace arguments. */
 export const before = (owner: unknown, name: string, take: (self: never, args: unknown[]) => void): Undo =>

@@ -4,11 +4,15 @@
  */
 import Module from 'node:module';
 import { sep } from 'node:path';
-import { after, fieldsOf, safely } from './guards.js';
+import { after, type Fields, fieldsOf, safely } from './guards.js';
 
 type Patch = (exports: never) => void;
 
 const patches = new Map<string, Patch>();
+const cache = (): Fields => fieldsOf(fieldsOf(Module)['_cache']);
+
+/** The CommonJS files that Node has loaded. */
+export const loadedFiles = (): string[] => Object.keys(cache());
 
 /** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. Further calls for that file do nothing. */
 export function whenLoaded(file: string, patch: Patch): void {
@@ -17,7 +21,7 @@ export function whenLoaded(file: string, patch: Patch): void {
   if (patches.size === 0)
     after(Module.prototype, 'load', (_, module: Module) => patches.forEach((one, end) => apply(module, end, one)));
   patches.set(suffix, patch);
-  for (const module of Object.values(fieldsOf(fieldsOf(Module)['_cache']))) apply(module as Module, suffix, patch);
+  for (const module of Object.values(cache())) apply(module as Module, suffix, patch);
 }
 
 const apply = (module: Module, suffix: string, patch: Patch): void =>

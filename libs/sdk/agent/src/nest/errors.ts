@@ -4,13 +4,14 @@
  */
 import { ExceptionHandler } from '@nestjs/core/errors/exception-handler.js';
 import { ExceptionsHandler } from '@nestjs/core/exceptions/exceptions-handler.js';
+import { isEnabled } from '../hooks/disabled.js';
 import { observeHandlers } from './exception-handlers.js';
 
 let isObserved = false;
 
 /** `onFatal` gets an error of the start, which NestJS logs before it exits. */
 export function observeNestErrors(onFatal: (error: unknown) => void): void {
-  if (isObserved) return;
+  if (isObserved || !isEnabled('nestjs')) return;
   isObserved = true;
   observeHandlers({ ExceptionHandler, ExceptionsHandler }, onFatal);
 }

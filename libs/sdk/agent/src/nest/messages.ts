@@ -4,6 +4,7 @@
  */
 import type { ModulesContainer } from '@nestjs/core';
 import { currentAttempt } from '../consumers/masked-errors.js';
+import { isEnabled } from '../hooks/disabled.js';
 import { type Fields, safely } from '../hooks/guards.js';
 import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
 
@@ -56,6 +57,7 @@ export function countMessagesOf(prototype: object, Observable: StreamClass, coun
 }
 
 function wrapHandlersOf(prototype: object, Observable: StreamClass): void {
+  if (!isEnabled('nestjs')) return;
   for (const [name, handler] of handlersOf(prototype))
     if (!wrappers.has(handler))
       Object.defineProperty(prototype, name, {
@@ -82,7 +84,7 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
     const attempt = currentAttempt();
     if (count === undefined && attempt === undefined) return handler.apply(this, args);
     const outcome: Outcome = {
-      succeeded: () => count?.(true, name),
+      succeeded: () => safely(() => count?.(true, name)),
       failed(error) {
         if (attempt !== undefined) attempt.error = error;
         safely(() => count?.(!isFault(error), name, error));
@@ -93,7 +95,8 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
       throw error;
     };
     const end = (result: unknown): unknown => {
-      if (result instanceof Observable) return new Observable((to) => result.subscribe(observedInto(to, outcome)));
+      if (result instanceof Observable && !isSubject(result))
+        return new Observable((to) => result.subscribe(observedInto(to, outcome)));
       outcome.succeeded();
       return result;
     };
@@ -109,6 +112,9 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
   Object.setPrototypeOf(wrapper, handler);
   return Object.defineProperties(wrapper, { name: { value: handler.name }, length: { value: handler.length } });
 }
+
+/** Its caller may write to it, so it is not replaced. The result of its `pipe` has a `source`. */
+const isSubject = (stream: Stream): boolean => 'next' in stream && !('source' in stream);
 
 const observedInto = (to: Observer, outcome: Outcome): Observer => ({
   next: (value) => to.next(value),

@@ -4,13 +4,15 @@
  */
 import cluster from 'node:cluster';
 import { writeSync } from 'node:fs';
-import Module from 'node:module';
 import { join } from 'node:path';
 import { messageOf, urlHost } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { hostTowards } from '@muster/net';
-import { before, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
-import { prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import { installEarlyHooks } from '../early-hooks.js';
+import { disabledHooks, isEnabled, unknownHooksWarning } from '../hooks/disabled.js';
+import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
+import { loadedFiles, prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import { onProcess } from '../hooks/process-events.js';
 import { observePlatformatic, onConsumer } from '../kafka-clients.js';
 import { noteFatal, reportLastWords, sendFailedStart } from '../last-words.js';
 import { observeNest } from '../nest/without-module.js';
@@ -22,6 +24,7 @@ import { Member } from './member.js';
 import type { Program } from './program.js';
 import { observeServers } from './servers.js';
 import { PARENT_VARIABLE, parentMark, serviceOf, type Settings, settingsOf, valueOf } from './settings.js';
+import { prepareSignals } from './signals.js';
 import { askPreload, type PreloadStatus, serveStatus } from './status.js';
 import { summaryOf } from './summary.js';
 
@@ -58,8 +61,10 @@ export class Preload {
     if ((variable('MUSTER_READINESS') ?? 'false') !== 'false') Readiness.install();
     if (this.isForbidden()) return;
     if (process.env[PARENT_VARIABLE] === parentMark(process.env)) return this.giveWay(CHILD);
-    // Comes before the listener that sends last words.
-    process.on('exit', (code) => safely(() => this.member?.exiting(Number(code))));
+    installEarlyHooks();
+    if (isEnabled('signals')) prepareSignals();
+    // Comes before the hook that sends last words.
+    onProcess('exit', (code) => this.member?.exiting(Number(code)));
     this.handOver = observePlatformatic();
     this.undo.push(
       this.handOver,
@@ -100,6 +105,7 @@ export class Preload {
         if (nodeId !== 'disabled') this.giveWay(OWN_AGENT);
       }),
     );
+    if (!isEnabled('nestjs')) return;
     observeNest({
       from: kind === 'application' ? file : join(folder, 'package.json'),
       onFatal: noteFatal,
@@ -173,7 +179,9 @@ export class Preload {
       version: this.settings.tags['version'],
       url: this.url(),
       ownHost: this.ownHost ?? '',
-      files: Object.keys(fieldsOf(fieldsOf(Module)['_cache'])),
+      files: loadedFiles(),
+      disabled: disabledHooks(),
+      warning: unknownHooksWarning(),
       hasNest: this.seen.nest,
       hasConsumer: this.seen.consumer,
       sharesPort: cluster.isWorker && this.endpoint !== undefined,

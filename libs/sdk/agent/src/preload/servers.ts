@@ -1,7 +1,10 @@
 /** Notices the TCP servers of the process. The channel `net.server.listen` is missing in early releases of Node 20. */
-import { Server } from 'node:net';
-import { before, fieldsOf, safely, type Undo } from '../hooks/guards.js';
+import { type AddressInfo, Server } from 'node:net';
+import { before, fieldsOf, type Undo } from '../hooks/guards.js';
 import type { Endpoint } from './endpoints.js';
+
+/** Servers that have tried to listen, and do not yet. */
+const waiting = new WeakSet<Server>();
 
 /** `onAttempt` is called before a server listens, which may fail. */
 export const observeServers = (onAttempt: () => void, onListening: (endpoint: Endpoint) => void): Undo =>
@@ -9,16 +12,25 @@ export const observeServers = (onAttempt: () => void, onListening: (endpoint: En
     const isPipe = typeof first === 'string' ? Number.isNaN(Number(first)) : Boolean(fieldsOf(first).path);
     if (isPipe) return;
     onAttempt();
-    server.once('listening', () =>
-      safely(() => {
-        const at = server.address();
-        if (at === null || typeof at === 'string') return;
-        const endpoint = { scheme: schemeOf(server), address: at.address, port: at.port, isOpen: true };
-        server.once('close', () => (endpoint.isOpen = false));
-        onListening(endpoint);
-      }),
-    );
+    if (waiting.has(server)) return;
+    waiting.add(server);
+    // A listener would count towards Node's warning about a leak.
+    const undo = before(server, 'emit', (_, [event]) => {
+      if (event !== 'listening' || !waiting.delete(server)) return;
+      undo();
+      const at = server.address();
+      if (at !== null && typeof at !== 'string') onListening(endpointOf(server, at));
+    });
   });
+
+const endpointOf = (server: Server, { address, port }: AddressInfo): Endpoint => ({
+  scheme: schemeOf(server),
+  address,
+  port,
+  get isOpen() {
+    return fieldsOf(server.address()).port === port;
+  },
+});
 
 /** Only servers that speak HTTP/1 have `headersTimeout`. Asking for their classes would load TLS and HTTP/2. */
 function schemeOf(server: Server): Endpoint['scheme'] {

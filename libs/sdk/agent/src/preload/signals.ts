@@ -1,9 +1,15 @@
 /**
- * Learns that a signal ends the process, and then lets it end by that signal. The listener steps aside while those of
- * the application run, because libraries such as signal-exit act only if they are the last one.
+ * Learns that a signal ends the process, and then lets it end by that signal. It adds no listener, because programs
+ * decide by the number of listeners whether to end.
+ *
+ * Node catches a signal from the event `newListener` on, and passes it to the `process.emit` of that moment. It stops at
+ * a `removeListener` that leaves no listener (`lib/internal/process/signal.js`).
  */
+import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
+import { isatty } from 'node:tty';
 import { before, safely, type Undo } from '../hooks/guards.js';
+import { isEmitWrapped, onProcess, wrapProcessEmit } from '../hooks/process-events.js';
 
 export interface SignalObserver {
   /** The application handles a request to stop. */
@@ -12,52 +18,67 @@ export interface SignalObserver {
   readonly onFatal: () => void;
 }
 
-export function observeSignals(observer: SignalObserver): Undo[] {
-  // On Windows, `process.kill` ends a process with another exit code than Ctrl-C does.
-  if (process.platform === 'win32') return [];
-  return [
-    observe('SIGTERM', observer),
-    observe('SIGINT', observer),
-    // nodemon restarts with this signal. If the application handles it, it is not a request to stop.
-    observe('SIGUSR2', { ...observer, onStopping: () => undefined }),
-  ];
+/** On Windows, `process.kill` ends a process with another exit code than Ctrl-C does. */
+const SIGNALS = process.platform === 'win32' ? [] : (['SIGTERM', 'SIGINT', 'SIGUSR2'] as const);
+const emitter: EventEmitter = process;
+const nothing = (): void => undefined;
+// tsx hides its own listener from `listeners`.
+const isHandled = (signal: string): boolean => emitter.rawListeners(signal).length > 0;
+
+/** Call it before the application runs. Listeners of earlier preloads are added again, so that Node uses our `emit`. */
+export function prepareSignals(): void {
+  wrapProcessEmit();
+  for (const signal of SIGNALS.filter(isHandled)) {
+    const listeners = emitter.rawListeners(signal);
+    emitter.removeAllListeners(signal);
+    for (const listener of listeners) emitter.on(signal, listener as () => void);
+  }
 }
 
-function observe(signal: NodeJS.Signals, { onStopping, onFatal }: SignalObserver): Undo {
-  let isOver = false;
-  /** A `once` listener before ours is gone when ours runs. */
-  let wasJustHandled = false;
-  // tsx hides its own listener from `listeners`.
-  const isHandled = (): boolean => process.rawListeners(signal).some((one) => one !== listener);
-  const onRemoved = (name: unknown, removed: unknown): void => {
-    if (name !== signal || removed === listener) return;
-    wasJustHandled = true;
-    queueMicrotask(() => (wasJustHandled = false));
+export function observeSignals({ onStopping, onFatal }: SignalObserver): Undo[] {
+  if (!isEmitWrapped()) return [];
+  return SIGNALS.flatMap((signal) => [
+    // nodemon restarts with SIGUSR2. If the application handles it, it is not a request to stop.
+    onProcess(signal, () => signal !== 'SIGUSR2' && isHandled(signal) && onStopping()),
+    // The kernel ends the first process of a container by none of these signals.
+    process.pid === 1 ? nothing : catchUnhandled(signal, onFatal),
+  ]);
+}
+
+function catchUnhandled(signal: NodeJS.Signals, onFatal: () => void): Undo {
+  const startCatching = (): void => {
+    if (hooks.length > 0 && !isHandled(signal) && isEmitWrapped()) emitter.emit('newListener', signal, nothing);
   };
-  // The listener stays until the leave is sent: a terminal and npm each send the signal.
+  const undo = (): void => {
+    for (const unhook of hooks.splice(0)) unhook();
+    if (!isHandled(signal)) emitter.on(signal, nothing).off(signal, nothing);
+  };
+  // The signal is caught until the leave is sent: a terminal and npm each send it.
   const end = (): void => {
-    if (!isOver) safely(onFatal);
+    if (hooks.length === 0) return;
+    safely(onFatal);
+    // Node's own handler, which is gone once a signal was caught, resets the terminal.
+    safely(() => isatty(0) && process.stdin.isRaw && process.stdin.setRawMode(false));
     undo();
   };
-  function listener(name: unknown, number?: unknown): void {
-    // `process.emit('SIGTERM')` has no number, and ends no process.
-    if (number !== undefined && !isHandled() && !wasJustHandled) {
+  const hooks: Undo[] = [
+    onProcess(signal, (_, number: unknown) => {
+      // `process.emit('SIGTERM')` has no number, and ends no process.
+      if (number === undefined || isHandled(signal)) return;
       end();
-      return void process.kill(process.pid, name as string);
-    }
-    if (isHandled() || wasJustHandled) safely(onStopping);
-    process.off(signal, listener);
-    queueMicrotask(() => isOver || process.prependListener(signal, listener));
-  }
-  // NestJS and others raise the signal again after their shutdown.
-  const unwrap = before(process, 'kill', (_, [pid, sent = 'SIGTERM']) => {
-    if (pid === process.pid && (sent === signal || sent === constants.signals[signal]) && !isHandled()) end();
-  });
-  function undo(): void {
-    isOver = true;
-    process.off(signal, listener).off('removeListener', onRemoved);
-    unwrap();
-  }
-  process.prependListener(signal, listener).on('removeListener', onRemoved);
+      process.kill(process.pid, signal);
+    }),
+    onProcess('removeListener', (name: unknown) => {
+      if (name === signal) queueMicrotask(() => safely(startCatching));
+      // After `process.removeAllListeners()`, Node could no longer stop catching it.
+      else if (name === 'newListener' && emitter.listenerCount(name) === 0) undo();
+    }),
+    // NestJS and others raise the signal again after their shutdown, and no code may run after that.
+    before(process, 'kill', (_, [pid, sent = 'SIGTERM']) => {
+      const isToSelf = pid === 0 || Number(pid) === process.pid;
+      if (isToSelf && (sent === signal || sent === constants.signals[signal]) && !isHandled(signal)) end();
+    }),
+  ];
+  startCatching();
   return undo;
 }

@@ -10,6 +10,9 @@ export interface Found {
   readonly ownHost: string;
   /** The CommonJS files that Node has loaded. */
   readonly files: readonly string[];
+  /** From `MUSTER_DISABLE_HOOKS`. */
+  readonly disabled: readonly string[];
+  readonly warning: string | undefined;
   readonly hasNest: boolean;
   readonly hasConsumer: boolean;
   readonly sharesPort: boolean;
@@ -20,16 +23,22 @@ const OBSERVED = ['express', 'fastify', 'pg', 'ioredis', '@grpc/grpc-js', 'kafka
 const UNOBSERVED = ['mysql', 'mysql2', 'mongodb', 'tedious', 'amqplib', 'nats', '@prisma/client', 'node-rdkafka'];
 
 export function summaryOf(found: Found): string {
-  const { nodeId, service, version, url, files } = found;
+  const { nodeId, service, version, url, files, disabled } = found;
   const packages = new Set(
     files.map((file) => /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]),
   );
-  const libraries = [...(found.hasNest ? ['NestJS'] : []), ...OBSERVED.filter((name) => packages.has(name))];
+  const loaded = [...(found.hasNest ? ['NestJS'] : []), ...OBSERVED.filter((name) => packages.has(name))];
+  const libraries = loaded.filter((name) => !disabled.includes(name));
   const isHttp = url?.startsWith('http') === true;
-  const seen = [isHttp && 'requests', 'calls', found.hasConsumer && 'consumers', 'crashes'].filter(Boolean);
+  const seen = [
+    isHttp && !disabled.includes('http-server') && 'requests',
+    'calls',
+    found.hasConsumer && 'consumers',
+    'crashes',
+  ].filter(Boolean);
   const unseen = [
     url !== undefined && !isHttp && 'requests that are not HTTP/1',
-    libraries.length === 0 && 'libraries inside a bundle',
+    loaded.length === 0 && 'libraries inside a bundle',
     ...UNOBSERVED.filter((name) => packages.has(name)).map((name) => `operations of ${name}`),
   ].filter(Boolean);
   const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);
@@ -37,6 +46,8 @@ export function summaryOf(found: Found): string {
     `${nodeId} joined ${service}${version === undefined ? '' : ` ${version}`} ${url === undefined ? 'without a port' : `at ${url}`}`,
     `sees ${seen.join(', ')}${libraries.length === 0 ? '' : ` (${libraries.join(', ')})`}`,
     unseen.length > 0 && `cannot see ${unseen.join(', ')}`,
+    disabled.length > 0 && `switched off: ${disabled.join(', ')}`,
+    found.warning,
     isHidden && 'other hosts cannot reach that address: listen on 0.0.0.0',
     found.sharesPort && 'workers share that port, so requests cannot be kept from one of them',
   ]

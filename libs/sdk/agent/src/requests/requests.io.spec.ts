@@ -9,7 +9,11 @@ let nowMs = 0;
 let requests: Requests;
 let server: ReturnType<typeof createServer>;
 beforeEach(async () => {
-  requests = new Requests(new Operations(), true, () => nowMs);
+  requests = new Requests(new Operations(), true, () => nowMs, {
+    *next() {
+      yield "if (url === '/pay' || url.startsWith('/api/users/'))";
+    },
+  });
   requests.count((server = createServer()));
   await once(server.listen(0, '127.0.0.1'), 'listening');
 });
@@ -39,6 +43,13 @@ const graphql =
 
 test.each<[string, string, number, Act, string[]]>([
   ['a 500', '/api/users/ada?key=1', 0, (response) => response.writeHead(500).end(), ['GET /api/users/* 500 1']],
+  [
+    'a path that the program does not name',
+    '/jane-roe/pills',
+    0,
+    (response) => response.writeHead(500).end(),
+    ['GET /* 500 1'],
+  ],
   ['a 400', '/pay', 0, (response) => response.writeHead(400).end(), []],
   ['a caller who gives up', '/pay', 2000, leave, ['GET /pay abandoned 1']],
   ['a caller who cancels at once', '/pay', 100, leave, []],
@@ -77,6 +88,19 @@ test.each<[string, string, number, Act, string[]]>([
 ])('%s', async (_, path, afterMs, act, expected) => {
   await ask(path, afterMs, act);
   expect(failures()).toEqual(expected);
+});
+
+test('unnamed paths are counted apart, and reported once', async () => {
+  for (const path of ['/ada', '/ada', '/bob']) await ask(path, 0, (response) => response.writeHead(500).end());
+  await ask('/eve', 0, answer);
+  expect(requests.take()).toMatchObject([{ route: 'GET /*', n: 2, total: 3, failures: { streak: 2 } }]);
+});
+
+test('a request that waits does not show its path either', async () => {
+  await ask('/api/ada', 4000, (response) => {
+    expect(requests.waiting()).toEqual([{ route: 'GET /api/*' }]);
+    response.end();
+  });
 });
 
 test('a request to a quick route hangs after 10 s, and counts once', async () => {

@@ -2,13 +2,17 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorClassOf } from '@muster/base';
 import { ROUTE_LENGTH_MAX, type RouteReport, WAITING_ROUTES_MAX } from '@muster/contracts';
-import { onChannel, type Undo } from '../hooks/guards.js';
+import { isEnabled } from '../hooks/disabled.js';
+import { allowOneMoreListener, onChannel, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
 import type { Failure } from '../vitals/result-window.js';
-import { EXCHANGE, Exchange, routeOf, slotOf } from './exchange.js';
+import { Exchange, exchanges, routeOf } from './exchange.js';
+import { declaredSegments } from './express.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
+import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
+import { ConstantSegments } from './route-names.js';
 import { RouteTable } from './route-table.js';
 
 /** A server of `node:http`, `node:https` or `node:http2`. */
@@ -22,6 +26,8 @@ export class Requests {
   private readonly routes: RouteTable;
   /** In any order. An array costs less for each request than a `Set`. */
   private readonly uncounted: Exchange[] = [];
+  private readonly sourceSegments = new ConstantSegments();
+  private readonly readsGraphql = isEnabled('graphql');
   private servers: WeakSet<RequestSource> | null = null;
   private stopCountingAll: Undo = () => undefined;
 
@@ -29,13 +35,14 @@ export class Requests {
     private readonly operations: Operations,
     hasMessages: boolean,
     private readonly nowMs: () => number,
+    private readonly sources: Pick<OwnSources, 'next'> = new OwnSources(),
   ) {
     this.routes = new RouteTable(hasMessages);
   }
 
   /** Counts every HTTP/1 server of the process, until the application names its servers. */
   countAll(): Undo {
-    if (this.servers === null)
+    if (this.servers === null && isEnabled('http-server'))
       this.stopCountingAll = onChannel(
         'http.server.request.start',
         ({ request, response }: Pick<Exchange, 'request' | 'response'>) => this.begin(request, response),
@@ -46,7 +53,7 @@ export class Requests {
   count(server: RequestSource): void {
     this.stopCountingAll();
     this.servers ??= new WeakSet();
-    if (this.servers.has(server)) return;
+    if (this.servers.has(server) || !isEnabled('http-server')) return;
     this.servers.add(server);
     // Comes first, because routers rewrite the URL.
     server.prependListener('request', (request, response) => {
@@ -78,23 +85,33 @@ export class Requests {
       ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
     ))
       this.remove(exchange);
-    return this.operations.isCountedByHand ? [] : this.routes.report(nowMs);
+    return this.operations.isCountedByHand ? [] : this.routes.report(nowMs, (routes) => this.shown(routes));
   }
 
   /** The routes whose requests wait, and have not failed yet. */
   waiting(): Pick<RouteReport, 'route'>[] {
     const beforeMs = this.nowMs() - WAITING_MS;
     const routes = this.uncounted.filter((one) => one.startedMs < beforeMs && isOwed(one)).map(routeOf);
-    return [...new Set(routes)]
+    return [...new Set(this.shown(routes))]
       .slice(0, WAITING_ROUTES_MAX)
       .map((route) => ({ route: route.slice(0, ROUTE_LENGTH_MAX) }));
+  }
+
+  /** The names under which routes may leave the process. Source files are read only while a name lacks evidence. */
+  private shown(routes: readonly string[]): string[] {
+    const { sourceSegments } = this;
+    const evidenceOf = (route: string) => (declaredSegments.covers(route) ? declaredSegments : sourceSegments);
+    if (!routes.every((route) => evidenceOf(route).covers(route)))
+      for (const code of this.sources.next()) sourceSegments.addSource(code);
+    return routes.map((route) => evidenceOf(route).shown(route));
   }
 
   private begin(request: IncomingMessage, response: ServerResponse): void {
     if (isProbe(request) || isReadinessProbe(request)) return;
     const { url = '' } = request;
     const exchange = new Exchange(request, response, url, this.nowMs(), this.uncounted.length);
-    this.uncounted.push((slotOf(request)[EXCHANGE] = exchange));
+    this.uncounted.push(exchanges.set(request, exchange));
+    allowOneMoreListener(response);
     response.on('close', () => {
       try {
         this.end(exchange);
@@ -102,7 +119,8 @@ export class Requests {
         // See `safely`.
       }
     });
-    if (mayBeGraphql(request.method, url)) observeGraphql(response, (failure) => (exchange.failure = failure));
+    if (this.readsGraphql && mayBeGraphql(request.method, url))
+      observeGraphql(response, (failure) => (exchange.failure = failure));
   }
 
   private end(exchange: Exchange): void {

@@ -52,16 +52,24 @@ export class RouteTable {
     return waitedMs >= Math.max(ABANDONED_MS, this.routes.get(name)?.slowestMs ?? 0);
   }
 
-  report(nowMs: number): RouteReport[] {
-    return [...this.routes]
+  /** Where `namesOf` gives several routes one name, the worst stands for them. */
+  report(nowMs: number, namesOf: (routes: string[]) => string[]): RouteReport[] {
+    const failing = [...this.routes]
       .flatMap(([route, { results }]) => {
         const { n, failures } = results.figures(nowMs);
         return failures === undefined || failures.lastMs > KEPT_MS
           ? []
-          : { route: route.slice(0, ROUTE_LENGTH_MAX), n, total: results.failedTotal, failures };
+          : { route, n, total: results.failedTotal, failures };
       })
-      .sort(({ failures: a }, { failures: b }) => b.failed - a.failed || b.streak - a.streak)
-      .slice(0, FAILING_ROUTES_MAX);
+      .sort(({ failures: a }, { failures: b }) => b.failed - a.failed || b.streak - a.streak);
+    const names = namesOf(failing.map(({ route }) => route));
+    const byName = new Map<string, RouteReport>();
+    for (const [at, report] of failing.entries()) {
+      const route = names[at]?.slice(0, ROUTE_LENGTH_MAX) ?? '';
+      const worse = byName.get(route);
+      byName.set(route, { ...(worse ?? report), route, total: report.total + (worse?.total ?? 0) });
+    }
+    return [...byName.values()].slice(0, FAILING_ROUTES_MAX);
   }
 
   private route(name: string): Route {

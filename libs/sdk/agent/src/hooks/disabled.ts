@@ -1,0 +1,34 @@
+/** `MUSTER_DISABLE_HOOKS`: the hooks that the user has switched off. Those are never installed. */
+const HOOKS = [
+  'express',
+  'fastify',
+  'nestjs',
+  'graphql',
+  'pg',
+  'ioredis',
+  '@grpc/grpc-js',
+  'kafkajs',
+  '@platformatic/kafka',
+  '@confluentinc/kafka-javascript',
+  'http-server',
+  'http-client',
+  'fetch',
+  'net',
+  'signals',
+  'stalls',
+] as const;
+
+export type Hook = (typeof HOOKS)[number];
+
+const givenNames = (): string[] => process.env['MUSTER_DISABLE_HOOKS']?.toLowerCase().match(/[^\s,;"']+/g) ?? [];
+
+export const isEnabled = (hook: Hook): boolean => !givenNames().includes(hook);
+
+export const disabledHooks = (): Hook[] => HOOKS.filter((hook) => !isEnabled(hook));
+
+/** A misspelt name leaves its hook on, which the user has to learn. */
+export function unknownHooksWarning(): string | undefined {
+  const unknown = givenNames().filter((name) => !HOOKS.some((hook) => hook === name));
+  if (unknown.length === 0) return undefined;
+  return `MUSTER_DISABLE_HOOKS has no hook '${unknown.join("', '")}': choose from ${HOOKS.join(', ')}`;
+}

@@ -1,0 +1,51 @@
+/**
+ * The route and the error of a request to Fastify, from its `Reply`. A subscriber of its tracing channel would make it
+ * set the status before error handlers run, and a hook would become a part of the application's plugins.
+ */
+import { before, fieldsOf, onChannel } from '../hooks/guards.js';
+import { whenLoaded } from '../hooks/libraries.js';
+import { exchanges, noteError } from './exchange.js';
+
+interface Reply {
+  readonly request: { readonly raw: object; readonly routeOptions?: { readonly url?: string } };
+}
+
+const observed = new WeakSet<object>();
+
+const symbolOf = (owner: object, name: string): symbol =>
+  Object.getOwnPropertySymbols(owner).find(({ description }) => description === name) ?? Symbol(name);
+
+export function observeFastify(): void {
+  whenLoaded('fastify/lib/reply.js', ({ prototype }: { prototype: object }) => observeReplies(prototype));
+  // This finds a copy inside a bundle.
+  onChannel('fastify.initialization', ({ fastify }: { fastify: object }) => {
+    const { prototype } = fieldsOf(Reflect.get(fastify, symbolOf(fastify, 'fastify.Reply')));
+    const base = Object.getPrototypeOf(prototype) as object;
+    if (Object.hasOwn(base, 'send')) observeReplies(base);
+  });
+}
+
+function observeReplies(prototype: object): void {
+  if (observed.has(prototype)) return;
+  observed.add(prototype);
+  let isError: symbol | undefined;
+  before(prototype, 'send', (reply: Reply, { 0: payload }) => {
+    isError ??= symbolOf(reply, 'fastify.reply.isError');
+    if (payload instanceof Error || Reflect.get(reply, isError) === true) noteError(reply.request, payload);
+  });
+  const ofOtherAgent = Object.getOwnPropertyDescriptor(prototype, 'request');
+  // The constructor sets `request`, so a request that hangs has its route too. It stays an ordinary property.
+  Reflect.defineProperty(prototype, 'request', {
+    configurable: true,
+    set(this: object, value: Reply['request']) {
+      ofOtherAgent?.set?.call(this, value);
+      Reflect.defineProperty(this, 'request', { value, writable: true, enumerable: true, configurable: true });
+      try {
+        const exchange = exchanges.get(value.raw);
+        if (exchange !== undefined) exchange.pattern = value.routeOptions?.url;
+      } catch {
+        // See `safely`.
+      }
+    },
+  });
+}
