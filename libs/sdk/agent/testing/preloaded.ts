@@ -47,8 +47,8 @@ export class Preloaded extends Program {
   }
 }
 
-export function preloadFixture(): (files: Readonly<Record<string, string>>, launch?: Launch) => Promise<Preloaded> {
-  const ends: (() => unknown)[] = [];
+/** Packs the preload before the tests of a file. The result gives its path. */
+export function packedPreload(): () => string {
   let preload = '';
   beforeAll(() => {
     preload = join(mkdtempSync(join(tmpdir(), 'muster-preload-')), 'register.cjs');
@@ -57,6 +57,12 @@ export function preloadFixture(): (files: Readonly<Record<string, string>>, laun
     execFileSync(process.execPath, ['-e', code, ROOT, preload], { cwd: ROOT });
   });
   afterAll(() => rmSync(dirname(preload), { recursive: true }));
+  return () => preload;
+}
+
+export function preloadFixture(): (files: Readonly<Record<string, string>>, launch?: Launch) => Promise<Preloaded> {
+  const ends: (() => unknown)[] = [];
+  const preload = packedPreload();
   afterEach(async () => {
     for (const end of ends.splice(0)) await end();
   });
@@ -74,7 +80,7 @@ export function preloadFixture(): (files: Readonly<Record<string, string>>, laun
       env: {
         PATH: process.env['PATH'],
         npm_config_update_notifier: 'false',
-        NODE_OPTIONS: `${option} ${preload}`,
+        NODE_OPTIONS: `${option} ${preload()}`,
         MUSTER_URL: coordinator.url,
         ...env,
       },

@@ -1,0 +1,161 @@
+/** Runs the program of a row without and with the preload, in the same folder and on the same ports. */
+import { randomUUID } from 'node:crypto';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { eventually, freePort, TestProcess } from '@muster/testing';
+import { FakeCoordinator } from '../../testing/fake-coordinator.js';
+import { SCRATCH } from '../../testing/programs.js';
+import type { Row, Step } from './rows/row.js';
+
+export interface Setup {
+  readonly node: string;
+  readonly preload: () => string;
+  /** Programs find their packages from this folder. Default: those of the workspace. */
+  readonly home?: string;
+}
+
+const KIT = '{ HOST, PORT, SPARE_PORT, ORIGIN, once, say, sayError, ready, done, block, listen, act, serve }';
+
+export function testRows(rows: readonly Row[], setup: Setup): void {
+  for (const row of rows)
+    if (row.server !== undefined && !process.env[row.server]) test.todo(`${row.title} (set ${row.server} to run it)`);
+    else test.concurrent(row.title, () => compare(row, setup));
+}
+
+async function compare(row: Row, { node, preload, home = SCRATCH }: Setup): Promise<void> {
+  const { main = 'main.cjs', args = [], bare: wanted } = row;
+  const coordinator = await FakeCoordinator.start();
+  const folder = writeProgram(row, main, home);
+  const port = await freePort();
+  const env = {
+    PATH: process.env['PATH'],
+    PORT: String(port),
+    SPARE_PORT: String(await freePort()),
+    MUSTER_URL: row.agent === 'cannot-join' ? `http://127.0.0.1:${await freePort()}` : coordinator.url,
+    ...(row.server && { [row.server]: process.env[row.server] }),
+    ...row.env,
+  };
+  const run = (option: string, cluster?: FakeCoordinator) => {
+    const NODE_OPTIONS = `${row.env?.['NODE_OPTIONS'] ?? ''} ${option}`;
+    const options = { cwd: folder, env: { ...env, NODE_OPTIONS, UNIQUE: `differential-${randomUUID()}` } };
+    return new Run(new TestProcess(node, [...args, main], options), folder, port, cluster).outcome(row);
+  };
+  try {
+    const bare = await run('');
+    expect({ ...bare, statuses: bare.answers.map(statusOf) }).toMatchObject({
+      end: wanted.end ?? 0,
+      statuses: wanted.statuses ?? [],
+      stdout: matching(wanted.stdout ?? ''),
+      stderr: matching(wanted.stderr ?? /^$/),
+    });
+    expect(await run(`--require ${preload()}`, coordinator)).toEqual(bare);
+  } finally {
+    await coordinator.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+const matching = (text: string | RegExp): unknown =>
+  typeof text === 'string' ? expect.stringContaining(text) : expect.stringMatching(text);
+const statusOf = (answer: string): number => Number(answer.split(' ')[1] ?? 0);
+
+function writeProgram({ source, files }: Row, main: string, home: string): string {
+  mkdirSync(home, { recursive: true });
+  const folder = mkdtempSync(join(home, 'differential-'));
+  const head = main.endsWith('.mjs') ? `import ${KIT} from './kit.cjs';` : `const ${KIT} = require('./kit.cjs');`;
+  const manifest = JSON.stringify({ name: 'till', scripts: { start: `node ${main}` } });
+  copyFileSync(new URL('kit.cjs', import.meta.url), join(folder, 'kit.cjs'));
+  for (const [name, text] of Object.entries({ 'package.json': manifest, [main]: `${head}\n${source}`, ...files }))
+    writeFileSync(join(folder, name), text);
+  return folder;
+}
+
+class Run {
+  private stdout = '';
+  private stderr = '';
+  private readonly answers: string[] = [];
+
+  constructor(
+    private readonly program: TestProcess,
+    private readonly folder: string,
+    private readonly port: number,
+    /** Undefined in the run without the preload. */
+    private readonly coordinator: FakeCoordinator | undefined,
+  ) {
+    program.child.stdout?.on('data', (text: string) => (this.stdout += text));
+    program.child.stderr?.on('data', (text: string) => (this.stderr += text));
+  }
+
+  async outcome({ agent = 'joins', steps = [] }: Row) {
+    const { program, coordinator, folder, answers } = this;
+    try {
+      if (agent !== 'reports-failed-start') await this.start(agent);
+      for (const step of steps) await this.take(step);
+      writeFileSync(join(folder, 'done.cue'), '');
+      await this.waitFor('its end', () => program.hasEnded);
+      if (agent === 'reports-failed-start' && coordinator !== undefined)
+        await eventually(
+          'the report of its failed start',
+          () => coordinator.exits,
+          (exits) => exits.length > 0,
+        );
+      return {
+        end: program.child.signalCode ?? program.child.exitCode,
+        answers,
+        stdout: comparable(this.stdout),
+        stderr: comparable(this.stderr.replaceAll(/^muster: .*\n/gm, '')),
+      };
+    } finally {
+      await program.kill();
+      for (const cue of ['joined.cue', 'done.cue']) rmSync(join(folder, cue), { force: true });
+    }
+  }
+
+  private async start(agent: Row['agent']): Promise<void> {
+    await this.take({ output: 'ready\n' });
+    const line = agent === 'joins' ? /^muster: \S+ joined /m : /^muster: .*(?:cannot join|not joining)/m;
+    if (this.coordinator !== undefined) await this.waitFor(String(line), () => line.test(this.stderr));
+    if (agent === 'joins') await this.take({ beat: () => true });
+    writeFileSync(join(this.folder, 'joined.cue'), '');
+    await this.take({ output: 'running\n' });
+  }
+
+  private async take(step: Step): Promise<void> {
+    if ('request' in step) this.answers.push(await this.ask(step.request, step.body));
+    else if ('signal' in step) this.program.signal(step.signal);
+    else if ('output' in step) await this.waitFor(step.output, () => this.stdout.includes(step.output));
+    else await this.waitFor(String(step.beat), () => this.coordinator?.beats.some(step.beat) ?? true);
+  }
+
+  /** Returns the bytes of the answer. An HTTP client would hide the order of headers, chunks and a broken end. */
+  private async ask(request: string, body = ''): Promise<string> {
+    let answer = '';
+    const socket = connect(this.port, '127.0.0.1').setEncoding('latin1');
+    socket.on('data', (text: string) => (answer += text)).on('error', () => undefined);
+    const content = body && `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n`;
+    socket.write(`${request} HTTP/1.1\r\nhost: till\r\nconnection: close\r\n${content}\r\n${body}`);
+    await eventually(
+      `the end of ${request}`,
+      () => answer,
+      () => socket.closed,
+    );
+    return answer.replace(/^(date:) .*/im, '$1');
+  }
+
+  /** Fails at once if the program ends first. */
+  private async waitFor(claim: string, holds: () => boolean): Promise<void> {
+    const { program } = this;
+    const what = `${claim.trim()}, ${this.coordinator === undefined ? 'without' : 'with'} the preload`;
+    await eventually(
+      what,
+      () => program.report(),
+      () => holds() || program.hasEnded,
+    );
+    if (!holds()) throw new Error(`the program ended before ${what}: ${program.report()}\n${this.stderr}`);
+  }
+}
+
+/** The agent's wrappers may appear among the frames of a stack. Node puts the process id into each warning. */
+const comparable = (output: string): string =>
+  output.replaceAll(/(?:\n +at .*?(?=(?: \{)?$))+/gm, '\n    at …').replaceAll(/^\(node:\d+\)/gm, '(node)');

@@ -1,0 +1,31 @@
+/** All rows on each supported release of Node, and the libraries that the workspace does not have. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { packedPreload } from '../../testing/preloaded.js';
+import { testRows } from './compare.js';
+import { express } from './rows/express.js';
+import { fastify } from './rows/fastify.js';
+import { ROWS, rowsOf } from './rows/index.js';
+import { tsNode } from './rows/ts-node.js';
+
+const NODES = ['20.20.2', '22.24.0', '24.21.0'];
+const LIBRARIES = ['express@4.21.2', 'fastify@4.29.1', 'ts-node@10.9.2', 'typescript@5.9.3'];
+
+const preload = packedPreload();
+const home = mkdtempSync(join(tmpdir(), 'muster-differential-'));
+
+beforeAll(() => {
+  const nodes = NODES.map((version) => `node-${version}@npm:node-linux-${process.arch}@${version}`);
+  // All three packages of Node would link the same command.
+  const options = ['--no-audit', '--no-bin-links', '--prefer-offline', '--prefix', home];
+  execFileSync('npm', ['install', ...options, ...nodes, ...LIBRARIES], { timeout: 170_000 });
+});
+afterAll(() => rmSync(home, { recursive: true }));
+
+describe.each(NODES)('on Node %s the preload changes nothing', (version) => {
+  const node = join(home, 'node_modules', `node-${version}`, 'bin', 'node');
+  testRows(ROWS, { node, preload });
+  testRows(rowsOf({ 'express 4': express, 'fastify 4': fastify, 'ts-node': tsNode }), { node, preload, home });
+});

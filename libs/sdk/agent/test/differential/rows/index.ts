@@ -1,0 +1,39 @@
+import { endings } from './endings.js';
+import { express } from './express.js';
+import { fastify } from './fastify.js';
+import { graphql } from './graphql.js';
+import { grpc } from './grpc.js';
+import { http } from './http.js';
+import { ioredis } from './ioredis.js';
+import { kafkajs } from './kafkajs.js';
+import { koa } from './koa.js';
+import { nest } from './nest.js';
+import { pg } from './pg.js';
+import { runtime } from './runtime.js';
+import { signals } from './signals.js';
+import { stalls } from './stalls.js';
+import type { Row } from './row.js';
+
+/** Prefixes each title with its subject. One flat list lets rows of different subjects run at the same time. */
+export const rowsOf = (subjects: Readonly<Record<string, readonly Row[]>>): Row[] =>
+  Object.entries(subjects).flatMap(([subject, rows]) =>
+    rows.map((row) => ({ ...row, title: `${subject}: ${row.title}` })),
+  );
+
+/** The rows whose libraries the workspace has. Those that wait longest come first. */
+export const ROWS = rowsOf({
+  stalls,
+  kafkajs,
+  signals,
+  endings,
+  runtime,
+  http,
+  graphql,
+  express,
+  fastify,
+  koa,
+  nest,
+  grpc,
+  pg,
+  ioredis,
+});

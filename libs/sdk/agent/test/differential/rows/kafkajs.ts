@@ -1,0 +1,41 @@
+import type { Row } from './row.js';
+
+const KAFKA = `const { KAFKA_BROKERS, UNIQUE: topic } = process.env;
+  const kafka = new (require('kafkajs').Kafka)({ brokers: KAFKA_BROKERS.split(','), logLevel: 0, connectionTimeout: 20000, retry: { retries: 10 } });
+  const producer = kafka.producer();`;
+
+/** kafkajs causes this warning in newer releases of Node, and its text holds the time. */
+const ARGS = ['--disable-warning=TimeoutNegativeWarning'];
+
+export const kafkajs: Row[] = [
+  {
+    title: 'sends that fail, and a handler that throws and gets its record again',
+    server: 'KAFKA_BROKERS',
+    args: ARGS,
+    source: `${KAFKA} act(async () => {
+      const admin = kafka.admin(), consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 50 });
+      await admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false });
+      while (!(await admin.fetchTopicOffsets(topic).catch(() => false)));
+      const send = (...values) => producer.send({ topic, messages: values.map((value) => ({ value })) }).catch(sayError);
+      await send('early'); await producer.connect(); await send('a', 'b'); await send(Buffer.alloc(2 ** 21));
+      await consumer.subscribe({ topic, fromBeginning: true });
+      let calls = 0;
+      await new Promise((resolve) => consumer.run({ eachMessage(payload) {
+        say('record', String(payload.message.value), Object.keys(payload).join());
+        if (++calls === 2) throw new Error('sold out');
+        if (calls === 3) resolve();
+      } }));
+      await consumer.disconnect();
+      say('committed', (await admin.fetchOffsets({ groupId: topic, topics: [topic] }))[0].partitions[0].offset);
+      await Promise.all([producer.disconnect(), admin.disconnect()]);
+    });`,
+    bare: { stdout: /disconnected.*larger.*record a.*record b.*record b.*committed 2/s },
+  },
+  {
+    title: 'a rejected send that nobody handles',
+    server: 'KAFKA_BROKERS',
+    args: ARGS,
+    source: `${KAFKA} listen().then(() => producer.connect()).then(() => { producer.send({ messages: [] }); });`,
+    bare: { end: 1, stderr: 'Invalid topic' },
+  },
+];

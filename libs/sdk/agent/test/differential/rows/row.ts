@@ -1,0 +1,40 @@
+import type { Beat } from '@muster/contracts';
+
+/** What the test does to a program that is ready. */
+export type Step =
+  /** Such as `GET /items`. The answer is compared. */
+  | { readonly request: string; readonly body?: string }
+  | { readonly signal: NodeJS.Signals }
+  /** Waits for a text on stdout. */
+  | { readonly output: string }
+  /** Waits for such a heartbeat, in the preloaded run only. */
+  | { readonly beat: (beat: Beat) => unknown };
+
+export interface Row {
+  readonly title: string;
+  /** The names that `kit.cjs` exports are in scope. */
+  readonly source: string;
+  /** The file of `source`. Default: `main.cjs`. */
+  readonly main?: string;
+  readonly files?: Readonly<Record<string, string>>;
+  /** The arguments of `node` before the file. */
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** The variable that names the real server which the program uses. */
+  readonly server?: 'DATABASE_URL' | 'REDIS_URL' | 'KAFKA_BROKERS';
+  /** What proves that the preload was at work. Default: `joins`. A program that `reports-failed-start` is never ready. */
+  readonly agent?: 'joins' | 'cannot-join' | 'reports-failed-start';
+  readonly steps?: readonly Step[];
+  /** What the run without the preload must show, so that two equal failures do not pass. */
+  readonly bare: {
+    /** Exit code or signal. Default: 0. */
+    readonly end?: number | `SIG${string}`;
+    /** The status of each answer, or 0 if the connection closed without one. Default: none. */
+    readonly statuses?: readonly number[];
+    readonly stdout?: string | RegExp;
+    /** Default: it is empty. */
+    readonly stderr?: string | RegExp;
+  };
+}
+
+export const gets = (...paths: string[]): Step[] => paths.map((path) => ({ request: `GET ${path}` }));

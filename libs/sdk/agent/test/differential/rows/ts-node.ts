@@ -1,0 +1,14 @@
+import { gets, type Row } from './row.js';
+
+export const tsNode: Row[] = [
+  { title: 'a service that ts-node starts', args: ['../node_modules/ts-node/dist/bin.js'] },
+  { title: 'a service with ts-node/register', args: ['--require', 'ts-node/register'] },
+].map((start) => ({
+  ...start,
+  main: 'main.ts',
+  files: { 'tsconfig.json': '{ "ts-node": { "transpileOnly": true }, "compilerOptions": { "module": "commonjs" } }' },
+  source: `enum Status { Taken = 409 }
+    serve((_: unknown, response: any) => response.writeHead(Status.Taken).end()).then(() => { throw new RangeError('sold out'); });`,
+  steps: gets('/'),
+  bare: { end: 1, statuses: [409], stderr: 'RangeError: sold out' },
+}));
