@@ -38,7 +38,8 @@ export function summaryOf(found: Found): string {
   ].filter(Boolean);
   const unseen = [
     url !== undefined && !isHttp && 'requests that are not HTTP/1',
-    loaded.length === 0 && 'libraries inside a bundle',
+    packages.has('koa') && 'errors that koa catches',
+    loaded.length === 0 && 'libraries inside a bundle, if it has one',
     ...UNOBSERVED.filter((name) => packages.has(name)).map((name) => `operations of ${name}`),
   ].filter(Boolean);
   const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);
