@@ -1,5 +1,5 @@
 /** The program's side of a row. The test gives its cues by files, which also reach a child or a blocked event loop. */
-const { once } = require('node:events');
+const events = require('node:events');
 const { existsSync, writeSync } = require('node:fs');
 const { createServer } = require('node:http');
 const { format } = require('node:util');
@@ -18,6 +18,8 @@ const sayError = (error) => say(error.name, error.code ?? error.cause?.code, err
 async function cue(name) {
   while (!existsSync(name)) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
 }
+
+const once = (emitter, name) => events.once(emitter, name);
 
 /** Resolves once the preload, if there is one, has joined. */
 async function ready() {
