@@ -66,7 +66,7 @@ test('one partition that takes it is enough', async () => {
     (_, [record]) => (record?.partition === 3 ? Promise.resolve() : record?.partition === 0 ? hangs() : refuses()),
     true,
   );
-  await it.publish();
+  await expect(it.publish()).resolves.toBeUndefined();
 });
 
 test.each([3, 24])('a topic that has %d partitions gets our beat through each of them', async (count) => {

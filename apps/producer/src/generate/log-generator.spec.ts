@@ -19,7 +19,8 @@ const records = generate(7, 20_000);
 
 test('every record satisfies the wire schema', () => {
   for (const record of records) {
-    logRecordSchema.parse({ v: 1, id: '0190a1b2-0000-7000-8000-000000000000', producerId: 'producer-1', ...record });
+    const sent = { v: 1, id: '0190a1b2-0000-7000-8000-000000000000', producerId: 'producer-1', ...record };
+    expect(logRecordSchema.safeParse(sent).error).toBeUndefined();
   }
 });
 

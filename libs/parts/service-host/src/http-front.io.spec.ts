@@ -21,6 +21,7 @@ test('the end does not wait for connections without a request, whether they had 
   const cut = new Promise((resolve) => silent.once('close', resolve).on('error', () => undefined));
   await front.close();
   await cut;
+  expect(silent.bytesRead).toBe(0);
   agent.destroy();
 });
 

@@ -414,6 +414,7 @@ describe('the end', () => {
     const ended = new Promise((resolve) => stream.once('close', resolve).once('error', () => undefined));
     await service.close();
     await ended;
+    expect(stream.complete).toBe(false);
   });
 });
 

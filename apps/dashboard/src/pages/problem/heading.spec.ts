@@ -18,7 +18,10 @@ test('a closed problem says first that it is over, and quotes what it was', () =
   });
 });
 
-test('a closed problem quotes the failure and not the recovery', () => {});
+test('a closed problem quotes its stored failure, and no earlier title', () => {
+  const { title, lead } = words({ closedAtUnixMs: 1, earlier: 'shop-2 was slow' });
+  expect([title, lead]).toEqual(['Over: shop-2 hangs', 'At the time: “shop-2 hangs. It does not respond.”']);
+});
 
 test('a part of a larger problem is not called over', () => {
   expect(JSON.stringify(words({ closedAtUnixMs: 1, partOf: 'zone/b' }))).not.toMatch(/over/i);
