@@ -18,7 +18,7 @@ import type { ClientTls } from '@muster/net';
 import { probe, Reach, runCheck } from '@muster/prober';
 import { RaftGroup, SYSTEM_PLATFORM } from '@muster/raft-node';
 import { RaftLog } from '@muster/replicated-log';
-import { Reports } from '@muster/reports';
+import { ProblemInputs } from './recording/problem-inputs.js';
 import { type Access, coordinatorToken, isLoopback } from '@muster/service-host';
 import type { Registry } from 'prom-client';
 import { AgreedState } from './agreement/agreed-state.js';
@@ -81,7 +81,8 @@ const EXPOSED =
 
 export class Coordinator {
   readonly detection: Detection;
-  readonly reports = new Reports();
+  readonly problemInputs = new ProblemInputs();
+  readonly reports = this.problemInputs.state.reports;
   readonly lanes: Lanes;
   readonly intake: BeatIntake;
   readonly relay: BeatRelay;
@@ -152,6 +153,7 @@ export class Coordinator {
       nodeId,
       observer,
       reports: this.reports,
+      problemInputs: this.problemInputs,
       cluster: this.cluster,
       timers,
       probe: runProbe,

@@ -13,6 +13,7 @@ import { Cluster } from '../src/agreement/cluster.js';
 import { coordinatorSchema } from '../src/config.js';
 import { GroupCredentials } from '../src/connections/group-credentials.js';
 import { GroupWatch } from '../src/consumer-groups/group-watch.js';
+import { ProblemInputs } from '../src/recording/problem-inputs.js';
 import { Detection } from '../src/detection/detection.js';
 import type { AtLeaderOptions } from '../src/leader/at-leader.js';
 import { LEADER_LIMITS } from '../src/leader/leader.module.js';
@@ -108,6 +109,7 @@ function serve(nodeId: string, behind: Behind, options: Required<FleetOptions>):
     [RAFT_CONTROL, group],
     [Cluster, cluster],
     [Views, views],
+    [ProblemInputs, new ProblemInputs()],
     [Reports, new Reports()],
     [Detection, { incarnation: () => null }],
     [Streams, streams],

@@ -1,4 +1,4 @@
-/** The benchmarks on `examples/shop`. */
+/** The benchmarks on `examples/shop`, and on the recording of incidents. */
 import type { Command } from 'commander';
 import type { BenchReport } from '../report.js';
 import type { IncidentOptions } from './incidents.js';
@@ -20,6 +20,11 @@ export function addShopBenchmarks(
     .action(async (options: IncidentOptions & { json?: boolean }) =>
       print(await (await import('./incidents.js')).incidents(options), options.json),
     );
+  program
+    .command('recording')
+    .description('CPU and memory of the recorder of incidents, and how many minutes it keeps')
+    .option('--json', 'machine-readable')
+    .action(async ({ json }: { json?: boolean }) => print(await (await import('./recording.js')).recording(), json));
   program
     .command('shop-cost')
     .description('CPU and memory of a NestJS service: without an agent, with the module, the preload and OpenTelemetry')

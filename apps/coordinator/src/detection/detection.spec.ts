@@ -63,6 +63,7 @@ function world() {
   };
   const detection = new Detection({
     reports: new Reports(),
+    problemInputs: { take: () => [] },
     nodeId: 'self',
     observer,
     cluster: {

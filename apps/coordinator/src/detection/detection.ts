@@ -25,6 +25,7 @@ import type { HelperAnswer } from '@muster/lane-server';
 import type { ProbeFinding } from '@muster/prober';
 import type { LeaderState } from '@muster/replicated-log';
 import type { Reports } from '@muster/reports';
+import type { ProblemInputs } from '../recording/problem-inputs.js';
 import type { Cluster } from '../agreement/cluster.js';
 import { DetectionLog } from './detection-log.js';
 import type { DetectionMetrics } from './detection-metrics.js';
@@ -49,7 +50,8 @@ export interface DetectionOptions {
   >;
   readonly cluster: Pick<Cluster, 'propose' | 'leaderState' | 'onLeaderState' | 'listen'>;
   /** Gets every heartbeat, and adds last words to verdicts. */
-  readonly reports: Pick<Reports, 'takeBeat' | 'explained'>;
+  readonly reports: Pick<Reports, 'explained'>;
+  readonly problemInputs: Pick<ProblemInputs, 'take'>;
   readonly timers: Timers;
   /** Probes a member from this coordinator. */
   readonly probe: (target: ProbeTarget, timeLimitMs: number) => Promise<ProbeFinding>;
@@ -121,7 +123,7 @@ export class Detection {
   received(beats: readonly NewestBeat[], lane: Lane, partition: number | null): void {
     if (beats.length === 0) return;
     const nowMs = this.options.timers.nowMs();
-    for (const { beat } of beats) this.options.reports.takeBeat(beat, nowMs);
+    for (const { beat } of beats) this.options.problemInputs.take({ kind: 'beat', nowMs, beat });
     this.noteSurroundings();
     this.runner.give({ kind: 'beats', beats, lane, partition });
   }

@@ -1,9 +1,7 @@
 /** Gathers what this coordinator knows, in the form in which problems are found. */
-import type { Timers } from '@muster/base';
 import { coordinatorsOf } from '@muster/cluster-api';
 import type { MessageBus } from '@muster/contracts';
-import { type Facts, type Finding, majorityLost, raftStalled } from '@muster/problems';
-import type { Reports } from '@muster/reports';
+import { type Finding, majorityLost, raftStalled, type Tick } from '@muster/problems';
 import type { Cluster } from '../agreement/cluster.js';
 import type { GroupWatch } from '../consumer-groups/group-watch.js';
 import type { Detection } from '../detection/detection.js';
@@ -17,26 +15,22 @@ export interface Sources {
   readonly groups: Pick<GroupWatch, 'kafkas' | 'view'>;
   readonly leases: Pick<Leases, 'jobs'>;
   readonly bus: Pick<MessageBus, 'status' | 'kind'>;
-  readonly reports: Pick<Reports, 'view'>;
   readonly detection: Pick<Detection, 'backlog'>;
-  readonly clock: Pick<Timers, 'nowMs'>;
   readonly settings: ProblemSettings;
 }
 
 export function factsOf(
-  { cluster, raft, groups, leases, bus, reports, detection, clock, settings }: Sources,
-  { sinceUnixMs, nowUnixMs }: Pick<Facts, 'sinceUnixMs' | 'nowUnixMs'>,
-): Facts {
+  { cluster, raft, groups, leases, bus, detection, settings }: Sources,
+  sinceUnixMs: number,
+): Tick['facts'] {
   const { membership } = cluster;
   const { state, detail, sinceUnixMs: awaySinceUnixMs, wasUp = false } = bus.status();
   const members = Array.from(membership.all(), ({ record, failuresUnixMs }) =>
     record.status === 'JOINING' ? { ...record, failedAtUnixMs: failuresUnixMs.at(-1) } : record,
   );
   return {
-    nowUnixMs,
     sinceUnixMs,
     members,
-    reports: reports.view(clock.nowMs()),
     brakes: membership.brakes(),
     groups: groups.kafkas.every(({ wasQueried }) => wasQueried) ? groups.view().groups : null,
     ...leases.jobs(),

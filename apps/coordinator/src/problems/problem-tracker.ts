@@ -1,40 +1,28 @@
 /** Keeps one problem state up to date with the findings. */
 import { redactStored } from '@muster/base';
 import type { Logger, Problem } from '@muster/contracts';
-import {
-  type ProblemState,
-  type ProblemEdit,
-  type Findings,
-  erasure,
-  redacted,
-  review,
-  withPresent,
-} from '@muster/problems';
+import { type ProblemState, type ProblemEdit, erasure, redacted, type StepState, withPresent } from '@muster/problems';
 import type { ProblemStore } from './problem-store.js';
 
 export interface ProblemTrackerOptions {
   readonly store: ProblemStore;
-  readonly receivers: readonly string[];
-  readonly closeAfterMs: number;
+  readonly stepState: StepState;
   readonly logger: Logger;
 }
 
 export class ProblemTracker {
-  /** Open problems beyond the limit of the state. */
-  omitted: readonly Problem[] = [];
-  private present: readonly Problem[] = [];
   private isWriting = false;
   private readonly redactions = new WeakMap<Problem, Problem>();
 
   constructor(private readonly options: ProblemTrackerOptions) {}
 
   get omittedCount(): number {
-    return this.omitted.length;
+    return this.options.stepState.omitted.length;
   }
 
   /** Redacted, because release 1.1.0 stored private values. Everything that is shown or sent comes from here. */
   get state(): ProblemState {
-    const state = withPresent(this.options.store.state, this.present);
+    const state = withPresent(this.options.store.state, this.options.stepState.present);
     const shown = (problem: Problem): Problem => {
       const result = this.redactions.get(problem) ?? redacted(problem, redactStored);
       this.redactions.set(problem, result);
@@ -47,18 +35,12 @@ export class ProblemTracker {
     return this.options.store.write(edits);
   }
 
-  /** A failed write needs no retry: the next evaluation recomputes the edits. */
-  async take(findings: Findings, nowUnixMs: number): Promise<void> {
+  /** Stores the edits that `evaluate` returns. Does nothing while earlier ones are being written. */
+  async take(evaluate: (stored: ProblemState) => readonly ProblemEdit[]): Promise<void> {
     if (this.isWriting) return;
-    const { store, receivers, closeAfterMs } = this.options;
+    const { store } = this.options;
     const before = store.state;
-    const found = findings.found.map((finding) => redacted(finding, redactStored));
-    const { edits, present, omitted } = review(before, { ...findings, found }, this.present, {
-      nowUnixMs,
-      closeAfterMs,
-      receivers,
-    });
-    [this.present, this.omitted] = [present, omitted];
+    const edits = evaluate(before);
     if (edits.length === 0) return;
     this.isWriting = true;
     if (await store.write(edits)) this.log(edits, before);
@@ -69,21 +51,16 @@ export class ProblemTracker {
   async eraseTexts(key: string | null, reason: string): Promise<number | null> {
     // Both this and `take` write whole problems, so one would undo the other.
     if (this.isWriting) return null;
-    const { store, logger } = this.options;
+    const { store, logger, stepState } = this.options;
     const { edits, erasedCount } = erasure(store.state, key);
     if (erasedCount === 0) return 0;
     this.isWriting = true;
     const isWritten = await store.write(edits);
     this.isWriting = false;
     if (!isWritten) return null;
-    this.present = this.present.filter((one) => key !== null && one.key !== key);
+    stepState.present = stepState.present.filter((one) => key !== null && one.key !== key);
     logger.info({ problem: key, erasedCount, reason }, 'the texts of problems were erased');
     return erasedCount;
-  }
-
-  /** Call when the leader changes: the current texts are no longer ours. */
-  leave(): void {
-    [this.present, this.omitted] = [[], []];
   }
 
   private log(edits: readonly ProblemEdit[], { open }: ProblemState): void {

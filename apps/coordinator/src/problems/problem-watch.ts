@@ -3,10 +3,20 @@
  * be agreed without a majority, so each coordinator tracks the loss of the majority in a local state.
  */
 import { LogThrottle, type Timers, withinMs } from '@muster/base';
-import type { ClusterProblems, Logger, TestNotificationResult } from '@muster/contracts';
+import type { ClusterProblems, Logger, RecordingPage, TestNotificationResult } from '@muster/contracts';
 import { isServing } from '@muster/explain';
-import { type Finding, find, listed, MAJORITY_KEY, muteOf, NO_MEMORY, openKeys, type Sender } from '@muster/problems';
+import {
+  type Finding,
+  listed,
+  MAJORITY_KEY,
+  muteOf,
+  openKeys,
+  type Sender,
+  StepState,
+  takeFindings,
+} from '@muster/problems';
 import type { Registry } from 'prom-client';
+import type { PageQuery, ProblemInputs } from '../recording/problem-inputs.js';
 import { AliveCalls } from './alive-calls.js';
 import { Notifier } from './notifier.js';
 import { ProblemTracker } from './problem-tracker.js';
@@ -18,6 +28,7 @@ import { AgreedProblemStore, LocalProblemStore } from './problem-store.js';
 
 export interface ProblemWatchOptions extends Sources {
   readonly nodeId: string;
+  readonly inputs: ProblemInputs;
   readonly notify: NotifySettings;
   readonly clock: Timers;
   readonly logger: Logger;
@@ -42,7 +53,7 @@ export class ProblemWatch {
   private readonly startedUnixMs: number;
   private leadsSinceUnixMs: number;
   private ticksAlone = 0;
-  private memory = NO_MEMORY;
+  private readonly aloneState = new StepState();
   private timer: { cancel(): void } | null = null;
   private readonly errors = new LogThrottle();
 
@@ -53,14 +64,13 @@ export class ProblemWatch {
   };
 
   constructor(private readonly options: ProblemWatchOptions) {
-    const { cluster, notify, settings, clock, logger, metrics } = options;
+    const { cluster, notify, inputs, clock, logger, metrics } = options;
     const receivers = receiversOf(notify);
-    const tracker = { receivers: receivers.map(({ name }) => name), closeAfterMs: settings.closeAfterMs, logger };
-    this.agreed = new ProblemTracker({ ...tracker, store: new AgreedProblemStore(cluster) });
-    this.alone = new ProblemTracker({ ...tracker, store: new LocalProblemStore() });
+    this.agreed = new ProblemTracker({ logger, stepState: inputs.state, store: new AgreedProblemStore(cluster) });
+    this.alone = new ProblemTracker({ logger, stepState: this.aloneState, store: new LocalProblemStore() });
     this.startedUnixMs = this.leadsSinceUnixMs = clock.nowUnixMs();
     const counter = observeProblems(metrics, {
-      open: () => (this.leads ? [...this.view().problems, ...this.agreed.omitted] : null),
+      open: () => (this.leads ? [...this.view().problems, ...inputs.state.omitted] : null),
       waiting: () => this.notifiers.map(({ status, waitingCount }) => [status.name, waitingCount]),
     });
     const { onError } = this;
@@ -73,8 +83,7 @@ export class ProblemWatch {
     this.alive = url === undefined ? [] : [new AliveCalls({ url, everyMs, clock, logger, count: counter('alive') })];
     cluster.onLeaderState(() => {
       this.leadsSinceUnixMs = clock.nowUnixMs();
-      this.memory = NO_MEMORY;
-      this.agreed.leave();
+      inputs.take({ kind: 'election' });
     });
   }
 
@@ -110,6 +119,20 @@ export class ProblemWatch {
     };
   }
 
+  recording(query: PageQuery): RecordingPage {
+    const { inputs, settings, notify } = this.options;
+    const { waitMs, repeatMs } = notify;
+    const receiver = this.notifiers[0]?.status.name ?? 'none';
+    return { ...inputs.page(query), settings: { receiver, closeAfterMs: settings.closeAfterMs, waitMs, repeatMs } };
+  }
+
+  /** Like that of the tracker. The recording holds the same texts. */
+  async eraseTexts(key: string | null, reason: string): Promise<number | null> {
+    const erasedCount = await this.agreed.eraseTexts(key, reason);
+    if (erasedCount) this.options.inputs.eraseRecording();
+    return erasedCount;
+  }
+
   async sendTest(): Promise<TestNotificationResult> {
     const { clock, nodeId } = this.options;
     const startedMs = clock.nowMs();
@@ -121,14 +144,17 @@ export class ProblemWatch {
   }
 
   private async tick(): Promise<void> {
-    const nowUnixMs = this.options.clock.nowUnixMs();
-    await this.alone.take({ found: this.lasting(nowUnixMs), unknown: new Set(), covering: new Map() }, nowUnixMs);
+    const { clock, inputs, settings } = this.options;
+    const receivers = this.notifiers.map(({ status }) => status.name);
+    const context = { nowUnixMs: clock.nowUnixMs(), closeAfterMs: settings.closeAfterMs, receivers };
+    const findings = { found: this.lasting(context.nowUnixMs), unknown: new Set<string>(), covering: new Map() };
+    await this.alone.take((stored) => takeFindings(this.aloneState, findings, { ...context, stored }));
     if (this.leads) {
       for (const calls of this.alive) calls.tick();
-      const facts = factsOf(this.options, { sinceUnixMs: this.leadsSinceUnixMs, nowUnixMs });
-      const findings = find(facts, this.agreed.state.open, this.memory);
-      this.memory = findings.memory;
-      await this.agreed.take(findings, nowUnixMs);
+      const facts = factsOf(this.options, this.leadsSinceUnixMs);
+      await this.agreed.take((stored) =>
+        inputs.take({ kind: 'tick', nowMs: clock.nowMs(), facts, stored, ...context }),
+      );
     }
     if (this.timer === null) return;
     for (const notifier of this.notifiers) notifier.tick(this.leads ? [this.alone, this.agreed] : [this.alone]);

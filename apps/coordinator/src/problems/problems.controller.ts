@@ -22,6 +22,7 @@ const REMAINS = [
   'A problem that lasts shows what its members report now. Upgrade their agents, and restart or forget those that are DOWN.',
   "The Raft log and its snapshot keep the old texts until the next compaction, and the files' free space may keep them longer. Only new data folders are sure to be without them.",
   'The last words of crashed members stay in events, history and saved states, until these expire or are deleted.',
+  'The other coordinators keep recent heartbeats in memory for recordings, for six hours at most or until they restart.',
   'Backups of data folders, and notifications that were sent, are unchanged. Delete them where they are.',
 ];
 
@@ -54,7 +55,7 @@ export class ProblemsController {
     const reason = this.reasonOf('erase', given, request);
     return this.atLeader.perform(request, async () => {
       if (!this.watch.leads) throw new NotNow('this coordinator has not caught up with the log yet');
-      const erasedCount = await this.watch.agreed.eraseTexts(key, reason);
+      const erasedCount = await this.watch.eraseTexts(key, reason);
       if (erasedCount === null) throw new NotNow('the erasure was not agreed on');
       return { erasedCount, remains: REMAINS };
     });

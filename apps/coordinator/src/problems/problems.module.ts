@@ -2,7 +2,6 @@
 import { TIMERS, type Timers } from '@muster/base';
 import type { MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS } from '@muster/messaging';
-import { Reports } from '@muster/reports';
 import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Module, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
 import type { CoordinatorConfig } from '../config.js';
@@ -13,6 +12,7 @@ import { LeaderModule } from '../leader/leader.module.js';
 import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { Leases } from '../leases/leases.js';
 import { LeasesModule } from '../leases/leases.module.js';
+import { ProblemInputs } from '../recording/problem-inputs.js';
 import { ProblemWatch } from './problem-watch.js';
 import { ProblemsController } from './problems.controller.js';
 
@@ -30,7 +30,7 @@ import { ProblemsController } from './problems.controller.js';
         GroupWatch,
         Leases,
         MESSAGE_BUS,
-        Reports,
+        ProblemInputs,
         Detection,
         TIMERS,
       ],
@@ -42,7 +42,7 @@ import { ProblemsController } from './problems.controller.js';
         groups: GroupWatch,
         leases: Leases,
         bus: MessageBus,
-        reports: Reports,
+        inputs: ProblemInputs,
         detection: Detection,
         clock: Timers,
       ) =>
@@ -57,7 +57,7 @@ import { ProblemsController } from './problems.controller.js';
           groups,
           leases,
           bus,
-          reports,
+          inputs,
           detection,
           clock,
         }),

@@ -2,16 +2,16 @@
 import { TIMERS, type Timers } from '@muster/base';
 import { type ClusterRequest, Incoming } from '@muster/cluster-api';
 import { describeIssues, exitReportSchema } from '@muster/contracts';
-import { Reports } from '@muster/reports';
 import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation } from '@nestjs/swagger';
 import { redactedExit } from '../beats/redacted-reports.js';
+import { ProblemInputs } from '../recording/problem-inputs.js';
 
 @Controller('cluster/exits')
 export class ExitsController {
   constructor(
-    private readonly reports: Reports,
+    private readonly inputs: ProblemInputs,
     private readonly access: Access,
     @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs'>,
   ) {}
@@ -27,6 +27,6 @@ export class ExitsController {
     if (error !== undefined)
       throw new AppError('QUERY_INVALID', `the body is no exit report: ${describeIssues(error)}`, { statusCode: 400 });
     this.access.check('agent', headers.authorization, [data]);
-    this.reports.takeExit(redactedExit(data), this.timers.nowMs());
+    this.inputs.take({ kind: 'exit', nowMs: this.timers.nowMs(), exit: redactedExit(data) });
   }
 }

@@ -1,9 +1,9 @@
 /** What members report of their calls, routes, limits and exits. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
-import { Reports } from '@muster/reports';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';
+import { ProblemInputs } from '../recording/problem-inputs.js';
 import { observeCalls } from './call-metrics.js';
 import { ExitsController } from './exits.controller.js';
 import { PodWatch } from './pod-watch.js';
@@ -16,7 +16,7 @@ export class ReportsModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
 
   constructor(
-    private readonly reports: Reports,
+    private readonly inputs: ProblemInputs,
     private readonly views: ReportViews,
     private readonly detection: Detection,
     @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'metrics'>,
@@ -25,8 +25,10 @@ export class ReportsModule implements OnModuleInit, OnModuleDestroy {
 
   onModuleInit(): void {
     observeCalls(this.host.metrics, () => this.views.dependencies());
-    const isWatched = (nodeId: string): boolean => this.detection.incarnation(nodeId) !== null;
-    this.timer = this.timers.every(FORGET_EVERY_MS, () => this.reports.keepOnly(isWatched));
+    this.timer = this.timers.every(FORGET_EVERY_MS, () => {
+      const nodeIds = this.inputs.state.reports.nodeIds().filter((id) => this.detection.incarnation(id) === null);
+      this.inputs.take({ kind: 'forget', nodeIds });
+    });
   }
 
   onModuleDestroy(): void {

@@ -50,7 +50,7 @@ export class AgreedReads implements ClusterReads {
     private readonly heldLeases: Leases,
     private readonly reports: ReportViews,
     @Inject(RAFT_CONTROL) private readonly raft: RaftControl,
-    @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowUnixMs'>,
+    @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowUnixMs' | 'nowMs'>,
   ) {}
 
   status(request: ClusterRequest, partOf: ReturnType<typeof statusQuery>): Promise<object> {
@@ -97,6 +97,17 @@ export class AgreedReads implements ClusterReads {
   /** Only the leader has the present figures, and the answers of the receivers. */
   problems(request: ClusterRequest): Promise<object> {
     return this.ratherAtLeader(request, () => this.problemWatch.view());
+  }
+
+  /** Only the leader evaluates problems. */
+  recording(request: ClusterRequest): Promise<object> {
+    const [from = 0, until = Infinity, after] = ['from', 'until', 'after'].map((name) =>
+      wholeIn(request.url, name, { min: 0 }),
+    );
+    return this.ratherAtLeader(request, () => {
+      const offsetMs = this.timers.nowMs() - this.timers.nowUnixMs();
+      return this.problemWatch.recording({ fromMs: from + offsetMs, untilMs: until + offsetMs, after });
+    });
   }
 
   leases(request: ClusterRequest): Promise<object> {

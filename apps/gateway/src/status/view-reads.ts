@@ -68,6 +68,10 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
+  recording(request: ClusterRequest): Promise<object> {
+    return this.passOn(request);
+  }
+
   history(request: ClusterRequest): Promise<object> {
     return this.passOn(request);
   }

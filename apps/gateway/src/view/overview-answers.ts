@@ -15,6 +15,7 @@ import {
 } from '@muster/contracts';
 import { servicesOf } from '@muster/membership';
 import { problemsOfView, redacted } from '@muster/problems';
+import { AppError } from '@muster/service-host';
 
 /** All retained events, oldest first. */
 export interface Kept {
@@ -56,6 +57,8 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
       return servicesFrom(status);
     case '/cluster/problems':
       return problemsFrom(status, null);
+    case '/cluster/recording':
+      throw new AppError('CONFLICT', 'recordings need coordinators, and this cluster has none', { statusCode: 409 });
     case '/cluster/dependencies':
       return { dependencies: [], services: [], omittedCount: 0 };
     case '/cluster/leases':

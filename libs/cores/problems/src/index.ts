@@ -15,7 +15,7 @@ export { find, type Memory, NO_MEMORY } from './causes/find.js';
 export { MAJORITY_KEY, majorityLost, raftStalled } from './find/of-cluster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
 export { alertsBody, omittedAlert, testAlerts, webhookBody } from './notify/formats.js';
-export { type Sender } from './notify/text.js';
+export { type Sender, textOf } from './notify/text.js';
 export {
   delivered,
   identityOf,
@@ -25,4 +25,10 @@ export {
   activeNotifications,
 } from './notify/notifications.js';
 export { NO_BACKOFF, type Backoff, backoffAfter, type Reply } from './notify/backoff.js';
+export { type Input, step, StepState, takeFindings, type Tick } from './step/step.js';
+export { MemoryLeader, type Message } from './step/memory-leader.js';
+export { type Header, type Line, RECORDING_FORMAT } from './recording/lines.js';
+export { Recorder } from './recording/recorder.js';
+export { Replay, type ReplayResult } from './recording/replay.js';
+export { withoutTexts } from './recording/without-texts.js';
 export { pingFault } from './notify/ping.js';

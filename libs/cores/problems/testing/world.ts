@@ -1,18 +1,6 @@
 /** A leader's loop in virtual time: facts are reviewed once a second, and one receiver is notified. */
 import type { Beat, ConsumerGroup, MemberStatus, Problem } from '@muster/contracts';
-import { Reports } from '@muster/reports';
-import {
-  type ProblemState,
-  delivered,
-  edited,
-  EMPTY_PROBLEM_STATE,
-  type Facts,
-  find,
-  listed,
-  type ProblemNotification,
-  dueNotifications,
-} from '../src/index.js';
-import { NO_MEMORY, review, type Watched, withPresent } from '../src/index.js';
+import { type Facts, listed, MemoryLeader, type Watched } from '../src/index.js';
 
 export const T0 = 1_700_000_000_000;
 export const CRASH = 'process is gone: connection refused';
@@ -30,9 +18,10 @@ export const groupIn = (state: ConsumerGroup['state'], more: Partial<ConsumerGro
   ...more,
 });
 
-export class World {
+export const SETTINGS = { receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 4 * 3_600_000 };
+
+export class World extends MemoryLeader {
   nowUnixMs = T0;
-  state: ProblemState = EMPTY_PROBLEM_STATE;
   facts: Omit<Facts, 'members' | 'nowUnixMs'> = {
     sinceUnixMs: T0 - 3_600_000,
     brakes: [],
@@ -42,14 +31,14 @@ export class World {
     minMembers: {},
     graceMs: 60_000,
   };
-  isReceiverUp = true;
   readonly members = new Map<string, Watched>();
-  readonly messages: { readonly atUnixMs: number; readonly notifications: readonly ProblemNotification[] }[] = [];
-  readonly reports = new Reports();
+  readonly reports = this.stepState.reports;
   private readonly beats = new Map<string, Partial<Beat>>();
   private seq = 7200;
-  private memory = NO_MEMORY;
-  private present: readonly Problem[] = [];
+
+  constructor() {
+    super(SETTINGS);
+  }
 
   /** Adds HEALTHY members, numbered on from those that the service has. Returns their names. */
   add(service: string, count: number, more: Partial<Watched> = {}): string[] {
@@ -82,7 +71,7 @@ export class World {
 
   /** Everything that is not in the problem state is lost. */
   elect(): void {
-    [this.present, this.memory] = [[], NO_MEMORY];
+    this.take({ kind: 'election' });
     this.facts = { ...this.facts, sinceUnixMs: this.nowUnixMs };
   }
 
@@ -97,32 +86,17 @@ export class World {
         vitals: { memory: 0 },
       };
       for (const [nodeId, fields] of this.beats)
-        this.reports.takeBeat({ ...this.members.get(nodeId), ...usual, ...fields } as Beat, nowUnixMs);
-      const findings = find(
-        { ...this.facts, reports: this.reports.view(nowUnixMs), members: [...this.members.values()], nowUnixMs },
-        withPresent(this.state, this.present).open,
-        this.memory,
-      );
-      this.memory = findings.memory;
-      const { edits, present } = review(this.state, findings, this.present, {
-        nowUnixMs,
-        closeAfterMs: 30_000,
-        receivers: ['r'],
-      });
-      [this.state, this.present] = [edited(this.state, edits), present];
-      const notifications = dueNotifications(withPresent(this.state, present), 'r', {
-        nowUnixMs,
-        waitMs: 5000,
-        repeatMs: 4 * 3_600_000,
-      });
-      if (notifications.length === 0 || !this.isReceiverUp) continue;
-      this.messages.push({ atUnixMs: nowUnixMs, notifications });
-      this.state = edited(this.state, delivered(notifications, 'r', nowUnixMs));
+        this.take({
+          kind: 'beat',
+          nowMs: nowUnixMs,
+          beat: { ...this.members.get(nodeId), ...usual, ...fields } as Beat,
+        });
+      this.tick({ nowMs: nowUnixMs, nowUnixMs, facts: { ...this.facts, members: [...this.members.values()] } });
     }
   }
 
   get open(): readonly Problem[] {
-    return listed(withPresent(this.state, this.present), this.nowUnixMs).problems;
+    return listed(this.current, this.nowUnixMs).problems;
   }
 
   /** One line for each message. */

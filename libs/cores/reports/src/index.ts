@@ -4,7 +4,7 @@ export { formatNearLimit, formatPod } from './ending-text.js';
 export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
-export { type Crashes, type Report, Reports, type ReportsView } from './reports.js';
+export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';
 export { formatFailure, isConnections, nounsOf, servicesOf, summaryOf, symptomOf, worstOf } from './target-text.js';
 export { dependenciesOf } from './target-view.js';
 export { type Calls, type Target, targetsOf } from './targets.js';

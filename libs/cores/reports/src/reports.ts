@@ -57,6 +57,10 @@ export interface ReportsView {
 type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
 type ProcessStatus = Process & Pick<Member, 'status'>;
 
+export interface PodReport extends Process {
+  readonly facts: PodFacts;
+}
+
 interface Received {
   readonly incarnation: number;
   readonly firstAtMs: number;
@@ -167,9 +171,17 @@ export class Reports {
     return received?.incarnation === incarnation && nowMs <= received.freshUntilMs ? received.results : undefined;
   }
 
-  /** Forgets the nodes that are no longer watched. */
-  keepOnly(isWatched: (nodeId: string) => boolean): void {
-    for (const nodeId of this.received.keys()) if (!isWatched(nodeId)) this.received.delete(nodeId);
+  takePod({ nodeId, incarnation, facts }: PodReport): void {
+    const { pod, earlierPod } = this.received.get(nodeId) ?? {};
+    for (const one of [pod, earlierPod]) if (one?.incarnation === incarnation) one.facts = facts;
+  }
+
+  nodeIds(): string[] {
+    return [...this.received.keys()];
+  }
+
+  forget(nodeIds: readonly string[]): void {
+    for (const nodeId of nodeIds) this.received.delete(nodeId);
     const used = new Set(Array.from(this.received.values(), ({ deployments }) => deployments));
     for (const [service, one] of this.deployments) if (!used.has(one)) this.deployments.delete(service);
   }

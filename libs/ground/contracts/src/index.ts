@@ -313,4 +313,5 @@ export * from './traffic.js';
 export * from './trends.js';
 export * from './topology.js';
 export * from './problems.js';
+export * from './recording.js';
 export * from './leases.js';

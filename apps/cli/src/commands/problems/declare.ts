@@ -1,4 +1,4 @@
-/** Declares `muster problems`, `mute`, `unmute`, `erase-texts` and `notify test`. Each is loaded only when it runs. */
+/** Declares `muster problems`, `replay`, `mute`, `unmute`, `erase-texts` and `notify test`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -14,6 +14,8 @@ interface ProblemsFlags extends ClusterFlags {
   readonly closed?: boolean;
   readonly markdown?: boolean;
   readonly opened?: string;
+  readonly record?: string;
+  readonly texts: boolean;
 }
 
 /** In whole milliseconds. Coordinators take 0 for the end of a mute. */
@@ -33,16 +35,40 @@ export function declareProblems(program: Command, context: CliContext, done: (co
       .option('--opened <time>', 'with a key: the problem that opened in this second', (given) =>
         timeOf(given, context.nowUnixMs()),
       )
-      .addOption(new Option('--markdown', 'with a key: print it as Markdown, for a post-mortem').conflicts('json')),
+      .addOption(new Option('--markdown', 'with a key: print it as Markdown, for a post-mortem').conflicts('json'))
+      .addOption(
+        new Option('--record <file>', 'with a key: save the minutes around it, for `replay`').conflicts([
+          'json',
+          'markdown',
+        ]),
+      )
+      .option('--no-texts', 'with --record: leave out the texts of errors'),
   ).action(async (key: string | undefined, flags: ProblemsFlags) => {
     const options = { ...clusterOptionsOf(flags), closed: flags.closed === true, markdown: flags.markdown === true };
     const openedAtUnixMs = flags.opened === undefined ? undefined : Date.parse(flags.opened);
+    const record = flags.record === undefined ? undefined : { file: flags.record, hasTexts: flags.texts };
+    if (record === undefined ? !flags.texts : key === undefined)
+      throw new CliError(EXIT.usage, 'to save a recording, write `muster problems KEY --record FILE [--no-texts]`');
     if (key !== undefined)
-      return done(await (await import('./one-problem.js')).runProblem(context, { ...options, key, openedAtUnixMs }));
+      return done(
+        await (await import('./one-problem.js')).runProblem(context, { ...options, key, openedAtUnixMs, record }),
+      );
     if (options.markdown || openedAtUnixMs !== undefined)
       throw new CliError(EXIT.usage, '--markdown and --opened need a key: `muster problems --closed` lists them');
     done(await (await import('./problems.js')).runProblems(context, options));
   });
+  program
+    .command('replay')
+    .description('the problems and messages that a recording gives; needs no cluster')
+    .argument('<file>', 'from `problems KEY --record FILE`')
+    .option('--json', 'print JSON')
+    .action(async (file: string, flags: { readonly json?: boolean }) =>
+      done(await (await import('./replay.js')).runReplay(context, file, flags.json === true)),
+    );
+  declareActions(program, context, done);
+}
+
+function declareActions(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
   withClusterOptions(
     program
       .command('mute')

@@ -12,6 +12,7 @@ import { keyToShow } from './mute-key.js';
 interface ProblemOptions extends ClusterOptions {
   readonly key: string;
   readonly closed: boolean;
+  readonly record: { readonly file: string; readonly hasTexts: boolean } | undefined;
   readonly markdown: boolean;
   readonly openedAtUnixMs: number | undefined;
 }
@@ -31,6 +32,8 @@ export async function runProblem(context: CliContext, options: ProblemOptions): 
       `no ${options.closed ? 'closed ' : ''}problem of ${plain(key)}${when} is known; \`${list}\` lists those there are`,
     );
   }
+  if (options.record !== undefined)
+    return (await import('./record.js')).runRecord(context, problem, { ...options, ...options.record });
   const isOpen = problem.closedAtUnixMs === undefined;
   const others = answer.closed.filter((one) => one.key === key && one !== problem);
   if (options.json) terminal.print(JSON.stringify(problem, null, 2));

@@ -13,6 +13,7 @@ export abstract class ClusterReads {
   abstract member(request: ClusterRequest, nodeId: string): Promise<object>;
   abstract why(request: ClusterRequest, nodeId: string): Promise<object>;
   abstract services(request: ClusterRequest): Promise<object>;
+  abstract recording(request: ClusterRequest): Promise<object>;
   abstract dependencies(request: ClusterRequest): Promise<object>;
   abstract problems(request: ClusterRequest): Promise<object>;
   abstract history(request: ClusterRequest): Promise<object>;

@@ -9,6 +9,7 @@ import {
   coordinatorsViewSchema,
   memberStatusViewSchema,
   PARAMETER_SCHEMAS,
+  recordingPageSchema,
   statusAnswer,
   whySchema,
 } from '@muster/contracts';
@@ -21,6 +22,8 @@ import { MEMBER_FILTERS, memberQuery } from '../queries/member-query.js';
 import { STATUS_PARAMETERS, statusQuery } from '../queries/status-query.js';
 import { ClusterReads } from './cluster-reads.js';
 import { ApiRead, NODE_ID, UNKNOWN_MEMBER } from './descriptions.js';
+
+const WHOLE = PARAMETER_SCHEMAS.whole(0, Number.MAX_SAFE_INTEGER);
 
 @Controller('cluster')
 export class ClusterController {
@@ -105,6 +108,23 @@ export class ClusterController {
   @ApiRead('open and lately closed problems, mutes, and the receivers of notifications', clusterProblemsSchema)
   problems(@Incoming() request: ClusterRequest): Promise<object> {
     return this.reads.problems(request);
+  }
+
+  @Get('recording')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'getRecording',
+    summary: 'The heartbeats and facts from which the leader found problems.',
+  })
+  @ApiParameters(
+    optionalParameter('from', 'Milliseconds since 1970; by default, all that is kept.', WHOLE),
+    optionalParameter('until', 'Milliseconds since 1970; by default, now.', WHOLE),
+    optionalParameter('after', '`next` of the page before.', WHOLE),
+  )
+  @ApiRead('a page of about 1 MB', recordingPageSchema)
+  @ApiRefusals({ 409: 'The cluster has no coordinators.' })
+  recording(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.recording(request);
   }
 
   @Get('history')

@@ -1,35 +1,23 @@
 /** The leader's part, from the real cores: marks, reports, problems and notifications. Only the verdict on a crash is given. */
 import { faultOf, isSameFault, ResultHistory } from '@muster/evidence';
-import {
-  delivered,
-  dueNotifications,
-  edited,
-  EMPTY_PROBLEM_STATE,
-  find,
-  type Findings,
-  NO_MEMORY,
-  type ProblemNotification,
-  review,
-  withPresent,
-} from '@muster/problems';
-import type { Beat, Problem } from '@muster/contracts';
-import { Reports } from '@muster/reports';
+import { MemoryLeader, type ProblemNotification } from '@muster/problems';
+import type { Beat } from '@muster/contracts';
 import type { Fleet, Service } from './fleet.js';
 import { type Process, START_UNIX_MS } from './process.js';
 
 const LOST_HEARTBEATS = 0.1;
 
 export class Leader {
-  readonly messages: { readonly second: number; readonly notifications: readonly ProblemNotification[] }[] = [];
-  private state = EMPTY_PROBLEM_STATE;
-  private present: readonly Problem[] = [];
-  private memory = NO_MEMORY;
-  private readonly reports = new Reports();
+  private readonly problems = new MemoryLeader({ receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 0 });
   private readonly histories = new Map<Process, ResultHistory>();
   private readonly services: readonly Service[];
 
   constructor(private readonly fleet: Fleet) {
     this.services = fleet.services.filter(({ agent }) => agent !== 'none');
+  }
+
+  get messages(): { readonly second: number; readonly notifications: readonly ProblemNotification[] }[] {
+    return this.problems.messages.map((one) => ({ ...one, second: (one.atUnixMs - START_UNIX_MS) / 1000 }));
   }
 
   private get nowUnixMs(): number {
@@ -41,36 +29,21 @@ export class Leader {
     for (let left = seconds; left > 0; left--) {
       fleet.step();
       for (const service of this.services) for (const process of service.processes) this.hear(service, process);
-      const { nowUnixMs } = this;
-      const { edits, present } = review(this.state, this.evaluate(), this.present, {
-        nowUnixMs,
-        closeAfterMs: 30_000,
-        receivers: ['r'],
-      });
-      [this.state, this.present] = [edited(this.state, edits), present];
-      const notifications = dueNotifications(withPresent(this.state, present), 'r', {
-        nowUnixMs,
-        waitMs: 5000,
-        repeatMs: 0,
-      });
-      if (notifications.length > 0) this.messages.push({ second: fleet.second, notifications });
-      this.state = edited(this.state, delivered(notifications, 'r', nowUnixMs));
+      this.evaluate();
     }
   }
 
   /** The next leader has the agreed state, and its own reports. */
   handOver(): void {
-    [this.present, this.memory] = [[], NO_MEMORY];
+    this.problems.take({ kind: 'election' });
   }
 
-  evaluate(): Findings {
+  evaluate(): void {
     const { nowUnixMs } = this;
     const members = this.services.flatMap(({ processes }) => processes.map(({ record }) => record));
     const facts = {
-      nowUnixMs,
       sinceUnixMs: 0,
       members,
-      reports: this.reports.view(nowUnixMs),
       brakes: [],
       groups: [],
       kafkas: [],
@@ -78,9 +51,7 @@ export class Leader {
       minMembers: {},
       graceMs: 60_000,
     };
-    const findings = find(facts, withPresent(this.state, this.present).open, this.memory);
-    this.memory = findings.memory;
-    return findings;
+    this.problems.tick({ nowMs: nowUnixMs, nowUnixMs, facts });
   }
 
   private hear(service: Service, process: Process): void {
@@ -95,7 +66,7 @@ export class Leader {
       };
     if (isDead || this.fleet.random.chance(LOST_HEARTBEATS)) return;
     const beat = process.beat(this.fleet.second, service.agent === 'old');
-    this.reports.takeBeat(beat, this.nowUnixMs);
+    this.problems.take({ kind: 'beat', beat, nowMs: this.nowUnixMs });
     this.mark(service, process, beat);
   }
 

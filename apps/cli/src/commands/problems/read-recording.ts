@@ -1,0 +1,64 @@
+/** Reads a recording line by line into a replay. Any damage is one `CliError`. */
+import { pipeline, type Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { jsonIn, messageOf, redactStored } from '@muster/base';
+import { beatSchema, exitReportSchema, recordingPageSchema } from '@muster/contracts';
+import { type Header, type Line, RECORDING_FORMAT, Replay, type ReplayResult } from '@muster/problems';
+import { CliError, EXIT } from '../../exit-codes.js';
+
+/** A checkpoint of 10,000 members has about 5 million characters. */
+const LINE_LENGTH_MAX = 64_000_000;
+const UNIX_MS_MAX = 8.64e15;
+
+/** Null if no leader has evaluated problems in it. `name` is for messages. */
+export async function replayRecording(bytes: Readable, name: string, isGzip = true): Promise<ReplayResult | null> {
+  const refusal = (why: string): CliError => new CliError(EXIT.failed, `${name} ${why}`);
+  let replay: Replay | undefined;
+  let [number, hasEnded] = [0, false];
+  try {
+    // The loop gets the errors of both streams.
+    for await (const text of linesOf(isGzip ? pipeline(bytes, createGunzip(), () => undefined) : bytes)) {
+      number += 1;
+      if (text.trim() === '') continue;
+      const line = Object(jsonIn(text)) as Line;
+      if (replay === undefined) replay = new Replay(headerIn(line, refusal), redactStored);
+      else if (hasEnded || !isValid(line)) throw refusal(`is damaged at line ${number}`);
+      else replay.take(line);
+      hasEnded = line.kind === 'end';
+    }
+    if (replay === undefined) throw refusal('is empty');
+    if (!hasEnded) throw refusal(`is cut off after line ${number}`);
+    return replay.result();
+  } catch (error) {
+    throw error instanceof CliError ? error : refusal(`is damaged near line ${number || 1}: ${messageOf(error)}`);
+  }
+}
+
+function headerIn(line: Line, refusal: (why: string) => CliError): Header {
+  if (line.kind !== 'muster-recording') throw refusal('is no recording: `muster problems KEY --record FILE` makes one');
+  if (line.format !== RECORDING_FORMAT)
+    throw refusal(`has the format ${Number(line.format)}, and this version reads ${RECORDING_FORMAT}: upgrade it`);
+  if (!recordingPageSchema.shape.settings.safeParse(line.settings).success) throw refusal('is damaged at line 1');
+  return line;
+}
+
+function isValid(line: Line): boolean {
+  if (line.kind === 'beat') return Number.isFinite(line.nowMs) && beatSchema.safeParse(line.beat).success;
+  if (line.kind === 'exit') return Number.isFinite(line.nowMs) && exitReportSchema.safeParse(line.exit).success;
+  if (line.kind === 'tick') return Number.isFinite(line.nowMs) && line.nowUnixMs > 0 && line.nowUnixMs < UNIX_MS_MAX;
+  return ['pod', 'forget', 'election', 'dropped', 'end'].includes(line.kind);
+}
+
+/** Unlike `readline`, it limits the length of a line. */
+async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = '';
+  for await (const piece of bytes) {
+    const lines = decoder.decode(piece, { stream: true }).split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    if (rest.length > LINE_LENGTH_MAX) throw new Error(`a line has over ${LINE_LENGTH_MAX} characters`);
+    yield* lines;
+  }
+  if (rest !== '') yield rest;
+}

@@ -1,0 +1,54 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { Visit } from '../../../testing/visit.js';
+import { EXIT } from '../../exit-codes.js';
+
+const visit = new Visit();
+const folder = mkdtempSync(join(tmpdir(), 'muster-replay-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Format 1, from `muster server`: Redis stops under two preloaded services, and starts again. */
+const SAVED = readFileSync(new URL('../../../testdata/redis-stops.jsonl.gz', import.meta.url));
+const TEXT = gunzipSync(SAVED).toString();
+
+function replay(content: string | Uint8Array) {
+  writeFileSync(join(folder, 'incident'), content);
+  return visit.muster(['replay', join(folder, 'incident')]);
+}
+
+test.each([
+  ['as it was saved', SAVED],
+  ['unpacked', TEXT],
+  ['from an editor on Windows', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}\r\n`],
+])('a recording %s gives its messages', async (_, content) => {
+  const { out, code } = await replay(content);
+  expect(out).toMatch(/Critical .*Redis at localhost:6379 [^]*Affected: [^]*✅ Over [^]*1 problem and 2 messages/);
+  expect(code).toBe(EXIT.ok);
+});
+
+test.each([
+  ['is empty', ''],
+  ['is no recording', '{"problems":[]}'],
+  ['has the format 2', TEXT.replace('"format":1', '"format":2')],
+  ['is cut off after line', TEXT.replace('{"kind":"end"}', '')],
+  ['is damaged at line', TEXT.replace('"seq":', '"seq":-')],
+  ['unexpected end of file', SAVED.subarray(0, 2000)],
+])('one line says "%s"', async (reason, content) => {
+  const { out, err, code } = await replay(content);
+  expect([code, out, err.trim().split('\n')]).toEqual([EXIT.failed, '', [expect.stringContaining(reason)]]);
+});
+
+test('a changed byte is refused in one line, or changes nothing', async () => {
+  const { out: whole } = await replay(SAVED);
+  const oneLine = expect.stringMatching(/^.*incident .*$/);
+  await fc.assert(
+    fc.asyncProperty(fc.nat(SAVED.length - 1), fc.nat(255), async (at, byte) => {
+      const { out, err, code } = await replay(Buffer.from(SAVED).fill(byte, at, at + 1));
+      expect(out + err.trim()).toEqual(code === EXIT.ok ? whole : oneLine);
+    }),
+    { numRuns: 20 },
+  );
+});

@@ -1,0 +1,59 @@
+/** `muster replay FILE`: the messages that today's rules give for a recording. It needs no cluster. */
+import { createReadStream } from 'node:fs';
+import { resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { messageOf } from '@muster/base';
+import { formatCount, formatSeconds, plain } from '@muster/explain';
+import { type Message, type ReplayResult, textOf } from '@muster/problems';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
+import { replayRecording } from './read-recording.js';
+
+const GZIP_FIRST_BYTE = 0x1f;
+
+const formatTime = (unixMs: number): string => new Date(unixMs).toISOString();
+/** In UTC, as the times inside messages are. */
+const formatUtc = (unixMs: number): string => `${formatTime(unixMs).slice(0, 19).replace('T', ' ')} UTC`;
+
+export async function runReplay({ terminal, cwd }: CliContext, file: string, isJson: boolean): Promise<ExitCode> {
+  const [path, name] = [resolve(cwd, file), plain(file)];
+  // People unpack a recording to read it before they send it.
+  const [first] = await buffer(createReadStream(path, { end: 0 })).catch((error: unknown) => {
+    throw new CliError(EXIT.failed, `${name} cannot be read: ${messageOf(error)}`);
+  });
+  const result = await replayRecording(createReadStream(path), name, first === GZIP_FIRST_BYTE);
+  if (result === null) throw new CliError(EXIT.failed, `${name} holds no evaluation of problems`);
+  const messages = result.messages.map(described);
+  if (isJson) terminal.print(JSON.stringify({ ...result, messages }, null, 2));
+  else {
+    for (const { atUnixMs, text } of messages)
+      terminal.print(formatUtc(atUnixMs), ...text.split('\n').map((line) => `  ${plain(line)}`), '');
+    terminal.print(...summaryOf(result));
+  }
+  return EXIT.ok;
+}
+
+function described({ atUnixMs, notifications }: Message): { atUnixMs: number; text: string; problems: object[] } {
+  const sender = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, formatTime };
+  return {
+    atUnixMs,
+    text: textOf(notifications, { ...sender, nowUnixMs: atUnixMs }),
+    problems: notifications.map(({ change, problem }) => ({ change, ...problem })),
+  };
+}
+
+export function summaryOf({ fromUnixMs, untilUnixMs, problems, messages, lacks, difference }: ReplayResult): string[] {
+  const counts = `${formatCount(problems.length, 'problem')} and ${formatCount(messages.length, 'message')}`;
+  const list = (verdicts: readonly string[]): string => plain(verdicts.join('; ')) || 'no change';
+  return [
+    `It covers ${formatSeconds(untilUnixMs - fromUnixMs)} from ${formatUtc(fromUnixMs)}, with ${counts}.`,
+    ...lacks.map((what) => `It lacks ${what}.`),
+    ...(difference === null
+      ? ['The replay finds the same problems as the coordinator did.']
+      : [
+          `The replay first differs at ${formatUtc(difference.atUnixMs)}:`,
+          `  coordinator  ${list(difference.recorded)}`,
+          `  replay       ${list(difference.replayed)}`,
+        ]),
+  ];
+}

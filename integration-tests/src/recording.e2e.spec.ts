@@ -1,0 +1,42 @@
+/** An incident on a real server is recorded through its gateway, and replayed after the server has stopped. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { notificationSchema } from '@muster/contracts';
+import { programOf } from '@muster/test-cluster';
+import { eventually, Inbox, TestProcess } from '@muster/testing';
+import { TestServer, WAIT_MS } from './test-server.js';
+
+const THROWS = "process.on('SIGHUP', () => { throw new RangeError('no credit for Jane'); });";
+let server: TestServer;
+let inbox: Inbox;
+beforeAll(async () => void ([server, inbox] = await Promise.all([TestServer.plan(), Inbox.open()])));
+afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
+
+test(
+  'a replay gives the message that the webhook got, and --no-texts leaves its error out',
+  async () => {
+    const running = await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+    const billing = await server.join('billing', {
+      NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(THROWS)}`,
+    });
+    process.kill(billing.pid, 'SIGHUP');
+    const sent = () =>
+      inbox.received.map(({ text }) =>
+        notificationSchema.parse(JSON.parse(text)).data.text.replaceAll(/\nhttp.*/g, ''),
+      );
+    const messages = await eventually('the message', sent, (all) => all.join().includes('Jane'), WAIT_MS);
+    const [whole, bare] = [join(server.home, 'whole.gz'), join(server.home, 'bare.gz')];
+    for (const args of [[bare, '--no-texts'], [whole]]) {
+      const saving = server.muster(['problems', 'billing', '--url', server.url, '--record', ...args]);
+      await saving.succeeds(WAIT_MS);
+      expect(saving.output).toContain('The replay finds the same problems');
+    }
+    await running.stop();
+    expect([whole, bare].map((file) => gunzipSync(readFileSync(file)).includes('Jane'))).toEqual([true, false]);
+    const replay = new TestProcess(process.execPath, [programOf('cli'), 'replay', whole]);
+    await replay.succeeds(WAIT_MS);
+    expect(replay.output).toContain(messages.find((text) => text.includes('Jane'))?.replaceAll('\n', '\n  '));
+  },
+  3 * WAIT_MS,
+);

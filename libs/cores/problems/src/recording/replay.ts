@@ -1,0 +1,96 @@
+/** Runs the lines of a recording through today's rules. */
+import type { Problem } from '@muster/contracts';
+import { formatCount, formatSeconds } from '@muster/explain';
+import type { Watched } from '../find/facts.js';
+import { listed } from '../state/review.js';
+import { MemoryLeader, type Message } from '../step/memory-leader.js';
+import { StepState, type Tick } from '../step/step.js';
+import { type Header, type Line, type TickLine, verdictsOf } from './lines.js';
+
+export interface Difference {
+  readonly atUnixMs: number;
+  readonly recorded: readonly string[];
+  readonly replayed: readonly string[];
+}
+
+export interface ReplayResult {
+  readonly fromUnixMs: number;
+  readonly untilUnixMs: number;
+  /** Those that were open at some time of the recording, as they are at its end. */
+  readonly problems: readonly Problem[];
+  readonly messages: readonly Message[];
+  /** The first tick that the recording coordinator judged otherwise. */
+  readonly difference: Difference | null;
+  /** What the recording lacks, as phrases. */
+  readonly lacks: readonly string[];
+}
+
+/** A leader ticks once a second. */
+const GAP_MS = 5000;
+/** Figures cover 10 s. Until they are complete, a replay would end the problems that were open at its start. */
+const WARM_UP_MS = 12_000;
+
+export class Replay {
+  private readonly leader: MemoryLeader;
+  private facts: TickLine['facts'] = {};
+  private readonly members: Watched[] = [];
+  private span: { readonly fromUnixMs: number; untilUnixMs: number } | undefined;
+  private warmAtMs: number | undefined;
+  private needsStored = true;
+  private difference: Difference | null = null;
+  private droppedCount = 0;
+  private gapMs = 0;
+
+  constructor(
+    private readonly header: Header,
+    redact?: StepState['redact'],
+  ) {
+    this.leader = new MemoryLeader(header.settings, new StepState(redact));
+  }
+
+  /** May throw for a line that no recorder has written. */
+  take(line: Line): void {
+    if (line.kind === 'tick') this.tick(line);
+    else if (line.kind === 'dropped') this.droppedCount += line.count;
+    else if (line.kind !== 'muster-recording' && line.kind !== 'end') this.leader.take(line);
+    this.needsStored ||= line.kind === 'election';
+  }
+
+  /** Null without a tick. */
+  result(): ReplayResult | null {
+    const { span, leader, header, droppedCount, gapMs, difference } = this;
+    if (span === undefined) return null;
+    const { problems, closed } = listed(leader.current, span.untilUnixMs);
+    const lateMs = span.fromUnixMs - header.openedAtUnixMs;
+    return {
+      ...span,
+      problems: [...problems, ...closed.filter(({ closedAtUnixMs = 0 }) => closedAtUnixMs >= span.fromUnixMs)],
+      messages: leader.messages,
+      difference,
+      lacks: [
+        ...(lateMs > 0 ? [`the first ${formatSeconds(lateMs)} of the problem`] : []),
+        ...(gapMs > 0 ? [`${formatSeconds(gapMs)} in which this coordinator did not lead`] : []),
+        ...(droppedCount > 0 ? [`${formatCount(droppedCount, 'heartbeat')} beyond the recorder's limit`] : []),
+        ...(header.hasTexts ? [] : ['the texts of errors']),
+      ],
+    };
+  }
+
+  private tick(line: TickLine): void {
+    const { leader, members } = this;
+    const { nowMs, nowUnixMs, stored, verdicts: recorded } = line;
+    const { mutes = [], ...facts } = (this.facts = { ...this.facts, ...line.facts });
+    for (const [at, member] of line.members) members[Math.min(at, members.length)] = member;
+    members.splice(line.memberCount);
+    leader.state = { ...((this.needsStored ? stored : undefined) ?? leader.state), mutes };
+    this.needsStored = false;
+    this.span ??= { fromUnixMs: nowUnixMs, untilUnixMs: nowUnixMs };
+    if (nowUnixMs - this.span.untilUnixMs > GAP_MS) this.gapMs += nowUnixMs - this.span.untilUnixMs;
+    this.span.untilUnixMs = nowUnixMs;
+    this.warmAtMs ??= leader.state.open.length > 0 ? nowMs + WARM_UP_MS : nowMs;
+    if (recorded.length > 0) this.warmAtMs = nowMs;
+    if (nowMs < this.warmAtMs) return;
+    const replayed = verdictsOf(leader.tick({ nowMs, nowUnixMs, facts: { ...facts, members } as Tick['facts'] }));
+    if (replayed.join('\n') !== recorded.join('\n')) this.difference ??= { atUnixMs: nowUnixMs, recorded, replayed };
+  }
+}

@@ -1,0 +1,47 @@
+/** A leader without I/O: its edits apply at once, and its one receiver takes every message. */
+import { delivered, dueNotifications, type NotifyOptions, type ProblemNotification } from '../notify/notifications.js';
+import { edited, EMPTY_PROBLEM_STATE, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
+import { withPresent } from '../state/review.js';
+import { type Input, step, StepState, type Tick } from './step.js';
+
+export interface Message {
+  readonly atUnixMs: number;
+  readonly notifications: readonly ProblemNotification[];
+}
+
+export interface LeaderSettings extends Omit<NotifyOptions, 'nowUnixMs'>, Pick<Tick, 'closeAfterMs'> {
+  readonly receiver: string;
+}
+
+export class MemoryLeader {
+  state = EMPTY_PROBLEM_STATE;
+  isReceiverUp = true;
+  readonly messages: Message[] = [];
+
+  constructor(
+    private readonly settings: LeaderSettings,
+    protected readonly stepState = new StepState(),
+  ) {}
+
+  /** The state with the current text of its open problems. */
+  get current(): ProblemState {
+    return withPresent(this.state, this.stepState.present);
+  }
+
+  take(input: Exclude<Input, Tick>): void {
+    step(this.stepState, input);
+  }
+
+  tick({ nowMs, nowUnixMs, facts }: Pick<Tick, 'nowMs' | 'nowUnixMs' | 'facts'>): readonly ProblemEdit[] {
+    const { receiver, closeAfterMs } = this.settings;
+    const context = { nowMs, nowUnixMs, closeAfterMs, receivers: [receiver], stored: this.state };
+    const edits = step(this.stepState, { kind: 'tick', facts, ...context });
+    this.state = edited(this.state, edits);
+    const notifications = dueNotifications(this.current, receiver, { ...this.settings, nowUnixMs });
+    if (notifications.length > 0 && this.isReceiverUp) {
+      this.messages.push({ atUnixMs: nowUnixMs, notifications });
+      this.state = edited(this.state, delivered(notifications, receiver, nowUnixMs));
+    }
+    return edits;
+  }
+}

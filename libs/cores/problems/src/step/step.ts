@@ -1,0 +1,84 @@
+/** The one loop from reports and facts to edits of the problem state. Coordinators, the simulation, tests and replays run it. */
+import type { Beat, ExitReport, Problem } from '@muster/contracts';
+import { type PodReport, Reports } from '@muster/reports';
+import { find, NO_MEMORY } from '../causes/find.js';
+import type { Facts, Findings } from '../find/facts.js';
+import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
+import { redacted } from '../state/quoted-texts.js';
+import { review, type Reviewing, withPresent } from '../state/review.js';
+
+/** Evaluates the problems. Only a leader does. */
+export interface Tick extends Reviewing {
+  readonly kind: 'tick';
+  readonly nowMs: number;
+  readonly facts: Omit<Facts, 'reports' | 'nowUnixMs'>;
+  readonly stored: ProblemState;
+}
+
+/** Plain data, so that it can be recorded. */
+export type Input =
+  | { readonly kind: 'beat'; readonly nowMs: number; readonly beat: Beat }
+  | { readonly kind: 'exit'; readonly nowMs: number; readonly exit: ExitReport }
+  | { readonly kind: 'pod'; readonly pod: PodReport }
+  /** These nodes are no longer watched. */
+  | { readonly kind: 'forget'; readonly nodeIds: readonly string[] }
+  | { readonly kind: 'election' }
+  | Tick;
+
+/** What a coordinator knows besides the stored problem state. */
+export class StepState {
+  readonly reports = new Reports();
+  memory = NO_MEMORY;
+  /** The open problems with their current text. */
+  present: readonly Problem[] = [];
+  /** Open problems beyond the limit of the problem state. */
+  omitted: readonly Problem[] = [];
+
+  /** `redact` cleans what problems quote of applications. */
+  constructor(readonly redact: (text: string) => string = (text) => text) {}
+}
+
+const NO_EDITS: readonly ProblemEdit[] = [];
+
+/** Changes `state`, and returns the edits to store. A failed write needs no retry: the next tick computes them again. */
+export function step(state: StepState, input: Input): readonly ProblemEdit[] {
+  switch (input.kind) {
+    case 'tick':
+      return evaluate(state, input);
+    case 'beat':
+      state.reports.takeBeat(input.beat, input.nowMs);
+      break;
+    case 'exit':
+      state.reports.takeExit(input.exit, input.nowMs);
+      break;
+    case 'pod':
+      state.reports.takePod(input.pod);
+      break;
+    case 'forget':
+      state.reports.forget(input.nodeIds);
+      break;
+    case 'election':
+      [state.memory, state.present, state.omitted] = [NO_MEMORY, [], []];
+  }
+  return NO_EDITS;
+}
+
+function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
+  const { stored, nowUnixMs, nowMs } = tick;
+  const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs) };
+  const findings = find(facts, withPresent(stored, state.present).open, state.memory);
+  state.memory = findings.memory;
+  return takeFindings(state, findings, tick);
+}
+
+/** The second half of a tick, also for findings that need no facts, such as the loss of the majority. */
+export function takeFindings(
+  state: StepState,
+  findings: Findings,
+  context: Reviewing & Pick<Tick, 'stored'>,
+): readonly ProblemEdit[] {
+  const found = findings.found.map((finding) => redacted(finding, state.redact));
+  const { edits, present, omitted } = review(context.stored, { ...findings, found }, state.present, context);
+  [state.present, state.omitted] = [present, omitted];
+  return edits;
+}
