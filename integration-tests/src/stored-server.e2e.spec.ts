@@ -1,7 +1,8 @@
 /** Today's `muster server` on the data folder that commit 41f285a8 wrote. */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ClusterProblems, clusterProblemsSchema, type PastEvents } from '@muster/contracts';
+import { gunzipSync } from 'node:zlib';
+import { type ClusterProblems, clusterProblemsSchema, type PastEvents, recordingPageSchema } from '@muster/contracts';
 import { eventually, expectedOf, Inbox, unpackStored } from '@muster/testing';
 import { TestServer, WAIT_MS } from './test-server.js';
 
@@ -51,6 +52,19 @@ test(
       WAIT_MS,
     );
     expect((shown + sent).match(PRIVATE)).toBeNull();
+  },
+  WAIT_MS,
+);
+
+test(
+  'a recording has none of them either',
+  async () => {
+    const recorded = async (): Promise<string> => {
+      const { chunks } = recordingPageSchema.parse(JSON.parse(await server.answers('/cluster/recording', '"chunks"')));
+      return chunks.map((chunk) => gunzipSync(Buffer.from(chunk, 'base64'))).join('');
+    };
+    const text = await eventually('a checkpoint', recorded, (all) => all.includes('service/passwords'), WAIT_MS);
+    expect(text.match(PRIVATE)).toBeNull();
   },
   WAIT_MS,
 );

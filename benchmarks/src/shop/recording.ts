@@ -2,6 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
+import { redactStored } from '@muster/base';
 import type { Beat } from '@muster/contracts';
 import { EMPTY_PROBLEM_STATE, Recorder, type Tick, type Watched } from '@muster/problems';
 import type { BenchReport, BenchResult } from '../report.js';
@@ -83,7 +84,7 @@ async function heldBytes(): Promise<number> {
 async function measure(memberCount: number): Promise<BenchResult[]> {
   const members = Array.from({ length: memberCount }, (_, at) => memberOf(at));
   const before = await heldBytes();
-  const recorder = new Recorder(gzipSync);
+  const recorder = new Recorder(gzipSync, redactStored);
   let cpuMs = 0;
   for (let second = 0; second < SECONDS; second++) {
     const beats = members.map((member) => beatOf(member, second));

@@ -16,7 +16,7 @@ const PAGE_BYTES = 1_000_000;
 
 export class ProblemInputs {
   readonly state = new StepState(redactStored);
-  private recorder = new Recorder(gzipSync);
+  private recorder = new Recorder(gzipSync, redactStored);
   private recorderId = randomUUID();
 
   take(input: Input): readonly ProblemEdit[] {
@@ -26,7 +26,7 @@ export class ProblemInputs {
   }
 
   eraseRecording(): void {
-    [this.recorder, this.recorderId] = [new Recorder(gzipSync), randomUUID()];
+    [this.recorder, this.recorderId] = [new Recorder(gzipSync, redactStored), randomUUID()];
   }
 
   page({ fromMs, untilMs, after }: PageQuery): Omit<RecordingPage, 'settings'> {

@@ -1,7 +1,7 @@
 /** Keeps the recent inputs of `step`, compressed, in bounded memory and at a bounded cost for each second. */
 import type { Beat } from '@muster/contracts';
 import type { ProblemEdit } from '../state/problem-state.js';
-import type { Input } from '../step/step.js';
+import type { Input, StepState } from '../step/step.js';
 import type { Line } from './lines.js';
 import { TickEncoder } from './tick-encoder.js';
 
@@ -35,7 +35,7 @@ export class Recorder {
   private readonly chunks: Chunk[] = [];
   private byteCount = 0;
   private pending = { id: 1, fromMs: -Infinity, isStart: true, text: '' };
-  private ticks = new TickEncoder();
+  private ticks: TickEncoder;
   private checkpointMs = -Infinity;
   private nowMs = 0;
   private second = { fromMs: -Infinity, length: 0, droppedCount: 0 };
@@ -45,15 +45,18 @@ export class Recorder {
 
   constructor(
     private readonly compress: (text: string) => Uint8Array,
+    private readonly redact: StepState['redact'],
     private readonly limits = RECORDER_LIMITS,
-  ) {}
+  ) {
+    this.ticks = new TickEncoder(redact);
+  }
 
   /** `edits`: what `step` has returned for it. */
   take(input: Input, edits: readonly ProblemEdit[]): void {
     if ('nowMs' in input) this.advance(input.nowMs);
     if (input.kind === 'beat' || input.kind === 'exit') return this.takeReport(input);
     // Another leader may change the stored problems.
-    if (input.kind === 'election') this.ticks = new TickEncoder();
+    if (input.kind === 'election') this.ticks = new TickEncoder(this.redact);
     this.append(input.kind === 'tick' ? this.ticks.encode(input, edits) : input);
   }
 
@@ -93,7 +96,7 @@ export class Recorder {
     this.second = { fromMs: nowMs, length: 0, droppedCount: 0 };
     if (nowMs - this.checkpointMs >= CHECKPOINT_EVERY_MS) {
       this.checkpointMs = nowMs;
-      this.ticks = new TickEncoder();
+      this.ticks = new TickEncoder(this.redact);
       this.beginChunk(true);
     }
     const { chunks, history, limits } = this;

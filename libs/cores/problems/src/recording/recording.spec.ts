@@ -16,7 +16,7 @@ class RecordedWorld extends World {
 
   constructor(limits: Partial<typeof RECORDER_LIMITS> = {}, count = 3) {
     super();
-    this.recorder = new Recorder((text) => Buffer.from(text), { ...RECORDER_LIMITS, ...limits });
+    this.recorder = new Recorder((text) => Buffer.from(text), this.stepState.redact, { ...RECORDER_LIMITS, ...limits });
     this.report(this.add('shop', count, { tags: { version: '1' } }), WELL);
   }
 

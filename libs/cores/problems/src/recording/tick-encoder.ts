@@ -1,13 +1,16 @@
 /** Reduces each tick to what has changed since the one before. */
 import type { Watched } from '../find/facts.js';
-import type { ProblemEdit } from '../state/problem-state.js';
-import type { Tick } from '../step/step.js';
+import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
+import { redacted } from '../state/quoted-texts.js';
+import type { StepState, Tick } from '../step/step.js';
 import { type TickLine, verdictsOf } from './lines.js';
 
 /** Its first line is a checkpoint. */
 export class TickEncoder {
   private members: readonly Watched[] | undefined;
   private readonly texts = new Map<string, string>();
+
+  constructor(private readonly redact: StepState['redact']) {}
 
   encode({ kind, nowMs, nowUnixMs, stored, facts }: Tick, edits: readonly ProblemEdit[]): TickLine {
     const { members, ...rest } = facts;
@@ -24,10 +27,18 @@ export class TickEncoder {
       nowUnixMs,
       facts: Object.fromEntries(changed),
       memberCount: members.length,
-      members: members.flatMap((member, at) => (isSame(member, before?.[at]) ? [] : [[at, member] as const])),
-      ...(before === undefined && { stored }),
+      members: members.flatMap((member, at) =>
+        isSame(member, before?.[at]) ? [] : [[at, { ...member, reason: this.redact(member.reason) }] as const],
+      ),
+      ...(before === undefined && { stored: this.cleaned(stored) }),
       verdicts: verdictsOf(edits),
     };
+  }
+
+  /** Release 1.1.0 stored private values in problems, and in the reasons of members. */
+  private cleaned(stored: ProblemState): ProblemState {
+    const all = (problems: ProblemState['open']) => problems.map((problem) => redacted(problem, this.redact));
+    return { ...stored, open: all(stored.open), closed: all(stored.closed) };
   }
 }
 
