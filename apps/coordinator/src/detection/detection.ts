@@ -49,7 +49,7 @@ export interface DetectionOptions {
     | 'size'
   >;
   readonly cluster: Pick<Cluster, 'propose' | 'leaderState' | 'onLeaderState' | 'listen'>;
-  /** Gets every heartbeat, and adds last words to verdicts. */
+  /** Adds last words to verdicts. */
   readonly reports: Pick<Reports, 'explained'>;
   readonly problemInputs: Pick<ProblemInputs, 'take'>;
   readonly timers: Timers;

@@ -129,7 +129,7 @@ export class ProblemWatch {
   /** Like that of the tracker. The recording holds the same texts. */
   async eraseTexts(key: string | null, reason: string): Promise<number | null> {
     const erasedCount = await this.agreed.eraseTexts(key, reason);
-    if (erasedCount) this.options.inputs.eraseRecording();
+    if (erasedCount || key === null) this.options.inputs.eraseRecording();
     return erasedCount;
   }
 

@@ -11,7 +11,7 @@ export { GRACE_MS_DEFAULT, problemsOfView } from './state/of-view.js';
 export { erasure, redacted } from './state/quoted-texts.js';
 export { listed, openKeys, review, withPresent } from './state/review.js';
 export { type Facts, type Finding, type Findings, type Outage, type Watched } from './find/facts.js';
-export { find, type Memory, NO_MEMORY } from './causes/find.js';
+export { find, type Memory } from './causes/find.js';
 export { MAJORITY_KEY, majorityLost, raftStalled } from './find/of-cluster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
 export { alertsBody, omittedAlert, testAlerts, webhookBody } from './notify/formats.js';
