@@ -8,18 +8,25 @@ import { safely, type Undo, wrap } from './guards.js';
 
 type Observer = (...args: never[]) => void;
 
-const PROBE = Symbol('muster.probe');
+// A string, because another wrapper of `emit` may treat the name as text.
+const PROBE = 'muster:probe';
 const emitter: EventEmitter = process;
 const observers = new Set<{ readonly event: string; readonly take: (...args: unknown[]) => void }>();
+let hasWrapped = false;
+let probeCount = 0;
 
 export function wrapProcessEmit(): void {
+  hasWrapped = true;
   wrap(
     process,
     'emit',
     (emit) =>
       function (...args) {
         const [name, ...values] = args;
-        if (name === PROBE) return true;
+        if (name === PROBE) {
+          probeCount += 1;
+          return false;
+        }
         if (name === 'worker' && isOwn(Object(values[0]) as object)) return false;
         for (const { event, take } of observers) if (event === name) take(...values);
         return emit.apply(this, args);
@@ -28,7 +35,11 @@ export function wrapProcessEmit(): void {
 }
 
 /** Whether `process.emit` still reaches our wrapper. */
-export const isEmitWrapped = (): boolean => emitter.emit(PROBE);
+export function isEmitWrapped(): boolean {
+  const before = probeCount;
+  if (hasWrapped) safely(() => emitter.emit(PROBE));
+  return probeCount > before;
+}
 
 /** An error of `observer` does not reach the application. */
 export function onProcess(event: string, observer: Observer): Undo {

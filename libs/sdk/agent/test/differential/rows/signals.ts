@@ -51,6 +51,11 @@ export const signals: Row[] = [
       for (let n = name === 'exit' ? 1 : 0; n < 10; n++) process.on(name, () => server.close())`,
     { stdout: 'exit 0' },
   ),
+  signalled(
+    'with a wrapper of `process.emit` that reads the name as text',
+    'const { emit } = process; process.emit = (name, ...values) => emit.call(process, name.trim(), ...values)',
+    { end: 'SIGTERM' },
+  ),
   signalled('after `removeAllListeners` for all events', 'process.removeAllListeners()', { end: 'SIGTERM' }),
   {
     ...signalled('with signal-exit in an earlier preload', '', { end: 'SIGTERM', stdout: 'null SIGTERM' }),
