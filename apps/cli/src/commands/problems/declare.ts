@@ -37,24 +37,26 @@ export function declareProblems(program: Command, context: CliContext, done: (co
       )
       .addOption(new Option('--markdown', 'with a key: print it as Markdown, for a post-mortem').conflicts('json'))
       .addOption(
-        new Option('--record <file>', 'with a key: save the minutes around it, for `replay`').conflicts([
-          'json',
-          'markdown',
-        ]),
+        new Option(
+          '--record <file>',
+          'for `replay`: save the minutes around the problem, or without a key the last ten',
+        ).conflicts(['json', 'markdown']),
       )
       .option('--no-texts', 'with --record: leave out the texts of errors'),
   ).action(async (key: string | undefined, flags: ProblemsFlags) => {
     const options = { ...clusterOptionsOf(flags), closed: flags.closed === true, markdown: flags.markdown === true };
     const openedAtUnixMs = flags.opened === undefined ? undefined : Date.parse(flags.opened);
     const record = flags.record === undefined ? undefined : { file: flags.record, hasTexts: flags.texts };
-    if (record === undefined ? !flags.texts : key === undefined)
-      throw new CliError(EXIT.usage, 'to save a recording, write `muster problems KEY --record FILE [--no-texts]`');
+    if (record === undefined && !flags.texts)
+      throw new CliError(EXIT.usage, 'to save a recording, write `muster problems [KEY] --record FILE [--no-texts]`');
     if (key !== undefined)
       return done(
         await (await import('./one-problem.js')).runProblem(context, { ...options, key, openedAtUnixMs, record }),
       );
     if (options.markdown || openedAtUnixMs !== undefined)
       throw new CliError(EXIT.usage, '--markdown and --opened need a key: `muster problems --closed` lists them');
+    if (record !== undefined)
+      return done(await (await import('./record.js')).runRecord(context, null, { ...options, ...record }));
     done(await (await import('./problems.js')).runProblems(context, options));
   });
   program

@@ -1,4 +1,4 @@
-/** `muster problems KEY --record FILE`: saves what the leader knew around a problem. */
+/** `muster problems [KEY] --record FILE`: saves what the leader knew around a problem, or lately. */
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -28,19 +28,24 @@ const ANSWER_MS_MAX = 15_000;
 /** Several times what a recorder keeps. */
 const PAGES_MAX = 100;
 
-export async function runRecord(context: CliContext, problem: Problem, options: RecordOptions): Promise<ExitCode> {
+/** Without a problem it saves the last minutes, for an incident that Muster has missed. */
+export async function runRecord(
+  context: CliContext,
+  problem: Problem | null,
+  options: RecordOptions,
+): Promise<ExitCode> {
   const { terminal } = context;
-  const { key, openedAtUnixMs } = problem;
+  const { key = '', openedAtUnixMs = context.nowUnixMs() } = problem ?? {};
   const { file, hasTexts } = options;
   if (key === MAJORITY_KEY) throw new CliError(EXIT.usage, `${key} is not recorded, because no coordinator led then`);
   const { format, settings, chunks } = await download(context, problem, options);
   const header: Header = { kind: 'muster-recording', format, key, openedAtUnixMs, hasTexts, settings };
   const bytes = await buffer(pipeline(textOf(header, chunks), createGzip(), () => undefined));
   const result = await replayRecording(Readable.from([bytes]), 'the recording');
-  if (result === null || result.fromUnixMs > (problem.closedAtUnixMs ?? Infinity))
+  if (result === null || result.fromUnixMs > (problem?.closedAtUnixMs ?? Infinity))
     throw new CliError(
       EXIT.failed,
-      `the leader has no recording of ${plain(key)}: it is too old or erased, or was under another leader`,
+      `the leader has no recording of ${plain(key) || 'this time'}: it is too old or erased, or was under another leader`,
     );
   await writeFile(resolve(context.cwd, file), bytes, { flag: 'wx', mode: 0o600 }).catch((error: unknown) => {
     throw new CliError(EXIT.failed, `${plain(file)} cannot be written: ${messageOf(error)}`);
@@ -53,8 +58,8 @@ export async function runRecord(context: CliContext, problem: Problem, options: 
   return EXIT.ok;
 }
 
-async function download(context: CliContext, problem: Problem, options: ClusterOptions): Promise<RecordingPage> {
-  const { openedAtUnixMs, closedAtUnixMs } = problem;
+async function download(context: CliContext, problem: Problem | null, options: ClusterOptions): Promise<RecordingPage> {
+  const { openedAtUnixMs = context.nowUnixMs() - AROUND_MS, closedAtUnixMs } = problem ?? {};
   const until = closedAtUnixMs === undefined ? '' : `&until=${closedAtUnixMs + AROUND_MS}`;
   const path = `/cluster/recording?from=${Math.max(0, openedAtUnixMs - AROUND_MS)}${until}`;
   const pageAt = async (query: string): Promise<RecordingPage> => {

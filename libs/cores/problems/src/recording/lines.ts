@@ -10,7 +10,7 @@ export const RECORDING_FORMAT = 1;
 export interface Header {
   readonly kind: 'muster-recording';
   readonly format: number;
-  /** The problem that it was saved for. */
+  /** The problem that it was saved for. Without one, the key is empty and the time is that of saving. */
   readonly key: string;
   readonly openedAtUnixMs: number;
   readonly hasTexts: boolean;
