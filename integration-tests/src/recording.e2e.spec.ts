@@ -3,9 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { notificationSchema } from '@muster/contracts';
-import { programOf } from '@muster/test-cluster';
+import { programOf, TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { eventually, Inbox, TestProcess } from '@muster/testing';
-import { TestServer, WAIT_MS } from './test-server.js';
 
 const THROWS = "process.on('SIGHUP', () => { throw new RangeError('no credit for Jane'); });";
 let server: TestServer;
@@ -14,7 +13,7 @@ beforeAll(async () => void ([server, inbox] = await Promise.all([TestServer.plan
 afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
 
 test(
-  'a replay gives the message that the webhook got, and --no-texts leaves its error out',
+  'a replay gives the message that the webhook got, and the last minutes with --no-texts lack its error',
   async () => {
     const running = await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
     const billing = await server.join('billing', {
@@ -27,8 +26,8 @@ test(
       );
     const messages = await eventually('the message', sent, (all) => all.join().includes('Jane'), WAIT_MS);
     const [whole, bare] = [join(server.home, 'whole.gz'), join(server.home, 'bare.gz')];
-    for (const args of [[bare, '--no-texts'], [whole]]) {
-      const saving = server.muster(['problems', 'billing', '--url', server.url, '--record', ...args]);
+    for (const args of [[bare, '--no-texts'], [whole, 'billing']]) {
+      const saving = server.muster(['problems', '--url', server.url, '--record', ...args]);
       await saving.succeeds(WAIT_MS);
       expect(saving.output).toContain('The replay finds the same problems');
     }

@@ -1,10 +1,9 @@
 /** `muster server` as in a container: nobody resolves its host name, and it cannot probe its members. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Service } from '@muster/test-cluster';
+import { Service, TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { eventually, freePort, Inbox } from '@muster/testing';
 import { repositoryFile } from './repository.js';
-import { TestServer, WAIT_MS } from './test-server.js';
 
 const MUSTER_TOKEN = 'a-token-for-all-agents';
 let server: TestServer;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type ClusterProblems, clusterProblemsSchema, type PastEvents, recordingPageSchema } from '@muster/contracts';
 import { eventually, expectedOf, Inbox, unpackStored } from '@muster/testing';
-import { TestServer, WAIT_MS } from './test-server.js';
+import { TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 
 const expected = expectedOf<{ problems: ClusterProblems; events: PastEvents }>('41f285a8', 'server');
 const PRIVATE = /made-up-pw-\w+|555 0100|jane\.roe|Zk3a9aQxP2mLw7/g;

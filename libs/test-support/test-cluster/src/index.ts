@@ -9,3 +9,4 @@ export { type HistoryPiece, membersOf, ActionHistory } from './action-history.js
 export { type Crowd, membersOfZone, NotifyingCluster } from './notifying-cluster.js';
 export { OwnHost } from './own-host.js';
 export { agentPatchIn, isReady, nameOf, Namespace, output, WAIT_SECONDS_MAX } from './namespace.js';
+export { TestServer, WAIT_MS as SERVER_WAIT_MS } from './test-server.js';

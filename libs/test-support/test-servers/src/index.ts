@@ -23,3 +23,5 @@ export { type OwnDatabase, ownDatabase } from './own-database.js';
 export { OwnPostgres } from './own-postgres.js';
 export { RedisCluster, type RedisClusterTls } from './redis-cluster.js';
 export { kafkaProgram, launchJavaClient } from './kafka-program.js';
+export { OwnServer, whyNoOwnServer } from './own-server.js';
+export type { OwnServerKind } from './server-programs.js';

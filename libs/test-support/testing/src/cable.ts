@@ -3,12 +3,15 @@
  * silent, like a firewall that forgot them.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from './free-port.js';
 
 export class Cable {
   private server: Server | null = null;
   private readonly sockets = new Set<Socket>();
   port = 0;
+  /** Delays the answers, on connections that were opened while it was not null. */
+  delayMs: number | null = null;
 
   constructor(
     private readonly target: { readonly hostname: string; readonly port: string },
@@ -27,9 +30,11 @@ export class Cable {
       ] as const) {
         this.sockets.add(socket);
         socket.on('error', () => undefined);
-        socket.on('close', () => other.destroy());
+        if (socket === near || this.delayMs === null) socket.on('close', () => other.destroy());
       }
-      near.pipe(far).pipe(near);
+      near.pipe(far);
+      if (this.delayMs === null) far.pipe(near);
+      else this.passDelayed(far, near);
     });
     this.server = server;
     // A reserved port stays free while the cable is cut.
@@ -46,5 +51,14 @@ export class Cable {
   /** Discards all data on open connections. New connections work. */
   hush(): void {
     for (const socket of this.sockets) socket.removeAllListeners('close').unpipe().resume();
+  }
+
+  /** Keeps the order when the delay changes. */
+  private passDelayed(from: Socket, to: Socket): void {
+    let last: Promise<unknown> = Promise.resolve();
+    const later = (pass: () => void): void =>
+      void (last = Promise.all([last, this.delayMs && sleep(this.delayMs)]).then(pass));
+    for (const socket of [from, to]) socket.setNoDelay();
+    from.on('data', (chunk) => later(() => to.write(chunk))).on('close', () => later(() => to.end()));
   }
 }

@@ -1,9 +1,8 @@
 /** `muster server` and preloaded services as real processes. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { programOf, scratchFolder, Service } from '@muster/test-cluster';
 import { eventually, freePort } from '@muster/testing';
-import { repositoryFile } from './repository.js';
+import { programOf, ROOT, scratchFolder, Service } from './service.js';
 
 type Env = Readonly<Record<string, string>>;
 export const WAIT_MS = 120_000;
@@ -41,7 +40,7 @@ export class TestServer {
   async join(name: string, env: Env = {}): Promise<Service> {
     const file = join(this.home, `${name}.cjs`);
     writeFileSync(file, "require('node:http').createServer((_, out) => out.end()).listen(0, '127.0.0.1');");
-    const args = ['--require', repositoryFile('libs/sdk/agent/dist/register.js'), file];
+    const args = ['--require', join(ROOT, 'libs/sdk/agent/dist/register.js'), file];
     const member = this.run(args, { MUSTER_URL: this.url, MUSTER_SERVICE: name, MUSTER_NODE_ID: name, ...env });
     await this.answers(`/cluster/members/${name}`, '"status":"HEALTHY"');
     return member;
