@@ -42,6 +42,8 @@ function projectGraph() {
 function sourceFiles(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
+    // An application of the corpus has dependencies of its own, and is installed outside the workspace.
+    if (entry.isDirectory() && existsSync(join(path, 'package.json'))) return [];
     if (entry.isDirectory()) return ['dist', 'node_modules', 'testdata'].includes(entry.name) ? [] : sourceFiles(path);
     return /\.(ts|tsx|mts)$/.test(entry.name) ? [path] : [];
   });

@@ -6,7 +6,8 @@ import { messageOf, withinMs } from '@muster/base';
 import { furnish, until } from '@muster/test-cluster';
 import { Sender, SERVICE } from '../brokers/sender.js';
 import { printLine } from '../progress.js';
-import { Customers } from '../shop/customers.js';
+import { SHOP } from '../corpus/applications/shop.js';
+import { senderTo, Traffic } from '../corpus/play/traffic.js';
 import { type Finding, judge, type MadeFault, type Seen, timeOf, missingClosings } from './judge.js';
 import { type Round, roundsOf } from './plan.js';
 import { SERVICES, setStage, type Stage, USER } from './stage.js';
@@ -101,7 +102,7 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
   const asking = Promise.all(paths.map((path) => visitor.keepAsking(path, done.signal)));
   const sender = new Sender((records) => visitor.ask('/api/logs', records), SEND_RATE);
   await insist('storing', () => Promise.resolve(sender.acknowledged > 0 ? [] : [String(sender.failures.at(-1))]));
-  const customers = new Customers({ webUrls: () => stage.webUrls });
+  const customers = new Traffic(SHOP, senderTo({ webUrls: () => stage.webUrls }));
   const faults: MadeFault[] = [];
   for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs;) {
     const [failedBefore, notifiedBefore] = [visitor.failures.length, watch.notifications.length];

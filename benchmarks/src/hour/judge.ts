@@ -1,7 +1,7 @@
 /** Compares what was seen in a drill with the faults that were made. Pure. All times are of one machine's wall clock. */
 import type { MemberStatus, ProblemChange } from '@muster/contracts';
 import { spread } from '../report.js';
-import { SERVICES as SHOP_SERVICES } from '../shop/deployment.js';
+import { SERVICES as SHOP_SERVICES } from '../corpus/applications/shop.js';
 import { type Fault, roleOf } from './plan.js';
 
 export interface MadeFault extends Fault {

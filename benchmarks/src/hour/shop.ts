@@ -1,9 +1,9 @@
 /** `examples/shop` in the drill: unchanged, under the preload, and on the same Kafka and PostgreSQL as Muster. */
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratchFolder } from '@muster/test-cluster';
-import type { Env } from '../shop/deployment.js';
-import { installShop, PRELOAD, runnerIn } from '../shop/shop.js';
+import { SHOP } from '../corpus/applications/shop.js';
+import type { Env } from '../corpus/deploy/deployment.js';
+import { runnerIn, withInstalled } from '../corpus/deploy/install.js';
+import { PRELOAD } from '../corpus/deploy/instance.js';
 
 const FOLDER_VARIABLE = 'MUSTER_TEST_SHOP_FOLDER';
 
@@ -15,15 +15,8 @@ export interface ShopServers {
 }
 
 /** The drill's network reaches no registry, so the shop is installed first. `run` gets the variables that locate it. */
-export async function withInstalledShop<T>(run: (env: NodeJS.ProcessEnv) => Promise<T>): Promise<T> {
-  const folder = scratchFolder('shop');
-  try {
-    await installShop(folder);
-    return await run({ ...process.env, [FOLDER_VARIABLE]: folder });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
+export const withInstalledShop = <T>(run: (env: NodeJS.ProcessEnv) => Promise<T>): Promise<T> =>
+  withInstalled(SHOP, (folder) => run({ ...process.env, [FOLDER_VARIABLE]: folder }));
 
 function shopFolder(): string {
   const folder = process.env[FOLDER_VARIABLE];

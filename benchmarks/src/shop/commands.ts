@@ -1,5 +1,6 @@
-/** The benchmarks on `examples/shop`, and on the recording of incidents. */
+/** The benchmarks on the corpus, on `examples/shop`, and on the recording of incidents. */
 import type { Command } from 'commander';
+import type { CorpusOptions } from '../corpus/corpus.js';
 import type { BenchReport } from '../report.js';
 import type { IncidentOptions } from './incidents.js';
 
@@ -8,6 +9,22 @@ export function addShopBenchmarks(
   count: (text: string) => number,
   print: (report: BenchReport, json: boolean | undefined) => void,
 ): void {
+  program
+    .command('corpus')
+    .description('faults of real applications: how often the first message names the cause')
+    .argument('[names...]', 'pairs such as unleash/database-frozen, applications or faults; by default all')
+    .option('--list', 'only list the pairs, with their right answers')
+    .option('--quick', 'a cross-section')
+    .option('--resume', 'leave out the pairs that have a result from an earlier run')
+    .option('--replay', 'judge the committed recordings, with no server')
+    .option('--save', 'write the recordings and scores that `npm test` checks')
+    .option('--jobs <n>', 'pairs at a time', count, 4)
+    .option('--json', 'machine-readable')
+    .action(async (names: string[], options: CorpusOptions & { list?: boolean; json?: boolean }) => {
+      const { corpus, listPairs } = await import('../corpus/corpus.js');
+      if (options.list) console.log(listPairs(names, options).join('\n'));
+      else print(await corpus(names, options), options.json);
+    });
   program
     .command('incidents')
     .description('nine failures of an application: whether the first message names the cause, with Prometheus beside')

@@ -8,11 +8,13 @@ import { encodeBeat } from '@muster/contracts';
 import { Inbox, until } from '@muster/testing';
 import { request } from 'undici';
 import { machineConditions } from '../conditions.js';
+import { runnerIn } from '../corpus/deploy/install.js';
+import { type Instance, PRELOAD } from '../corpus/deploy/instance.js';
 import { cpuSecondsOf, memoryOf } from '../processes.js';
 import { printLine } from '../progress.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { beatOf, FIVE_TARGETS } from '../sample-beat.js';
-import { type Instance, PRELOAD, runnerIn, Shop } from './shop.js';
+import { withShopAndCluster } from './local-shop.js';
 
 /** Adds `AgentModule` to the imports of the shop's root module. */
 const moduleWith = (isCounting: boolean): string => `import { NestFactory } from '@nestjs/core';
@@ -53,21 +55,21 @@ interface Round {
 }
 
 export const cost = ({ rounds }: { readonly rounds: number }): Promise<BenchReport> =>
-  Shop.run({}, async (shop) => {
-    await shop.killKafka();
+  withShopAndCluster({}, async (shop) => {
+    await shop.stopBroker();
     const packages = ['@opentelemetry/api@1', `${OPEN_TELEMETRY}@${OPEN_TELEMETRY_VERSION}`];
-    await runnerIn(shop.folder)('npm', ['install', '--no-audit', '--ignore-scripts', ...packages]);
-    writeFileSync(join(shop.folder, 'silent.js'), moduleWith(false));
-    writeFileSync(join(shop.folder, 'counting.js'), moduleWith(true));
+    await runnerIn(shop.options.folder)('npm', ['install', '--no-audit', '--ignore-scripts', ...packages]);
+    writeFileSync(join(shop.options.folder, 'silent.js'), moduleWith(false));
+    writeFileSync(join(shop.options.folder, 'counting.js'), moduleWith(true));
     const collector = await Inbox.open();
     // The detectors of cloud providers would ask their metadata servers.
-    shop.variables = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_NODE_RESOURCE_DETECTORS: 'env' };
+    Object.assign(shop.variables, { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_NODE_RESOURCE_DETECTORS: 'env' });
     (await shop.add('catalog')).start();
     while (shop.of('orders').length < VARIANTS.length) await shop.add('orders');
     const all: Round[] = [];
     try {
       while (all.length < rounds) {
-        await Promise.all(shop.of('orders').map((one, at) => restart(shop, one, VARIANTS[at]?.options ?? '')));
+        await Promise.all(shop.of('orders').map((one, at) => restart(one, VARIANTS[at]?.options ?? '')));
         all.push(await round(shop.of('orders')));
         if (collector.received.splice(0).length === 0) throw new Error('OpenTelemetry has exported nothing');
         printLine(
@@ -82,8 +84,8 @@ export const cost = ({ rounds }: { readonly rounds: number }): Promise<BenchRepo
     return { bench: 'shop-cost', conditions: machineConditions(), results };
   });
 
-async function restart(shop: Shop, instance: Instance, options: string): Promise<void> {
-  await shop.deploy(instance, { NODE_OPTIONS: `${FIXED_HEAP} ${options}` });
+async function restart(instance: Instance, options: string): Promise<void> {
+  await instance.restart({ NODE_OPTIONS: `${FIXED_HEAP} ${options}` });
   const answer = (): Promise<Response | null> => fetch(`http://127.0.0.1:${instance.port}/orders/1`).catch(() => null);
   await until(`orders with '${options}' answers`, async () => (await answer())?.ok === true, START_MS_MAX);
 }

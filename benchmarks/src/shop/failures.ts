@@ -1,14 +1,15 @@
 /** The failures that are played on the shop, and what a message must say of each. */
-import type { Customers } from './customers.js';
-import type { Repair, ShopDeployment } from './deployment.js';
-import type { Watch } from './watch.js';
+import type { Deployment } from '../corpus/deploy/deployment.js';
+import type { Testbed } from '../corpus/play/fault.js';
 
 export interface Failure {
   /** Its name on the command line. */
   readonly id: string;
   readonly name: string;
-  /** Resolves when the failure has begun, with its repair. */
-  readonly begin: (shop: ShopDeployment, customers: Customers, watch: Watch) => Promise<Repair>;
+  /** Its name in the corpus, if that differs. */
+  readonly fault?: string;
+  /** For one that builds up: resolves when a message is due. */
+  readonly begins?: (testbed: Testbed<Deployment>) => Promise<void>;
   /** The title of the first problem in the first message. */
   readonly title: RegExp;
   /** What else the text of that message must say. */
@@ -20,7 +21,6 @@ export interface Failure {
 }
 
 const LEAK_MS_MAX = 120_000;
-const LOCK = 'BEGIN; LOCK shop.orders; SELECT pg_sleep(600)';
 
 export const FAILURES: readonly Failure[] = [
   {
@@ -29,7 +29,7 @@ export const FAILURES: readonly Failure[] = [
     title: /^PostgreSQL at (localhost|db):\d+ does not answer/,
     details: [],
     alert: /^PostgresqlDown|^InstanceDown postgres/,
-    begin: (shop) => shop.freezePostgres(),
+    fault: 'database-frozen',
   },
   {
     name: 'Kafka stops',
@@ -37,7 +37,7 @@ export const FAILURES: readonly Failure[] = [
     title: /^Kafka at (localhost|kafka):\d+ /,
     details: [/\d+ sends? to the topic purchases .*in orders/],
     alert: /^ProbeFailed kafka/,
-    begin: (shop) => shop.killKafka(),
+    fault: 'broker-stopped',
   },
   {
     name: 'a table is locked',
@@ -45,10 +45,6 @@ export const FAILURES: readonly Failure[] = [
     title: /^The queries of orders to PostgreSQL at (localhost|db):\d+ hang/,
     details: [/pool/, /(GET|POST) \/orders/],
     alert: /^PostgresqlLongTransaction/,
-    async begin(shop) {
-      void shop.query(LOCK).catch(() => undefined);
-      return () => shop.query(`SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE query = '${LOCK}'`);
-    },
   },
   {
     name: 'a new version crashes at start',
@@ -56,7 +52,6 @@ export const FAILURES: readonly Failure[] = [
     title: /^orders-\S+ crashes at start/,
     details: [/version 1\.1\.0/, /PAYMENT_URL is not set/],
     alert: /^InstanceDown orders/,
-    begin: (shop) => shop.release('orders', 'start'),
   },
   {
     name: 'a new version fails one route',
@@ -64,7 +59,6 @@ export const FAILURES: readonly Failure[] = [
     title: /orders.* fails POST \/orders/,
     details: [/[Vv]ersion 1\.1\.0/, /TypeError: Cannot read properties of undefined \(reading 'rate'\)/],
     alert: /^HighErrorRate orders POST \/orders 1\.1\.0/,
-    begin: (shop) => shop.release('orders', 'route'),
   },
   {
     name: 'a leak nears the heap limit',
@@ -73,14 +67,12 @@ export const FAILURES: readonly Failure[] = [
     details: [/heap limit/],
     alert: /^HeapNearLimit catalog/,
     later: /ran out of heap/,
-    async begin(shop, _, watch) {
-      const repair = await shop.release('catalog', 'leak');
+    async begins({ deployment: shop, watch }) {
       await watch.within(LEAK_MS_MAX, async () => {
         const catalogs = (await shop.nodeIds()).filter((nodeId) => nodeId.startsWith('catalog-'));
         const whys = await Promise.all(catalogs.map((nodeId) => watch.read(`members/${nodeId}/why`)));
         return whys.some((why) => why.includes('of its heap limit'));
       });
-      return repair;
     },
   },
   {
@@ -89,7 +81,6 @@ export const FAILURES: readonly Failure[] = [
     title: /^orders is down/,
     details: [/Affected[^]*\bweb\b/],
     alert: /^InstanceDown orders/,
-    begin: (shop) => shop.kill('orders'),
   },
   {
     name: 'PostgreSQL stops',
@@ -97,7 +88,7 @@ export const FAILURES: readonly Failure[] = [
     title: /^PostgreSQL at (localhost|db):\d+ (refuses connections|has dropped its connections)/,
     details: [/(orders|catalog|mailer).*crashed/],
     alert: /^PostgresqlDown/,
-    begin: (shop) => shop.stopPostgres(),
+    fault: 'database-stopped',
   },
   // Comes last, because its repair stays.
   {
@@ -105,10 +96,6 @@ export const FAILURES: readonly Failure[] = [
     id: 'poison-record',
     title: /mailer/,
     details: [/partition \d+/, /offset \d+ has failed.*toLowerCase/],
-    async begin(shop, customers) {
-      await customers.ask('/orders', { productId: 1 });
-      return () => shop.configure('mailer', { DEFAULT_EMAIL: 'shop@example.com' });
-    },
   },
 ];
 

@@ -1,13 +1,15 @@
 /** Whether the first message about each failure of the shop names its cause, how soon, and how many follow. */
 import { machineConditions } from '../conditions.js';
+import type { Testbed } from '../corpus/play/fault.js';
+import { Watch } from '../corpus/play/watch.js';
+import type { Message } from '../corpus/score/score.js';
 import { simulatedIncidents } from '../incident-simulation.js';
 import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
 import { type Failure, FAILURES, failuresNamed } from './failures.js';
-import { faultsOf, Player } from './player.js';
+import { withShopAndCluster } from './local-shop.js';
 import { type PeerNotification, requirePeer, withPeer } from './prometheus.js';
-import { Shop } from './shop.js';
-import { type Message, Watch } from './watch.js';
+import { becomesCalm, CALM_MS_MAX, faultsOf, outcomeOf, withCalmShop } from './promises.js';
 
 /** These shorten the pause between two failures. */
 const SETTINGS = { MUSTER_PROBLEMS_CLOSE_AFTER_MS: '3000', MUSTER_STABILISATION_PERIOD_MS: '8000' };
@@ -37,9 +39,9 @@ const onMessage = ({ text, atUnixMs }: Message): void => printLine(`${new Date(a
 function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchResult[]> {
   const failures = only === undefined ? FAILURES : failuresNamed(only.filter((id) => id !== RESTART));
   if (peer) requirePeer();
-  return Shop.run(SETTINGS, async (shop) => {
-    if (peer) shop.variables = { METRICS: 'on' };
-    const watch = await Watch.start({ url: shop.cluster.group.urls[0] ?? '', inbox: shop.cluster.inbox, onMessage });
+  return withShopAndCluster(SETTINGS, async (shop, { group, inbox }) => {
+    if (peer) shop.variables['METRICS'] = 'on';
+    const watch = await Watch.start({ url: group.urls[0] ?? '', inbox, onMessage });
     const results: BenchResult[] = [];
     const measure = async (name: string, rowsOf: (sent?: Sent) => Promise<BenchResult[]>): Promise<void> => {
       printLine(`incidents: ${name}`);
@@ -47,10 +49,10 @@ function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchRes
       for (const row of rows) printLine(`  ${row.peer ?? 'Muster'}, ${row.metric}: ${row.value ?? 'none'}`);
       results.push(...rows);
     };
-    await Player.run(shop, watch, async (player) => {
-      for (const failure of failures) await measure(failure.name, (sent) => play(player, watch, failure, sent));
+    await withCalmShop(shop, watch, async (testbed) => {
+      for (const failure of failures) await measure(failure.name, (sent) => play(testbed, failure, sent));
       if (only?.includes(RESTART) ?? true)
-        await measure('a rolling restart', (sent) => silence(player, shop, quietSeconds, sent));
+        await measure('a rolling restart', (sent) => silence(testbed, quietSeconds, sent));
     });
     return results;
   });
@@ -67,16 +69,26 @@ const rowsFor =
     ...(peer && { peer }),
   });
 
-async function silence(player: Player, shop: Shop, seconds: number, sent?: Sent): Promise<BenchResult[]> {
+async function silence(testbed: Testbed, seconds: number, sent?: Sent): Promise<BenchResult[]> {
   const name = `a rolling restart, then ${seconds} s of ordinary errors`;
-  const ours = rowsFor(name)('false alarms', await player.rollingRestart(shop, seconds * 1000));
+  const { deployment, watch } = testbed;
+  watch.reset();
+  for (const instance of deployment.instances) {
+    await instance.restart();
+    await instance.ready();
+    if (!(await watch.within(CALM_MS_MAX, () => watch.areHealthy([instance.nodeId]))))
+      throw new Error(`${instance.nodeId} did not come back.`);
+  }
+  await watch.wait(seconds * 1000);
+  await becomesCalm(testbed);
+  const ours = rowsFor(name)('false alarms', watch.messages.length);
   return sent ? [ours, rowsFor(name, PEER)('false alarms', sent().length)] : [ours];
 }
 
-async function play(player: Player, watch: Watch, failure: Failure, sent?: Sent): Promise<BenchResult[]> {
+async function play(testbed: Testbed, failure: Failure, sent?: Sent): Promise<BenchResult[]> {
   const alerts = (): string[] => [...new Set(sent?.().flatMap((one) => one.alerts))];
   const isPointedAt = (): boolean => alerts().some((one) => failure.alert?.test(one));
-  const outcome = await player.play(failure, sent && (() => watch.within(PEER_MS_MAX, isPointedAt)));
+  const outcome = await outcomeOf(testbed, failure, sent && (() => testbed.watch.within(PEER_MS_MAX, isPointedAt)));
   for (const fault of faultsOf(outcome)) printLine(`  missed: ${fault}`);
   for (const title of outcome.unsent) printLine(`  listed, never sent: ${title}`);
   for (const alert of alerts()) printLine(`  alert: ${alert}`);

@@ -3,14 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nameOf, Namespace, output, ROOT, WAIT_SECONDS_MAX } from '@muster/test-cluster';
 import { freePort, TestProcess } from '@muster/testing';
-import { type Env, releaseWith, type Repair, SERVICES, type ShopDeployment } from './deployment.js';
+import { SERVICES } from '../corpus/applications/shop.js';
+import { type Deployment, type Env, releaseWith, type Repair } from '../corpus/deploy/deployment.js';
 
 export interface Images {
   readonly muster: string;
   readonly shop: string;
 }
 
-export class KubernetesShop implements ShopDeployment {
+export class KubernetesShop implements Deployment {
   private constructor(
     private readonly namespace: Namespace,
     private readonly image: string,
@@ -66,17 +67,17 @@ export class KubernetesShop implements ShopDeployment {
     return rows.split('\n').length - 1;
   }
 
-  async freezePostgres(): Promise<Repair> {
+  async freezeDatabase(): Promise<Repair> {
     await this.signal('db-0', 'STOP');
     return () => this.signal('db-0', 'CONT');
   }
 
-  async stopPostgres(): Promise<Repair> {
+  async stopDatabase(): Promise<Repair> {
     await this.scale('statefulset/db', 0);
     return () => this.scale('statefulset/db', 1);
   }
 
-  killKafka(): Promise<Repair> {
+  stopBroker(): Promise<Repair> {
     return this.kill('kafka', 'statefulset');
   }
 

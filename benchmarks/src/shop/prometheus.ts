@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@muster/test-cluster';
 import { freePort, Inbox, programIn, TestProcess } from '@muster/testing';
-import type { Shop } from './shop.js';
+import type { LocalDeployment } from '../corpus/deploy/local-deployment.js';
 
 /** Debian's names, of packages and programs alike. */
 const PROGRAMS = [
@@ -53,10 +53,22 @@ const notificationsIn = (inbox: Inbox): PeerNotification[] =>
 
 const job = (name: string, targets: readonly string[]): object => ({ job_name: name, static_configs: [{ targets }] });
 
+const serviceJobs = ({ instances }: LocalDeployment): object[] =>
+  [...Map.groupBy(instances, ({ program }) => program.name)].map(([name, all]) =>
+    job(
+      name,
+      all.map(({ port }) => `127.0.0.1:${port}`),
+    ),
+  );
+
 /** Calls `use` once every target has been scraped. */
-export async function withPeer<T>(shop: Shop, use: (sent: () => PeerNotification[]) => Promise<T>): Promise<T> {
+export async function withPeer<T>(
+  shop: LocalDeployment,
+  use: (sent: () => PeerNotification[]) => Promise<T>,
+): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'muster-prometheus-'));
   const inbox = await Inbox.open();
+  const hostOf = (server: 'database' | 'broker'): string => new URL(shop.part(server).url).host;
   const started: TestProcess[] = [];
   const file = (name: string, content: object): string => (
     writeFileSync(join(folder, name), JSON.stringify(content)),
@@ -64,7 +76,10 @@ export async function withPeer<T>(shop: Shop, use: (sent: () => PeerNotification
   );
   const start = async (program: string, ...flags: string[]): Promise<string> => {
     const address = `127.0.0.1:${await freePort()}`;
-    const env = { PATH: process.env['PATH'], DATA_SOURCE_NAME: `${shop.postgres.url}?sslmode=disable` };
+    const env = {
+      PATH: process.env['PATH'],
+      DATA_SOURCE_NAME: `postgres://postgres@${hostOf('database')}/postgres?sslmode=disable`,
+    };
     started.push(new TestProcess(program, [`--web.listen-address=${address}`, ...flags], { cwd: folder, env }));
     return address;
   };
@@ -82,20 +97,18 @@ export async function withPeer<T>(shop: Shop, use: (sent: () => PeerNotification
     const modules = file('blackbox.yml', { modules: { tcp: { prober: 'tcp' } } });
     const blackbox = await start('prometheus-blackbox-exporter', `--config.file=${modules}`);
     const rules = Object.entries(RULES).map(([alert, expr]) => ({ alert, expr }));
-    const services = [...Map.groupBy(shop.instances, ({ service }) => service)];
     const settings = file('prometheus.yml', {
       global: { scrape_interval: '15s', evaluation_interval: '15s' },
       rule_files: [file('rules.yml', { groups: [{ name: 'shop', rules }] })],
       alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
       scrape_configs: [
-        ...services.map(([name, all]) =>
-          job(
-            name,
-            all.map(({ port }) => `127.0.0.1:${port}`),
-          ),
-        ),
+        ...serviceJobs(shop),
         job('postgres', [await start('prometheus-postgres-exporter')]),
-        { ...job('kafka', [blackbox]), metrics_path: '/probe', params: { module: ['tcp'], target: [shop.kafka.url] } },
+        {
+          ...job('kafka', [blackbox]),
+          metrics_path: '/probe',
+          params: { module: ['tcp'], target: [hostOf('broker')] },
+        },
       ],
     });
     const prometheus = await start('prometheus', `--config.file=${settings}`, '--storage.tsdb.path=series');

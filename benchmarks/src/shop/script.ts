@@ -2,11 +2,14 @@
 import { parseArgs, styleText } from 'node:util';
 import { messageOf } from '@muster/base';
 import { Inbox } from '@muster/testing';
+import type { Deployment } from '../corpus/deploy/deployment.js';
+import type { Testbed } from '../corpus/play/fault.js';
+import { Watch } from '../corpus/play/watch.js';
+import type { Message } from '../corpus/score/score.js';
 import { FAILURES, failuresNamed } from './failures.js';
 import { KubernetesShop } from './kubernetes-shop.js';
-import { faultsOf, Player } from './player.js';
-import { Shop } from './shop.js';
-import { type Message, Watch } from './watch.js';
+import { withShop } from './local-shop.js';
+import { faultsOf, outcomeOf, withCalmShop } from './promises.js';
 
 const TEXT = { type: 'string', default: '' } as const;
 const { values: flags, positionals: ids } = parseArgs({
@@ -20,11 +23,11 @@ const onMessage = ({ text, atUnixMs }: Message): void =>
   console.log(`${new Date(atUnixMs).toTimeString().slice(0, 8)} ${text}`.replaceAll(/^/gm, '    '), '\n');
 
 /** Resolves with whether every promise was kept. */
-async function playAll(player: Player): Promise<boolean> {
+async function playAll(testbed: Testbed<Deployment>): Promise<boolean> {
   const broken: string[] = [];
   for (const failure of ids.length === 0 ? FAILURES : failuresNamed(ids)) {
     console.log(styleText('bold', `\n${failure.id}: ${failure.name}`));
-    const outcome = await player.play(failure);
+    const outcome = await outcomeOf(testbed, failure);
     const faults = faultsOf(outcome);
     const seconds = ((outcome.firstAfterMs ?? 0) / 1000).toFixed(1);
     for (const title of outcome.unsent) console.log(`    Listed too briefly for a message: ${title}`);
@@ -40,20 +43,15 @@ async function playAll(player: Player): Promise<boolean> {
 async function onThisMachine(signal: AbortSignal): Promise<boolean> {
   const { MUSTER_TOKEN: token, MUSTER_AGENT_TOKEN: agentToken = '' } = process.env;
   const inbox = flags.listen === '' ? null : await Inbox.open(Number(flags.listen));
-  const cluster = { group: { urls: flags.coordinators.split(',') }, stop: async () => inbox?.close() };
-  return Shop.beside(
-    async () => cluster,
-    async (shop) => {
-      shop.host = flags.host;
-      shop.variables = { MUSTER_TOKEN: agentToken };
-      return Player.run(shop, await Watch.start({ url: flags.url, token, inbox, onMessage, signal }), playAll);
-    },
-  );
+  const variables = { MUSTER_CLUSTER_COORDINATORS: flags.coordinators, MUSTER_TOKEN: agentToken };
+  return withShop(flags.host, variables, async (shop) =>
+    withCalmShop(shop, await Watch.start({ url: flags.url, token, inbox, onMessage, signal }), playAll),
+  ).finally(() => void inbox?.close());
 }
 
 const onKubernetes = (signal: AbortSignal): Promise<boolean> =>
   KubernetesShop.run({ muster: flags.image, shop: flags['shop-image'] }, signal, async (shop) =>
-    Player.run(shop, await Watch.start({ url: shop.gatewayUrl, inbox: null, onMessage, signal }), playAll),
+    withCalmShop(shop, await Watch.start({ url: shop.gatewayUrl, inbox: null, onMessage, signal }), playAll),
   );
 
 try {

@@ -1,26 +1,24 @@
-/** What the failures need of a running shop, whether it is processes on this machine or pods. */
+/** What faults need of a running application, whether it is processes on this machine or pods. */
 export type Env = Readonly<Record<string, string>>;
 export type Repair = () => unknown;
 
-export const SERVICES = ['catalog', 'orders', 'mailer', 'web'];
-
-export interface ShopDeployment {
-  /** Starts two instances of each service. */
+export interface Deployment {
   start(): Promise<void>;
   /** The instances that should be running now. */
   nodeIds(): Promise<string[]>;
+  /** The instances that take the customers' requests. */
   webUrls(): string[];
-  /** Resolves with the number of rows. */
+  /** As the administrator. Resolves with the number of rows. */
   query(sql: string): Promise<number>;
-  freezePostgres(): Promise<Repair>;
-  stopPostgres(): Promise<Repair>;
-  killKafka(): Promise<Repair>;
+  freezeDatabase(): Promise<Repair>;
+  stopDatabase(): Promise<Repair>;
+  stopBroker(): Promise<Repair>;
   /** All instances, which stay away until the repair. */
-  kill(service: string): Promise<Repair>;
+  kill(program: string): Promise<Repair>;
   /** Begins to roll out version 1.1.0, which has this bug. The repair rolls it back. */
-  release(service: string, bug: string): Promise<Repair>;
+  release(program: string, bug: string): Promise<Repair>;
   /** Restarts all instances with these variables. */
-  configure(service: string, env: Env): Promise<unknown>;
+  configure(program: string, env: Env): Promise<unknown>;
 }
 
 export const releaseWith = (bug: string): Env => ({ BUG: bug, MUSTER_SERVICE_VERSION: '1.1.0' });

@@ -1,18 +1,13 @@
-/** What a cluster says of the shop: its webhooks, or without a receiver the changes of `/cluster/problems`. */
+/** What a cluster says of an application: its webhooks, or without a receiver the changes of `/cluster/problems`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProblems, ClusterStatus, Notification, Problem } from '@muster/contracts';
 import type { Inbox } from '@muster/testing';
+import { identityOf, type Message } from '../score/score.js';
 
 const EVERY_MS = 250;
 const ANSWER_MS_MAX = 5000;
 /** The default of `notify.waitMs`. */
 const NOTIFY_WAIT_MS = 5000;
-
-export interface Message {
-  readonly atUnixMs: number;
-  readonly text: string;
-  readonly problems: readonly (Problem & { readonly change: string })[];
-}
 
 interface WatchOptions {
   readonly url: string;
@@ -21,8 +16,6 @@ interface WatchOptions {
   readonly onMessage: (message: Message) => void;
   readonly signal?: AbortSignal;
 }
-
-export const identityOf = ({ key, openedAtUnixMs }: Problem): string => `${key} ${openedAtUnixMs}`;
 
 const textOf = ({ severity, key, title, reason, affected = [], advice }: Problem): string =>
   [
@@ -46,7 +39,7 @@ export class Watch {
 
   private constructor(private readonly options: WatchOptions) {}
 
-  /** Problems that are open by now are not the shop's, and are ignored. */
+  /** Problems that are open by now are not the application's, and are ignored. */
   static async start(options: WatchOptions): Promise<Watch> {
     const watch = new Watch(options);
     watch.foreign = new Set((await watch.problems()).map(identityOf));
@@ -95,9 +88,14 @@ export class Watch {
           .catch(() => false)
       )
         return true;
-      await sleep(EVERY_MS, undefined, { signal: this.options.signal });
+      await this.wait(EVERY_MS);
     }
     return false;
+  }
+
+  /** Lets time pass. */
+  async wait(ms: number): Promise<void> {
+    await sleep(ms, undefined, { signal: this.options.signal });
   }
 
   private async problems(): Promise<Problem[]> {

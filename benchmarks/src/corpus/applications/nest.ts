@@ -1,0 +1,50 @@
+/** Four NestJS services on MongoDB, on each of five transports. */
+import { type Application, type BrokerKind, inTurn, type Request } from '../deploy/application.js';
+
+const HANDLERS = ['handler-throws', 'handler-hangs'];
+
+const over = (transport: BrokerKind | 'tcp'): Application => ({
+  name: `nest-${transport}`,
+  source: 'benchmarks/applications/nest',
+  programs: [
+    ...['payments', 'stock', 'orders'].map((name) => ({ name, args: [`dist/${name}.js`], ready: 'is ready\n' })),
+    { name: 'api', args: ['dist/api.js'] },
+  ],
+  instances: 1,
+  env: { NODE_ENV: 'production', TRANSPORT: transport },
+  database: 'mongodb',
+  ...(transport !== 'tcp' && { broker: transport }),
+  provider: 'api',
+  web: 'api',
+  backend: 'stock',
+  worker: 'payments',
+  bugs: {
+    'handler-throws': 'stock',
+    'handler-hangs': 'stock',
+    'handler-slow': 'stock',
+    'worker-hangs': 'payments',
+    'middleware-hangs': 'api',
+    'route-hangs': 'api',
+    'type-error': 'api',
+    ...(transport === 'kafka' && { 'rebalance-loop': 'payments' }),
+  },
+  requestsPerSecond: 5,
+  request: (at) =>
+    inTurn<Request>(at, [{ path: '/orders', body: { product: at % 7 } }, { path: '/orders' }, { path: '/terms' }]),
+  badRequests: [
+    { path: '/orders', body: { product: 'lamp' } },
+    { path: '/orders', body: '{' },
+  ],
+});
+
+export const NEST: readonly Application[] = [
+  over('rabbitmq'),
+  {
+    ...over('kafka'),
+    setup: ['dist/topics.js'],
+    only: [...HANDLERS, 'database-stopped', 'database-frozen', 'service-killed', 'rebalance-loop'],
+  },
+  { ...over('redis'), only: [...HANDLERS, 'broker-stopped'] },
+  { ...over('nats'), only: [...HANDLERS, 'broker-stopped'] },
+  { ...over('tcp'), only: [...HANDLERS, 'service-killed'] },
+];

@@ -1,0 +1,147 @@
+/** `npm run bench -- corpus`: plays or replays pairs, and counts the verdicts. */
+import { readdirSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, join } from 'node:path';
+import { messageOf } from '@muster/base';
+import { machineConditions } from '../conditions.js';
+import { printLine } from '../progress.js';
+import type { BenchReport } from '../report.js';
+import type { Application } from './deploy/application.js';
+import { install, packAgent } from './deploy/install.js';
+import { missingServers } from './deploy/servers.js';
+import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
+import { type PairOptions, runPair } from './run-pair.js';
+import { RECORDINGS, type Run, Runs } from './runs.js';
+import { formatWindow } from './score/harm.js';
+import { type Message, scoreOf } from './score/score.js';
+import { formatScore, totalRows, verdictRows } from './score/summary.js';
+
+export interface CorpusOptions {
+  readonly jobs: number;
+  readonly quick?: boolean;
+  readonly resume?: boolean;
+  readonly replay?: boolean;
+  readonly save?: boolean;
+}
+
+const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster', 'corpus');
+const NAME_WIDTH = Math.max(...PAIRS.map(({ name }) => name.length));
+
+const folderOf = ({ source }: Application): string => join(CACHE, basename(source));
+const lineOf = (name: string, text: string): string => `${name.padEnd(NAME_WIDTH)}  ${text}`;
+const printMessage = ({ atUnixMs, text }: Message): void => printLine(`${new Date(atUnixMs).toISOString()} ${text}\n`);
+const chosen = (names: readonly string[], { quick }: CorpusOptions): Pair[] =>
+  pairsNamed(names).filter(({ name }) => !quick || QUICK.includes(name));
+
+/** Each pair with its right answer. */
+export const listPairs = (names: readonly string[], options: CorpusOptions): string[] =>
+  chosen(names, options)
+    .map(({ name, fault: { cause } }) =>
+      lineOf(
+        name,
+        cause === null
+          ? 'no message'
+          : `blames ${cause.parties.join(' or ')}${cause.says ? `, and says ${cause.says}` : ''}`,
+      ),
+    )
+    .toSorted();
+
+/** Sets the exit code 1 if a pair has no result. */
+export async function corpus(names: readonly string[], options: CorpusOptions): Promise<BenchReport> {
+  const pairs = chosen(names, options);
+  if (pairs.length === 0) throw new Error('None of these pairs is part of --quick.');
+  const machine = options.replay ? {} : { ...machineConditions(), 'pairs at a time': options.jobs };
+  const runs = options.replay ? replayAll(pairs, options) : await playAll(pairs, options);
+  const scoresOf = (some: readonly Pair[]) => some.flatMap(({ name }) => runs.get(name)?.score ?? []);
+  const lacking = pairs.filter(({ name }) => !runs.has(name)).map(({ name }) => name);
+  if (lacking.length > 0) process.exitCode = 1;
+  const ofEach = APPLICATIONS.flatMap((one) =>
+    verdictRows(one.name, scoresOf(pairs.filter(({ application }) => application === one))),
+  );
+  return {
+    bench: 'corpus',
+    conditions: {
+      ...machine,
+      'highest load during a fault': Math.max(0, ...pairs.map(({ name }) => runs.get(name)?.load ?? 0)),
+      ...(lacking.length > 0 && { 'without a result': lacking.join(' ') }),
+    },
+    results: [...ofEach.filter(({ value }) => value !== 0), ...totalRows(scoresOf(pairs))],
+  };
+}
+
+/** Returns the current recordings with today's scores. Those of released agents are shown only where they change. */
+function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): Map<string, Run> {
+  const current = new Map<string, Run>();
+  for (const set of readdirSync(RECORDINGS)) {
+    const runs = new Runs(join(RECORDINGS, set));
+    for (const [name, known] of runs.read()) {
+      const pair = pairs.find((one) => one.name === name);
+      if (pair === undefined) continue;
+      const messages = runs.replay(name);
+      const run = { ...known, score: scoreOf(pair.fault.cause, known.truth, messages) };
+      const [now, before] = [formatScore(run.score), formatScore(known.score)];
+      if (set === 'current') current.set(name, run);
+      else if (now === before) continue;
+      if (pairs.length === 1) messages.forEach(printMessage);
+      printLine(lineOf(name, now));
+      if (now !== before) printLine(lineOf(`  was, in ${set}`, before));
+      if (save) runs.save(name, run);
+    }
+  }
+  return current;
+}
+
+async function playAll(pairs: readonly Pair[], { jobs, resume, save }: CorpusOptions): Promise<Map<string, Run>> {
+  const runs = new Runs(join(CACHE, 'runs'));
+  if (!resume) runs.remove(pairs.map(({ name }) => name));
+  const done = runs.read();
+  const queue = pairs.filter(({ name }) => !done.has(name));
+  printLine(`corpus: ${queue.length} to play, two to three minutes each; recordings go to ${runs.folder}`);
+  if (queue.length > 0) await installAll(queue.map(({ application }) => application));
+  const stopping = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort());
+  const { signal } = stopping;
+  const shared = { signal, exclusively: mutex(), onMessage: pairs.length === 1 ? printMessage : () => undefined };
+  const work = async (): Promise<void> => {
+    for (let pair = queue.shift(); pair !== undefined && !signal.aborted; pair = queue.shift())
+      await playOne(pair, runs, { ...shared, folder: folderOf(pair.application) });
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
+  if (signal.aborted) throw new Error('Interrupted. The same command with --resume plays the rest.');
+  const [all, kept] = [runs.read(), new Runs(join(RECORDINGS, 'current'))];
+  for (const { name } of save ? pairs : []) {
+    const run = all.get(name);
+    if (run !== undefined) kept.save(name, run, runs.recordingOf(name));
+  }
+  return all;
+}
+
+async function playOne(pair: Pair, runs: Runs, options: PairOptions): Promise<void> {
+  try {
+    const { run, recording } = await runPair(pair, options);
+    runs.save(pair.name, run, recording);
+    printLine(lineOf(pair.name, formatScore(run.score)));
+    printLine(lineOf('', formatWindow(run.during)));
+  } catch (error) {
+    if (!options.signal.aborted) printLine(lineOf(pair.name, `does not count: ${messageOf(error)}`));
+  }
+}
+
+async function installAll(applications: readonly Application[]): Promise<void> {
+  const missing = new Set(applications.flatMap(missingServers));
+  if (missing.size > 0) throw new Error(`The corpus lacks servers: ${[...missing].join('; ')}.`);
+  const agent = await packAgent(join(CACHE, 'packed'));
+  for (const [folder, application] of new Map(applications.map((one) => [folderOf(one), one]))) {
+    printLine(`corpus: installing ${folder}`);
+    await install(application, folder, agent);
+  }
+}
+
+function mutex(): PairOptions['exclusively'] {
+  let last: Promise<unknown> = Promise.resolve();
+  return (start) => {
+    const result = last.then(start);
+    last = result.catch(() => undefined);
+    return result;
+  };
+}

@@ -1,0 +1,78 @@
+/** An application of the corpus, as data: its parts, how it starts, and what its customers ask. */
+import type { Env } from './deployment.js';
+
+export type SqlKind = 'postgres' | 'mariadb';
+export type DatabaseKind = SqlKind | 'mongodb';
+export type BrokerKind = 'kafka' | 'rabbitmq' | 'redis' | 'nats';
+
+export interface Program {
+  readonly name: string;
+  /** Its name in Muster, if that differs. */
+  readonly service?: string;
+  /** Arguments for Node. */
+  readonly args: readonly string[];
+  readonly env?: Env;
+  /** What it prints when it has started. Absent: it then answers HTTP. */
+  readonly ready?: string;
+}
+
+export interface Request {
+  readonly path: string;
+  /** By default POST with a body, else GET. */
+  readonly method?: string;
+  /** Any other object than a form is sent as JSON. */
+  readonly body?: object | string;
+  /** What a good answer contains, where failures come with the status 200. */
+  readonly answer?: string;
+  /** Any answer will do, such as for a customer's mistake. */
+  readonly mayFail?: boolean;
+  readonly timeoutMs?: number;
+}
+
+/** Rejects unless the answer is good. */
+export type Send = (request: Request, headers?: Env) => Promise<Headers>;
+
+export interface Application {
+  readonly name: string;
+  /** The folder of its `package.json`, relative to the repository. */
+  readonly source: string;
+  /** In the order in which they start. */
+  readonly programs: readonly Program[];
+  /** Of each program. */
+  readonly instances: number;
+  readonly env?: Env;
+  /** Arguments for Node, of a script that runs before the programs. */
+  readonly setup?: readonly string[];
+
+  readonly database: DatabaseKind;
+  /** A table and a column that requests read, and the program that does so. */
+  readonly table?: { readonly name: string; readonly column: string; readonly reader: string };
+  /** A table that `web` reads only after it has sent the status. */
+  readonly streamedTable?: string;
+  readonly broker?: BrokerKind;
+  /** A third party that it calls. */
+  readonly provider?: 'api' | 'mail';
+  /** `web` stores uploads in `DATA_FOLDER`. */
+  readonly hasUploads?: boolean;
+  /** The program that takes the customers' requests. */
+  readonly web: string;
+  /** A program for which `web` waits. */
+  readonly backend?: string;
+  /** A program for which no request waits. */
+  readonly worker?: string;
+  /** For each fault that needs a bug in the code, the program that has it. */
+  readonly bugs?: Readonly<Record<string, string>>;
+  /** A query with one row for each job that is done. Absent: the calls that the provider accepts count. */
+  readonly jobsDone?: string;
+  /** A variant of another application plays only these faults. */
+  readonly only?: readonly string[];
+
+  /** Creates the data through the API. Resolves with the headers for all requests. */
+  readonly seed?: (send: Send, providerUrl?: string) => Promise<Env>;
+  readonly requestsPerSecond: number;
+  /** The ordinary request with this number. */
+  readonly request: (at: number) => Request;
+  readonly badRequests: readonly Request[];
+}
+
+export const inTurn = <T>(at: number, all: readonly T[]): T => all[at % all.length]!;

@@ -1,0 +1,54 @@
+/** The third party that an application calls: an HTTP API or a mail server. */
+import type { EventEmitter } from 'node:events';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { freePort, Inbox } from '@muster/testing';
+
+export interface Provider {
+  readonly url: string;
+  acceptedCount: number;
+  /** The status with which it refuses every call. */
+  refusal: number | null;
+}
+
+interface SmtpServer extends EventEmitter {
+  listen(port: number, host: string, done: () => void): void;
+  close(done: () => void): void;
+}
+
+export async function startApi(cleanup: AsyncDisposableStack): Promise<Provider> {
+  const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
+  const api: Provider = { url: inbox.url, acceptedCount: 0, refusal: null };
+  inbox.answer = (response) => {
+    if (api.refusal === null) api.acceptedCount += 1;
+    response.writeHead(api.refusal ?? 200, { 'content-type': 'application/json' }).end('{}');
+  };
+  return api;
+}
+
+/** The package `smtp-server` is installed with the application, in `folder`. */
+export async function startMail(cleanup: AsyncDisposableStack, folder: string): Promise<Provider> {
+  const library = createRequire(join(folder, 'package.json'))('smtp-server') as {
+    SMTPServer: new (options: object) => SmtpServer;
+  };
+  const port = await freePort();
+  const mail: Provider = { url: `smtp://127.0.0.1:${port}`, acceptedCount: 0, refusal: null };
+  const server = new library.SMTPServer({
+    disabledCommands: ['STARTTLS'],
+    disableReverseLookup: true,
+    onAuth(_login: unknown, _session: unknown, done: (error: Error | null, result?: object) => void) {
+      if (mail.refusal === null) done(null, { user: 'store' });
+      else done(Object.assign(new Error('Authentication failed'), { responseCode: mail.refusal }));
+    },
+    onData(stream: Readable, _session: unknown, done: () => void) {
+      mail.acceptedCount += 1;
+      stream.resume().once('end', done);
+    },
+  });
+  // A client may be killed in the middle of a mail.
+  server.on('error', () => undefined);
+  await new Promise<void>((done) => server.listen(port, '127.0.0.1', done));
+  cleanup.defer(() => new Promise<void>((done) => server.close(done)));
+  return mail;
+}

@@ -1,0 +1,60 @@
+/** Faults of the application's own processes, code and settings. */
+import { freePort } from '@muster/testing';
+import { withPort } from '../deploy/local-deployment.js';
+import type { Fault, Faults } from '../play/fault.js';
+import type { Harm } from '../score/harm.js';
+import { ofBug, released } from './portable.js';
+
+const HANGS = /hang|hung|no answer|not answer|unanswered|gave up|stuck|timed? ?out/i;
+
+/** A bug that begins in the running program, as data or a feature flag would set it off. */
+const switched = (says: RegExp, harm: Harm, more: Partial<Fault> = {}): Faults[string] =>
+  ofBug(says, (_, bug) => ({ harms: [harm], inject: ({ deployment }) => deployment.switchBug(bug), ...more }));
+
+/** One that leaves something stuck, so that the repair includes a restart. */
+const sticking = (says: RegExp, harm: Harm): Faults[string] =>
+  ofBug(says, (program, bug) => ({
+    harms: [harm],
+    inject({ deployment }) {
+      const switchOff = deployment.switchBug(bug);
+      return () => Promise.all([switchOff(), deployment.configure(program, {})]);
+    },
+  }));
+
+export const PROGRAM_FAULTS: Faults = {
+  'worker-stopped': ({ worker }) =>
+    worker && {
+      cause: { parties: [worker] },
+      harms: ['backlog'],
+      // Muster tolerates an orderly stop for a minute.
+      seconds: 80,
+      inject: ({ deployment }) => deployment.kill(worker, 'SIGTERM'),
+    },
+  'worker-hangs': sticking(HANGS, 'backlog'),
+  'handler-throws': switched(/RangeError/, 'failures'),
+  'handler-hangs': sticking(HANGS, 'failures'),
+  'handler-slow': switched(/slow/, 'latency', { warmUpSeconds: 60 }),
+  'rebalance-loop': switched(/rebalanc|session/i, 'backlog', { seconds: 100 }),
+  'middleware-hangs': switched(HANGS, 'failures'),
+  // One slow answer must not make the hang look usual.
+  'route-hangs': switched(HANGS, 'failures', {
+    prepare: ({ traffic }) => traffic.ask({ path: '/terms?waitMs=12000', timeoutMs: 20_000 }),
+  }),
+  // Its text has the word "timeout", and calls that no request makes have been failing all along.
+  'type-error': switched(/TypeError/, 'failures', { needs: { statistics: true }, warmUpSeconds: 40 }),
+  'pool-leak': sticking(/pool/, 'failures'),
+  'route-fails-after-gap': ofBug(/TypeError/, (program) => ({
+    ...released(program, 'route', 'failures'),
+    async prepare({ deployment, watch }) {
+      await deployment.kill(program, 'SIGTERM');
+      await watch.wait(15_000);
+    },
+  })),
+  'wrong-setting': ofBug(/restart|setting|DATABASE_URL/, (program) => ({
+    harms: ['failures'],
+    async inject({ deployment }) {
+      await deployment.configure(program, { DATABASE_URL: withPort(deployment.parts.database.url, await freePort()) });
+      return () => deployment.configure(program, {});
+    },
+  })),
+};

@@ -1,0 +1,83 @@
+/** Faults of databases, brokers, third parties and disks. */
+import { PASSWORD } from '../deploy/servers.js';
+import type { Fault, Faults } from '../play/fault.js';
+import type { Cause } from '../score/score.js';
+import { dialectOf } from './sql.js';
+
+const bySql = (cause: Cause, statements: readonly string[], repair: string): Fault => ({
+  cause,
+  harms: ['failures'],
+  async inject({ deployment }) {
+    for (const statement of statements) await deployment.query(statement);
+    return () => deployment.query(repair);
+  },
+});
+
+const slowerBy = (delayMs: number): Fault => ({
+  cause: { parties: ['database'], says: /slow/ },
+  harms: ['latency'],
+  needs: { proxy: true },
+  warmUpSeconds: 60,
+  inject({ deployment }) {
+    deployment.part('proxy').delayMs = delayMs;
+    return () => (deployment.part('proxy').delayMs = 0);
+  },
+});
+
+const refusing = (status: number): Fault => ({
+  cause: { parties: ['provider'], says: new RegExp(`\\b${status}\\b`) },
+  harms: ['backlog'],
+  inject({ deployment }) {
+    deployment.part('provider').refusal = status;
+    return () => (deployment.part('provider').refusal = null);
+  },
+});
+
+export const SERVER_FAULTS: Faults = {
+  'database-slow': () => slowerBy(300),
+  'database-very-slow': ({ streamedTable }) => streamedTable && slowerBy(2000),
+  'connection-limit'(application) {
+    const sql = dialectOf(application);
+    const cause = { parties: ['database'], says: /too many|limit|max_user_connections/i };
+    return sql && bySql(cause, [sql.limitConnections, sql.disconnect], sql.allowConnections);
+  },
+  'password-changed'(application) {
+    const sql = dialectOf(application);
+    const cause = { parties: ['database'], says: /login|password|credentials/i };
+    return sql && bySql(cause, [sql.password('second-secret'), sql.disconnect], sql.password(PASSWORD));
+  },
+  // Schema and code disagree, so either may be named.
+  'column-missing': ({ table }) =>
+    table &&
+    bySql(
+      { parties: ['database', table.reader], says: /column/i },
+      [`ALTER TABLE ${table.name} RENAME COLUMN ${table.column} TO renamed`],
+      `ALTER TABLE ${table.name} RENAME COLUMN renamed TO ${table.column}`,
+    ),
+  'table-missing': ({ streamedTable: table, web }) =>
+    table &&
+    bySql(
+      { parties: ['database', web], says: /relation|table/i },
+      [`ALTER TABLE ${table} RENAME TO renamed`],
+      `ALTER TABLE renamed RENAME TO ${table}`,
+    ),
+  'memory-alarm': ({ broker }) =>
+    broker === 'rabbitmq' && {
+      cause: { parties: ['broker'] },
+      harms: ['failures'],
+      async inject({ deployment }) {
+        await deployment.administer('broker', 'set_vm_memory_high_watermark 0');
+        return () => deployment.administer('broker', 'set_vm_memory_high_watermark 0.4');
+      },
+    },
+  'api-401': ({ provider }) => provider === 'api' && refusing(401),
+  'api-429': ({ provider }) => provider === 'api' && refusing(429),
+  'smtp-535': ({ provider }) => provider === 'mail' && refusing(535),
+  'disk-full': ({ hasUploads, web }) =>
+    hasUploads && {
+      cause: { parties: [web], says: /ENOSPC|disk|no space/i },
+      harms: ['failures', 'crashes'],
+      needs: { smallDisk: true },
+      inject: ({ deployment }) => deployment.fillDisk(web),
+    },
+};

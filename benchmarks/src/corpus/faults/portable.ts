@@ -1,0 +1,63 @@
+/** The faults that need no more than a `Deployment`, so that `incident.sh` can also play them on Kubernetes. */
+import type { Application } from '../deploy/application.js';
+import type { Deployment } from '../deploy/deployment.js';
+import type { Fault, Faults } from '../play/fault.js';
+import type { Harm } from '../score/harm.js';
+import { dialectOf } from './sql.js';
+
+/** For the applications that declare a bug of the fault's name. The program that has it is the cause. */
+export const ofBug =
+  <On extends Deployment>(says: RegExp, rest: (program: string, bug: string) => Omit<Fault<On>, 'cause'>) =>
+  ({ bugs }: Application, name: string): Fault<On> | undefined =>
+    bugs?.[name] === undefined ? undefined : { cause: { parties: [bugs[name]], says }, ...rest(bugs[name], name) };
+
+export const released = (program: string, bug: string, harm: Harm): Omit<Fault<Deployment>, 'cause'> => ({
+  harms: [harm],
+  inject: ({ deployment }) => deployment.release(program, bug),
+});
+
+export const PORTABLE_FAULTS: Faults<Deployment> = {
+  'database-stopped': () => ({
+    cause: { parties: ['database'] },
+    harms: ['failures'],
+    inject: ({ deployment }) => deployment.stopDatabase(),
+  }),
+  'database-frozen': () => ({
+    cause: { parties: ['database'] },
+    harms: ['failures'],
+    inject: ({ deployment }) => deployment.freezeDatabase(),
+  }),
+  'table-locked'(application) {
+    const [{ table }, sql] = [application, dialectOf(application)];
+    if (!table || !sql) return undefined;
+    return {
+      cause: { parties: ['database'] },
+      harms: ['failures'],
+      inject({ deployment }) {
+        void deployment.query(sql.lock(table.name)).catch(() => undefined);
+        return () => deployment.query(sql.unlock);
+      },
+    };
+  },
+  'broker-stopped': ({ broker }) =>
+    broker && {
+      cause: { parties: ['broker'] },
+      harms: ['failures', 'backlog'],
+      inject: ({ deployment }) => deployment.stopBroker(),
+    },
+  'service-killed': ({ web, backend = web }) => ({
+    cause: { parties: [backend] },
+    harms: ['failures'],
+    inject: ({ deployment }) => deployment.kill(backend),
+  }),
+  'crash-at-start': ofBug(/PAYMENT_URL/, (program) => released(program, 'start', 'crashes')),
+  'route-fails': ofBug(/TypeError/, (program) => released(program, 'route', 'failures')),
+  'heap-leak': ofBug(/heap/, (program) => ({ ...released(program, 'leak', 'crashes'), seconds: 100 })),
+  'poison-record': ofBug(/toLowerCase/, (program) => ({
+    harms: ['backlog'],
+    async inject({ deployment, traffic }) {
+      await traffic.ask({ path: '/orders', body: { productId: 1 } });
+      return () => deployment.configure(program, { DEFAULT_EMAIL: 'shop@example.com' });
+    },
+  })),
+};

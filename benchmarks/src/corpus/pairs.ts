@@ -1,0 +1,55 @@
+/** Every application with every fault that applies to it. */
+import { NEST } from './applications/nest.js';
+import { NEXT } from './applications/next.js';
+import { SHOP, SHOP_OF_ONE } from './applications/shop.js';
+import { UNLEASH } from './applications/unleash.js';
+import { VENDURE } from './applications/vendure.js';
+import type { Application } from './deploy/application.js';
+import { HARMLESS_EVENTS } from './faults/harmless.js';
+import { PROGRAM_FAULTS } from './faults/of-programs.js';
+import { SERVER_FAULTS } from './faults/of-servers.js';
+import { PORTABLE_FAULTS } from './faults/portable.js';
+import type { Fault, Faults } from './play/fault.js';
+
+export interface Pair {
+  /** `APPLICATION/FAULT`. */
+  readonly name: string;
+  readonly application: Application;
+  readonly fault: Fault;
+}
+
+export const APPLICATIONS = [UNLEASH, VENDURE, NEXT, ...NEST, SHOP_OF_ONE, SHOP];
+const FAULTS: Faults = { ...PORTABLE_FAULTS, ...SERVER_FAULTS, ...PROGRAM_FAULTS, ...HARMLESS_EVENTS };
+
+/** By fault, so that the pairs which run side by side are of different applications. */
+export const PAIRS: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]) =>
+  APPLICATIONS.filter(({ only }) => only?.includes(name) ?? true).flatMap((application) => {
+    const fault = faultOf(application, name);
+    return fault ? [{ name: `${application.name}/${name}`, application, fault }] : [];
+  }),
+);
+
+/** Each application, and each kind of fault. */
+export const QUICK = [
+  'unleash/database-frozen',
+  'unleash/rolling-restart',
+  'vendure/password-changed',
+  'vendure/smtp-535',
+  'next/column-missing',
+  'next/database-slow',
+  'nest-rabbitmq/worker-hangs',
+  'nest-kafka/database-stopped',
+  'nest-redis/handler-throws',
+  'nest-nats/broker-stopped',
+  'nest-tcp/service-killed',
+  'shop-1/table-locked',
+  'shop-2/route-fails',
+];
+
+/** Each name is that of a pair, an application or a fault. None means all. */
+export function pairsNamed(names: readonly string[]): Pair[] {
+  const isNamed = (pair: Pair, name: string): boolean => [pair.name, ...pair.name.split('/')].includes(name);
+  const unknown = names.find((name) => !PAIRS.some((pair) => isNamed(pair, name)));
+  if (unknown !== undefined) throw new Error(`There is no pair, application or fault ${unknown}; --list shows them.`);
+  return PAIRS.filter((pair) => names.length === 0 || names.some((name) => isNamed(pair, name)));
+}

@@ -1,0 +1,36 @@
+/** A fault or a harmless event, as data. It is written once, for every application that has the part which it breaks. */
+import type { Application } from '../deploy/application.js';
+import type { Deployment, Repair } from '../deploy/deployment.js';
+import type { LocalDeployment, Needs } from '../deploy/local-deployment.js';
+import type { Harm } from '../score/harm.js';
+import type { Cause } from '../score/score.js';
+import type { Traffic } from './traffic.js';
+import type { Watch } from './watch.js';
+
+/** A running application with its customers, and the Muster that watches it. */
+export interface Testbed<On extends Deployment = LocalDeployment> {
+  readonly application: Application;
+  readonly deployment: On;
+  readonly traffic: Traffic;
+  readonly watch: Watch;
+}
+
+/** A `Fault<Deployment>` also works on Kubernetes. */
+export interface Fault<On extends Deployment = LocalDeployment> {
+  /** Null: it is harmless, and every message is a false alarm. */
+  readonly cause: Cause | null;
+  /** One of these shows that it has taken hold. */
+  readonly harms: readonly Harm[];
+  readonly needs?: Needs;
+  /** Of ordinary traffic before it, and of the fault itself, where the usual times are too short. */
+  readonly warmUpSeconds?: number;
+  readonly seconds?: number;
+  /** What leads up to it. Messages during that time are not judged. */
+  readonly prepare?: (testbed: Testbed<On>) => Promise<unknown>;
+  readonly inject: (testbed: Testbed<On>) => Repair | Promise<Repair>;
+}
+
+/** By name. Each gives nothing for an application that lacks its part. */
+export type Faults<On extends Deployment = LocalDeployment> = Readonly<
+  Record<string, (application: Application, name: string) => Fault<On> | undefined | false | ''>
+>;

@@ -1,0 +1,71 @@
+/** The customers of an application. They ask at a steady rate, whether or not earlier requests have been answered. */
+import { messageOf } from '@muster/base';
+import type { Application, Request, Send } from '../deploy/application.js';
+import type { Deployment, Env } from '../deploy/deployment.js';
+
+const TIMEOUT_MS = 10_000;
+
+export interface Sample {
+  readonly tookMs: number;
+  /** Null for a good answer. */
+  readonly fault: string | null;
+}
+
+/** Like a load balancer, it takes turns, and tries the next instance if one cannot be reached. */
+export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
+  const turns = new Map<string, number>();
+  return async ({ path, body, method = body ? 'POST' : 'GET', answer = '', mayFail, timeoutMs = TIMEOUT_MS }, more) => {
+    const isJson = body !== undefined && !(body instanceof FormData);
+    const options = {
+      method,
+      headers: { ...more, ...(isJson && { 'content-type': 'application/json' }) },
+      body: typeof body === 'string' || body instanceof FormData ? body : JSON.stringify(body),
+      signal: AbortSignal.timeout(timeoutMs),
+    };
+    // For each route, or a cycle of four requests would give each instance only two of them.
+    const turn = (turns.get(method + path) ?? 0) + 1;
+    turns.set(method + path, turn);
+    for (const url of turn % 2 === 0 ? deployment.webUrls() : deployment.webUrls().toReversed()) {
+      const response = await fetch(url + path, options).catch(() => null);
+      if (response === null) continue;
+      const text = await response.text();
+      if (mayFail || (response.ok && text.includes(answer))) return response.headers;
+      throw new Error(`${method} ${path} answered ${response.status}: ${text.slice(0, 300)}`);
+    }
+    throw new Error(`${method} ${path} got no answer`);
+  };
+}
+
+export class Traffic {
+  /** In the order in which the requests ended. */
+  readonly samples: Sample[] = [];
+  private sent = 0;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly application: Application,
+    private readonly send: Send,
+    private readonly headers: Env = {},
+  ) {
+    this.scale(1);
+  }
+
+  /** Sets the rate to a multiple of the usual one. */
+  scale(factor: number): void {
+    const { request, requestsPerSecond } = this.application;
+    clearInterval(this.timer);
+    if (factor > 0)
+      this.timer = setInterval(() => void this.ask(request(++this.sent)), 1000 / (factor * requestsPerSecond));
+  }
+
+  /** Never rejects. */
+  async ask(request: Request): Promise<void> {
+    const startedMs = performance.now();
+    const fault = await this.send(request, this.headers).then(() => null, messageOf);
+    this.samples.push({ tookMs: performance.now() - startedMs, fault });
+  }
+
+  stop(): void {
+    this.scale(0);
+  }
+}

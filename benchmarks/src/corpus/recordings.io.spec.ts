@@ -1,0 +1,26 @@
+/**
+ * Replays the corpus with today's rules. `runs.jsonl` lists each known score, the misses too. After a change that is meant,
+ * `npm run bench -- corpus --replay --save` shows and writes the new ones.
+ */
+import { globSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { pairsNamed } from './pairs.js';
+import { RECORDINGS, Runs } from './runs.js';
+import { scoreOf } from './score/score.js';
+
+describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
+  const runs = new Runs(join(RECORDINGS, set));
+
+  test.each([...runs.read()])('%s has its known score', (name, { truth, score }) => {
+    const { verdict, falseAlarms, problems, closed, seconds } = score;
+    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, truth, runs.replay(name));
+    expect(replayed).toMatchObject({ verdict, falseAlarms, problems, closed });
+    // A replay sends at its ticks, which are a second apart.
+    expect(replayed.seconds ?? 0).toBeLessThanOrEqual((seconds ?? 0) + 1);
+  });
+});
+
+test('all recordings take less than 5 MB', () => {
+  const sizes = globSync(join(RECORDINGS, '**', '*.gz')).map((file) => statSync(file).size);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(5_000_000);
+});

@@ -1,0 +1,111 @@
+/**
+ * Plays one pair on servers, processes and a Muster of its own, so that no pair depends on another. Its times do not
+ * depend on what Muster says, so that later rules find in the recording what today's miss.
+ */
+import { readFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { join } from 'node:path';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { programOf, Service, SERVER_WAIT_MS, TestServer } from '@muster/test-cluster';
+import { Inbox } from '@muster/testing';
+import { LocalDeployment } from './deploy/local-deployment.js';
+import type { Pair } from './pairs.js';
+import type { Testbed } from './play/fault.js';
+import { openWindow, whyNotWorking } from './play/measure.js';
+import { play, startTestbed } from './play/player.js';
+import { Watch } from './play/watch.js';
+import type { Run } from './runs.js';
+import { whyInvalid } from './score/harm.js';
+import { type Message, scoreOf, type Truth } from './score/score.js';
+
+const WARM_UP_SECONDS = 15;
+const FAULT_SECONDS = 45;
+/** If this process waits so long for a core, so does the application, and that is a second fault. */
+const STALL_MS_MAX = 2000;
+const WORKS_MS_MAX = 90_000;
+/** Figures cover 10 s, and a closing is sent after 30 s more. A restarted member is also watched for 30 s first. */
+const CLOSING_MS = { min: 45_000, max: 100_000 };
+
+export interface PairOptions {
+  /** Where the application is installed. */
+  readonly folder: string;
+  readonly signal: AbortSignal;
+  readonly onMessage: (message: Message) => void;
+  /** Runs a start when no other one runs, because it takes a whole core. */
+  readonly exclusively: <T>(start: () => Promise<T>) => Promise<T>;
+}
+
+/** Rejects if the run does not count. */
+export async function runPair(
+  { application, fault }: Pair,
+  options: PairOptions,
+): Promise<{ run: Run; recording: Uint8Array }> {
+  const { folder, signal, onMessage } = options;
+  await using cleanup = new AsyncDisposableStack();
+  const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
+  const server = cleanup.adopt(await TestServer.plan(), (one) => one.close());
+  const testbed = await options.exclusively(async () => {
+    signal.throwIfAborted();
+    const deployment = await LocalDeployment.prepare(application, { folder, ...fault.needs }, cleanup);
+    deployment.variables['MUSTER_URL'] = server.url;
+    await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+    const watch = await Watch.start({ url: server.url, inbox, onMessage, signal });
+    return startTestbed({ application, deployment, watch, providerUrl: deployment.parts.provider?.url }, cleanup);
+  });
+  const { watch } = testbed;
+  refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
+
+  const stalls = cleanup.adopt(monitorEventLoopDelay({ resolution: 100 }), (one) => void one.disable());
+  stalls.enable();
+  const warmUp = await openWindow(testbed);
+  await watch.wait(1000 * (fault.warmUpSeconds ?? WARM_UP_SECONDS));
+  const before = await warmUp();
+  const sinceFault = await openWindow(testbed);
+  const { held: during, ...times } = await play(testbed, fault, () =>
+    watch.wait(1000 * (fault.seconds ?? FAULT_SECONDS)).then(sinceFault),
+  );
+  const load = Number(loadavg()[0]?.toFixed(1));
+  refuse(whyInvalid(fault.harms, before, during));
+  if (fault.cause !== null) await recover(testbed);
+  const stallMs = Math.round(stalls.max / 1e6);
+  if (stallMs > STALL_MS_MAX)
+    refuse(`the machine stalled for ${stallMs} ms: close other programs, or use fewer --jobs`);
+
+  const truth = { ...times, keys: keysOf(testbed) };
+  const score = scoreOf(fault.cause, truth, watch.messages);
+  return { run: { score, truth, before, during, load }, recording: await record(server) };
+}
+
+function refuse(reason: string | null): void {
+  if (reason !== null) throw new Error(reason);
+}
+
+/** An application that does not recover by itself is restarted, as its operator would do. */
+async function recover(testbed: Testbed): Promise<void> {
+  const { deployment, watch } = testbed;
+  if ((await whyNotWorking(testbed, WORKS_MS_MAX)) !== null) {
+    for (const instance of deployment.instances) await instance.restart().then(() => instance.ready());
+    refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
+  }
+  await watch.wait(CLOSING_MS.min);
+  await watch.within(CLOSING_MS.max - CLOSING_MS.min, () => watch.isCalm);
+}
+
+function keysOf({ application, deployment }: Testbed): Truth['keys'] {
+  const keys: Record<string, string[]> = {};
+  for (const name of ['database', 'broker', 'provider', 'statistics'] as const) {
+    const part = deployment.parts[name];
+    if (part) keys[name] = [`dependency/localhost:${new URL(part.url).port}`];
+  }
+  // NestJS appends `-server` to the name of a consumer group.
+  for (const { name, service = name } of application.programs)
+    keys[name] = [`service/${service}`, ...(application.broker === 'kafka' ? [`group/${name}-server`] : [])];
+  return keys;
+}
+
+async function record({ url, home }: TestServer): Promise<Uint8Array> {
+  const file = join(home, 'recording');
+  const command = Service.start('muster', [programOf('cli'), 'problems', '--url', url, '--record', file], {});
+  if (!(await command.succeeds(SERVER_WAIT_MS))) throw new Error(`no recording: ${command.report()}`);
+  return readFileSync(file);
+}

@@ -1,0 +1,80 @@
+/** A folder of runs: for each pair a recording, and in `runs.jsonl` what really happened and the score. */
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { redactStored } from '@muster/base';
+import { type Header, type Line, Replay, textOf } from '@muster/problems';
+import type { Window } from './score/harm.js';
+import type { Message, Score, Truth } from './score/score.js';
+
+export interface Run {
+  readonly score: Score;
+  readonly truth: Truth;
+  readonly before: Window;
+  readonly during: Window;
+  /** The machine's load average at the end of the fault. */
+  readonly load: number;
+}
+
+/** `current` is made anew when the agent reports more. The other folders are those of released agents, and stay. */
+export const RECORDINGS = join(import.meta.dirname, '..', '..', 'testdata', 'corpus');
+
+const formatTime = (unixMs: number): string => new Date(unixMs).toISOString();
+const SENDER = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, formatTime };
+const objectsIn = (bytes: Buffer): unknown[] =>
+  bytes
+    .toString()
+    .split('\n')
+    .filter(Boolean)
+    .map((line): unknown => JSON.parse(line));
+
+export class Runs {
+  private readonly index: string;
+
+  constructor(readonly folder: string) {
+    this.index = join(folder, 'runs.jsonl');
+  }
+
+  /** By the name of the pair. */
+  read(): Map<string, Run> {
+    return new Map(existsSync(this.index) ? (objectsIn(readFileSync(this.index)) as [string, Run][]) : []);
+  }
+
+  save(name: string, run: Run, recording: Uint8Array = this.recordingOf(name)): void {
+    mkdirSync(dirname(this.fileOf(name)), { recursive: true });
+    writeFileSync(this.fileOf(name), recording);
+    this.write([...this.read().set(name, run)]);
+  }
+
+  remove(names: readonly string[]): void {
+    if (existsSync(this.index)) this.write([...this.read()].filter(([name]) => !names.includes(name)));
+  }
+
+  recordingOf(name: string): Buffer {
+    return readFileSync(this.fileOf(name));
+  }
+
+  /** The messages that today's rules give. */
+  replay(name: string): Message[] {
+    const [header, ...lines] = objectsIn(gunzipSync(this.recordingOf(name))) as [Header, ...Line[]];
+    const replay = new Replay(header, redactStored);
+    for (const line of lines) replay.take(line);
+    const result = replay.result();
+    if (result === null) throw new Error(`${this.fileOf(name)} holds no evaluation of problems`);
+    return result.messages.map(({ atUnixMs, notifications }) => ({
+      atUnixMs,
+      text: textOf(notifications, { ...SENDER, nowUnixMs: atUnixMs }),
+      problems: notifications.map(({ change, problem }) => ({ ...problem, change })),
+    }));
+  }
+
+  private write(entries: readonly [string, Run][]): void {
+    const lines = entries.map((entry) => `${JSON.stringify(entry)}\n`);
+    writeFileSync(`${this.index}.new`, lines.toSorted().join(''));
+    renameSync(`${this.index}.new`, this.index);
+  }
+
+  private fileOf(name: string): string {
+    return join(this.folder, `${name}.jsonl.gz`);
+  }
+}

@@ -1,0 +1,49 @@
+/** Whether a fault has taken hold, by what the customers and the processes saw. Muster has no say in that. */
+
+export type Harm = 'failures' | 'latency' | 'backlog' | 'crashes';
+
+/** A stretch of time, seen from outside the application. */
+export interface Window {
+  readonly requests: number;
+  readonly failed: number;
+  readonly p90Ms: number;
+  /** Null while they cannot be counted. */
+  readonly jobsPerSecond: number | null;
+  readonly crashes: number;
+}
+
+/** One route of three, on one instance of two, is a sixth of all requests. */
+const FAILED_SHARE_MIN = 0.05;
+/** The smallest delay that a fault adds is 300 ms. */
+const DELAY_MS_MIN = 250;
+/** One stuck partition of two halves the rate. */
+const JOBS_SHARE_MAX = 0.7;
+
+export const hasFailures = ({ failed, requests }: Window): boolean => failed > FAILED_SHARE_MIN * requests;
+
+export function harmsOf(before: Window, during: Window): Harm[] {
+  const seen: [Harm, boolean][] = [
+    ['failures', hasFailures(during)],
+    ['latency', during.p90Ms >= before.p90Ms + DELAY_MS_MIN],
+    ['backlog', (during.jobsPerSecond ?? Infinity) < JOBS_SHARE_MAX * (before.jobsPerSecond ?? 0)],
+    ['crashes', during.crashes > 0],
+  ];
+  return seen.filter(([, isSeen]) => isSeen).map(([harm]) => harm);
+}
+
+/** Null if the run counts. A fault must do one of the `expected` harms; a harmless event expects none. */
+export function whyInvalid(expected: readonly Harm[], before: Window, during: Window): string | null {
+  const isBroken = (window: Window): boolean => hasFailures(window) || window.crashes > 0;
+  if (isBroken(before)) return `the application failed before the fault: ${formatWindow(before)}`;
+  if (expected.length === 0) return isBroken(during) ? `the event was not harmless: ${formatWindow(during)}` : null;
+  if (harmsOf(before, during).some((harm) => expected.includes(harm))) return null;
+  return `the fault caused no ${expected.join(' or ')}: ${formatWindow(during)}; before it, ${formatWindow(before)}`;
+}
+
+export const formatWindow = ({ requests, failed, p90Ms, jobsPerSecond, crashes }: Window): string =>
+  [
+    `${failed} of ${requests} requests failed`,
+    `p90 ${p90Ms} ms`,
+    ...(jobsPerSecond === null ? [] : [`${jobsPerSecond} jobs a second`]),
+    ...(crashes === 0 ? [] : [`crashes: ${crashes}`]),
+  ].join(', ');

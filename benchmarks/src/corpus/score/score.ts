@@ -1,0 +1,93 @@
+/** Judges the messages of one pair against its stated cause. Live runs and replays use the same rules. */
+import type { Problem } from '@muster/contracts';
+
+export const VERDICTS = ['right', 'symptom only', 'wrong', 'silent', 'no alarm', 'false alarm'] as const;
+export type Verdict = (typeof VERDICTS)[number];
+
+export interface Cause {
+  /** Whom a message may blame: `database`, `broker`, `provider`, or the name of a program. */
+  readonly parties: readonly string[];
+  /** What it must also say in its title or reason. */
+  readonly says?: RegExp;
+}
+
+/** What happened, apart from Muster. */
+export interface Truth {
+  /** Nothing was wrong before this. */
+  readonly calmUntilUnixMs: number;
+  readonly beganUnixMs: number;
+  /** When the repair began. */
+  readonly repairedUnixMs: number;
+  /** The keys of the problems that blame each party. */
+  readonly keys: Readonly<Record<string, readonly string[]>>;
+}
+
+export type Notified = Problem & { readonly change: string };
+
+export interface Message {
+  readonly atUnixMs: number;
+  readonly text: string;
+  readonly problems: readonly Notified[];
+}
+
+export interface Score {
+  readonly verdict: Verdict;
+  /** Problems that were sent while nothing was wrong. */
+  readonly falseAlarms: number;
+  /** Problems that were sent from the fault on. */
+  readonly problems: number;
+  /** Until the first message. */
+  readonly seconds: number | null;
+  readonly closed: 'in time' | 'early' | 'never' | null;
+  /** Of the problem that decides the verdict. */
+  readonly title: string | null;
+}
+
+export const identityOf = ({ key, openedAtUnixMs }: Problem): string => `${key} ${openedAtUnixMs}`;
+const isOpen = ({ change }: Notified): boolean => change !== 'closed';
+const latestOf = (all: readonly Notified[]): Notified[] => [
+  ...new Map(all.map((one) => [identityOf(one), one])).values(),
+];
+
+/** `cause` is null for a harmless event. */
+export function scoreOf(cause: Cause | null, truth: Truth, messages: readonly Message[]): Score {
+  const { calmUntilUnixMs, beganUnixMs, repairedUnixMs, keys } = truth;
+  // That server really fails all the time. It only must not be blamed for failing requests.
+  const isAside = ({ key, affected = [] }: Notified): boolean =>
+    keys['statistics']?.includes(key) === true && affected.every(({ effect }) => effect === '');
+  const sent = messages
+    .flatMap(({ atUnixMs, problems }) => problems.map((one) => ({ ...one, atUnixMs })))
+    .filter((one) => !isAside(one));
+  const alarms = latestOf(sent.filter(({ atUnixMs }) => cause === null || atUnixMs < calmUntilUnixMs));
+  const nothing = { falseAlarms: alarms.length, problems: 0, seconds: null, closed: null, title: null };
+  if (cause === null)
+    return alarms[0]
+      ? { ...nothing, verdict: 'false alarm', title: alarms[0].title }
+      : { ...nothing, verdict: 'no alarm' };
+
+  const since = sent.filter(({ atUnixMs }) => atUnixMs >= beganUnixMs);
+  const during = since.filter(({ atUnixMs }) => atUnixMs <= repairedUnixMs);
+  const problems = latestOf(since.filter(isOpen)).length;
+  const first = during.find(isOpen);
+  if (first === undefined) return { ...nothing, problems, verdict: 'silent' };
+  const guilty = cause.parties.flatMap((party) => keys[party] ?? []);
+  const named = during.filter((one) => one.atUnixMs === first.atUnixMs && isOpen(one) && one.cause?.kind !== 'unknown');
+  const right = named.find(
+    ({ key, title, reason }) => guilty.includes(key) && (cause.says?.test(`${title}\n${reason}`) ?? true),
+  );
+  // "The group is stuck" states a symptom, and blames nobody.
+  const wrong = named.find((one) => !guilty.includes(one.key) && one.cause?.kind !== 'group');
+  const wasAllClear = during.some(
+    ({ atUnixMs }) =>
+      atUnixMs > first.atUnixMs &&
+      latestOf(during.filter((one) => one.atUnixMs <= atUnixMs)).every((one) => !isOpen(one) && !one.partOf),
+  );
+  return {
+    ...nothing,
+    verdict: right ? 'right' : wrong ? 'wrong' : 'symptom only',
+    problems,
+    seconds: Math.round((first.atUnixMs - beganUnixMs) / 1000),
+    closed: wasAllClear ? 'early' : latestOf(since).some(isOpen) ? 'never' : 'in time',
+    title: (right ?? wrong ?? first).title,
+  };
+}
