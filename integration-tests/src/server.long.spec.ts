@@ -1,7 +1,7 @@
 /** `muster server` on a Kafka with TLS and a log-in, and its growth by the steps of docs/operating/server.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Service, TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
+import { type Service, TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { SECURED_USERS, type SecuredKafka, startSecuredKafka } from '@muster/test-servers';
 import { eventually, freePort } from '@muster/testing';
 import kafkajs from 'kafkajs';
