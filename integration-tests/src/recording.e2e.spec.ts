@@ -26,7 +26,10 @@ test(
       );
     const messages = await eventually('the message', sent, (all) => all.join().includes('Jane'), WAIT_MS);
     const [whole, bare] = [join(server.home, 'whole.gz'), join(server.home, 'bare.gz')];
-    for (const args of [[bare, '--no-texts'], [whole, 'billing']]) {
+    for (const args of [
+      [bare, '--no-texts'],
+      [whole, 'billing'],
+    ]) {
       const saving = server.muster(['problems', '--url', server.url, '--record', ...args]);
       await saving.succeeds(WAIT_MS);
       expect(saving.output).toContain('The replay finds the same problems');
