@@ -3,8 +3,8 @@ name: muster
 description: Service discovery, health and routing for services on Kafka
 type: application
 # `npm run release` writes both.
-version: 1.1.1
-appVersion: 1.1.1
+version: 1.1.2-dev
+appVersion: 1.1.2-dev
 kubeVersion: '>=1.27.0-0'
 keywords: [service-discovery, health, gateway, kafka]
 annotations:
