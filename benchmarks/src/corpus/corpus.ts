@@ -10,10 +10,11 @@ import type { Application } from './deploy/application.js';
 import { install, packAgent } from './deploy/install.js';
 import { missingServers } from './deploy/servers.js';
 import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
+import { printMessage } from './play/watch.js';
 import { type PairOptions, runPair } from './run-pair.js';
 import { RECORDINGS, type Run, Runs } from './runs.js';
 import { formatWindow } from './score/harm.js';
-import { type Message, scoreOf } from './score/score.js';
+import { scoreOf } from './score/score.js';
 import { formatScore, totalRows, verdictRows } from './score/summary.js';
 
 export interface CorpusOptions {
@@ -29,7 +30,6 @@ const NAME_WIDTH = Math.max(...PAIRS.map(({ name }) => name.length));
 
 const folderOf = ({ source }: Application): string => join(CACHE, basename(source));
 const lineOf = (name: string, text: string): string => `${name.padEnd(NAME_WIDTH)}  ${text}`;
-const printMessage = ({ atUnixMs, text }: Message): void => printLine(`${new Date(atUnixMs).toISOString()} ${text}\n`);
 const chosen = (names: readonly string[], { quick }: CorpusOptions): Pair[] =>
   pairsNamed(names).filter(({ name }) => !quick || QUICK.includes(name));
 

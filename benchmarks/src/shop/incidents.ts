@@ -1,8 +1,7 @@
 /** Whether the first message about each failure of the shop names its cause, how soon, and how many follow. */
 import { machineConditions } from '../conditions.js';
 import type { Testbed } from '../corpus/play/fault.js';
-import { Watch } from '../corpus/play/watch.js';
-import type { Message } from '../corpus/score/score.js';
+import { printMessage, Watch } from '../corpus/play/watch.js';
 import { simulatedIncidents } from '../incident-simulation.js';
 import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
@@ -34,14 +33,12 @@ export async function incidents(options: IncidentOptions): Promise<BenchReport> 
   return { bench: 'incidents', conditions: machineConditions(), results };
 }
 
-const onMessage = ({ text, atUnixMs }: Message): void => printLine(`${new Date(atUnixMs).toISOString()} ${text}\n`);
-
 function played({ only, peer, quietSeconds }: IncidentOptions): Promise<BenchResult[]> {
   const failures = only === undefined ? FAILURES : failuresNamed(only.filter((id) => id !== RESTART));
   if (peer) requirePeer();
   return withShopAndCluster(SETTINGS, async (shop, { group, inbox }) => {
     if (peer) shop.variables['METRICS'] = 'on';
-    const watch = await Watch.start({ url: group.urls[0] ?? '', inbox, onMessage });
+    const watch = await Watch.start({ url: group.urls[0] ?? '', inbox, onMessage: printMessage });
     const results: BenchResult[] = [];
     const measure = async (name: string, rowsOf: (sent?: Sent) => Promise<BenchResult[]>): Promise<void> => {
       printLine(`incidents: ${name}`);

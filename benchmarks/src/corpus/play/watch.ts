@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProblems, ClusterStatus, Notification, Problem } from '@muster/contracts';
 import type { Inbox } from '@muster/testing';
+import { printLine } from '../../progress.js';
 import { identityOf, type Message } from '../score/score.js';
 
 const EVERY_MS = 250;
@@ -16,6 +17,9 @@ interface WatchOptions {
   readonly onMessage: (message: Message) => void;
   readonly signal?: AbortSignal;
 }
+
+export const printMessage = ({ atUnixMs, text }: Message): void =>
+  printLine(`${new Date(atUnixMs).toISOString()} ${text}\n`);
 
 const textOf = ({ severity, key, title, reason, affected = [], advice }: Problem): string =>
   [

@@ -19,24 +19,22 @@ const DELAY_MS_MIN = 250;
 /** One stuck partition of two halves the rate. */
 const JOBS_SHARE_MAX = 0.7;
 
-export const hasFailures = ({ failed, requests }: Window): boolean => failed > FAILED_SHARE_MIN * requests;
+const hasFailures = ({ failed, requests }: Window): boolean => failed > FAILED_SHARE_MIN * requests;
 
-export function harmsOf(before: Window, during: Window): Harm[] {
-  const seen: [Harm, boolean][] = [
-    ['failures', hasFailures(during)],
-    ['latency', during.p90Ms >= before.p90Ms + DELAY_MS_MIN],
-    ['backlog', (during.jobsPerSecond ?? Infinity) < JOBS_SHARE_MAX * (before.jobsPerSecond ?? 0)],
-    ['crashes', during.crashes > 0],
-  ];
-  return seen.filter(([, isSeen]) => isSeen).map(([harm]) => harm);
-}
+const harmsOf = (before: Window, during: Window): Record<Harm, boolean> => ({
+  failures: hasFailures(during),
+  latency: during.p90Ms >= before.p90Ms + DELAY_MS_MIN,
+  backlog: (during.jobsPerSecond ?? Infinity) < JOBS_SHARE_MAX * (before.jobsPerSecond ?? 0),
+  crashes: during.crashes > 0,
+});
 
 /** Null if the run counts. A fault must do one of the `expected` harms; a harmless event expects none. */
 export function whyInvalid(expected: readonly Harm[], before: Window, during: Window): string | null {
   const isBroken = (window: Window): boolean => hasFailures(window) || window.crashes > 0;
   if (isBroken(before)) return `the application failed before the fault: ${formatWindow(before)}`;
   if (expected.length === 0) return isBroken(during) ? `the event was not harmless: ${formatWindow(during)}` : null;
-  if (harmsOf(before, during).some((harm) => expected.includes(harm))) return null;
+  const seen = harmsOf(before, during);
+  if (expected.some((harm) => seen[harm])) return null;
   return `the fault caused no ${expected.join(' or ')}: ${formatWindow(during)}; before it, ${formatWindow(before)}`;
 }
 
