@@ -13,7 +13,7 @@ beforeAll(async () => void ([server, inbox] = await Promise.all([TestServer.plan
 afterAll(() => Promise.all([server.close(), inbox.close()]), WAIT_MS);
 
 test(
-  'a replay gives the message that the webhook got, and the last minutes with --no-texts lack its error',
+  'a replay gives the message that the webhook got, and --no-texts leaves its error out, with a key and without',
   async () => {
     const running = await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
     const billing = await server.join('billing', {
@@ -26,8 +26,10 @@ test(
       );
     const messages = await eventually('the message', sent, (all) => all.join().includes('Jane'), WAIT_MS);
     const [whole, bare] = [join(server.home, 'whole.gz'), join(server.home, 'bare.gz')];
+    const recent = join(server.home, 'recent.gz');
     for (const args of [
-      [bare, '--no-texts'],
+      [bare, 'billing', '--no-texts'],
+      [recent, '--no-texts'],
       [whole, 'billing'],
     ]) {
       const saving = server.muster(['problems', '--url', server.url, '--record', ...args]);
@@ -36,6 +38,7 @@ test(
     }
     await running.stop();
     expect([whole, bare].map((file) => gunzipSync(readFileSync(file)).includes('Jane'))).toEqual([true, false]);
+    expect(gunzipSync(readFileSync(recent)).includes('Jane')).toBe(false);
     const replay = new TestProcess(process.execPath, [programOf('cli'), 'replay', whole]);
     await replay.succeeds(WAIT_MS);
     expect(replay.output).toContain(messages.find((text) => text.includes('Jane'))?.replaceAll('\n', '\n  '));
