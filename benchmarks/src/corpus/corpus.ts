@@ -62,7 +62,7 @@ export async function corpus(names: readonly string[], options: CorpusOptions): 
     bench: 'corpus',
     conditions: {
       ...machine,
-      'highest load during a fault': Math.max(0, ...pairs.map(({ name }) => runs.get(name)?.load ?? 0)),
+      'highest load': Math.max(0, ...pairs.map(({ name }) => runs.get(name)?.load ?? 0)),
       ...(lacking.length > 0 && { 'without a result': lacking.join(' ') }),
     },
     results: [...ofEach.filter(({ value }) => value !== 0), ...totalRows(scoresOf(pairs))],

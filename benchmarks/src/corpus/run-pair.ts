@@ -10,12 +10,12 @@ import { programOf, Service, SERVER_WAIT_MS, TestServer } from '@muster/test-clu
 import { Inbox } from '@muster/testing';
 import { LocalDeployment } from './deploy/local-deployment.js';
 import type { Pair } from './pairs.js';
-import type { Testbed } from './play/fault.js';
+import type { Fault, Testbed } from './play/fault.js';
 import { openWindow, whyNotWorking } from './play/measure.js';
 import { play, startTestbed } from './play/player.js';
 import { Watch } from './play/watch.js';
 import type { Run } from './runs.js';
-import { whyInvalid } from './score/harm.js';
+import { whyInvalid, type Window } from './score/harm.js';
 import { type Message, scoreOf, type Truth } from './score/score.js';
 
 const WARM_UP_SECONDS = 15;
@@ -57,14 +57,12 @@ export async function runPair(
 
   const stalls = cleanup.adopt(monitorEventLoopDelay({ resolution: 100 }), (one) => void one.disable());
   stalls.enable();
+  let load = 0;
+  cleanup.use(setInterval(() => (load = Math.max(load, Number(loadavg()[0]?.toFixed(1)))), 1000));
   const warmUp = await openWindow(testbed);
   await watch.wait(1000 * (fault.warmUpSeconds ?? WARM_UP_SECONDS));
   const before = await warmUp();
-  const sinceFault = await openWindow(testbed);
-  const { held: during, ...times } = await play(testbed, fault, () =>
-    watch.wait(1000 * (fault.seconds ?? FAULT_SECONDS)).then(sinceFault),
-  );
-  const load = Number(loadavg()[0]?.toFixed(1));
+  const { held: during, ...times } = await playMeasured(testbed, fault);
   refuse(whyInvalid(fault.harms, before, during));
   if (fault.cause !== null) await recover(testbed);
   const stallMs = Math.round(stalls.max / 1e6);
@@ -74,6 +72,18 @@ export async function runPair(
   const truth = { ...times, keys: keysOf(testbed) };
   const score = scoreOf(fault.cause, truth, watch.messages);
   return { run: { score, truth, before, during, load }, recording: await record(server) };
+}
+
+/** What leads up to a fault may do harm too, which is not the fault's. */
+async function playMeasured(testbed: Testbed, fault: Fault): Promise<Omit<Truth, 'keys'> & { readonly held: Window }> {
+  const sinceNow = await openWindow(testbed);
+  return play(testbed, fault, async () => {
+    if (fault.prepare)
+      for (const instance of testbed.deployment.instances) if (!instance.isStopped) await instance.ready();
+    const sinceFault = fault.prepare ? await openWindow(testbed) : sinceNow;
+    await testbed.watch.wait(1000 * (fault.seconds ?? FAULT_SECONDS));
+    return sinceFault();
+  });
 }
 
 function refuse(reason: string | null): void {

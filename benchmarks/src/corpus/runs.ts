@@ -12,7 +12,7 @@ export interface Run {
   readonly truth: Truth;
   readonly before: Window;
   readonly during: Window;
-  /** The machine's load average at the end of the fault. */
+  /** The machine's highest load average, from the warm-up on. */
   readonly load: number;
 }
 

@@ -11,6 +11,7 @@ export const NEXT: Application = {
   database: 'postgres',
   table: { name: 'products', column: 'title', reader: 'storefront' },
   streamedTable: 'reviews',
+  hasFewQueries: true,
   provider: 'api',
   web: 'storefront',
   bugs: { 'pool-leak': 'storefront', 'wrong-setting': 'storefront' },

@@ -49,6 +49,8 @@ export interface Application {
   readonly table?: { readonly name: string; readonly column: string; readonly reader: string };
   /** A table that `web` reads only after it has sent the status. */
   readonly streamedTable?: string;
+  /** A request makes one or two queries. */
+  readonly hasFewQueries?: boolean;
   readonly broker?: BrokerKind;
   /** A third party that it calls. */
   readonly provider?: 'api' | 'mail';

@@ -1,7 +1,7 @@
 /** Installs an application outside the workspace, with the packed agent of this checkout. Needs the npm registry. */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { cpSync, existsSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { ROOT, scratchFolder } from '@muster/test-cluster';
@@ -16,11 +16,13 @@ export const runnerIn =
   (command: string, args: readonly string[], env: Env = {}): Promise<unknown> =>
     promisify(execFile)(command, args, { cwd: folder, env: { ...process.env, ...env }, timeout: STEP_MS_MAX });
 
-/** Resolves with the path of the tarball. */
+/** Resolves with the path of the tarball. It has no version, because installed applications keep referring to it. */
 export async function packAgent(folder: string): Promise<string> {
   rmSync(folder, { recursive: true, force: true });
   await runnerIn(ROOT)(process.execPath, [join('tools', 'run.cjs'), '--pack', folder]);
-  return join(folder, globSync('muster-agent-*.tgz', { cwd: folder }).join());
+  const tarball = join(folder, 'muster-agent.tgz');
+  renameSync(join(folder, globSync('muster-agent-*.tgz', { cwd: folder }).join()), tarball);
+  return tarball;
 }
 
 /** Repeats only the steps whose input has changed since the last time in `folder`. */

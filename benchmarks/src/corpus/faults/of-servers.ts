@@ -35,7 +35,8 @@ const refusing = (status: number): Fault => ({
 
 export const SERVER_FAULTS: Faults = {
   'database-slow': () => slowerBy(300),
-  'database-very-slow': ({ streamedTable }) => streamedTable && slowerBy(2000),
+  // Where a request makes many queries, its customer gives up first, which is `database-frozen` again.
+  'database-very-slow': ({ hasFewQueries }) => hasFewQueries && slowerBy(2000),
   'connection-limit'(application) {
     const sql = dialectOf(application);
     const cause = { parties: ['database'], says: /too many|limit|max_user_connections/i };
