@@ -8,7 +8,7 @@ import { printLine } from '../progress.js';
 import type { BenchReport } from '../report.js';
 import type { Application } from './deploy/application.js';
 import { install, packAgent } from './deploy/install.js';
-import { missingServers } from './deploy/servers.js';
+import { requireServers } from './deploy/servers.js';
 import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
 import { printMessage } from './play/watch.js';
 import { type PairOptions, runPair } from './run-pair.js';
@@ -128,8 +128,7 @@ async function playOne(pair: Pair, runs: Runs, options: PairOptions): Promise<vo
 }
 
 async function installAll(applications: readonly Application[]): Promise<void> {
-  const missing = new Set(applications.flatMap(missingServers));
-  if (missing.size > 0) throw new Error(`The corpus lacks servers: ${[...missing].join('; ')}.`);
+  requireServers(applications);
   const agent = await packAgent(join(CACHE, 'packed'));
   for (const [folder, application] of new Map(applications.map((one) => [folderOf(one), one]))) {
     printLine(`corpus: installing ${folder}`);

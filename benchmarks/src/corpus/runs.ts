@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { redactStored } from '@muster/base';
-import { type Header, type Line, Replay, textOf } from '@muster/problems';
+import { described, type Header, type Line, Replay } from '@muster/problems';
 import type { Window } from './score/harm.js';
 import type { Message, Score, Truth } from './score/score.js';
 
@@ -19,8 +19,6 @@ export interface Run {
 /** `current` is made anew when the agent reports more. The other folders are those of released agents, and stay. */
 export const RECORDINGS = join(import.meta.dirname, '..', '..', 'testdata', 'corpus');
 
-const formatTime = (unixMs: number): string => new Date(unixMs).toISOString();
-const SENDER = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, formatTime };
 const objectsIn = (bytes: Buffer): unknown[] =>
   bytes
     .toString()
@@ -61,11 +59,7 @@ export class Runs {
     for (const line of lines) replay.take(line);
     const result = replay.result();
     if (result === null) throw new Error(`${this.fileOf(name)} holds no evaluation of problems`);
-    return result.messages.map(({ atUnixMs, notifications }) => ({
-      atUnixMs,
-      text: textOf(notifications, { ...SENDER, nowUnixMs: atUnixMs }),
-      problems: notifications.map(({ change, problem }) => ({ ...problem, change })),
-    }));
+    return result.messages.map((message) => described(message, (unixMs) => new Date(unixMs).toISOString()));
   }
 
   private write(entries: readonly [string, Run][]): void {

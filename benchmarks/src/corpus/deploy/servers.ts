@@ -17,7 +17,12 @@ export interface Server {
 }
 
 /** PostgreSQL and Kafka say what they lack when they start. */
-export const missingServers = ({ database, broker }: Application): string[] =>
+export function requireServers(applications: readonly Application[]): void {
+  const missing = new Set(applications.flatMap(missingServers));
+  if (missing.size > 0) throw new Error(`Servers are missing: ${[...missing].join('; ')}.`);
+}
+
+const missingServers = ({ database, broker }: Application): string[] =>
   [database, broker].flatMap((kind) =>
     !kind || kind === 'postgres' || kind === 'kafka' ? [] : (whyNoOwnServer(kind) ?? []),
   );

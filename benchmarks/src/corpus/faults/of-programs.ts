@@ -5,7 +5,7 @@ import type { Fault, Faults } from '../play/fault.js';
 import type { Harm } from '../score/harm.js';
 import { ofBug, released } from './portable.js';
 
-const HANGS = /\b(hang|hung|no answer|not answer|unanswered|gave up|stuck|timed? ?out)/i;
+const HANGS = /\b(hang|hung|no answer|not answer|unanswered|gave up|timed? ?out)/i;
 
 /** A bug that begins in the running program, as data or a feature flag would set it off. */
 const switched = (says: RegExp, harm: Harm, more: Partial<Fault> = {}): Faults[string] =>

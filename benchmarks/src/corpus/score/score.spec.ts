@@ -34,9 +34,24 @@ test.each([
   ['in time', [at(240, closed(DATABASE))]],
   ['in time', [at(120, WEB), at(130, closed(WEB)), at(240, closed(DATABASE))]],
   ['early', [at(150, closed(DATABASE)), at(160, DATABASE), at(240, closed(DATABASE))]],
+  ['early', [at(210, closed({ ...DATABASE, closedAtUnixMs: 180_000 }))]],
   ['never', [at(120, WEB), at(240, closed(DATABASE))]],
 ])('problems close %s (%#)', (how, later) => {
   expect(score(at(110, DATABASE), ...later).closed).toBe(how);
+});
+
+test('a stuck group of the guilty program is right only if it names the fault', () => {
+  const truth = { ...TRUTH, keys: { web: ['group/web'] } };
+  const verdictOf = (more: object) =>
+    scoreOf({ parties: ['web'], ...more }, truth, [at(110, problem('group/web', 'group'))]).verdict;
+  expect([verdictOf({}), verdictOf({ says: /login/ })]).toEqual(['symptom only', 'right']);
+});
+
+test('programs that share a service are told apart by their members', () => {
+  const truth = { ...TRUTH, keys: { server: [WEB.key], worker: [WEB.key] } };
+  const verdictOf = (nodeId: string) =>
+    scoreOf({ parties: ['worker'] }, truth, [at(110, { ...WEB, nodeIds: [nodeId] })]).verdict;
+  expect(['worker-1', 'server-2'].map(verdictOf)).toEqual(['right', 'wrong']);
 });
 
 test('a problem counts once, and one from before anything was wrong is a false alarm', () => {

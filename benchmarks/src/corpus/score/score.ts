@@ -45,9 +45,15 @@ export interface Score {
 
 export const identityOf = ({ key, openedAtUnixMs }: Problem): string => `${key} ${openedAtUnixMs}`;
 const isOpen = ({ change }: Notified): boolean => change !== 'closed';
-const latestOf = (all: readonly Notified[]): Notified[] => [
+const latestOf = <T extends Notified>(all: readonly T[]): T[] => [
   ...new Map(all.map((one) => [identityOf(one), one])).values(),
 ];
+
+/** Programs of one package share a key, and then its members tell them apart: `worker-3001`. */
+function blames({ key, nodeIds }: Notified, party: string, keys: Truth['keys']): boolean {
+  const parties = Object.keys(keys).filter((one) => keys[one]?.includes(key));
+  return parties.includes(party) && (parties.length === 1 || nodeIds.every((one) => one.startsWith(`${party}-`)));
+}
 
 /** `cause` is null for a harmless event. */
 export function scoreOf(cause: Cause | null, truth: Truth, messages: readonly Message[]): Score {
@@ -70,17 +76,21 @@ export function scoreOf(cause: Cause | null, truth: Truth, messages: readonly Me
   const problems = latestOf(since.filter(isOpen)).length;
   const first = during.find(isOpen);
   if (first === undefined) return { ...nothing, problems, verdict: 'silent' };
-  const guilty = cause.parties.flatMap((party) => keys[party] ?? []);
+  const isGuilty = (one: Notified): boolean => cause.parties.some((party) => blames(one, party, keys));
   const named = during.filter((one) => one.atUnixMs === first.atUnixMs && isOpen(one) && one.cause?.kind !== 'unknown');
+  // "The group is stuck" states a symptom and blames nobody, unless it goes on to say what the fault is.
+  const isOfGroup = (one: Notified): boolean => one.cause?.kind === 'group';
   const right = named.find(
-    ({ key, title, reason }) => guilty.includes(key) && (cause.says?.test(`${title}\n${reason}`) ?? true),
+    (one) => isGuilty(one) && (cause.says?.test(`${one.title}\n${one.reason}`) ?? !isOfGroup(one)),
   );
-  // "The group is stuck" states a symptom, and blames nobody.
-  const wrong = named.find((one) => !guilty.includes(one.key) && one.cause?.kind !== 'group');
-  const wasAllClear = during.some(
+  const wrong = named.find((one) => !isGuilty(one) && !isOfGroup(one));
+  // A closing is sent some time after the end that it states.
+  const wasAllClear = since.some(
     ({ atUnixMs }) =>
       atUnixMs > first.atUnixMs &&
-      latestOf(during.filter((one) => one.atUnixMs <= atUnixMs)).every((one) => !isOpen(one) && !one.partOf),
+      latestOf(since.filter((one) => one.atUnixMs <= atUnixMs && one.openedAtUnixMs < repairedUnixMs)).every(
+        (one) => !isOpen(one) && (one.closedAtUnixMs ?? one.atUnixMs) < repairedUnixMs,
+      ),
   );
   return {
     ...nothing,

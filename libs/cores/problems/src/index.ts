@@ -29,6 +29,6 @@ export { type Input, step, StepState, takeFindings, type Tick } from './step/ste
 export { MemoryLeader, type Message } from './step/memory-leader.js';
 export { type Header, type Line, RECORDING_FORMAT } from './recording/lines.js';
 export { Recorder } from './recording/recorder.js';
-export { Replay, type ReplayResult } from './recording/replay.js';
+export { described, Replay, type ReplayResult } from './recording/replay.js';
 export { withoutTexts } from './recording/without-texts.js';
 export { pingFault } from './notify/ping.js';

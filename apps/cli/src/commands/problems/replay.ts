@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { messageOf } from '@muster/base';
 import { formatCount, formatSeconds, plain } from '@muster/explain';
-import { type Message, type ReplayResult, textOf } from '@muster/problems';
+import { described, type ReplayResult } from '@muster/problems';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { replayRecording } from './read-recording.js';
@@ -23,7 +23,7 @@ export async function runReplay({ terminal, cwd }: CliContext, file: string, isJ
   });
   const result = await replayRecording(createReadStream(path), name, first === GZIP_FIRST_BYTE);
   if (result === null) throw new CliError(EXIT.failed, `${name} holds no evaluation of problems`);
-  const messages = result.messages.map(described);
+  const messages = result.messages.map((message) => described(message, formatTime));
   if (isJson) terminal.print(JSON.stringify({ ...result, messages }, null, 2));
   else {
     for (const { atUnixMs, text } of messages)
@@ -31,15 +31,6 @@ export async function runReplay({ terminal, cwd }: CliContext, file: string, isJ
     terminal.print(...summaryOf(result));
   }
   return EXIT.ok;
-}
-
-function described({ atUnixMs, notifications }: Message): { atUnixMs: number; text: string; problems: object[] } {
-  const sender = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, formatTime };
-  return {
-    atUnixMs,
-    text: textOf(notifications, { ...sender, nowUnixMs: atUnixMs }),
-    problems: notifications.map(({ change, problem }) => ({ change, ...problem })),
-  };
 }
 
 export function summaryOf({ fromUnixMs, untilUnixMs, problems, messages, lacks, difference }: ReplayResult): string[] {

@@ -1,7 +1,8 @@
 /** Runs the lines of a recording through today's rules. */
-import type { Problem } from '@muster/contracts';
+import type { Problem, ProblemChange } from '@muster/contracts';
 import { formatCount, formatSeconds } from '@muster/explain';
 import type { Watched } from '../find/facts.js';
+import { type Sender, textOf } from '../notify/text.js';
 import { listed } from '../state/review.js';
 import { MemoryLeader, type Message } from '../step/memory-leader.js';
 import { StepState, type Tick } from '../step/step.js';
@@ -23,6 +24,19 @@ export interface ReplayResult {
   readonly difference: Difference | null;
   /** What the recording lacks, as phrases. */
   readonly lacks: readonly string[];
+}
+
+/** A message as a webhook with default settings would get it. */
+export function described(
+  { atUnixMs, notifications }: Message,
+  formatTime: Sender['formatTime'],
+): { atUnixMs: number; text: string; problems: (Problem & { change: ProblemChange })[] } {
+  const sender = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, formatTime };
+  return {
+    atUnixMs,
+    text: textOf(notifications, { ...sender, nowUnixMs: atUnixMs }),
+    problems: notifications.map(({ change, problem }) => ({ change, ...problem })),
+  };
 }
 
 /** A leader ticks once a second. */
