@@ -22,12 +22,15 @@ export default {
   // `ts` first: a stray .js beside a source file would otherwise be what jest runs.
   moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
   transform: { '^.+\\.ts$': ['@swc/jest', swc] },
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
+  moduleNameMapper: {
+    '^(\\.{1,2}/.*)\\.js$': '$1',
+    '^fast-check$': tool('seeded-fast-check.mjs'),
+    '^unseeded-fast-check$': fileURLToPath(import.meta.resolve('fast-check')),
+  },
   testEnvironmentOptions: { customExportConditions: ['@muster/source', 'node', 'node-addons'] },
   testMatch: ['**/*.spec.ts'],
   testPathIgnorePatterns: ['/node_modules/', '/dist/'],
   setupFiles: ['reflect-metadata'],
-  setupFilesAfterEnv: [tool('property-seed.mjs')],
   watchman: false,
   // Tests wait for conditions, some for two or three of them. Only a hang gets here, also on a busy machine.
   testTimeout: 180_000,

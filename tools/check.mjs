@@ -81,7 +81,7 @@ async function runPlan(run, all, plan) {
   const statics = async () => {
     await checkRepository(run);
     const names = all.flatMap(({ name, folder }) => (folder in plan ? [name] : []));
-    await lintAndTypes(run, ['-p', names.join(',')]);
+    await lintAndTypes(run, names);
   };
   const tests = async () => {
     for (const tier of Object.keys(TARGETS)) await runTier(tier);

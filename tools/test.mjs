@@ -29,10 +29,7 @@ const OPTIONS = {
   title: { type: 'string', short: 't' },
 };
 
-/**
- * Whole clusters run one at a time and mostly wait, so the work that only computes runs beside them. The other tests on
- * real time follow.
- */
+/** Whole clusters run one at a time and mostly wait, so all other work runs beside them. */
 async function runTiers(run, specs, { title, isWhole }) {
   const groups = Object.groupBy(specs, ({ file, tier }) => {
     if (tier === 'unit') return 'unit';
@@ -45,15 +42,15 @@ async function runTiers(run, specs, { title, isWhole }) {
     const count = files.length === 1 ? '1 file' : `${files.length} files`;
     await run.step(`${label}: ${count}`, jestCommand(group, files, { workers, title }));
   };
-  const computing = async () => {
+  const others = async () => {
     if (isWhole) {
       await checkRepository(run);
-      await lintAndTypes(run, ['--skip-nx-cache']);
+      await lintAndTypes(run);
     }
     await jest('unit', 'unit tests', WORKERS.unit);
+    await jest('rest', 'io and e2e tests', WORKERS.io);
   };
-  await Promise.all([computing(), jest('clusters', 'e2e tests of whole clusters', 1)]);
-  await jest('rest', 'io and e2e tests', WORKERS.io);
+  await Promise.all([others(), jest('clusters', 'e2e tests of whole clusters', 1)]);
 }
 
 async function runLong(run, specs, { title, remember }) {

@@ -7,6 +7,7 @@
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runInContext } from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { tierOf } from './tiers.mjs';
@@ -21,6 +22,8 @@ const IO_CHANNELS = {
   'udp.socket': 'opens a UDP socket',
   child_process: 'starts a process',
 };
+
+const LOOKUP_MS_MAX = 30_000;
 
 export default class extends TestEnvironment {
   #file;
@@ -47,5 +50,12 @@ export default class extends TestEnvironment {
   async teardown() {
     for (const channel of Object.keys(IO_CHANNELS)) unsubscribe(channel, this.#onIo);
     await super.teardown();
+    await lookupsEnded();
   }
+}
+
+/** A lookup cannot be cancelled, and two that hang would delay those of the worker's next file. */
+async function lookupsEnded() {
+  const endMs = performance.now() + LOOKUP_MS_MAX;
+  while (process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap') && performance.now() < endMs) await sleep(50);
 }

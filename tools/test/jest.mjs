@@ -1,18 +1,14 @@
 /** How jest is called, and where it leaves its results. */
 import { join } from 'node:path';
 import { root } from './specs.mjs';
-import { tierOf } from './tiers.mjs';
 
 export const RESULTS = join(root, '.nx', 'test-results');
 
 /** Each spec loads its modules anew. With a larger young generation most of that garbage is never copied. */
 const NODE_FLAGS = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', '--max-semi-space-size=64'];
 
-/**
- * A worker keeps the modules of every file that it ran, so it is replaced above this size. In the other tiers it is
- * replaced after each file, so that no lookup or socket that one file left behind can disturb the next.
- */
-const UNIT_MEMORY_MAX = '600MB';
+/** A worker keeps the modules of every file that it ran, so it is replaced above this size. */
+const WORKER_MEMORY_MAX = '600MB';
 
 /**
  * @param {string} name of the result file below `RESULTS`
@@ -21,7 +17,6 @@ const UNIT_MEMORY_MAX = '600MB';
  * @returns {import('./run.mjs').Command}
  */
 export function jestCommand(name, files, { workers, title }) {
-  const isUnit = files.every((file) => tierOf(file) === 'unit');
   return {
     args: [
       ...NODE_FLAGS,
@@ -30,7 +25,7 @@ export function jestCommand(name, files, { workers, title }) {
       '--reporters=default',
       `--reporters=${join(root, 'tools', 'test', 'reporter.mjs')}`,
       ...(title === undefined ? [] : [`--testNamePattern=${title}`]),
-      ...(workers > 1 && files.length > 1 ? [`--workerIdleMemoryLimit=${isUnit ? UNIT_MEMORY_MAX : 0}`] : []),
+      ...(workers > 1 && files.length > 1 ? [`--workerIdleMemoryLimit=${WORKER_MEMORY_MAX}`] : []),
       `--filter=${join(root, 'tools', 'test', 'filter.cjs')}`,
     ],
     env: { MUSTER_TEST_FILES: JSON.stringify(files), MUSTER_TEST_RESULT: join(RESULTS, `${name}.json`) },

@@ -3,6 +3,7 @@ import { NX } from './run.mjs';
 
 const OXFMT = 'node_modules/oxfmt/bin/oxfmt';
 const OXLINT = 'node_modules/oxlint/bin/oxlint';
+const TSC = 'node_modules/ts7/bin/tsc --singleThreaded --customConditions null';
 
 const REPOSITORY_CHECKS = {
   boundaries: 'tools/check-boundaries.mjs',
@@ -20,17 +21,27 @@ const REPOSITORY_CHECKS = {
   'mutants apply to the code as it is': 'tools/mutants.mjs --check',
 };
 
-/** @param {import('./run.mjs').Run} run */
-export async function checkRepository(run) {
-  for (const [title, line] of Object.entries(REPOSITORY_CHECKS))
+/** One program for all projects reads the types of Node and of the packages once. The page has the browser's globals. */
+const ALL_PROJECTS = {
+  lint: `${OXLINT} --deny-warnings --report-unused-disable-directives apps libs benchmarks integration-tests`,
+  types: `${TSC} -p tsconfig.spec.json`,
+  'types of the page': `${TSC} -p apps/dashboard/tsconfig.spec.json`,
+};
+
+async function runEach(run, checks) {
+  for (const [title, line] of Object.entries(checks))
     await run.step(title, { args: line.split(' '), repeat: `npx node ${line}` });
 }
 
+/** @param {import('./run.mjs').Run} run */
+export const checkRepository = (run) => runEach(run, REPOSITORY_CHECKS);
+
 /**
  * @param {import('./run.mjs').Run} run
- * @param {string[]} options for `nx run-many`
+ * @param {string[]} [names] These projects, with Nx's cache. Default: all, without it.
  */
-export function lintAndTypes(run, options) {
-  const args = [NX, 'run-many', '-t', 'lint', 'typecheck', '--outputStyle=static-failures-only', ...options];
+export function lintAndTypes(run, names) {
+  if (names === undefined) return runEach(run, ALL_PROJECTS);
+  const args = [NX, 'run-many', '-t', 'lint', 'typecheck', '--outputStyle=static-failures-only', '-p', names.join()];
   return run.step('lint and types', { args, repeat: 'npm run lint && npm run typecheck' });
 }

@@ -77,7 +77,8 @@ test('an event reaches everybody once', async () => {
   const heard: string[] = [];
   const listen = (name: string): Partial<GossipNodeOptions> => ({
     onReport: (report) => {
-      if (report.kind === 'event') heard.push(`${name} ${report.event.name} ${Buffer.from(report.event.payload)}`);
+      if (report.kind === 'event')
+        heard.push(`${name} ${report.event.name} ${Buffer.from(report.event.payload).toString()}`);
     },
   });
   const a = await start('a', null, listen('a'));

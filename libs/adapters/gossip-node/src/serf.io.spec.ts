@@ -32,7 +32,8 @@ withSerf('with agents of serf', () => {
     const agent = await Agent.start('serf-1');
     const ours = await startOurs('ours', agent, {
       onReport: (report) => {
-        if (report.kind === 'event') heard.push(`${report.event.name}: ${Buffer.from(report.event.payload)}`);
+        if (report.kind === 'event')
+          heard.push(`${report.event.name}: ${Buffer.from(report.event.payload).toString()}`);
       },
     });
     await agent.sees('ours', 'alive');

@@ -15,7 +15,7 @@ let server: Server;
 let aheadMs = 0;
 /** How long it takes to answer. */
 let answerMs = 0;
-const hrtime = process.hrtime.bigint;
+const hrtime = process.hrtime.bigint.bind(process.hrtime);
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'muster-forming-'));
   [aheadMs, answerMs] = [0, 0];
