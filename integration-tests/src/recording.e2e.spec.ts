@@ -36,6 +36,11 @@ test(
       await saving.succeeds(WAIT_MS);
       expect(saving.output).toContain('The replay finds the same problems');
     }
+    const nameless = server.muster(['problems', '--url', server.url, '--record', '--no-texts']);
+    expect([await nameless.succeeds(WAIT_MS), nameless.output]).toEqual([
+      false,
+      expect.stringContaining('name of a file'),
+    ]);
     await running.stop();
     expect([whole, bare].map((file) => gunzipSync(readFileSync(file)).includes('Jane'))).toEqual([true, false]);
     expect(gunzipSync(readFileSync(recent)).includes('Jane')).toBe(false);

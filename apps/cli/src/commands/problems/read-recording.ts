@@ -3,6 +3,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { jsonIn, messageOf, redactStored } from '@muster/base';
 import { beatSchema, exitReportSchema, recordingPageSchema } from '@muster/contracts';
+import { plain } from '@muster/explain';
 import { type Header, type Line, RECORDING_FORMAT, Replay, type ReplayResult } from '@muster/problems';
 import { CliError, EXIT } from '../../exit-codes.js';
 
@@ -22,7 +23,7 @@ export async function replayRecording(bytes: Readable, name: string, isGzip = tr
       if (text.trim() === '') continue;
       const line = Object(jsonIn(text)) as Line;
       if (replay === undefined) replay = new Replay(headerIn(line, refusal), redactStored);
-      else if (hasEnded || !isValid(line)) throw refusal(`is damaged at line ${number}`);
+      else if (hasEnded || !isValid(line)) throw refusal(`is damaged at line ${number}${fieldFaultOf(line)}`);
       else replay.take(line);
       hasEnded = line.kind === 'end';
     }
@@ -35,25 +36,35 @@ export async function replayRecording(bytes: Readable, name: string, isGzip = tr
 }
 
 function headerIn(line: Line, refusal: (why: string) => CliError): Header {
-  if (line.kind !== 'muster-recording') throw refusal('is no recording: `muster problems KEY --record FILE` makes one');
+  if (line.kind !== 'muster-recording')
+    throw refusal('is no recording: `muster problems KEY --record FILE` makes one, and a zip file must be unpacked');
   if (line.format !== RECORDING_FORMAT)
-    throw refusal(`has the format ${Number(line.format)}, and this version reads ${RECORDING_FORMAT}: upgrade it`);
+    throw refusal(`has the format ${Number(line.format)}, and this version reads ${RECORDING_FORMAT}: upgrade muster`);
   if (!recordingPageSchema.shape.settings.safeParse(line.settings).success) throw refusal('is damaged at line 1');
   return line;
 }
 
+/** People replace names before they send a recording. Empty if no field is wrong. */
+function fieldFaultOf(line: Line): string {
+  if (line.kind !== 'beat' && line.kind !== 'exit') return '';
+  const { error } = line.kind === 'beat' ? beatSchema.safeParse(line.beat) : exitReportSchema.safeParse(line.exit);
+  const [issue] = error?.issues ?? [];
+  return issue === undefined ? '' : `: ${plain(`${[line.kind, ...issue.path].join('.')}: ${issue.message}`)}`;
+}
+
 function isValid(line: Line): boolean {
-  if (line.kind === 'beat') return Number.isFinite(line.nowMs) && beatSchema.safeParse(line.beat).success;
-  if (line.kind === 'exit') return Number.isFinite(line.nowMs) && exitReportSchema.safeParse(line.exit).success;
+  if (line.kind === 'beat' || line.kind === 'exit') return Number.isFinite(line.nowMs) && fieldFaultOf(line) === '';
   if (line.kind === 'tick') return Number.isFinite(line.nowMs) && line.nowUnixMs > 0 && line.nowUnixMs < UNIX_MS_MAX;
   return ['pod', 'forget', 'election', 'dropped', 'end'].includes(line.kind);
 }
 
 /** Unlike `readline`, it limits the length of a line. */
 async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  const decoder = new TextDecoder();
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest = '';
   for await (const piece of bytes) {
+    // Windows PowerShell writes UTF-16 for `>`.
+    decoder ??= new TextDecoder(piece[0] === 0xff ? 'utf-16le' : 'utf-8');
     const lines = decoder.decode(piece, { stream: true }).split('\n');
     lines[0] = rest + lines[0];
     rest = lines.pop() ?? '';

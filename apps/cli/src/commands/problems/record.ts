@@ -37,6 +37,8 @@ export async function runRecord(
   const { terminal } = context;
   const { key = '', openedAtUnixMs = context.nowUnixMs() } = problem ?? {};
   const { file, hasTexts } = options;
+  // It would otherwise take `--no-texts` for the name, and save the texts.
+  if (file.startsWith('-')) throw new CliError(EXIT.usage, `--record needs the name of a file, not ${plain(file)}`);
   if (key === MAJORITY_KEY) throw new CliError(EXIT.usage, `${key} is not recorded, because no coordinator led then`);
   const { format, settings, chunks } = await download(context, problem, options);
   const header: Header = { kind: 'muster-recording', format, key, openedAtUnixMs, hasTexts, settings };

@@ -22,6 +22,7 @@ function replay(content: string | Uint8Array) {
 test.each([
   ['as it was saved', SAVED],
   ['unpacked', TEXT],
+  ['unpacked by PowerShell', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
   ['from an editor on Windows', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}\r\n`],
 ])('a recording %s gives its messages', async (_, content) => {
   const { out, code } = await replay(content);
@@ -34,7 +35,7 @@ test.each([
   ['is no recording', '{"problems":[]}'],
   ['has the format 2', TEXT.replace('"format":1', '"format":2')],
   ['is cut off after line', TEXT.replace('{"kind":"end"}', '')],
-  ['is damaged at line', TEXT.replace('"seq":', '"seq":-')],
+  ['beat.seq', TEXT.replace('"seq":', '"seq":-')],
   ['unexpected end of file', SAVED.subarray(0, 2000)],
 ])('one line says "%s"', async (reason, content) => {
   const { out, err, code } = await replay(content);

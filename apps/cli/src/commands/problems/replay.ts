@@ -37,7 +37,7 @@ export function summaryOf({ fromUnixMs, untilUnixMs, problems, messages, lacks, 
   const counts = `${formatCount(problems.length, 'problem')} and ${formatCount(messages.length, 'message')}`;
   const list = (verdicts: readonly string[]): string => plain(verdicts.join('; ')) || 'no change';
   return [
-    `It covers ${formatSeconds(untilUnixMs - fromUnixMs)} from ${formatUtc(fromUnixMs)}, with ${counts}.`,
+    `The recording covers ${formatSeconds(untilUnixMs - fromUnixMs)} from ${formatUtc(fromUnixMs)}, with ${counts}.`,
     ...lacks.map((what) => `It lacks ${what}.`),
     ...(difference === null
       ? ['The replay finds the same problems as the coordinator did.']

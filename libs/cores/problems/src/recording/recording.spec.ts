@@ -149,5 +149,6 @@ test('without texts, no quotation is left in heartbeats, members or stored probl
   world.run(70);
   const lines = world.lines().map(withoutTexts);
   expect([world.lines(), lines].map((all) => JSON.stringify(all).includes('Jane'))).toEqual([true, false]);
+  expect(world.replayed(lines).problems.find(({ service }) => service === 'mail')?.reason).toContain('uncaught Error');
   expect(world.replayed(lines).problems.map(({ title }) => title)).toEqual(world.open.map(({ title }) => title));
 });

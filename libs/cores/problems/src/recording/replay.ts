@@ -83,7 +83,7 @@ export class Replay {
       difference,
       lacks: [
         ...(lateMs > 0 ? [`the first ${formatSeconds(lateMs)} of the problem`] : []),
-        ...(gapMs > 0 ? [`${formatSeconds(gapMs)} in which this coordinator did not lead`] : []),
+        ...(gapMs > 0 ? [`${formatSeconds(gapMs)} of evaluations, as when another coordinator led`] : []),
         ...(droppedCount > 0 ? [`${formatCount(droppedCount, 'heartbeat')} beyond the recorder's limit`] : []),
         ...(header.hasTexts ? [] : ['the texts of errors']),
       ],
