@@ -12,7 +12,8 @@ let group = null;
 const server = createServer((request, response) => {
   const pieces = [];
   request.on('data', (piece) => pieces.push(piece));
-  request.on('end', async () => {
+  request.on('end', () => void answer());
+  async function answer() {
     const url = new URL(request.url, 'http://door');
     try {
       if (url.pathname === '/raft/introduction') {
@@ -28,7 +29,7 @@ const server = createServer((request, response) => {
     } catch (error) {
       response.writeHead(error.code === 'refused' ? 409 : 503).end(JSON.stringify({ message: error.message }));
     }
-  });
+  }
 });
 await new Promise((done) => server.listen(0, '127.0.0.1', done));
 const httpUrl = `http://127.0.0.1:${server.address().port}`;
