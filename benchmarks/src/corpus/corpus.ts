@@ -33,17 +33,15 @@ const lineOf = (name: string, text: string): string => `${name.padEnd(NAME_WIDTH
 const chosen = (names: readonly string[], { quick }: CorpusOptions): Pair[] =>
   pairsNamed(names).filter(({ name }) => !quick || QUICK.includes(name));
 
+const answerOf = ({ fault: { cause } }: Pair): string =>
+  cause === null
+    ? 'no message'
+    : `blames ${cause.parties.join(' or ')}${cause.says ? `, and matches ${cause.says}` : ''}`;
+
 /** Each pair with its right answer. */
 export const listPairs = (names: readonly string[], options: CorpusOptions): string[] =>
   chosen(names, options)
-    .map(({ name, fault: { cause } }) =>
-      lineOf(
-        name,
-        cause === null
-          ? 'no message'
-          : `blames ${cause.parties.join(' or ')}${cause.says ? `, and says ${cause.says}` : ''}`,
-      ),
-    )
+    .map((pair) => lineOf(pair.name, answerOf(pair)))
     .toSorted();
 
 /** Sets the exit code 1 if a pair has no result. */
@@ -84,6 +82,7 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): Map<string,
       else if (now === before) continue;
       if (pairs.length === 1) messages.forEach(printMessage);
       printLine(lineOf(name, now));
+      if (!['right', 'no alarm'].includes(run.score.verdict)) printLine(lineOf('  wanted', answerOf(pair)));
       if (now !== before) printLine(lineOf(`  was, in ${set}`, before));
       if (save) runs.save(name, run);
     }
@@ -92,7 +91,7 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): Map<string,
 }
 
 async function playAll(pairs: readonly Pair[], { jobs, resume, save }: CorpusOptions): Promise<Map<string, Run>> {
-  const runs = new Runs(join(CACHE, 'runs'));
+  const runs = new Runs(join(CACHE, 'runs'), 'gz');
   if (!resume) runs.remove(pairs.map(({ name }) => name));
   const done = runs.read();
   const queue = pairs.filter(({ name }) => !done.has(name));

@@ -4,7 +4,7 @@
  */
 import { globSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { pairsNamed } from './pairs.js';
+import { PAIRS, pairsNamed } from './pairs.js';
 import { RECORDINGS, Runs } from './runs.js';
 import { scoreOf } from './score/score.js';
 
@@ -20,7 +20,12 @@ describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
   });
 });
 
+test('every pair has a recording', () => {
+  const runs = new Runs(join(RECORDINGS, 'current')).read();
+  expect(PAIRS.map(({ name }) => name).filter((name) => !runs.has(name))).toEqual([]);
+});
+
 test('all recordings take less than 5 MB', () => {
-  const sizes = globSync(join(RECORDINGS, '**', '*.gz')).map((file) => statSync(file).size);
+  const sizes = globSync(join(RECORDINGS, '**', '*.jsonl*')).map((file) => statSync(file).size);
   expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(5_000_000);
 });

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { gunzipSync } from 'node:zlib';
 import { programOf, Service, SERVER_WAIT_MS, TestServer } from '@muster/test-cluster';
 import { Inbox } from '@muster/testing';
 import { LocalDeployment } from './deploy/local-deployment.js';
@@ -117,5 +118,5 @@ async function record({ url, home }: TestServer): Promise<Uint8Array> {
   const file = join(home, 'recording');
   const command = Service.start('muster', [programOf('cli'), 'problems', '--url', url, '--record', file], {});
   if (!(await command.succeeds(SERVER_WAIT_MS))) throw new Error(`no recording: ${command.report()}`);
-  return readFileSync(file);
+  return gunzipSync(readFileSync(file));
 }

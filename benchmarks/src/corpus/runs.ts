@@ -1,7 +1,7 @@
 /** A folder of runs: for each pair a recording, and in `runs.jsonl` what really happened and the score. */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { brotliCompressSync, brotliDecompressSync, gunzipSync, gzipSync } from 'node:zlib';
 import { redactStored } from '@muster/base';
 import { described, type Header, type Line, Replay } from '@muster/problems';
 import type { Window } from './score/harm.js';
@@ -26,10 +26,19 @@ const objectsIn = (bytes: Buffer): unknown[] =>
     .filter(Boolean)
     .map((line): unknown => JSON.parse(line));
 
+/** `muster replay` reads gzip. Brotli is too slow for a live run, and makes the committed ones much smaller. */
+const CODECS = {
+  gz: { compress: gzipSync, decompress: gunzipSync },
+  br: { compress: brotliCompressSync, decompress: brotliDecompressSync },
+};
+
 export class Runs {
   private readonly index: string;
 
-  constructor(readonly folder: string) {
+  constructor(
+    readonly folder: string,
+    private readonly codec: keyof typeof CODECS = 'br',
+  ) {
     this.index = join(folder, 'runs.jsonl');
   }
 
@@ -38,9 +47,10 @@ export class Runs {
     return new Map(existsSync(this.index) ? (objectsIn(readFileSync(this.index)) as [string, Run][]) : []);
   }
 
-  save(name: string, run: Run, recording: Uint8Array = this.recordingOf(name)): void {
+  /** `recording` is not compressed. Without one, the saved one stays. */
+  save(name: string, run: Run, recording?: Uint8Array): void {
     mkdirSync(dirname(this.fileOf(name)), { recursive: true });
-    writeFileSync(this.fileOf(name), recording);
+    if (recording) writeFileSync(this.fileOf(name), CODECS[this.codec].compress(recording));
     this.write([...this.read().set(name, run)]);
   }
 
@@ -49,12 +59,12 @@ export class Runs {
   }
 
   recordingOf(name: string): Buffer {
-    return readFileSync(this.fileOf(name));
+    return CODECS[this.codec].decompress(readFileSync(this.fileOf(name)));
   }
 
   /** The messages that today's rules give. */
   replay(name: string): Message[] {
-    const [header, ...lines] = objectsIn(gunzipSync(this.recordingOf(name))) as [Header, ...Line[]];
+    const [header, ...lines] = objectsIn(this.recordingOf(name)) as [Header, ...Line[]];
     const replay = new Replay(header, redactStored);
     for (const line of lines) replay.take(line);
     const result = replay.result();
@@ -69,6 +79,6 @@ export class Runs {
   }
 
   private fileOf(name: string): string {
-    return join(this.folder, `${name}.jsonl.gz`);
+    return join(this.folder, `${name}.jsonl.${this.codec}`);
   }
 }

@@ -43,7 +43,7 @@ const countRow = (
 ): BenchResult => ({
   case: name,
   metric,
-  unit: 'pairs',
+  unit: 'of n pairs',
   n: scores.length,
   value: scores.filter(holds).length,
 });
