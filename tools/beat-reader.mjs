@@ -76,19 +76,22 @@ function reader(title, { properties, required = [], hasRuleInCode }, type) {
   if (shapes.get(title) === shape) return `read${title}`;
   shapes.set(title, shape);
   const [taken, checks, always, later] = [[], [], [], []];
-  for (const [name, schema] of Object.entries(properties)) {
-    const isOptional = !required.includes(name) && !('default' in schema);
+  for (const [field, schema] of Object.entries(properties)) {
+    // A reserved word cannot name a variable.
+    const name = field === 'class' ? 'className' : field;
+    const binding = name === field ? name : `${field}: ${name}`;
+    const isOptional = !required.includes(field) && !('default' in schema);
     const { holds, read } = ruleOf(name, schema, isOptional ? `NonNullable<${type}['${name}']>` : `${type}['${name}']`);
     const value = read === undefined ? name : `${name}Read`;
-    taken.push('default' in schema ? `${name} = ${JSON.stringify(schema.default)}` : name);
+    taken.push('default' in schema ? `${binding} = ${JSON.stringify(schema.default)}` : binding);
     if (read === undefined)
       checks.push(`if (${isOptional ? `${name} !== undefined && ` : ''}!(${holds})) return null;`);
     else {
       checks.push(`const ${value} = ${isOptional ? `${name} === undefined ? undefined : ` : ''}${read};`);
       checks.push(`if (${value} === null) return null;`);
     }
-    if (isOptional) later.push(`if (${value} !== undefined) result.${name} = ${value};`);
-    else always.push(value === name ? name : `${name}: ${value}`);
+    if (isOptional) later.push(`if (${value} !== undefined) result.${field} = ${value};`);
+    else always.push(value === field ? field : `${field}: ${value}`);
   }
   functions.unshift(`${EXPORTED.includes(title) ? 'export ' : ''}function read${title}(json: unknown): ${type} | null {
     if (!isFields(json)) return null;

@@ -1,14 +1,20 @@
 /** How the calls of a service to a target go, for the page and the command line. */
-import type { CallerFigures } from '@muster/contracts';
+import type { CallerFigures, CallTarget } from '@muster/contracts';
 import { formatCount, formatNumber, formatShort } from './format.js';
 
+/** A connection that opens does not show that its server works. */
+export const targetStateOf = ({ state, callers }: CallTarget): CallTarget['state'] | 'unobserved' =>
+  state !== 'failing' && callers.length > 0 && callers.every(({ isUnobserved }) => isUnobserved) ? 'unobserved' : state;
+
 /** `120 calls in 10 s, 3 failed, 4 ms each`. */
-export const formatCalls = ({ count, failed, overdue, meanMs, poolWaitMs }: CallerFigures): string =>
+export const formatCalls = ({ count, failed, overdue, meanMs, poolWaitMs, isUnobserved }: CallerFigures): string =>
   [
-    `${count === 0 ? 'no call ended' : formatCount(count, 'call')} in 10 s`,
+    isUnobserved
+      ? `calls not seen; ${formatCount(count, 'new connection')} in 10 s`
+      : `${count === 0 ? 'no call ended' : formatCount(count, 'call')} in 10 s`,
     failed > 0 && `${formatNumber(failed)} failed`,
     overdue > 0 && `${formatNumber(overdue)} overdue`,
-    count > 0 && `${meanMs < 1 ? 'under 1 ms' : formatShort(meanMs)} each`,
+    count > 0 && !isUnobserved && `${meanMs < 1 ? 'under 1 ms' : formatShort(meanMs)} each`,
     poolWaitMs >= 1 && `${formatShort(poolWaitMs)} wait for the pool`,
   ]
     .filter(Boolean)

@@ -60,7 +60,7 @@ export {
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { formatCheck } from './checked.js';
 export { formatLeaseEnding, formatLeaseHolder, STALE_LEASES } from './leases.js';
-export { formatCalls } from './calls.js';
+export { formatCalls, targetStateOf } from './calls.js';
 export { lastWordsIn, NO_LAST_WORDS, withLastWords, withoutLastWords } from './last-words.js';
 export { affectedSentence } from './affected.js';
 export { affectedIn, concerns, findProblem, type ShownService, withProblems } from './problem-lookup.js';

@@ -288,6 +288,10 @@ export const stuckRemedy = (reason: string): string => remedyFor(`${STUCK}: ${re
 const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
   [/^a consumer is stuck.*; offset \d+ has failed/, 'Fix the handler or skip that record: a restart meets it again.'],
   [/^a consumer is stuck.*; its handler hangs/, 'Look for a call without a timeout in its handler, then restart it.'],
+  [
+    /^a consumer is stuck.*; its handler outlasts/,
+    'Call heartbeat() in its handler, raise sessionTimeout, or shorten the work.',
+  ],
   [/^a consumer is stuck/, 'Look for an error of its Kafka client in its output, then restart it.'],
   [/^(it fails )?the check /, 'Look at what the failing check depends on.'],
   [/^it (answered|failed) /, 'Look at what it calls. If the other members fail too, look at what they share.'],

@@ -56,6 +56,12 @@ export const productOf = ({ scheme, place }: Address): string =>
 
 export const nameOf = (address: Address): string => `${productOf(address)} at ${address.place}`;
 
+/** For the `to` of a call. */
+export function targetNameOf(url: string): string {
+  const address = addressIn(url);
+  return address === null ? url : address.scheme === 'muster' ? address.place : nameOf(address);
+}
+
 export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {
   const services = new Set(members.map(({ service }) => service));
   const byPlace = new Map<string, Member>();

@@ -1,7 +1,8 @@
-export { type Address, addressIn, nameOf, productOf } from './addresses.js';
+export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addresses.js';
 export { type Rollout } from './deployments.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
 export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
+export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
 export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';

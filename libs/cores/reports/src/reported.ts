@@ -8,7 +8,7 @@ import {
   withLastWords,
   withoutLastWords,
 } from '@muster/explain';
-import { addressIn, type Member, nameOf } from './addresses.js';
+import { type Member, targetNameOf } from './addresses.js';
 import { formatNearLimit, formatPod, lastWordsWithPod } from './ending-text.js';
 import { failingAmong, type Figures } from './failing.js';
 import type { Report, ReportsView } from './reports.js';
@@ -62,10 +62,9 @@ function troublesOf({ blockedAt, nearLimits, routes, calls, isEjected, isStale }
     ...(isEjected ? ['it is ejected from its Kubernetes Service, and will be tried again after a pause'] : []),
     ...nearLimits.map((limit) => `it uses ${formatNearLimit(limit)}`),
     ...worst(routes).map(({ route, failures }) => `it fails ${route}: ${formatFailure(failures)}`),
-    ...worst(calls).map(({ to, failures }) => {
-      const address = addressIn(to);
-      const name = address === null ? to : address.scheme === 'muster' ? address.place : nameOf(address);
-      return `its calls to ${name} ${failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`}`;
-    }),
+    ...worst(calls).map(
+      ({ to, failures }) =>
+        `its calls to ${targetNameOf(to)} ${failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`}`,
+    ),
   ];
 }

@@ -1,7 +1,7 @@
 import type { Beat, Ending } from '@muster/contracts';
-import { happened } from '@muster/explain';
+import { formatCalls, happened, targetStateOf } from '@muster/explain';
 import type { Command } from '@muster/membership';
-import { Reports } from './index.js';
+import { dependenciesOf, Reports } from './index.js';
 
 const who = { nodeId: 'a', service: 'shop', incarnation: 1 };
 const beatWith = (more: object = {}) =>
@@ -100,4 +100,17 @@ test('orderly restarts are a deployment, and a start after a crash is none', () 
   reports.takeBeat(beatWith({ incarnation: 2, seq: 2, state: 'left' }), 0);
   reports.takeBeat(beatWith({ incarnation: 3 }), 1000);
   expect(reports.view(5000).deploymentsOf('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
+});
+
+test.each([
+  ['postgres://db:5432', 'working: 27 calls in 10 s, 5 ms each'],
+  ['tcp://db:3306', 'unobserved: calls not seen; 27 new connections in 10 s'],
+])('%s is shown as %s', (to, expected) => {
+  const reports = new Reports();
+  reports.takeBeat(beatWith({ results: { count: 0, failed: 0, calls: [{ to, n: 27, ms: 5 }] } }), 0);
+  const members = [{ ...who, status: 'HEALTHY', tags: {}, marks: [] } as never];
+  const { dependencies } = dependenciesOf({ members, reports: reports.view(0), open: new Set() });
+  expect(dependencies.map((one) => `${targetStateOf(one)}: ${one.callers.map(formatCalls).join()}`)).toEqual([
+    expected,
+  ]);
 });

@@ -26,7 +26,7 @@ export interface Report {
 }
 
 /** A series of crashes of one node. */
-export interface Crashes {
+export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
   readonly nodeId: string;
   readonly service: string;
   readonly count: number;
@@ -159,6 +159,8 @@ export class Reports {
       isAtStart,
       lastWords,
       version,
+      class: report.class,
+      via: report.via,
       targets: received?.lastCalls?.map(({ to }) => to) ?? last?.targets ?? NONE,
       count: (before?.count ?? 0) + 1,
       ...times,

@@ -1,7 +1,8 @@
 /** Describes what is wrong with the calls to a target. */
-import type { Failures } from '@muster/contracts';
+import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds } from '@muster/explain';
 import { commonest, failureCountOf, sumOf } from './failing.js';
+import { classOf, codesOf } from './legacy.js';
 import type { Calls, Target } from './targets.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
@@ -11,9 +12,17 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/ECONNRESET|EPIPE|UND_ERR_SOCKET/, 'drops connections'],
   [/^\S*(?:timeout|ETIMEDOUT|DEADLINE_EXCEEDED|57014)/i, 'does not answer in time'],
   [/^\S*(?:CERT|ERR_TLS|ERR_SSL)/, 'fails the TLS handshake'],
-  [/^(?:28\w{3}|NOAUTH|WRONGPASS) /, 'refuses the login'],
+  [/^40[13] /, 'refuses the credentials'],
+  [/^429 /, 'refuses calls beyond its rate limit'],
   [/^5\d\d /, 'answers with errors'],
 ];
+/** Where the code says no more. */
+const BY_CLASS = new Map<FailureClass, string>([
+  ['connect', 'cannot be reached'],
+  ['timeout', 'does not answer in time'],
+  ['auth', 'refuses the login'],
+  ['overload', 'is at its limit of connections'],
+]);
 const IDLE_MS = 30_000;
 const NOUNS = new Map<string, readonly [string, string]>([
   ['postgres', ['query', 'queries']],
@@ -24,6 +33,7 @@ const NOUNS = new Map<string, readonly [string, string]>([
 const MEANINGS = new Map([
   ['hung', 'the handler does not answer'],
   ['abandoned', 'the caller gave up waiting for the answer'],
+  ['streamed', 'after the status 200'],
   ['broken', 'the answer broke off'],
   ['timeout', 'no answer before the caller gave up'],
 ]);
@@ -100,7 +110,8 @@ export function symptomOf(target: Target): Symptom {
   const isPartial =
     (!isShared && wellServicesOf(target).length > 0 && isRestWell(target)) || well.length > calls.length / 2;
   const [, many] = nounsOf(target);
-  const known = SYMPTOMS.find(([pattern]) => pattern.test(`${worst?.code} ${worst?.error}`))?.[1];
+  const known =
+    worst && (SYMPTOMS.find(([pattern]) => pattern.test(codesOf(worst)))?.[1] ?? BY_CLASS.get(classOf(worst)));
   const title = isPartial
     ? `The ${many} of ${formatNames(servicesOf(failing))} to ${name} ${isSlow ? 'are slow' : isWaiting ? 'hang' : 'fail'}`
     : `${name} ${isSlow ? 'answers slowly' : isWaiting ? 'does not answer' : (known ?? `fails its ${many}`)}`;

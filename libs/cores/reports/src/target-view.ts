@@ -44,9 +44,10 @@ function figuresOf(service: string, calls: readonly Calls[]): CallerFigures {
     memberCount: memberCountOf(calls),
     count,
     failed: sumOf(calls, ({ failures }) => failures?.failed),
-    overdue: sumOf(calls, ({ overdue }) => overdue),
+    overdue: sumOf(calls, ({ overdue = 0, local }) => overdue + (local?.overdue ?? 0)),
     meanMs: mean('ms'),
     poolWaitMs: mean('poolMs'),
     error: worst === undefined ? '' : formatFailure(worst),
+    ...(calls.every(({ to }) => to.startsWith('tcp:')) && { isUnobserved: true }),
   };
 }

@@ -59,8 +59,11 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
 }
 
 /** Gives all objects one shape, which makes passes over thousands of them much faster than with a spread. */
-function callsOf(from: Member, { to, n, ms, old, poolMs, overdue, slow, queued, failures }: CallReport): Calls {
-  return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures };
+function callsOf(
+  from: Member,
+  { to, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground }: CallReport,
+): Calls {
+  return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground };
 }
 
 /** Uses the name that most callers give, so that one caller cannot rename a target. */

@@ -127,7 +127,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
 
 function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
   if (!isFields(json)) return null;
-  const { to, n, ms, old, poolMs, overdue, slow, queued, failures } = json;
+  const { to, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground, local } = json;
   if (!isText(to, 1, 280)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
@@ -138,12 +138,31 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (queued !== undefined && !isWhole(queued, 0, Infinity)) return null;
   const failuresRead = failures === undefined ? undefined : readFailures(failures);
   if (failuresRead === null) return null;
+  if (isBackground !== undefined && !(typeof isBackground === 'boolean')) return null;
+  const localRead = local === undefined ? undefined : readLocal(local);
+  if (localRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['calls']>[number] = { to, n, ms };
   if (old !== undefined) result.old = old;
   if (poolMs !== undefined) result.poolMs = poolMs;
   if (overdue !== undefined) result.overdue = overdue;
   if (slow !== undefined) result.slow = slow;
   if (queued !== undefined) result.queued = queued;
+  if (failuresRead !== undefined) result.failures = failuresRead;
+  if (isBackground !== undefined) result.isBackground = isBackground;
+  if (localRead !== undefined) result.local = localRead;
+  return result;
+}
+
+function readLocal(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['local']> | null {
+  if (!isFields(json)) return null;
+  const { overdue, failures } = json;
+  if (overdue !== undefined && !isWhole(overdue, 0, Infinity)) return null;
+  const failuresRead = failures === undefined ? undefined : readFailures(failures);
+  if (failuresRead === null) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['local']> = {};
+  if (overdue !== undefined) result.overdue = overdue;
   if (failuresRead !== undefined) result.failures = failuresRead;
   return result;
 }
@@ -171,12 +190,14 @@ function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>
 
 function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] | null {
   if (!isFields(json)) return null;
-  const { failed, streak, streakMs, lastMs, code, error, at, topic } = json;
+  const { failed, streak, streakMs, lastMs, code, class: className, via, error, at, topic } = json;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (!isWhole(streak, 0, Infinity)) return null;
   if (!isNumber(streakMs, 0, Infinity)) return null;
   if (!isNumber(lastMs, 0, Infinity)) return null;
   if (!isText(code, 1, 64)) return null;
+  if (className !== undefined && !isText(className, 1, 32)) return null;
+  if (via !== undefined && !isText(via, 0, 280)) return null;
   if (error !== undefined && !isText(error, 0, 256)) return null;
   if (at !== undefined && !isText(at, 0, 128)) return null;
   if (topic !== undefined && !isText(topic, 0, 256)) return null;
@@ -187,6 +208,8 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
     lastMs,
     code,
   };
+  if (className !== undefined) result.class = className;
+  if (via !== undefined) result.via = via;
   if (error !== undefined) result.error = error;
   if (at !== undefined) result.at = at;
   if (topic !== undefined) result.topic = topic;

@@ -13,6 +13,8 @@ export const callerFiguresSchema = z.object({
   poolWaitMs: z.number().min(0),
   /** The commonest recent error; empty if there is none. */
   error: z.string(),
+  /** The agent does not know this driver, so the figures are those of its new connections. Absent: false. */
+  isUnobserved: z.boolean().optional(),
 });
 export type CallerFigures = z.infer<typeof callerFiguresSchema>;
 

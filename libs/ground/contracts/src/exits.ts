@@ -1,6 +1,7 @@
 /** The body of `POST /cluster/exits`: how a process has ended. See `docs/guides/crashes.md`. */
 import { z } from 'zod';
 import { incarnationSchema, nodeIdSchema, serviceSchema } from './identity.js';
+import { failuresSchema } from './traffic.js';
 
 export const FRAMES_LENGTH_MAX = 400;
 export const STDERR_LENGTH_MAX = 360;
@@ -12,6 +13,9 @@ export const endingSchema = z.object({
   signal: z.string().max(16).optional(),
   /** Class and message, redacted. */
   error: z.string().max(256).optional(),
+  /** The `FailureClass` of that error, and the target of the call or connection on which it arose. Absent: not known. */
+  class: failuresSchema.shape.class,
+  via: failuresSchema.shape.via,
   /** The top of the stack: `rateOf (tax.ts:41), from bill (billing.ts:7)`. */
   frames: z.string().max(FRAMES_LENGTH_MAX).optional(),
   /** The last lines of standard error, redacted. */

@@ -129,6 +129,11 @@ export const problemSchema = z.object({
   partOf: z.string().optional(),
   /** Absent for jobs and for Muster itself. Older releases send none of the fields from here on. */
   cause: problemCauseSchema.optional(),
+  /**
+   * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `auth`, `overload`, `timeout`,
+   * `schema`, `pool`, `local`, `disk`, `bug`, `evicted` or `other`. More may be added. Absent: not known.
+   */
+  fault: z.string().optional(),
   /** The nearest first, 100 at most. Absent: none. */
   affected: z.array(affectedSchema).optional(),
   /** How many of the problem's members are DOWN. Absent: none. */

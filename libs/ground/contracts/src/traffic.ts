@@ -18,6 +18,26 @@ export const ROUTE_LENGTH_MAX = 200;
 const count = z.int().min(0);
 const durationMs = z.number().min(0);
 
+/**
+ * What kind of failure it is, by its code and type.
+ *
+ * Of a server: `connect`, `timeout`, `auth` (it refuses the credentials), `overload` (a quota or limit), and `remote`
+ * for any other error of it. Of the program: `schema` (a table or column is missing), `pool` (exhausted while the
+ * server is well), `local` (the call never left), `disk` (full), and `bug` (such as a `TypeError`).
+ */
+export type FailureClass =
+  | 'connect'
+  | 'timeout'
+  | 'auth'
+  | 'overload'
+  | 'remote'
+  | 'schema'
+  | 'pool'
+  | 'local'
+  | 'disk'
+  | 'bug'
+  | 'other';
+
 export const failuresSchema = z.object({
   /** Failures in the window. */
   failed: count,
@@ -29,9 +49,16 @@ export const failuresSchema = z.object({
   lastMs: durationMs,
   /**
    * The commonest failure: a code such as `ECONNREFUSED` or `57P01`, an HTTP status such as `503`, or the class of an
-   * error. For routes also `hung`, `abandoned`, `broken` and `graphql`.
+   * error. For routes also `hung`, `abandoned`, `broken`, `graphql` and `streamed`.
    */
   code: z.string().min(1).max(64),
+  /** A `FailureClass`; more may be added. Agents up to 1.1 send none. */
+  class: z.string().min(1).max(32).optional(),
+  /**
+   * Only for routes: the `to` of the call on which it failed, or for which it waited. Empty: its calls were followed,
+   * and it was none of them. Absent: not known.
+   */
+  via: z.string().max(TARGET_LENGTH_MAX).optional(),
   /** Class and message of that failure, redacted. Only the class where messages are turned off. */
   error: z.string().max(256).optional(),
   /** Where the application threw it: `rateOf (tax.ts:41)`. Only for routes. */
@@ -63,6 +90,13 @@ export const callReportSchema = z.object({
   queued: count.optional(),
   /** Absent if the window has no failure and the latest call succeeded. */
   failures: failuresSchema.optional(),
+  /** While some fail or are slow: no request or NestJS handler has made such a call. Absent: false, or not known. */
+  isBackground: z.boolean().optional(),
+  /**
+   * Calls that do not reach the server through the caller's own fault, and are in none of the other figures: those that
+   * are overdue at an exhausted pool, and those that fail in the process. Absent: none.
+   */
+  local: z.object({ overdue: count.optional(), failures: failuresSchema.optional() }).optional(),
 });
 export type CallReport = z.infer<typeof callReportSchema>;
 

@@ -1,6 +1,6 @@
 /** The dependencies that `muster services` lists below the services. */
 import type { CallTarget, ClusterDependencies } from '@muster/contracts';
-import { formatCalls } from '@muster/explain';
+import { formatCalls, targetStateOf } from '@muster/explain';
 import { getJson, type Token } from '../../cluster-client/http-json.js';
 import { layOutTable, wrap } from '../../terminal/layout.js';
 import { printable } from '../../terminal/printable.js';
@@ -18,16 +18,18 @@ export async function readDependencies(url: string, token: Token): Promise<CallT
 export function printDependencies(terminal: Terminal, dependencies: readonly CallTarget[]): void {
   if (dependencies.length === 0) return;
   const { colours, columns } = terminal;
-  const paint = { failing: colours.red, working: colours.green, idle: colours.dim };
+  const paint = { failing: colours.red, working: colours.green, idle: colours.dim, unobserved: colours.dim };
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'DEPENDENCY' }, { title: 'STATE' }, { title: 'CALLER' }, { title: 'CALLS' }],
-    dependencies.flatMap(({ name, state, callers }) =>
-      callers.map((one, at) => [
-        ...(at === 0 ? [printable(name), paint[state](state)] : ['', '']),
-        one.service,
-        formatCalls(one),
-      ]),
-    ),
+    dependencies
+      .map((one) => ({ ...one, state: targetStateOf(one) }))
+      .flatMap(({ name, state, callers }) =>
+        callers.map((one, at) => [
+          ...(at === 0 ? [printable(name), paint[state](state)] : ['', '']),
+          one.service,
+          formatCalls(one),
+        ]),
+      ),
   );
   terminal.print('', colours.dim(titles), ...lines);
   for (const { reason } of dependencies)

@@ -1,6 +1,6 @@
 /** The boxes and lines of the topology, with their labels. Pure. */
 import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
-import { affectedIn, type ShownService, type State } from '@muster/explain';
+import { affectedIn, type ShownService, type State, targetStateOf } from '@muster/explain';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 import { isOwn, serviceStatusOf } from '../service/status.js';
@@ -106,9 +106,9 @@ export function graphOf(
 
 /** The address comes first, because it tells two servers apart, and a box has no room for the whole name. */
 export function dependencyBox(dependency: CallTarget): Box {
-  const { name, state } = dependency;
+  const [{ name }, state] = [dependency, targetStateOf(dependency)];
   const [product, address = name] = name.split(' at ');
-  const shape = state === 'idle' ? null : state === 'failing' ? 'down' : 'healthy';
+  const shape = state === 'working' ? 'healthy' : state === 'failing' ? 'down' : null;
   return { kind: 'dependency', name: address, href: targetLink(dependency), shape, note: `${product}, ${state}` };
 }
 

@@ -193,3 +193,24 @@ test('a clock that jumps makes nobody stuck', () => {
   work.started(0, 1);
   expect([0, 3_600_000, 0].map((nowMs) => judge.poll(nowMs).state)).toEqual(['working', 'working', 'working']);
 });
+
+test.each([
+  ['is stuck until it gets past it', 27_000, 'stuck'],
+  ['is not stuck if the group has only rebalanced', 0, 'working'],
+  ['is not stuck if its session was lost for another reason', 57_000, 'working'],
+])('a consumer that repeats a slow record after it has joined again %s', (_, evictedAfterMs, state) => {
+  const { judge, work, after } = consumer();
+  work.started(7, 1);
+  for (let round = 0; round < 2; round++) {
+    after(34);
+    work.finished(7);
+    judge.joining();
+    after(3);
+    judge.assigned([AT]);
+    if (evictedAfterMs > 0) judge.evicted(evictedAfterMs);
+    work.started(7, 1);
+    expect(after(1).state).toBe(state);
+  }
+  work.finished(7);
+  expect(after(1).state).toBe('flowing');
+});

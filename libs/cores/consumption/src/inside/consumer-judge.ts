@@ -101,6 +101,11 @@ export class ConsumerJudge {
     }
   }
 
+  /** It has joined as a new member, because the group no longer knew it. A handler causes that by taking `afterMs`. */
+  evicted(afterMs: number): void {
+    for (const { slow } of this.held) if (slow?.state === 'handled' && slow.tookMs >= afterMs) slow.state = 'evicted';
+  }
+
   fetched(): void {
     this.hasFetched = true;
   }
@@ -186,6 +191,11 @@ export class ConsumerJudge {
     if (work.inHand > 0) work.stillMs += passedMs;
     work.failure = work.isPostponed ? null : aged(work.failure, passedMs, work.isPaused);
     work.repetition = aged(work.repetition, passedMs, work.isPaused);
+    const { slow } = work;
+    if (slow === null) return;
+    slow.forMs += passedMs;
+    slow.idleMs = work.inHand > 0 || this.isJoining ? 0 : slow.idleMs + passedMs;
+    if (slow.idleMs > FETCH_MS_MIN) work.slow = null;
   }
 
   private learn({ stillMs, handled }: PartitionWork, nowMs: number): void {
@@ -206,6 +216,11 @@ export class ConsumerJudge {
       const reason = `its consumer of group ${quoted(this.group)} has crashed and does not restart: ${this.crash}`;
       return { state: 'stuck', cause: 'crashed', reason };
     }
+    for (const work of this.held)
+      if (work.slow?.state === 'repeated') {
+        const why = `its handler outlasts the session timeout, so the group rebalances and repeats offset ${work.slow.offset}`;
+        return this.stuck('failing', work, work.slow.forMs, why);
+      }
     const hanging = this.held.find((work) => work.stillMs > this.allowanceMs(work));
     if (hanging !== undefined)
       return this.stuck('hanging', hanging, hanging.stillMs, `its handler hangs at offset ${hanging.offset}`);

@@ -12,6 +12,20 @@ export interface Failure {
   isCurrent: boolean;
 }
 
+/** A record whose handler has succeeded, but perhaps too late for its offset to be committed. */
+export interface SlowRecord {
+  readonly offset: number;
+  /** `evicted`: the group has removed the consumer since. `repeated`: it then had to read the record again. */
+  state: 'handled' | 'evicted' | 'repeated';
+  readonly tookMs: number;
+  forMs: number;
+  /** Time in the group without a handler at work. */
+  idleMs: number;
+}
+
+/** Kafka's default of `group.min.session.timeout.ms`. */
+const SESSION_MS_MIN = 6000;
+
 export class PartitionWork {
   /** Of the record that is being handled, or is next. -1: not known yet. */
   offset = -1;
@@ -28,6 +42,7 @@ export class PartitionWork {
   failure: Failure | null = null;
   /** The handler succeeds, and then goes back to the same offset, as one that seeks after an error does. */
   repetition: Failure | null = null;
+  slow: SlowRecord | null = null;
   /** The first offset that the repetition has not reached. */
   private unreached = -1;
 
@@ -41,6 +56,8 @@ export class PartitionWork {
   }
 
   started(offset: number, records: number): void {
+    if (this.slow !== null && offset > this.slow.offset) this.slow = null;
+    else if (this.slow?.state === 'evicted') this.slow.state = 'repeated';
     if (offset < this.offset) {
       this.repetition = counted(this.repetition, offset, '');
       this.unreached = this.offset;
@@ -79,6 +96,9 @@ export class PartitionWork {
   }
 
   private passed(offset: number, records: number): void {
+    if (this.stillMs >= SESSION_MS_MIN && this.handled === 0)
+      this.slow ??= { offset, state: 'handled', tookMs: this.stillMs, forMs: this.stillMs, idleMs: 0 };
+    else if (offset === this.slow?.offset) this.slow = null;
     this.offset = offset + 1;
     this.handled += records;
     this.isPostponed = false;

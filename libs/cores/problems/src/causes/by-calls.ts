@@ -2,9 +2,9 @@
  * Which failing requests a member's own failing calls account for. Each member speaks only for itself, so one that lies
  * about its calls cannot explain away the failures of another.
  */
-import type { Failures, RouteReport } from '@muster/contracts';
-import { type Calls, failureCountOf, FAILURES_MIN, sumOf } from '@muster/reports';
-import { hasWaited, isBug, isPassedOn } from '../find/errors.js';
+import type { RouteReport } from '@muster/contracts';
+import { type Calls, failureCountOf, FAILURES_MIN, quotes, sumOf } from '@muster/reports';
+import { hasWaited, isBug, isOwnFault, isPassedOn } from '../find/errors.js';
 import { type Facts, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import { countOf, type Edge, failedOf, slowOf } from './edges.js';
 import { type Link, MINOR_SHARE } from './graph.js';
@@ -82,14 +82,7 @@ function symptomsOf(member: Watched, facts: Facts): readonly RouteReport[] {
   return failures.failed === 0 ? [] : [{ route: ANY_ROUTE, n: count, failures }];
 }
 
-/** Whether the text contains the error with which the calls fail. */
-export const quotes = (text: string | undefined, failures: Failures | undefined): boolean =>
-  text !== undefined &&
-  failures?.error !== undefined &&
-  failures.error.includes(': ') &&
-  text.includes(failures.error.slice(failures.error.indexOf(': ') + 2));
-
-/** The calls must fail at least half as often as the route, or all of them must: a circuit breaker lets few through. */
+/** What the agent has observed overrules what the figures suggest. */
 function accountingFor(
   route: RouteReport,
   all: readonly RouteReport[],
@@ -97,16 +90,33 @@ function accountingFor(
   troubled: ReadonlySet<string>,
 ): MemberEdge[] {
   const { failures } = route;
-  const [isWait, isCall] = [hasWaited(failures), isPassedOn(failures)];
+  if (isOwnFault(failures)) return [];
+  if (failures.via && failures.class !== 'pool') return own.filter(({ calls }) => calls.to === failures.via);
+  // It may still wait for a call of other work, or fail at a circuit breaker.
+  const shared = failures.via === undefined ? own : own.filter(({ calls }) => !calls.isBackground);
+  return inferredFor(route, all, shared, troubled);
+}
+
+/** The calls must fail at least half as often as the route, or all of them must: a circuit breaker lets few through. */
+function inferredFor(
+  route: RouteReport,
+  all: readonly RouteReport[],
+  own: readonly MemberEdge[],
+  troubled: ReadonlySet<string>,
+): MemberEdge[] {
+  const { failures } = route;
+  const [isWait, isCall] = [hasWaited(failures), hasWaited(failures) || isPassedOn(failures)];
+  const text = failures.class === undefined ? failures.error : undefined;
   const failed = failures.failed || failureCountOf(failures);
-  const badOf = ({ calls }: MemberEdge): number =>
-    failedOf(calls) + (isWait || failures.error === undefined ? slowOf(calls) : 0);
+  const mayHaveWaited =
+    isWait || failures.error === undefined || (failures.class === 'other' && failures.via === undefined);
+  const badOf = ({ calls }: MemberEdge): number => failedOf(calls) + (mayHaveWaited ? slowOf(calls) : 0);
   const fitting = own.filter((one) => {
     const { edge, calls } = one;
     if (badOf(one) === 0) return false;
     const isConfirmed = troubled.has(edge.target.key) || edge.isFailing || (calls.failures?.streak ?? 0) >= 3;
     const share = isConfirmed ? 1 : badOf(one) / countOf(calls);
-    if (quotes(failures.error, calls.failures)) return share >= SHARE.notable;
+    if (quotes(text, calls.failures)) return share >= SHARE.notable;
     // A call that fails at once keeps nobody waiting.
     if (isWait && slowOf(calls) === 0 && calls.ms < 100 && !(calls.failures && hasWaited(calls.failures))) return false;
     if (isCall) return share >= SHARE.notable || (edge.target.service !== null && badOf(one) >= failed);
@@ -114,19 +124,18 @@ function accountingFor(
       share >= SHARE.most || (badOf(one) >= 0.8 * failed && (share >= SHARE.notable || edge.target.service !== null));
     return isEnough && beganTogether(route, calls) && (!isBug(failures) || isUncheckedAnswer(route, calls));
   });
-  const quoted = fitting.filter(({ calls }) => quotes(failures.error, calls.failures));
+  const quoted = fitting.filter(({ calls }) => quotes(text, calls.failures));
   const best = quoted.length > 0 ? quoted : fitting;
   const bad = sumOf(best, badOf);
   // An application's own error message needs a failed call for nearly every request that ends with it.
   const isOwnError = !isCall && quoted.length === 0 && failures.error !== undefined;
-  if (
-    isOwnError &&
-    bad < 0.8 * sumOf(all, (one) => (one.failures.error === failures.error ? one.failures.failed : 0)) - 2
-  )
-    return [];
+  if (isOwnError && bad < 0.8 * sumOf(all, (one) => (isAlike(one, route) ? one.failures.failed : 0)) - 2) return [];
   if (bad < failed / 2) return best.filter(({ edge, calls }) => edge.isFailing && isTotal(calls));
   return best.filter((one) => badOf(one) >= Math.min(failed / 4, bad / best.length));
 }
+
+const isAlike = ({ failures: a }: RouteReport, { failures: b }: RouteReport): boolean =>
+  a.class === undefined ? a.error === b.error : a.class === b.class && a.code === b.code && a.at === b.at;
 
 const isTotal = ({ n, failures }: Pick<Calls, 'n' | 'failures'>): boolean => (failures?.streak ?? 0) >= Math.max(3, n);
 

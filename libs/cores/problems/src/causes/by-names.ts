@@ -1,10 +1,9 @@
 /** Last words and failing checks that name a dependency. */
 import { failedCheckIn, lastWordsIn, formatCount } from '@muster/explain';
-import { addressIn, type Crashes } from '@muster/reports';
-import { isConnectionLost } from '../find/errors.js';
+import { addressIn, type Crashes, isConnectionLost, quotes } from '@muster/reports';
 import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
 import { isExcused, isServing } from '../find/member-status.js';
-import { type MemberEdge, quotes } from './by-calls.js';
+import type { MemberEdge } from './by-calls.js';
 import { countOf, failedOf, slowOf } from './edges.js';
 import type { Link } from './graph.js';
 
@@ -75,23 +74,29 @@ function crashesOf({ reports, members, nowUnixMs }: Facts): Crash[] {
   return [...older, ...reports.crashes];
 }
 
+/** The text decides only where the agent could not link the error, as before its start. */
+const isOfLostConnection = ({ class: known, via, lastWords }: Crash): boolean =>
+  via ? known === 'connect' || known === 'timeout' : known !== 'bug' && isConnectionLost(lastWords);
+
 /** A crash counts until its member serves again, or fails in another way. */
 export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
   const { reports, members } = facts;
-  const crashes = crashesOf(facts).filter(({ lastWords }) => isConnectionLost(lastWords));
+  const crashes = crashesOf(facts).filter(isOfLostConnection);
   if (crashes.length === 0) return [];
   const known = [...new Set([...keys.keys(), ...crashes.flatMap(({ targets }) => targets)])];
   const byId = new Map(members.map((member) => [member.nodeId, member]));
   return crashes.flatMap((crash) => {
-    const { lastWords, targets, nodeId, isAtStart, service } = crash;
+    const { lastWords, targets, nodeId, isAtStart, service, via } = crash;
     const member = byId.get(nodeId);
     const description =
       member?.status === 'DOWN' ? lastWordsIn(member.reason) : (reports?.earlierLastWords(nodeId) ?? '');
     // The exit report may come after the verdict, or before it.
     const isOfThisProcess = crash.lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
-    if (!isAtStart && !isOfThisProcess && !isConnectionLost(description)) return [];
+    if (!isAtStart && !isOfThisProcess && !(via ? description !== '' : isConnectionLost(description))) return [];
     const [place] = placesIn(lastWords);
-    const url = urlIn(lastWords, targets) ?? urlIn(lastWords, known) ?? (place && `tcp://${place}`);
+    const url = via
+      ? (known.find((one) => addressIn(one)?.place === addressIn(via)?.place) ?? via)
+      : (urlIn(lastWords, targets) ?? urlIn(lastWords, known) ?? (place && `tcp://${place}`));
     if (!url) return [];
     const key = keys.get(url) ?? `dependency/${addressIn(url)?.place}`;
     return key === serviceKey(service) ? [] : { ...crash, url, key };

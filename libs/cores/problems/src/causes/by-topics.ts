@@ -1,9 +1,10 @@
 /** Trouble that passes through Kafka: to a group whose handlers fail, to the readers of a topic, and to those who await a reply. */
 import type { ConsumerGroup } from '@muster/contracts';
+import { quotes } from '@muster/reports';
 import { hasWaited } from '../find/errors.js';
 import { type Facts, type Finding, freshReportOf, groupKey, serviceKey, type Watched } from '../find/facts.js';
 import { isHandler } from '../find/of-routes.js';
-import { type Explained, quotes } from './by-calls.js';
+import type { Explained } from './by-calls.js';
 import { slowOf } from './edges.js';
 import type { Link } from './graph.js';
 
@@ -19,7 +20,7 @@ export function stuckLinks(groups: readonly ConsumerGroup[], links: readonly Lin
       links.find(({ edge, routes }) => {
         const calls = edge?.calls.find(({ from }) => from.nodeId === nodeId);
         if (calls === undefined) return false;
-        if (reason.includes('its handler hangs')) return slowOf(calls) > 0;
+        if (/its handler (?:hangs|outlasts)/.test(reason)) return slowOf(calls) > 0;
         return quotes(reason, calls.failures) || routes?.some(({ route }) => isHandler(route));
       }),
     );

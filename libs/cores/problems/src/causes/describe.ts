@@ -73,7 +73,7 @@ function effectOf(
   };
 }
 
-/** Agents do not know which request made a call, so routes are named only if the service waits on nothing else. */
+/** Agents link only the requests that have failed, so routes are named only if the service waits on nothing else. */
 function waitingOn(edge: Edge, links: readonly Link[], facts: Facts): string {
   const waiting = edge.calls.flatMap(({ from }) => freshReportOf(from, facts)?.waiting ?? []);
   if (waiting.length === 0) return '';
@@ -112,7 +112,7 @@ function deploymentsOf(key: string, facts: Facts): TimelineEntry[] {
 }
 
 export function fitted(given: Finding): Finding {
-  const { cause, error: _, ...finding } = given;
+  const { cause, isOfConnection: _, ...finding } = given;
   return {
     ...finding,
     ...(cause && { cause: { ...cause, name: cut(cause.name, TITLE_LENGTH_MAX) } }),

@@ -4,7 +4,7 @@
  */
 import { asSentence, capital, formatCount, formatNames } from '@muster/explain';
 import { addressIn, nameOf, sinceMsOf, summaryOf, sumOf, symptomOf, type Target, worstOf } from '@muster/reports';
-import { errorTextOf } from '../find/errors.js';
+import { isOfConnection } from '../find/errors.js';
 import { about, type Facts, type Finding, freshReportOf, nameIn, naming, serviceKey } from '../find/facts.js';
 import { connection, dependency, dependencyFinding } from '../find/of-dependencies.js';
 import { ofServices } from '../find/of-services.js';
@@ -98,7 +98,7 @@ function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Findin
     kind: 'failing',
     severity: 'warning',
     reason: summaryOf(target),
-    error: errorTextOf(worstOf(failing)),
+    isOfConnection: isOfConnection(worstOf(failing)),
     openedAtUnixMs: Math.round(facts.nowUnixMs - sinceMsOf(failing)),
   } as const;
   const isAnswer = /^5\d\d$/.test(worstOf(failing)?.code ?? '');

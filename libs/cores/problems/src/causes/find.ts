@@ -12,7 +12,7 @@ import { describer, fitted } from './describe.js';
 import { type Evidence, evidenceOf, type Observed } from './evidence.js';
 import { type Incident, incidentsOf } from './incidents.js';
 import { withOneKafka } from './kafka.js';
-import { leftOverMsOf, RECOVERY_MS, settlingMsOf, withRecovering } from './recovery.js';
+import { harmedBy, leftOverMsOf, RECOVERY_MS, settlingMsOf, withRecovering } from './recovery.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Memory {
@@ -49,7 +49,7 @@ export function find(
   const affectedAt = new Map(
     [...memory.affectedAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECOVERY_MS),
   );
-  for (const { affected = [] } of before) for (const { key } of affected) affectedAt.set(key, facts.nowUnixMs);
+  for (const { key } of before.flatMap(harmedBy)) affectedAt.set(key, facts.nowUnixMs);
   const openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECENT_MS));
   for (const { key } of before) openAt.set(key, facts.nowUnixMs);
   const observed = observe(facts, before, { ...memory, affectedAt, openAt });
@@ -99,15 +99,17 @@ function ofCauses(
   const ripe = incidents.filter((incident) => !isWaiting(incident));
   const found = byKey(ripe.map(describer(observed, evidence.graph)));
   const covering = new Map<string, string>();
+  // A problem without a symptom is over, whatever its last few failures are linked to.
   for (const { finding, reached } of ripe.toReversed())
-    for (const { from, effect } of reached) if (effect === 'fails') covering.set(from, finding.key);
+    for (const { from, effect } of reached)
+      if (effect === 'fails' && observed.symptoms.has(from)) covering.set(from, finding.key);
   for (const [key, whole] of own.covering) covering.set(key, whole);
   // A key that still has a symptom, but no finding or cause now, stays with its previous problem.
   const left = new Set([...observed.symptoms.keys()].filter((key) => !found.has(key) && !covering.has(key)));
   const unknown = new Set([...own.unknown, ...observed.groups.unknown]);
   for (const problem of before) {
-    const { key, affected = [] } = problem;
-    for (const one of affected) if (left.has(one.key)) covering.set(one.key, key);
+    const { key } = problem;
+    for (const one of harmedBy(problem)) if (left.has(one.key)) covering.set(one.key, key);
     if (!found.has(key) && (unknown.has(key) || covering.has(key) || left.has(key))) continue;
     const finding = withRecovering(problem, found.get(key), left);
     if (finding !== undefined) found.set(key, finding);

@@ -2,7 +2,7 @@
 import type { Affected, Problem } from '@muster/contracts';
 import { capital, formatNames } from '@muster/explain';
 import { FAILURES_MIN } from '@muster/reports';
-import { isBug, isConnectionLost } from '../find/errors.js';
+import { isBug } from '../find/errors.js';
 import { type Facts, type Finding, freshReportOf, isSuspicion } from '../find/facts.js';
 import { checkOf } from './by-names.js';
 
@@ -19,6 +19,10 @@ const FRESH_MS = 1500;
 
 const isVague = ({ cause }: Finding): boolean => cause?.kind === 'unknown' || cause?.kind === 'connection';
 
+/** A service of which only calls have failed has nothing to recover from, so its later trouble is its own. */
+export const harmedBy = ({ affected = [] }: Problem): Affected[] =>
+  affected.filter(({ effect, severity }) => effect !== '' || severity);
+
 /** How long a finding that no problem has affected waits for better evidence. */
 export function settlingMsOf(finding: Finding): number {
   if (isSuspicion(finding)) return SUSPECT_MS;
@@ -30,8 +34,8 @@ export function settlingMsOf(finding: Finding): number {
  * another reason, a bug, and a continuing error of the service itself.
  */
 export function leftOverMsOf(finding: Finding, facts: Facts): number {
-  const { cause, kind, nodeIds, error = '' } = finding;
-  if (isSuspicion(finding) || isVague(finding) || kind === 'stuck' || isConnectionLost(error)) return RECOVERY_MS;
+  const { cause, kind, nodeIds, isOfConnection } = finding;
+  if (isSuspicion(finding) || isVague(finding) || kind === 'stuck' || isOfConnection) return RECOVERY_MS;
   const member = facts.members.find((one) => one.nodeId === nodeIds[0]);
   if (member === undefined || member.status === 'DOWN' || cause?.kind === 'version') return 0;
   if (checkOf(member) !== undefined || (kind === 'degraded' && member.status === 'DEGRADED')) return RECOVERY_MS;
@@ -47,7 +51,7 @@ export function withRecovering(
   keys: ReadonlySet<string>,
 ): Finding | undefined {
   const listed = new Set(now?.affected?.map(({ key }) => key));
-  const recovering = (before.affected ?? []).flatMap(({ key, name, through, severity = 'warning' }): Affected | [] => {
+  const recovering = harmedBy(before).flatMap(({ key, name, through, severity = 'warning' }): Affected | [] => {
     if (!keys.has(key) || listed.has(key)) return [];
     listed.add(key);
     return {

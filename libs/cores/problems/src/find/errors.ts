@@ -1,20 +1,32 @@
-/** What the failure of a request says about where it came from. */
-import type { Failures } from '@muster/contracts';
+/** What the class of a failure says about whose fault it is. */
+import type { FailureClass, Failures } from '@muster/contracts';
+import { classOf } from '@muster/reports';
 
-type Failure = Pick<Failures, 'code' | 'error'>;
+const OF_SERVERS: readonly FailureClass[] = ['connect', 'timeout', 'auth', 'overload', 'remote'];
+const OF_CALLERS: readonly FailureClass[] = ['schema', 'local', 'disk'];
 
-const WAITED = /^(?:hung|abandoned|504|57014) |time(?:d )?out|ETIMEDOUT|ECONNABORTED|DEADLINE_EXCEEDED/i;
-const CONNECTION_LOST =
-  /\bE(?:CONN[A-Z]+|PIPE|NOTFOUND|AI_AGAIN|TIMEDOUT|(?:HOST|NET)UNREACH)\b|fetch failed|socket hang up|terminating connection|connection (?:is |was )?(?:terminated|closed|lost|refused|error|timeout)|database system is|MaxRetriesPerRequest/i;
-const PASSED_ON = /^50[234] |status(?: code)? 5\d\d|UNAVAILABLE|TypeError: terminated|[Bb]reaker|[Cc]ircuit/;
-const BUG = /^(?:Type|Reference|Range|Syntax)Error: /;
-
-export const errorTextOf = ({ code, error = '' }: Failure = { code: '' }): string => `${code} ${error}`;
-
-export const isConnectionLost = (text: string): boolean => CONNECTION_LOST.test(text);
-export const hasWaited = (failure: Failure): boolean => WAITED.test(errorTextOf(failure));
-/** Whether the failure looks like that of an outgoing call. */
-export const isPassedOn = (failure: Failure): boolean =>
-  hasWaited(failure) || isConnectionLost(errorTextOf(failure)) || PASSED_ON.test(errorTextOf(failure));
+export const hasWaited = (failure: Failures): boolean => classOf(failure) === 'timeout' || failure.class === 'pool';
+/** Whether the failure is of the kind that an outgoing call has. */
+export const isPassedOn = (failure: Failures): boolean => OF_SERVERS.includes(classOf(failure));
 /** An error that JavaScript raises for a mistake in the program. */
-export const isBug = (failure: Failure): boolean => BUG.test(failure.error ?? '') && !isPassedOn(failure);
+export const isBug = (failure: Failures): boolean => classOf(failure) === 'bug';
+export const isOfConnection = (failure: Failures | undefined): boolean =>
+  failure !== undefined && ['connect', 'timeout'].includes(classOf(failure));
+/** The agent has seen that no server is to blame. */
+export const isOwnFault = (failure: Failures): boolean =>
+  OF_CALLERS.includes(classOf(failure)) || (isBug(failure) && failure.via === '');
+
+/** What to do in the service, where the class tells. */
+export const ownAdviceOf = (known: FailureClass, name: string): string | undefined =>
+  new Map<FailureClass, string>([
+    [
+      'schema',
+      `The database lacks a table or column that ${name} expects. Run the missing migration, or undo the last one.`,
+    ],
+    [
+      'pool',
+      `Look for connections that ${name} never releases, or holds for long. If there are none, enlarge its pool.`,
+    ],
+    ['local', `Look for a client that ${name} has closed or misuses, and at its limit of open files.`],
+    ['disk', `The disk of ${name} is full. Free some space, or enlarge the volume.`],
+  ]).get(known);

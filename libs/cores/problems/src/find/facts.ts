@@ -56,8 +56,8 @@ export interface Facts {
 
 /** A problem as it is now. Its opening is the time at which the facts say that the trouble began. */
 export interface Finding extends Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'> {
-  /** The error or the last words behind the trouble of a service. Rules read it, and `find` does not return it. */
-  readonly error?: string | undefined;
+  /** The trouble of a service comes from a lost connection or a timeout. Rules read it, and `find` does not return it. */
+  readonly isOfConnection?: boolean;
 }
 
 export interface Findings {

@@ -3,6 +3,7 @@ import type { CallReport, ProblemCause } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import {
   type Address,
+  classOf,
   nameOf,
   nounsOf,
   podSentenceOf,
@@ -15,7 +16,7 @@ import {
   targetsOf,
   worstOf,
 } from '@muster/reports';
-import { errorTextOf } from './errors.js';
+import { isOfConnection } from './errors.js';
 import { about, type Facts, type Finding, type Findings, nameIn } from './facts.js';
 import { sharedSentence } from './traits.js';
 import type { Service, Trouble } from './trouble.js';
@@ -61,7 +62,10 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
   const [service] = services;
   const isExhausted = failing.length > 1 && failing.some(({ queued }) => queued);
   const isMinor = !isExhausted && (isPartial || (scheme.startsWith('http') && services.length === 1));
-  const isProxy = /^50[24]$/.test(worstOf(failing)?.code ?? '');
+  const worst = worstOf(failing);
+  const known = worst && classOf(worst);
+  const fault = known === 'auth' || known === 'overload' ? known : 'unavailable';
+  const isProxy = /^50[24]$/.test(worst?.code ?? '');
   const ownAdvice =
     isWaiting && scheme === 'postgres'
       ? 'Look for a lock or a slow query in pg_stat_activity, and for connections that are never released.'
@@ -84,7 +88,12 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
         : dependency({ scheme, place: nameIn(key) }),
     title,
     reason: `${summaryOf(target)} ${sharedSentence(members, peers)}`,
-    advice: isPartial ? ownAdvice : serverAdvice,
+    fault,
+    advice: {
+      auth: `Check the credentials that ${formatNames(services)} ${services.length === 1 ? 'uses' : 'use'} for ${nameIn(key)}: they may have been changed or revoked, or have expired.`,
+      overload: `Raise the limit at ${nameIn(key)}, or find out who uses it up.`,
+      unavailable: isPartial ? ownAdvice : serverAdvice,
+    }[fault],
     ...(service !== undefined && services.length === 1 && { service }),
     ...about(members),
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(failing)),
@@ -115,9 +124,10 @@ export function unanswered(
   const evicted = last?.status === 'LEFT' ? podSentenceOf(last, reports) : '';
   return {
     kind: 'failing',
+    fault: 'unavailable',
     title: 'no member serves, and it is still called',
     reason: `${summaryOf(called)} ${evicted && `${last?.nodeId}: ${evicted}`}`,
-    error: errorTextOf(worstOf(called.failing)),
+    isOfConnection: isOfConnection(worstOf(called.failing)),
     advice: `Start ${name}, or stop calling it.`,
     members: [],
     openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(called.failing)),

@@ -34,7 +34,7 @@ export function ofGroups(facts: Facts, open: ReadonlySet<string>): Pick<Findings
 const hasMoved = ({ state, lagSeconds }: ConsumerGroup): boolean =>
   MOVING.includes(state) || (state === 'flowing' && (lagSeconds ?? 0) * 1000 < PROOF_MS);
 
-type Description = Pick<Finding, 'kind' | 'severity' | 'title' | 'reason' | 'advice'>;
+type Description = Pick<Finding, 'kind' | 'severity' | 'title' | 'reason' | 'advice' | 'fault'>;
 
 function descriptionOf(group: ConsumerGroup, isOpen: boolean): Description | null {
   const name = `The consumer group ${plain(group.group)}`;
@@ -47,6 +47,8 @@ function descriptionOf(group: ConsumerGroup, isOpen: boolean): Description | nul
       title: `${name} is stuck`,
       reason: `${sentenceOf(first, group)}${reasons.length > 1 ? ` ${formatCount(reasons.length, 'consumer')} stand still.` : ''}`,
       advice: stuckRemedy(plain(first)),
+      // A consumer's verdict travels as the text of a check.
+      ...(first.includes('; its handler outlasts') && { fault: 'evicted' }),
     };
   if (group.state === 'overtaken')
     return {

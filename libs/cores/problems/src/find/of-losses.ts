@@ -9,7 +9,7 @@ import {
   remedies,
   together,
 } from '@muster/explain';
-import { withPodLastWords } from '@muster/reports';
+import { isConnectionLost, withPodLastWords } from '@muster/reports';
 import { earliest, type Facts, type Watched } from './facts.js';
 import { nearLimit } from './of-processes.js';
 import { isBack, keepsStalling } from './member-status.js';
@@ -36,7 +36,7 @@ export function damped(service: Service, facts: Facts): Trouble | null {
     title: titleOf(name, members, ['fails again and again', 'fail again and again']),
     ...last,
     reason: `${last.reason} A member that fails so often gets no requests until it has been steady for a while.`,
-    error: words,
+    isOfConnection: isConnectionLost(words),
     advice: words === '' ? ASK_SUPERVISOR : FIX_IT,
     ...sinceChange(members),
   };
@@ -87,7 +87,7 @@ export function lost({ name, own, isOpen }: Service, facts: Facts): Trouble | nu
       down.length === 0 || isTogether ? undefined : first,
       facts,
     ),
-    error: lastWordsIn(first.reason),
+    isOfConnection: isConnectionLost(lastWordsIn(first.reason)),
     advice: ofOne(first, members, [...remedies(first), forget].join(' ').trim()),
     ...sinceChange(members),
   };
@@ -111,7 +111,7 @@ export function back({ name, own, isOpen, isAffected }: Service, facts: Facts): 
     title: titleOf(name, members, ['has failed, and is back', 'have failed, and are back']),
     ...last,
     reason: ofOne(first, members, `${last.reason} It gets few requests until it has been steady for a while.`),
-    error: words,
+    isOfConnection: isConnectionLost(words),
     advice:
       words === undefined
         ? isRestarted

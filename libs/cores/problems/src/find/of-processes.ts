@@ -1,6 +1,6 @@
 /** Processes that crash at their start or again and again, and those that are about to. */
 import { asSentence, formatCount, formatNames, formatSeconds } from '@muster/explain';
-import { formatNearLimit } from '@muster/reports';
+import { formatNearLimit, isConnectionLost } from '@muster/reports';
 import type { Facts, Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
 import { isServing } from './member-status.js';
@@ -41,7 +41,7 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, fa
       last.isAtStart ? undefined : all.find(({ nodeId }) => nodeId === last.nodeId),
       facts,
     ),
-    error: last.lastWords,
+    isOfConnection: isConnectionLost(last.lastWords),
     advice: isNew
       ? `Fix that error, or roll ${name} back to ${previous}.`
       : `Fix that error, or roll back the last change to ${name} or its settings.`,

@@ -2,17 +2,19 @@
 import type { Failures, RouteReport } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatShare } from '@muster/explain';
 import {
+  classOf,
   failingAmong,
-  FAILURES_MIN,
   failureCountOf,
+  FAILURES_MIN,
   type Figures,
   formatFailure,
   sinceMsOf,
   sumOf,
   type Tally,
+  targetNameOf,
   worstOf,
 } from '@muster/reports';
-import { errorTextOf, isPassedOn } from './errors.js';
+import { isBug, isOfConnection, isPassedOn, ownAdviceOf } from './errors.js';
 import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
 import { isServing } from './member-status.js';
@@ -22,6 +24,8 @@ type Reported = RouteReport & { readonly member: Watched };
 
 /** The protocols for which an agent measures how long calls wait. */
 const TIMED = /^(?:https?|postgres|redis):/;
+/** Requests in 10 s. Fewer may be the retries of one customer. */
+const REAL_TRAFFIC_MIN = 5;
 
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
@@ -61,8 +65,14 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
   const trouble: Trouble = {
     kind: 'failing',
     title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} fails ${worst[0].route}`,
-    reason: `${sentenceOf(worst, failure)}${more}`,
-    error: errorTextOf(failure),
+    reason: `${sentenceOf(worst, failure)}${callSentenceOf(failure)}${more}`,
+    isTotal: [worst, ...others].some((reports) =>
+      isTotal(
+        reports,
+        serving.filter((one) => isPeer(one, members)),
+      ),
+    ),
+    isOfConnection: isOfConnection(failure),
     ...verdictOf(service, members, failure, facts),
     members,
     openedAtUnixMs: earliest([
@@ -73,25 +83,59 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
   return withRollout(trouble, name, facts);
 }
 
+/** A worker may share its service with a server, and takes no requests. */
+const isPeer = ({ httpUrl }: Watched, members: readonly Watched[]): boolean =>
+  members.some((one) => (one.httpUrl === null) === (httpUrl === null));
+
+/** Every member that could answer fails the route, and none has succeeded since that began. */
+const isTotal = (reports: readonly Reported[], peers: readonly Watched[]): boolean =>
+  sumOf(reports, ({ failures }) => failures.failed) >= REAL_TRAFFIC_MIN &&
+  reports.length >= peers.length &&
+  reports.every(({ failures }) => failures.streak >= Math.max(1, failures.failed));
+
+function callSentenceOf(failure: Failures): string {
+  if (!failure.via) return '';
+  const target = plain(targetNameOf(failure.via));
+  if (failure.class === 'pool') return ` It waited for its exhausted pool of connections to ${target}.`;
+  return failure.class === 'timeout' ? ` It mostly waited for ${target}.` : ` It failed on a call to ${target}.`;
+}
+
 /** The service is the cause if its own code threw or hangs, or if other members of it answer the same requests. */
 function verdictOf(
   { name, own }: Service,
   members: readonly Watched[],
   failure: Failures | undefined,
   facts: Facts,
-): Pick<Trouble, 'cause' | 'advice'> {
-  if (failure?.error !== undefined && !isPassedOn(failure))
+): Pick<Trouble, 'cause' | 'advice' | 'fault'> {
+  // Of a released agent's text, only a bug is certain enough to be news.
+  const fault = failure && (failure.class !== undefined || isBug(failure)) ? classOf(failure) : undefined;
+  const advice = fault && ownAdviceOf(fault, name);
+  if (advice !== undefined) return { fault, advice };
+  if (failure?.via)
     return {
+      cause: { kind: 'unknown', name },
+      advice: `Look at ${targetNameOf(failure.via)}, and at what ${name} asks of it.`,
+    };
+  const calls = members.flatMap((one) => freshReportOf(one, facts)?.calls ?? []);
+  // An error that the service's own code has not thrown may be that of a driver whose calls are not observed.
+  const mayBeOfDriver =
+    failure?.class === 'other' && failure.at === undefined && calls.some(({ to }) => to.startsWith('tcp:'));
+  if (failure?.error !== undefined && !isPassedOn(failure) && !mayBeOfDriver)
+    return {
+      fault,
       advice:
         failure.at === undefined
           ? `Look for that error in the code and the settings of ${name}.`
           : `Fix that error in ${name}, where it is thrown.`,
     };
   const isAllSeen = members.every((one) =>
-    freshReportOf(one, facts)?.calls.every(({ to, slow }) => TIMED.test(to) && !slow),
+    freshReportOf(one, facts)?.calls.every(
+      ({ to, slow, failures, isBackground }) => TIMED.test(to) && (isBackground || !(slow || failures?.streak)),
+    ),
   );
   if (isAllSeen && (failure?.code === 'hung' || failure?.code === 'abandoned'))
     return {
+      fault,
       advice: `None of its calls is slow. Look for a lock, a queue or a promise that never settles in ${name}.`,
     };
   const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
@@ -99,7 +143,7 @@ function verdictOf(
   const isClear = theirs.failed >= theirs.count / 4 && expected >= 10 * (1 + all.failed - theirs.failed);
   // Callers pause a member that fails, so it may have no figures now.
   const isOutlier =
-    members.length < own.length &&
+    own.some((one) => !members.includes(one) && isPeer(one, members)) &&
     (isClear || (all.failed === theirs.failed && members.every(({ failing }) => failing?.isTotal)));
   return isOutlier
     ? {

@@ -1,7 +1,7 @@
 /** At most one problem for each service: the worst trouble of its members. */
 import { asSentence, briefly, lastWordsIn, remedies, formatCount, formatNames, formatNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
-import { podSentenceOf, type Target } from '@muster/reports';
+import { isConnectionLost, podSentenceOf, type Target } from '@muster/reports';
 import {
   about,
   earliest,
@@ -13,6 +13,7 @@ import {
   serviceKey,
   type Watched,
 } from './facts.js';
+import { failingClients } from './of-clients.js';
 import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
 import { crashLoop, nearLimit } from './of-processes.js';
@@ -120,7 +121,7 @@ function taggedMinimum(members: readonly Watched[]): number {
   return /^\d{1,6}$/.test(text) ? Number(text) : 0;
 }
 
-function findingOf(service: Service, { members, ...found }: Trouble, facts: Facts): Omit<Finding, 'key'> {
+function findingOf(service: Service, { members, isTotal, ...found }: Trouble, facts: Facts): Omit<Finding, 'key'> {
   const { name, servingCount, expectedCount, needed, own } = service;
   const shared = found.cause?.kind === 'version' ? '' : sharedSentence(members, own);
   const trouble = { ...found, reason: `${found.reason} ${shared} ${ejectedSentence(members, facts)}` };
@@ -128,7 +129,7 @@ function findingOf(service: Service, { members, ...found }: Trouble, facts: Fact
   const share = failed >= SHARE_FROM_FAILURES && { failedShare: Math.round((100 * failed) / count) / 100 };
   const common = { cause: { kind: 'service', name }, ...trouble, service: name, ...about(members), ...share };
   if (trouble.kind === 'back') return { ...common, severity: 'warning' };
-  const severity = servingCount === 0 || needed !== null ? 'critical' : 'warning';
+  const severity = servingCount === 0 || needed !== null || isTotal ? 'critical' : 'warning';
   if (trouble.kind === 'too-few' || trouble.kind === 'degraded') return { ...common, severity };
   const isAnswering = own.some((one) => one.failing?.cause === 'errors' || keepsStalling(one)) && failed < count;
   if (servingCount === 0 && !isAnswering && own.every(({ failing }) => failing?.cause !== 'stuck'))
@@ -162,6 +163,7 @@ type Rule = (service: Service, facts: Facts) => Trouble | null;
 const LOSSES: readonly Rule[] = [crashLoop, damped, lost];
 const FAILURES: readonly Rule[] = [
   (service, facts) => failingOnes(service, facts, false),
+  failingClients,
   badVersion,
   failingRequests,
   (service, facts) => failingOnes(service, facts, true),
@@ -190,7 +192,7 @@ function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts, with
     kind: 'failing',
     title: titleOf(name, members, (isAlike ? FAULTS[cause] : undefined) ?? ['is failing', 'are failing']),
     reason: ofOne(first, members, asSentence(detail)),
-    error: detail,
+    isOfConnection: isConnectionLost(detail),
     advice: remedies({ ...first, status: 'DEGRADED' }).join(' ') || `Run: muster why ${first.nodeId}`,
     members,
     openedAtUnixMs: earliest(members.map(({ failing }) => failing?.sinceUnixMs ?? nowUnixMs)),
@@ -216,7 +218,7 @@ function tooFew({ name, all, needed, servingCount, isOpen }: Service, facts: Fac
         : last.status === 'LEFT'
           ? `${last.nodeId} was the last to leave, in an orderly way. ${podSentenceOf(last, facts.reports)}`
           : `${last.nodeId}: ${briefly(last, facts.nowUnixMs)}`,
-    error: lastWordsIn(last?.reason ?? ''),
+    isOfConnection: isConnectionLost(lastWordsIn(last?.reason ?? '')),
     advice: isCoordinator
       ? 'Start the missing coordinator, or take it out of the group: muster raft peers remove NAME'
       : `Start more members. If ${name} is meant to be smaller, lower its minimum.`,
@@ -239,7 +241,7 @@ function notReady({ name, own }: Service, { nowUnixMs, graceMs }: Facts): Troubl
     kind: 'not-ready',
     title: titleOf(name, members, ['does not become ready', 'do not become ready']),
     reason: ofOne(first, members, asSentence(first.failing.detail)),
-    error: first.failing.detail,
+    isOfConnection: isConnectionLost(first.failing.detail),
     advice: remedies(first).join(' ') || `Run: muster why ${first.nodeId}`,
     ...sinceChange(members),
   };

@@ -1,7 +1,7 @@
 /** A version that fails more often than the one before it. */
 import { asSentence, formatCount, formatNumber, formatSeconds } from '@muster/explain';
 import { ALL_ROUTES, formatFailure, type Rollout, worstOf } from '@muster/reports';
-import { errorTextOf } from './errors.js';
+import { isOfConnection } from './errors.js';
 import { type Facts, freshReportOf } from './facts.js';
 import type { Service, Trouble } from './trouble.js';
 
@@ -44,7 +44,7 @@ export function badVersion({ name, own }: Service, facts: Facts): Trouble | null
     cause: { kind: 'version', name: `version ${version} of ${name}` },
     title: `Version ${version} of ${name} fails ${isAll ? 'more requests' : blame.route}`,
     reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${formatSeconds(agoMs)} ago, ${figures}; ${before}.`,
-    error: errorTextOf(worst),
+    isOfConnection: isOfConnection(worst),
     advice: `Roll ${name} back to ${previous}.`,
     members,
     openedAtUnixMs: Math.round(facts.nowUnixMs - agoMs),

@@ -7,9 +7,11 @@ export const COORDINATOR = 'coordinator';
 
 export type Trouble = Pick<
   Finding,
-  'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause' | 'error' | 'timeline'
+  'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause' | 'fault' | 'isOfConnection' | 'timeline'
 > & {
   readonly members: readonly Watched[];
+  /** No member does this work any more, which is critical. */
+  readonly isTotal?: boolean;
 };
 
 export interface Service {

@@ -3,7 +3,7 @@ import type { Affected, Problem } from '@muster/contracts';
 import { rankOf } from '../state/history.js';
 import type { Extent, NotificationLogEntry } from '../state/problem-state.js';
 
-/** The figures of a new incident grow for this long. Only crashes and a higher severity are notified sooner. */
+/** The figures of a new incident grow for this long. Only crashes, causes and a higher severity are notified sooner. */
 const UNFOLDING_MS = 60_000;
 const DOWN_TIMES = 1.5;
 const MEMBER_TIMES = 2;
@@ -31,6 +31,7 @@ export function isWorse(
   if (isRouting && audience.some((one) => rankOf(one.severity) > rankOf(extent.affected[one.key]))) return true;
   const agoMs = Math.abs(nowUnixMs - last.atUnixMs);
   if (agoMs >= waitMs && downCount > extent.memberCount && downCount >= DOWN_TIMES * extent.downCount) return true;
+  if (agoMs >= waitMs && hasNewCause(problem, extent)) return true;
   if (agoMs < UNFOLDING_MS) return false;
   return (
     (memberCount >= MEMBER_TIMES * extent.memberCount && memberCount > extent.memberCount + 1) ||
@@ -38,6 +39,14 @@ export function isWorse(
     audience.some((one) => one.severity !== undefined && extent.affected[one.key] === undefined) ||
     (cause !== undefined && cause.kind !== 'unknown' && !extent.hasCause)
   );
+}
+
+/** Each fault is sent once, so two that take turns cause no more messages. */
+function hasNewCause({ cause, fault }: Problem, { hasCause, faults }: Extent): boolean {
+  if (cause === undefined || cause.kind === 'unknown') return false;
+  // Without a fault, a service is blamed only for want of another cause, and that changes as its figures do.
+  if (!hasCause) return fault !== undefined || cause.kind !== 'service';
+  return fault !== undefined && fault !== 'unavailable' && faults?.includes(fault) === false;
 }
 
 export function extentOf(problem: Problem, audience: readonly Affected[], before: Extent | undefined): Extent {
@@ -52,6 +61,7 @@ export function extentOf(problem: Problem, audience: readonly Affected[], before
     downCount: most('downCount'),
     failedShare: most('failedShare'),
     hasCause,
+    faults: [...new Set([...(before?.faults ?? []), ...(problem.fault ? [problem.fault] : [])])],
     affected,
   };
 }

@@ -29,7 +29,8 @@ const HISTORY = { keptMs: 3_600_000, lengthMax: 1_000_000 };
 const reportsTrouble = ({ results, nearLimits, mainLagMs }: Beat): boolean =>
   mainLagMs > 0 ||
   (nearLimits ?? results?.routes ?? results?.waiting) !== undefined ||
-  results?.calls?.some(({ failures, overdue, slow }) => (failures ?? overdue ?? slow) !== undefined) === true;
+  results?.calls?.some(({ failures, overdue, slow, local }) => (failures ?? overdue ?? slow ?? local) !== undefined) ===
+    true;
 
 export class Recorder {
   private readonly chunks: Chunk[] = [];

@@ -49,7 +49,9 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     finding.kind === 'back' && written.kind !== 'back' && !timeline.some(({ kind }) => kind === 'recovering');
   const entries = [
     ...(finding.timeline ?? []).filter((one) => hasRoom && !isKnown(one)),
-    ...(isWorse && finding.title !== written.title
+    ...((isWorse ||
+      (hasRoom && isOtherFault(written, finding) && timeline.every(({ text }) => text !== finding.title))) &&
+    finding.title !== written.title
       ? [{ atUnixMs: nowUnixMs, kind: 'changed', text: finding.title }]
       : []),
     ...(isRecovering && hasRoom ? [{ atUnixMs: nowUnixMs, kind: 'recovering', text: finding.title }] : []),
@@ -75,6 +77,9 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
   };
   return withEntries({ ...(isWorse ? finding : written), ...kept }, entries);
 }
+
+export const isOtherFault = ({ fault }: Problem, finding: Finding): boolean =>
+  fault !== undefined && finding.fault !== undefined && fault !== finding.fault;
 
 export const rankOf = (severity: string | undefined): number => ['warning', 'critical'].indexOf(severity ?? '');
 const precisionOf = ({ cause }: Finding): number => (cause?.kind === 'version' ? 2 : cause?.kind === 'unknown' ? 0 : 1);

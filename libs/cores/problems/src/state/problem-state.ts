@@ -22,6 +22,8 @@ export interface Extent extends Pick<Problem, 'memberCount'> {
   readonly downCount: number;
   readonly failedShare: number;
   readonly hasCause: boolean;
+  /** The faults that were named. Releases up to 1.1 neither write nor read it. */
+  readonly faults?: readonly string[];
   /** By key. `none`: it would have had no problem of its own. */
   readonly affected: Readonly<Record<string, Severity | 'none'>>;
 }

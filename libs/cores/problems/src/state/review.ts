@@ -1,7 +1,7 @@
 /** Compares the findings with the problem state: what opens, changes, is over, or closes. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import type { Finding, Findings } from '../find/facts.js';
-import { affectedEntries, recorded, withEntries } from './history.js';
+import { affectedEntries, isOtherFault, recorded, withEntries } from './history.js';
 import {
   type ProblemState,
   type ProblemEdit,
@@ -45,7 +45,10 @@ export function review(
     found.delete(written.key);
     const isOver = written.closedAtUnixMs !== undefined;
     const partOf = findings.covering.get(written.key);
-    if (finding !== undefined) {
+    // Another fault is no return. It opens its own problem at the next review.
+    if (finding !== undefined && isOver && isNewFault(written, finding, state))
+      edits.push({ kind: 'close', problem: written });
+    else if (finding !== undefined) {
       const problem = recorded(isOver ? resumed(written, nowUnixMs) : written, finding, nowUnixMs);
       if (problem !== written) edits.push({ kind: 'put', problem });
       present.push(continued(problem, finding));
@@ -59,6 +62,12 @@ export function review(
   edits.push(...taken.map((problem) => ({ kind: 'put', problem }) as const));
   return { edits, present: [...present, ...taken], omitted: fresh.slice(taken.length) };
 }
+
+/** Faults that take turns are one trouble that comes and goes. */
+const isNewFault = (written: Problem, finding: Finding, { closed }: ProblemState): boolean =>
+  (written.partOf ?? written.returns) === undefined &&
+  isOtherFault(written, finding) &&
+  closed.find(({ key }) => key === written.key)?.fault !== finding.fault;
 
 function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receivers }: Reviewing): ProblemEdit[] {
   const known = [...open, ...closed];
@@ -162,7 +171,10 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
   const last = closed.find(({ key }) => key === finding.key);
   const before = last?.closedAtUnixMs ?? 0;
   const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1);
-  const isReturn = last?.title === finding.title && nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;
+  const isReturn =
+    last?.title === finding.title &&
+    !isOtherFault(last, finding) &&
+    nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;
   return withEntries({ ...finding, openedAtUnixMs, ...(isReturn && { returns: returnsAfter(last, nowUnixMs) }) }, [
     { atUnixMs: openedAtUnixMs, kind: 'opened', text: finding.title },
     ...affectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),

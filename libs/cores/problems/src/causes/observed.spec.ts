@@ -1,0 +1,137 @@
+/** Causes from what agents have observed: the class of a failure, and the call on which work has failed. */
+import type { CallReport, Failures } from '@muster/contracts';
+import { CRASH, World } from '../../testing/world.js';
+
+const [DB, API] = ['postgres://db:5432', 'https://api:443'];
+const failures = (more: Partial<Failures>) => ({
+  failed: 20,
+  streak: 20,
+  streakMs: 5000,
+  lastMs: 0,
+  code: '500',
+  ...more,
+});
+const call = (to: string, more: Partial<CallReport> = {}): CallReport => ({ to, n: 20, ms: 150, ...more });
+const API_FAILS = call(API, { failures: failures({ class: 'remote', code: '503' }) });
+const BUG = { class: 'bug', via: '', error: "TypeError: reading 'timeout'", at: 'tax.ts:41' };
+
+let world: World;
+beforeEach(() => {
+  world = new World();
+  world.add('orders', 1);
+});
+
+/** Returns each problem with those whose requests it fails. */
+function report(calls: CallReport[], ofRoute?: Partial<Failures>, seconds = 6): string[] {
+  const routes = ofRoute ? [{ route: 'GET /a', n: 20, failures: failures(ofRoute) }] : [];
+  world.report('orders-1', { results: { count: 0, failed: 0, calls, routes } });
+  world.run(seconds);
+  return world.open
+    .map(({ key, affected = [] }) =>
+      [key, ...affected.filter(({ effect }) => effect).map(({ name }) => name)].join(' > '),
+    )
+    .sort();
+}
+
+test('of two servers that fail, the route belongs to the one on which it has failed', () => {
+  const calls = [API_FAILS, call(DB, { failures: failures({ class: 'connect' }) })];
+  expect(report(calls, { class: 'connect', via: DB })).toEqual(['dependency/api:443', 'dependency/db:5432 > orders']);
+});
+
+test.each<[string, CallReport, Partial<Failures>]>([
+  ['a bug', API_FAILS, BUG],
+  ['a missing column', API_FAILS, { class: 'schema', via: API }],
+  ['a timeout beside calls in the background', { ...API_FAILS, isBackground: true }, { class: 'timeout', via: '' }],
+  ["a released agent's bug", call(API, { failures: failures({ streakMs: 90_000 }) }), { error: BUG.error }],
+])('a server that fails does not excuse %s', (_, calls, ofRoute) => {
+  expect(report([calls], ofRoute)).toEqual(['dependency/api:443', 'service/orders']);
+});
+
+test('requests that fail at a circuit breaker make no call, and still belong to its server', () => {
+  expect(report([API_FAILS], { class: 'remote', via: '' })).toEqual(['dependency/api:443 > orders']);
+});
+
+test.each<[RegExp, CallReport, Partial<Failures>?]>([
+  [
+    /^PostgreSQL at db:5432 refuses the login.*credentials/,
+    call(DB, { failures: failures({ class: 'auth', code: '28P01' }) }),
+  ],
+  [
+    /^HTTP server at api:443 .*rate limit.*Raise/,
+    call(API, { failures: failures({ class: 'overload', code: '429' }) }),
+  ],
+  [/^orders fails GET \/a.*migration/, call(DB), { class: 'schema', via: DB }],
+  [/^orders fails GET \/a.*disk of orders is full/, call(DB), { class: 'disk', via: '' }],
+  [
+    /^orders has exhausted its pool .* db:5432.*never releases/,
+    call(DB, { n: 0, local: { overdue: 9 } }),
+    { class: 'pool', via: DB },
+  ],
+  [
+    /^orders cannot use its client of PostgreSQL.*closed/,
+    call(DB, { n: 0, local: { failures: failures({ class: 'local' }) } }),
+  ],
+])('title and advice: %s', (...[expected, calls, ofRoute]) => {
+  report([calls], ofRoute);
+  expect(world.open.map(({ title, advice }) => `${title}. ${advice}`)).toEqual([expect.stringMatching(expected)]);
+});
+
+test('a pool whose holders wait for another server is a part of that problem', () => {
+  const calls = [call(DB, { n: 0, local: { overdue: 20 } }), call(API, { n: 0, slow: 10, overdue: 10 })];
+  expect(report(calls, { class: 'pool', code: 'hung', via: DB })).toEqual(['dependency/api:443 > orders']);
+});
+
+test.each<[string, CallReport, Partial<Failures>]>([
+  ['has waited for calls that all succeed', call(DB), { class: 'timeout', code: 'hung', via: DB }],
+  [
+    'may pass on the error of an unobserved driver',
+    call('tcp://db:3306'),
+    { class: 'other', via: '', error: 'Error: no' },
+  ],
+])('a route that %s is not blamed', (_, calls, ofRoute) => {
+  report([calls], ofRoute);
+  expect(world.open).toMatchObject([{ cause: { kind: 'unknown' } }]);
+});
+
+test('a route is critical only if no member answers it, and a worker is none that could', () => {
+  world.add('orders', 1, { httpUrl: null });
+  report([], BUG);
+  expect(world.open[0]?.severity).toBe('critical');
+  world.add('orders', 1);
+  report([], BUG);
+  expect(world.open[0]?.severity).toBe('warning');
+});
+
+test('a cause that is found or changes is sent at once, and each only once', () => {
+  for (const ofRoute of [{ class: 'other' }, BUG, { class: 'disk' }, BUG, { class: 'disk' }]) report([], ofRoute, 7);
+  expect(world.messages.map(({ notifications }) => notifications[0]?.problem.fault)).toEqual([
+    undefined,
+    'bug',
+    'disk',
+  ]);
+});
+
+test('another fault soon after the end of one is a new problem', () => {
+  for (const ofRoute of [BUG, undefined, { class: 'disk' }]) report([], ofRoute, 8);
+  expect(world.sent).toEqual(['opened service/orders', 'closed service/orders', 'opened service/orders']);
+  expect(world.open[0]).not.toHaveProperty('returns');
+});
+
+test('two faults that take turns with pauses between them soon send no more', () => {
+  for (let round = 0; round < 5; round++)
+    for (const ofRoute of [BUG, undefined, { class: 'disk' }, undefined]) report([], ofRoute, 8);
+  expect(world.sent).toHaveLength(4);
+});
+
+test.each([
+  ['dependency/db:5432', { class: 'connect', via: DB, error: 'Error: Verbindung wird abgebrochen' }],
+  ['service/orders', { class: 'bug', error: 'TypeError: the database connection closed is not a function' }],
+])('crashes belong to %s by their class, whatever their text', (key, ending) => {
+  world.add('orders', 1);
+  report([call(DB)]);
+  for (const member of world.members.values())
+    world.reports.takeExit({ ...member, isAtStart: false, cause: 'exception', ...ending }, world.nowUnixMs);
+  world.set([...world.members.keys()], 'DOWN', `${CRASH}; last words: ${ending.error}`);
+  world.run(6);
+  expect(world.sent).toEqual([`opened ${key}`]);
+});
