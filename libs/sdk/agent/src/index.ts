@@ -1,4 +1,4 @@
-import { installEarlyHooks } from './early-hooks.js';
+import { installEarlyHooks } from './integrations/list.js';
 
 installEarlyHooks();
 

@@ -3,19 +3,15 @@
  * the whole process, so of several agents only the first observes them.
  */
 import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
-import { CallTable } from './calls/call-table.js';
-import { observeGrpc } from './calls/grpc.js';
-import { observeFetch, observeHttp, observeServiceCalls } from './calls/http.js';
-import { observePostgres } from './calls/postgres.js';
-import { observeRedis } from './calls/redis.js';
-import { observeSockets } from './calls/sockets.js';
 import { withoutMessages } from './consumers/error-text.js';
 import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
-import { installEarlyHooks } from './early-hooks.js';
+import { installEarlyHooks, observeCalls } from './integrations/list.js';
 import { isEnabled } from './hooks/disabled.js';
 import { safely, type Undo } from './hooks/guards.js';
-import { observePlatformatic, watchEveryConsumer } from './kafka-clients.js';
+import { watchEveryConsumer } from './integrations/kafka-clients.js';
 import { reportLastWords } from './last-words.js';
+import { CallTable, withReportedVia } from './observe/call-table.js';
+import { followContext } from './observe/context.js';
 import type { AgentOptions } from './options.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
@@ -77,7 +73,7 @@ export class Instrumentation {
     const isEjected = this.readiness?.isEjected;
     if (routes.length + waiting.length + calls.length === 0 && isEjected === undefined) return null;
     return {
-      ...(routes.length > 0 && { routes }),
+      ...(routes.length > 0 && { routes: routes.map((route) => withReportedVia(route, calls)) }),
       ...(waiting.length > 0 && { waiting }),
       ...(calls.length > 0 && { calls }),
       ...(isEjected !== undefined && { isEjected }),
@@ -100,16 +96,10 @@ export class Instrumentation {
     const table = new CallTable({ nowMs, hasMessages: this.hasMessages, isWanted });
     CallTable.current = table;
     this.calls = () => table.report();
-    if (isEnabled('pg')) observePostgres();
-    if (isEnabled('ioredis')) observeRedis();
-    if (isEnabled('@grpc/grpc-js')) observeGrpc();
     return [
       () => void (CallTable.current = null),
-      observePlatformatic(),
-      observeServiceCalls(table),
-      ...(isEnabled('net') ? [observeSockets(table)] : []),
-      ...(isEnabled('http-client') ? observeHttp(table) : []),
-      ...(isEnabled('fetch') ? observeFetch(table) : []),
+      ...(isEnabled('context') ? [followContext()] : []),
+      ...observeCalls(table),
     ];
   }
 }

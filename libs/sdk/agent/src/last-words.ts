@@ -11,6 +11,8 @@ import { safely, type Undo } from './hooks/guards.js';
 import { onProcess } from './hooks/process-events.js';
 import { defaultNodeId, incarnationAt } from './incarnation.js';
 import { monoMs } from './mono-clock.js';
+import { classOf } from './observe/failure.js';
+import { originOf } from './observe/origins.js';
 import { type AgentOptions, coordinatorUrl } from './options.js';
 import { announceAgent, seedsIn } from './preloaded.js';
 import { versionOf } from './version.js';
@@ -39,7 +41,18 @@ function endingOf(code: number, { hasMessages }: Reporter): Ending {
   if (fatal === null || monoMs() - fatal.atMs > FATAL_WITHIN_MS) return { cause: 'exit', code };
   const { cause, error } = fatal;
   const frames = safely(() => formatFrames(framesOf(error)));
-  return { cause, code, error: hasMessages ? redactedError(error) : errorClassOf(error), ...(frames && { frames }) };
+  return {
+    cause,
+    code,
+    error: hasMessages ? redactedError(error) : errorClassOf(error),
+    ...(frames && { frames }),
+    ...safely(() => linkOf(error)),
+  };
+}
+
+function linkOf(error: unknown): Pick<Ending, 'class' | 'via'> {
+  const { target, failure } = originOf(error) ?? {};
+  return { class: failure?.class ?? classOf(error), via: target?.isIgnored === false ? target.url : undefined };
 }
 
 /** Replaces the previous reporter. */

@@ -166,13 +166,13 @@ if (hasServers && process.env['CONFLUENT_KAFKA'])
     expect(beat.vitals.checks.map(({ name }) => name.replace(/.*-/, '')).sort()).toEqual(['early', 'late']);
   });
 
-test('a GraphQL error at POST / is a failure of that route', async () => {
+test.each(['/', '/shop-api'])('a GraphQL error at POST %s is a failure of that route', async (path) => {
   const program = await run(`${TOOLS} ${STARTED}
     const errors = [{ message: 'no database', path: ['me'], extensions: { code: 'INTERNAL_SERVER_ERROR' } }];
     const url = await serve(require('express')().use((_, response) => response.json({ errors, data: null })));
-    repeat(() => fetch(url + '/?op=Me', { method: 'POST', body: '{"query":"{ me }"}' }).then((answer) => answer.text()));`);
+    repeat(() => fetch(url + '${path}?op=Me', { method: 'POST', body: '{"query":"{ me }"}' }).then((answer) => answer.text()));`);
   const beat = await program.beat((one) => one.results?.routes);
   expect(beat.results?.routes).toMatchObject([
-    { route: 'POST /', failures: { code: 'graphql', error: 'GraphQLError: no database' } },
+    { route: `POST ${path}`, failures: { code: 'graphql', error: 'GraphQLError: no database' } },
   ]);
 });

@@ -33,6 +33,17 @@ test('a member is leaving while the handler of an earlier preload runs', async (
   expect(program.process.output.match(/flushing/g)).toHaveLength(1);
 });
 
+test('an unknown version of a library is left alone, and the start line says so', async () => {
+  const program = await start({
+    'main.cjs': `const { prototype } = require('pg').Client, { query } = prototype;
+      require('node:http').createServer((_, to) => to.end(String(query === prototype.query))).listen(0, '127.0.0.1');`,
+    'node_modules/pg/package.json': '{ "version": "99.0.0", "main": "lib/index.js" }',
+    'node_modules/pg/lib/index.js': 'exports.Client = class { query() {} };',
+  });
+  expect(await (await fetch(await program.joined())).text()).toBe('true');
+  expect(program.process.output).toContain('cannot see pg 99.0.0 (unsupported version)');
+});
+
 describe('MUSTER_DISABLE_HOOKS', () => {
   const LISTS_HOOKS = `require('reflect-metadata');
     const isWrapped = (method) => /^function ?\\(\\.\\.\\.args\\)/.test(String(method));

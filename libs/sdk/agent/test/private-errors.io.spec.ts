@@ -7,11 +7,11 @@ import fc from 'fast-check';
 import { Redis } from 'ioredis';
 import knex from 'knex';
 import pg from 'pg';
-import { failureOf } from '../src/calls/call.js';
+import { failureOf } from '../src/observe/failure.js';
 import { errorText } from '../src/consumers/error-text.js';
 import { originOf } from '../src/engine/frames.js';
 import { outcomeOfError } from '../src/vitals/check-outcome.js';
-import { ResultWindow } from '../src/vitals/result-window.js';
+import { ResultWindow } from '../src/observe/result-window.js';
 
 const require = createRequire(import.meta.url);
 const { Sequelize } = require('sequelize') as typeof import('sequelize');

@@ -72,8 +72,10 @@ export function preloadFixture(): (files: Readonly<Record<string, string>>, laun
     const folder = mkdtempSync(join(SCRATCH, 'preloaded-'));
     const [main = ''] = Object.keys(files);
     const manifest = JSON.stringify({ name: '@shop/till', version: '1.2.3', scripts: { start: `exec node ${main}` } });
-    for (const [name, text] of Object.entries({ 'package.json': manifest, ...files }))
+    for (const [name, text] of Object.entries({ 'package.json': manifest, ...files })) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), text);
+    }
     const [file = '', ...args] = command ?? [NODE, main];
     const child = new TestProcess(file, args, {
       cwd: folder,

@@ -42,6 +42,14 @@ interface Consumer extends KafkaJsConsumer {
   disconnect: () => Promise<void>;
 }
 
+type Config = Partial<Record<'sessionTimeout' | 'heartbeatInterval', number>>;
+
+/** A consumer does not show what it was made with. */
+export const configs = new WeakMap<object, Config>();
+/** The least that is left of the session when a handler begins, with the defaults of kafkajs. */
+const sessionLeftMs = ({ sessionTimeout = 30_000, heartbeatInterval = 3000 }: Config = {}): number =>
+  sessionTimeout - heartbeatInterval;
+
 export function isKafkaJs(consumer: WatchableConsumer): consumer is Consumer {
   try {
     return 'events' in consumer && 'GROUP_JOIN' in consumer.events && typeof consumer.run === 'function';
@@ -107,14 +115,20 @@ class KafkaJsWatch implements ConsumerWatch {
       if (watch.memberId !== memberId) watch.begin(groupId);
       watch.memberId = memberId;
     };
+    let hasStopped = false;
     this.on('heartbeat', belongs);
     this.on('group_join', (joined) => {
       judge.assigned(Object.entries(joined.memberAssignment).flatMap(([topic, held]) => placesOf(topic, held)));
+      if (!hasStopped && watch.memberId !== joined.memberId) judge.evicted(sessionLeftMs(configs.get(this.consumer)));
+      hasStopped = false;
       watch.begin(joined.groupId);
       belongs(joined);
     });
     this.on('rebalancing', () => judge.joining());
-    this.on('stop', () => judge.joining());
+    this.on('stop', () => {
+      hasStopped = true;
+      judge.joining();
+    });
     this.on('crash', ({ groupId, error, restart }) => {
       judge.joining();
       if (restart) return;

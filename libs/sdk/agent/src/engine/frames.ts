@@ -1,22 +1,25 @@
 /** Frames of a stack as people read them: `rateOf (tax.ts:41)`. Folders are left out, except for the name of a package. */
+import { sourceOf } from './source-maps.js';
+
 export interface Frame {
   readonly name: string;
   /** A path or URL. */
   readonly file: string;
   readonly line: number;
+  readonly column?: number;
 }
 
 const FRAMES_MAX = 3;
 const PART_LENGTH_MAX = 50;
 const STACK_LINES_MAX = 100;
-const STACK_LINE = /^ +at (?:async )?(?:([^()]{1,200}) \()?(.{1,500}):(\d+):\d+\)?$/;
+const STACK_LINE = /^ +at (?:async )?(?:([^()]{1,200}) \()?(.{1,500}):(\d+):(\d+)\)?$/;
 /** A function that is stored under a computed key has that key in its name. */
 const FUNCTION_NAME = /^[\p{L}\d_$#.<>[\] ]+$/u;
 
 const framesIn = (lines: readonly string[]): Frame[] =>
   lines.flatMap((text) => {
-    const [, name = '', file, line] = STACK_LINE.exec(text) ?? [];
-    return file === undefined ? [] : { name, file, line: Number(line) };
+    const [, name = '', file, line, column] = STACK_LINE.exec(text) ?? [];
+    return file === undefined ? [] : { name, file, line: Number(line), column: Number(column) };
   });
 
 /** The frames of an error's stack. The message is skipped, because it may hold lines that look like frames. */
@@ -46,7 +49,10 @@ export function formatFrames(frames: readonly Frame[]): string {
     .join(', from ');
 }
 
-function formatFrame({ name, file, line }: Frame): string {
+function formatFrame(frame: Frame): string {
+  const { name, column } = frame;
+  const isOwn = column !== undefined && !frame.file.includes('node_modules');
+  const { file, line } = (isOwn && sourceOf(frame, column)) || frame;
   const parts = file.replace(/\?.*/, '').split(/[/\\]/);
   const at = parts.lastIndexOf('node_modules') + 1;
   const library = at === 0 ? [] : parts.slice(at, at + (parts[at]?.startsWith('@') ? 2 : 1));

@@ -2,9 +2,12 @@
 const HOOKS = [
   'express',
   'fastify',
+  'next',
   'nestjs',
   'graphql',
   'pg',
+  'knex',
+  'sequelize-pool',
   'ioredis',
   '@grpc/grpc-js',
   'kafkajs',
@@ -14,6 +17,7 @@ const HOOKS = [
   'http-client',
   'fetch',
   'net',
+  'context',
   'signals',
   'stalls',
 ] as const;

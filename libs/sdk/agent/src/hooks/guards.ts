@@ -103,6 +103,8 @@ export interface Outcome {
   failed(error: unknown): void;
   /** Discards a call whose outcome says nothing about its target. */
   drop(): void;
+  /** Runs the application's callback. */
+  resume?<T>(callback: () => T): T;
 }
 
 /** Follows a method that takes a callback or returns a promise. `begin` returns nothing for a call to leave alone. */
@@ -144,7 +146,7 @@ const followedCallback = (callback: Method, outcome: Outcome): Method =>
     } catch {
       // See `safely`.
     }
-    return callback.apply(this, args);
+    return outcome.resume ? outcome.resume(() => callback.apply(this, args)) : callback.apply(this, args);
   };
 
 /** The caller gets the derived promise, so a rejection that it does not handle stays unhandled. */

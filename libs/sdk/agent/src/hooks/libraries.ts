@@ -6,7 +6,7 @@ import Module from 'node:module';
 import { sep } from 'node:path';
 import { after, type Fields, fieldsOf, safely } from './guards.js';
 
-type Patch = (exports: never) => void;
+type Patch = (exports: never, path: string) => void;
 
 const patches = new Map<string, Patch>();
 const cache = (): Fields => fieldsOf(fieldsOf(Module)['_cache']);
@@ -26,7 +26,7 @@ export function whenLoaded(file: string, patch: Patch): void {
 
 const apply = (module: Module, suffix: string, patch: Patch): void =>
   safely(() => {
-    if (module.loaded && module.filename.endsWith(suffix)) patch(module.exports as never);
+    if (module.loaded && module.filename.endsWith(suffix)) patch(module.exports as never, module.filename);
   });
 
 export const prototypeOf = (exports: unknown, name: string): unknown => fieldsOf(fieldsOf(exports)[name]).prototype;

@@ -6,6 +6,8 @@ import type { ModulesContainer } from '@nestjs/core';
 import { currentAttempt } from '../consumers/masked-errors.js';
 import { isEnabled } from '../hooks/disabled.js';
 import { type Fields, safely } from '../hooks/guards.js';
+import { within } from '../observe/context.js';
+import { Work } from '../observe/work.js';
 import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
@@ -83,11 +85,16 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
     const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
     const attempt = currentAttempt();
     if (count === undefined && attempt === undefined) return handler.apply(this, args);
+    const work = new Work('message', performance.now());
+    const finish = (report: () => void): void => {
+      safely(() => within(work, report));
+      work.end();
+    };
     const outcome: Outcome = {
-      succeeded: () => safely(() => count?.(true, name)),
+      succeeded: () => finish(() => count?.(true, name)),
       failed(error) {
         if (attempt !== undefined) attempt.error = error;
-        safely(() => count?.(!isFault(error), name, error));
+        finish(() => count?.(!isFault(error), name, error));
       },
     };
     const fail = (error: unknown): never => {
@@ -96,12 +103,12 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
     };
     const end = (result: unknown): unknown => {
       if (result instanceof Observable && !isSubject(result))
-        return new Observable((to) => result.subscribe(observedInto(to, outcome)));
+        return new Observable((to) => within(work, () => result.subscribe(observedInto(to, outcome))));
       outcome.succeeded();
       return result;
     };
     try {
-      const result = handler.apply(this, args);
+      const result = within(work, () => handler.apply(this, args));
       return result instanceof Promise ? result.then(end, fail) : end(result);
     } catch (error) {
       return fail(error);

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { messageOf, urlHost } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { hostTowards } from '@muster/net';
-import { installEarlyHooks } from '../early-hooks.js';
+import { foundLibraries, installEarlyHooks } from '../integrations/list.js';
 import { disabledHooks, isEnabled, unknownHooksWarning } from '../hooks/disabled.js';
 import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { loadedFiles, prototypeOf, whenLoaded } from '../hooks/libraries.js';
 import { onProcess } from '../hooks/process-events.js';
-import { observePlatformatic, onConsumer } from '../kafka-clients.js';
+import { observePlatformatic, onConsumer } from '../integrations/kafka-clients.js';
 import { noteFatal, reportLastWords, sendFailedStart } from '../last-words.js';
 import { observeNest } from '../nest/without-module.js';
 import { OWN_AGENTS } from '../preloaded.js';
@@ -180,6 +180,7 @@ export class Preload {
       url: this.url(),
       ownHost: this.ownHost ?? '',
       files: loadedFiles(),
+      ...foundLibraries(),
       disabled: disabledHooks(),
       warning: unknownHooksWarning(),
       hasNest: this.seen.nest,

@@ -10,6 +10,9 @@ export interface Found {
   readonly ownHost: string;
   /** The CommonJS files that Node has loaded. */
   readonly files: readonly string[];
+  readonly patched: readonly string[];
+  /** Libraries with a version that the agent leaves alone: `pg 9.0.0`. */
+  readonly unsupported: readonly string[];
   /** From `MUSTER_DISABLE_HOOKS`. */
   readonly disabled: readonly string[];
   readonly warning: string | undefined;
@@ -18,7 +21,6 @@ export interface Found {
   readonly sharesPort: boolean;
 }
 
-const OBSERVED = ['express', 'fastify', 'pg', 'ioredis', '@grpc/grpc-js', 'kafkajs'];
 /** For these libraries, only connections that fail or break are observed. */
 const UNOBSERVED = ['mysql', 'mysql2', 'mongodb', 'tedious', 'amqplib', 'nats', '@prisma/client', 'node-rdkafka'];
 
@@ -27,8 +29,8 @@ export function summaryOf(found: Found): string {
   const packages = new Set(
     files.map((file) => /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]),
   );
-  const loaded = [...(found.hasNest ? ['NestJS'] : []), ...OBSERVED.filter((name) => packages.has(name))];
-  const libraries = loaded.filter((name) => !disabled.includes(name));
+  const libraries = [...(found.hasNest ? ['NestJS'] : []), ...found.patched];
+  const hasLibraries = libraries.length + found.unsupported.length > 0 || disabled.some((name) => packages.has(name));
   const isHttp = url?.startsWith('http') === true;
   const seen = [
     isHttp && !disabled.includes('http-server') && 'requests',
@@ -39,7 +41,8 @@ export function summaryOf(found: Found): string {
   const unseen = [
     url !== undefined && !isHttp && 'requests that are not HTTP/1',
     packages.has('koa') && 'errors that koa catches',
-    loaded.length === 0 && 'libraries inside a bundle, if it has one',
+    ...found.unsupported.map((library) => `${library} (unsupported version)`),
+    !hasLibraries && 'libraries inside a bundle, if it has one',
     ...UNOBSERVED.filter((name) => packages.has(name)).map((name) => `operations of ${name}`),
   ].filter(Boolean);
   const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);

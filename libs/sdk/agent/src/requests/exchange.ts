@@ -1,9 +1,11 @@
 /** A request under way, and what frameworks add to it: the pattern of its route, and the error that it failed with. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { fieldsOf } from '../hooks/guards.js';
+import { before, fieldsOf } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
 import { privateSlot } from '../hooks/private-slot.js';
-import type { Failure } from '../vitals/result-window.js';
+import { enter } from '../observe/context.js';
+import type { Failure } from '../observe/failure.js';
+import type { Work } from '../observe/work.js';
 import { guessedPattern } from './route-names.js';
 
 export class Exchange {
@@ -17,7 +19,7 @@ export class Exchange {
     readonly response: ServerResponse,
     /** The original URL, because routers rewrite it. */
     readonly url: string,
-    readonly startedMs: number,
+    readonly work: Work,
     /** Its place among the requests that are not counted yet; -1 once it is. */
     public place: number,
   ) {}
@@ -32,6 +34,19 @@ export function noteError(request: unknown, error: unknown): void {
   if (exchange !== undefined) exchange.error ??= error;
 }
 
+const followed = new WeakSet<object>();
+
+/** A body that arrives later does so in the context of its connection. Wraps the class of this request, once. */
+export function followBody(request: IncomingMessage): void {
+  const prototype = Object.getPrototypeOf(request) as object;
+  if (followed.has(prototype)) return;
+  followed.add(prototype);
+  before(prototype, 'push', (self: IncomingMessage) => {
+    const exchange = exchanges.get(self);
+    if (exchange !== undefined) enter(exchange.work);
+  });
+}
+
 const namesOf = memoized((pattern) => ({ get: `GET ${pattern}`, post: `POST ${pattern}` }));
 
 export function routeOf({ request, url, pattern }: Exchange): string {
@@ -40,6 +55,9 @@ export function routeOf({ request, url, pattern }: Exchange): string {
   if (pattern !== undefined && method === 'POST') return namesOf(pattern).post;
   return `${method} ${pattern ?? expressPattern(request, guessedPattern) ?? guessedPattern(url)}`;
 }
+
+/** Its name until it has reached a route. */
+export const unroutedNameOf = ({ request, url }: Exchange): string => `${request.method} ${guessedPattern(url)}`;
 
 /** `baseUrl` is a part of the real path, so `mountOf` has to take its values out. */
 export function expressPattern(request: unknown, mountOf: (baseUrl: string) => string): string | undefined {

@@ -1,29 +1,35 @@
 /** GraphQL answers a failure with status 200, errors and no data. The body is read in this process, and not kept. */
 import type { ServerResponse } from 'node:http';
-import { jsonIn, pathOf } from '@muster/base';
+import { jsonIn } from '@muster/base';
 import { before, fieldsOf } from '../hooks/guards.js';
-import type { Failure } from '../vitals/result-window.js';
+import type { Failure } from '../observe/failure.js';
+import { exchanges } from './exchange.js';
 
-const GRAPHQL_PATH = /^[^?]*\/(?:graphql|gql|query)\/?(?:\?|$)/i;
+const QUERY_BY_GET = /^[^?]*\/(?:graphql|gql|query)\/?(?:\?|$)|[?&](?:query|extensions)=/i;
 /** An answer without data is short. */
 const BYTES_MAX = 16_384;
 const SERVER_FAULT = /INTERNAL|UNAVAILABLE|TIMEOUT|DOWNSTREAM|SUBREQUEST/;
 
-/** Apollo's own server answers at the root. */
-export const mayBeGraphql = (method: string | undefined, url: string): boolean =>
-  (method === 'POST' && pathOf(url) === '/') || GRAPHQL_PATH.test(url);
+const observed = new WeakSet<object>();
 
-/** Calls `take` if the answer is such a failure. Servers write a short answer in one piece. */
-export function observeGraphql(response: ServerResponse, take: (failure: Failure) => void): void {
-  const read = (_: unknown, [piece]: unknown[]): void => {
-    if ((typeof piece !== 'string' && !ArrayBuffer.isView(piece)) || Buffer.byteLength(piece as string) > BYTES_MAX)
-      return;
-    const text = typeof piece === 'string' ? piece : Buffer.from(piece as Uint8Array).toString();
-    const failure = text.includes('"errors"') ? failureIn(jsonIn(text)) : undefined;
-    if (failure !== undefined) take(failure);
-  };
-  before(response, 'write', read);
-  before(response, 'end', read);
+/** An API may have any path, so its answers are known by their shape. */
+const mayBeGraphql = (method: string | undefined, url: string): boolean => method === 'POST' || QUERY_BY_GET.test(url);
+
+/** Wraps the class of this response, once. */
+export function observeGraphql(response: ServerResponse): void {
+  const prototype = Object.getPrototypeOf(response) as object;
+  if (observed.has(prototype)) return;
+  observed.add(prototype);
+  for (const method of ['write', 'end']) before(prototype, method, read);
+}
+
+/** Servers write a short answer in one piece. */
+function read({ req }: ServerResponse, { 0: piece }: unknown[]): void {
+  const exchange = exchanges.get(req);
+  if (exchange === undefined || !mayBeGraphql(req.method, exchange.url)) return;
+  const body = ArrayBuffer.isView(piece) ? Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength) : piece;
+  if ((typeof body !== 'string' && !Buffer.isBuffer(body)) || body.length > BYTES_MAX) return;
+  if (body.includes('"errors"')) exchange.failure ??= failureIn(jsonIn(body.toString()));
 }
 
 function failureIn(answer: unknown): Failure | undefined {
@@ -32,7 +38,7 @@ function failureIn(answer: unknown): Failure | undefined {
   if (!Array.isArray(errors) || hasData) return undefined;
   const fault: unknown = errors.find(isServerFault);
   if (fault === undefined) return undefined;
-  return { code: 'graphql', error: { name: 'GraphQLError', message: fieldsOf(fault).message } };
+  return { class: 'other', code: 'graphql', error: { name: 'GraphQLError', message: fieldsOf(fault).message } };
 }
 
 /** Without a code, a path shows that a resolver has failed, and not the validation. NestJS adds an HTTP status. */

@@ -117,3 +117,9 @@ test('a route that answers late by habit neither hangs nor is abandoned', async 
   await ask('/next', 20_000, leave);
   expect(failures()).toEqual([]);
 });
+
+test('one slow answer does not make it usual that a route hangs', async () => {
+  for (const ms of [...Array(20).fill(5), 12_000]) await ask('/pay', ms, answer);
+  await ask('/pay', 5000, leave);
+  expect(failures()).toEqual(['GET /pay abandoned 1']);
+});

@@ -3,17 +3,19 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorClassOf } from '@muster/base';
 import { ROUTE_LENGTH_MAX, type RouteReport, WAITING_ROUTES_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
-import { allowOneMoreListener, onChannel, type Undo } from '../hooks/guards.js';
+import { allowOneMoreListener, onChannel, safely, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
-import type { Failure } from '../vitals/result-window.js';
-import { Exchange, exchanges, routeOf } from './exchange.js';
-import { declaredSegments } from './express.js';
-import { mayBeGraphql, observeGraphql } from './graphql.js';
+import { Call } from '../observe/call.js';
+import { currentWork, enter, hasContext } from '../observe/context.js';
+import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
+import { Work } from '../observe/work.js';
+import { Exchange, exchanges, followBody, routeOf, unroutedNameOf } from './exchange.js';
+import { observeGraphql } from './graphql.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
-import { ConstantSegments } from './route-names.js';
-import { RouteTable } from './route-table.js';
+import { ConstantSegments, declaredSegments } from './route-names.js';
+import { KEPT_MS, RouteTable } from './route-table.js';
 
 /** A server of `node:http`, `node:https` or `node:http2`. */
 export interface RequestSource {
@@ -21,6 +23,8 @@ export interface RequestSource {
 }
 
 const WAITING_MS = 3000;
+/** How APIs and forms answer wrong credentials. */
+const LOGIN_REFUSED = new Set([302, 303, 400, 401, 403, 422]);
 
 export class Requests {
   private readonly routes: RouteTable;
@@ -29,6 +33,8 @@ export class Requests {
   private readonly sourceSegments = new ConstantSegments();
   private readonly readsGraphql = isEnabled('graphql');
   private servers: WeakSet<RequestSource> | null = null;
+  /** When a request has last failed before it reached a route. */
+  private unroutedAtMs = -Infinity;
   private stopCountingAll: Undo = () => undefined;
 
   constructor(
@@ -67,18 +73,27 @@ export class Requests {
 
   countMessage(ok: boolean, handler?: string, error?: unknown): void {
     this.operations.observe(ok);
-    if (handler !== undefined)
-      this.routes.add(`handler ${handler}`, this.nowMs(), ok ? undefined : { code: errorClassOf(error), error });
+    if (handler === undefined) return;
+    const [name, nowMs, current] = [`handler ${handler}`, this.nowMs(), currentWork()];
+    const work = current?.kind === 'message' ? current : new Work('message', nowMs);
+    if (ok) this.routes.succeeded(name, nowMs, work);
+    else
+      this.routes.failed(name, nowMs, work, {
+        class: thrownClassOf(error) ?? 'other',
+        code: errorClassOf(error),
+        error,
+      });
   }
 
   /** Counts the requests that hang by now, and returns the routes that fail. */
   take(): RouteReport[] {
     const nowMs = this.nowMs();
-    const isHung = (one: Exchange): boolean => isOwed(one) && this.routes.isHung(routeOf(one), nowMs - one.startedMs);
+    const isHung = (one: Exchange): boolean =>
+      isOwed(one) && this.routes.isHung(routeOf(one), nowMs - one.work.startedMs);
     for (const exchange of this.uncounted.filter(isHung)) {
       this.remove(exchange);
       this.operations.observe(false);
-      this.routes.add(routeOf(exchange), nowMs, { code: 'hung' });
+      this.failed(exchange, nowMs, { class: 'timeout', code: 'hung' });
     }
     // A pipelined request whose connection closes before its turn gets no event.
     for (const exchange of this.uncounted.filter(
@@ -91,7 +106,7 @@ export class Requests {
   /** The routes whose requests wait, and have not failed yet. */
   waiting(): Pick<RouteReport, 'route'>[] {
     const beforeMs = this.nowMs() - WAITING_MS;
-    const routes = this.uncounted.filter((one) => one.startedMs < beforeMs && isOwed(one)).map(routeOf);
+    const routes = this.uncounted.filter((one) => one.work.startedMs < beforeMs && isOwed(one)).map(routeOf);
     return [...new Set(this.shown(routes))]
       .slice(0, WAITING_ROUTES_MAX)
       .map((route) => ({ route: route.slice(0, ROUTE_LENGTH_MAX) }));
@@ -109,18 +124,21 @@ export class Requests {
   private begin(request: IncomingMessage, response: ServerResponse): void {
     if (isProbe(request) || isReadinessProbe(request)) return;
     const { url = '' } = request;
-    const exchange = new Exchange(request, response, url, this.nowMs(), this.uncounted.length);
+    const work = new Work('request', this.nowMs());
+    const exchange = new Exchange(request, response, url, work, this.uncounted.length);
     this.uncounted.push(exchanges.set(request, exchange));
     allowOneMoreListener(response);
     response.on('close', () => {
       try {
         this.end(exchange);
+        work.end();
       } catch {
         // See `safely`.
       }
     });
-    if (this.readsGraphql && mayBeGraphql(request.method, url))
-      observeGraphql(response, (failure) => (exchange.failure = failure));
+    if (this.readsGraphql) observeGraphql(response);
+    enter(work);
+    if (request.method !== 'GET' && hasContext()) followBody(request);
   }
 
   private end(exchange: Exchange): void {
@@ -129,21 +147,40 @@ export class Requests {
     const { headersSent, statusCode, writableEnded } = exchange.response;
     const nowMs = this.nowMs();
     const route = routeOf(exchange);
-    const failure = this.failureOf(exchange, route, nowMs - exchange.startedMs);
+    const failure = this.failureOf(exchange, route, nowMs - exchange.work.startedMs);
     if (failure === undefined && writableEnded && statusCode < 400)
-      this.routes.answered(route, nowMs - exchange.startedMs);
+      this.routes.answered(route, nowMs - exchange.work.startedMs);
     if (isCounted || (failure === undefined && !headersSent)) return;
     this.operations.observe(failure === undefined, isFault(statusCode) ? statusCode : undefined);
+    if (failure !== undefined) return this.failed(exchange, nowMs, failure);
+    if (LOGIN_REFUSED.has(statusCode)) excuseRefusals(exchange.work);
     // Scanners ask for paths that do not exist.
-    if (statusCode !== 404 || this.routes.has(route)) this.routes.add(route, nowMs, failure);
+    if (statusCode !== 404 || this.routes.has(route)) this.routes.succeeded(route, nowMs, exchange.work);
+    if (nowMs - this.unroutedAtMs > KEPT_MS) return;
+    // This request has passed the middleware in which others have failed, under another name.
+    const unrouted = unroutedNameOf(exchange);
+    if (unrouted !== route && this.routes.has(unrouted)) this.routes.succeeded(unrouted, nowMs);
+  }
+
+  private failed(exchange: Exchange, nowMs: number, failure: Failure): void {
+    if (exchange.pattern === undefined) this.unroutedAtMs = nowMs;
+    this.routes.failed(routeOf(exchange), nowMs, exchange.work, failure);
   }
 
   private failureOf(exchange: Exchange, route: string, waitedMs: number): Failure | undefined {
     const { response, error } = exchange;
-    if (response.headersSent && isFault(response.statusCode)) return { code: String(response.statusCode), error };
+    if (response.headersSent && isFault(response.statusCode))
+      return {
+        class: thrownClassOf(error) ?? classOfStatus(response.statusCode) ?? 'other',
+        code: String(response.statusCode),
+        error,
+      };
     if (response.writableEnded) return exchange.failure;
-    if (isBrokenOff(exchange)) return { code: 'broken', error: error ?? response.errored ?? undefined };
-    return isOwed(exchange) && this.routes.isAbandoned(route, waitedMs) ? { code: 'abandoned' } : undefined;
+    const reason = error ?? response.errored ?? undefined;
+    if (isBrokenOff(exchange)) return { class: thrownClassOf(reason) ?? 'other', code: 'broken', error: reason };
+    return isOwed(exchange) && this.routes.isAbandoned(route, waitedMs)
+      ? { class: 'timeout', code: 'abandoned' }
+      : undefined;
   }
 
   private remove(exchange: Exchange): void {
@@ -151,6 +188,16 @@ export class Requests {
     if (last !== undefined && last !== exchange) this.uncounted[(last.place = exchange.place)] = last;
     exchange.place = -1;
   }
+}
+
+/** A getter of the application's error may throw. */
+const thrownClassOf = (error: unknown): Failure['class'] | undefined => safely(() => classOf(error));
+
+/** The program has refused its caller, so the refusals that it got were about that caller's credentials. */
+function excuseRefusals({ uses }: Work): void {
+  for (const { target, failure } of uses) if (failure?.class === 'auth') target.refusals.excuse();
+  if (!hasContext()) Call.lastUnauthorized?.refusals.excuse();
+  Call.lastUnauthorized = undefined;
 }
 
 const isFault = (status: number): boolean => status >= 500 && status <= 599;

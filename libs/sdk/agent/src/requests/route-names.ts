@@ -53,3 +53,6 @@ export class ConstantSegments {
     this.known.add(segment.split('').join(''));
   }
 }
+
+/** What the process has given to `use` and `route`. Most versions of Express do not keep the pattern of a mount. */
+export const declaredSegments = new ConstantSegments();

@@ -9,6 +9,7 @@ import { kafkajs } from './kafkajs.js';
 import { koa } from './koa.js';
 import { nest } from './nest.js';
 import { pg } from './pg.js';
+import { pools } from './pools.js';
 import { runtime } from './runtime.js';
 import { signals } from './signals.js';
 import { stalls } from './stalls.js';
@@ -35,5 +36,6 @@ export const ROWS = rowsOf({
   nest,
   grpc,
   pg,
+  pools,
   ioredis,
 });

@@ -1,8 +1,9 @@
 /** Sends of kafkajs and `@platformatic/kafka`. A cluster is named after the first broker that a client has reached. */
 import type { EventEmitter } from 'node:events';
 import { fieldsOf, follow, safely } from '../hooks/guards.js';
-import { addressOf, CallTable } from './call-table.js';
-import { type Call, failureOf } from './call.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import type { Call } from '../observe/call.js';
+import { failureOf } from '../observe/failure.js';
 
 export interface KafkaJsClient {
   readonly events: { readonly REQUEST: string };

@@ -1,8 +1,9 @@
 /** The targets that a process calls, and their figures for its heartbeat. */
 import { urlHost } from '@muster/base';
-import { CALL_TARGETS_MAX, type CallReport } from '@muster/contracts';
+import { CALL_TARGETS_MAX, type CallReport, type RouteReport } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
 import { Call, type CallRule } from './call.js';
+import { hasContext } from './context.js';
 import { Target } from './target.js';
 
 export interface CallTableOptions {
@@ -68,6 +69,8 @@ export class CallTable {
   /** A driver that retries or queues has no error yet, so the error of its sockets explains why its calls wait. */
   private ofDriver(target: Target, nowMs: number): CallReport {
     const report = target.report(nowMs);
+    const isTroubled = (report.failures ?? report.slow) !== undefined;
+    if (isTroubled && hasContext() && !target.isUsedByWork) report.isBackground = true;
     if ((report.overdue ?? report.slow) === undefined || report.failures !== undefined) return report;
     const failures = this.schemes.get('tcp')?.get(target.address)?.report(nowMs).failures;
     if (failures === undefined || failures.streak === 0) return report;
@@ -114,5 +117,13 @@ const isResolved = (driver: Target, address: string): boolean =>
 /** Ranks targets, so that a crawler's failing hosts do not push its database out of the report. */
 const rankOf = (report: CallReport): number => (/^(?:postgres|kafka)/.test(report.to) ? 1 : 0);
 
-const troubleIn = ({ overdue = 0, failures }: CallReport): number =>
-  overdue + Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
+const troubleIn = ({ overdue = 0, failures, local }: Partial<CallReport>): number =>
+  overdue + Math.max(failures?.failed ?? 0, failures?.streak ?? 0) + (local ? troubleIn(local) : 0);
+
+/** `via` may name the socket below a driver, or a target that the heartbeat leaves out. */
+export function withReportedVia(route: RouteReport, calls: readonly CallReport[]): RouteReport {
+  const { via, ...failures } = route.failures;
+  if (!via) return route;
+  const call = calls.find(({ to }) => to.endsWith(via.slice(via.indexOf('://'))));
+  return { ...route, failures: { ...failures, ...(call && { via: call.to }) } };
+}

@@ -4,11 +4,13 @@
  */
 import type { EventEmitter } from 'node:events';
 import { isOwn } from '@muster/net';
-import { countSends, followKafkaJs, followPlatformatic, type KafkaJsClient } from './calls/kafka.js';
-import type { WatchableConsumer } from './consumers/port.js';
-import { isEnabled } from './hooks/disabled.js';
-import { after, fieldsOf, onChannel, safely, type Undo } from './hooks/guards.js';
-import { prototypeOf, whenLoaded } from './hooks/libraries.js';
+import { countSends, followKafkaJs, followPlatformatic, type KafkaJsClient } from './kafka-sends.js';
+import type { WatchableConsumer } from '../consumers/port.js';
+import { configs } from '../consumers/watch-kafkajs.js';
+import { isEnabled } from '../hooks/disabled.js';
+import { after, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import type { Integration } from './integration.js';
 
 /** `group` is given where the consumer does not expose it. */
 type Watcher = (consumer: WatchableConsumer, group: string | undefined) => void;
@@ -62,31 +64,35 @@ export const observePlatformatic = (): Undo =>
     else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
   });
 
-export function findKafkaClients(): void {
-  if (isEnabled('kafkajs')) findKafkaJs();
-  if (isEnabled('@confluentinc/kafka-javascript')) findConfluent();
-}
+export const kafkajs: Integration = {
+  module: 'kafkajs',
+  majors: [1, 2],
+  patches: {
+    'index.js'(exports) {
+      const kafka = prototypeOf(exports, 'Kafka');
+      after(kafka, 'admin', followKafkaJs);
+      after(kafka, 'producer', (producer: KafkaJsClient, maker: object) => {
+        const broker = followKafkaJs(producer);
+        if (!isOwn(maker)) countSends(producer, broker);
+      });
+      after(kafka, 'consumer', (consumer: KafkaJsClient & WatchableConsumer, _, [config]) => {
+        configs.set(consumer, config ?? {});
+        followKafkaJs(consumer);
+        found(consumer);
+      });
+    },
+  },
+};
 
-function findKafkaJs(): void {
-  whenLoaded('kafkajs/index.js', (kafkajs) => {
-    const kafka = prototypeOf(kafkajs, 'Kafka');
-    after(kafka, 'admin', followKafkaJs);
-    after(kafka, 'producer', (producer: KafkaJsClient, maker: object) => {
-      const broker = followKafkaJs(producer);
-      if (!isOwn(maker)) countSends(producer, broker);
-    });
-    after(kafka, 'consumer', (consumer: KafkaJsClient & WatchableConsumer) => {
-      followKafkaJs(consumer);
-      found(consumer);
-    });
-  });
-}
-
-function findConfluent(): void {
-  whenLoaded('@confluentinc/kafka-javascript/lib/kafkajs/index.js', (confluent) => {
-    after(prototypeOf(confluent, 'Kafka'), 'consumer', (consumer: WatchableConsumer, _, [config]) => {
-      const group = fieldsOf(config)['group.id'] ?? fieldsOf(fieldsOf(config).kafkaJS).groupId;
-      if (typeof group === 'string') found(consumer, group);
-    });
-  });
-}
+export const confluent: Integration = {
+  module: '@confluentinc/kafka-javascript',
+  majors: [0, 1],
+  patches: {
+    'lib/kafkajs/index.js'(exports) {
+      after(prototypeOf(exports, 'Kafka'), 'consumer', (consumer: WatchableConsumer, _, [config]) => {
+        const group = fieldsOf(config)['group.id'] ?? fieldsOf(fieldsOf(config).kafkaJS).groupId;
+        if (typeof group === 'string') found(consumer, group);
+      });
+    },
+  },
+};

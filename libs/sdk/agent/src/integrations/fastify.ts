@@ -3,8 +3,8 @@
  * set the status before error handlers run, and a hook would become a part of the application's plugins.
  */
 import { before, fieldsOf, onChannel } from '../hooks/guards.js';
-import { whenLoaded } from '../hooks/libraries.js';
-import { exchanges, noteError } from './exchange.js';
+import { exchanges, noteError } from '../requests/exchange.js';
+import { type Integration, isSupported } from './integration.js';
 
 interface Reply {
   readonly request: { readonly raw: object; readonly routeOptions?: { readonly url?: string } };
@@ -15,11 +15,16 @@ const observed = new WeakSet<object>();
 const symbolOf = (owner: object, name: string): symbol =>
   Object.getOwnPropertySymbols(owner).find(({ description }) => description === name) ?? Symbol(name);
 
-export function observeFastify(): void {
-  whenLoaded('fastify/lib/reply.js', ({ prototype }: { prototype: object }) => observeReplies(prototype));
-  // This finds a copy inside a bundle.
-  onChannel('fastify.initialization', ({ fastify }: { fastify: object }) => {
-    const { prototype } = fieldsOf(Reflect.get(fastify, symbolOf(fastify, 'fastify.Reply')));
+export const fastify: Integration = {
+  module: 'fastify',
+  majors: [3, 5],
+  patches: { 'lib/reply.js': ({ prototype }: { prototype: object }) => observeReplies(prototype) },
+};
+
+export function observeBundledFastify(): void {
+  onChannel('fastify.initialization', ({ fastify: app }: { fastify: object }) => {
+    if (!isSupported(fastify, fieldsOf(app).version)) return;
+    const { prototype } = fieldsOf(Reflect.get(app, symbolOf(app, 'fastify.Reply')));
     const base = Object.getPrototypeOf(prototype) as object;
     if (Object.hasOwn(base, 'send')) observeReplies(base);
   });

@@ -6,8 +6,8 @@ import { allowOneMoreListener, before, onChannel, safely, type Undo } from '../h
 import { memoized } from '../hooks/memoized.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { isMeantToWait } from '../requests/request-kinds.js';
-import { type CallTable, TELEMETRY } from './call-table.js';
-import type { Call, CallRule } from './call.js';
+import { type CallTable, TELEMETRY } from '../observe/call-table.js';
+import type { Call, CallRule } from '../observe/call.js';
 import { isTelemetry } from './telemetry.js';
 
 interface UndiciMessage {
@@ -44,7 +44,7 @@ export function observeHttp(table: CallTable): Undo[] {
       unwrap ??= before(Object.getPrototypeOf(request), 'destroy', onDestroy);
     }),
     onChannel('http.client.response.finish', ({ request, response }: { request: object; response: IncomingMessage }) =>
-      calls.get(request)?.answered(response.statusCode ?? 0),
+      calls.get(request)?.answered(response.statusCode ?? 0, request),
     ),
     () => unwrap?.(),
   ];

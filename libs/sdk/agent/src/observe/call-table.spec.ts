@@ -11,7 +11,7 @@ test('figures leave the window, a streak stays until a success, and an unused ta
   const [good, ...bad] = [1, 2, 3, 4].map(() => table.begin('postgres', 'db:5432'));
   nowMs += 20;
   good?.succeeded();
-  bad.forEach((call, at) => call.failed(at === 2 ? new RangeError('rare') : refused));
+  bad.forEach((call, at) => call.failed(at === 2 ? new Error('rare') : refused));
   expect(table.report()).toMatchObject([
     { to: 'postgres://db:5432', n: 4, ms: 20, failures: { failed: 3, code: 'ECONNREFUSED' } },
   ]);
@@ -30,7 +30,7 @@ test('a call that waits has the error of its socket, and a target that is always
   slow.succeeded();
   table.begin('postgres', 'reports:5432');
   table.begin('redis', 'cache:6379');
-  table.target('tcp', 'cache:6379').add(nowMs, 0, { code: 'ECONNREFUSED' });
+  table.target('tcp', 'cache:6379').add(nowMs, 0, { class: 'connect', code: 'ECONNREFUSED' });
   nowMs += 7000;
   expect(table.report().map(({ overdue, failures }) => [overdue, failures?.code])).toEqual([
     [undefined, undefined],
@@ -42,7 +42,7 @@ test('a lost broker is no failure while another one answers', () => {
   const table = tableWith();
   for (const broker of ['a:9092', 'b:9092']) table.brokerAnswered(broker);
   for (const broker of ['a:9092', 'b:9092'])
-    table.target('tcp', broker).add((nowMs += 10), 0, { code: 'ECONNREFUSED' });
+    table.target('tcp', broker).add((nowMs += 10), 0, { class: 'connect', code: 'ECONNREFUSED' });
   expect(table.report()).toMatchObject([{ to: 'kafka://a:9092', failures: { streak: 1 } }]);
   table.brokerAnswered('b:9092');
   expect(table.report()).toEqual([{ to: 'kafka://a:9092', n: 1, ms: 0 }]);

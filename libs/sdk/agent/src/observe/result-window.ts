@@ -1,14 +1,7 @@
 /** The results of one target or route in a sliding window, in constant memory. The caller supplies the time. */
 import { errorClassOf, harmlessCode, redactedError } from '@muster/base';
 import { type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
-
-export interface Failure {
-  /** See `failuresSchema`. */
-  readonly code: string;
-  /** What was thrown. */
-  readonly error?: unknown;
-  readonly topic?: string | undefined;
-}
+import type { Failure } from './failure.js';
 
 export interface WindowFigures {
   readonly n: number;
@@ -16,14 +9,14 @@ export interface WindowFigures {
   readonly failures?: Failures;
 }
 
-type Described = Pick<Failures, 'code' | 'error' | 'at' | 'topic'>;
+type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic'>;
 
 interface Bucket {
   readonly second: number;
   count: number;
   failed: number;
   sumMs: number;
-  /** By code and class of error. Only the first error of each is redacted, so a storm of failures costs little. */
+  /** By code, class and origin. Only the first error of each is redacted, so a storm of failures costs little. */
   kinds?: Map<string, { count: number; readonly described: Described }>;
 }
 
@@ -61,7 +54,7 @@ export class ResultWindow {
     this.failedTotal += 1;
     bucket.failed += 1;
     bucket.kinds ??= new Map();
-    const key = `${failure.code} ${errorClassOf(failure.error)}`;
+    const key = `${failure.code} ${errorClassOf(failure.error)} ${failure.class} ${failure.via}`;
     const kind = bucket.kinds.get(key);
     if (kind !== undefined) kind.count += 1;
     else if (bucket.kinds.size < KINDS_PER_SECOND_MAX)
@@ -89,11 +82,13 @@ export class ResultWindow {
   }
 
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
-  private describe({ code, error, topic }: Failure): Described {
+  private describe({ class: known, code, error, via, topic }: Failure): Described {
     const at = this.originOf?.(error);
-    // Coordinators look for a call's message in the errors of routes, which may quote it without the code.
+    // Coordinators of 1.1 look for a call's message in the errors of routes, which may quote it without the code.
     const text = (): string => redactedError(error).replace(` (${code})`, '');
     return {
+      class: known,
+      ...(via !== undefined && { via }),
       code: harmlessCode(code) ?? errorClassOf(error),
       ...(error !== undefined && { error: this.hasMessages ? text() : errorClassOf(error) }),
       ...(at && { at }),

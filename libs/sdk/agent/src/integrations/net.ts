@@ -6,10 +6,10 @@ import { errorMonitor, type EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import { isOwn } from '@muster/net';
 import { after, allowOneMoreListener, fieldsOf, safely, type Undo } from '../hooks/guards.js';
-import type { Failure } from '../vitals/result-window.js';
-import { addressOf, type CallTable } from './call-table.js';
-import { failureOf } from './call.js';
-import type { Target } from './target.js';
+import { addressOf, type CallTable } from '../observe/call-table.js';
+import { classOf, type Failure, failureOf } from '../observe/failure.js';
+import { noteOrigin } from '../observe/origins.js';
+import type { Target } from '../observe/target.js';
 
 /** A driver that closes a socket after connecting for this long has run into its own time limit. */
 const GIVEN_UP_MS = 900;
@@ -35,6 +35,7 @@ function followSocket(socket: EventEmitter, address: string, table: CallTable): 
     if (isOwn(socket)) return undefined;
     const target = table.target('tcp', address);
     target.add(performance.now(), connected === undefined ? performance.now() - startedMs : 0, failure);
+    if (failure !== undefined) noteOrigin(failure.error, { target, failure }, performance.now());
     return target;
   };
   const onConnect = (): void => {
@@ -43,7 +44,7 @@ function followSocket(socket: EventEmitter, address: string, table: CallTable): 
   };
   const onError = (error: unknown): void => {
     hasFailed = true;
-    safely(() => add(failureOf(error)));
+    safely(() => add(failureOf(error, classOf(error) ?? 'connect')));
   };
   allowOneMoreListener(socket);
   socket.once('connect', onConnect).once(errorMonitor, onError);
@@ -51,6 +52,7 @@ function followSocket(socket: EventEmitter, address: string, table: CallTable): 
     // A socket may connect again.
     socket.off('connect', onConnect).off(errorMonitor, onError);
     if (connected !== undefined) connected.openSockets -= 1;
-    else if (!hasFailed && performance.now() - startedMs >= GIVEN_UP_MS) safely(() => add({ code: 'ETIMEDOUT' }));
+    else if (!hasFailed && performance.now() - startedMs >= GIVEN_UP_MS)
+      safely(() => add({ class: 'timeout', code: 'ETIMEDOUT' }));
   });
 }

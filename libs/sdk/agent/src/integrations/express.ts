@@ -1,0 +1,45 @@
+/** The route and the error of a request to Express. */
+import { before, fieldsOf } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import { memoized } from '../hooks/memoized.js';
+import { enter } from '../observe/context.js';
+import { exchanges, expressPattern } from '../requests/exchange.js';
+import { declaredSegments } from '../requests/route-names.js';
+import type { Integration } from './integration.js';
+
+const mountOf = memoized((baseUrl) => declaredSegments.masked(baseUrl));
+
+export const express: Integration = {
+  module: 'express',
+  majors: [4, 5],
+  patches: {
+    'index.js'(exports) {
+      before(prototypeOf(exports, 'Route'), 'dispatch', (_, args) => enterRoute(args));
+      // Express 4 has these methods on `Router` itself.
+      for (const owner of [prototypeOf(exports, 'Router'), fieldsOf(exports).Router])
+        for (const method of ['use', 'route']) before(owner, method, (_, [paths]) => declare(paths));
+    },
+    // Express 4 binds `dispatch` when a route is declared, which may have been before the agent was loaded.
+    'lib/router/layer.js': ({ prototype }: { prototype: unknown }) =>
+      before(prototype, 'handle_request', ({ route }: { route?: unknown }, args) => route && enterRoute(args)),
+  },
+};
+
+function declare(paths: unknown): void {
+  for (const path of [paths].flat()) if (typeof path === 'string') declaredSegments.addDeclared(path);
+}
+
+/** `args` are request, response and `next` of a route. */
+function enterRoute(args: unknown[]): void {
+  const exchange = exchanges.get(args[0]);
+  if (exchange === undefined) return;
+  // A middleware with callbacks may have lost the context.
+  enter(exchange.work);
+  // Express resets `baseUrl` while an error travels up.
+  exchange.pattern = expressPattern(args[0], mountOf);
+  const next = args[2] as (error?: unknown) => unknown;
+  args[2] = (error?: unknown): unknown => {
+    if (typeof error === 'object' && error !== null) exchange.error ??= error;
+    return next(error);
+  };
+}

@@ -1,0 +1,85 @@
+/** Queries of `pg`, and the wait for its pool. The text and the values of a query are never read. */
+import { before, fieldsOf, follow } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import type { CallRule } from '../observe/call.js';
+import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js';
+import { noteOrigin } from '../observe/origins.js';
+import { beginCheckout, drivers } from '../observe/pools.js';
+import type { Integration } from './integration.js';
+
+interface Client {
+  readonly host: unknown;
+  readonly port: unknown;
+}
+
+interface Pool extends Readonly<Record<'totalCount' | 'idleCount' | 'waitingCount', number>> {
+  readonly options: { readonly max: number };
+}
+
+/** Any other SQLSTATE is an ordinary answer, such as that to a duplicate key. */
+const SQLSTATES = [
+  [/^(?:08|57P)/, 'connect'],
+  [/^28/, 'auth'],
+  [/^53300/, 'overload'],
+  [/^(?:55P03|57014)/, 'timeout'],
+  [/^(?:42703|42P01|3F000)/, 'schema'],
+  [/^(?:3D|53|57|58|XX|25006)/, 'remote'],
+] as const;
+/** The errors of pg itself have neither code nor type. */
+const MESSAGES = [
+  [/^(?:Query read timeout|timeout expired|timeout exceeded when trying to connect)$/, 'timeout'],
+  [/^(?:Client was closed|Client has already been connected|Cannot use a pool after calling end)/, 'local'],
+  [/^SASL: /, 'auth'],
+] as const;
+
+function failureOfPg(error: unknown): Failure | undefined {
+  const { severity, code, name, message } = fieldsOf(error);
+  if (name === 'TypeError') return undefined;
+  const known =
+    severity === undefined
+      ? (classIn(MESSAGES, String(message)) ?? classOf(error) ?? 'connect')
+      : classIn(SQLSTATES, String(code));
+  return known && failureOf(error, known);
+}
+
+const QUERY: CallRule = { failureOf: failureOfPg };
+const CONNECT: CallRule = { kind: 'connect', failureOf: (error) => failureOfPg(error) ?? failureOf(error) };
+
+const addresses = new WeakMap<Client, string>();
+
+function addressOfClient(client: Client): string {
+  const known = addresses.get(client);
+  if (known) return known;
+  const address = addressOf(client.host, client.port);
+  addresses.set(client, address);
+  return address;
+}
+
+/** An idle connection that is lost fails no call, but its error ends a process that does not listen for it. */
+function noteLoss(client: Client, error: unknown): void {
+  const target = CallTable.current?.target('postgres', addressOfClient(client));
+  if (target !== undefined)
+    noteOrigin(error, { target, failure: failureOfPg(error) ?? failureOf(error) }, performance.now());
+}
+
+function patch(exports: { readonly Client: new () => Client }): void {
+  const client = prototypeOf(exports, 'Client');
+  follow(client, 'connect', (self: Client) => CallTable.current?.begin('postgres', addressOfClient(self), CONNECT));
+  follow(client, 'query', (self: Client, { 0: config }) =>
+    // A cursor or stream lasts as long as its reader likes.
+    typeof config === 'object' && 'submit' in fieldsOf(config)
+      ? undefined
+      : CallTable.current?.begin('postgres', addressOfClient(self), QUERY),
+  );
+  before(client, 'emit', (self: Client, { 0: event, 1: error }) => event === 'error' && noteLoss(self, error));
+  drivers.push((one) =>
+    one instanceof exports.Client ? { scheme: 'postgres', address: addressOfClient(one) } : undefined,
+  );
+  // `pg.Pool` only extends the class of `pg-pool`, which is where other tools wrap.
+  follow(Object.getPrototypeOf(prototypeOf(exports, 'Pool')), 'connect', (pool: Pool) =>
+    beginCheckout(pool, pool.totalCount - pool.idleCount + pool.waitingCount >= pool.options.max, failureOfPg),
+  );
+}
+
+export const pg: Integration = { module: 'pg', majors: [7, 8], patches: { 'lib/index.js': patch } };

@@ -1,0 +1,134 @@
+/** The calls to one target: their results, and how long those under way have been waiting. Its memory is bounded. */
+import { type CallReport, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+import type { Failure } from './failure.js';
+import { Pending } from './pending.js';
+import { Refusals } from './refusals.js';
+import { ResultWindow } from './result-window.js';
+
+/** Above the 20 s of the usual long poll. */
+const HTTP_OVERDUE_MS = 30_000;
+const OVERDUE_MS = 5000;
+const TIMES_USUAL = 4;
+/** Weight of one call in the usual duration. */
+const WEIGHT = 0.1;
+/** Slow calls raise the baseline by elapsed time, so that an incident does not become the norm within seconds. */
+const SLOW = { leastMs: 500, timesBaseline: 5, learningMs: 3_600_000 };
+/** The mean of so many calls is how quickly a server answers "as ever", within this factor. */
+const AS_EVER = { calls: 10_000, times: 2 };
+const OLD_MS = 4000;
+/** After this time an unused target is no longer reported. */
+const KEPT_MS = 600_000;
+export const POOL_TIMEOUT = 'pool-timeout';
+
+export class Target {
+  readonly url: string;
+  /** A call has two phases: it may wait for an exhausted pool, and then it waits for the server. */
+  readonly atPool = new Pending();
+  readonly atServer = new Pending();
+  readonly refusals = new Refusals();
+  usedAtMs = 0;
+  openSockets = 0;
+  isUsedByWork = false;
+  /** The Kafka topic of the latest call. */
+  topic: string | undefined;
+  private readonly results: ResultWindow;
+  /** Made at the first call that fails without reaching the server. */
+  private localResults: ResultWindow | undefined;
+  private readonly poolWaits = new ResultWindow(false);
+  private readonly slowPoolWaits = new ResultWindow(false);
+  private readonly slowCalls = new ResultWindow(false);
+  private serverFailedAtMs = -Infinity;
+  private usualMs = 0;
+  private baselineMs = 0;
+  /** Of the calls for which nobody queued. */
+  private readonly unqueued = { count: 0, meanMs: 0 };
+
+  constructor(
+    readonly scheme: string,
+    readonly address: string,
+    readonly isIgnored: boolean,
+    private readonly hasMessages: boolean,
+  ) {
+    this.url = `${scheme}://${address}`;
+    this.results = new ResultWindow(hasMessages);
+  }
+
+  add(nowMs: number, durationMs: number, failure?: Failure): void {
+    this.usedAtMs = nowMs;
+    if (failure?.class === 'local' || failure?.class === 'pool')
+      return (this.localResults ??= new ResultWindow(this.hasMessages)).add(nowMs, durationMs, failure);
+    if (failure === undefined) this.learn(nowMs, durationMs);
+    else if (failure.code !== POOL_TIMEOUT) this.serverFailedAtMs = nowMs;
+    this.results.add(nowMs, durationMs, failure);
+    this.localResults?.add(nowMs, durationMs);
+  }
+
+  addPoolWait(nowMs: number, durationMs: number): void {
+    this.poolWaits.add(nowMs, durationMs);
+    if (durationMs >= this.slowFromMs) this.slowPoolWaits.add(nowMs, 0);
+  }
+
+  isInUse(nowMs: number): boolean {
+    return this.openSockets > 0 || nowMs - this.usedAtMs < KEPT_MS;
+  }
+
+  /** No call fails or waits at the server. It answers as quickly as ever, or keeps not even one connection busy. */
+  isServerWell(nowMs: number): boolean {
+    const { n, ms } = this.results.figures(nowMs);
+    if (nowMs - this.serverFailedAtMs < TRAFFIC_WINDOW_MS || this.slowAtServer(nowMs) > 0) return false;
+    return ms <= AS_EVER.times * this.unqueued.meanMs || n * ms < TRAFFIC_WINDOW_MS / 2;
+  }
+
+  isPoolExhausted(nowMs: number): boolean {
+    return this.atPool.olderThan(0, nowMs) > 0 && this.isServerWell(nowMs);
+  }
+
+  report(nowMs: number): CallReport {
+    const { atPool, atServer } = this;
+    const figures = this.results.figures(nowMs);
+    const waits = this.poolWaits.figures(nowMs);
+    const poolMs = Math.round((waits.n * waits.ms) / Math.max(1, waits.n, figures.n));
+    const limitMs = Math.max(this.scheme.startsWith('http') ? HTTP_OVERDUE_MS : OVERDUE_MS, TIMES_USUAL * this.usualMs);
+    const overdueAtPool = atPool.olderThan(limitMs, nowMs);
+    const slowAtPool = atPool.olderThan(this.slowFromMs, nowMs) + this.slowPoolWaits.figures(nowMs).n;
+    const isOfServer = slowAtPool > 0 && !this.isServerWell(nowMs);
+    const overdue = atServer.olderThan(limitMs, nowMs) + (isOfServer ? overdueAtPool : 0);
+    const slow = this.slowAtServer(nowMs) + (isOfServer ? slowAtPool : 0);
+    const queued = overdue === 0 ? 0 : atPool.count;
+    const failures = this.localResults?.figures(nowMs).failures;
+    const local = {
+      ...(!isOfServer && overdueAtPool > 0 && { overdue: overdueAtPool }),
+      ...(failures && { failures }),
+    };
+    return {
+      to: this.url,
+      ...figures,
+      ...(figures.n > 0 && nowMs - this.results.usedAtMs >= OLD_MS && { old: true }),
+      ...(poolMs > 0 && { poolMs }),
+      ...(overdue > 0 && { overdue }),
+      ...(slow > 0 && { slow }),
+      ...(queued > 0 && { queued }),
+      ...((local.overdue ?? local.failures) !== undefined && { local }),
+    };
+  }
+
+  private get slowFromMs(): number {
+    return Math.max(SLOW.leastMs, SLOW.timesBaseline * this.baselineMs);
+  }
+
+  private slowAtServer(nowMs: number): number {
+    return this.atServer.olderThan(this.slowFromMs, nowMs) + this.slowCalls.figures(nowMs).n;
+  }
+
+  private learn(nowMs: number, durationMs: number): void {
+    if (this.usualMs === 0) this.usualMs = this.baselineMs = durationMs;
+    const isSlow = durationMs >= this.slowFromMs;
+    if (isSlow) this.slowCalls.add(nowMs, 0);
+    const weight = isSlow ? Math.min(WEIGHT, (nowMs - this.results.usedAtMs) / SLOW.learningMs) : WEIGHT;
+    this.baselineMs += (durationMs - this.baselineMs) * weight;
+    this.usualMs += (durationMs - this.usualMs) * WEIGHT;
+    const { unqueued } = this;
+    if (isSlow || this.atPool.count > 0) return;
+    unqueued.meanMs += (durationMs - unqueued.meanMs) / Math.min(AS_EVER.calls, ++unqueued.count);
+  }
+}

@@ -1,0 +1,95 @@
+/** A request or message under way, with the calls that it makes. Contexts keep it alive, so it holds nothing large. */
+import { type Failure, isCallersFault } from './failure.js';
+import { type Origin, originOf, quotedOriginOf } from './origins.js';
+import type { Target } from './target.js';
+
+const TARGETS_MAX = 16;
+/** Work that fails sooner has merely not awaited its call. */
+const TIME_LIMIT_MS_MIN = 500;
+
+/** The calls of one piece of work to one target. */
+export class Use {
+  /** The latest failure. It outlasts later successes, such as that of a rollback. */
+  failure: Failure | undefined;
+  hasRecovered = false;
+  private pendingCount = 0;
+  private sinceMs = 0;
+  private endedMs = 0;
+
+  constructor(readonly target: Target) {}
+
+  get isPending(): boolean {
+    return this.pendingCount > 0;
+  }
+
+  /** Only that can explain a bug: `fetch` does not throw for a status, so the program may read the body of an error. */
+  get endedWithBadStatus(): boolean {
+    return !this.hasRecovered && /^\d{3}$/.test(this.failure?.code ?? '');
+  }
+
+  begin(nowMs: number): void {
+    if (this.pendingCount++ === 0) this.sinceMs = nowMs;
+  }
+
+  end(nowMs: number): void {
+    if (--this.pendingCount === 0) this.endedMs += nowMs - this.sinceMs;
+  }
+
+  /** Parallel calls count once. */
+  waitedMs(nowMs: number): number {
+    return this.endedMs + (this.isPending ? nowMs - this.sinceMs : 0);
+  }
+}
+
+export class Work {
+  isOver = false;
+  readonly uses: Use[] = [];
+
+  constructor(
+    readonly kind: 'request' | 'message',
+    readonly startedMs: number,
+  ) {}
+
+  use(target: Target): Use | undefined {
+    target.isUsedByWork = true;
+    for (const use of this.uses) if (use.target === target) return use;
+    return this.uses.length < TARGETS_MAX ? this.uses[this.uses.push(new Use(target)) - 1] : undefined;
+  }
+
+  /**
+   * The call on which it has failed: the one whose error it throws, the one for which it has mostly waited, or else one
+   * that failed meanwhile. `isOptional`: such work has succeeded in spite of that target.
+   */
+  originOf(failure: Failure, nowMs: number, isOptional: (target: Target) => boolean): Origin | undefined {
+    const thrown = originOf(failure.error) ?? quotedOriginOf(failure.error, nowMs);
+    if (thrown !== undefined || failure.class === 'disk') return thrown;
+    const awaited = this.mostAwaited(nowMs);
+    // A time limit of the program's own has an error of any type, and leaves the call under way.
+    const hasGivenUp = failure.class !== 'bug' && awaited?.isPending && nowMs - this.startedMs >= TIME_LIMIT_MS_MIN;
+    if (awaited !== undefined && (failure.class === 'timeout' || hasGivenUp)) {
+      const { target } = awaited;
+      return { target, failure: { ...failure, class: target.isPoolExhausted(nowMs) ? 'pool' : 'timeout' } };
+    }
+    const failed = this.uses.findLast(
+      (use) => use.failure && !isOptional(use.target) && (failure.class !== 'bug' || use.endedWithBadStatus),
+    );
+    return failed?.failure && { target: failed.target, failure: failed.failure };
+  }
+
+  private mostAwaited(nowMs: number): Use | undefined {
+    const [most] = this.uses.toSorted((a, b) => b.waitedMs(nowMs) - a.waitedMs(nowMs));
+    return most !== undefined && most.waitedMs(nowMs) > (nowMs - this.startedMs) / 2 ? most : undefined;
+  }
+
+  end(): void {
+    this.isOver = true;
+    this.uses.length = 0;
+  }
+}
+
+/** The failure of work, with what is known of the call behind it. */
+export function linked(failure: Failure, { target, failure: ofCall }: Origin): Failure {
+  if (target.isIgnored) return { ...failure, class: ofCall.class };
+  const isHidden = failure.error === undefined || (isCallersFault(ofCall) && originOf(failure.error) === undefined);
+  return { ...failure, class: ofCall.class, via: target.url, error: (isHidden && ofCall.error) || failure.error };
+}

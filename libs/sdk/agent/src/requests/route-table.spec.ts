@@ -1,0 +1,131 @@
+/** On which call a route fails, on a clock that the test moves. */
+import { RouteTable } from './route-table.js';
+import { CallTable, withReportedVia } from '../observe/call-table.js';
+import { followContext, within } from '../observe/context.js';
+import { classOf, type Failure } from '../observe/failure.js';
+import { Work } from '../observe/work.js';
+
+const [DB, API] = ['postgres://db:5432', 'https://api:443'];
+const HUNG: Failure = { class: 'timeout', code: 'hung' };
+let nowMs = 0;
+let table: CallTable;
+let routes: RouteTable;
+beforeEach(() => {
+  table = new CallTable({ nowMs: () => nowMs, hasMessages: true, isWanted: (to) => !to.includes('secret') });
+  routes = new RouteTable(true);
+});
+afterAll(followContext());
+
+const query = (rule = {}) => table.begin('postgres', 'db:5432', rule);
+const post = () => table.begin('https', 'api:443');
+const coded = (code: string) => Object.assign(new Error(`connect ${code} 10.0.0.5`), { code });
+const thrown = (error?: unknown): Failure => ({ class: classOf(error) ?? 'other', code: '500', error });
+
+/** `handler` returns how the request has failed. */
+function request(handler: () => Failure | void) {
+  const work = new Work('request', nowMs);
+  const failure = within(work, handler);
+  if (failure) routes.failed('GET /', nowMs, work, failure);
+  else routes.succeeded('GET /', nowMs, work);
+  work.end();
+  return routes.report(nowMs, (names) => names).map((one) => withReportedVia(one, table.report()))[0]?.failures;
+}
+
+test.each([
+  ['itself', (error: Error) => error],
+  ['a cause', (cause: Error) => new TypeError('fetch failed', { cause })],
+  ["Sequelize's original", (original: Error) => Object.assign(new Error('no'), { original })],
+  ['a quotation', (error: Error) => new Error(`No orders: ${error.message}`)],
+])('the error of a call that other work has made is found as %s', (_, wrap) => {
+  const error = coded('ECONNREFUSED');
+  query().failed(error);
+  expect(request(() => thrown(wrap(error)))).toMatchObject({ class: 'connect', via: DB });
+});
+
+test('a request that catches the error and rolls back has failed on that call, and shows its error', () => {
+  const failures = request(() => {
+    query().failed(coded('EPIPE'));
+    query().succeeded();
+    return thrown();
+  });
+  expect(failures).toMatchObject({ via: DB, error: expect.stringContaining('EPIPE') });
+});
+
+test('a time limit that throws a plain error has waited for the call that is still under way', () => {
+  expect(request(() => (query(), (nowMs += 2000), thrown(new Error('too late'))))).toMatchObject({
+    class: 'timeout',
+    via: DB,
+  });
+});
+
+test.each([
+  ['an error that the program has caught', () => post().failed(coded('ETIMEDOUT'))],
+  ['a time limit that it has caught', () => post().failed({ name: 'TimeoutError' })],
+  ['a bad status before a good retry', () => [503, 200].forEach((status) => post().answered(status))],
+])('%s excuses no bug, whatever that is called', (_, call) => {
+  const failures = request(() => (call(), thrown(new TypeError("reading 'timeout'"))));
+  expect(failures).toMatchObject({ class: 'bug', via: '' });
+});
+
+test('a bad status explains a bug, unless the route has done without that server', () => {
+  const buggy = () => (post().answered(503), thrown(new TypeError('no rate')));
+  expect(request(buggy)).toMatchObject({ class: 'remote', via: API });
+  request(() => post().answered(503));
+  expect(request(buggy)).toMatchObject({ class: 'bug', via: '' });
+});
+
+test.each([
+  [9000, DB],
+  [2000, ''],
+])('a request that hangs for 10 s, %i ms of them in two parallel queries, has waited for "%s"', (ms, via) => {
+  const failures = request(() => {
+    const calls = [query(), query()];
+    nowMs += ms;
+    for (const call of calls) call.succeeded();
+    nowMs += 10_000 - ms;
+    return HUNG;
+  });
+  expect(failures).toMatchObject({ class: 'timeout', via });
+});
+
+test('a target that the user has left out is not named', () => {
+  const error = coded('ECONNRESET');
+  const failures = request(() => (table.begin('https', 'secret:443').failed(error), thrown(error)));
+  expect(failures).not.toHaveProperty('via');
+});
+
+test('calls that no work makes are in the background', () => {
+  post().answered(503);
+  expect(table.report()).toMatchObject([{ isBackground: true }]);
+  request(() => post().answered(503));
+  expect(table.report()[0]).not.toHaveProperty('isBackground');
+});
+
+describe('an exhausted pool', () => {
+  const queries = (count: number, ms: number) => {
+    for (let at = 0; at < count; at++) {
+      const call = query();
+      nowMs += ms;
+      call.succeeded();
+    }
+  };
+  beforeEach(() => queries(100, 20));
+
+  test.each([
+    ['has been idle since an error', () => (query().failed(coded('57014')), (nowMs += 12_000))],
+    ['is idle', () => (nowMs += 12_000)],
+    ['answers as quickly as ever', () => queries(600, 20)],
+  ])("is the caller's while the server %s", (_, meanwhile) => {
+    expect(request(() => (query({ kind: 'pool' }), meanwhile(), HUNG))).toMatchObject({ class: 'pool', via: DB });
+    expect(table.report().map(({ overdue, local }) => [overdue, local])).toEqual([[undefined, { overdue: 1 }]]);
+  });
+
+  test.each([
+    ['does not answer', () => (query(), (nowMs += 12_000))],
+    ['answers later than it did', () => queries(40, 300)],
+    ['refuses connections', () => ((nowMs += 12_000), query().failed(coded('ECONNREFUSED')))],
+  ])("is the server's while that %s", (_, meanwhile) => {
+    expect(request(() => (query({ kind: 'pool' }), meanwhile(), HUNG))).toMatchObject({ class: 'timeout', via: DB });
+    expect(table.report().map(({ queued, local }) => [queued, local])).toEqual([[1, undefined]]);
+  });
+});
