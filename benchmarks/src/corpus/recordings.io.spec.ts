@@ -4,9 +4,10 @@
  */
 import { globSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { withoutTexts } from '@muster/problems';
 import { PAIRS, pairsNamed } from './pairs.js';
 import { RECORDINGS, Runs } from './runs.js';
-import { scoreOf } from './score/score.js';
+import { type Message, scoreOf } from './score/score.js';
 
 describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
   const runs = new Runs(join(RECORDINGS, set));
@@ -18,6 +19,19 @@ describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
     // A replay sends at its ticks, which are a second apart.
     expect(replayed.seconds ?? 0).toBeLessThanOrEqual((seconds ?? 0) + 1);
   });
+});
+
+describe('where the agent has classified the failures', () => {
+  const runs = new Runs(join(RECORDINGS, 'current'));
+  const causesOf = (messages: Message[]) =>
+    new Set(messages.flatMap(({ problems }) => problems.map(({ cause }) => `${cause?.kind} ${cause?.name}`)));
+
+  test.each([...runs.read().keys()].filter((name) => runs.recordingOf(name).includes('"class":')))(
+    '%s has the same causes without the texts of errors',
+    (name) => {
+      expect(causesOf(runs.replay(name, withoutTexts))).toEqual(causesOf(runs.replay(name)));
+    },
+  );
 });
 
 test('every pair has a recording', () => {

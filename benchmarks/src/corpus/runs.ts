@@ -63,10 +63,10 @@ export class Runs {
   }
 
   /** The messages that today's rules give. */
-  replay(name: string): Message[] {
+  replay(name: string, rewrite = (line: Line): Line => line): Message[] {
     const [header, ...lines] = objectsIn(this.recordingOf(name)) as [Header, ...Line[]];
     const replay = new Replay(header, redactStored);
-    for (const line of lines) replay.take(line);
+    for (const line of lines) replay.take(rewrite(line));
     const result = replay.result();
     if (result === null) throw new Error(`${this.fileOf(name)} holds no evaluation of problems`);
     return result.messages.map((message) => described(message, (unixMs) => new Date(unixMs).toISOString()));
