@@ -30,6 +30,7 @@ test('a member is leaving while the handler of an earlier preload runs', async (
   await program.joined();
   program.process.signal('SIGINT');
   await program.beat(({ state }) => state === 'leaving');
+  await program.prints('flushing');
   expect(program.process.output.match(/flushing/g)).toHaveLength(1);
 });
 
