@@ -98,6 +98,17 @@ export const after = (
       },
   );
 
+/** For classes that only their instances reveal. The result calls `patch` once with the prototype of each. */
+export function oncePerClass(patch: (prototype: object) => void): (instance: unknown) => void {
+  const patched = new WeakSet<object>();
+  return (instance) => {
+    const prototype = Object.getPrototypeOf(instance) as object;
+    if (patched.has(prototype)) return;
+    patched.add(prototype);
+    patch(prototype);
+  };
+}
+
 export interface Outcome {
   succeeded(result?: unknown): void;
   failed(error: unknown): void;

@@ -1,12 +1,14 @@
 /** The route and the error of a request to Next.js, also of a page that has begun to stream with the status 200. */
-import { before, fieldsOf } from '../hooks/guards.js';
+import { before, fieldsOf, oncePerClass } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { classOf } from '../observe/failure.js';
 import { type Exchange, exchanges } from '../requests/exchange.js';
 import type { Integration } from './integration.js';
 
 /** Each kind of route has its class in a bundle of its own. */
-const observed = new WeakSet<object>();
+const observeErrors = oncePerClass((prototype) => {
+  before(prototype, 'onRequestError', (_, [request, error]) => noteFailure(request, error));
+});
 
 const exchangeOf = (request: unknown): Exchange | undefined =>
   exchanges.get(fieldsOf(request).originalRequest ?? request);
@@ -23,10 +25,7 @@ function enterRoute(_: unknown, [context, found]: unknown[]): void {
   const exchange = exchangeOf(req);
   // The page for an error is rendered after the one that has failed.
   if (exchange !== undefined && typeof pathname === 'string') exchange.pattern ??= pathname;
-  const prototype = Object.getPrototypeOf(fieldsOf(fieldsOf(found).components).routeModule) as object;
-  if (observed.has(prototype)) return;
-  observed.add(prototype);
-  before(prototype, 'onRequestError', (_module, [request, error]) => noteFailure(request, error));
+  observeErrors(fieldsOf(fieldsOf(found).components).routeModule);
 }
 
 export const next: Integration = {

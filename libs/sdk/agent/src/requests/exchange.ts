@@ -1,6 +1,6 @@
 /** A request under way, and what frameworks add to it: the pattern of its route, and the error that it failed with. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { before, fieldsOf } from '../hooks/guards.js';
+import { before, fieldsOf, oncePerClass } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { enter } from '../observe/context.js';
@@ -34,18 +34,13 @@ export function noteError(request: unknown, error: unknown): void {
   if (exchange !== undefined) exchange.error ??= error;
 }
 
-const followed = new WeakSet<object>();
-
 /** A body that arrives later does so in the context of its connection. Wraps the class of this request, once. */
-export function followBody(request: IncomingMessage): void {
-  const prototype = Object.getPrototypeOf(request) as object;
-  if (followed.has(prototype)) return;
-  followed.add(prototype);
+export const followBody = oncePerClass((prototype) => {
   before(prototype, 'push', (self: IncomingMessage) => {
     const exchange = exchanges.get(self);
     if (exchange !== undefined) enter(exchange.work);
   });
-}
+});
 
 const namesOf = memoized((pattern) => ({ get: `GET ${pattern}`, post: `POST ${pattern}` }));
 

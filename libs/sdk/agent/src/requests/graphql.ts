@@ -1,7 +1,7 @@
 /** GraphQL answers a failure with status 200, errors and no data. The body is read in this process, and not kept. */
 import type { ServerResponse } from 'node:http';
 import { jsonIn } from '@muster/base';
-import { before, fieldsOf } from '../hooks/guards.js';
+import { before, fieldsOf, oncePerClass } from '../hooks/guards.js';
 import type { Failure } from '../observe/failure.js';
 import { exchanges } from './exchange.js';
 
@@ -10,18 +10,13 @@ const QUERY_BY_GET = /^[^?]*\/(?:graphql|gql|query)\/?(?:\?|$)|[?&](?:query|exte
 const BYTES_MAX = 16_384;
 const SERVER_FAULT = /INTERNAL|UNAVAILABLE|TIMEOUT|DOWNSTREAM|SUBREQUEST/;
 
-const observed = new WeakSet<object>();
-
 /** An API may have any path, so its answers are known by their shape. */
 const mayBeGraphql = (method: string | undefined, url: string): boolean => method === 'POST' || QUERY_BY_GET.test(url);
 
 /** Wraps the class of this response, once. */
-export function observeGraphql(response: ServerResponse): void {
-  const prototype = Object.getPrototypeOf(response) as object;
-  if (observed.has(prototype)) return;
-  observed.add(prototype);
+export const observeGraphql = oncePerClass((prototype) => {
   for (const method of ['write', 'end']) before(prototype, method, read);
-}
+});
 
 /** Servers write a short answer in one piece. */
 function read({ req }: ServerResponse, { 0: piece }: unknown[]): void {
