@@ -20,7 +20,7 @@ const FURTHER_ENTRIES = new Set(['@muster/gossip-node/protocol']);
 /** The only folder whose production code may import the Kafka client. */
 const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
 /** This file sends heartbeats with the user's own copy of the Kafka client, through its public API. */
-const AGENT_DOOR = join('libs', 'sdk', 'agent', 'src', 'kafka-producer.ts');
+const AGENT_DOOR = join('libs', 'sdk', 'agent', 'src', 'heartbeats', 'kafka-producer.ts');
 
 const folders = new FolderImports();
 const problems = [];

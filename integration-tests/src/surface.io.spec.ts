@@ -57,8 +57,13 @@ function change(folder: string, file: string, from: string, to: string): void {
 
 test('what is taken from a build is found, each by its name', async () => {
   const copy = copyOfBuild();
-  change(copy, 'libs/sdk/agent/dist/index.d.ts', `export { defaultNodeId } from './incarnation.js';`, '');
-  change(copy, 'libs/sdk/agent/dist/options.d.ts', 'readonly zone?: string | undefined;', 'readonly zone: string;');
+  change(copy, 'libs/sdk/agent/dist/index.d.ts', `export { defaultNodeId } from './identity/incarnation.js';`, '');
+  change(
+    copy,
+    'libs/sdk/agent/dist/options/options.d.ts',
+    'readonly zone?: string | undefined;',
+    'readonly zone: string;',
+  );
   change(copy, 'libs/ground/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
   change(copy, 'apps/cli/dist/commands/local/declare.js', `.option('--fresh',`, `.option('--anew',`);
   change(copy, 'apps/consumer/dist/config.js', 'default(8)', 'default(9)');

@@ -33,8 +33,8 @@ import {
   type WaitOptions,
 } from '@muster/leasing';
 import { ClientTls } from '@muster/net';
-import { agentMetrics, type AgentMetrics } from './agent-metrics.js';
-import { BusLane } from './bus-lane.js';
+import { agentMetrics, type AgentMetrics } from './heartbeats/agent-metrics.js';
+import { BusLane } from './heartbeats/bus-lane.js';
 import { ConsumerHealth } from './consumers/consumer-health.js';
 import type {
   ConsumerPort,
@@ -45,27 +45,34 @@ import type {
 } from './consumers/port.js';
 import { watchesOf } from './consumers/member-watches.js';
 import type { Watches } from './consumers/watches.js';
-import { CoordinatorList } from './coordinator-list.js';
-import { deferred } from './deferred.js';
+import { CoordinatorList } from './lane/coordinator-list.js';
+import { deferred } from './runtime/deferred.js';
 import { EngineHost } from './engine/engine-host.js';
 import { markAt } from './engine/main-watch.js';
 import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
-import { type ExitingMember, reportExit, reportOwnExit } from './exit-reporter.js';
-import { firstBeat, requireTls, requireValid } from './first-beat.js';
-import { type HeldNodeId, heldOrGiven } from './held-node-id.js';
-import { defaultNodeId, incarnationAt, incarnationBeyond } from './incarnation.js';
-import { KafkaBeats } from './kafka-beats.js';
-import { LastBeats } from './last-beats.js';
-import { Listeners } from './listeners.js';
-import { loggerOf } from './logger.js';
-import { MainFactsSource } from './main-facts.js';
-import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, probeHostsOf, SWITCHED_OFF } from './options.js';
-import { announceAgent, seedsIn } from './preloaded.js';
+import { type ExitingMember, reportExit, reportOwnExit } from './exits/exit-reporter.js';
+import { firstBeat, requireTls, requireValid } from './heartbeats/first-beat.js';
+import { type HeldNodeId, heldOrGiven } from './identity/held-node-id.js';
+import { defaultNodeId, incarnationAt, incarnationBeyond } from './identity/incarnation.js';
+import { KafkaBeats } from './heartbeats/kafka-beats.js';
+import { LastBeats } from './heartbeats/last-beats.js';
+import { Listeners } from './heartbeats/listeners.js';
+import { loggerOf } from './runtime/logger.js';
+import { MainFactsSource } from './heartbeats/main-facts.js';
+import {
+  type AgentOptions,
+  type DrainListener,
+  intervalMsOf,
+  kafkaOf,
+  probeHostsOf,
+  SWITCHED_OFF,
+} from './options/options.js';
+import { announceAgent, seedsIn } from './identity/preloaded.js';
 import type { RequestSource } from './requests/requests.js';
-import { requireDestination, requireOptions, warningsAbout } from './require-options.js';
-import { SharedCounters } from './shared-counters.js';
-import { sharedPortWarning } from './shared-port.js';
+import { requireDestination, requireOptions, warningsAbout } from './options/require-options.js';
+import { SharedCounters } from './runtime/shared-counters.js';
+import { sharedPortWarning } from './identity/shared-port.js';
 import type { AnyCheck, CheckOptions } from './vitals/checks.js';
 
 type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';

@@ -3,7 +3,7 @@ import { installEarlyHooks } from './integrations/list.js';
 installEarlyHooks();
 
 export { Agent } from './agent.js';
-export { type AgentAsyncOptions, AgentModule, ConsumerHealthModule } from './agent.module.js';
+export { type AgentAsyncOptions, AgentModule, ConsumerHealthModule } from './nest/agent.module.js';
 export { type RequestSource } from './requests/requests.js';
 export { type CheckFunction, type CheckOptions, type CheckOutcome, type AnyCheck } from './vitals/checks.js';
 export { countOomKills } from './vitals/host-limits.js';
@@ -20,10 +20,10 @@ export type {
   WatchableConsumer,
   WatchOptions,
 } from './consumers/port.js';
-export { CoordinatorList, type CoordinatorListOptions } from './coordinator-list.js';
-export type { CoordinatorSource } from './options.js';
-export { type HeldNodeId, holdNodeId } from './held-node-id.js';
-export { defaultNodeId } from './incarnation.js';
+export { CoordinatorList, type CoordinatorListOptions } from './lane/coordinator-list.js';
+export type { CoordinatorSource } from './options/options.js';
+export { type HeldNodeId, holdNodeId } from './identity/held-node-id.js';
+export { defaultNodeId } from './identity/incarnation.js';
 export {
   type LeadFunction,
   type Leadership,
@@ -37,9 +37,9 @@ export {
   type RunCoordinator,
   type WaitOptions,
 } from '@muster/leasing';
-export { type TextLogger } from './logger.js';
-export { type MemberAgentOptions, memberOptions } from './member-options.js';
-export { type AgentOptions, type KafkaBeatOptions, type DrainListener } from './options.js';
+export { type TextLogger } from './runtime/logger.js';
+export { type MemberAgentOptions, memberOptions } from './options/member-options.js';
+export { type AgentOptions, type KafkaBeatOptions, type DrainListener } from './options/options.js';
 export { preloads } from './preload/from-outside.js';
 export { type PreloadStatus } from './preload/status.js';
 export { probe } from '@muster/prober';

@@ -8,8 +8,8 @@ import { ClientTCP, MessagePattern, RpcException, Transport } from '@nestjs/micr
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { HealthCheck, HealthCheckService, HealthIndicatorService, TerminusModule } from '@nestjs/terminus';
 import { lastValueFrom, of, throwError } from 'rxjs';
-import { AgentModule } from '../src/agent.module.js';
-import type { AgentOptions } from '../src/options.js';
+import { AgentModule } from '../src/nest/agent.module.js';
+import type { AgentOptions } from '../src/options/options.js';
 import { agentFixture } from '../testing/agents.js';
 
 const open: INestApplication[] = [];

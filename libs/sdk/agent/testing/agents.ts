@@ -2,7 +2,7 @@
 import type { Logger } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { Agent } from '../src/agent.js';
-import type { AgentOptions } from '../src/options.js';
+import type { AgentOptions } from '../src/options/options.js';
 import { FakeCoordinator } from './fake-coordinator.js';
 
 /** Beat interval for tests that need the first beat: an older beat skips the bus. Milliseconds. */

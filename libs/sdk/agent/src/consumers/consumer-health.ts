@@ -1,6 +1,6 @@
 /** The verdict on the Kafka consumers of this process, for a liveness probe. Needs no agent and no cluster. */
 import type { Logger } from '@muster/contracts';
-import { loggerOf, type TextLogger } from '../logger.js';
+import { loggerOf, type TextLogger } from '../runtime/logger.js';
 import type { ConsumerPort, ConsumerStatus, ConsumerWatch, Liveness, WatchableConsumer, WatchOptions } from './port.js';
 import { requireWatchOptions } from './watch.js';
 import { NO_REMEDY, Watches } from './watches.js';

@@ -10,7 +10,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { HealthCheckService, TerminusModule } from '@nestjs/terminus';
 import { Consumer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
-import { AgentModule, ConsumerHealthModule } from '../agent.module.js';
+import { AgentModule, ConsumerHealthModule } from '../nest/agent.module.js';
 import { ConsumerHealth } from './consumer-health.js';
 
 const brokers = (process.env['KAFKA_BROKERS'] ?? '').split(',');

@@ -9,7 +9,7 @@ import { EventPattern, Transport } from '@nestjs/microservices';
 import kafkajs, { type Consumer, type ConsumerConfig, type ConsumerRunConfig } from 'kafkajs';
 import { FakeBus } from '../../testing/fake-bus.js';
 import { Agent } from '../agent.js';
-import { AgentModule } from '../agent.module.js';
+import { AgentModule } from '../nest/agent.module.js';
 
 const brokers = (process.env['KAFKA_BROKERS'] ?? '').split(',');
 /** A broker that answers late postpones a verdict by a minute. */

@@ -1,7 +1,7 @@
 import { systemTimers } from '@muster/base';
 import { until } from '@muster/testing';
 import { sampleBeat } from '../../testing/sample-beat.js';
-import { SharedCounters } from '../shared-counters.js';
+import { SharedCounters } from '../runtime/shared-counters.js';
 import { EngineHost } from './engine-host.js';
 import type { FromEngine } from './messages.js';
 

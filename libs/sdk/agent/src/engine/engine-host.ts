@@ -8,7 +8,7 @@ import type { Worker } from 'node:worker_threads';
 import { systemTimers, type Timers } from '@muster/base';
 import { type Beat, LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL, type Logger } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
-import type { SharedCounters } from '../shared-counters.js';
+import type { SharedCounters } from '../runtime/shared-counters.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
 import type { ExitDelivery, ExitJob } from './send-exit.js';

@@ -8,12 +8,12 @@ import { LogThrottle, systemTimers, type Timer, type Timers, untilTickMs, within
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
 import { Reach } from '@muster/prober';
-import { type Deferred, deferred } from '../deferred.js';
-import { incarnationAfter, incarnationBeyond } from '../incarnation.js';
+import { type Deferred, deferred } from '../runtime/deferred.js';
+import { incarnationAfter, incarnationBeyond } from '../identity/incarnation.js';
 import { DirectLanes } from '../lane/direct-lanes.js';
 import { WitnessProber } from '../probe/witness-prober.js';
 import { ProbeServer } from '../probe/probe-server.js';
-import { SharedCounters } from '../shared-counters.js';
+import { SharedCounters } from '../runtime/shared-counters.js';
 import { HostLimits } from '../vitals/host-limits.js';
 import { TICK_MS } from '../vitals/loop-sample.js';
 import { ProcessVitals } from '../vitals/process-vitals.js';

@@ -2,7 +2,7 @@ import { systemTimers } from '@muster/base';
 import type { Beat, BeatResult } from '@muster/contracts';
 import { until } from '@muster/testing';
 import { sampleBeat } from '../../testing/sample-beat.js';
-import { monoMs } from '../mono-clock.js';
+import { monoMs } from '../runtime/mono-clock.js';
 import { HeartbeatRouter } from './heartbeat-router.js';
 import { LaneChangeLog } from './lane-change-log.js';
 import type { FromEngine, MainFacts } from './messages.js';

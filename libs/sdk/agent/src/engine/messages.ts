@@ -1,7 +1,7 @@
 /** Messages between the main thread and the engine. Plain data, because they cross threads. */
 import type { Beat, OutlierMessage, Vitals } from '@muster/contracts';
 import type { ClientTlsOptions } from '@muster/net';
-import type { Frame } from './frames.js';
+import type { Frame } from '../runtime/frames.js';
 
 /** What only the main thread knows. */
 export interface MainFacts {

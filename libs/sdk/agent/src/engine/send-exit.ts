@@ -2,7 +2,7 @@
 import { withinMs } from '@muster/base';
 import type { ExitReport } from '@muster/contracts';
 import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
-import { discover, type Seeds } from '../discovery.js';
+import { discover, type Seeds } from '../lane/discovery.js';
 
 export interface ExitDelivery {
   readonly report: ExitReport;

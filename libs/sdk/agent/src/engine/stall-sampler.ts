@@ -9,7 +9,7 @@ import { createRequire } from 'node:module';
 import { threadId, type Worker } from 'node:worker_threads';
 import { isEnabled } from '../hooks/disabled.js';
 import { safely } from '../hooks/guards.js';
-import { formatFrames, type Frame } from './frames.js';
+import { formatFrames, type Frame } from '../runtime/frames.js';
 
 /** Shorter stalls are left alone, and samples are rare. */
 const STALLED_MS = 2000;

@@ -3,8 +3,8 @@ import { type Beat, LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL } from '@muste
 import { TestTimers, until } from '@muster/testing';
 import { FakeCoordinator } from '../../testing/fake-coordinator.js';
 import { sampleBeat } from '../../testing/sample-beat.js';
-import { monoMs } from '../mono-clock.js';
-import { SharedCounters } from '../shared-counters.js';
+import { monoMs } from '../runtime/mono-clock.js';
+import { SharedCounters } from '../runtime/shared-counters.js';
 import { DirectLanes, type DirectLanesOptions } from './direct-lanes.js';
 
 const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };

@@ -7,7 +7,7 @@
 import type { Timers } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage, OutlierMessage } from '@muster/contracts';
 import type { TlsConnectOptions } from '@muster/net';
-import type { SharedCounters } from '../shared-counters.js';
+import type { SharedCounters } from '../runtime/shared-counters.js';
 import { DirectLane, type LaneListener, type Welcome } from './direct-lane.js';
 import { chosenCoordinators, LANES_MAX } from './lane-choice.js';
 import type { ConnectionOptions } from './lane-connection.js';

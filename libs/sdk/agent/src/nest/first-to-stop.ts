@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Module, type OnModuleDestroy } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 import { Agent } from '../agent.js';
-import { deferred } from '../deferred.js';
+import { deferred } from '../runtime/deferred.js';
 
 /** Time for gateways and clients to learn of the leave, and for short requests to end. Milliseconds. */
 const SPREAD_MS = 250;

@@ -1,8 +1,8 @@
 /** Turns the settings of the preload into options of an agent: reads the files that they name, and finds coordinators. */
 import { readFileSync } from 'node:fs';
 import { messageOf } from '@muster/base';
-import { discover } from '../discovery.js';
-import { type PreloadedOptions, SEEDS } from '../preloaded.js';
+import { discover } from '../lane/discovery.js';
+import { type PreloadedOptions, SEEDS } from '../identity/preloaded.js';
 import type { Settings } from './settings.js';
 
 /** A connection attempt keeps a process alive, so this is also the longest delay of its end. */

@@ -2,9 +2,9 @@
 import cluster from 'node:cluster';
 import { bindHostFor } from '@muster/net';
 import { Agent } from '../agent.js';
-import { holdNodeId } from '../held-node-id.js';
+import { holdNodeId } from '../identity/held-node-id.js';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
-import { formatLine } from '../logger.js';
+import { formatLine } from '../runtime/logger.js';
 import { agentOptionsOf } from './agent-options.js';
 import type { Settings } from './settings.js';
 import { observeSignals } from './signals.js';

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join, relative, resolve, sep } from 'node:path';
 import { jsonIn } from '@muster/base';
 import { fieldsOf, safely } from '../hooks/guards.js';
-import { isVersion, manifestsAbove } from '../version.js';
+import { isVersion, manifestsAbove } from '../identity/version.js';
 import { isEntry, kindOf, nameOf, type Program } from './program.js';
 import type { Environment } from './settings.js';
 

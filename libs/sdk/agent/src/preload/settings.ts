@@ -1,6 +1,6 @@
 /** The settings of the preload, from the environment and the program's `package.json`. Pure. */
 import { type ClientTlsOptions, isHost, plainHost, withScheme } from '@muster/net';
-import type { Seeds } from '../discovery.js';
+import type { Seeds } from '../lane/discovery.js';
 import { safely } from '../hooks/guards.js';
 import type { Program } from './program.js';
 

@@ -5,7 +5,7 @@
 import { connect, createServer } from 'node:net';
 import { jsonIn } from '@muster/base';
 import { fieldsOf, safely } from '../hooks/guards.js';
-import { abstractPath, knowsAbstractNames } from '../process-lock.js';
+import { abstractPath, knowsAbstractNames } from '../runtime/process-lock.js';
 
 export interface PreloadStatus {
   /** `passive`: another agent or process represents this one, or joining is turned off. */

@@ -1,6 +1,6 @@
 import type { ProbeTarget } from '@muster/contracts';
 import { Reach } from '@muster/prober';
-import { SharedCounters } from '../shared-counters.js';
+import { SharedCounters } from '../runtime/shared-counters.js';
 import { WitnessProber } from './witness-prober.js';
 
 /** Nobody is there: what is asked comes back when its time is over. */

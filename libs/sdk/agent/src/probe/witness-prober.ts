@@ -4,7 +4,7 @@
  */
 import type { ProbeTarget } from '@muster/contracts';
 import { probe, type ProbeFinding, type Reach } from '@muster/prober';
-import type { SharedCounters } from '../shared-counters.js';
+import type { SharedCounters } from '../runtime/shared-counters.js';
 
 /** Limit of concurrent probes; further requests get no answer. */
 const PROBES_MAX = 16;

@@ -15,7 +15,7 @@ import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
 import { ConstantSegments, declaredSegments } from './route-names.js';
-import { KEPT_MS, RouteTable } from './route-table.js';
+import { KEPT_MS, RouteTable } from '../observe/route-table.js';
 
 /** A server of `node:http`, `node:https` or `node:http2`. */
 export interface RequestSource {

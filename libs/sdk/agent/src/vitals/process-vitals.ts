@@ -5,7 +5,7 @@
  */
 import { cpus } from 'node:os';
 import type { Vitals } from '@muster/contracts';
-import { monoMs } from '../mono-clock.js';
+import { monoMs } from '../runtime/mono-clock.js';
 import { type CpuTimes, cpuTimesOf, cpuTimesOfProcStat, hostShare, processShare, ratio } from './cpu-share.js';
 import type { HostLimits } from './host-limits.js';
 import { treeCpuMicros } from './process-tree.js';

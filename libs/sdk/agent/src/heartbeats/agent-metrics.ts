@@ -1,8 +1,8 @@
 /** The agent's metrics. Without a registry nothing is counted and prom-client is not loaded. */
 import { createRequire } from 'node:module';
 import type { Counter as CounterType, Gauge as GaugeType, Registry } from 'prom-client';
-import { LANE_CODES } from './engine/lane-change-log.js';
-import type { SharedCounters, Slot } from './shared-counters.js';
+import { LANE_CODES } from '../engine/lane-change-log.js';
+import type { SharedCounters, Slot } from '../runtime/shared-counters.js';
 
 type Prom = typeof import('prom-client');
 

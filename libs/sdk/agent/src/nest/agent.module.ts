@@ -5,10 +5,10 @@
  * and only when a module is asked for: a bare member weighs 30 MB less without it.
  */
 import type { DynamicModule, FactoryProvider, ModuleMetadata } from '@nestjs/common';
-import type { ConsumerHealthOptions } from './consumers/consumer-health.js';
-import { safely } from './hooks/guards.js';
-import { noteFatal, reportFailedStart } from './last-words.js';
-import type { AgentOptions } from './options.js';
+import type { ConsumerHealthOptions } from '../consumers/consumer-health.js';
+import { safely } from '../hooks/guards.js';
+import { noteFatal, reportFailedStart } from '../exits/last-words.js';
+import type { AgentOptions } from '../options/options.js';
 
 export interface AgentAsyncOptions extends Pick<ModuleMetadata, 'imports'> {
   readonly useFactory: (...dependencies: never[]) => AgentOptions | Promise<AgentOptions>;
@@ -24,7 +24,7 @@ export class AgentModule {
 
   static async forRootAsync(options: AgentAsyncOptions): Promise<DynamicModule> {
     const { agentNestModule } = await import('./agent-lifecycle.js').catch(explainMissingNest);
-    (await import('./nest/errors.js').catch(() => null))?.observeNestErrors(noteFatal);
+    (await import('./errors.js').catch(() => null))?.observeNestErrors(noteFatal);
     return agentNestModule(options);
   }
 }
@@ -32,7 +32,7 @@ export class AgentModule {
 /** Watches every Kafka microservice of the application, without a cluster; inject `ConsumerHealth` for the verdict. */
 export class ConsumerHealthModule {
   static async forRoot(options: ConsumerHealthOptions = {}): Promise<DynamicModule> {
-    const { consumerHealthModule } = await import('./nest/consumer-health-module.js').catch(explainMissingNest);
+    const { consumerHealthModule } = await import('./consumer-health-module.js').catch(explainMissingNest);
     return consumerHealthModule(options);
   }
 }

@@ -5,17 +5,17 @@
 import { hostname } from 'node:os';
 import { errorClassOf, redactedError } from '@muster/base';
 import type { Ending } from '@muster/contracts';
-import { sendExitAndWait } from './engine/engine-host.js';
-import { formatFrames, framesOf } from './engine/frames.js';
-import { safely, type Undo } from './hooks/guards.js';
-import { onProcess } from './hooks/process-events.js';
-import { defaultNodeId, incarnationAt } from './incarnation.js';
-import { monoMs } from './mono-clock.js';
-import { classOf } from './observe/failure.js';
-import { originOf } from './observe/origins.js';
-import { type AgentOptions, coordinatorUrl } from './options.js';
-import { announceAgent, seedsIn } from './preloaded.js';
-import { versionOf } from './version.js';
+import { sendExitAndWait } from '../engine/engine-host.js';
+import { formatFrames, framesOf } from '../runtime/frames.js';
+import { safely, type Undo } from '../hooks/guards.js';
+import { onProcess } from '../hooks/process-events.js';
+import { defaultNodeId, incarnationAt } from '../identity/incarnation.js';
+import { monoMs } from '../runtime/mono-clock.js';
+import { classOf } from '../observe/failure.js';
+import { originOf } from '../observe/origins.js';
+import { type AgentOptions, coordinatorUrl } from '../options/options.js';
+import { announceAgent, seedsIn } from '../identity/preloaded.js';
+import { versionOf } from '../identity/version.js';
 
 interface Reporter {
   readonly hasMessages: boolean;

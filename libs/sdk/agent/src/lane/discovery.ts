@@ -1,7 +1,7 @@
 /** Finds all coordinators from the address of any gateway or coordinator. */
 import { jsonIn, messageOf } from '@muster/base';
 import { bearer, ClientTls, type ClientTlsOptions, coordinatorAddresses, exchange, isLoopback } from '@muster/net';
-import { fieldsOf } from './hooks/guards.js';
+import { fieldsOf } from '../hooks/guards.js';
 
 export interface Seeds {
   /** Base URLs, which may begin with `dns+`. */

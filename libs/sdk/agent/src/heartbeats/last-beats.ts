@@ -1,8 +1,8 @@
 /** Sends the `leaving` and `left` beats by bus and direct lanes at once. */
 import { type Timers, withinMs } from '@muster/base';
 import type { Beat } from '@muster/contracts';
-import { deferred } from './deferred.js';
-import type { EngineHost } from './engine/engine-host.js';
+import { deferred } from '../runtime/deferred.js';
+import type { EngineHost } from '../engine/engine-host.js';
 
 /** Longest wait for such a beat to be acknowledged. Milliseconds. */
 const ANSWER_MS_MAX = 1500;

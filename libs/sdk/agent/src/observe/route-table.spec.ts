@@ -1,9 +1,9 @@
 /** On which call a route fails, on a clock that the test moves. */
 import { RouteTable } from './route-table.js';
-import { CallTable, withReportedVia } from '../observe/call-table.js';
-import { followContext, within } from '../observe/context.js';
-import { classOf, type Failure } from '../observe/failure.js';
-import { Work } from '../observe/work.js';
+import { CallTable, withReportedVia } from './call-table.js';
+import { followContext, within } from './context.js';
+import { classOf, type Failure } from './failure.js';
+import { Work } from './work.js';
 
 const [DB, API] = ['postgres://db:5432', 'https://api:443'];
 const HUNG: Failure = { class: 'timeout', code: 'hung' };

@@ -9,12 +9,12 @@ import {
   UNREACHED_MAX,
   urlSchema,
 } from '@muster/contracts';
-import type { MainFacts } from './engine/messages.js';
-import { Instrumentation } from './instrumentation.js';
-import type { AgentOptions } from './options.js';
-import { Checks } from './vitals/checks.js';
-import { LoopDelay } from './vitals/loop-delay.js';
-import { Operations } from './vitals/operations.js';
+import type { MainFacts } from '../engine/messages.js';
+import { Instrumentation } from '../instrumentation.js';
+import type { AgentOptions } from '../options/options.js';
+import { Checks } from '../vitals/checks.js';
+import { LoopDelay } from '../vitals/loop-delay.js';
+import { Operations } from '../vitals/operations.js';
 
 export class MainFactsSource {
   readonly checks: Checks;

@@ -4,7 +4,7 @@
  */
 import { type Timer, type Timers, timersIn, withinMs } from '@muster/base';
 import type { Logger } from '@muster/contracts';
-import { coordinatorUrl, type CoordinatorSource } from './options.js';
+import { coordinatorUrl, type CoordinatorSource } from '../options/options.js';
 
 export interface CoordinatorListOptions {
   readonly source: CoordinatorSource;

@@ -1,5 +1,5 @@
-import { FakeBus } from '../testing/fake-bus.js';
-import { sampleBeat as beat } from '../testing/sample-beat.js';
+import { FakeBus } from '../../testing/fake-bus.js';
+import { sampleBeat as beat } from '../../testing/sample-beat.js';
 import { BusLane } from './bus-lane.js';
 
 test('beats that cannot be written, or a bus that throws, take no place for good', async () => {

@@ -1,10 +1,10 @@
 /** Sends the last words of a member, or of a program that ends before it is one. */
 import type { Ending, ExitReport } from '@muster/contracts';
-import type { CoordinatorList } from './coordinator-list.js';
-import type { EngineHost } from './engine/engine-host.js';
-import { type ExitDelivery, sendExit } from './engine/send-exit.js';
-import type { AgentOptions } from './options.js';
-import { seedsIn } from './preloaded.js';
+import type { CoordinatorList } from '../lane/coordinator-list.js';
+import type { EngineHost } from '../engine/engine-host.js';
+import { type ExitDelivery, sendExit } from '../engine/send-exit.js';
+import type { AgentOptions } from '../options/options.js';
+import { seedsIn } from '../identity/preloaded.js';
 
 export interface ExitingMember
   extends Pick<ExitReport, 'nodeId' | 'incarnation' | 'version'>, Pick<ExitDelivery, 'token'> {

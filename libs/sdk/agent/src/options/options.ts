@@ -3,8 +3,8 @@ import { inspect } from 'node:util';
 import { type Logger, type MessageBus, publicUrl, type Resources } from '@muster/contracts';
 import type { ClientTlsOptions } from '@muster/net';
 import type { Registry } from 'prom-client';
-import type { WatchOptions } from './consumers/port.js';
-import type { TextLogger } from './logger.js';
+import type { WatchOptions } from '../consumers/port.js';
+import type { TextLogger } from '../runtime/logger.js';
 
 export type CoordinatorSource = readonly string[] | (() => Promise<readonly string[]>);
 

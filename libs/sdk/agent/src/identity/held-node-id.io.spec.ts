@@ -3,9 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { launch } from '@muster/testing';
-import { Agent } from './agent.js';
+import { Agent } from '../agent.js';
 import { type HeldNodeId, holdNodeId } from './held-node-id.js';
-import { knowsAbstractNames, lockByFile } from './process-lock.js';
+import { knowsAbstractNames, lockByFile } from '../runtime/process-lock.js';
 
 const held: HeldNodeId[] = [];
 afterEach(() => {
@@ -20,7 +20,7 @@ const ownHost = (): string => `h${randomUUID().slice(0, 8)}`;
 
 /** Another process that holds an id until it is killed. */
 async function holder(host: string) {
-  const program = `import { holdNodeId } from ${JSON.stringify(new URL('../dist/held-node-id.js', import.meta.url).href)};
+  const program = `import { holdNodeId } from ${JSON.stringify(new URL('../../dist/identity/held-node-id.js', import.meta.url).href)};
     console.log(holdNodeId('billing', ${JSON.stringify(host)}).nodeId); process.stdin.resume();`;
   const child = launch(process.execPath, ['--input-type=module', '--eval', program], {
     stdio: ['pipe', 'pipe', 'inherit'],

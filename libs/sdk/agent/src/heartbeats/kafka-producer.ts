@@ -1,7 +1,7 @@
 /** Connects a producer of the application's own kafkajs, by its public API. Loaded only for `heartbeat.kafka`. */
 import { markOwn } from '@muster/net';
 import kafkajs, { type Producer } from 'kafkajs';
-import type { KafkaBeatOptions } from './options.js';
+import type { KafkaBeatOptions } from '../options/options.js';
 
 const REQUEST_MS_MAX = 5000;
 

@@ -1,12 +1,12 @@
 /** An agent's problems are logged with any logger, and without one. */
 import { launch, until } from '@muster/testing';
 import { Logger as NestLogger } from '@nestjs/common';
-import { Agent } from './agent.js';
+import { Agent } from '../agent.js';
 import { loggerOf } from './logger.js';
 
 test('an agent without a logger writes its warnings to standard error, one line each, and with `false` nothing', async () => {
   const program = (logger: string): string => `
-    import { Agent } from ${JSON.stringify(new URL('../dist/index.js', import.meta.url).href)};
+    import { Agent } from ${JSON.stringify(new URL('../../dist/index.js', import.meta.url).href)};
     const agent = new Agent({ service: 'billing', nodeId: 'billing-1', coordinators: ['http://127.0.0.1:1']${logger} });
     await agent.start(); await agent.leave();`;
   const [said, silenced] = await Promise.all(

@@ -1,5 +1,5 @@
 /** Notices workers of `node:cluster` or pm2 that announce the same address. */
-import { lockProcess } from './process-lock.js';
+import { lockProcess } from '../runtime/process-lock.js';
 
 /** Returns a warning for every worker but the first. The lock lasts as long as the process. */
 export function sharedPortWarning(service: string, httpUrl: string | null): string | null {

@@ -15,17 +15,17 @@ import {
 } from '@nestjs/common';
 import { type AbstractHttpAdapter, HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import type { Subscription } from 'rxjs';
-import { Agent } from './agent.js';
+import { Agent } from '../agent.js';
 import type { AgentAsyncOptions } from './agent.module.js';
-import { ConsumerHealth } from './consumers/consumer-health.js';
-import { watchNestConsumers } from './consumers/watch-nest.js';
-import { isEnabled } from './hooks/disabled.js';
-import { FirstToStop } from './nest/first-to-stop.js';
-import { countMessages, type StreamClass, wrapHandlers } from './nest/messages.js';
-import { terminusCheck } from './nest/terminus.js';
-import { loggerOf } from './logger.js';
-import type { RequestSource } from './requests/requests.js';
-import type { AgentOptions } from './options.js';
+import { ConsumerHealth } from '../consumers/consumer-health.js';
+import { watchNestConsumers } from '../consumers/watch-nest.js';
+import { isEnabled } from '../hooks/disabled.js';
+import { FirstToStop } from './first-to-stop.js';
+import { countMessages, type StreamClass, wrapHandlers } from './messages.js';
+import { terminusCheck } from './terminus.js';
+import { loggerOf } from '../runtime/logger.js';
+import type { RequestSource } from '../requests/requests.js';
+import type { AgentOptions } from '../options/options.js';
 
 const AGENT_OPTIONS = Symbol('AGENT_OPTIONS');
 /** Above the 1000 ms after which the indicators of Terminus give their own message. Milliseconds. */

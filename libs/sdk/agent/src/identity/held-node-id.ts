@@ -5,7 +5,7 @@
  */
 import { hostname } from 'node:os';
 import { defaultNodeId } from './incarnation.js';
-import { lockProcess, type Locking } from './process-lock.js';
+import { lockProcess, type Locking } from '../runtime/process-lock.js';
 
 export interface HeldNodeId {
   readonly nodeId: string;

@@ -1,6 +1,6 @@
 import type { Logger } from '@muster/contracts';
 import { Registry } from 'prom-client';
-import { FakeBus } from '../testing/fake-bus.js';
+import { FakeBus } from '../../testing/fake-bus.js';
 import { type MemberHost, memberOptions } from './member-options.js';
 
 test('a service is a member under the name, address and limits of its host, which hears of boots and drains', () => {

@@ -1,8 +1,8 @@
 /** The version of the application, from which coordinators see deployments. */
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { type Fields, fieldsOf, safely } from './hooks/guards.js';
-import type { AgentOptions } from './options.js';
+import { type Fields, fieldsOf, safely } from '../hooks/guards.js';
+import type { AgentOptions } from '../options/options.js';
 
 const VERSION = /^[\w.+-]{1,64}$/;
 

@@ -1,12 +1,12 @@
 /** The results of each route, and how long its answers may take. */
 import { FAILING_ROUTES_MAX, ROUTE_LENGTH_MAX, type RouteReport } from '@muster/contracts';
-import { originOf } from '../engine/frames.js';
+import { originOf } from '../runtime/frames.js';
 import { safely } from '../hooks/guards.js';
-import { hasContext } from '../observe/context.js';
-import type { Failure } from '../observe/failure.js';
-import { ResultWindow } from '../observe/result-window.js';
-import type { Target } from '../observe/target.js';
-import { linked, type Work } from '../observe/work.js';
+import { hasContext } from './context.js';
+import type { Failure } from './failure.js';
+import { ResultWindow } from './result-window.js';
+import type { Target } from './target.js';
+import { linked, type Work } from './work.js';
 
 const ROUTES_MAX = 256;
 /** A failure with no later request is reported for this long. */

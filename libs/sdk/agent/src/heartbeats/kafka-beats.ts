@@ -2,7 +2,7 @@
 import { messageOf } from '@muster/base';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { connectProducer } from './kafka-producer.js';
-import type { KafkaBeatOptions } from './options.js';
+import type { KafkaBeatOptions } from '../options/options.js';
 
 type Producer = Awaited<ReturnType<typeof connectProducer>>;
 

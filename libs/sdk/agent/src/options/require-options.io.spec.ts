@@ -1,5 +1,5 @@
 import { Registry } from 'prom-client';
-import { Agent } from './agent.js';
+import { Agent } from '../agent.js';
 import type { AgentOptions } from './options.js';
 
 const good = { service: 'billing', coordinators: ['http://127.0.0.1:1'] };

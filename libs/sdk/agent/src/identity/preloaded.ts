@@ -1,7 +1,7 @@
 /** How the agent of the preload differs from one that the application makes, and how it learns of such a one. */
 import { channel } from 'node:diagnostics_channel';
-import type { Seeds } from './discovery.js';
-import { type AgentOptions, SWITCHED_OFF } from './options.js';
+import type { Seeds } from '../lane/discovery.js';
+import { type AgentOptions, SWITCHED_OFF } from '../options/options.js';
 
 /** Only the preload gives this option. Its agent never keeps the process alive. */
 export const SEEDS: unique symbol = Symbol('muster.seeds');

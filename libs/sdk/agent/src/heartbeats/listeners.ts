@@ -1,6 +1,6 @@
 /** Notifies the application of a drain, and of a new incarnation. */
 import type { Logger } from '@muster/contracts';
-import type { AgentOptions, DrainListener } from './options.js';
+import type { AgentOptions, DrainListener } from '../options/options.js';
 
 export class Listeners {
   isDraining = false;

@@ -1,6 +1,6 @@
 import { until } from '@muster/testing';
 import { CoordinatorList } from './coordinator-list.js';
-import type { CoordinatorSource } from './options.js';
+import type { CoordinatorSource } from '../options/options.js';
 
 const lists: CoordinatorList[] = [];
 afterEach(() => {

@@ -6,8 +6,8 @@ import { Registry } from 'prom-client';
 import { agentFixture, recorder } from '../testing/agents.js';
 import { FakeBus } from '../testing/fake-bus.js';
 import type { FakeCoordinator } from '../testing/fake-coordinator.js';
-import type { Agent } from './agent.js';
-import type { AgentOptions } from './options.js';
+import type { Agent } from '../src/agent.js';
+import type { AgentOptions } from '../src/options/options.js';
 
 const { agentWith, coordinator } = agentFixture();
 const here = new Reach(['http://127.0.0.1:1']);

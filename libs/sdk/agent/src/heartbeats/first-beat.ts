@@ -2,9 +2,9 @@
 import { timersIn } from '@muster/base';
 import { type Beat, beatSchema, describeIssues, publicUrl, readBeat, urlSchema } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
-import type { AgentOptions } from './options.js';
-import { versionOf } from './version.js';
-import { HostLimits } from './vitals/host-limits.js';
+import type { AgentOptions } from '../options/options.js';
+import { versionOf } from '../identity/version.js';
+import { HostLimits } from '../vitals/host-limits.js';
 
 const TAGS_MAX = 32;
 

@@ -5,8 +5,8 @@ import { Module } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { Test } from '@nestjs/testing';
 import { Subject } from 'rxjs';
-import { FakeBus } from '../testing/fake-bus.js';
-import { Agent } from './agent.js';
+import { FakeBus } from '../../testing/fake-bus.js';
+import { Agent } from '../agent.js';
 import { AgentLifecycle } from './agent-lifecycle.js';
 import { AgentModule } from './agent.module.js';
 

@@ -1,6 +1,6 @@
 /** Validates options at run time, with one-line errors: for untyped callers and values from the environment. */
 import { inspect } from 'node:util';
-import { unknownHooksWarning } from './hooks/disabled.js';
+import { unknownHooksWarning } from '../hooks/disabled.js';
 import { type AgentOptions, kafkaOf } from './options.js';
 
 type Fields = Readonly<Partial<Record<string, unknown>>>;
