@@ -26,12 +26,16 @@ const usual: Beat = {
     count: 9,
     failed: 2,
     status: 500,
-    routes: [{ route: 'GET /', n: 9, total: 3, failures }],
-    waiting: [{ route: 'GET /' }],
+    routes: [{ route: 'GET /', n: 9, total: 3, isStuck: true, failures }],
+    waiting: [{ route: 'GET /', via: '' }],
+    failedChecks: [{ name: 'bus', via: 'kafka://bus:9092' }],
+    durations: [{ of: 'GET /', ms: 9, from: 3, n: '8,0,1' }],
+    subscriptions: '1a2b3c',
     isEjected: true,
     calls: [
       {
         to: 'postgres://db:5432',
+        peer: 'db:5432',
         n: 9,
         ms: 1.5,
         old: true,

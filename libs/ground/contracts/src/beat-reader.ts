@@ -105,7 +105,7 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
 
 export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
-  const { count, failed, status, routes, waiting, calls, isEjected } = json;
+  const { count, failed, status, routes, waiting, failedChecks, durations, subscriptions, calls, isEjected } = json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
@@ -113,6 +113,11 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (routesRead === null) return null;
   const waitingRead = waiting === undefined ? undefined : readList(waiting, 3, readWaitingItem);
   if (waitingRead === null) return null;
+  const failedChecksRead = failedChecks === undefined ? undefined : readList(failedChecks, 32, readFailedChecksItem);
+  if (failedChecksRead === null) return null;
+  const durationsRead = durations === undefined ? undefined : readList(durations, 32, readDurationsItem);
+  if (durationsRead === null) return null;
+  if (subscriptions !== undefined && !isText(subscriptions, 0, 1500)) return null;
   const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
   if (callsRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
@@ -120,6 +125,9 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (status !== undefined) result.status = status;
   if (routesRead !== undefined) result.routes = routesRead;
   if (waitingRead !== undefined) result.waiting = waitingRead;
+  if (failedChecksRead !== undefined) result.failedChecks = failedChecksRead;
+  if (durationsRead !== undefined) result.durations = durationsRead;
+  if (subscriptions !== undefined) result.subscriptions = subscriptions;
   if (callsRead !== undefined) result.calls = callsRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
   return result;
@@ -127,8 +135,9 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
 
 function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
   if (!isFields(json)) return null;
-  const { to, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground, local } = json;
+  const { to, peer, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground, local } = json;
   if (!isText(to, 1, 280)) return null;
+  if (peer !== undefined && !isText(peer, 0, 280)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (old !== undefined && !(typeof old === 'boolean')) return null;
@@ -142,6 +151,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   const localRead = local === undefined ? undefined : readLocal(local);
   if (localRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['calls']>[number] = { to, n, ms };
+  if (peer !== undefined) result.peer = peer;
   if (old !== undefined) result.old = old;
   if (poolMs !== undefined) result.poolMs = poolMs;
   if (overdue !== undefined) result.overdue = overdue;
@@ -167,24 +177,48 @@ function readLocal(
   return result;
 }
 
+function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['durations']>[number] | null {
+  if (!isFields(json)) return null;
+  const { of, ms, from, n } = json;
+  if (!isText(of, 1, 280)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (!isWhole(from, 0, 47)) return null;
+  if (!isText(n, 0, 576)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['durations']>[number] = { of, ms, from, n };
+  return result;
+}
+
+function readFailedChecksItem(json: unknown): NonNullable<NonNullable<Beat['results']>['failedChecks']>[number] | null {
+  if (!isFields(json)) return null;
+  const { name, via } = json;
+  if (!isText(name, 1, 64)) return null;
+  if (!isText(via, 1, 280)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['failedChecks']>[number] = { name, via };
+  return result;
+}
+
 function readWaitingItem(json: unknown): NonNullable<NonNullable<Beat['results']>['waiting']>[number] | null {
   if (!isFields(json)) return null;
-  const { route } = json;
+  const { route, via } = json;
   if (!isText(route, 1, 200)) return null;
+  if (via !== undefined && !isText(via, 0, 280)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['waiting']>[number] = { route };
+  if (via !== undefined) result.via = via;
   return result;
 }
 
 function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number] | null {
   if (!isFields(json)) return null;
-  const { route, n, total, failures } = json;
+  const { route, n, total, isStuck, failures } = json;
   if (!isText(route, 1, 200)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (total !== undefined && !isWhole(total, 0, Infinity)) return null;
+  if (isStuck !== undefined && !(typeof isStuck === 'boolean')) return null;
   const failuresRead = readFailures(failures);
   if (failuresRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number] = { route, n, failures: failuresRead };
   if (total !== undefined) result.total = total;
+  if (isStuck !== undefined) result.isStuck = isStuck;
   return result;
 }
 

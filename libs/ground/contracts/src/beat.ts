@@ -20,10 +20,15 @@ import {
 import {
   CALL_TARGETS_MAX,
   callReportSchema,
+  DIGEST_LENGTH,
   FAILING_ROUTES_MAX,
+  HISTOGRAMS_MAX,
+  histogramSchema,
   nearLimitSchema,
   routeReportSchema,
+  SUBSCRIPTIONS_MAX,
   WAITING_ROUTES_MAX,
+  waitingSchema,
 } from './traffic.js';
 
 export const ratio = z.number().min(0).max(1);
@@ -86,10 +91,19 @@ export const resultsSchema = z.object({
   status: httpStatus.optional(),
   /** The routes that have failed recently. Absent: none. */
   routes: z.array(routeReportSchema).max(FAILING_ROUTES_MAX).optional(),
-  /** Routes with a request that has waited for its answer for over 3 s. Absent: none. */
-  waiting: z
-    .array(routeReportSchema.pick({ route: true }))
-    .max(WAITING_ROUTES_MAX)
+  /** Routes and handlers whose work has been under way for over 3 s. Absent: none. */
+  waiting: z.array(waitingSchema).max(WAITING_ROUTES_MAX).optional(),
+  /** Failing critical checks, each with the call on which it fails. Absent: none is known. */
+  failedChecks: z
+    .array(z.object({ name: checkResultSchema.shape.name, via: callReportSchema.shape.to }))
+    .max(32)
+    .optional(),
+  /** A few in turn, so that each with new counts comes about every 30 s. */
+  durations: z.array(histogramSchema).max(HISTOGRAMS_MAX).optional(),
+  /** The digests of the patterns and queues that it consumes, one after the other. */
+  subscriptions: z
+    .string()
+    .max(DIGEST_LENGTH * SUBSCRIPTIONS_MAX)
     .optional(),
   /** Outgoing calls, which are not included in `count` and `failed`. Absent if none are made or counted. */
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),

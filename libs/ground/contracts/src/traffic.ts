@@ -14,6 +14,13 @@ export const FAILING_ROUTES_MAX = 8;
 export const WAITING_ROUTES_MAX = 3;
 export const TARGET_LENGTH_MAX = 280;
 export const ROUTE_LENGTH_MAX = 200;
+export const HISTOGRAMS_MAX = 32;
+/** Bucket `i` ends at `firstMs * 2 ** (i / perDoubling)`. The last one also holds all beyond its 49 minutes. */
+export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 } as const;
+/** The scheme of a pattern or queue. Coordinators up to 1.1 ignore a target whose scheme has a hyphen. */
+export const DESTINATION = 'msg-dest';
+export const DIGEST_LENGTH = 6;
+export const SUBSCRIPTIONS_MAX = 250;
 
 const count = z.int().min(0);
 const durationMs = z.number().min(0);
@@ -23,7 +30,8 @@ const durationMs = z.number().min(0);
  *
  * Of a server: `connect`, `timeout`, `auth` (it refuses the credentials), `overload` (a quota or limit), and `remote`
  * for any other error of it. Of the program: `schema` (a table or column is missing), `pool` (exhausted while the
- * server is well), `local` (the call never left), `disk` (full), and `bug` (such as a `TypeError`).
+ * server is well), `local` (the call never left), `starved` (its event loop stood still until time was up),
+ * `disk` (full), and `bug` (such as a `TypeError`).
  */
 export type FailureClass =
   | 'connect'
@@ -34,6 +42,7 @@ export type FailureClass =
   | 'schema'
   | 'pool'
   | 'local'
+  | 'starved'
   | 'disk'
   | 'bug'
   | 'other';
@@ -49,7 +58,7 @@ export const failuresSchema = z.object({
   lastMs: durationMs,
   /**
    * The commonest failure: a code such as `ECONNREFUSED` or `57P01`, an HTTP status such as `503`, or the class of an
-   * error. For routes also `hung`, `abandoned`, `broken`, `graphql` and `streamed`.
+   * error. For routes also `hung`, `abandoned`, `broken`, `graphql`, `streamed` and `unsubscribed`.
    */
   code: z.string().min(1).max(64),
   /** A `FailureClass`; more may be added. Agents up to 1.1 send none. */
@@ -71,9 +80,11 @@ export type Failures = z.infer<typeof failuresSchema>;
 export const callReportSchema = z.object({
   /**
    * `SCHEME://HOST:PORT`, with the scheme `http`, `https`, `grpc`, `postgres`, `redis`, `kafka` or `tcp`; more may be
-   * added. `muster://SERVICE` for calls through Muster's client.
+   * added. `muster://SERVICE` for calls through Muster's client, and `msg-dest://DIGEST` for messages.
    */
   to: z.string().min(1).max(TARGET_LENGTH_MAX),
+  /** For messages that pass no broker: the `HOST:PORT` of their receiver. */
+  peer: z.string().max(TARGET_LENGTH_MAX).optional(),
   /** Calls that ended in the window, failed ones included. For `tcp`: connections. */
   n: count,
   /** Mean duration of those calls. */
@@ -90,7 +101,7 @@ export const callReportSchema = z.object({
   queued: count.optional(),
   /** Absent if the window has no failure and the latest call succeeded. */
   failures: failuresSchema.optional(),
-  /** While some fail or are slow: no request or NestJS handler has made such a call. Absent: false, or not known. */
+  /** While some fail or are slow: no request, message or job has made such a call. Absent: false, or not known. */
   isBackground: z.boolean().optional(),
   /**
    * Calls that do not reach the server through the caller's own fault, and are in none of the other figures: those that
@@ -101,15 +112,33 @@ export const callReportSchema = z.object({
 export type CallReport = z.infer<typeof callReportSchema>;
 
 export const routeReportSchema = z.object({
-  /** Method and pattern, such as `GET /orders/:id`, or the name of a message handler. */
+  /** Method and pattern, such as `GET /orders/:id`, or `handler NAME`, or `job NAME`. */
   route: z.string().min(1).max(ROUTE_LENGTH_MAX),
   /** Requests that ended in the window, failed ones included. */
   n: count,
   /** Its failures since the process started. */
   total: count.optional(),
+  /** A handler or job gets nothing done, however few its failures are. Absent: false. */
+  isStuck: z.boolean().optional(),
   failures: failuresSchema,
 });
 export type RouteReport = z.infer<typeof routeReportSchema>;
+
+export const waitingSchema = z.object({ route: routeReportSchema.shape.route, via: failuresSchema.shape.via });
+export type Waiting = z.infer<typeof waitingSchema>;
+
+/** Durations since the process started. All have the same `BUCKETS`, so they can be added and subtracted. */
+export const histogramSchema = z.object({
+  /** A route, or the `to` of a call. */
+  of: z.string().min(1).max(TARGET_LENGTH_MAX),
+  /** Their sum. */
+  ms: durationMs,
+  /** The bucket with which `n` begins. */
+  from: count.max(BUCKETS.count - 1),
+  /** The count of each bucket: `8,0,1`. */
+  n: z.string().max(12 * BUCKETS.count),
+});
+export type Histogram = z.infer<typeof histogramSchema>;
 
 export const nearLimitSchema = z.object({
   /** `heap`, in bytes that survive a full collection, or `files`, in descriptors. More may be added. */

@@ -52,6 +52,7 @@ import { markAt } from './engine/main-watch.js';
 import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { type ExitingMember, reportExit, reportOwnExit } from './exits/exit-reporter.js';
+import { fixedSetup } from './heartbeats/engine-setup.js';
 import { firstBeat, requireTls, requireValid } from './heartbeats/first-beat.js';
 import { type HeldNodeId, heldOrGiven } from './identity/held-node-id.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './identity/incarnation.js';
@@ -60,14 +61,7 @@ import { LastBeats } from './heartbeats/last-beats.js';
 import { Listeners } from './heartbeats/listeners.js';
 import { loggerOf } from './runtime/logger.js';
 import { MainFactsSource } from './heartbeats/main-facts.js';
-import {
-  type AgentOptions,
-  type DrainListener,
-  intervalMsOf,
-  kafkaOf,
-  probeHostsOf,
-  SWITCHED_OFF,
-} from './options/options.js';
+import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, SWITCHED_OFF } from './options/options.js';
 import { announceAgent, seedsIn } from './identity/preloaded.js';
 import type { RequestSource } from './requests/requests.js';
 import { requireDestination, requireOptions, warningsAbout } from './options/require-options.js';
@@ -331,8 +325,7 @@ export class Agent {
   }
 
   private instrument(): void {
-    this.source.instrumentation.start({
-      watchConsumer: (consumer, options) => this.watchConsumer(consumer, options),
+    this.source.instrumentation.start(this, {
       onExit: (ending) => reportOwnExit(this.exiting(), ending, this.engine),
       onHeapNear: () => this.beatAtOnce({ nearLimits: this.source.instrumentation.nearLimits() }),
     });
@@ -400,19 +393,13 @@ export class Agent {
   }
 
   private setup(): Omit<EngineSetup, 'watchesMain' | 'shared' | 'wire'> {
-    const { v, nodeId, intervalMs, service, zone, tags, resources } = this.latest;
     return {
-      identity: { v, nodeId, intervalMs, service, zone, tags, resources },
+      ...fixedSetup(this.latest, this.facts, this.options),
       incarnation: this.currentIncarnation,
       isResumed: this.state !== 'starting',
       state: this.state === 'leaving' || this.state === 'left' ? this.state : 'running',
       facts: this.facts,
       coordinators: this.coordinators.urls,
-      probe: probeHostsOf(this.options.probe, this.facts.httpUrl ?? this.options.rpcUrl ?? null),
-      tls: this.options.tls,
-      vitalsOf: this.options.vitalsOf,
-      // The embedded bus serves one machine. It stores and delivers simultaneous beats in one go.
-      beatsTogether: this.options.bus?.kind === 'embedded',
     };
   }
 

@@ -5,6 +5,7 @@
 import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
 import { withoutMessages } from './consumers/error-text.js';
 import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
+import { earlyCallsIn } from './identity/preloaded.js';
 import { installEarlyHooks, observeCalls } from './integrations/list.js';
 import { isEnabled } from './hooks/disabled.js';
 import { safely, type Undo } from './hooks/guards.js';
@@ -12,6 +13,8 @@ import { watchEveryConsumer } from './integrations/kafka-clients.js';
 import { reportLastWords } from './exits/last-words.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
 import { followContext } from './observe/context.js';
+import { subscriptions } from './observe/subscriptions.js';
+import { Tasks } from './observe/tasks.js';
 import type { AgentOptions } from './options/options.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
@@ -19,13 +22,18 @@ import { NearLimits } from './vitals/near-limits.js';
 import type { Operations } from './vitals/operations.js';
 
 export interface InstrumentedAgent {
-  readonly watchConsumer: (consumer: WatchableConsumer, options: WatchOptions) => void;
+  readonly watchConsumer: (consumer: WatchableConsumer, options: WatchOptions) => unknown;
+}
+
+export interface Reactions {
   readonly onExit: (ending: Ending) => void;
   readonly onHeapNear: () => void;
 }
 
 const nowMs = (): number => performance.now();
 let isProcessTaken = false;
+/** By agent, for the handlers of a NestJS application. */
+export const tasksOf = new WeakMap<object, Tasks>();
 
 export class Instrumentation {
   readonly requests: Requests;
@@ -34,6 +42,7 @@ export class Instrumentation {
   readiness: Readiness | undefined;
   private readonly hasMessages: boolean;
   private readonly undo: Undo[] = [];
+  private table: CallTable | undefined;
   private limits: NearLimits | null = null;
 
   constructor(
@@ -44,7 +53,8 @@ export class Instrumentation {
     this.requests = new Requests(operations, this.hasMessages, nowMs);
   }
 
-  start({ watchConsumer, onExit, onHeapNear }: InstrumentedAgent): void {
+  start(agent: InstrumentedAgent, { onExit, onHeapNear }: Reactions): void {
+    tasksOf.set(agent, this.requests.tasks);
     const { hasMessages, options } = this;
     const { vitalsOf, countCalls, countRequests, watchConsumers } = options;
     const add = (hook: () => Undo | Undo[]): void => void this.undo.push(...[safely(hook) ?? []].flat());
@@ -55,29 +65,32 @@ export class Instrumentation {
     this.undo.push(() => void (isProcessTaken = false));
     add(() => reportLastWords({ hasMessages, report: onExit }));
     if (countCalls !== false) add(() => this.countCalls());
-    if (countRequests !== false) add(() => this.requests.countAll());
+    if (countRequests !== false) add(() => this.countWork());
     if (options.readiness === true) safely(() => Readiness.install());
     this.readiness = Readiness.installed;
     // A remedy may end the process, so it applies only to consumers that the application has named.
     const given = { ...(typeof watchConsumers === 'object' && watchConsumers), remedy: undefined };
     if (watchConsumers !== false)
-      add(() => watchEveryConsumer((one, group) => watchConsumer(one, { ...given, group })));
+      add(() => watchEveryConsumer((one, group) => agent.watchConsumer(one, { ...given, group })));
     this.limits = safely(() => new NearLimits(onHeapNear)) ?? null;
   }
 
   /** Null if there is nothing to report. */
-  traffic(): Pick<Results, 'routes' | 'waiting' | 'calls' | 'isEjected'> | null {
-    const routes = safely(() => this.requests.take()) ?? [];
+  traffic(failedChecks: NonNullable<Results['failedChecks']>): Omit<Results, 'count' | 'failed'> | null {
+    const { requests, table } = this;
+    const routes = safely(() => requests.take()) ?? [];
     const calls = safely(() => this.calls().slice(0, CALL_TARGETS_MAX)) ?? [];
-    const waiting = safely(() => this.requests.waiting()) ?? [];
+    const parts = Object.entries({
+      routes: routes.map((route) => ({ ...route, failures: withReportedVia(route.failures, calls) })),
+      waiting: safely(() => requests.waiting().map((one) => withReportedVia(one, calls))) ?? [],
+      failedChecks: failedChecks.map((one) => withReportedVia(one, calls)).filter(({ via }) => via),
+      durations: [...requests.routes.durations.take(nowMs()), ...(table?.durations.take(nowMs()) ?? [])],
+      subscriptions: Tasks.current === requests.tasks ? subscriptions() : '',
+      calls,
+    }).filter(([, { length }]) => length > 0);
     const isEjected = this.readiness?.isEjected;
-    if (routes.length + waiting.length + calls.length === 0 && isEjected === undefined) return null;
-    return {
-      ...(routes.length > 0 && { routes: routes.map((route) => withReportedVia(route, calls)) }),
-      ...(waiting.length > 0 && { waiting }),
-      ...(calls.length > 0 && { calls }),
-      ...(isEjected !== undefined && { isEjected }),
-    };
+    if (parts.length === 0 && isEjected === undefined) return null;
+    return { ...Object.fromEntries(parts), ...(isEjected !== undefined && { isEjected }) };
   }
 
   nearLimits(): NearLimit[] | undefined {
@@ -90,16 +103,17 @@ export class Instrumentation {
     this.limits?.close();
   }
 
+  private countWork(): Undo[] {
+    Tasks.current = this.requests.tasks;
+    return [() => void (Tasks.current = null), this.requests.countAll()];
+  }
+
   private countCalls(): Undo[] {
     const { countCalls } = this.options;
     const isWanted = typeof countCalls === 'function' ? countCalls : () => true;
-    const table = new CallTable({ nowMs, hasMessages: this.hasMessages, isWanted });
-    CallTable.current = table;
+    const table = earlyCallsIn(this.options) ?? new CallTable({ nowMs, hasMessages: this.hasMessages, isWanted });
+    this.table = table;
     this.calls = () => table.report();
-    return [
-      () => void (CallTable.current = null),
-      ...(isEnabled('context') ? [followContext()] : []),
-      ...observeCalls(table),
-    ];
+    return [...(isEnabled('context') ? [followContext()] : []), ...observeCalls(table)];
   }
 }

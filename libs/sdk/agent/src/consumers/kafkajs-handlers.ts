@@ -4,6 +4,8 @@
  */
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import type { TopicPartition } from '@muster/contracts';
+import { memoized } from '../hooks/memoized.js';
+import { Tasks } from '../observe/tasks.js';
 import { type Attempt, during } from './masked-errors.js';
 import { errorText } from './error-text.js';
 
@@ -50,7 +52,9 @@ const watchedMessages =
     work.started(offset, 1);
     const attempt: Attempt | null = work.failure === null ? null : {};
     try {
-      await (attempt === null ? handler(payload) : during(attempt, () => handler(payload)));
+      await asTask(payload.topic, () =>
+        attempt === null ? handler(payload) : during(attempt, () => handler(payload)),
+      );
     } catch (error) {
       noted(work, attempt?.error ?? error);
       throw error;
@@ -71,7 +75,7 @@ const watchedBatches =
     if (Number(batch.highWatermark) >= 0) work.endOffset = Number(batch.highWatermark);
     work.started(first, batch.messages.length);
     try {
-      await handler({ ...payload, resolveOffset });
+      await asTask(batch.topic, () => handler({ ...payload, resolveOffset }));
     } catch (error) {
       noted(work, error);
       throw error;
@@ -90,8 +94,26 @@ export const placesIn = (
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
 ): TopicPartition[] => topics.flatMap(({ topic, partitions }) => placesOf(topic, partitions));
 
-function noted(work: PartitionWork, error: unknown): void {
+const ruleOf = memoized((topic) => ({ name: `handler of topic ${topic}`, isWatched: true }));
+
+async function asTask(topic: string, handler: () => unknown): Promise<void> {
+  const task = Tasks.current?.begin(ruleOf(topic));
+  try {
+    await (task === undefined ? handler() : task.run(handler));
+  } catch (error) {
+    if (isOfKafka(error)) task?.drop();
+    else task?.failed(error);
+    throw error;
+  }
+  task?.succeeded();
+}
+
+function isOfKafka(error: unknown): boolean {
   const { name, type } = Object(error) as { readonly name?: unknown; readonly type?: unknown };
-  if (BROKER_FAULTS.test(String(name)) || GROUP_CHANGES.test(String(type))) work.released();
+  return BROKER_FAULTS.test(String(name)) || GROUP_CHANGES.test(String(type));
+}
+
+function noted(work: PartitionWork, error: unknown): void {
+  if (isOfKafka(error)) work.released();
   else work.failed(errorText(error));
 }

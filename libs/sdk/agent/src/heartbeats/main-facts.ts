@@ -40,7 +40,7 @@ export class MainFactsSource {
   /** Returns the facts since the last call and reruns the checks. `lateMs` is the delay of this call. */
   take(lateMs: number): MainFacts {
     this.checks.runAll();
-    const traffic = this.instrumentation.traffic();
+    const traffic = this.instrumentation.traffic(this.checks.links());
     return {
       ...this.known(),
       vitals: {

@@ -8,19 +8,18 @@ import { after, type Fields, fieldsOf, safely } from './guards.js';
 
 type Patch = (exports: never, path: string) => void;
 
-const patches = new Map<string, Patch>();
+const patches = [] as (readonly [suffix: string, patch: Patch])[];
 const cache = (): Fields => fieldsOf(fieldsOf(Module)['_cache']);
 
 /** The CommonJS files that Node has loaded. */
 export const loadedFiles = (): string[] => Object.keys(cache());
 
-/** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. Further calls for that file do nothing. */
+/** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. */
 export function whenLoaded(file: string, patch: Patch): void {
   const suffix = `/node_modules/${file}`.replaceAll('/', sep);
-  if (patches.has(suffix)) return;
-  if (patches.size === 0)
-    after(Module.prototype, 'load', (_, module: Module) => patches.forEach((one, end) => apply(module, end, one)));
-  patches.set(suffix, patch);
+  if (patches.length === 0)
+    after(Module.prototype, 'load', (_, module: Module) => patches.forEach(([end, one]) => apply(module, end, one)));
+  patches.push([suffix, patch]);
   for (const module of Object.values(cache())) apply(module as Module, suffix, patch);
 }
 

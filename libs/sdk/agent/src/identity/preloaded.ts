@@ -1,6 +1,7 @@
 /** How the agent of the preload differs from one that the application makes, and how it learns of such a one. */
 import { channel } from 'node:diagnostics_channel';
 import type { Seeds } from '../lane/discovery.js';
+import type { CallTable } from '../observe/call-table.js';
 import { type AgentOptions, SWITCHED_OFF } from '../options/options.js';
 
 /** Only the preload gives this option. Its agent never keeps the process alive. */
@@ -16,3 +17,9 @@ export function announceAgent(options: AgentOptions): void {
   const isOff = options === SWITCHED_OFF || options.enabled === false;
   if (!isOff && seedsIn(options) === undefined) channel(OWN_AGENTS).publish({ service: options.service });
 }
+
+/** The option with the calls that the preload has counted before it made the agent. */
+export const EARLY_CALLS = Symbol('early calls');
+
+export const earlyCallsIn = (options: AgentOptions & { [EARLY_CALLS]?: CallTable }): CallTable | undefined =>
+  options[EARLY_CALLS];

@@ -1,5 +1,6 @@
 /** What the agent knows of one library, and whether that applied to the application's copy. */
 import { readFileSync } from 'node:fs';
+import { whenDecorated } from '../hooks/decorated.js';
 import { type Hook, isEnabled } from '../hooks/disabled.js';
 import { fieldsOf, safely } from '../hooks/guards.js';
 import { whenLoaded } from '../hooks/libraries.js';
@@ -11,6 +12,8 @@ export interface Integration {
   readonly majors: readonly [number, number];
   /** By file of the package. Each is called with the exports, once for each copy. */
   readonly patches: Readonly<Record<string, (exports: never) => unknown>>;
+  /** For ES modules of NestJS: by the name of a class with a decorator. */
+  readonly classes?: Readonly<Record<string, (type: never, folder: string) => unknown>>;
 }
 
 /** The names of the patched libraries, and those of the others with their versions. */
@@ -22,15 +25,22 @@ export function isSupported({ majors: [lowest, highest] }: Integration, version:
   return !(major < lowest || major > highest);
 }
 
+const installed = new Set<Integration>();
+
 export function install(integration: Integration): void {
-  const { module, patches } = integration;
-  if (!isEnabled(module)) return;
+  const { module, patches, classes = {} } = integration;
+  if (!isEnabled(module) || installed.has(integration)) return;
+  installed.add(integration);
+  const apply = (folder: string, patch: () => unknown): void => {
+    // dotenv may have switched it off since.
+    if (!isEnabled(module)) return;
+    const { version } = fieldsOf(safely((): unknown => JSON.parse(readFileSync(`${folder}package.json`, 'utf8'))));
+    if (!isSupported(integration, version)) return void libraries.unsupported.add(`${module} ${String(version)}`);
+    patch();
+    libraries.patched.add(module);
+  };
   for (const [file, patch] of Object.entries(patches))
-    whenLoaded(`${module}/${file}`, (exports, path) => {
-      const manifest = `${path.slice(0, -file.length)}package.json`;
-      const { version } = fieldsOf(safely((): unknown => JSON.parse(readFileSync(manifest, 'utf8'))));
-      if (!isSupported(integration, version)) return void libraries.unsupported.add(`${module} ${String(version)}`);
-      patch(exports);
-      libraries.patched.add(module);
-    });
+    whenLoaded(`${module}/${file}`, (exports, path) => apply(path.slice(0, -file.length), () => patch(exports)));
+  for (const [name, patch] of Object.entries(classes))
+    whenDecorated(module, name, (type, folder) => apply(folder, () => patch(type, folder)));
 }

@@ -1,23 +1,19 @@
 /** All integrations, and when they are installed. */
 import { isEnabled } from '../hooks/disabled.js';
 import { safely, type Undo } from '../hooks/guards.js';
-import type { CallTable } from '../observe/call-table.js';
+import { CallTable } from '../observe/call-table.js';
+import { DRIVERS } from './drivers.js';
 import { express } from './express.js';
 import { fastify, observeBundledFastify } from './fastify.js';
-import { grpc } from './grpc.js';
 import { observeFetch, observeHttp, observeServiceCalls } from './http.js';
 import { install, libraries } from './integration.js';
-import { ioredis } from './ioredis.js';
-import { confluent, kafkajs, observePlatformatic } from './kafka-clients.js';
-import { knex } from './knex.js';
+import { observePlatformatic } from './kafka-clients.js';
 import { observeSockets } from './net.js';
 import { next } from './next.js';
-import { pg } from './pg.js';
-import { sequelizePool } from './sequelize-pool.js';
+import { QUEUES } from './queues.js';
 
 const FRAMEWORKS = [express, fastify, next];
-const DRIVERS = [pg, knex, sequelizePool, ioredis, grpc];
-const KAFKA_CLIENTS = [kafkajs, confluent];
+export const INTEGRATIONS = [...FRAMEWORKS, ...DRIVERS, ...QUEUES];
 
 let isInstalled = false;
 
@@ -25,13 +21,15 @@ let isInstalled = false;
 export function installEarlyHooks(): void {
   if (isInstalled) return;
   isInstalled = true;
-  for (const one of [...KAFKA_CLIENTS, ...FRAMEWORKS]) safely(() => install(one));
+  for (const one of [...QUEUES, ...FRAMEWORKS]) safely(() => install(one));
   if (isEnabled('fastify')) safely(observeBundledFastify);
 }
 
 export function observeCalls(table: CallTable): Undo[] {
   DRIVERS.forEach(install);
+  CallTable.current = table;
   return [
+    () => void (CallTable.current = null),
     observePlatformatic(),
     observeServiceCalls(table),
     ...(isEnabled('net') ? [observeSockets(table)] : []),
@@ -41,8 +39,6 @@ export function observeCalls(table: CallTable): Undo[] {
 }
 
 export const foundLibraries = (): Record<'patched' | 'unsupported', string[]> => ({
-  patched: [...FRAMEWORKS, ...DRIVERS, ...KAFKA_CLIENTS]
-    .map(({ module }) => module)
-    .filter((one) => libraries.patched.has(one)),
+  patched: INTEGRATIONS.map(({ module }) => module).filter((one) => libraries.patched.has(one)),
   unsupported: [...libraries.unsupported],
 });

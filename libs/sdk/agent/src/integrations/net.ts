@@ -9,6 +9,7 @@ import { after, allowOneMoreListener, fieldsOf, safely, type Undo } from '../hoo
 import { addressOf, type CallTable } from '../observe/call-table.js';
 import { classOf, type Failure, failureOf } from '../observe/failure.js';
 import { noteOrigin } from '../observe/origins.js';
+import type { Counted } from '../observe/silence.js';
 import type { Target } from '../observe/target.js';
 
 /** A driver that closes a socket after connecting for this long has run into its own time limit. */
@@ -27,7 +28,7 @@ export const observeSockets = (table: CallTable): Undo =>
     followSocket(socket, address, table);
   });
 
-function followSocket(socket: EventEmitter, address: string, table: CallTable): void {
+function followSocket(socket: EventEmitter & Counted, address: string, table: CallTable): void {
   const startedMs = performance.now();
   let connected: Target | undefined;
   let hasFailed = false;
@@ -41,6 +42,7 @@ function followSocket(socket: EventEmitter, address: string, table: CallTable): 
   const onConnect = (): void => {
     connected = safely(add);
     if (connected !== undefined) connected.openSockets += 1;
+    connected?.silence.opened(socket);
   };
   const onError = (error: unknown): void => {
     hasFailed = true;
@@ -51,6 +53,7 @@ function followSocket(socket: EventEmitter, address: string, table: CallTable): 
   socket.once('close', () => {
     // A socket may connect again.
     socket.off('connect', onConnect).off(errorMonitor, onError);
+    connected?.silence.closed(socket);
     if (connected !== undefined) connected.openSockets -= 1;
     else if (!hasFailed && performance.now() - startedMs >= GIVEN_UP_MS)
       safely(() => add({ class: 'timeout', code: 'ETIMEDOUT' }));

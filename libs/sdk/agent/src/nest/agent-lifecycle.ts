@@ -20,8 +20,10 @@ import type { AgentAsyncOptions } from './agent.module.js';
 import { ConsumerHealth } from '../consumers/consumer-health.js';
 import { watchNestConsumers } from '../consumers/watch-nest.js';
 import { isEnabled } from '../hooks/disabled.js';
+import { safely } from '../hooks/guards.js';
+import { observeIfClient, type StreamClass } from '../integrations/nest-microservices.js';
 import { FirstToStop } from './first-to-stop.js';
-import { countMessages, type StreamClass, wrapHandlers } from './messages.js';
+import { countMessages, wrapHandlers } from './messages.js';
 import { terminusCheck } from './terminus.js';
 import { loggerOf } from '../runtime/logger.js';
 import type { RequestSource } from '../requests/requests.js';
@@ -86,8 +88,7 @@ class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestr
     if (options.enabled === false) return;
     modules.getRpcTargetRegistry?.().subscribe(() => void (this.microserviceCount += 1));
     const Observable = host.listen$.constructor as StreamClass;
-    if (options.countRequests !== false)
-      this.noteControllers = countMessages(modules, Observable, (...result) => agent.countMessage(...result));
+    if (options.countRequests !== false) this.noteControllers = countMessages(modules, Observable, () => agent);
     else if (options.watchConsumers !== false) wrapHandlers(modules, Observable);
   }
 
@@ -95,6 +96,8 @@ class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestr
     const { agent, options } = this;
     if (options.enabled === false) return;
     this.noteControllers?.();
+    for (const { providers } of this.modules.values())
+      for (const provider of providers.values()) safely(() => observeIfClient(provider.instance));
     const server = this.host.httpAdapter?.getHttpServer() as RequestSource | undefined;
     if (options.countRequests !== false && server?.prependListener !== undefined) agent.countRequests(server);
     if (options.terminus !== undefined)

@@ -4,7 +4,8 @@ import { HttpAdapterHost, ModulesContainer } from '@nestjs/core';
 import { Agent } from '../agent.js';
 import { ConsumerHealth, type ConsumerHealthOptions } from '../consumers/consumer-health.js';
 import { watchNestConsumers } from '../consumers/watch-nest.js';
-import { type StreamClass, wrapHandlers } from './messages.js';
+import type { StreamClass } from '../integrations/nest-microservices.js';
+import { wrapHandlers } from './messages.js';
 
 @Module({})
 class ConsumerHealthNestModule {}

@@ -3,31 +3,25 @@
  * interceptor would not reach the microservices of a hybrid application, and the transport sees only masked errors.
  */
 import type { ModulesContainer } from '@nestjs/core';
+import type { Agent } from '../agent.js';
 import { currentAttempt } from '../consumers/masked-errors.js';
 import { isEnabled } from '../hooks/disabled.js';
-import { type Fields, safely } from '../hooks/guards.js';
-import { within } from '../observe/context.js';
-import { Work } from '../observe/work.js';
+import { after, type Fields, safely } from '../hooks/guards.js';
+import { tasksOf } from '../instrumentation.js';
+import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
+import { noteSubscription } from '../observe/subscriptions.js';
 import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
-export type Count = (ok: boolean, handler: string, error?: unknown) => void;
+/** Gives the agent that counts a message. */
+export type Count = () => Agent | undefined;
 interface Outcome {
   succeeded(): void;
   failed(error: unknown): void;
 }
-interface Observer {
-  next(value: unknown): void;
-  error(error: unknown): void;
-  complete(): void;
-}
-export interface Stream {
-  subscribe(observer: Observer): unknown;
-}
-/** `Observable` of the application's rxjs. */
-export type StreamClass = new (subscribe: (observer: Observer) => unknown) => Stream;
 
 const HANDLER_METADATA = 'microservices:handler_type';
+const PATTERN_METADATA = 'microservices:pattern';
 const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
 /** By controller, or by its prototype for request-scoped ones: several applications may share a class. */
 const counts = new WeakMap<object, Count>();
@@ -80,35 +74,55 @@ function handlersOf(prototype: object): [string, Handler][] {
   );
 }
 
+let isBindingObserved = false;
+
+/** NestJS reads the patterns of a handler when it binds that to a transport. */
+function observeBinding(): void {
+  if (isBindingObserved) return;
+  isBindingObserved = true;
+  after(Reflect, 'getMetadata', (patterns: unknown[] | undefined, _, { 0: key }) => {
+    if (key === PATTERN_METADATA) for (const pattern of patterns ?? []) noteSubscription(destinationOf(pattern));
+  });
+}
+
 function counted(handler: Handler, name: string, Observable: StreamClass): Handler {
+  const rule = { name: `handler ${name}`, isNested: true };
+  observeBinding();
   const wrapper: Handler = function (...args) {
     const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
     const attempt = currentAttempt();
     if (count === undefined && attempt === undefined) return handler.apply(this, args);
-    const work = new Work('message', performance.now());
-    const finish = (report: () => void): void => {
-      safely(() => within(work, report));
-      work.end();
-    };
+    const agent = count?.();
+    const task = agent && tasksOf.get(agent)?.begin(rule);
+    const inTask = <T>(run: () => T): T => (task === undefined ? run() : task.run(run));
     const outcome: Outcome = {
-      succeeded: () => finish(() => count?.(true, name)),
+      succeeded() {
+        agent?.countMessage(true);
+        task?.succeeded();
+      },
       failed(error) {
         if (attempt !== undefined) attempt.error = error;
-        finish(() => count?.(!isFault(error), name, error));
+        if (safely(() => isFault(error)) === false) return outcome.succeeded();
+        agent?.countMessage(false);
+        task?.failed(error);
       },
+    };
+    const subscribe = (stream: Stream, to: Observer): unknown => {
+      const subscription = inTask(() => stream.subscribe(observedInto(to, outcome, () => task?.succeeded())));
+      subscription.add(() => task?.drop());
+      return subscription;
     };
     const fail = (error: unknown): never => {
       outcome.failed(error);
       throw error;
     };
     const end = (result: unknown): unknown => {
-      if (result instanceof Observable && !isSubject(result))
-        return new Observable((to) => within(work, () => result.subscribe(observedInto(to, outcome))));
+      if (result instanceof Observable && !isSubject(result)) return new Observable((to) => subscribe(result, to));
       outcome.succeeded();
       return result;
     };
     try {
-      const result = within(work, () => handler.apply(this, args));
+      const result = inTask(() => handler.apply(this, args));
       return result instanceof Promise ? result.then(end, fail) : end(result);
     } catch (error) {
       return fail(error);
@@ -123,8 +137,12 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
 /** Its caller may write to it, so it is not replaced. The result of its `pipe` has a `source`. */
 const isSubject = (stream: Stream): boolean => 'next' in stream && !('source' in stream);
 
-const observedInto = (to: Observer, outcome: Outcome): Observer => ({
-  next: (value) => to.next(value),
+/** A stream may go on for ever, so its task ends with its first value. */
+const observedInto = (to: Observer, outcome: Outcome, onValue: () => void): Observer => ({
+  next(value) {
+    onValue();
+    to.next(value);
+  },
   error(error) {
     outcome.failed(error);
     to.error(error);

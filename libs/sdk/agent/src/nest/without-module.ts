@@ -6,8 +6,9 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { after, safely } from '../hooks/guards.js';
 import { whenLoaded } from '../hooks/libraries.js';
+import type { StreamClass } from '../integrations/nest-microservices.js';
 import { observeHandlers } from './exception-handlers.js';
-import { type Count, countMessagesOf, type StreamClass } from './messages.js';
+import { type Count, countMessagesOf } from './messages.js';
 
 export interface NestObserver {
   /** A file of the application, from which its NestJS is resolved. */

@@ -1,10 +1,13 @@
 /** The targets that a process calls, and their figures for its heartbeat. */
 import { urlHost } from '@muster/base';
-import { CALL_TARGETS_MAX, type CallReport, type RouteReport } from '@muster/contracts';
+import { CALL_TARGETS_MAX, type CallReport, DESTINATION } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
 import { Call, type CallRule } from './call.js';
 import { hasContext } from './context.js';
-import { Target } from './target.js';
+import { Histograms } from './histograms.js';
+import type { Origin } from './origins.js';
+import { digestOf } from './subscriptions.js';
+import { Target, type Transport } from './target.js';
 
 export interface CallTableOptions {
   readonly nowMs: () => number;
@@ -15,6 +18,8 @@ export interface CallTableOptions {
 
 /** The limit is per scheme, so that a crawler's many hosts do not displace its database. */
 const TARGETS_MAX = 64;
+/** Of those without trouble, in a heartbeat. */
+const DESTINATIONS_MAX = 8;
 const BROKERS_MAX = 1000;
 const ADDRESS = /^[\w.:[\]/-]{1,260}$/;
 const IP_ADDRESS = /^(?:[\d.]+|\[.*\]):\d+$/;
@@ -28,14 +33,37 @@ export const addressOf = (host: unknown, port: unknown): string =>
 export class CallTable {
   /** The table in which the library hooks count. Hooks stay installed for good, and do nothing without a table. */
   static current: CallTable | null = null;
+  readonly durations = new Histograms(TARGETS_MAX, 'other targets');
   private readonly schemes = new Map<string, Map<string, Target>>();
   private readonly brokers = new Set<string>();
+  private readonly blamed = new WeakSet<Target>();
   private brokerAnsweredAtMs = -Infinity;
 
   constructor(private readonly options: CallTableOptions) {}
 
   begin(scheme: string, address: string, rule = ANSWERED): Call {
     return new Call(this.target(scheme, address), rule, this.options.nowMs);
+  }
+
+  /** A message to a pattern or queue, as `noteSubscription` names it. */
+  send(destination: string, transport: Transport, rule = ANSWERED): Call {
+    const target = this.target(DESTINATION, digestOf(destination));
+    target.transport = transport;
+    target.troubledBroker ??= (sinceMs) => this.troubledAmong(target.transport?.brokers ?? [], sinceMs);
+    return new Call(target, rule, this.options.nowMs);
+  }
+
+  /** Work has timed out on no call that is observed. Counts that against a server that has stopped answering. */
+  blameSilent(nowMs: number): Origin | undefined {
+    const silent = [...(this.schemes.get('tcp')?.values() ?? [])].filter(
+      (one) => one.silence.isSilent(nowMs) && !this.brokers.has(one.address) && !this.isCovered(one.address, true),
+    );
+    const [target] = silent;
+    if (target === undefined || silent.length > 1) return undefined;
+    const failure = { class: 'timeout', code: 'timeout' } as const;
+    target.add(nowMs, 0, failure);
+    this.blamed.add(target);
+    return { target, failure };
   }
 
   target(scheme: string, address: string): Target {
@@ -57,13 +85,37 @@ export class CallTable {
 
   report(): CallReport[] {
     const nowMs = this.options.nowMs();
-    const all = [...this.schemes.values()].flatMap((targets) => [...targets.values()]);
-    const drivers = all.filter(({ scheme }) => scheme !== 'tcp');
-    return all
-      .filter((target) => !target.isIgnored && target.isInUse(nowMs))
-      .flatMap((one) => (one.scheme === 'tcp' ? this.ofSockets(one, drivers, nowMs) : this.ofDriver(one, nowMs)))
+    let destinations = 0;
+    return this.all()
+      .filter((target) => !target.isIgnored && target.isInUse(nowMs) && !target.troubledBroker?.(nowMs))
+      .flatMap((one) => (one.scheme === 'tcp' ? this.ofSockets(one, nowMs) : this.ofDriver(one, nowMs)))
       .sort((a, b) => rankOf(b) - rankOf(a) || troubleIn(b) - troubleIn(a) || b.n - a.n)
+      .filter(
+        (one) => !one.to.startsWith(DESTINATION) || one.slow || one.failures || ++destinations <= DESTINATIONS_MAX,
+      )
       .slice(0, CALL_TARGETS_MAX);
+  }
+
+  private all(): Target[] {
+    return [...this.schemes.values()].flatMap((targets) => [...targets.values()]);
+  }
+
+  /** Whether the calls on the connections to that address are observed. */
+  private isCovered(address: string, orMessages = false): boolean {
+    for (const [scheme, targets] of this.schemes)
+      for (const one of scheme === 'tcp' ? [] : targets.values()) {
+        if (one.address === address || isResolved(one, address)) return true;
+        if (orMessages && (one.transport?.peer === address || one.transport?.brokers?.includes(address))) return true;
+      }
+    return false;
+  }
+
+  private troubledAmong(addresses: readonly string[], sinceMs: number): Target | undefined {
+    const all = [...this.schemes.values()].flatMap((targets) => addresses.flatMap((one) => targets.get(one) ?? []));
+    const sockets = all.filter(({ scheme }) => scheme === 'tcp');
+    const isAway = sockets.every((one) => (one.isFailing && one.openSockets === 0) || one.hasFailedSince(sinceMs));
+    const driver = all.find((one) => one.scheme !== 'tcp' && one.isTroubledSince(sinceMs, this.options.nowMs()));
+    return driver ?? (isAway ? sockets[0] : undefined);
   }
 
   /** A driver that retries or queues has no error yet, so the error of its sockets explains why its calls wait. */
@@ -79,9 +131,10 @@ export class CallTable {
   }
 
   /** Connections are reported only if the calls on them are not observed. */
-  private ofSockets(target: Target, drivers: readonly Target[], nowMs: number): CallReport[] {
+  private ofSockets(target: Target, nowMs: number): CallReport[] {
     const { address } = target;
-    if (drivers.some((driver) => driver.address === address || isResolved(driver, address))) return [];
+    if (this.isCovered(address)) return [];
+    if (target.silence.sample(nowMs) && this.blamed.delete(target)) target.addUntimed(nowMs);
     const { failures, ...report } = target.report(nowMs);
     if (!this.brokers.has(address)) return [{ ...report, ...(failures && { failures }) }];
     // The first broker stands for its cluster, which has not failed while another broker answers.
@@ -103,6 +156,7 @@ export class CallTable {
       scheme === TELEMETRY || !ADDRESS.test(address) || safely(() => isWanted(`${scheme}://${address}`)) === false;
     const target = new Target(scheme, address, isIgnored, hasMessages);
     target.usedAtMs = nowMs();
+    if (!isIgnored && scheme !== 'tcp' && scheme !== DESTINATION) target.durations = this.durations.of(target.url);
     this.schemes.set(scheme, targets.set(address, target));
     return target;
   }
@@ -115,15 +169,15 @@ const isResolved = (driver: Target, address: string): boolean =>
   driver.address.endsWith(address.slice(address.lastIndexOf(':')));
 
 /** Ranks targets, so that a crawler's failing hosts do not push its database out of the report. */
-const rankOf = (report: CallReport): number => (/^(?:postgres|kafka)/.test(report.to) ? 1 : 0);
+const rankOf = (report: CallReport): number => (/^(?:postgres|mysql|mongodb|amqp|kafka)/.test(report.to) ? 1 : 0);
 
 const troubleIn = ({ overdue = 0, failures, local }: Partial<CallReport>): number =>
   overdue + Math.max(failures?.failed ?? 0, failures?.streak ?? 0) + (local ? troubleIn(local) : 0);
 
 /** `via` may name the socket below a driver, or a target that the heartbeat leaves out. */
-export function withReportedVia(route: RouteReport, calls: readonly CallReport[]): RouteReport {
-  const { via, ...failures } = route.failures;
-  if (!via) return route;
+export function withReportedVia<T extends { via?: string | undefined }>(given: T, calls: readonly CallReport[]): T {
+  const { via, ...rest } = given;
+  if (!via) return given;
   const call = calls.find(({ to }) => to.endsWith(via.slice(via.indexOf('://'))));
-  return { ...route, failures: { ...failures, ...(call && { via: call.to }) } };
+  return { ...rest, ...(call && { via: call.to }) } as T;
 }

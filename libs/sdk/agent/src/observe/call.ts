@@ -1,5 +1,6 @@
 /** One call under way. Its first outcome goes to its target, and to the work that has made it. */
 import { fieldsOf, type Outcome } from '../hooks/guards.js';
+import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { currentWork, within } from './context.js';
 import { classOfStatus, type Failure, failureOf } from './failure.js';
 import { noteOrigin, originOf } from './origins.js';
@@ -27,6 +28,7 @@ export class Call implements Outcome {
   /** The target that has last refused credentials. It stands in where no context shows whose call that was. */
   static lastUnauthorized: Target | undefined;
   private readonly startedMs: number;
+  private readonly responsiveMs: number;
   private readonly cohort: Cohort | undefined;
   private readonly work = currentWork();
   private readonly use: Use | undefined;
@@ -39,6 +41,7 @@ export class Call implements Outcome {
   ) {
     const { kind } = rule;
     target.usedAtMs = this.startedMs = nowMs();
+    this.responsiveMs = responsiveMsAt(this.startedMs);
     if (kind === 'pool') this.cohort = target.atPool.add(this.startedMs);
     else if (kind === undefined || kind === 'connect') this.cohort = target.atServer.add(this.startedMs);
     this.use = target.isIgnored ? undefined : this.work?.use(target);
@@ -89,18 +92,27 @@ export class Call implements Outcome {
   }
 
   /** `subject`: the object by which the failure may reach the program. */
-  end(failure: Failure | undefined, subject = failure?.error): void {
+  end(given: Failure | undefined, subject = given?.error): void {
     if (this.isOver) return;
+    const { target, startedMs } = this;
     const nowMs = this.nowMs();
     const { kind } = this.rule;
     this.drop(nowMs);
-    if (kind === 'long-poll' && GIVEN_UP.test(failure?.code ?? '')) return;
-    if (kind === 'pool') this.target.addPoolWait(nowMs, nowMs - this.startedMs);
-    if (failure !== undefined) this.link(failure, subject);
-    else if (kind === 'pool' || kind === 'checkout' || kind === 'connect') return;
+    if (kind === 'long-poll' && GIVEN_UP.test(given?.code ?? '')) return;
+    const durationMs = responsiveMsAt(nowMs) - this.responsiveMs;
+    const isStarved =
+      (given?.class === 'timeout' || given?.class === 'pool') && wasStarved(nowMs - startedMs, durationMs);
+    const failure: Failure | undefined = isStarved ? { ...given, class: 'starved' } : given;
+    if (kind === 'pool') target.addPoolWait(nowMs, durationMs);
+    if (failure !== undefined) {
+      const broker = failure.class === 'remote' ? undefined : target.troubledBroker?.(startedMs);
+      if (broker !== undefined) return this.link(failure, subject, broker);
+      this.link(failure, subject);
+    } else if (kind === 'pool' || kind === 'checkout' || kind === 'connect') return;
     else if (this.use !== undefined) this.use.hasRecovered = true;
+    if (failure === undefined && kind !== undefined && durationMs >= GIVEN_UP_MS) return target.addUntimed(nowMs);
     // A server that lacks a column has answered.
-    this.target.add(nowMs, nowMs - this.startedMs, failure?.class === 'schema' ? undefined : failure);
+    target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
   }
 
   private failedAtPool(error: unknown): void {
@@ -116,8 +128,8 @@ export class Call implements Outcome {
     if (failure !== undefined) this.link(ofConnection ?? failure, error);
   }
 
-  private link(failure: Failure, subject: unknown): void {
-    const { target, use } = this;
+  private link(failure: Failure, subject: unknown, target = this.target): void {
+    const use = target === this.target ? this.use : this.work?.use(target);
     noteOrigin(subject, { target, failure }, this.nowMs());
     if (use !== undefined) [use.failure, use.hasRecovered] = [failure, false];
   }

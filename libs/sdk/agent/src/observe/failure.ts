@@ -73,4 +73,4 @@ export const classOfStatus = (status: number): FailureClass | undefined => STATU
 
 /** The program is at fault, though it was a call that failed. */
 export const isCallersFault = ({ class: name }: Failure): boolean =>
-  name === 'local' || name === 'pool' || name === 'schema';
+  name === 'local' || name === 'pool' || name === 'schema' || name === 'starved';

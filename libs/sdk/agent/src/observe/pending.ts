@@ -1,4 +1,5 @@
-/** Calls under way, by their age, in bounded memory. */
+/** Calls under way, by their age, in bounded memory. Time in which the event loop stands still does not count. */
+import { responsiveMsAt } from '../runtime/stalls.js';
 
 /** The calls that began at about the same time, and have not ended. */
 export interface Cohort {
@@ -14,7 +15,8 @@ export class Pending {
   private cohorts: Cohort[] = [];
 
   /** The caller lowers the count when its call ends. */
-  add(nowMs: number): Cohort {
+  add(startedMs: number): Cohort {
+    const nowMs = responsiveMsAt(startedMs);
     let newest = this.cohorts.at(-1);
     if (newest === undefined || nowMs - newest.atMs >= GRAIN_MS) {
       newest = { atMs: nowMs, count: 0 };
@@ -29,6 +31,7 @@ export class Pending {
   }
 
   olderThan(ageMs: number, nowMs: number): number {
-    return this.cohorts.reduce((sum, { atMs, count }) => sum + (nowMs - atMs >= ageMs + GRAIN_MS ? count : 0), 0);
+    const beforeMs = responsiveMsAt(nowMs) - ageMs - GRAIN_MS;
+    return this.cohorts.reduce((sum, { atMs, count }) => sum + (atMs <= beforeMs ? count : 0), 0);
   }
 }

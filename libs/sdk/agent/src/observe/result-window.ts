@@ -27,8 +27,8 @@ export class ResultWindow {
   /** When the latest result was added. */
   usedAtMs = -Infinity;
   failedTotal = 0;
+  streak = 0;
   private readonly buckets: Bucket[] = [];
-  private streak = 0;
   private streakAtMs = 0;
   private failedAtMs = 0;
   private latest: Described | null = null;

@@ -23,7 +23,7 @@ const thrown = (error?: unknown): Failure => ({ class: classOf(error) ?? 'other'
 
 /** `handler` returns how the request has failed. */
 function request(handler: () => Failure | void) {
-  const work = new Work('request', nowMs);
+  const work = new Work(nowMs);
   const failure = within(work, handler);
   if (failure) routes.failed('GET /', nowMs, work, failure);
   else routes.succeeded('GET /', nowMs, work);

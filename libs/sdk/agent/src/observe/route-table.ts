@@ -1,9 +1,11 @@
-/** The results of each route, and how long its answers may take. */
-import { FAILING_ROUTES_MAX, ROUTE_LENGTH_MAX, type RouteReport } from '@muster/contracts';
+/** The results of each route, handler and job, and how long its answers may take. */
+import { FAILING_ROUTES_MAX, type Failures, ROUTE_LENGTH_MAX, type RouteReport } from '@muster/contracts';
 import { originOf } from '../runtime/frames.js';
 import { safely } from '../hooks/guards.js';
+import { CallTable } from './call-table.js';
 import { hasContext } from './context.js';
 import type { Failure } from './failure.js';
+import { type Histogram, Histograms } from './histograms.js';
 import { ResultWindow } from './result-window.js';
 import type { Target } from './target.js';
 import { linked, type Work } from './work.js';
@@ -21,8 +23,18 @@ const FORGETTING_ANSWERS = 200;
 const HABIT_ANSWERS = 3;
 /** A route may do without a target only for a while, as when it has a cache. */
 const OPTIONAL_MS = 60_000;
+/** One task may be a rare long one, so it takes this long to show that its consumer stands still. */
+const STUCK = { leastMs: 60_000, timesLongest: 4 };
+/** Clients subscribe again by themselves within this time. */
+const RESUBSCRIBE_MS = 15_000;
+/** A scheduled job keeps failing after so many runs in a row, if they have lasted this long. */
+const FAILED_RUNS = { count: 3, lastingMs: 20_000 };
 
 interface Route {
+  readonly durations: Histogram;
+  /** When the newest work began that has succeeded. */
+  newestMs: number;
+  stuckAtMs: number;
   readonly results: ResultWindow;
   answers: number;
   /** The durations of its slowest answers, the longest first. */
@@ -32,10 +44,19 @@ interface Route {
   quickInARow: number;
 }
 
+const keepsFailing = ({ streak, streakMs, lastMs }: Failures): boolean =>
+  streak >= FAILED_RUNS.count && streakMs - lastMs >= FAILED_RUNS.lastingMs;
+
 export class RouteTable {
   private readonly routes = new Map<string, Route>();
 
-  constructor(private readonly hasMessages: boolean) {}
+  readonly durations = new Histograms(ROUTES_MAX, 'other routes');
+
+  /** `shown` gives the name under which the durations of a route may leave the process. */
+  constructor(
+    private readonly hasMessages: boolean,
+    private readonly shown = (name: string): string => name,
+  ) {}
 
   has(name: string): boolean {
     return this.routes.has(name);
@@ -44,14 +65,20 @@ export class RouteTable {
   succeeded(name: string, nowMs: number, work?: Work): void {
     const route = this.route(name);
     route.results.add(nowMs, nowMs - (work?.startedMs ?? nowMs));
-    for (const { target, failure, hasRecovered } of work?.uses ?? [])
+    if (work === undefined) return;
+    route.durations.add(nowMs - work.startedMs);
+    route.newestMs = Math.max(route.newestMs, work.startedMs);
+    for (const { target, failure, hasRecovered } of work.uses)
       if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
   }
 
   failed(name: string, nowMs: number, work: Work, failure: Failure): void {
-    const { results, survivedAtMs } = this.route(name);
+    const { results, durations, survivedAtMs } = this.route(name);
+    durations.add(nowMs - work.startedMs);
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
-    const origin = safely(() => work.originOf(failure, nowMs, isOptional));
+    const origin =
+      safely(() => work.originOf(failure, nowMs, isOptional)) ??
+      (failure.class === 'timeout' ? CallTable.current?.blameSilent(nowMs) : undefined);
     if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
     const own = { ...failure, via: hasContext() ? '' : undefined };
     results.add(nowMs, nowMs - work.startedMs, origin === undefined ? own : linked(failure, origin));
@@ -75,6 +102,39 @@ export class RouteTable {
     );
   }
 
+  /** Later work has succeeded. */
+  isOvertaken(name: string, { startedMs }: Work): boolean {
+    return (this.routes.get(name)?.newestMs ?? -Infinity) > startedMs;
+  }
+
+  /** For a message or job. `lost`: it will hardly end, while later ones do. */
+  verdictOn(
+    { name, limitMs = Infinity }: { readonly name: string; readonly limitMs?: number },
+    work: Work,
+    nowMs: number,
+  ): 'running' | 'hung' | 'stuck' | 'lost' {
+    const waitedMs = nowMs - work.startedMs;
+    if (!this.isHung(name, waitedMs)) return 'running';
+    const { answers = 0, slowest: [longestMs = 0] = [] } = this.routes.get(name) ?? {};
+    if (answers === 0) return waitedMs < limitMs ? 'running' : 'stuck';
+    const stuckMs = Math.max(STUCK.leastMs, STUCK.timesLongest * longestMs);
+    if (this.isOvertaken(name, work)) return waitedMs < stuckMs + KEPT_MS ? 'running' : 'lost';
+    return waitedMs < stuckMs ? 'hung' : 'stuck';
+  }
+
+  /** Holds for the report of that time. */
+  stuck(name: string, nowMs: number): void {
+    this.route(name).stuckAtMs = nowMs;
+  }
+
+  /** Its consumer has had no subscription since then. */
+  lost(name: string, nowMs: number, sinceMs: number, failure: Failure): void {
+    if (nowMs - sinceMs < RESUBSCRIBE_MS) return;
+    const { stuckAtMs, results } = this.route(name);
+    if (stuckAtMs < sinceMs) results.add(nowMs, 0, failure);
+    this.stuck(name, nowMs);
+  }
+
   /** Whether a caller who leaves after this time could have expected an answer. */
   isAbandoned(name: string, waitedMs: number): boolean {
     return waitedMs >= Math.max(ABANDONED_MS, this.longestUsualMs(name));
@@ -83,13 +143,19 @@ export class RouteTable {
   /** Where `namesOf` gives several routes one name, the worst stands for them. */
   report(nowMs: number, namesOf: (routes: string[]) => string[]): RouteReport[] {
     const failing = [...this.routes]
-      .flatMap(([route, { results }]) => {
-        const { n, failures } = results.figures(nowMs);
-        return failures === undefined || failures.lastMs > KEPT_MS
-          ? []
-          : { route, n, total: results.failedTotal, failures };
+      .flatMap(([route, { results, stuckAtMs }]) => {
+        const { n, failures } = results.failedTotal === 0 ? { n: 0, failures: undefined } : results.figures(nowMs);
+        if (failures === undefined) return [];
+        const isStuck = stuckAtMs === nowMs || (route.startsWith('job ') && keepsFailing(failures));
+        if (failures.lastMs > KEPT_MS && !isStuck) return [];
+        return { route, n, total: results.failedTotal, ...(isStuck && { isStuck }), failures };
       })
-      .sort(({ failures: a }, { failures: b }) => b.failed - a.failed || b.streak - a.streak);
+      .sort(
+        (a, b) =>
+          Number(b.isStuck ?? 0) - Number(a.isStuck ?? 0) ||
+          b.failures.failed - a.failures.failed ||
+          b.failures.streak - a.failures.streak,
+      );
     const names = namesOf(failing.map(({ route }) => route));
     const byName = new Map<string, RouteReport>();
     for (const [at, report] of failing.entries()) {
@@ -114,6 +180,9 @@ export class RouteTable {
     }
     const route = {
       results: new ResultWindow(this.hasMessages, (error) => safely(() => originOf(error))),
+      durations: this.durations.of(this.shown(name).slice(0, ROUTE_LENGTH_MAX)),
+      newestMs: -Infinity,
+      stuckAtMs: -Infinity,
       answers: 0,
       slowest: [],
       quickInARow: 0,

@@ -1,9 +1,17 @@
 /** The calls to one target: their results, and how long those under way have been waiting. Its memory is bounded. */
 import { type CallReport, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { Failure } from './failure.js';
+import type { Histogram } from './histograms.js';
 import { Pending } from './pending.js';
 import { Refusals } from './refusals.js';
 import { ResultWindow } from './result-window.js';
+import { Silence } from './silence.js';
+
+/** How messages reach their destination, by `HOST:PORT`. */
+export interface Transport {
+  readonly brokers?: readonly string[];
+  readonly peer?: string;
+}
 
 /** Above the 20 s of the usual long poll. */
 const HTTP_OVERDUE_MS = 30_000;
@@ -26,6 +34,12 @@ export class Target {
   readonly atPool = new Pending();
   readonly atServer = new Pending();
   readonly refusals = new Refusals();
+  readonly silence = new Silence();
+  durations: Histogram | undefined;
+  /** Only a destination has one. */
+  transport: Transport | undefined;
+  /** Its broker, if that has been in trouble since then. The broker is to blame in its place. */
+  troubledBroker: ((sinceMs: number) => Target | undefined) | undefined;
   usedAtMs = 0;
   openSockets = 0;
   isUsedByWork = false;
@@ -55,12 +69,32 @@ export class Target {
 
   add(nowMs: number, durationMs: number, failure?: Failure): void {
     this.usedAtMs = nowMs;
-    if (failure?.class === 'local' || failure?.class === 'pool')
+    if (failure?.class === 'local' || failure?.class === 'pool' || failure?.class === 'starved')
       return (this.localResults ??= new ResultWindow(this.hasMessages)).add(nowMs, durationMs, failure);
     if (failure === undefined) this.learn(nowMs, durationMs);
     else if (failure.code !== POOL_TIMEOUT) this.serverFailedAtMs = nowMs;
+    this.durations?.add(durationMs);
     this.results.add(nowMs, durationMs, failure);
     this.localResults?.add(nowMs, durationMs);
+  }
+
+  /** A call that may wait for ever says nothing about how quick its server is. */
+  addUntimed(nowMs: number): void {
+    this.usedAtMs = nowMs;
+    this.results.add(nowMs, this.usualMs);
+    this.localResults?.add(nowMs, 0);
+  }
+
+  hasFailedSince(sinceMs: number): boolean {
+    return this.serverFailedAtMs >= sinceMs;
+  }
+
+  isTroubledSince(sinceMs: number, nowMs: number): boolean {
+    return this.hasFailedSince(sinceMs) || this.atServer.olderThan(this.slowFromMs, nowMs) > 0;
+  }
+
+  get isFailing(): boolean {
+    return this.results.streak > 0;
   }
 
   addPoolWait(nowMs: number, durationMs: number): void {
@@ -102,6 +136,7 @@ export class Target {
     };
     return {
       to: this.url,
+      ...(this.transport?.peer !== undefined && { peer: this.transport.peer }),
       ...figures,
       ...(figures.n > 0 && nowMs - this.results.usedAtMs >= OLD_MS && { old: true }),
       ...(poolMs > 0 && { poolMs }),

@@ -1,4 +1,5 @@
-/** A request or message under way, with the calls that it makes. Contexts keep it alive, so it holds nothing large. */
+/** A request, message or job under way, with the calls that it makes. Contexts keep it alive, so it holds nothing large. */
+import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { type Failure, isCallersFault } from './failure.js';
 import { type Origin, originOf, quotedOriginOf } from './origins.js';
 import type { Target } from './target.js';
@@ -45,10 +46,21 @@ export class Work {
   isOver = false;
   readonly uses: Use[] = [];
 
-  constructor(
-    readonly kind: 'request' | 'message',
-    readonly startedMs: number,
-  ) {}
+  private readonly responsiveMs: number;
+
+  constructor(readonly startedMs: number) {
+    this.responsiveMs = responsiveMsAt(startedMs);
+  }
+
+  isStarved(nowMs: number): boolean {
+    return wasStarved(nowMs - this.startedMs, responsiveMsAt(nowMs) - this.responsiveMs);
+  }
+
+  /** The target for which it has waited most of its time. */
+  waitsFor(nowMs: number): Target | undefined {
+    const target = this.mostAwaited(nowMs)?.target;
+    return target?.troubledBroker?.(this.startedMs) ?? target;
+  }
 
   use(target: Target): Use | undefined {
     target.isUsedByWork = true;
@@ -67,7 +79,8 @@ export class Work {
     // A time limit of the program's own has an error of any type, and leaves the call under way.
     const hasGivenUp = failure.class !== 'bug' && awaited?.isPending && nowMs - this.startedMs >= TIME_LIMIT_MS_MIN;
     if (awaited !== undefined && (failure.class === 'timeout' || hasGivenUp)) {
-      const { target } = awaited;
+      const target = this.waitsFor(nowMs) ?? awaited.target;
+      if (this.isStarved(nowMs)) return { target, failure: { ...failure, class: 'starved' } };
       return { target, failure: { ...failure, class: target.isPoolExhausted(nowMs) ? 'pool' : 'timeout' } };
     }
     const failed = this.uses.findLast(

@@ -5,12 +5,15 @@ import { Agent } from '../agent.js';
 import { holdNodeId } from '../identity/held-node-id.js';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
 import { formatLine } from '../runtime/logger.js';
+import { EARLY_CALLS } from '../identity/preloaded.js';
+import type { CallTable } from '../observe/call-table.js';
 import { agentOptionsOf } from './agent-options.js';
 import type { Settings } from './settings.js';
 import { observeSignals } from './signals.js';
 
 export interface MemberOptions {
   readonly settings: Settings;
+  readonly calls: CallTable | undefined;
   readonly url: () => string | undefined;
   /** Called whenever heartbeats begin to arrive. */
   readonly onJoined: (nodeId: string) => void;
@@ -42,6 +45,7 @@ export class Member {
       ...(nodeId !== undefined && cluster.isWorker && { nodeId: holdNodeId(nodeId, 'worker').nodeId }),
       httpUrl: () => urlOf('http'),
       rpcUrl: urlOf('tcp'),
+      ...(options.calls && { [EARLY_CALLS]: options.calls }),
       probe: this.probe,
       logger: { debug: log, info: log, warn: log, error: log },
     });

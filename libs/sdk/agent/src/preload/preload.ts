@@ -13,12 +13,13 @@ import { disabledHooks, isEnabled, unknownHooksWarning } from '../hooks/disabled
 import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { loadedFiles, prototypeOf, whenLoaded } from '../hooks/libraries.js';
 import { onProcess } from '../hooks/process-events.js';
-import { observePlatformatic, onConsumer } from '../integrations/kafka-clients.js';
+import { onConsumer } from '../integrations/kafka-clients.js';
 import { noteFatal, reportLastWords, sendFailedStart } from '../exits/last-words.js';
 import { observeNest } from '../nest/without-module.js';
 import { OWN_AGENTS } from '../identity/preloaded.js';
 import { Readiness } from '../requests/readiness.js';
 import { agentOptionsOf } from './agent-options.js';
+import { EarlyCalls } from './early-calls.js';
 import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
 import { Member } from './member.js';
 import type { Program } from './program.js';
@@ -43,8 +44,7 @@ export class Preload {
   private text = 'it has not opened a TCP port or run a Kafka consumer yet';
   private readonly printed = new Set<PreloadStatus['state']>();
   private readonly undo: Undo[] = [];
-  /** Removes the hook that an agent takes over. */
-  private handOver: Undo = () => undefined;
+  private earlyCalls: EarlyCalls | undefined;
   private endpoints: Endpoint[] = [];
   private endpoint: Endpoint | undefined;
   private knownSettings: Settings | undefined;
@@ -65,9 +65,9 @@ export class Preload {
     if (isEnabled('signals')) prepareSignals();
     // Comes before the hook that sends last words.
     onProcess('exit', (code) => this.member?.exiting(Number(code)));
-    this.handOver = observePlatformatic();
+    this.earlyCalls = new EarlyCalls(() => variable('MUSTER_ERROR_MESSAGES') !== 'false');
     this.undo.push(
-      this.handOver,
+      () => void this.earlyCalls?.handOver(),
       reportLastWords({
         get hasMessages() {
           return variable('MUSTER_ERROR_MESSAGES') !== 'false';
@@ -113,9 +113,9 @@ export class Preload {
         this.seen.nest = true;
         onFramework();
       },
-      count: (...result) => {
+      count: () => {
         if (this.state === 'waiting') this.attempt(() => this.join());
-        this.member?.agent.countMessage(...result);
+        return this.member?.agent;
       },
     });
   }
@@ -157,9 +157,9 @@ export class Preload {
 
   private makeMember(): Member | undefined {
     if (this.state === 'passive') return undefined;
-    this.handOver();
     return (this.member ??= new Member({
       settings: this.settings,
+      calls: this.earlyCalls?.handOver(),
       url: () => this.url(),
       onJoined: (nodeId) => this.print('joined', this.summary(nodeId)),
       onFault: (reason) => this.print('failing', `${this.settings.service} cannot join, and keeps trying: ${reason}`),

@@ -1,13 +1,13 @@
 /** Counts the requests of HTTP servers as their callers experience them, whichever framework or middleware answers. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { errorClassOf } from '@muster/base';
-import { ROUTE_LENGTH_MAX, type RouteReport, WAITING_ROUTES_MAX } from '@muster/contracts';
+import { ROUTE_LENGTH_MAX, type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { allowOneMoreListener, onChannel, safely, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
 import { Call } from '../observe/call.js';
-import { currentWork, enter, hasContext } from '../observe/context.js';
+import { enter, hasContext } from '../observe/context.js';
 import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
+import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { Work } from '../observe/work.js';
 import { Exchange, exchanges, followBody, routeOf, unroutedNameOf } from './exchange.js';
 import { observeGraphql } from './graphql.js';
@@ -27,7 +27,8 @@ const WAITING_MS = 3000;
 const LOGIN_REFUSED = new Set([302, 303, 400, 401, 403, 422]);
 
 export class Requests {
-  private readonly routes: RouteTable;
+  readonly routes: RouteTable;
+  readonly tasks: Tasks;
   /** In any order. An array costs less for each request than a `Set`. */
   private readonly uncounted: Exchange[] = [];
   private readonly sourceSegments = new ConstantSegments();
@@ -43,7 +44,8 @@ export class Requests {
     private readonly nowMs: () => number,
     private readonly sources: Pick<OwnSources, 'next'> = new OwnSources(),
   ) {
-    this.routes = new RouteTable(hasMessages);
+    this.routes = new RouteTable(hasMessages, (route) => declaredSegments.shown(route));
+    this.tasks = new Tasks(this.routes, nowMs);
   }
 
   /** Counts every HTTP/1 server of the process, until the application names its servers. */
@@ -74,15 +76,9 @@ export class Requests {
   countMessage(ok: boolean, handler?: string, error?: unknown): void {
     this.operations.observe(ok);
     if (handler === undefined) return;
-    const [name, nowMs, current] = [`handler ${handler}`, this.nowMs(), currentWork()];
-    const work = current?.kind === 'message' ? current : new Work('message', nowMs);
-    if (ok) this.routes.succeeded(name, nowMs, work);
-    else
-      this.routes.failed(name, nowMs, work, {
-        class: thrownClassOf(error) ?? 'other',
-        code: errorClassOf(error),
-        error,
-      });
+    const [name, nowMs] = [`handler ${handler}`, this.nowMs()];
+    if (ok) this.routes.succeeded(name, nowMs);
+    else this.routes.failed(name, nowMs, new Work(nowMs), thrownFailure(error));
   }
 
   /** Counts the requests that hang by now, and returns the routes that fail. */
@@ -95,6 +91,7 @@ export class Requests {
       this.operations.observe(false);
       this.failed(exchange, nowMs, { class: 'timeout', code: 'hung' });
     }
+    this.tasks.review(nowMs);
     // A pipelined request whose connection closes before its turn gets no event.
     for (const exchange of this.uncounted.filter(
       ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
@@ -103,13 +100,19 @@ export class Requests {
     return this.operations.isCountedByHand ? [] : this.routes.report(nowMs, (routes) => this.shown(routes));
   }
 
-  /** The routes whose requests wait, and have not failed yet. */
-  waiting(): Pick<RouteReport, 'route'>[] {
-    const beforeMs = this.nowMs() - WAITING_MS;
-    const routes = this.uncounted.filter((one) => one.work.startedMs < beforeMs && isOwed(one)).map(routeOf);
-    return [...new Set(this.shown(routes))]
-      .slice(0, WAITING_ROUTES_MAX)
-      .map((route) => ({ route: route.slice(0, ROUTE_LENGTH_MAX) }));
+  /** The work that waits, and has not failed yet. */
+  waiting(): Waiting[] {
+    const nowMs = this.nowMs();
+    const requests = this.uncounted.filter((one) => one.work.startedMs < nowMs - WAITING_MS && isOwed(one));
+    const all = [
+      ...this.tasks.waiting(nowMs - WAITING_MS),
+      ...requests.map((one) => ({ route: routeOf(one), work: one.work })),
+    ];
+    const names = this.shown(all.map(({ route }) => route));
+    return [...new Set(names)].slice(0, WAITING_ROUTES_MAX).map((name) => ({
+      route: name.slice(0, ROUTE_LENGTH_MAX),
+      ...(hasContext() && { via: all[names.indexOf(name)]?.work.waitsFor(nowMs)?.url ?? '' }),
+    }));
   }
 
   /** The names under which routes may leave the process. Source files are read only while a name lacks evidence. */
@@ -124,7 +127,7 @@ export class Requests {
   private begin(request: IncomingMessage, response: ServerResponse): void {
     if (isProbe(request) || isReadinessProbe(request)) return;
     const { url = '' } = request;
-    const work = new Work('request', this.nowMs());
+    const work = new Work(this.nowMs());
     const exchange = new Exchange(request, response, url, work, this.uncounted.length);
     this.uncounted.push(exchanges.set(request, exchange));
     allowOneMoreListener(response);

@@ -5,6 +5,11 @@
  * decided elsewhere.
  */
 import type { CheckResult } from '@muster/contracts';
+import { safely } from '../hooks/guards.js';
+import { within } from '../observe/context.js';
+import type { Failure } from '../observe/failure.js';
+import { thrownFailure } from '../observe/tasks.js';
+import { Work } from '../observe/work.js';
 import { CheckDamping } from './check-damping.js';
 import { type Outcome, outcomeOf, outcomeOfError } from './check-outcome.js';
 
@@ -52,6 +57,8 @@ interface Check {
   running: { readonly startedMs: number } | null;
   runsOpen: number;
   result: CheckResult | null;
+  /** The call on which it has last failed. */
+  via?: string | undefined;
 }
 
 export class Checks {
@@ -118,6 +125,13 @@ export class Checks {
     return [...this.checks.values()].flatMap((check) => (check.result === null ? [] : [check.result]));
   }
 
+  /** The critical checks that fail on a call. */
+  links(): { name: string; via: string }[] {
+    return [...this.checks.values()].flatMap(({ name, via, result }) =>
+      via && result?.critical && !result.ok ? { name, via } : [],
+    );
+  }
+
   close(): void {
     this.isClosed = true;
     for (const { timer } of this.checks.values()) clearInterval(timer ?? undefined);
@@ -132,21 +146,28 @@ export class Checks {
 
   /** Never rejects. */
   private async runOnce(check: Check): Promise<void> {
-    const running = { startedMs: performance.now() };
+    const running = new Work(performance.now());
+    const link = (failure: Failure): void => {
+      check.via = safely(() => running.originOf(failure, performance.now(), () => false)?.target.url);
+    };
     check.running = running;
     check.runsOpen += 1;
     let isLate = false;
     const timeOut = (): void => {
       isLate = true;
+      link({ class: 'timeout', code: 'timeout' });
       this.note(check, { ok: false, detail: `no answer within ${check.timeLimitMs} ms` }, true);
     };
     const limit = setTimeout(timeOut, Math.min(check.timeLimitMs, TIMER_MS_MAX)).unref();
     let outcome: Outcome;
     try {
-      outcome = outcomeOf(await check.run(), this.hasMessages);
+      outcome = outcomeOf(await within(running, () => check.run()), this.hasMessages);
+      if (!outcome.ok) link({ class: 'other', code: 'check' });
     } catch (error) {
       outcome = outcomeOfError(error, this.hasMessages);
+      link(thrownFailure(error));
     }
+    running.end();
     clearTimeout(limit);
     check.runsOpen -= 1;
     if (check.running === running) check.running = null;

@@ -6,6 +6,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { TickTimer } from '@muster/base';
+import { noteTick } from '../runtime/stalls.js';
 import { sampleOf, TICK_MS } from './loop-sample.js';
 
 /** Enough for the longest heartbeat interval. */
@@ -45,6 +46,7 @@ export class LoopDelay {
     this.timer.cancel();
     // `take` must not arm the timer again.
     this.dueMs = Number.POSITIVE_INFINITY;
+    noteTick(performance.now(), Infinity);
   }
 
   private tick(): void {
@@ -53,6 +55,7 @@ export class LoopDelay {
     if (this.busyMs !== null) this.sample(nowMs - this.dueMs, busyMs - this.busyMs);
     this.busyMs = busyMs;
     this.dueMs = this.timer.arm(this.periodMs);
+    noteTick(performance.now(), this.dueMs - nowMs);
     this.onTick?.(this.dueMs);
   }
 

@@ -1,0 +1,30 @@
+/**
+ * Finds the classes of NestJS's packages. From version 12 on they are ES modules, which Node's CommonJS loader never
+ * sees, but `reflect-metadata` is given each class that has a decorator.
+ */
+import { fileURLToPath } from 'node:url';
+import { after } from './guards.js';
+import { whenLoaded } from './libraries.js';
+
+const FRAME_FILE = /^\s*at (?:.*? \()?(.*):\d+:\d+\)?$/gm;
+
+/** `folder` is that of the package, with a final slash. A class that was defined earlier, or in a bundle, is missed. */
+export function whenDecorated(module: string, name: string, take: (type: never, folder: string) => void): void {
+  const seen = new WeakSet<object>();
+  whenLoaded('reflect-metadata/Reflect.js', () =>
+    after(Reflect, 'decorate', (type: unknown) => {
+      if (typeof type !== 'function' || type.name !== name || seen.has(type)) return;
+      seen.add(type);
+      const folder = callingFolderOf(`/node_modules/${module}/`);
+      if (folder !== undefined) take(type as never, folder);
+    }),
+  );
+}
+
+function callingFolderOf(part: string): string | undefined {
+  for (const [, file = ''] of (new Error('stack').stack ?? '').matchAll(FRAME_FILE)) {
+    const path = (file.startsWith('file:') ? fileURLToPath(file) : file).replaceAll('\\', '/');
+    if (path.includes(part)) return path.slice(0, path.lastIndexOf(part) + part.length);
+  }
+  return undefined;
+}

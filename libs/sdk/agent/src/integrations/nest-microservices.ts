@@ -1,0 +1,120 @@
+/** `send()` and `emit()` of NestJS on any transport, as calls to their pattern. Payloads are never read. */
+import { pathToFileURL } from 'node:url';
+import { isEnabled } from '../hooks/disabled.js';
+import { after, type Fields, fieldsOf, safely, wrap } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import type { Call, CallRule } from '../observe/call.js';
+import { classOf, failureOf } from '../observe/failure.js';
+import type { Transport } from '../observe/target.js';
+import type { Integration } from './integration.js';
+
+export interface Observer {
+  next(value: unknown): void;
+  error(error: unknown): void;
+  complete(): void;
+}
+export interface Stream {
+  subscribe(observer: Observer): { add(teardown: () => void): void };
+}
+/** `Observable` of the application's rxjs. */
+export type StreamClass = new (subscribe: (observer: Observer) => unknown) => Stream;
+
+const FILE = 'client/client-proxy.js';
+/** What NestJS replies for a handler that has thrown, and for a pattern without one. */
+const FAULTS = /^(?:Internal server error$|There is no matching message handler)/;
+const PORTS: Fields = { 'amqp:': 5672, 'amqps:': 5671, ClientNats: 4222, ClientRedis: 6379, ClientMqtt: 1883 };
+
+/** Any other reply is a deliberate refusal by an `RpcException`. */
+const MESSAGE: CallRule = {
+  failureOf(error) {
+    if (error instanceof Error) return failureOf(error, classOf(error) ?? 'connect');
+    const { message = error, statusCode, status } = fieldsOf(error);
+    const isFault = FAULTS.test(String(message)) || Number(statusCode ?? status) >= 500;
+    return isFault ? { class: 'remote', code: '500', error } : undefined;
+  },
+};
+
+/** The order of an object's keys does not matter. */
+export const destinationOf = (pattern: unknown): string =>
+  typeof pattern === 'object' && pattern !== null
+    ? Object.entries(pattern)
+        .map(([key, value]) => `${key}=${destinationOf(value)}`)
+        .sort()
+        .join()
+    : `nest ${String(pattern)}`;
+
+const transports = new WeakMap<object, Transport>();
+
+function transportOf(client: Fields): Transport {
+  if (typeof client.createSocket === 'function') return { peer: addressOf(client.host, client.port) };
+  const options = fieldsOf(client.options);
+  const given = [client.brokers ?? options.urls ?? options.servers ?? options.url ?? options].flat();
+  const brokers = given.map((one) => {
+    const parts = typeof one === 'string' ? safely(() => new URL(one.includes('://') ? one : `tcp://${one}`)) : one;
+    const { hostname, host, port, protocol } = fieldsOf(parts);
+    return addressOf(hostname ?? host, port || (PORTS[String(protocol)] ?? PORTS[client.constructor.name] ?? 5672));
+  });
+  return { brokers };
+}
+
+function begin(client: Fields, pattern: unknown): Call | undefined {
+  if (!transports.has(client)) transports.set(client, transportOf(client));
+  return CallTable.current?.send(destinationOf(pattern), transports.get(client) ?? {}, MESSAGE);
+}
+
+/** The call ends with the first reply. A caller that unsubscribes before it has given up. */
+function subscribed(stream: Stream, call: Call, to?: Observer): unknown {
+  const subscription = stream.subscribe({
+    next: (value) => (safely(() => call.succeeded()), to?.next(value)),
+    error: (error) => (safely(() => call.failed(error)), to?.error(error)),
+    complete: () => (safely(() => call.succeeded()), to?.complete()),
+  });
+  subscription.add(() => safely(() => call.cancelled()));
+  return subscription;
+}
+
+const patched = new WeakSet<object>();
+
+function patch(prototype: object): void {
+  if (patched.has(prototype)) return;
+  patched.add(prototype);
+  wrap(
+    prototype,
+    'send',
+    (send) =>
+      function (...args) {
+        const stream = send.apply(this, args) as Stream;
+        if (CallTable.current === null || args[1] === undefined || args[1] === null) return stream;
+        return new (stream.constructor as StreamClass)((to) => {
+          const call = safely(() => begin(fieldsOf(this), args[0]));
+          return call === undefined ? stream.subscribe(to) : subscribed(stream, call, to);
+        });
+      },
+  );
+  // An event is sent whether or not anybody subscribes.
+  after(prototype, 'emit', (stream: Stream, client: Fields, [pattern]) => {
+    const call = 'connect' in stream ? begin(client, pattern) : undefined;
+    if (call !== undefined) subscribed(stream, call);
+  });
+}
+
+/** For `AgentModule`, which may be loaded after NestJS. */
+export function observeIfClient(provider: unknown): void {
+  for (let at = provider; typeof at === 'object' && at !== null; at = Object.getPrototypeOf(at))
+    if (Object.hasOwn(at, 'assignPacketId') && isEnabled('@nestjs/microservices')) patch(at);
+}
+
+const patchFile = (exports: unknown): void => patch(prototypeOf(exports, 'ClientProxy') as object);
+
+export const nestMicroservices: Integration = {
+  module: '@nestjs/microservices',
+  majors: [10, 12],
+  patches: { [FILE]: patchFile },
+  classes: {
+    ClientsModule: (_, folder) =>
+      queueMicrotask(() => {
+        import(pathToFileURL(folder + FILE).href).then(patchFile).catch(() => undefined);
+      }),
+  },
+};

@@ -1,0 +1,6 @@
+/** Libraries that send messages, or run handlers and jobs. They are patched before an agent exists. */
+import type { Integration } from './integration.js';
+import { confluent, kafkajs } from './kafka-clients.js';
+import { nestMicroservices } from './nest-microservices.js';
+
+export const QUEUES: readonly Integration[] = [kafkajs, confluent, nestMicroservices];

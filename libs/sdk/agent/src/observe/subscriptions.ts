@@ -1,0 +1,31 @@
+/**
+ * The destinations from which this process takes messages: patterns and queues. Senders and consumers report a digest
+ * of the name, by which coordinators match them. The name itself may hold a customer's id.
+ */
+import { DIGEST_LENGTH, SUBSCRIPTIONS_MAX } from '@muster/contracts';
+import { safely, type Undo } from '../hooks/guards.js';
+import { memoized } from '../hooks/memoized.js';
+
+/** FNV-1a. `destination` begins with its library: `bullmq send-email`. */
+export const digestOf = memoized((destination) => {
+  let hash = 0x81_1c_9d_c5;
+  for (const byte of Buffer.from(destination)) hash = Math.imul(hash ^ byte, 0x01_00_01_93);
+  return (hash >>> 1).toString(36).padStart(DIGEST_LENGTH, '0');
+});
+
+const digests = new Set<string>();
+let joined = '';
+let listener: (() => void) | undefined;
+
+/** It lasts as long as the process, so that the last heartbeat of a worker still says what it has consumed. */
+export function noteSubscription(destination: string): void {
+  if (digests.size < SUBSCRIPTIONS_MAX) joined = [...digests.add(digestOf(destination))].join('');
+  safely(() => listener?.());
+}
+
+export const subscriptions = (): string => joined;
+
+export function onSubscription(take: () => void): Undo {
+  listener = take;
+  return () => void (listener = undefined);
+}

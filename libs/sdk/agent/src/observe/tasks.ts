@@ -1,0 +1,125 @@
+/** Messages and jobs under way. Nobody need be waiting for them, so only this process can tell that they hang. */
+import { errorClassOf } from '@muster/base';
+import { type Outcome, safely, type Undo } from '../hooks/guards.js';
+import { currentWork, within } from './context.js';
+import { classOf, type Failure } from './failure.js';
+import type { RouteTable } from './route-table.js';
+import { Work } from './work.js';
+
+export interface TaskRule {
+  /** `handler Orders.create`, `handler of queue mails`, or `job Reports.send` for one that a schedule starts. */
+  readonly name: string;
+  /** The watch of a Kafka consumer judges whether it hangs. */
+  readonly isWatched?: boolean;
+  /** It runs inside the task of its transport, and counts in its place. */
+  readonly isNested?: boolean;
+  /** For work that has never ended yet: the time after which it hangs. Default: it may take any time. */
+  readonly limitMs?: number;
+}
+
+/** Further tasks are counted when they end, but not noticed if they hang. */
+const OPEN_MAX = 10_000;
+const LOSSES_MAX = 100;
+const HUNG: Failure = { class: 'timeout', code: 'hung' };
+
+/** A getter of the application's error may throw. */
+export const thrownFailure = (error: unknown): Failure => ({
+  class: safely(() => classOf(error)) ?? 'other',
+  code: errorClassOf(error),
+  error,
+});
+
+export class Task implements Outcome {
+  isHung = false;
+
+  constructor(
+    readonly rule: TaskRule,
+    readonly work: Work,
+    /** Null: without a result. */
+    private readonly end: (task: Task, failure?: Failure | null) => void,
+  ) {}
+
+  /** Runs the application's handler, so that its calls belong to this task. */
+  run<T>(handler: () => T): T {
+    return within(this.work, handler);
+  }
+
+  succeeded(): void {
+    safely(() => this.end(this));
+  }
+
+  failed(error: unknown, failure?: Failure): void {
+    safely(() => this.end(this, failure ?? thrownFailure(error)));
+  }
+
+  drop(): void {
+    safely(() => this.end(this, null));
+  }
+}
+
+export class Tasks {
+  /** The one in which the library hooks count. */
+  static current: Tasks | null = null;
+  /** The oldest first. */
+  private readonly open = new Map<Work, Task>();
+  private readonly losses = new Set<{ readonly name: string; readonly failure: Failure; readonly sinceMs: number }>();
+  private watchedCount = 0;
+
+  constructor(
+    private readonly routes: RouteTable,
+    private readonly nowMs: () => number,
+  ) {}
+
+  begin(given: TaskRule): Task {
+    const outer = given.isNested ? currentWork() : undefined;
+    const ofTransport = outer && this.open.get(outer);
+    const isWatched = given.isNested && (ofTransport ? ofTransport.rule.isWatched : this.watchedCount > 0);
+    ofTransport?.drop();
+    const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end);
+    if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
+    if (task.rule.isWatched) this.watchedCount += 1;
+    return task;
+  }
+
+  /** A consumer gets no work any more, though the program has not stopped it. Undo that when it is subscribed again. */
+  unsubscribed(name: string, error?: unknown): Undo {
+    const loss = { name, failure: { class: 'local', code: 'unsubscribed', error } as const, sinceMs: this.nowMs() };
+    if (this.losses.size < LOSSES_MAX) this.losses.add(loss);
+    return () => void this.losses.delete(loss);
+  }
+
+  /** Counts the tasks that hang by now, and marks the consumers that stand still. */
+  review(nowMs: number): void {
+    const { routes } = this;
+    for (const { name, failure, sinceMs } of this.losses) routes.lost(name, nowMs, sinceMs, failure);
+    for (const task of this.open.values()) {
+      const { rule, work } = task;
+      if (rule.isWatched) continue;
+      const verdict = routes.verdictOn(rule, work, nowMs);
+      if (verdict === 'lost') task.drop();
+      else if (verdict !== 'running' && !task.isHung) routes.failed(rule.name, nowMs, work, HUNG);
+      task.isHung ||= verdict !== 'running';
+      if (verdict === 'stuck') routes.stuck(rule.name, nowMs);
+    }
+  }
+
+  /** Those that began before that time, unless later ones have overtaken them. */
+  waiting(beforeMs: number): { route: string; work: Work }[] {
+    return [...this.open.values()]
+      .filter(({ work }) => work.startedMs < beforeMs)
+      .filter(({ rule, work }) => rule.isWatched || !this.routes.isOvertaken(rule.name, work))
+      .map(({ rule, work }) => ({ route: rule.name, work }));
+  }
+
+  private readonly end = ({ rule, work, isHung }: Task, failure?: Failure | null): void => {
+    if (work.isOver) return;
+    const nowMs = this.nowMs();
+    this.open.delete(work);
+    if (rule.isWatched) this.watchedCount -= 1;
+    if (failure === undefined) {
+      this.routes.answered(rule.name, nowMs - work.startedMs);
+      this.routes.succeeded(rule.name, nowMs, work);
+    } else if (failure !== null && !isHung) this.routes.failed(rule.name, nowMs, work, failure);
+    work.end();
+  };
+}
