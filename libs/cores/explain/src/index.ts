@@ -29,6 +29,7 @@ export {
   isVerdictAgreed,
   type Reader,
   remedies,
+  stuckHandlerIn,
   stuckRemedy,
   titleOf,
   verdictSentence,

@@ -311,3 +311,7 @@ export function titleOf(why: Pick<Why, 'nodeId' | 'status' | 'marks' | 'isUnknow
 
 export const doubtSentence = (why: Pick<Why, 'doubt'>): string =>
   why.doubt === '' ? '' : `This coordinator does not trust its own view now: ${withStop(why.doubt)}`;
+
+/** A consumer's verdict travels as the text of a check. Its second clause is fixed, and no error can take its place. */
+export const stuckHandlerIn = (verdict: string): 'hangs' | 'outlasts' | undefined =>
+  (['hangs', 'outlasts'] as const).find((verb) => verdict.split('; ', 2).at(-1)?.startsWith(`its handler ${verb}`));

@@ -1,5 +1,7 @@
 /** Which member or service an address belongs to, and what to call one that belongs to none. */
 import type { MemberRecord } from '@muster/contracts';
+import { isDestination } from './destinations.js';
+import { systemAt, systemOf } from './systems.js';
 
 export type Member = Omit<MemberRecord, 'v'>;
 
@@ -23,26 +25,6 @@ const DEFAULT_PORTS = new Map([
   ['http', ':80'],
   ['https', ':443'],
 ]);
-/** By scheme or, where only connections are seen, by the registered port. */
-const PRODUCTS = new Map(
-  Object.entries({
-    postgres: 'PostgreSQL',
-    redis: 'Redis',
-    kafka: 'Kafka',
-    http: 'HTTP server',
-    https: 'HTTP server',
-    grpc: 'gRPC server',
-    1433: 'SQL Server',
-    3306: 'MySQL',
-    4222: 'NATS',
-    5432: 'PostgreSQL',
-    5672: 'RabbitMQ',
-    6379: 'Redis',
-    9092: 'Kafka',
-    11211: 'Memcached',
-    27017: 'MongoDB',
-  }),
-);
 
 export function addressIn(url: string): Address | null {
   const [, scheme, host] = URL_START.exec(url.toLowerCase()) ?? [];
@@ -52,12 +34,13 @@ export function addressIn(url: string): Address | null {
 }
 
 export const productOf = ({ scheme, place }: Address): string =>
-  PRODUCTS.get(scheme) ?? PRODUCTS.get(place.slice(place.lastIndexOf(':') + 1)) ?? 'Server';
+  (systemOf(scheme) ?? systemAt(Number(place.slice(place.lastIndexOf(':') + 1))))?.product ?? 'Server';
 
 export const nameOf = (address: Address): string => `${productOf(address)} at ${address.place}`;
 
 /** For the `to` of a call. */
 export function targetNameOf(url: string): string {
+  if (isDestination(url)) return 'the receiver of its messages';
   const address = addressIn(url);
   return address === null ? url : address.scheme === 'muster' ? address.place : nameOf(address);
 }

@@ -1,5 +1,6 @@
 /** The deployments of one service, as its heartbeats show them, and how its newest version does. */
 import type { Beat, Results } from '@muster/contracts';
+import { isInTotals } from './destinations.js';
 import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';
 
 export interface Rollout {
@@ -147,7 +148,7 @@ function countsBetween(before: Results, now: Results): Counts {
   if (all <= 0) return { n, failed: NO_FAILURES };
   const failed = new Map([[ALL_ROUTES, all]]);
   for (const { route, total, failures } of now.routes ?? []) {
-    if (total === undefined) continue;
+    if (total === undefined || !isInTotals(route)) continue;
     const more = total - (before.routes?.find((one) => one.route === route)?.total ?? total - failures.failed);
     if (more > 0) failed.set(route, Math.min(all, more));
   }

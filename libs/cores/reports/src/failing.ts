@@ -1,8 +1,8 @@
 /** Whether the failures of a target or a route are an outage, or the errors that every system has. */
-import type { CallReport, Failures } from '@muster/contracts';
+import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 
 /** What one member reports. */
-export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'>;
+export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'> & Pick<RouteReport, 'isStuck'>;
 
 /** With fewer failures, no rule opens a problem or keeps one open. */
 export const FAILURES_MIN = 3;
@@ -42,6 +42,7 @@ const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 
 export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, only }: Judging): T[] {
   const troubled = all.filter(isTroubled);
   if (troubled.length === 0) return [];
+  if (troubled.some(({ isStuck }) => isStuck)) return troubled.filter(({ isStuck }) => isStuck);
   if (only === undefined && failOften(all, isOpen)) return troubled;
   const isSomeWell = all.some((one) => one.n > 0 && streakOf(one) === 0);
   const recentMs = isOpen && !isSomeWell ? RECENT_MS.until : RECENT_MS.from;

@@ -1,12 +1,23 @@
 export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addresses.js';
 export { type Rollout } from './deployments.js';
+export { destinationsOf, isDestination, isHandler, isInTotals, isJob } from './destinations.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
 export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
 export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';
-export { formatFailure, isConnections, nounsOf, servicesOf, summaryOf, symptomOf, worstOf } from './target-text.js';
+export { systemOf } from './systems.js';
+export {
+  formatFailure,
+  formatWork,
+  isConnections,
+  nounsOf,
+  servicesOf,
+  summaryOf,
+  symptomOf,
+  worstOf,
+} from './target-text.js';
 export { dependenciesOf } from './target-view.js';
 export { type Calls, type Target, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';

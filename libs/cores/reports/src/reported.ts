@@ -12,7 +12,7 @@ import { type Member, targetNameOf } from './addresses.js';
 import { formatNearLimit, formatPod, lastWordsWithPod } from './ending-text.js';
 import { failingAmong, type Figures } from './failing.js';
 import type { Report, ReportsView } from './reports.js';
-import { formatFailure } from './target-text.js';
+import { formatFailure, formatWork } from './target-text.js';
 
 const NAMED_MAX = 2;
 
@@ -61,7 +61,7 @@ function troublesOf({ blockedAt, nearLimits, routes, calls, isEjected, isStale }
   return [
     ...(isEjected ? ['it is ejected from its Kubernetes Service, and will be tried again after a pause'] : []),
     ...nearLimits.map((limit) => `it uses ${formatNearLimit(limit)}`),
-    ...worst(routes).map(({ route, failures }) => `it fails ${route}: ${formatFailure(failures)}`),
+    ...worst(routes).map(({ route, failures }) => `it fails ${formatWork(route)}: ${formatFailure(failures)}`),
     ...worst(calls).map(
       ({ to, failures }) =>
         `its calls to ${targetNameOf(to)} ${failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`}`,

@@ -1,9 +1,10 @@
 /** What each member has reported to this coordinator, besides its health. The caller supplies the monotonic time. */
-import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
+import type { Beat, CallReport, ExitReport, NearLimit, RouteReport, Waiting } from '@muster/contracts';
 import { plain, formatShare, withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
 import type { Member } from './addresses.js';
 import { Deployments, type DeploymentsView } from './deployments.js';
+import { Durations } from './durations.js';
 import { formatEnding, formatNearLimit, lastWordsWithPod } from './ending-text.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
@@ -12,7 +13,10 @@ import type { Tally } from './version-test.js';
 export interface Report {
   readonly calls: readonly CallReport[];
   readonly routes: readonly RouteReport[];
-  readonly waiting: readonly Pick<RouteReport, 'route'>[];
+  readonly waiting: readonly Waiting[];
+  readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
+  readonly subscriptions: string;
+  readonly durations: Pick<Durations, 'recentOf'> | undefined;
   /** Its requests of about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
   readonly nearLimits: readonly NearLimit[];
@@ -79,6 +83,9 @@ interface Received {
   lastCalls: readonly CallReport[] | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
+  /** The limits that it was near within `WARNING_MS` before its latest heartbeat. */
+  warning: { readonly limits: readonly NearLimit[]; readonly atMs: number } | undefined;
+  durations: Durations | undefined;
   blockedAt: string | undefined;
   memory: number;
   lastWords: string | undefined;
@@ -95,6 +102,8 @@ const FRESH_MS = 10_000;
 const SERIES_GAP_MS = 360_000;
 const SERIES_MAX = 1000;
 const SAMPLES = { everyMs: 1900, keptMs: 9000 };
+/** A full collection may free just enough to end a warning, shortly before the heap is full. */
+const WARNING_MS = 60_000;
 const MEMORY_FULL = 0.95;
 const NONE: readonly never[] = [];
 
@@ -126,12 +135,15 @@ export class Reports {
       received.pod.lastBeatUnixMs = beat.sentUnixMs;
       received.pod.lastBeatAtMs = nowMs;
     }
+    if (beat.nearLimits !== undefined) received.warning = { limits: beat.nearLimits, atMs: nowMs };
+    else if (nowMs - (received.warning?.atMs ?? nowMs) > WARNING_MS) received.warning = undefined;
     // A blocked process repeats old figures, or sends none.
     if (beat.mainLagMs > 0) return;
     if (received.nearLimits === undefined) received.nearSinceMs = nowMs;
     received.nearLimits = beat.nearLimits;
     sample(received, beat, nowMs);
     received.results = beat.results;
+    if (beat.results?.durations) (received.durations ??= new Durations()).take(beat.results.durations);
     received.lastCalls = beat.results?.calls ?? received.lastCalls;
     received.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
   }
@@ -286,6 +298,8 @@ const firstReceived = (
   lastCalls: earlier?.lastCalls,
   nearLimits: undefined,
   nearSinceMs: nowMs,
+  warning: undefined,
+  durations: undefined,
   blockedAt: undefined,
   memory: 0,
   lastWords: undefined,
@@ -309,6 +323,9 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   calls: received.results?.calls ?? NONE,
   routes: received.results?.routes ?? NONE,
   waiting: received.results?.waiting ?? NONE,
+  failedChecks: received.results?.failedChecks ?? NONE,
+  subscriptions: received.results?.subscriptions ?? '',
+  durations: received.durations,
   requests: requestsOf(received),
   nearLimits: received.nearLimits ?? NONE,
   nearForMs: nowMs - received.nearSinceMs,
@@ -321,12 +338,12 @@ const reportOf = (received: Received, nowMs: number): Report => ({
  * No code runs at the heap limit or at an OOM kill, so last words are inferred from the last heartbeat, and marked as
  * such.
  */
-function lastWordsOf({ lastWords, nearLimits, blockedAt, memory }: Received, hasEnded: boolean): string | undefined {
+function lastWordsOf({ lastWords, warning, blockedAt, memory }: Received, hasEnded: boolean): string | undefined {
   if (lastWords !== undefined) return lastWords;
   const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
-  const heap = nearLimits?.find(({ resource }) => resource === 'heap');
+  const heap = warning?.limits.find(({ resource }) => resource === 'heap');
   if (heap !== undefined) return `${probably('it probably ran out of heap')}it last used ${formatNearLimit(heap)}`;
   if (blockedAt !== undefined) return `its event loop was blocked at ${plain(blockedAt)}`;
-  if (memory < MEMORY_FULL) return undefined;
+  if (memory < MEMORY_FULL) return warning?.limits[0] && `it last used ${formatNearLimit(warning.limits[0])}`;
   return `${probably('the kernel may have killed it (OOM)')}its memory was last ${formatShare(memory)} full`;
 }

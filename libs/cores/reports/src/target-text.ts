@@ -1,8 +1,10 @@
 /** Describes what is wrong with the calls to a target. */
 import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds } from '@muster/explain';
+import { DESTINATION } from './destinations.js';
 import { commonest, failureCountOf, sumOf } from './failing.js';
 import { classOf, codesOf } from './legacy.js';
+import { systemOf } from './systems.js';
 import type { Calls, Target } from './targets.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
@@ -14,7 +16,8 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/^\S*(?:CERT|ERR_TLS|ERR_SSL)/, 'fails the TLS handshake'],
   [/^40[13] /, 'refuses the credentials'],
   [/^429 /, 'refuses calls beyond its rate limit'],
-  [/^5\d\d /, 'answers with errors'],
+  [/^blocked /, 'blocks its publishers'],
+  [/^5[012]\d /, 'answers with errors'],
 ];
 /** Where the code says no more. */
 const BY_CLASS = new Map<FailureClass, string>([
@@ -25,14 +28,14 @@ const BY_CLASS = new Map<FailureClass, string>([
 ]);
 const IDLE_MS = 30_000;
 const NOUNS = new Map<string, readonly [string, string]>([
-  ['postgres', ['query', 'queries']],
-  ['redis', ['command', 'commands']],
-  ['kafka', ['send', 'sends']],
+  [DESTINATION, ['message', 'messages']],
   ['tcp', ['connection', 'connections']],
 ]);
 const MEANINGS = new Map([
   ['hung', 'the handler does not answer'],
   ['abandoned', 'the caller gave up waiting for the answer'],
+  ['unsubscribed', 'its consumer has lost the subscription, and has not renewed it'],
+  ['blocked', 'it takes no messages for lack of memory or disk space'],
   ['streamed', 'after the status 200'],
   ['broken', 'the answer broke off'],
   ['timeout', 'no answer before the caller gave up'],
@@ -42,7 +45,7 @@ export const memberCountOf = (calls: readonly Calls[]): number => new Set(calls.
 export const servicesOf = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ from }) => from.service))].sort();
 export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>): readonly [string, string] =>
-  NOUNS.get(scheme) ?? ['call', 'calls'];
+  systemOf(scheme)?.nouns ?? NOUNS.get(scheme) ?? ['call', 'calls'];
 
 /** The failure that most members report, so that one member's figures cannot replace it. */
 export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
@@ -53,6 +56,9 @@ export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | u
     ({ code }) => code,
   )[0];
 }
+
+/** A route as a part of a sentence. */
+export const formatWork = (route: string): string => route.replace(/^(?=handler of |job )/, 'the ');
 
 /** `TypeError: x is not a function (status 500)`. */
 export function formatFailure({ code, error, at }: Failures): string {

@@ -1,6 +1,8 @@
 /** The targets as `GET /cluster/dependencies` gives them. */
 import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
+import { percentileMs } from './durations.js';
 import { sumOf } from './failing.js';
+import type { ReportsView } from './reports.js';
 import { formatFailure, memberCountOf, summaryOf, symptomOf, worstOf } from './target-text.js';
 import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 
@@ -14,13 +16,13 @@ export function dependenciesOf(facts: TargetFacts): ClusterDependencies {
     .slice(0, LISTED_MAX)
     .sort((a, b) => isFailing(b) - isFailing(a) || (a.name < b.name ? -1 : 1));
   return {
-    dependencies: listed.filter(({ service }) => service === null).map(viewOf),
-    services: listed.filter(({ service }) => service !== null).map(viewOf),
+    dependencies: listed.filter(({ service }) => service === null).map((one) => viewOf(one, facts.reports)),
+    services: listed.filter(({ service }) => service !== null).map((one) => viewOf(one, facts.reports)),
     omittedCount: all.length - listed.length,
   };
 }
 
-function viewOf(target: Target): CallTarget {
+function viewOf(target: Target, reports: ReportsView): CallTarget {
   const { key, name, calls, failing } = target;
   const isFailing = failing.length > 0;
   return {
@@ -30,14 +32,18 @@ function viewOf(target: Target): CallTarget {
     reason: isFailing ? `${symptomOf(target).title}. ${summaryOf(target)}` : '',
     callers: [...Map.groupBy(calls, ({ from }) => from.service)]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([service, own]) => figuresOf(service, own)),
+      .map(([service, own]) => figuresOf(service, own, reports)),
   };
 }
 
-function figuresOf(service: string, calls: readonly Calls[]): CallerFigures {
+function figuresOf(service: string, calls: readonly Calls[], reports: ReportsView): CallerFigures {
   const count = sumOf(calls, ({ n }) => n);
   const mean = (field: 'ms' | 'poolMs'): number =>
     Math.round((10 * sumOf(calls, (one) => one.n * (one[field] ?? 0))) / Math.max(1, count)) / 10;
+  const p95Ms = percentileMs(
+    calls.map(({ from, to, n }) => (n > 0 && reports.of(from)?.durations?.recentOf(to)) || []),
+    0.95,
+  );
   const worst = worstOf(calls);
   return {
     service,
@@ -46,6 +52,7 @@ function figuresOf(service: string, calls: readonly Calls[]): CallerFigures {
     failed: sumOf(calls, ({ failures }) => failures?.failed),
     overdue: sumOf(calls, ({ overdue = 0, local }) => overdue + (local?.overdue ?? 0)),
     meanMs: mean('ms'),
+    ...(p95Ms !== undefined && { p95Ms }),
     poolWaitMs: mean('poolMs'),
     error: worst === undefined ? '' : formatFailure(worst),
     ...(calls.every(({ to }) => to.startsWith('tcp:')) && { isUnobserved: true }),

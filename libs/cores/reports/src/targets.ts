@@ -2,6 +2,7 @@
 import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { addressIn, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
+import { DESTINATION, isDestination, type Receivers, receiversAmong } from './destinations.js';
 import { commonest, failingAmong } from './failing.js';
 import type { ReportsView } from './reports.js';
 
@@ -36,7 +37,7 @@ const STARTED_MS = 12_000;
 
 export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
   const targets = new Map<string, Target>();
-  const resolve = resolver(members, targets);
+  const resolve = resolver(members, reports, targets);
   const served = new Set(members.filter(isServing).map(({ service }) => service));
   // While a member restarts, its direct callers fail over to the others.
   const isRestarting = (member: Member, { failures }: CallReport): boolean =>
@@ -96,13 +97,25 @@ function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[]
 type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;
 
 /** Thousands of members name the same few addresses, so each is parsed once. */
-function resolver(members: readonly Member[], targets: Map<string, Target>): (url: string) => Resolved {
+function resolver(
+  members: readonly Member[],
+  reports: ReportsView,
+  targets: Map<string, Target>,
+): (url: string) => Resolved {
   const known = new Map<string, Resolved>();
   let ownerOf: ReturnType<typeof ownersAmong> | undefined;
+  let receivers: Receivers | undefined;
+  const receiverOf = (url: string): Owner | null => {
+    if (!isDestination(url) && !url.startsWith('tcp:')) return null;
+    receivers ??= receiversAmong(members, reports);
+    const service = receivers.ofDestination.get(url) ?? receivers.ofPeer.get(url);
+    return service === undefined ? null : { service };
+  };
   const resolve = (url: string): Resolved => {
-    const address = addressIn(url);
+    const receiver = receiverOf(url);
+    const address = addressIn(url) ?? (receiver && { scheme: DESTINATION, place: url });
     if (address === null) return null;
-    const owner = (ownerOf ??= ownersAmong(members))(address);
+    const owner = (ownerOf ??= ownersAmong(members))(address) ?? receiver;
     const service = owner?.service ?? null;
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;
     const named = { name: service ?? nameOf(address), scheme: address.scheme };

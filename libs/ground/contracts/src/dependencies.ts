@@ -10,6 +10,8 @@ export const callerFiguresSchema = z.object({
   /** Calls that have waited for too long, and still do. */
   overdue: z.number().min(0),
   meanMs: z.number().min(0),
+  /** Of about the last 30 s, over all its members. Absent: not known yet, or their agents are older. */
+  p95Ms: z.number().min(0).optional(),
   poolWaitMs: z.number().min(0),
   /** The commonest recent error; empty if there is none. */
   error: z.string(),

@@ -3,8 +3,7 @@ import { failedCheckIn, lastWordsIn, formatCount } from '@muster/explain';
 import { addressIn, type Crashes, isConnectionLost, quotes } from '@muster/reports';
 import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
 import { isExcused, isServing } from '../find/member-status.js';
-import type { MemberEdge } from './by-calls.js';
-import { countOf, failedOf, slowOf } from './edges.js';
+import { countOf, failedOf, type MemberEdge, slowOf } from './edges.js';
 import type { Link } from './graph.js';
 
 /** A node whose last words or failing check point to the problem with this key. */
@@ -74,9 +73,11 @@ function crashesOf({ reports, members, nowUnixMs }: Facts): Crash[] {
   return [...older, ...reports.crashes];
 }
 
-/** The text decides only where the agent could not link the error, as before its start. */
+/** The text decides only where the agent could not link the error, as in a bundle, or without the preload before its start. */
 const isOfLostConnection = ({ class: known, via, lastWords }: Crash): boolean =>
-  via ? known === 'connect' || known === 'timeout' : known !== 'bug' && isConnectionLost(lastWords);
+  via
+    ? ['connect', 'timeout', 'auth', 'overload'].includes(known ?? '')
+    : known !== 'bug' && isConnectionLost(lastWords);
 
 /** A crash counts until its member serves again, or fails in another way. */
 export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
@@ -95,9 +96,9 @@ export function namingCrashes(facts: Facts, keys: Keys): NamingCrash[] {
     if (!isAtStart && !isOfThisProcess && !(via ? description !== '' : isConnectionLost(description))) return [];
     const [place] = placesIn(lastWords);
     const url = via
-      ? (known.find((one) => addressIn(one)?.place === addressIn(via)?.place) ?? via)
+      ? (known.find((one) => (addressIn(one)?.place ?? one) === addressIn(via)?.place) ?? via)
       : (urlIn(lastWords, targets) ?? urlIn(lastWords, known) ?? (place && `tcp://${place}`));
-    if (!url) return [];
+    if (!url || (addressIn(url) === null && !keys.has(url))) return [];
     const key = keys.get(url) ?? `dependency/${addressIn(url)?.place}`;
     return key === serviceKey(service) ? [] : { ...crash, url, key };
   });
@@ -113,9 +114,10 @@ export interface Suspects {
 }
 
 /**
- * Links failing checks to what they mention: a target that the member fails to call, or else one that is fully down.
+ * Links failing checks to the call on which they fail. Without one, to what they mention: a target that the member
+ * fails to call, or else one that is fully down.
  */
-export function namingChecks(members: readonly Watched[], { edges, keys, found }: Suspects): Naming[] {
+export function namingChecks({ members, reports }: Facts, { edges, keys, found }: Suspects): Naming[] {
   const failing = members.filter((member) => checkOf(member) !== undefined);
   if (failing.length === 0) return [];
   const served = new Set(members.filter(isServing).map(({ service }) => serviceKey(service)));
@@ -129,6 +131,7 @@ export function namingChecks(members: readonly Watched[], { edges, keys, found }
       ({ calls }) => calls.failures?.streak || failedOf(calls) + slowOf(calls) >= countOf(calls) / 4,
     );
     const url =
+      reports?.of(member)?.failedChecks.find(({ via }) => own.some(({ calls }) => calls.to === via))?.via ??
       own.find(({ calls }) => quotes(text, calls.failures))?.calls.to ??
       urlIn(
         text,

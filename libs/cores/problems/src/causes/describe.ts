@@ -1,9 +1,9 @@
 /** An incident as a finding: who is affected and how, how severe that is, and what was deployed before. */
 import type { Affected, TimelineEntry } from '@muster/contracts';
 import { plain, formatNames, formatShare } from '@muster/explain';
-import { commonest, formatFailure, sumOf, worstOf } from '@muster/reports';
+import { commonest, formatFailure, isInTotals, sumOf, worstOf } from '@muster/reports';
 import { type Facts, type Finding, freshReportOf, nameIn, serviceKey, type Watched } from '../find/facts.js';
-import { requestsOf } from '../find/of-routes.js';
+import { nounOf, requestsOf } from '../find/of-routes.js';
 import { RECENT_DEPLOYMENT_MS, recentRollout } from '../find/of-versions.js';
 import { type Edge, formatEdge } from './edges.js';
 import type { Observed } from './evidence.js';
@@ -67,17 +67,21 @@ function effectOf(
       failed,
       sumOf([...new Set(routes)], ({ failures }) => failures.failed),
     ) / count;
+  const route = worst[0]?.route ?? '';
   return {
-    effect: `${share >= 0.01 ? formatShare(share) : 'some'} of its requests fail`,
+    effect: `${share >= 0.01 && isInTotals(route) ? formatShare(share) : 'some'} of its ${nounOf(route)}s fail`,
     ...(worst[0]?.route && { detail: cut(`${worst[0].route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
   };
 }
 
-/** Agents link only the requests that have failed, so routes are named only if the service waits on nothing else. */
+/** Where agents do not say what their routes wait for, those are named only if the service waits on nothing else. */
 function waitingOn(edge: Edge, links: readonly Link[], facts: Facts): string {
-  const waiting = edge.calls.flatMap(({ from }) => freshReportOf(from, facts)?.waiting ?? []);
+  const waiting = edge.calls.flatMap(
+    ({ from, to }) => freshReportOf(from, facts)?.waiting.filter(({ via = to }) => via === to) ?? [],
+  );
   if (waiting.length === 0) return '';
-  if (links.some((other) => other.edge !== edge && other.edge?.isWaiting)) return 'some of its requests wait';
+  if (!waiting.every(({ via }) => via) && links.some((other) => other.edge !== edge && other.edge?.isWaiting))
+    return 'some of its requests wait';
   const routes = [...new Set(waiting.map(({ route }) => route))].sort();
   return plain(`${formatNames(routes)} ${routes.length === 1 ? 'waits' : 'wait'}`);
 }

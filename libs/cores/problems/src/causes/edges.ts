@@ -1,7 +1,17 @@
 /** The calls from one service to one target, where some of them fail or wait. */
 import { formatCount, formatNumber } from '@muster/explain';
-import { type Calls, failureCountOf, isConnections, nounsOf, sumOf, type Target, worstOf } from '@muster/reports';
+import {
+  type Calls,
+  failureCountOf,
+  isConnections,
+  isHandler,
+  nounsOf,
+  sumOf,
+  type Target,
+  worstOf,
+} from '@muster/reports';
 import { hasWaited } from '../find/errors.js';
+import { type Facts, freshReportOf } from '../find/facts.js';
 
 export interface Edge {
   readonly service: string;
@@ -15,8 +25,15 @@ export interface Edge {
   readonly isFailing: boolean;
   /** Enough calls are slow or time out to delay the service's own answers. */
   readonly isWaiting: boolean;
+  /** A consumer handles one message at a time, so a few calls without an answer hold up all its work. */
+  readonly isBlocking: boolean;
   /** The calls do not even connect, so failing requests of the target do not account for them. */
   readonly isUnconnected: boolean;
+}
+
+export interface MemberEdge {
+  readonly edge: Edge;
+  readonly calls: Calls;
 }
 
 /** A streak that has not grown for this long explains nothing. */
@@ -30,7 +47,16 @@ export const slowOf = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slo
 export const countOf = (calls: Calls): number => Math.max(calls.n, failedOf(calls) + slowOf(calls));
 const isTroubled = (calls: Calls): boolean => failedOf(calls) + slowOf(calls) > 0;
 
-export function edgesOf(targets: readonly Target[]): Edge[] {
+function blocksHandler({ from, to, n, old, failures }: Calls, facts: Facts): boolean {
+  if (n > 0 && !old && !failures?.streak) return false;
+  const { waiting = [], routes = [] } = freshReportOf(from, facts) ?? {};
+  const timedOut = routes.filter(
+    ({ failures: one }) => one.streak > 0 && one.failed > 0 && one.via === to && hasWaited(one),
+  );
+  return [...waiting.filter(({ via }) => via === to), ...timedOut].some(({ route }) => isHandler(route));
+}
+
+export function edgesOf(targets: readonly Target[], facts: Facts): Edge[] {
   const edges: Edge[] = [];
   for (const target of targets) {
     const all = target.calls.concat(target.excused);
@@ -43,7 +69,8 @@ export function edgesOf(targets: readonly Target[]): Edge[] {
       const count = counts.get(service) ?? 0;
       const [failed, slow] = [sumOf(calls, failedOf), sumOf(calls, slowOf)];
       const waited = slow + sumOf(calls, (one) => (one.failures && hasWaited(one.failures) ? failedOf(one) : 0));
-      const isWaiting = waited >= Math.max(WAITING.count, WAITING.share * count);
+      const isBlocking = calls.some((one) => blocksHandler(one, facts));
+      const isWaiting = isBlocking || waited >= Math.max(WAITING.count, WAITING.share * count);
       const isUnconnected = failed > slow && UNCONNECTED.test(worstOf(calls)?.code ?? '');
       if (service !== target.service)
         edges.push({
@@ -55,6 +82,7 @@ export function edgesOf(targets: readonly Target[]): Edge[] {
           slow,
           isFailing: failing.has(service),
           isWaiting,
+          isBlocking,
           isUnconnected,
         });
     }

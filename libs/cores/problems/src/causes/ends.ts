@@ -3,9 +3,22 @@
  * few or too new, or only its callers see them.
  */
 import { asSentence, capital, formatCount, formatNames } from '@muster/explain';
-import { addressIn, nameOf, sinceMsOf, summaryOf, sumOf, symptomOf, type Target, worstOf } from '@muster/reports';
+import {
+  addressIn,
+  FAILURES_MIN,
+  isDestination,
+  isHandler,
+  nameOf,
+  sinceMsOf,
+  summaryOf,
+  sumOf,
+  symptomOf,
+  type Target,
+  worstOf,
+} from '@muster/reports';
 import { isOfConnection } from '../find/errors.js';
 import { about, type Facts, type Finding, freshReportOf, nameIn, naming, serviceKey } from '../find/facts.js';
+import { waitingHandlerIn } from '../find/of-consumers.js';
 import { connection, dependency, dependencyFinding } from '../find/of-dependencies.js';
 import { ofServices } from '../find/of-services.js';
 import { sharedSentence } from '../find/traits.js';
@@ -16,6 +29,10 @@ import type { Link } from './graph.js';
 import { SETTLING_MS } from './recovery.js';
 
 const SUSPECTED_FROM = 5;
+const REFUSALS = new Map([
+  ['auth', { what: 'refuses the login', advice: 'Check their credentials: they may have been changed or revoked.' }],
+  ['overload', { what: 'is at its limit', advice: 'Raise its limit, or find out who uses it up.' }],
+]);
 
 export function endOf(key: string, links: readonly Link[], observed: Observed, evidence: Evidence): Finding | null {
   const { rest } = evidence;
@@ -43,6 +60,9 @@ export function endOf(key: string, links: readonly Link[], observed: Observed, e
   return isOver ? null : ofCallers({ ...target, failing }, edges, rest);
 }
 
+const isOfMessages = (edges: readonly Edge[]): boolean =>
+  edges.some(({ calls }) => calls.some(({ to }) => isDestination(to)));
+
 /** Leaves out the callers that have only ordinary errors. */
 function alike(edges: readonly Edge[]): Edge[] {
   const shareOf = ({ failed, slow, count }: Edge): number => (failed + slow) / (count + 5);
@@ -55,14 +75,18 @@ function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Findi
   const address = addressIn(last?.url ?? '');
   if (last === undefined || address === null || (last.lastAgoMs > CRASH_RECENT_MS && !last.isAtStart)) return null;
   const name = nameOf(address);
+  const refusal = REFUSALS.get(last.class ?? '');
   return {
     key: last.key,
     kind: 'failing',
     severity: 'critical',
     cause: dependency(address),
-    title: `${name} ${last.lastWords.includes('ECONNREFUSED') ? 'refuses connections' : last.isAtStart ? 'cannot be reached' : 'has dropped its connections'}`,
+    title: `${name} ${refusal?.what ?? (last.lastWords.includes('ECONNREFUSED') ? 'refuses connections' : last.isAtStart ? 'cannot be reached' : 'has dropped its connections')}`,
+    ...(refusal && { fault: last.class }),
     reason: `${formatCount(crashes.length, 'member')} crashed on it. ${last.nodeId}: ${asSentence(last.lastWords)}`,
-    advice: `Check whether the server at ${address.place} runs, and start these members if nothing restarts them. Later, handle that error, so that a lost connection ends no process.`,
+    advice:
+      refusal?.advice ??
+      `Check whether the server at ${address.place} runs, and start these members if nothing restarts them. Later, handle that error, so that a lost connection ends no process.`,
     ...naming(crashes.map(({ nodeId }) => nodeId)),
     openedAtUnixMs: Math.round(nowUnixMs - last.lastAgoMs),
   };
@@ -75,10 +99,22 @@ function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Findi
 function ofOwnFailures({ key, service }: Target, edges: readonly Edge[], { rest, shared }: Evidence): Finding | null {
   const members = rest.members.filter((one) => one.service === service);
   const failed = sumOf(members, (one) => sumOf(freshReportOf(one, rest)?.routes ?? [], failedOf));
+  const isOfHandler =
+    isOfMessages(edges) &&
+    members
+      .map((one) => freshReportOf(one, rest))
+      .some(
+        (one) =>
+          (edges.some(({ isWaiting }) => isWaiting) && waitingHandlerIn(one)) ||
+          one?.routes.some(
+            ({ route, failures }) => isHandler(route) && failures.streak >= FAILURES_MIN && failures.failed > 0,
+          ),
+      );
   const isSuspected =
-    failed >= SUSPECTED_FROM &&
-    failed >=
-      sumOf(edges, ({ calls }) => sumOf(calls, (one) => (one.failures?.failed || failedOf(one)) + slowOf(one))) / 2;
+    isOfHandler ||
+    (failed >= SUSPECTED_FROM &&
+      failed >=
+        sumOf(edges, ({ calls }) => sumOf(calls, (one) => (one.failures?.failed || failedOf(one)) + slowOf(one))) / 2);
   const found = ofServices(
     { ...rest, members },
     { open: new Set([key]), covered: shared.covered, targets: [], isSuspected },
@@ -101,6 +137,17 @@ function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Findin
     isOfConnection: isOfConnection(worstOf(failing)),
     openedAtUnixMs: Math.round(facts.nowUnixMs - sinceMsOf(failing)),
   } as const;
+  if (isOfMessages(edges) && !edges.every((edge) => edge.isUnconnected))
+    return {
+      ...common,
+      key,
+      // A broker whose client is not observed may have swallowed them.
+      cause: { kind: 'unknown', name },
+      title: `The messages of ${formatNames(callers)} to ${name} ${edges.some(({ isWaiting }) => isWaiting) ? 'get no answer' : 'fail'}`,
+      advice: `No handler of ${name} fails or waits. Check that it still listens, its guards and pipes, and the broker.`,
+      service: name,
+      ...naming([]),
+    };
   const isAnswer = /^5\d\d$/.test(worstOf(failing)?.code ?? '');
   if (callers.length > 1)
     return {

@@ -6,7 +6,7 @@ import type { Common } from '../find/of-zones.js';
 import { isBack, isServing } from '../find/member-status.js';
 import { ANY_ROUTE, edgesByMember, explainByCalls, type Explained } from './by-calls.js';
 import { type Keys, linksOf, namingChecks, type NamingCrash, namingCrashes } from './by-names.js';
-import { explainByReplies, readerLinks, stuckLinks } from './by-topics.js';
+import { consumerLinks, explainByReplies, readerLinks, stuckLinks } from './by-topics.js';
 import { type Edge, edgesOf } from './edges.js';
 import { Graph, type Link } from './graph.js';
 import { ofShared } from './shared.js';
@@ -40,13 +40,13 @@ export const CRASH_RECENT_MS = 60_000;
 
 export function evidenceOf(observed: Observed): Evidence {
   const { facts, open, targets, zones, symptoms } = observed;
-  const edges = edgesOf(targets);
+  const edges = edgesOf(targets, facts);
   const byMember = edgesByMember(edges);
   const byCalls = explainByCalls(edges, byMember, facts, new Set([...symptoms.keys(), ...open]));
   const byReplies = explainByReplies(facts, observed.servicesOfGroups, symptoms);
   const keys = keysOf(observed);
   const crashes = confirmed(namingCrashes(facts, keys), observed);
-  const checks = namingChecks(facts.members, { edges: byMember, keys, found: symptoms });
+  const checks = namingChecks(facts, { edges: byMember, keys, found: symptoms });
   const away = new Set(
     facts.members
       .filter(
@@ -78,7 +78,8 @@ export function evidenceOf(observed: Observed): Evidence {
     ...linksOf(together, '', ['has failed', 'have failed']),
     ...byCalls.links.filter(isOwn),
     ...byReplies.links,
-    ...stuckLinks(groups, byCalls.links),
+    ...stuckLinks(facts, byCalls.links),
+    ...consumerLinks(facts, symptoms, byCalls.links),
     ...readerLinks(groups, byCalls.links),
   ]);
   return { graph, edges, rest, shared, crashes };

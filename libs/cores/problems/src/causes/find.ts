@@ -80,6 +80,8 @@ export function find(
 function waitMsOf({ finding, reached }: Incident, { facts, open, affected, symptoms }: Observed): number {
   const { key } = finding;
   if (open.has(key) || facts.reports === undefined) return 0;
+  // Consumers may be started on demand.
+  if (finding.fault === 'unconsumed') return facts.graceMs;
   // After an incident, its last failures drop out of the caller's and the target's figures at different times.
   const isOfKnown = reached.every(
     ({ from, edge }) => edge?.isFailing === false && (affected.has(from) || open.has(from) || !symptoms.has(from)),

@@ -27,7 +27,9 @@ function carries(inner: Link, { edge }: Link): boolean {
   if (edge === undefined || inner.edge === undefined) return true;
   if (edge.isUnconnected) return false;
   const isEnough =
-    inner.edge.isFailing || inner.edge.failed + inner.edge.slow >= MINOR_SHARE * (edge.failed + edge.slow);
+    inner.edge.isFailing ||
+    inner.edge.isBlocking ||
+    inner.edge.failed + inner.edge.slow >= MINOR_SHARE * (edge.failed + edge.slow);
   return isEnough && (inner.effect === 'fails' || edge.isWaiting);
 }
 

@@ -83,9 +83,16 @@ function withDoubts(incidents: readonly Incident[]): Incident[] {
   );
 }
 
-/** Calls that fail or wait. A crash or a check outweighs any number of them. */
+/** Calls that fail or wait, or the work that has failed on them. A crash, a check or a blocked consumer outweighs any number. */
 const weightOf = (links: readonly Link[]): number =>
-  sumOf(links, ({ edge }) => (edge ? edge.failed + edge.slow : Infinity));
+  sumOf(links, ({ edge, routes = [] }) =>
+    edge && !edge.isBlocking
+      ? Math.max(
+          edge.failed + edge.slow,
+          sumOf(routes, ({ failures }) => (failures.via ? failures.failed : 0)),
+        )
+      : Infinity,
+  );
 
 /** Whether this end of a chain explains a failure that no incident covers. Isolated errors are too common to count. */
 function isNeeded(key: string, links: readonly Link[], graph: Graph, isUncovered: (key: string) => boolean): boolean {

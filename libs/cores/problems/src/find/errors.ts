@@ -3,7 +3,7 @@ import type { FailureClass, Failures } from '@muster/contracts';
 import { classOf } from '@muster/reports';
 
 const OF_SERVERS: readonly FailureClass[] = ['connect', 'timeout', 'auth', 'overload', 'remote'];
-const OF_CALLERS: readonly FailureClass[] = ['schema', 'local', 'disk'];
+const OF_CALLERS: readonly FailureClass[] = ['schema', 'local', 'disk', 'starved'];
 
 export const hasWaited = (failure: Failures): boolean => classOf(failure) === 'timeout' || failure.class === 'pool';
 /** Whether the failure is of the kind that an outgoing call has. */
@@ -28,5 +28,9 @@ export const ownAdviceOf = (known: FailureClass, name: string): string | undefin
       `Look for connections that ${name} never releases, or holds for long. If there are none, enlarge its pool.`,
     ],
     ['local', `Look for a client that ${name} has closed or misuses, and at its limit of open files.`],
+    [
+      'starved',
+      `The event loop of ${name} stands still while answers wait. Look for a CPU limit, a busy host or long computations.`,
+    ],
     ['disk', `The disk of ${name} is full. Free some space, or enlarge the volume.`],
   ]).get(known);

@@ -16,3 +16,7 @@ export const isServing = (member: Watched): boolean => ['well', 'weak', 'faulty'
 /** The member is damped for repeated stalls, and answers between them. */
 export const keepsStalling = ({ status, marks, reason }: Watched): boolean =>
   status === 'SUSPECT' && marks.includes('damped') && causeOf(reason).kind === 'frozen';
+
+/** A worker may share its service with a server, and takes no requests. */
+export const isPeer = ({ httpUrl }: Watched, members: readonly Watched[]): boolean =>
+  members.some((one) => (one.httpUrl === null) === (httpUrl === null));

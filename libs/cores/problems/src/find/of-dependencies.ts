@@ -8,10 +8,12 @@ import {
   nounsOf,
   podSentenceOf,
   productOf,
+  type Report,
   servicesOf,
   sinceMsOf,
   summaryOf,
   symptomOf,
+  systemOf,
   type Target,
   targetsOf,
   worstOf,
@@ -29,13 +31,16 @@ const PREFIX = 'dependency/';
 const isNotable = ({ n, failures, overdue, slow = 0 }: CallReport): boolean =>
   Boolean(overdue || failures?.streak) || slow + (failures?.failed ?? 0) > Math.min(2, n / 10);
 
+const hasNotableCalls = (report: Report | undefined): boolean =>
+  report !== undefined && (report.calls.some(isNotable) || report.routes.some(({ isStuck }) => isStuck));
+
 /** Empty while there are only single errors, which spares a large cluster the work. */
 export function targetsIn({ members, reports }: Facts, open: ReadonlySet<string>): Target[] {
   if (reports === undefined) return [];
   const isNeeded =
     reports.crashes.length > 0 ||
     [...open].some((key) => key.startsWith(PREFIX)) ||
-    members.some((one) => one.failing ?? reports.of(one)?.calls.some(isNotable));
+    members.some((one) => one.failing ?? hasNotableCalls(reports.of(one)));
   return isNeeded ? targetsOf({ members, reports, open }) : [];
 }
 
@@ -67,9 +72,8 @@ export function dependencyFinding(target: Target, nowUnixMs: number): Finding {
   const fault = known === 'auth' || known === 'overload' ? known : 'unavailable';
   const isProxy = /^50[24]$/.test(worst?.code ?? '');
   const ownAdvice =
-    isWaiting && scheme === 'postgres'
-      ? 'Look for a lock or a slow query in pg_stat_activity, and for connections that are never released.'
-      : `Look at what differs for ${formatNames(services)}: its calls, its credentials and its network.`;
+    (isWaiting && systemOf(scheme)?.ifWaiting) ||
+    `Look at what differs for ${formatNames(services)}: its calls, its credentials and its network.`;
   // A Kafka cluster is named after one of its brokers, which need not be the one that fails.
   const serverAdvice =
     scheme === 'kafka'

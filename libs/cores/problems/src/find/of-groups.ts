@@ -1,6 +1,6 @@
 /** A consumer group that is stuck, or loses records. Its problem closes only when the group is seen to move. */
 import type { ConsumerGroup } from '@muster/contracts';
-import { asSentence, plain, reasonsOf, formatCount, stuckRemedy } from '@muster/explain';
+import { asSentence, plain, reasonsOf, formatCount, stuckHandlerIn, stuckRemedy } from '@muster/explain';
 import { type Facts, type Finding, type Findings, groupKey, naming } from './facts.js';
 
 /**
@@ -47,8 +47,7 @@ function descriptionOf(group: ConsumerGroup, isOpen: boolean): Description | nul
       title: `${name} is stuck`,
       reason: `${sentenceOf(first, group)}${reasons.length > 1 ? ` ${formatCount(reasons.length, 'consumer')} stand still.` : ''}`,
       advice: stuckRemedy(plain(first)),
-      // A consumer's verdict travels as the text of a check.
-      ...(first.includes('; its handler outlasts') && { fault: 'evicted' }),
+      ...(stuckHandlerIn(first) === 'outlasts' && { fault: 'evicted' }),
     };
   if (group.state === 'overtaken')
     return {

@@ -81,6 +81,7 @@ export function lost({ name, own, isOpen }: Service, facts: Facts): Trouble | nu
       : `If it is gone for good: muster ${name === COORDINATOR ? 'raft peers remove' : 'forget'} ${first.nodeId}`;
   return {
     kind: 'lost',
+    ...(down.length > 0 && { fault: 'down' }),
     title: titleOf(name, members, words ?? ['is down', 'are down']),
     ...reasonWithPod(
       isUnexplained ? `${what} ${NO_LAST_WORDS}` : what,

@@ -8,6 +8,9 @@ import {
   FAILURES_MIN,
   type Figures,
   formatFailure,
+  formatWork,
+  isHandler,
+  isJob,
   sinceMsOf,
   sumOf,
   type Tally,
@@ -17,17 +20,15 @@ import {
 import { isBug, isOfConnection, isPassedOn, ownAdviceOf } from './errors.js';
 import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
-import { isServing } from './member-status.js';
+import { isPeer, isServing } from './member-status.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };
 
-/** The protocols for which an agent measures how long calls wait. */
-const TIMED = /^(?:https?|postgres|redis):/;
 /** Requests in 10 s. Fewer may be the retries of one customer. */
 const REAL_TRAFFIC_MIN = 5;
 
-export const isHandler = (route: string): boolean => route.startsWith('handler ');
+export const nounOf = (route: string): string => (isHandler(route) ? 'message' : isJob(route) ? 'run' : 'request');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
 
 /** The members' requests of about the last 10 s. */
@@ -40,7 +41,13 @@ export function requestsOf(members: readonly Watched[], facts: Facts): Tally {
 function routesOf(members: readonly Watched[], facts: Facts): Reported[][] {
   const all = members.flatMap(
     (member) =>
-      freshReportOf(member, facts)?.routes.map(({ route, n, failures }) => ({ member, route, n, failures })) ?? [],
+      freshReportOf(member, facts)?.routes.map(({ route, n, failures, isStuck }) => ({
+        member,
+        route,
+        n,
+        failures,
+        isStuck,
+      })) ?? [],
   );
   return [...Map.groupBy(all, ({ route }) => route).values()].sort((a, b) => failedOf(b) - failedOf(a));
 }
@@ -64,7 +71,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     others.length === 0 ? '' : ` Failing too: ${formatNames(others.map(([first]) => plain(first?.route ?? '')))}.`;
   const trouble: Trouble = {
     kind: 'failing',
-    title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} fails ${worst[0].route}`,
+    title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} fails ${formatWork(worst[0].route)}`,
     reason: `${sentenceOf(worst, failure)}${callSentenceOf(failure)}${more}`,
     isTotal: [worst, ...others].some((reports) =>
       isTotal(
@@ -82,10 +89,6 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
   };
   return withRollout(trouble, name, facts);
 }
-
-/** A worker may share its service with a server, and takes no requests. */
-const isPeer = ({ httpUrl }: Watched, members: readonly Watched[]): boolean =>
-  members.some((one) => (one.httpUrl === null) === (httpUrl === null));
 
 /** Every member that could answer fails the route, and none has succeeded since that began. */
 const isTotal = (reports: readonly Reported[], peers: readonly Watched[]): boolean =>
@@ -109,6 +112,11 @@ function verdictOf(
 ): Pick<Trouble, 'cause' | 'advice' | 'fault'> {
   // Of a released agent's text, only a bug is certain enough to be news.
   const fault = failure && (failure.class !== undefined || isBug(failure)) ? classOf(failure) : undefined;
+  if (failure?.code === 'unsubscribed')
+    return {
+      fault,
+      advice: `Restart ${name}. Then make it subscribe again, or exit, when its channel or connection closes.`,
+    };
   const advice = fault && ownAdviceOf(fault, name);
   if (advice !== undefined) return { fault, advice };
   if (failure?.via)
@@ -130,13 +138,14 @@ function verdictOf(
     };
   const isAllSeen = members.every((one) =>
     freshReportOf(one, facts)?.calls.every(
-      ({ to, slow, failures, isBackground }) => TIMED.test(to) && (isBackground || !(slow || failures?.streak)),
+      ({ to, slow, failures, isBackground }) =>
+        !isUntimed(to, failure) && (isBackground || !(slow || failures?.streak)),
     ),
   );
   if (isAllSeen && (failure?.code === 'hung' || failure?.code === 'abandoned'))
     return {
       fault,
-      advice: `None of its calls is slow. Look for a lock, a queue or a promise that never settles in ${name}.`,
+      advice: `It waits for none of its calls. Look for a lock, a queue or a promise that never settles in ${name}.`,
     };
   const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
   const expected = ((all.count - theirs.count) * theirs.failed) / Math.max(1, theirs.count);
@@ -151,6 +160,10 @@ function verdictOf(
       }
     : { cause: { kind: 'unknown', name }, advice: `Look at what ${name} waits for or calls, and at its last change.` };
 }
+
+/** Of a driver that is not observed only the connections are seen. Older agents do not see the wait for a reply either. */
+const isUntimed = (to: string, failure: Failures | undefined): boolean =>
+  failure?.class === undefined ? !/^(?:https?|postgres|redis):/.test(to) : to.startsWith('tcp:');
 
 function withoutRoutes(service: Service, members: readonly Watched[], facts: Facts): Trouble | null {
   const [first] = members;
@@ -180,22 +193,24 @@ function withoutRoutes(service: Service, members: readonly Watched[], facts: Fac
 
 /** A member without failures does not report the route. It is taken to get as many requests as those that do. */
 function failingOf(reports: readonly Reported[], memberCount: number, isOpen: boolean): Reported[] {
-  if (failedOf(reports) < FAILURES_MIN) return [];
+  if (failedOf(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
   const n = Math.floor(sumOf(reports, (one) => one.n) / reports.length);
   const others = Array.from({ length: memberCount - reports.length }, (): Figures => ({ n }));
   // Kafka clients repeat a failed record at once.
-  const only = reports.some(({ route }) => isHandler(route)) ? 'quiet' : undefined;
+  const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
   const failing = new Set(failingAmong([...reports, ...others], { isOpen, only }));
   const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, one.n, one.failures.streak);
   const highest = reports.reduce((most, one) => Math.max(most, shareOf(one)), 0);
   // Leave out members that have only ordinary errors.
-  return reports.filter((one) => failing.has(one) && shareOf(one) >= highest / 5);
+  return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= highest / 5));
 }
 
 function sentenceOf(reports: readonly Reported[], failure: Failures): string {
   const route = reports[0]?.route ?? '';
   const total = sumOf(reports, ({ n, failures }) => Math.max(n, failures.streak));
   const where = formatNames(reports.map(({ member }) => member.nodeId));
-  const share = `${formatNumber(failedOf(reports))} of its last ${formatCount(total, isHandler(route) ? 'message' : 'request')}`;
-  return asSentence(`${route} failed ${share} on ${where}: ${formatFailure(failure)}`);
+  if (reports[0]?.isStuck && ['hung', 'unsubscribed'].includes(failure.code))
+    return asSentence(`${formatWork(route)} stands still on ${where}: ${formatFailure(failure)}`);
+  const share = `${formatNumber(failedOf(reports))} of its last ${formatCount(total, nounOf(route))}`;
+  return asSentence(`${formatWork(route)} failed ${share} on ${where}: ${formatFailure(failure)}`);
 }

@@ -28,6 +28,7 @@ test('a crash is told once within 10 s, with its reason and what to do, and clos
       nodeIds: ['web-2'],
       memberCount: 1,
       downCount: 1,
+      fault: 'down',
       cause: { kind: 'service', name: 'web' },
       timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 has crashed' }],
       openedAtUnixMs: T0,

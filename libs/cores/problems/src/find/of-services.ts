@@ -14,6 +14,7 @@ import {
   type Watched,
 } from './facts.js';
 import { failingClients } from './of-clients.js';
+import { unconsumed, waitingHandlers } from './of-consumers.js';
 import { unanswered } from './of-dependencies.js';
 import { back, damped, lost } from './of-losses.js';
 import { crashLoop, nearLimit } from './of-processes.js';
@@ -166,9 +167,10 @@ const FAILURES: readonly Rule[] = [
   failingClients,
   badVersion,
   failingRequests,
+  waitingHandlers,
   (service, facts) => failingOnes(service, facts, true),
 ];
-const OTHERS: readonly Rule[] = [back, tooFew, notReady, unanswered, nearLimit, degraded];
+const OTHERS: readonly Rule[] = [back, tooFew, notReady, unanswered, nearLimit, degraded, unconsumed];
 
 const FAULTS: Readonly<Record<string, readonly [string, string]>> = {
   check: ['fails a critical check', 'fail a critical check'],

@@ -46,7 +46,7 @@ function hasNewCause({ cause, fault }: Problem, { hasCause, faults }: Extent): b
   if (cause === undefined || cause.kind === 'unknown') return false;
   // Without a fault, a service is blamed only for want of another cause, and that changes as its figures do.
   if (!hasCause) return fault !== undefined || cause.kind !== 'service';
-  return fault !== undefined && fault !== 'unavailable' && faults?.includes(fault) === false;
+  return fault !== undefined && fault !== 'unavailable' && fault !== 'down' && faults?.includes(fault) === false;
 }
 
 export function extentOf(problem: Problem, audience: readonly Affected[], before: Extent | undefined): Extent {

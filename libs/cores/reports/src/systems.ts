@@ -1,0 +1,34 @@
+/** The kinds of server that members call. A new driver adds a row here, and no rule. */
+
+export interface System {
+  readonly product: string;
+  /** Those under which agents report its calls. Without one, only its connections are seen. */
+  readonly schemes?: readonly string[];
+  readonly port?: number;
+  readonly nouns?: readonly [string, string];
+  /** What to do if the calls of one caller hang, while others get answers. */
+  readonly ifWaiting?: string;
+}
+
+const QUERIES = ['query', 'queries'] as const;
+const lockIn = (where: string): string =>
+  `Look for a lock or a slow query in ${where}, and for connections that are never released.`;
+
+const SYSTEMS: readonly System[] = [
+  { product: 'PostgreSQL', schemes: ['postgres'], port: 5432, nouns: QUERIES, ifWaiting: lockIn('pg_stat_activity') },
+  { product: 'MySQL', schemes: ['mysql'], port: 3306, nouns: QUERIES, ifWaiting: lockIn('SHOW PROCESSLIST') },
+  { product: 'MongoDB', schemes: ['mongodb'], port: 27_017, nouns: QUERIES, ifWaiting: lockIn('db.currentOp()') },
+  { product: 'Redis', schemes: ['redis'], port: 6379, nouns: ['command', 'commands'] },
+  { product: 'Kafka', schemes: ['kafka'], port: 9092, nouns: ['send', 'sends'] },
+  { product: 'RabbitMQ', schemes: ['amqp'], port: 5672 },
+  { product: 'Mail server', schemes: ['smtp'], nouns: ['mail', 'mails'] },
+  { product: 'HTTP server', schemes: ['http', 'https'] },
+  { product: 'gRPC server', schemes: ['grpc'] },
+  { product: 'SQL Server', port: 1433 },
+  { product: 'NATS', port: 4222 },
+  { product: 'Memcached', port: 11_211 },
+];
+
+export const systemOf = (scheme: string): System | undefined =>
+  SYSTEMS.find(({ schemes }) => schemes?.includes(scheme));
+export const systemAt = (port: number): System | undefined => SYSTEMS.find((one) => one.port === port);
