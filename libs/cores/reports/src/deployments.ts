@@ -1,6 +1,7 @@
 /** The deployments of one service, as its heartbeats show them, and how its newest version does. */
 import type { Beat, Results } from '@muster/contracts';
 import { isInTotals } from './destinations.js';
+import { ORDINARY_SHARE, ROLLOUT_GAP_MS, TESTED_MS, VERSION_GONE_MS, WARM_MS } from './policy.js';
 import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';
 
 export interface Rollout {
@@ -26,15 +27,7 @@ interface Seen {
 const INTERVAL_MS = 2000;
 /** Intervals from before a rollout. Each stands in for the old version once, after that is gone. */
 const HISTORY_MAX = 90;
-/** A cold process may fail at first. */
-const WARM_MS = 30_000;
-const TESTED_MS = 3_600_000;
-/** A version that returns after this time is rolled out anew. */
-const GONE_MS = 20_000;
-const SERIES_GAP_MS = 120_000;
 const VERSIONS_MAX = 8;
-/** From this share of failing calls on, a member's failures may not be its own. */
-const FAILING_CALLS_SHARE = 0.1;
 
 /** The age of the process, derived from its heartbeat count so that no two clocks are compared. */
 const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
@@ -58,9 +51,11 @@ export class Deployments {
     if (beat.state !== 'running') this.leftAtMs = nowMs;
     const { version } = beat.tags;
     const seen = this.versions.find((one) => one.version === version);
-    const isStart = isFirst && ageMsOf(beat) < GONE_MS;
+    const isStart = isFirst && ageMsOf(beat) < VERSION_GONE_MS;
     const isReturn =
-      isStart && seen !== undefined && this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > GONE_MS);
+      isStart &&
+      seen !== undefined &&
+      this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > VERSION_GONE_MS);
     if (isFirst && version !== undefined && (seen === undefined || isReturn))
       this.addVersion({ version, startedMs: nowMs - ageMsOf(beat), lastSeenMs: nowMs });
     else if (isStart) this.noteStart(version, nowMs);
@@ -97,16 +92,16 @@ export class Deployments {
   private noteStart(version: string | undefined, nowMs: number): void {
     const isRollout =
       version === this.rollout?.of.version &&
-      this.versions.some((one) => one.version !== version && nowMs - one.lastSeenMs < SERIES_GAP_MS);
-    if (isRollout || nowMs - this.leftAtMs > SERIES_GAP_MS) return;
+      this.versions.some((one) => one.version !== version && nowMs - one.lastSeenMs < ROLLOUT_GAP_MS);
+    if (isRollout || nowMs - this.leftAtMs > ROLLOUT_GAP_MS) return;
     const { firstMs, lastMs } = this.restarts;
-    this.restarts = { firstMs: nowMs - lastMs < SERIES_GAP_MS ? firstMs : nowMs, lastMs: nowMs };
+    this.restarts = { firstMs: nowMs - lastMs < ROLLOUT_GAP_MS ? firstMs : nowMs, lastMs: nowMs };
   }
 
   private count(beat: Beat, before: Results, nowMs: number): void {
     const { results, nodeId, tags } = beat;
     if (results === undefined || results.count <= before.count || ageMsOf(beat) < WARM_MS) return;
-    if (results.calls?.some(({ n, failures }) => (failures?.failed ?? 0) > FAILING_CALLS_SHARE * n)) return;
+    if (results.calls?.some(({ n, failures }) => (failures?.failed ?? 0) > ORDINARY_SHARE * n)) return;
     const { interval, rollout } = this;
     const counts = countsBetween(before, results);
     addTo(interval.all, counts);
@@ -123,7 +118,7 @@ export class Deployments {
     if (all.n > 0 && this.history.push(all) > HISTORY_MAX) this.history.shift();
     if (rollout === null || members.size === 0) return;
     const isOldGone = !this.versions.some(
-      ({ version, lastSeenMs }) => version === rollout.previous && nowMs - lastSeenMs < GONE_MS,
+      ({ version, lastSeenMs }) => version === rollout.previous && nowMs - lastSeenMs < VERSION_GONE_MS,
     );
     rollout.test.take(members, old.n > 0 ? old : isOldGone ? rollout.history.pop() : undefined);
   }

@@ -1,22 +1,12 @@
 /** Whether the failures of a target or a route are an outage, or the errors that every system has. */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK } from './policy.js';
 
 /** What one member reports. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'> & Pick<RouteReport, 'isStuck'>;
 
-/** With fewer failures, no rule opens a problem or keeps one open. */
-export const FAILURES_MIN = 3;
-/** Less is needed to keep a problem open than to open it. */
-const MANY = { from: { count: 10, share: 0.2 }, until: { count: FAILURES_MIN, share: 0.1 } };
-const STOPPED = { leastMs: 3000, missing: 8 };
 /** `TRAFFIC_WINDOW_MS` of the contracts. */
 const WINDOW_MS = 10_000;
-const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
-/** A streak must last, because a restart or one broken connection fails several calls at once. */
-const STREAK = { count: 5, lastingMs: 4000 };
-const QUIET_STREAK = { count: FAILURES_MIN, lastingMs: 20_000 };
-/** The latest failure must be this recent. `until` is long, because callers that stop trying prove no recovery. */
-const RECENT_MS = { from: 10_000, until: 600_000 };
 
 export interface Judging {
   readonly isOpen: boolean;
@@ -45,7 +35,7 @@ export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, onl
   if (troubled.some(({ isStuck }) => isStuck)) return troubled.filter(({ isStuck }) => isStuck);
   if (only === undefined && failOften(all, isOpen)) return troubled;
   const isSomeWell = all.some((one) => one.n > 0 && streakOf(one) === 0);
-  const recentMs = isOpen && !isSomeWell ? RECENT_MS.until : RECENT_MS.from;
+  const recentMs = isOpen && !isSomeWell ? LAST_FAILURE_MS.until : LAST_FAILURE_MS.from;
   const inStreak = troubled.filter((one) => streakOf(one) > 0);
   const recent = inStreak.filter(({ failures }) => (failures?.lastMs ?? 0) <= recentMs);
   const rules = only === 'quiet' ? [QUIET_STREAK] : [STREAK, QUIET_STREAK];
@@ -63,7 +53,7 @@ function failOften(all: readonly Figures[], isOpen: boolean): boolean {
   const overdue = sumOf(all, (one) => one.overdue);
   const total = overdue + sumOf(all, ({ n }) => n);
   if (overdue === 0 && hasStopped(all, failed)) return false;
-  const { count, share } = isOpen ? MANY.until : MANY.from;
+  const { count, share } = isOpen ? MANY_FAILURES.until : MANY_FAILURES.from;
   if (failed + overdue >= count && failed + overdue >= share * total) return true;
   return overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
 }

@@ -2,9 +2,10 @@ export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addr
 export { type Rollout } from './deployments.js';
 export { destinationsOf, isDestination, isHandler, isInTotals, isJob } from './destinations.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
-export { commonest, failingAmong, FAILURES_MIN, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
+export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
+export * from './policy.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
 export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';
 export { systemOf } from './systems.js';

@@ -8,6 +8,7 @@ import { Durations } from './durations.js';
 import { formatEnding, formatNearLimit, lastWordsWithPod } from './ending-text.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
+import { CRASH_SERIES_GAP_MS, MEMORY_FULL, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
 import type { Tally } from './version-test.js';
 
 export interface Report {
@@ -97,14 +98,8 @@ interface Series extends Omit<Crashes, 'firstAgoMs' | 'lastAgoMs'> {
   readonly lastAtMs: number;
 }
 
-const FRESH_MS = 10_000;
-/** Longer than the five minutes that Kubernetes waits at most before a restart. */
-const SERIES_GAP_MS = 360_000;
 const SERIES_MAX = 1000;
 const SAMPLES = { everyMs: 1900, keptMs: 9000 };
-/** A full collection may free just enough to end a warning, shortly before the heap is full. */
-const WARNING_MS = 60_000;
-const MEMORY_FULL = 0.95;
 const NONE: readonly never[] = [];
 
 export class Reports {
@@ -145,7 +140,7 @@ export class Reports {
     received.results = beat.results;
     if (beat.results?.durations) (received.durations ??= new Durations()).take(beat.results.durations);
     received.lastCalls = beat.results?.calls ?? received.lastCalls;
-    received.freshUntilMs = nowMs + beat.intervalMs + FRESH_MS;
+    received.freshUntilMs = nowMs + beat.intervalMs + REPORT_FRESH_MS;
   }
 
   takeExit(report: ExitReport, nowMs: number): void {
@@ -258,7 +253,7 @@ export class Reports {
 
   private expire(nowMs: number): void {
     for (const [key, { lastAtMs }] of this.series) {
-      if (this.series.size <= SERIES_MAX && nowMs - lastAtMs < SERIES_GAP_MS) return;
+      if (this.series.size <= SERIES_MAX && nowMs - lastAtMs < CRASH_SERIES_GAP_MS) return;
       this.series.delete(key);
     }
   }

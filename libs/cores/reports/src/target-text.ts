@@ -4,6 +4,7 @@ import { asSentence, plain, formatCount, formatNames, formatNumber, formatSecond
 import { DESTINATION } from './destinations.js';
 import { commonest, failureCountOf, sumOf } from './failing.js';
 import { classOf, codesOf } from './legacy.js';
+import { MINOR_SHARE, ORDINARY_SHARE } from './policy.js';
 import { systemOf } from './systems.js';
 import type { Calls, Target } from './targets.js';
 
@@ -74,7 +75,8 @@ function wellServicesOf({ calls, failing }: Target): string[] {
   const troubled = servicesOf([
     ...failing,
     ...calls.filter(
-      ({ n, overdue, slow, failures }) => overdue || slow || failures?.streak || (failures?.failed ?? 0) > n / 10,
+      ({ n, overdue, slow, failures }) =>
+        overdue || slow || failures?.streak || (failures?.failed ?? 0) > ORDINARY_SHARE * n,
     ),
   ]);
   return servicesOf(calls.filter((one) => one.n > 0 && !one.old && !one.to.startsWith('kafka:'))).filter(
@@ -92,7 +94,11 @@ export interface Symptom {
 
 /** The error to show. Undefined if most calls only wait: the few that fail are then ordinary errors. */
 const errorOf = (failing: readonly Calls[]): Failures | undefined =>
-  worstOf(failing.filter(({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= slow / 10));
+  worstOf(
+    failing.filter(
+      ({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= ORDINARY_SHARE * slow,
+    ),
+  );
 
 /** The other services fail much less often, and are not merely below the threshold. */
 function isRestWell({ calls, failing }: Target): boolean {
@@ -103,7 +109,9 @@ function isRestWell({ calls, failing }: Target): boolean {
       1,
       sumOf(some, ({ n }) => n),
     );
-  return shareOf(calls.filter(({ from }) => !services.includes(from.service))) < Math.min(1, shareOf(failing)) / 5;
+  return (
+    shareOf(calls.filter(({ from }) => !services.includes(from.service))) < MINOR_SHARE * Math.min(1, shareOf(failing))
+  );
 }
 
 export function symptomOf(target: Target): Symptom {

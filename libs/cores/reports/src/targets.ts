@@ -4,6 +4,7 @@ import { isServing } from '@muster/explain';
 import { addressIn, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
 import { DESTINATION, isDestination, type Receivers, receiversAmong } from './destinations.js';
 import { commonest, failingAmong } from './failing.js';
+import { STARTED_MS } from './policy.js';
 import type { ReportsView } from './reports.js';
 
 /** What one member reports of one address. */
@@ -31,9 +32,6 @@ export interface TargetFacts {
   /** The keys of the open problems. */
   readonly open: ReadonlySet<string>;
 }
-
-/** For this long, the window of a caller may hold failures from before a member started. */
-const STARTED_MS = 12_000;
 
 export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
   const targets = new Map<string, Target>();

@@ -5,6 +5,7 @@
  * likelihood ratio against "r times as often" is then a martingale, and ever reaches 100 in 1 % of rollouts at most
  * (Ville's inequality). It must do so whichever member is left out, so one sick member blames no version.
  */
+import { BLAMED_FROM, GAIN_MAX, RECOVERED_FROM } from './policy.js';
 
 /** Requests, and their failures by route. */
 export interface Counts {
@@ -29,11 +30,6 @@ const RATIOS = [2, 5, 20];
 const ROUTES_MAX = 16;
 /** The weights of all routes together and of the single ones add up to 1. */
 const WEIGHTS = { all: 1 / 2, route: 1 / 2 / ROUTES_MAX };
-const BLAMED_FROM = 100;
-/** Failures of a burst are not independent, so one interval multiplies the ratio by 2.5 at most. */
-const GAIN_MAX = Math.log(2.5);
-/** The log-likelihood ratio from which a blamed version counts as well again (CUSUM). */
-const RECOVERED_FROM = 12;
 const MEMBERS_MAX = 100;
 const NOBODY = '';
 

@@ -3,11 +3,11 @@
  * about its calls cannot explain away the failures of another.
  */
 import type { RouteReport } from '@muster/contracts';
-import { FAILURES_MIN, sumOf } from '@muster/reports';
+import { FAILURES_MIN, MINOR_SHARE, sumOf } from '@muster/reports';
 import { isOwnFault } from '../find/errors.js';
 import { type Facts, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import { type Edge, failedOf, type MemberEdge } from './edges.js';
-import { type Link, MINOR_SHARE } from './graph.js';
+import { type Link } from './graph.js';
 import { inferredFor } from './inferred.js';
 
 export interface Explained {

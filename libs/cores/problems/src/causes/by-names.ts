@@ -1,6 +1,6 @@
 /** Last words and failing checks that name a dependency. */
 import { failedCheckIn, lastWordsIn, formatCount } from '@muster/explain';
-import { addressIn, type Crashes, isConnectionLost, quotes } from '@muster/reports';
+import { addressIn, CLEAR_SHARE, type Crashes, isConnectionLost, quotes } from '@muster/reports';
 import { type Facts, type Finding, nameIn, serviceKey, type Watched } from '../find/facts.js';
 import { isExcused, isServing } from '../find/member-status.js';
 import { countOf, failedOf, type MemberEdge, slowOf } from './edges.js';
@@ -128,7 +128,7 @@ export function namingChecks({ members, reports }: Facts, { edges, keys, found }
     const { nodeId, service } = member;
     const text = member.failing?.detail ?? '';
     const own = (edges.get(member) ?? []).filter(
-      ({ calls }) => calls.failures?.streak || failedOf(calls) + slowOf(calls) >= countOf(calls) / 4,
+      ({ calls }) => calls.failures?.streak || failedOf(calls) + slowOf(calls) >= CLEAR_SHARE * countOf(calls),
     );
     const url =
       reports?.of(member)?.failedChecks.find(({ via }) => own.some(({ calls }) => calls.to === via))?.via ??

@@ -1,10 +1,10 @@
 /** An incident as a finding: who is affected and how, how severe that is, and what was deployed before. */
 import type { Affected, TimelineEntry } from '@muster/contracts';
 import { plain, formatNames, formatShare } from '@muster/explain';
-import { commonest, formatFailure, isInTotals, sumOf, worstOf } from '@muster/reports';
+import { commonest, formatFailure, isInTotals, RECENT_DEPLOYMENT_MS, sumOf, worstOf } from '@muster/reports';
 import { type Facts, type Finding, freshReportOf, nameIn, serviceKey, type Watched } from '../find/facts.js';
 import { nounOf, requestsOf } from '../find/of-routes.js';
-import { RECENT_DEPLOYMENT_MS, recentRollout } from '../find/of-versions.js';
+import { recentRollout } from '../find/of-versions.js';
 import { type Edge, formatEdge } from './edges.js';
 import type { Observed } from './evidence.js';
 import type { Graph, Link } from './graph.js';

@@ -6,8 +6,10 @@ import {
   isConnections,
   isHandler,
   nounsOf,
+  STREAK_EXPLAINS_MS,
   sumOf,
   type Target,
+  WAITING,
   worstOf,
 } from '@muster/reports';
 import { hasWaited } from '../find/errors.js';
@@ -36,13 +38,10 @@ export interface MemberEdge {
   readonly calls: Calls;
 }
 
-/** A streak that has not grown for this long explains nothing. */
-const RECENT_MS = 120_000;
 const UNCONNECTED = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH)$|CERT/;
-const WAITING = { count: 3, share: 0.1 };
 
 export const failedOf = ({ failures }: Pick<Calls, 'failures'>): number =>
-  (failures?.lastMs ?? 0) > RECENT_MS ? 0 : failureCountOf(failures);
+  (failures?.lastMs ?? 0) > STREAK_EXPLAINS_MS ? 0 : failureCountOf(failures);
 export const slowOf = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slow, overdue);
 export const countOf = (calls: Calls): number => Math.max(calls.n, failedOf(calls) + slowOf(calls));
 const isTroubled = (calls: Calls): boolean => failedOf(calls) + slowOf(calls) > 0;

@@ -5,13 +5,18 @@
 import { asSentence, capital, formatCount, formatNames } from '@muster/explain';
 import {
   addressIn,
+  CLEAR_SHARE,
+  CRASH_RECENT_MS,
   FAILURES_MIN,
   isDestination,
   isHandler,
   nameOf,
+  PRIOR_CALLS,
+  SETTLING_MS,
   sinceMsOf,
   summaryOf,
   sumOf,
+  SUSPECTED_FROM,
   symptomOf,
   type Target,
   worstOf,
@@ -24,11 +29,9 @@ import { ofServices } from '../find/of-services.js';
 import { sharedSentence } from '../find/traits.js';
 import type { NamingCrash } from './by-names.js';
 import { type Edge, failedOf, slowOf } from './edges.js';
-import { CRASH_RECENT_MS, type Evidence, type Observed, works } from './evidence.js';
+import { type Evidence, type Observed, works } from './evidence.js';
 import type { Link } from './graph.js';
-import { SETTLING_MS } from './recovery.js';
 
-const SUSPECTED_FROM = 5;
 const REFUSALS = new Map([
   ['auth', { what: 'refuses the login', advice: 'Check their credentials: they may have been changed or revoked.' }],
   ['overload', { what: 'is at its limit', advice: 'Raise its limit, or find out who uses it up.' }],
@@ -65,9 +68,9 @@ const isOfMessages = (edges: readonly Edge[]): boolean =>
 
 /** Leaves out the callers that have only ordinary errors. */
 function alike(edges: readonly Edge[]): Edge[] {
-  const shareOf = ({ failed, slow, count }: Edge): number => (failed + slow) / (count + 5);
+  const shareOf = ({ failed, slow, count }: Edge): number => (failed + slow) / (count + PRIOR_CALLS);
   const highest = edges.reduce((most, edge) => Math.max(most, shareOf(edge)), 0);
-  return edges.filter((edge) => shareOf(edge) >= highest / 4);
+  return edges.filter((edge) => shareOf(edge) >= CLEAR_SHARE * highest);
 }
 
 function ofCrashes(crashes: readonly NamingCrash[], { nowUnixMs }: Facts): Finding | null {

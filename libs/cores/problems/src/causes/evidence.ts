@@ -1,6 +1,15 @@
 /** Splits the symptoms of services into those that something else explains (links), and those that remain their own. */
 import { isOfFailedRequests } from '@muster/explain';
-import { type Report, sumOf, type Target } from '@muster/reports';
+import {
+  ANSWERS_AGE_MS,
+  CRASH_RECENT_MS,
+  MARK_FAILURES_MIN,
+  ORDINARY_SHARE,
+  type Report,
+  RESTART_MS,
+  sumOf,
+  type Target,
+} from '@muster/reports';
 import { type Facts, type Finding, type Findings, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
 import { isBack, isServing } from '../find/member-status.js';
@@ -32,11 +41,6 @@ export interface Evidence {
   readonly shared: Common;
   readonly crashes: readonly NamingCrash[];
 }
-
-/** The mark `failing` outlasts its failures. With fewer unexplained failures than this, it counts as a leftover. */
-const MARK_FAILURES_MIN = 3;
-/** Crashes alone blame a dependency for this long. Then its callers must confirm it. */
-export const CRASH_RECENT_MS = 60_000;
 
 export function evidenceOf(observed: Observed): Evidence {
   const { facts, open, targets, zones, symptoms } = observed;
@@ -99,9 +103,6 @@ function keysOf({ facts, targets }: Observed): Keys {
   return keys;
 }
 
-/** For this long, a report may show answers from before a crash as recent. */
-const ANSWERS_AGE_MS = 7000;
-
 /** Whether the target works: a caller has had answers since these crashes began, and no caller fails. */
 export const works = (target: Target | undefined, crashes: readonly NamingCrash[]): boolean =>
   crashes.some(({ isAtStart, lastAgoMs, firstAgoMs }) => (isAtStart ? firstAgoMs : lastAgoMs) >= ANSWERS_AGE_MS) &&
@@ -126,7 +127,7 @@ function confirmed(crashes: readonly NamingCrash[], { facts, open, symptoms, tar
     )
       return own;
     return own.filter(
-      ({ nodeId, isAtStart, lastAgoMs }) => !isAtStart && (!down.has(nodeId) || lastAgoMs < CRASH_RECENT_MS / 4),
+      ({ nodeId, isAtStart, lastAgoMs }) => !isAtStart && (!down.has(nodeId) || lastAgoMs < RESTART_MS),
     );
   });
 }
@@ -160,7 +161,7 @@ function without(
       isScoreLow || failing?.cause === 'errors' || (failing?.cause === 'slow' && isExplained(nodeId, ANY_ROUTE));
     if (!isOfRequests || !suffering.has(serviceKey(service))) return member;
     const { count = 0, failed = 0 } = restOf(nodeId, freshReportOf(member, facts))?.requests ?? {};
-    if (failed >= Math.max(MARK_FAILURES_MIN, count / 10)) return member;
+    if (failed >= Math.max(MARK_FAILURES_MIN, ORDINARY_SHARE * count)) return member;
     return { ...member, failing: undefined, status: status === 'DEGRADED' ? 'HEALTHY' : status };
   };
   const crashed = new Set(crashes.map(({ nodeId }) => nodeId));

@@ -1,5 +1,6 @@
 /** From the facts to one finding for each cause. */
 import type { Problem } from '@muster/contracts';
+import { MARK_LASTS_MS, RECOVERY_MS } from '@muster/reports';
 import { type Facts, type Finding, type Findings } from '../find/facts.js';
 import { ofBacklog, ofKafka } from '../find/of-cluster.js';
 import { ofDependencies, targetsIn } from '../find/of-dependencies.js';
@@ -12,7 +13,7 @@ import { describer, fitted } from './describe.js';
 import { type Evidence, evidenceOf, type Observed } from './evidence.js';
 import { type Incident, incidentsOf } from './incidents.js';
 import { withOneKafka } from './kafka.js';
-import { harmedBy, leftOverMsOf, RECOVERY_MS, settlingMsOf, withRecovering } from './recovery.js';
+import { harmedBy, leftOverMsOf, settlingMsOf, withRecovering } from './recovery.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Memory {
@@ -32,9 +33,6 @@ export const NO_MEMORY: Memory = {
   servicesOfGroups: new Map(),
 };
 
-/** Longer than the mark `failing` lasts after the last failure. */
-const RECENT_MS = 60_000;
-
 const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map() };
 
 const byKey = (found: readonly Finding[]): Map<string, Finding> => new Map(found.map((one) => [one.key, one]));
@@ -50,7 +48,9 @@ export function find(
     [...memory.affectedAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECOVERY_MS),
   );
   for (const { key } of before.flatMap(harmedBy)) affectedAt.set(key, facts.nowUnixMs);
-  const openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECENT_MS));
+  const openAt = new Map(
+    [...memory.openAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < MARK_LASTS_MS),
+  );
   for (const { key } of before) openAt.set(key, facts.nowUnixMs);
   const observed = observe(facts, before, { ...memory, affectedAt, openAt });
   const { open, symptoms, zones, targets } = observed;

@@ -1,5 +1,6 @@
 /** The graph of which failure causes which, and everything that one cause affects. */
 import type { RouteReport } from '@muster/contracts';
+import { MINOR_SHARE } from '@muster/reports';
 import type { Edge } from './edges.js';
 
 /** Says that the trouble of one problem key is caused by that of another. */
@@ -17,8 +18,6 @@ export interface Link {
   readonly routes?: readonly RouteReport[];
 }
 
-/** Ordinary errors also propagate along calls. To explain a caller's failures, they must reach this share of them. */
-export const MINOR_SHARE = 0.2;
 const EFFECTS: readonly Link['effect'][] = ['fails', 'waits', 'none'];
 
 /** Whether a service's failing outgoing link (`inner`) explains a failing link into that service. */

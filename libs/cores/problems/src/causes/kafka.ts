@@ -1,9 +1,9 @@
 /** Coordinators and members may lose the same Kafka. That is one problem, described as the members report it. */
 import type { Problem } from '@muster/contracts';
+import { TOGETHER_MS } from '@muster/reports';
 import type { Facts, Finding } from '../find/facts.js';
 
 const BUS_KEY = 'cluster/bus';
-const TOGETHER_MS = 30_000;
 
 const isKafka = ({ cause }: Finding): boolean => cause?.kind === 'dependency' && cause.product === 'Kafka';
 

@@ -1,21 +1,12 @@
 /** Symptoms end later than their cause. They stay with its problem for a while, and then get their own. */
 import type { Affected, Problem } from '@muster/contracts';
 import { capital, formatNames } from '@muster/explain';
-import { FAILURES_MIN } from '@muster/reports';
+import { FAILURES_MIN, RECOVERY_MS, SETTLING_MS, STILL_FAILING_MS, SUSPECT_MS } from '@muster/reports';
 import { isBug } from '../find/errors.js';
 import { type Facts, type Finding, freshReportOf, isSuspicion } from '../find/facts.js';
 import { checkOf } from './by-names.js';
 
 export const AFFECTED_MAX = 100;
-
-/** Twice the window of the figures. */
-export const RECOVERY_MS = 20_000;
-
-/** Heartbeats of caller and target come at different times, so the cause may show a little after its symptom. */
-export const SETTLING_MS = 3000;
-/** A suspect has no verdict yet, and a busy machine makes many of them. */
-const SUSPECT_MS = 8000;
-const FRESH_MS = 1500;
 
 const isVague = ({ cause }: Finding): boolean => cause?.kind === 'unknown' || cause?.kind === 'connection';
 
@@ -39,7 +30,7 @@ export function leftOverMsOf(finding: Finding, facts: Facts): number {
   const member = facts.members.find((one) => one.nodeId === nodeIds[0]);
   if (member === undefined || member.status === 'DOWN' || cause?.kind === 'version') return 0;
   if (checkOf(member) !== undefined || (kind === 'degraded' && member.status === 'DEGRADED')) return RECOVERY_MS;
-  const fresh = freshReportOf(member, facts)?.routes.filter(({ failures }) => failures.lastMs < FRESH_MS) ?? [];
+  const fresh = freshReportOf(member, facts)?.routes.filter(({ failures }) => failures.lastMs < STILL_FAILING_MS) ?? [];
   if (kind !== 'failing' || fresh.some(({ failures }) => isBug(failures) && failures.failed >= FAILURES_MIN)) return 0;
   return fresh.length > 0 ? SETTLING_MS : RECOVERY_MS;
 }

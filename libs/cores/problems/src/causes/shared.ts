@@ -1,6 +1,6 @@
 /** Members of several services that fail together: on one host, in one zone, or at one check. */
 import { asSentence, briefly, lastWordsIn, formatCount, formatNames, formatNumber } from '@muster/explain';
-import { sumOf, withPodLastWords } from '@muster/reports';
+import { ELSEWHERE_SHARE_MAX, sumOf, TOGETHER_MIN, TOGETHER_MS, withPodLastWords } from '@muster/reports';
 import { about, earliest, type Facts, type Finding, latest, servicesOf, type Watched } from '../find/facts.js';
 import type { Common } from '../find/of-zones.js';
 import { isBack, isExcused } from '../find/member-status.js';
@@ -15,11 +15,6 @@ export interface Sharing {
   /** By node id: the dependency that it fails to call. */
   readonly failingCalls: ReadonlyMap<string, string>;
 }
-
-const TOGETHER_MS = 30_000;
-/** Two members that fail together are a coincidence, unless they were lost and their host has no others. */
-const MEMBERS_MIN = 3;
-const ELSEWHERE_SHARE_MAX = 0.2;
 
 const sinceOf = ({ failing, status, changedAtUnixMs }: Watched): number[] =>
   status === 'HEALTHY' && failing === undefined ? [] : [failing?.sinceUnixMs ?? changedAtUnixMs];
@@ -83,7 +78,7 @@ function isToBlame(
   counts: Readonly<Record<'all' | 'bad' | 'lost', ReadonlyMap<string, number>>>,
 ): boolean {
   const isGone = members.length === all.length && members.every(isLost);
-  if ((members.length < MEMBERS_MIN && !isGone) || members.length <= all.length / 2 || !isTogether(members))
+  if ((members.length < TOGETHER_MIN && !isGone) || members.length <= all.length / 2 || !isTogether(members))
     return false;
   if (members.every((one) => one.status === 'SUSPECT' || isBack(one))) return false;
   const services = servicesOf(members);

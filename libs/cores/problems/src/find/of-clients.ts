@@ -4,12 +4,12 @@ import { asSentence, formatCount, formatNames } from '@muster/explain';
 import {
   commonest,
   failingAmong,
-  FAILURES_MIN,
   failureCountOf,
+  FAILURES_MIN,
   formatFailure,
-  targetNameOf,
   sinceMsOf,
   sumOf,
+  targetNameOf,
   worstOf,
 } from '@muster/reports';
 import { ownAdviceOf } from './errors.js';

@@ -1,10 +1,9 @@
 /** Problems that make Muster itself blind: no Kafka, overload, or no majority. */
 import { asSentence, plain, formatNames } from '@muster/explain';
+import { BUS_AWAY_MS } from '@muster/reports';
 import { type Facts, type Finding, naming } from './facts.js';
 
 export const MAJORITY_KEY = 'cluster/majority';
-/** Clients reconnect within this time when a single broker restarts. */
-const BUS_AWAY_MS = 5000;
 const NOBODY = { nodeIds: [], memberCount: 0 };
 
 /** The bus is usually one of the watched Kafkas, so these are not listed beside it. */

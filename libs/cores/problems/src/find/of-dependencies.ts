@@ -3,9 +3,12 @@ import type { CallReport, ProblemCause } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import {
   type Address,
+  CALLED_MS,
   classOf,
+  FAILURES_MIN,
   nameOf,
   nounsOf,
+  ORDINARY_SHARE,
   podSentenceOf,
   productOf,
   type Report,
@@ -25,11 +28,11 @@ import type { Service, Trouble } from './trouble.js';
 
 /** A service that calls its customers' servers must not crowd other problems out. */
 const FOUND_MAX = 20;
-const CALLED_MS = 120_000;
 const PREFIX = 'dependency/';
 
 const isNotable = ({ n, failures, overdue, slow = 0 }: CallReport): boolean =>
-  Boolean(overdue || failures?.streak) || slow + (failures?.failed ?? 0) > Math.min(2, n / 10);
+  Boolean(overdue || failures?.streak) ||
+  slow + (failures?.failed ?? 0) > Math.min(FAILURES_MIN - 1, ORDINARY_SHARE * n);
 
 const hasNotableCalls = (report: Report | undefined): boolean =>
   report !== undefined && (report.calls.some(isNotable) || report.routes.some(({ isStuck }) => isStuck));

@@ -1,13 +1,9 @@
 /** A consumer group that is stuck, or loses records. Its problem closes only when the group is seen to move. */
 import type { ConsumerGroup } from '@muster/contracts';
 import { asSentence, plain, reasonsOf, formatCount, stuckHandlerIn, stuckRemedy } from '@muster/explain';
+import { PROOF_MS } from '@muster/reports';
 import { type Facts, type Finding, type Findings, groupKey, naming } from './facts.js';
 
-/**
- * A group that stands still is `flowing` until it has been watched for long enough. It has moved if its oldest record
- * is younger than this, and it has been watched for longer.
- */
-const PROOF_MS = 15_000;
 /** A standstill has lasted at least this long when it is reported. */
 const NOTICED_AFTER_MS = 3000;
 const MOVING: readonly ConsumerGroup['state'][] = ['idle', 'catching-up', 'falling-behind', 'going-back'];

@@ -9,14 +9,12 @@ import {
   remedies,
   together,
 } from '@muster/explain';
-import { isConnectionLost, withPodLastWords } from '@muster/reports';
+import { isConnectionLost, QUICK_RETURN_MS, withPodLastWords } from '@muster/reports';
 import { earliest, type Facts, type Watched } from './facts.js';
 import { nearLimit } from './of-processes.js';
 import { isBack, keepsStalling } from './member-status.js';
 import { COORDINATOR, ofOne, reasonWithPod, type Service, sinceChange, titleOf, type Trouble } from './trouble.js';
 
-/** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
-const QUICK_RETURN_MS = 10_000;
 const FIX_IT = 'Fix that cause, or it will happen again.';
 
 export function damped(service: Service, facts: Facts): Trouble | null {

@@ -1,23 +1,17 @@
 /** Processes that crash at their start or again and again, and those that are about to. */
 import { asSentence, formatCount, formatNames, formatSeconds } from '@muster/explain';
-import { formatNearLimit, isConnectionLost } from '@muster/reports';
+import { formatNearLimit, isConnectionLost, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS } from '@muster/reports';
 import type { Facts, Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
 import { isServing } from './member-status.js';
 import { ofOne, reasonWithPod, type Service, titleOf, type Trouble } from './trouble.js';
-
-const LOOP_FROM = 3;
-/** Supervisors double their restart delay, so a crash loop is over only after a longer time without a crash. */
-const OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
-/** One collection may count garbage that the next one frees. */
-const NEAR_MS = 2000;
 
 export function crashLoop({ name, all, own, crashes, servingCount }: Service, facts: Facts): Trouble | null {
   const { nowUnixMs } = facts;
   const lasting = crashes
     .filter(
       ({ lastAgoMs, gapMs }) =>
-        servingCount === 0 || lastAgoMs < Math.max(OVER_AFTER.leastMs, OVER_AFTER.timesGap * gapMs),
+        servingCount === 0 || lastAgoMs < Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs),
     )
     .filter((one) => one.isAtStart || one.count >= LOOP_FROM);
   const last = lasting.at(-1);

@@ -3,6 +3,7 @@ import type { Failures, RouteReport } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatShare } from '@muster/explain';
 import {
   classOf,
+  CLEAR_SHARE,
   failingAmong,
   failureCountOf,
   FAILURES_MIN,
@@ -11,6 +12,9 @@ import {
   formatWork,
   isHandler,
   isJob,
+  MINOR_SHARE,
+  OUTLIER_TIMES,
+  REAL_TRAFFIC_MIN,
   sinceMsOf,
   sumOf,
   type Tally,
@@ -24,9 +28,6 @@ import { isPeer, isServing } from './member-status.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
 type Reported = RouteReport & { readonly member: Watched };
-
-/** Requests in 10 s. Fewer may be the retries of one customer. */
-const REAL_TRAFFIC_MIN = 5;
 
 export const nounOf = (route: string): string => (isHandler(route) ? 'message' : isJob(route) ? 'run' : 'request');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
@@ -149,7 +150,8 @@ function verdictOf(
     };
   const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
   const expected = ((all.count - theirs.count) * theirs.failed) / Math.max(1, theirs.count);
-  const isClear = theirs.failed >= theirs.count / 4 && expected >= 10 * (1 + all.failed - theirs.failed);
+  const isClear =
+    theirs.failed >= CLEAR_SHARE * theirs.count && expected >= OUTLIER_TIMES * (1 + all.failed - theirs.failed);
   // Callers pause a member that fails, so it may have no figures now.
   const isOutlier =
     own.some((one) => !members.includes(one) && isPeer(one, members)) &&
@@ -202,7 +204,7 @@ function failingOf(reports: readonly Reported[], memberCount: number, isOpen: bo
   const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, one.n, one.failures.streak);
   const highest = reports.reduce((most, one) => Math.max(most, shareOf(one)), 0);
   // Leave out members that have only ordinary errors.
-  return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= highest / 5));
+  return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));
 }
 
 function sentenceOf(reports: readonly Reported[], failure: Failures): string {

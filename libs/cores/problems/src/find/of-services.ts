@@ -1,7 +1,7 @@
 /** At most one problem for each service: the worst trouble of its members. */
 import { asSentence, briefly, lastWordsIn, remedies, formatCount, formatNames, formatNumber } from '@muster/explain';
 import { roleOf } from '@muster/membership';
-import { isConnectionLost, podSentenceOf, type Target } from '@muster/reports';
+import { isConnectionLost, podSentenceOf, SHARE_FROM_FAILURES, type Target } from '@muster/reports';
 import {
   about,
   earliest,
@@ -26,8 +26,6 @@ import { COORDINATOR, ofOne, type Service, sinceChange, titleOf, type Trouble } 
 
 /** The tag with which members name the least number of them that their service needs. */
 export const MIN_MEMBERS_TAG = 'minMembers';
-/** With fewer failures, a failure share is meaningless. */
-const SHARE_FROM_FAILURES = 5;
 
 export interface Judging {
   readonly open: ReadonlySet<string>;

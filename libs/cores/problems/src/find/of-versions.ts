@@ -1,12 +1,9 @@
 /** A version that fails more often than the one before it. */
 import { asSentence, formatCount, formatNumber, formatSeconds } from '@muster/explain';
-import { ALL_ROUTES, formatFailure, type Rollout, worstOf } from '@muster/reports';
+import { ALL_ROUTES, formatFailure, RECENT_DEPLOYMENT_MS, type Rollout, worstOf } from '@muster/reports';
 import { isOfConnection } from './errors.js';
 import { type Facts, freshReportOf } from './facts.js';
 import type { Service, Trouble } from './trouble.js';
-
-/** A deployment that is older has nothing to do with a new problem. */
-export const RECENT_DEPLOYMENT_MS = 1_800_000;
 
 export function recentRollout(service: string, { reports }: Facts): Rollout | null {
   const rollout = reports?.deploymentsOf(service)?.rollout ?? null;

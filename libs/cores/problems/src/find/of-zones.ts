@@ -1,14 +1,11 @@
 /** Many members that are lost together are one problem: that of their zone, or of the whole cluster. */
 import type { Brake } from '@muster/contracts';
 import { asSentence, lastWordsIn, plain, formatCount, formatNames, formatNumber, formatZone } from '@muster/explain';
+import { LOST_SHARE, TOGETHER_MIN } from '@muster/reports';
 import { about, type Facts, type Finding, servicesOf, type Watched } from './facts.js';
 import { isBack, isExcused, isServing } from './member-status.js';
 import { NO_ZONE, sharedSentence } from './traits.js';
 
-/** Fewer members that fail together are a coincidence. */
-const LOST_MIN = 3;
-/** Shares of a zone's members: a problem opens above the first, and stays open above the second. */
-const LOST_SHARE = { from: 1 / 2, until: 1 / 5 };
 const SILENCE_KEY = 'cluster/silence';
 const LOOK_FOR = 'Look for what they share: a host, a network, power, or a Kafka broker.';
 const PROTECTED = 'This looks like one common fault, so no member is declared down for silence alone.';
@@ -66,7 +63,7 @@ function brakedZones(brakes: readonly Brake[], members: readonly Watched[]): Set
 function isLost(place: Place, zones: readonly Place[]): boolean {
   // A process that has said why it ended did not lose its host.
   const down = place.lost.filter(({ status, reason }) => status === 'DOWN' && lastWordsIn(reason) === '');
-  if (down.length < LOST_MIN || down.length <= LOST_SHARE.from * place.members.length) return false;
+  if (down.length < TOGETHER_MIN || down.length <= LOST_SHARE.from * place.members.length) return false;
   const services = new Set(down.map(({ service }) => service));
   const elsewhere = zones.flatMap((other) => (other === place ? [] : other.members.filter(isServing)));
   return services.size > 1 ? elsewhere.length > 0 : elsewhere.some(({ service }) => services.has(service));

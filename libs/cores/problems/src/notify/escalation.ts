@@ -1,13 +1,8 @@
 /** Whether a problem has become clearly worse since a receiver was last notified of it. */
 import type { Affected, Problem } from '@muster/contracts';
+import { DOWN_TIMES, MEMBER_TIMES, UNFOLDING_MS, WORSE_SHARE } from '@muster/reports';
 import { rankOf } from '../state/history.js';
 import type { Extent, NotificationLogEntry } from '../state/problem-state.js';
-
-/** The figures of a new incident grow for this long. Only crashes, causes and a higher severity are notified sooner. */
-const UNFOLDING_MS = 60_000;
-const DOWN_TIMES = 1.5;
-const MEMBER_TIMES = 2;
-const SHARE = { times: 2, more: 0.25 };
 
 export interface EscalationContext {
   readonly nowUnixMs: number;
@@ -35,7 +30,7 @@ export function isWorse(
   if (agoMs < UNFOLDING_MS) return false;
   return (
     (memberCount >= MEMBER_TIMES * extent.memberCount && memberCount > extent.memberCount + 1) ||
-    failedShare >= Math.max(SHARE.times * extent.failedShare, extent.failedShare + SHARE.more) ||
+    failedShare >= Math.max(WORSE_SHARE.times * extent.failedShare, extent.failedShare + WORSE_SHARE.more) ||
     audience.some((one) => one.severity !== undefined && extent.affected[one.key] === undefined) ||
     (cause !== undefined && cause.kind !== 'unknown' && !extent.hasCause)
   );

@@ -1,5 +1,6 @@
 /** Compares the findings with the problem state: what opens, changes, is over, or closes. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
+import { CALM_TIMES_MAX, RISING_MS } from '@muster/reports';
 import type { Finding, Findings } from '../find/facts.js';
 import { affectedEntries, isOtherFault, recorded, withEntries } from './history.js';
 import {
@@ -78,9 +79,6 @@ function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receiv
   ];
 }
 
-/** The figures cover 10 s, so they go on rising after the first message though nothing gets worse. */
-const RISING_MS = { from: 15_000, until: 20_000 };
-
 function withFullFigures(entry: NotificationLogEntry, present: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
   const { extent, atUnixMs } = entry;
   if (extent === undefined || nowUnixMs - atUnixMs < RISING_MS.from || nowUnixMs - atUnixMs > RISING_MS.until)
@@ -147,9 +145,6 @@ function ending(problem: Problem, { open }: ProblemState, { nowUnixMs, closeAfte
     whole.closedAtUnixMs !== undefined && Math.abs(nowUnixMs - whole.closedAtUnixMs) >= calmMsOf(whole, closeAfterMs);
   return isDue ? [{ kind: 'close', problem }] : [];
 }
-
-/** Trouble that comes and goes waits up to so many times `closeAfterMs`. */
-const CALM_TIMES_MAX = 20;
 
 /** How long a problem must be over. Brief failures tend to return, and so does what has returned before. */
 function calmMsOf(
