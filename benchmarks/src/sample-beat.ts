@@ -1,5 +1,5 @@
 /** The heartbeat of a typical member, for benchmarks that simulate thousands. */
-import type { Beat, CallReport } from '@muster/contracts';
+import type { Beat, CallReport, Histogram } from '@muster/contracts';
 
 export const nodeIdOf = (position: number): string => `payments-worker-${position}`;
 export const INCARNATION = 1_795_218_000_123_456;
@@ -11,6 +11,15 @@ const TARGETS = [
   'https://api.example.com:443',
 ];
 export const FIVE_TARGETS: CallReport[] = TARGETS.map((to) => ({ to, n: 1234, ms: 2.5 }));
+
+/** Two histograms in turn, of those targets and 50 routes. */
+export const durationsOf = (seq: number): Histogram[] =>
+  [(2 * seq) % 55, (2 * seq + 1) % 55].map((at) => ({
+    of: TARGETS[at] ?? `GET /api/orders/:id/part${at}`,
+    ms: 900 * seq,
+    from: 6,
+    n: `3,41,${90 * seq},870,512,96,17,4,0,1`,
+  }));
 
 export function beatOf(position: number, seq: number, intervalMs: number): Beat {
   return {

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { messageOf } from '@muster/base';
+import { busyLoops } from '../busy-loops.js';
 import { machineConditions } from '../conditions.js';
 import { printLine } from '../progress.js';
 import type { BenchReport } from '../report.js';
@@ -19,6 +20,7 @@ import { formatScore, totalRows, verdictRows } from './score/summary.js';
 
 export interface CorpusOptions {
   readonly jobs: number;
+  readonly busyLoops?: number;
   readonly quick?: boolean;
   readonly resume?: boolean;
   readonly replay?: boolean;
@@ -90,7 +92,8 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): Map<string,
   return current;
 }
 
-async function playAll(pairs: readonly Pair[], { jobs, resume, save }: CorpusOptions): Promise<Map<string, Run>> {
+async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<Map<string, Run>> {
+  const { jobs, resume, save } = options;
   const runs = new Runs(join(CACHE, 'runs'), 'gz');
   if (!resume) runs.remove(pairs.map(({ name }) => name));
   const done = runs.read();
@@ -105,7 +108,8 @@ async function playAll(pairs: readonly Pair[], { jobs, resume, save }: CorpusOpt
     for (let pair = queue.shift(); pair !== undefined && !signal.aborted; pair = queue.shift())
       await playOne(pair, runs, { ...shared, folder: folderOf(pair.application) });
   };
-  await Promise.all(Array.from({ length: jobs }, work));
+  const endLoops = busyLoops(options.busyLoops ?? 0);
+  await Promise.all(Array.from({ length: jobs }, work)).finally(endLoops);
   if (signal.aborted) throw new Error('Interrupted. The same command with --resume plays the rest.');
   const [all, kept] = [runs.read(), new Runs(join(RECORDINGS, 'current'))];
   for (const { name } of save ? pairs : []) {

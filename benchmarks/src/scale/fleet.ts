@@ -16,7 +16,7 @@ import {
   LANE_PROTOCOL,
 } from '@muster/contracts';
 import { createMessageBus } from '@muster/messaging';
-import { beatOf, FIVE_TARGETS, INCARNATION, nodeIdOf } from '../sample-beat.js';
+import { beatOf, durationsOf, FIVE_TARGETS, INCARNATION, nodeIdOf } from '../sample-beat.js';
 
 export interface FleetSetup {
   readonly from: number;
@@ -112,7 +112,7 @@ function beatGroup(turn: number): void {
     .filter(({ position }) => position % GROUPS === turn % GROUPS)
     .map(({ position, lanes }, at) => {
       const beat: Beat = Object.assign(beatOf(position, seq, INTERVAL_MS), own);
-      if (calls) beat.results = { count: 100 * seq, failed: 0, calls: FIVE_TARGETS };
+      if (calls) beat.results = { count: 100 * seq, failed: 0, durations: durationsOf(seq), calls: FIVE_TARGETS };
       if ((at + seq) % LANE_CHECK_BEATS === 0) {
         const line = lineOf({ kind: 'beat', beat });
         const urls = (at + seq) % KEEP_LANE_BEATS === 0 ? coordinators : checked;

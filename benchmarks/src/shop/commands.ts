@@ -19,6 +19,7 @@ export function addShopBenchmarks(
     .option('--replay', 'judge the committed recordings, with no server')
     .option('--save', 'write the recordings and scores that `npm test` checks')
     .option('--jobs <n>', 'pairs at a time', count, 4)
+    .option('--busy-loops <n>', 'processes that use up the CPU meanwhile', count)
     .option('--json', 'machine-readable')
     .action(async (names: string[], options: CorpusOptions & { list?: boolean; json?: boolean }) => {
       const { corpus, listPairs } = await import('../corpus/corpus.js');
@@ -44,7 +45,7 @@ export function addShopBenchmarks(
     .action(async ({ json }: { json?: boolean }) => print(await (await import('./recording.js')).recording(), json));
   program
     .command('shop-cost')
-    .description('CPU and memory of a NestJS service: without an agent, with the module, the preload and OpenTelemetry')
+    .description('CPU and memory of a NestJS service: bare, and under the preload, OpenTelemetry and dd-trace')
     .option('--rounds <n>', 'each with new processes', count, 5)
     .option('--json', 'machine-readable')
     .action(async (options: { rounds: number; json?: boolean }) =>

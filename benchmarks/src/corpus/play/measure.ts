@@ -31,10 +31,12 @@ export async function openWindow(testbed: Testbed): Promise<() => Promise<Window
   return async () => {
     const samples = traffic.samples.slice(start.at);
     const rate = (1000 * ((await jobsDone(testbed)) - start.jobs)) / (performance.now() - start.ms);
+    const { p50, p90 } = spread(samples.length === 0 ? [0] : samples.map(({ tookMs }) => tookMs));
     return {
       requests: samples.length,
       failed: samples.filter(({ fault }) => fault !== null).length,
-      p90Ms: samples.length === 0 ? 0 : Math.round(spread(samples.map(({ tookMs }) => tookMs)).p90),
+      p50Ms: Math.round(p50),
+      p90Ms: Math.round(p90),
       jobsPerSecond: Number.isNaN(rate) ? null : Number(rate.toFixed(2)),
       crashes: crashCount() - start.crashes,
     };

@@ -6,6 +6,8 @@ export type Harm = 'failures' | 'latency' | 'backlog' | 'crashes';
 export interface Window {
   readonly requests: number;
   readonly failed: number;
+  /** A cold start raises the tail of the time before a fault, but not its median. */
+  readonly p50Ms?: number;
   readonly p90Ms: number;
   /** Null while they cannot be counted. */
   readonly jobsPerSecond: number | null;
@@ -23,7 +25,7 @@ const hasFailures = ({ failed, requests }: Window): boolean => failed > FAILED_S
 
 const harmsOf = (before: Window, during: Window): Record<Harm, boolean> => ({
   failures: hasFailures(during),
-  latency: during.p90Ms >= before.p90Ms + DELAY_MS_MIN,
+  latency: Math.max(during.p90Ms - before.p90Ms, (during.p50Ms ?? 0) - (before.p50Ms ?? 0)) >= DELAY_MS_MIN,
   backlog: (during.jobsPerSecond ?? Infinity) < JOBS_SHARE_MAX * (before.jobsPerSecond ?? 0),
   crashes: during.crashes > 0,
 });
