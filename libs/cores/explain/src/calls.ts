@@ -7,7 +7,15 @@ export const targetStateOf = ({ state, callers }: CallTarget): CallTarget['state
   state !== 'failing' && callers.length > 0 && callers.every(({ isUnobserved }) => isUnobserved) ? 'unobserved' : state;
 
 /** `120 calls in 10 s, 3 failed, 4 ms each`. */
-export const formatCalls = ({ count, failed, overdue, meanMs, poolWaitMs, isUnobserved }: CallerFigures): string =>
+export const formatCalls = ({
+  count,
+  failed,
+  overdue,
+  meanMs,
+  p95Ms = 0,
+  poolWaitMs,
+  isUnobserved,
+}: CallerFigures): string =>
   [
     isUnobserved
       ? `calls not seen; ${formatCount(count, 'new connection')} in 10 s`
@@ -15,6 +23,7 @@ export const formatCalls = ({ count, failed, overdue, meanMs, poolWaitMs, isUnob
     failed > 0 && `${formatNumber(failed)} failed`,
     overdue > 0 && `${formatNumber(overdue)} overdue`,
     count > 0 && !isUnobserved && `${meanMs < 1 ? 'under 1 ms' : formatShort(meanMs)} each`,
+    count > 0 && p95Ms >= 1 && `p95 ${formatShort(p95Ms)}`,
     poolWaitMs >= 1 && `${formatShort(poolWaitMs)} wait for the pool`,
   ]
     .filter(Boolean)

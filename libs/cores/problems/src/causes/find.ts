@@ -156,8 +156,7 @@ function ownFindings(
   );
   const dependencies = ofDependencies(uncovered, rest, open);
   const names = new Set([...symptoms.values()].map(({ service }) => service));
-  const members = rest.members.filter(({ service }) => names.has(service));
-  const services = ofServices({ ...rest, members }, { open, covered, targets }).filter(({ key }) => symptoms.has(key));
+  const services = ofServices(rest, { open, covered, targets, names }).filter(({ key }) => symptoms.has(key));
   const covering = new Map(
     targets.flatMap(({ key, service, failing: [first] }) => {
       const whole = service === null ? covered.get(first?.from.nodeId ?? '') : undefined;

@@ -36,12 +36,14 @@ export interface Judging {
   readonly affected?: ReadonlySet<string>;
   /** The keys of problems that are open or have just closed. A mark outlasts the failures that set it. */
   readonly recent?: ReadonlySet<string>;
+  /** The services to judge. Default: all. */
+  readonly names?: ReadonlySet<string | undefined>;
   readonly isSuspected?: boolean;
 }
 
 export function ofServices(
   facts: Facts,
-  { open, covered, targets, affected, recent = open, isSuspected = false }: Judging,
+  { open, covered, targets, affected, names, recent = open, isSuspected = false }: Judging,
 ): Finding[] {
   const byName = Map.groupBy(facts.members, ({ service }) => service);
   const crashes = Map.groupBy(facts.reports?.crashes ?? [], ({ service }) => service);
@@ -54,6 +56,7 @@ export function ofServices(
     facts.groups?.flatMap((group) => (group.state === 'stuck' || recent.has(groupKey(group)) ? group.members : [])),
   );
   return [...byName].flatMap(([name, all]) => {
+    if (names?.has(name) === false) return [];
     const key = serviceKey(name);
     const service = {
       isSuspected,

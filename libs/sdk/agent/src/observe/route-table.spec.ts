@@ -1,8 +1,9 @@
 /** On which call a route fails, on a clock that the test moves. */
-import { RouteTable } from './route-table.js';
+import { noteTick } from '../runtime/stalls.js';
 import { CallTable, withReportedVia } from './call-table.js';
 import { followContext, within } from './context.js';
 import { classOf, type Failure } from './failure.js';
+import { RouteTable } from './route-table.js';
 import { Work } from './work.js';
 
 const [DB, API] = ['postgres://db:5432', 'https://api:443'];
@@ -28,7 +29,7 @@ function request(handler: () => Failure | void) {
   if (failure) routes.failed('GET /', nowMs, work, failure);
   else routes.succeeded('GET /', nowMs, work);
   work.end();
-  return routes.report(nowMs, (names) => names).map((one) => withReportedVia(one, table.report()))[0]?.failures;
+  return routes.report(nowMs, (names) => names).map((one) => withReportedVia(one.failures, table.report()))[0];
 }
 
 test.each([
@@ -128,4 +129,67 @@ describe('an exhausted pool', () => {
     expect(request(() => (query({ kind: 'pool' }), meanwhile(), HUNG))).toMatchObject({ class: 'timeout', via: DB });
     expect(table.report().map(({ queued, local }) => [queued, local])).toEqual([[1, undefined]]);
   });
+});
+
+describe('a call that times out', () => {
+  afterEach(() => noteTick(nowMs, Infinity));
+
+  function timeOut(turnMs: number) {
+    return request(() => {
+      const [call, error] = [query(), coded('ETIMEDOUT')];
+      for (const untilMs = nowMs + 5000; nowMs < untilMs; nowMs += turnMs) noteTick(nowMs, 50);
+      call.failed(error);
+      return thrown(error);
+    });
+  }
+
+  test("while the event loop stands still is the caller's fault", () => {
+    expect(timeOut(5000)).toMatchObject({ class: 'starved' });
+    expect(table.report()).toEqual([
+      { to: DB, n: 0, ms: 0, local: { failures: expect.objectContaining({ class: 'starved' }) } },
+    ]);
+  });
+
+  test("while the event loop is merely busy is the server's", () => {
+    expect(timeOut(200)).toMatchObject({ class: 'timeout', via: DB });
+  });
+});
+
+test.each([
+  ['its receiver', false, expect.stringMatching(/^msg-dest:\/\/\w{6}$/)],
+  ['its broker, if that fails', true, 'tcp://nats:4222'],
+])('a message without a reply leads to %s', (_, isAway, via) => {
+  table.target('tcp', 'nats:4222').add(nowMs, 1, isAway ? { class: 'connect', code: 'ECONNREFUSED' } : undefined);
+  const failures = request(() => {
+    const call = table.send('nest orders.create', { brokers: ['nats:4222'] });
+    nowMs += 5000;
+    call.cancelled();
+    return HUNG;
+  });
+  expect(failures).toMatchObject({ via });
+});
+
+describe('a request that hangs beside a driver that is not observed', () => {
+  afterEach(() => void (CallTable.current = null));
+
+  /** One letter for each second: a request with its `a`nswer, a `w`rite alone, or nothing. */
+  function after(seconds: string) {
+    const socket = { bytesRead: 0, bytesWritten: 0 };
+    (CallTable.current = table).target('tcp', 'db:1433').silence.opened(socket);
+    for (const letter of seconds) {
+      if (letter !== '-') socket.bytesWritten += 1;
+      if (letter === 'a') socket.bytesRead += 1;
+      nowMs += 1000;
+      table.report();
+    }
+    return request(() => HUNG)?.via;
+  }
+
+  test.each([
+    ['names a server that has stopped answering', 'aaaaaaww---', 'tcp://db:1433'],
+    ['spares one that answers', 'aaaaaaaaaaa', ''],
+    ['spares one that is idle, or serves a blocking read', 'aaaaaa-----', ''],
+    ['spares one that never answers', 'awwwwwwwwww', ''],
+    ['spares one that answers only now and then', 'awwww'.repeat(7), ''],
+  ])('%s', (_, seconds, via) => expect(after(seconds)).toBe(via));
 });

@@ -1,0 +1,55 @@
+import { encodeBeat } from '@muster/contracts';
+import { sampleBeat } from '../../testing/sample-beat.js';
+import { CallTable } from './call-table.js';
+import { Histogram } from './histograms.js';
+import { RouteTable } from './route-table.js';
+import { Work } from './work.js';
+
+let nowMs = 0;
+let table: CallTable;
+let routes: RouteTable;
+beforeEach(() => {
+  table = new CallTable({ nowMs: () => nowMs, hasMessages: true, isWanted: () => true });
+  routes = new RouteTable(true);
+});
+
+function nextBeat() {
+  nowMs += 1000;
+  const durations = [...routes.durations.take(nowMs), ...table.durations.take(nowMs)];
+  const failing = routes.report(nowMs, (names) => names);
+  const results = { count: nowMs, failed: 0, durations, calls: table.report(), ...(failing[0] && { routes: failing }) };
+  return { durations, bytes: encodeBeat({ ...sampleBeat, httpUrl: 'http://10.42.17.113:3000', results }).length };
+}
+
+test('a bucket holds its upper bound, and the outer ones all beyond them', () => {
+  const histogram = new Histogram();
+  for (const ms of [1, 1, 1.01, 4]) histogram.add(ms);
+  expect(histogram.encode('GET /')).toEqual({ of: 'GET /', ms: 7, from: 4, n: '2,1,0,0,1' });
+  for (const ms of [-1, 1e12]) histogram.add(ms);
+  expect(histogram.encode('GET /').n).toMatch(/^1(,\d){46},1$/);
+});
+
+test('with 50 routes and 5 targets a heartbeat has under 1 kB on average, and each is sent about every 30 s', () => {
+  const beats = Array.from({ length: 600 }, (_, second) => {
+    for (let at = 0; at < 100; at++) {
+      const ms = 2 * 1.5 ** ((at + second) % 13);
+      routes.succeeded(`GET /api/orders/:id/part${at % 50}`, nowMs, new Work(nowMs - ms));
+      table.target('postgres', `database-${at % 5}:5432`).add(nowMs, ms);
+    }
+    return nextBeat();
+  });
+  expect(beats.reduce((sum, { bytes }) => sum + bytes, 0) / beats.length).toBeLessThan(1000);
+  expect(new Set(beats.slice(-32).flatMap(({ durations }) => durations.map(({ of }) => of))).size).toBe(55);
+});
+
+test('100,000 routes, hosts and errors leave 322 histograms, and heartbeats of under 16 kB', () => {
+  for (let at = 0; at < 100_000; at++) {
+    const failure = { class: 'remote', code: `E${at}` } as const;
+    routes.failed(`GET /${at}`, nowMs, new Work(nowMs), failure);
+    table.begin('https', `host-${at}:443`).end(failure);
+  }
+  const beats = Array.from({ length: 40 }, nextBeat);
+  expect(beats.flatMap(({ durations }) => durations)).toHaveLength(322);
+  expect(Math.max(...beats.map(({ bytes }) => bytes))).toBeLessThan(16_000);
+  expect([routes.has('GET /50000'), table.has('https', 'host-50000:443')]).toEqual([false, false]);
+}, 120_000);

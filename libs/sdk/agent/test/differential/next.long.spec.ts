@@ -1,0 +1,51 @@
+/** A production build of Next.js, whose pages fail before and after they have begun to stream. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { NODE, packedPreload } from '../../testing/preloaded.js';
+import { testRows } from './compare.js';
+import { gets, type Row } from './rows/row.js';
+
+const FAIL = "throw new RangeError('sold out');";
+const FILES = {
+  'layout.js': `export const dynamic = 'force-dynamic';
+    export default ({ children }) => <html><body>{children}</body></html>;`,
+  'early/page.js': `export default () => { ${FAIL} };`,
+  'streamed/loading.js': 'export default () => <p>wait</p>;',
+  'streamed/page.js': `export default async () => { ${FAIL} };`,
+  'moved/page.js': "import { redirect } from 'next/navigation'; export default () => redirect('/login');",
+  'api/route.js': `export function GET() { ${FAIL} }`,
+};
+
+const preload = packedPreload();
+const home = mkdtempSync(join(tmpdir(), 'muster-next-'));
+const env = { NEXT_TELEMETRY_DISABLED: '1', NODE_ENV: 'production' };
+
+beforeAll(() => {
+  for (const [name, text] of Object.entries(FILES)) {
+    mkdirSync(dirname(join(home, 'app', name)), { recursive: true });
+    writeFileSync(join(home, 'app', name), text);
+  }
+  const options = { cwd: home, env: { ...process.env, ...env }, timeout: 240_000 };
+  const packages = ['next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'];
+  execFileSync('npm', ['install', '--no-audit', '--prefer-offline', '--prefix', home, ...packages], options);
+  execFileSync(NODE, ['node_modules/next/dist/bin/next', 'build'], options);
+}, 480_000);
+afterAll(() => rmSync(home, { recursive: true }));
+
+const row: Row = {
+  title: 'the preload changes nothing of pages that fail, stream an error, redirect or are missing',
+  env,
+  // Next.js logs how long its start has taken.
+  source: `console.log = () => {};
+    const app = require('next')({ dir: '..' });
+    app.prepare().then(() => serve(app.getRequestHandler())).then(() => process.exit());`,
+  steps: [
+    ...gets('/early', '/streamed', '/moved', '/api', '/missing'),
+    { beat: ({ results }) => results?.routes?.some(({ failures }) => failures.code === 'streamed') },
+  ],
+  bare: { statuses: [500, 200, 307, 500, 404], stderr: 'sold out' },
+};
+
+testRows([row], { node: NODE, preload, home });
