@@ -106,7 +106,7 @@ describe('the last consumer leaves', () => {
 test('a check belongs to the call on which it fails, whatever it is called', () => {
   const failing = {
     cause: 'check',
-    detail: "its critical check 'ready' fails: no",
+    detail: 'it fails the check ready: no',
     isTotal: true,
     sinceUnixMs: world.nowUnixMs,
   } as const;
