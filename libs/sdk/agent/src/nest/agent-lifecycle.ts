@@ -22,6 +22,7 @@ import { watchNestConsumers } from '../consumers/watch-nest.js';
 import { isEnabled } from '../hooks/disabled.js';
 import { safely } from '../hooks/guards.js';
 import { observeIfClient, type StreamClass } from '../integrations/nest-microservices.js';
+import { observeIfScheduler } from '../integrations/nest-schedule.js';
 import { FirstToStop } from './first-to-stop.js';
 import { countMessages, wrapHandlers } from './messages.js';
 import { terminusCheck } from './terminus.js';
@@ -87,6 +88,8 @@ class AgentWiring implements OnModuleInit, OnApplicationBootstrap, OnModuleDestr
   ) {
     if (options.enabled === false) return;
     modules.getRpcTargetRegistry?.().subscribe(() => void (this.microserviceCount += 1));
+    for (const { providers } of modules.values())
+      for (const { metatype } of providers.values()) safely(() => observeIfScheduler(metatype));
     const Observable = host.listen$.constructor as StreamClass;
     if (options.countRequests !== false) this.noteControllers = countMessages(modules, Observable, () => agent);
     else if (options.watchConsumers !== false) wrapHandlers(modules, Observable);

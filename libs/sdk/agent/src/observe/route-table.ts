@@ -102,6 +102,10 @@ export class RouteTable {
     );
   }
 
+  isFailing(name: string): boolean {
+    return (this.routes.get(name)?.results.streak ?? 0) > 0;
+  }
+
   /** Later work has succeeded. */
   isOvertaken(name: string, { startedMs }: Work): boolean {
     return (this.routes.get(name)?.newestMs ?? -Infinity) > startedMs;

@@ -23,6 +23,9 @@ export function noteSubscription(destination: string): void {
   safely(() => listener?.());
 }
 
+/** A process with a schedule is a worker too, though nobody sends to it. */
+export const noteSchedule = (): void => safely(() => listener?.());
+
 export const subscriptions = (): string => joined;
 
 export function onSubscription(take: () => void): Undo {

@@ -1,6 +1,7 @@
 /** Messages and jobs under way. Nobody need be waiting for them, so only this process can tell that they hang. */
 import { errorClassOf } from '@muster/base';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
+import { memoized } from '../hooks/memoized.js';
 import { currentWork, within } from './context.js';
 import { classOf, type Failure } from './failure.js';
 import type { RouteTable } from './route-table.js';
@@ -16,6 +17,15 @@ export interface TaskRule {
   /** For work that has never ended yet: the time after which it hangs. Default: it may take any time. */
   readonly limitMs?: number;
 }
+
+interface Loss {
+  readonly name: string;
+  readonly failure: Failure;
+  readonly isBrokerAway: ((nowMs: number) => boolean) | undefined;
+  sinceMs: number;
+}
+
+export const handlerOfQueue = memoized((queue) => `handler of queue ${queue}`);
 
 /** Further tasks are counted when they end, but not noticed if they hang. */
 const OPEN_MAX = 10_000;
@@ -44,6 +54,22 @@ export class Task implements Outcome {
     return within(this.work, handler);
   }
 
+  /** Runs a handler to its end. Only for a library that awaits the result, and catches its errors. */
+  runAwaited(handler: () => unknown, outcome: Omit<Outcome, 'drop'> = this): Promise<unknown> {
+    try {
+      // A query builder runs each time that its `then` is called.
+      const result = this.run(() => Promise.resolve(handler()));
+      result.then(
+        () => outcome.succeeded(),
+        (error: unknown) => outcome.failed(error),
+      );
+      return result;
+    } catch (error) {
+      outcome.failed(error);
+      throw error;
+    }
+  }
+
   succeeded(): void {
     safely(() => this.end(this));
   }
@@ -62,7 +88,7 @@ export class Tasks {
   static current: Tasks | null = null;
   /** The oldest first. */
   private readonly open = new Map<Work, Task>();
-  private readonly losses = new Set<{ readonly name: string; readonly failure: Failure; readonly sinceMs: number }>();
+  private readonly losses = new Set<Loss>();
   private watchedCount = 0;
 
   constructor(
@@ -81,9 +107,13 @@ export class Tasks {
     return task;
   }
 
-  /** A consumer gets no work any more, though the program has not stopped it. Undo that when it is subscribed again. */
-  unsubscribed(name: string, error?: unknown): Undo {
-    const loss = { name, failure: { class: 'local', code: 'unsubscribed', error } as const, sinceMs: this.nowMs() };
+  /**
+   * A consumer gets no work any more, though the program has not stopped it. Undo that when it is subscribed again.
+   * The time in which its broker is away does not count.
+   */
+  unsubscribed(name: string, error?: unknown, isBrokerAway?: Loss['isBrokerAway']): Undo {
+    const failure: Failure = { class: 'local', code: 'unsubscribed', error };
+    const loss = { name, failure, isBrokerAway, sinceMs: this.nowMs() };
     if (this.losses.size < LOSSES_MAX) this.losses.add(loss);
     return () => void this.losses.delete(loss);
   }
@@ -91,13 +121,16 @@ export class Tasks {
   /** Counts the tasks that hang by now, and marks the consumers that stand still. */
   review(nowMs: number): void {
     const { routes } = this;
-    for (const { name, failure, sinceMs } of this.losses) routes.lost(name, nowMs, sinceMs, failure);
+    for (const loss of this.losses)
+      if (loss.isBrokerAway?.(nowMs)) loss.sinceMs = nowMs;
+      else routes.lost(loss.name, nowMs, loss.sinceMs, loss.failure);
     for (const task of this.open.values()) {
       const { rule, work } = task;
       if (rule.isWatched) continue;
       const verdict = routes.verdictOn(rule, work, nowMs);
+      const isCounted = task.isHung && (verdict !== 'stuck' || routes.isFailing(rule.name));
       if (verdict === 'lost') task.drop();
-      else if (verdict !== 'running' && !task.isHung) routes.failed(rule.name, nowMs, work, HUNG);
+      else if (verdict !== 'running' && !isCounted) routes.failed(rule.name, nowMs, work, HUNG);
       task.isHung ||= verdict !== 'running';
       if (verdict === 'stuck') routes.stuck(rule.name, nowMs);
     }

@@ -1,0 +1,109 @@
+/** The consumers of one channel. A delivery is done when its handler has ended and it is acknowledged. */
+import { types } from 'node:util';
+import { type Fields, safely, type Undo } from '../../hooks/guards.js';
+import type { Failure } from '../../observe/failure.js';
+import { noteSubscription } from '../../observe/subscriptions.js';
+import { handlerOfQueue, type Task, Tasks } from '../../observe/tasks.js';
+import type { Broker } from './broker.js';
+import { type Acknowledgement, ALL, takeSettled, UNSETTLED_MAX } from './protocol.js';
+
+interface Consumer {
+  readonly queue: string;
+  readonly noAck: boolean;
+  isAsync: boolean;
+}
+
+interface Delivery {
+  readonly task: Task;
+  /** How many of the handler's end and the acknowledgement are still to come. */
+  stepCount: number;
+}
+
+const REJECTED: Failure = { class: 'other', code: 'rejected' };
+const LOSSES_MAX = 100;
+/** By queue, because any channel may renew a subscription. */
+const losses = new Map<string, Undo | undefined>();
+
+function endLoss(queue: string): void {
+  losses.get(queue)?.();
+  losses.delete(queue);
+}
+
+function step(delivery: Delivery): void {
+  if (--delivery.stepCount === 0) delivery.task.succeeded();
+}
+
+export class Consumers {
+  private readonly byTag = new Map<unknown, Consumer>();
+  private readonly unacknowledged = new Map<number, Delivery>();
+  /** Such a program may hold a message until its batch is full. */
+  private acknowledgesBatches = false;
+
+  constructor(private readonly broker: Broker | undefined) {}
+
+  add(tag: unknown, queue: string, noAck: boolean): void {
+    this.byTag.set(tag, { queue, noAck, isAsync: false });
+    endLoss(queue);
+    noteSubscription(`amqp ${queue}`);
+  }
+
+  registered(tag: unknown, handler: unknown): void {
+    const consumer = this.byTag.get(tag);
+    if (consumer !== undefined) consumer.isAsync = types.isAsyncFunction(handler);
+  }
+
+  /** The program cancels a consumer, or deletes a queue. */
+  remove({ consumerTag, queue }: Fields): void {
+    for (const [tag, one] of this.byTag) if (tag === consumerTag || one.queue === queue) this.byTag.delete(tag);
+  }
+
+  lose(error: unknown, tags = [...this.byTag.keys()]): void {
+    const { broker } = this;
+    const isAway = (nowMs: number): boolean => broker?.isAway(nowMs) === true;
+    for (const tag of tags) {
+      const queue = this.byTag.get(tag)?.queue;
+      this.byTag.delete(tag);
+      if (queue !== undefined && !losses.has(queue) && losses.size < LOSSES_MAX)
+        losses.set(queue, Tasks.current?.unsubscribed(handlerOfQueue(queue), error, isAway));
+    }
+  }
+
+  /** amqplib ignores what a handler returns, and catches what it throws. */
+  deliver({ consumerTag, deliveryTag }: Fields, handler: () => unknown): unknown {
+    const consumer = this.byTag.get(consumerTag);
+    const task = consumer && safely(() => Tasks.current?.begin({ name: handlerOfQueue(consumer.queue) }));
+    if (consumer === undefined || task === undefined) return handler();
+    const isFollowed = !consumer.noAck && this.unacknowledged.size < UNSETTLED_MAX;
+    const delivery = { task, stepCount: isFollowed && !this.acknowledgesBatches ? 2 : 1 };
+    if (isFollowed) this.unacknowledged.set(Number(deliveryTag), delivery);
+    const fail = (error: unknown): never => {
+      task.failed(error);
+      throw error;
+    };
+    try {
+      const result = task.run(handler);
+      // Only the promise of an async function surely has no other handler, so that a rejection must stay unhandled.
+      if (consumer.isAsync && result instanceof Promise) return result.then((value) => (step(delivery), value), fail);
+      if (result instanceof Promise && !isFollowed) task.drop();
+      else step(delivery);
+      return result;
+    } catch (error) {
+      return fail(error);
+    }
+  }
+
+  acknowledged(fields: Acknowledgement): void {
+    const settled = takeSettled(this.unacknowledged, fields);
+    this.acknowledgesBatches ||= settled.length > 1;
+    settled.forEach(step);
+  }
+
+  rejected(fields: Acknowledgement): void {
+    for (const { task } of takeSettled(this.unacknowledged, fields)) task.failed(undefined, REJECTED);
+  }
+
+  /** The broker takes all deliveries back. */
+  requeued(): void {
+    for (const { task } of takeSettled(this.unacknowledged, ALL)) task.drop();
+  }
+}

@@ -1,0 +1,109 @@
+/** Jobs and workers of BullMQ. Its commands are counted by the integration of its driver. Job data is never read. */
+import { before, fieldsOf, follow, type Outcome, safely, type Undo, wrap } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import { originOf } from '../observe/origins.js';
+import { noteSubscription } from '../observe/subscriptions.js';
+import type { Transport } from '../observe/target.js';
+import { handlerOfQueue, type Task, Tasks } from '../observe/tasks.js';
+import type { Integration } from './integration.js';
+
+interface Queue {
+  readonly name: string;
+  readonly opts: { readonly connection?: unknown };
+}
+
+type Worker = Queue & Readonly<Record<'running' | 'closing' | 'paused' | 'processFn', unknown>>;
+
+interface Job {
+  readonly id: string;
+  readonly attemptsMade: number;
+  readonly discarded?: boolean;
+  readonly opts: { readonly attempts?: number };
+}
+
+/** A processor throws these to put its job back. */
+const POSTPONED = /^(?:Delayed|Waiting|WaitingChildren)Error$/;
+const RATE_LIMITED = 'bullmq:rateLimitExceeded';
+/** Attempts before the last count only once the retries of so many jobs have failed, with no success between. */
+const RETRIED_JOBS = 3;
+/** A Redis that has ended a worker's loop keeps the blame for this long after its latest failure. */
+const AWAY_MS = 60_000;
+
+const retried = new WeakMap<Worker, Set<string>>();
+const losses = new WeakMap<Worker, Undo | undefined>();
+const transports = new WeakMap<Queue, Transport>();
+
+function isFailure(worker: Worker, job: Job, error: unknown): boolean {
+  const { name, message } = fieldsOf(error);
+  if (POSTPONED.test(String(name)) || message === RATE_LIMITED) return false;
+  // Version 4 counts an attempt when it begins.
+  const attempt = job.attemptsMade + ('attemptsStarted' in job ? 1 : 0);
+  if (attempt >= (job.opts.attempts ?? 0) || job.discarded || name === 'UnrecoverableError') return true;
+  const ids = retried.get(worker) ?? new Set();
+  if (attempt > 1 && ids.size < RETRIED_JOBS) retried.set(worker, ids.add(job.id));
+  return ids.size === RETRIED_JOBS;
+}
+
+const outcomeOfJob = (worker: Worker, job: Job, task: Task): Omit<Outcome, 'drop'> => ({
+  succeeded() {
+    retried.delete(worker);
+    task.succeeded();
+  },
+  failed: (error) => (safely(() => isFailure(worker, job, error)) ? task.failed(error) : task.drop()),
+});
+
+function beginLoop(worker: Worker): Outcome | undefined {
+  if (worker.running || !worker.processFn) return undefined;
+  losses.get(worker)?.();
+  noteSubscription(`bullmq ${worker.name}`);
+  const ended = (error?: unknown): void => {
+    if (worker.running || worker.closing || worker.paused) return;
+    const redis = originOf(error)?.target;
+    const isAway = (nowMs: number): boolean => redis?.isFailing === true && redis.hasFailedSince(nowMs - AWAY_MS);
+    losses.set(worker, Tasks.current?.unsubscribed(handlerOfQueue(worker.name), error, isAway));
+  };
+  return { succeeded: ended, failed: ended, drop: () => undefined };
+}
+
+function patchWorker(exports: unknown): void {
+  const prototype = prototypeOf(exports, 'Worker');
+  follow(prototype, 'run', beginLoop);
+  for (const method of ['close', 'pause']) before(prototype, method, (worker: Worker) => losses.get(worker)?.());
+  wrap(
+    prototype,
+    'callProcessJob',
+    (original) =>
+      function (...args) {
+        const worker = this as Worker;
+        const task = safely(() => Tasks.current?.begin({ name: handlerOfQueue(worker.name) }));
+        const run = (): unknown => original.apply(this, args);
+        return task === undefined ? run() : task.runAwaited(run, outcomeOfJob(worker, args[0] as Job, task));
+      },
+  );
+}
+
+/** `connection` is a client, or the options for one. */
+function transportOf({ opts: { connection } }: Queue): Transport {
+  const options = fieldsOf(fieldsOf(connection).options ?? connection);
+  const { url, sentinels, socket } = options;
+  const place = typeof url === 'string' ? safely(() => new URL(url)) : (fieldsOf(sentinels)[0] ?? socket ?? options);
+  const { hostname, host = '127.0.0.1', port } = fieldsOf(place);
+  return { brokers: [addressOf(hostname ?? host, port || 6379)] };
+}
+
+/** No worker takes part in adding a job, so any wait or failure belongs to the call to Redis. */
+function noteSend(queue: Queue): void {
+  if (!transports.has(queue)) transports.set(queue, transportOf(queue));
+  CallTable.current?.send(`bullmq ${queue.name}`, transports.get(queue) ?? {}).succeeded();
+}
+
+function patchQueue(exports: unknown): void {
+  for (const method of ['add', 'addBulk']) before(prototypeOf(exports, 'Queue'), method, noteSend);
+}
+
+export const bullmq: Integration = {
+  module: 'bullmq',
+  majors: [4, 6],
+  patches: { 'dist/cjs/classes/worker.js': patchWorker, 'dist/cjs/classes/queue.js': patchQueue },
+};

@@ -1,0 +1,91 @@
+import { RouteTable } from './route-table.js';
+import { Tasks } from './tasks.js';
+
+const MAILS = { name: 'handler of queue mails' };
+const REPORT = { name: 'job Reports.send' };
+const HOUR_MS = 3_600_000;
+
+function setUp() {
+  let nowMs = 0;
+  const routes = new RouteTable(true);
+  const tasks = new Tasks(routes, () => nowMs);
+  /** Lets time pass with a heartbeat each second, and returns the last report. */
+  const after = (durationMs: number) => {
+    for (const endMs = nowMs + durationMs; nowMs < endMs;) tasks.review((nowMs += 1000));
+    return routes.report(nowMs, (names) => names);
+  };
+  const succeed = (count: number, durationMs = 0): void => {
+    for (let done = 0; done < count; done++) {
+      const task = tasks.begin(MAILS);
+      after(durationMs);
+      task.succeeded();
+    }
+  };
+  return { tasks, after, succeed };
+}
+
+test('a quick handler that hangs is stuck after a minute, until it ends', () => {
+  const { tasks, after, succeed } = setUp();
+  succeed(20);
+  const task = tasks.begin(MAILS);
+  expect(after(9000)).toEqual([]);
+  expect(after(50_000)[0]).not.toHaveProperty('isStuck');
+  expect(after(1000)).toMatchObject([{ isStuck: true, total: 1, failures: { code: 'hung' } }]);
+  task.succeeded();
+  expect(after(1000)).toEqual([]);
+});
+
+test('a handler is stuck also if an earlier task has ended since it began to hang', () => {
+  const { tasks, after, succeed } = setUp();
+  succeed(20);
+  const earlier = tasks.begin(MAILS);
+  after(1000);
+  tasks.begin(MAILS);
+  after(14_000);
+  earlier.succeeded();
+  expect(after(60_000)).toMatchObject([{ isStuck: true }]);
+});
+
+test('jobs that are always long are no trouble', () => {
+  const { tasks, after } = setUp();
+  for (const durationMs of [HOUR_MS, 1.5 * HOUR_MS]) {
+    const task = tasks.begin(MAILS);
+    expect(after(durationMs)).toEqual([]);
+    task.succeeded();
+  }
+});
+
+test('one long job is no trouble while later ones succeed', () => {
+  const { tasks, after, succeed } = setUp();
+  succeed(20);
+  tasks.begin(MAILS);
+  succeed(2, 1000);
+  expect(after(HOUR_MS)).toEqual([]);
+});
+
+test('a job that has never ended is stuck at its limit', () => {
+  const { tasks, after } = setUp();
+  tasks.begin({ ...REPORT, limitMs: 300_000 });
+  expect(after(299_000)).toEqual([]);
+  expect(after(1000)).toMatchObject([{ isStuck: true }]);
+});
+
+test('an hourly job is stuck from its third failure to its next success', () => {
+  const { tasks, after } = setUp();
+  const verdicts = [false, false, false, true].map((succeeds) => {
+    if (succeeds) tasks.begin(REPORT).succeeded();
+    else tasks.begin(REPORT).failed(new Error('sold out'));
+    return after(HOUR_MS)[0]?.isStuck === true;
+  });
+  expect(verdicts).toEqual([false, false, true, false]);
+});
+
+test('a consumer has 15 s to subscribe again, from the return of its broker', () => {
+  const { tasks, after } = setUp();
+  const renewed = tasks.unsubscribed(MAILS.name, undefined, (nowMs) => nowMs <= HOUR_MS);
+  expect(after(HOUR_MS + 14_000)).toEqual([]);
+  expect(after(1000)).toMatchObject([{ isStuck: true, failures: { code: 'unsubscribed' } }]);
+  expect(after(HOUR_MS)).toMatchObject([{ isStuck: true, total: 1 }]);
+  renewed();
+  expect(after(1000)).toEqual([]);
+});
