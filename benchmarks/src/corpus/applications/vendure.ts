@@ -21,16 +21,10 @@ function upload(at: number): Request {
 export const VENDURE: Application = {
   name: 'vendure',
   source: 'benchmarks/applications/vendure',
-  // One package, so one service. The manual asks for `MUSTER_JOIN` in a worker without a port.
+  // One package, so one service.
   programs: [
     { name: 'server', service: 'store', args: ['main.cjs'] },
-    {
-      name: 'worker',
-      service: 'store',
-      args: ['main.cjs', 'worker'],
-      env: { MUSTER_JOIN: 'start' },
-      ready: 'is ready\n',
-    },
+    { name: 'worker', service: 'store', args: ['main.cjs', 'worker'], ready: 'is ready\n' },
   ],
   instances: 1,
   env: { NODE_ENV: 'production', VENDURE_DISABLE_TELEMETRY: 'true', ADMIN_PASSWORD },

@@ -62,7 +62,7 @@ import { Listeners } from './heartbeats/listeners.js';
 import { loggerOf } from './runtime/logger.js';
 import { MainFactsSource } from './heartbeats/main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, SWITCHED_OFF } from './options/options.js';
-import { announceAgent, seedsIn } from './identity/preloaded.js';
+import { announceAgent, lateIdentityIn, seedsIn } from './identity/preloaded.js';
 import type { RequestSource } from './requests/requests.js';
 import { requireDestination, requireOptions, warningsAbout } from './options/require-options.js';
 import { SharedCounters } from './runtime/shared-counters.js';
@@ -75,7 +75,6 @@ type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 const LEADING_LIMIT_MS = 5000;
 
 export class Agent {
-  readonly nodeId: string;
   readonly intervalMs: number;
   private currentIncarnation: number;
   private state: State = 'idle';
@@ -150,13 +149,16 @@ export class Agent {
     this.leases = this.leaseClient();
     announceAgent(options);
     // Comes last, so that a constructor that throws holds no node id.
-    this.id = heldOrGiven(options.nodeId ?? undefined, options.service);
-    this.nodeId = this.id.nodeId;
-    this.latest = { ...draft, nodeId: this.nodeId };
+    this.id = lateIdentityIn(options)?.id ?? heldOrGiven(options.nodeId ?? undefined, options.service);
+    this.latest = draft;
     for (const warning of warningsAbout(options)) this.logger.warn({}, warning);
     this.source.checks.onCriticalChange = (result) => this.reportAtOnce(result);
     if (options === SWITCHED_OFF) this.stop();
     else this.instrument();
+  }
+
+  get nodeId(): string {
+    return this.id.nodeId;
   }
 
   /** A coordinator has accepted this node's token and a beat has gone out. Stays true through later outages. */
@@ -186,6 +188,7 @@ export class Agent {
   async start(): Promise<void> {
     if (this.state !== 'idle') return;
     this.state = 'starting';
+    this.latest = { ...this.latest, nodeId: this.nodeId };
     this.facts = { ...this.facts, ...this.source.known() };
     this.source.checks.runAll();
     const warning = sharedPortWarning(this.options.service, this.facts.httpUrl);
@@ -368,7 +371,7 @@ export class Agent {
 
   private consumers(): Watches {
     return (this.watches ??= watchesOf({
-      nodeId: this.nodeId,
+      nodeId: () => this.nodeId,
       logger: this.logger,
       tls: this.options.tls,
       coordinators: () => this.coordinators.urls,

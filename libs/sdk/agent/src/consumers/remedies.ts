@@ -5,7 +5,7 @@ import { errorText } from './error-text.js';
 import type { Watch } from './watch.js';
 
 export interface RemedyHost {
-  readonly nodeId: string;
+  readonly nodeId: () => string;
   readonly logger: Logger;
   readonly tls: ClientTlsOptions | undefined;
   coordinators(): readonly string[];
@@ -60,7 +60,7 @@ export class Remedies {
     const { status, text } = await exchange(target, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...bearer(host.token()) },
-      body: JSON.stringify({ nodeId: host.nodeId, group }),
+      body: JSON.stringify({ nodeId: host.nodeId(), group }),
       tls: new ClientTls(host.tls).connect(),
       timeoutMs: ANSWER_MS_MAX,
       bytesMax: ANSWER_BYTES_MAX,

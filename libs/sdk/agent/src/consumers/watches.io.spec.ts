@@ -25,7 +25,7 @@ function watching(coordinators: string[] = []) {
   const checks = new Map<string, CheckFunction>();
   const logger = recorder();
   const host = {
-    nodeId: 'billing-2',
+    nodeId: () => 'billing-2',
     logger,
     tls: undefined,
     coordinators: () => coordinators,

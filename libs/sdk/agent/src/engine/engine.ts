@@ -24,6 +24,7 @@ import { mainThreadTimes } from './main-thread-times.js';
 import { MainWatch } from './main-watch.js';
 import {
   completed,
+  tagsWith,
   type EngineSetup,
   type FromEngine,
   type LogLevel,
@@ -267,6 +268,7 @@ export class Engine {
       sentMonoMs: this.timers.nowMs(),
       sentUnixMs: this.timers.nowUnixMs(),
       state,
+      tags: tagsWith(this.setup.identity.tags, this.facts),
       httpUrl,
       probeUrl: this.probeServer?.url ?? null,
       mainLagMs: this.watch.lagMs,

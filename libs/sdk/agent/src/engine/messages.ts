@@ -6,6 +6,8 @@ import type { Frame } from '../runtime/frames.js';
 /** What only the main thread knows. */
 export interface MainFacts {
   readonly httpUrl: string | null;
+  /** Of a preloaded process, which may listen after it has joined. */
+  readonly rpcUrl?: string | undefined;
   /** For coordinators that require a token. Never part of a beat. */
   readonly token?: string | undefined;
   readonly vitals: Pick<Vitals, 'eventLoopDelayMs' | 'errorRate' | 'checks'>;
@@ -70,8 +72,14 @@ export function wake(done: Int32Array): void {
   Atomics.notify(done, 0);
 }
 
+export const TAGS_MAX = 32;
+
+export const tagsWith = (tags: Beat['tags'], { rpcUrl }: MainFacts): Beat['tags'] =>
+  rpcUrl === undefined || Object.keys(tags).length >= TAGS_MAX ? tags : { ...tags, 'rpc-url': rpcUrl };
+
 export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...beat,
+  tags: tagsWith(beat.tags, facts),
   httpUrl: facts.httpUrl,
   vitals: {
     ...beat.vitals,

@@ -2,11 +2,10 @@
 import { timersIn } from '@muster/base';
 import { type Beat, beatSchema, describeIssues, publicUrl, readBeat, urlSchema } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
+import { TAGS_MAX } from '../engine/messages.js';
 import type { AgentOptions } from '../options/options.js';
 import { versionOf } from '../identity/version.js';
 import { HostLimits } from '../vitals/host-limits.js';
-
-const TAGS_MAX = 32;
 
 export function firstBeat(nodeId: string, intervalMs: number, incarnation: number, options: AgentOptions): Beat {
   const limits = new HostLimits();

@@ -10,6 +10,7 @@ import {
   urlSchema,
 } from '@muster/contracts';
 import type { MainFacts } from '../engine/messages.js';
+import { lateIdentityIn } from '../identity/preloaded.js';
 import { Instrumentation } from '../instrumentation.js';
 import type { AgentOptions } from '../options/options.js';
 import { Checks } from '../vitals/checks.js';
@@ -58,7 +59,7 @@ export class MainFactsSource {
 
   /** What is known without measuring anything. */
   known(): Omit<MainFacts, 'vitals'> {
-    return { httpUrl: this.url(), token: this.tokenNow() };
+    return { httpUrl: this.url(), rpcUrl: lateIdentityIn(this.options)?.rpcUrl(), token: this.tokenNow() };
   }
 
   close(): void {

@@ -2,10 +2,10 @@
 import cluster from 'node:cluster';
 import { bindHostFor } from '@muster/net';
 import { Agent } from '../agent.js';
-import { holdNodeId } from '../identity/held-node-id.js';
+import { type HeldNodeId, heldOrGiven, holdNodeId } from '../identity/held-node-id.js';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
 import { formatLine } from '../runtime/logger.js';
-import { EARLY_CALLS } from '../identity/preloaded.js';
+import { EARLY_CALLS, LATE_IDENTITY } from '../identity/preloaded.js';
 import type { CallTable } from '../observe/call-table.js';
 import { agentOptionsOf } from './agent-options.js';
 import type { Settings } from './settings.js';
@@ -14,7 +14,8 @@ import { observeSignals } from './signals.js';
 export interface MemberOptions {
   readonly settings: Settings;
   readonly calls: CallTable | undefined;
-  readonly url: () => string | undefined;
+  readonly httpUrl: () => string | undefined;
+  readonly rpcUrl: () => string | undefined;
   /** Called whenever heartbeats begin to arrive. */
   readonly onJoined: (nodeId: string) => void;
   readonly onFault: (reason: string) => void;
@@ -22,6 +23,16 @@ export interface MemberOptions {
 
 /** On a busy machine the first attempt may time out. This leaves time for a second one. */
 const SECOND_ATTEMPT_MS = 4000;
+
+function heldOnDemand(hold: () => HeldNodeId): HeldNodeId {
+  let held: HeldNodeId | undefined;
+  return {
+    get nodeId() {
+      return (held ??= hold()).nodeId;
+    },
+    release: () => held?.release(),
+  };
+}
 
 export class Member {
   readonly agent: Agent;
@@ -32,27 +43,26 @@ export class Member {
   private lookupFault: string | null | undefined;
   private isDelivering = false;
   private isStopping = false;
+  private isWorker = false;
 
   constructor(private readonly options: MemberOptions) {
-    const { settings, url } = options;
-    const { nodeId } = settings;
+    const { settings, httpUrl, rpcUrl } = options;
+    const late = { [LATE_IDENTITY]: { id: heldOnDemand(() => this.holdId()), rpcUrl } };
     const log = (facts: object, message: string): void => safely(() => this.logged(facts, message));
-    const urlOf = (scheme: string): string | undefined => (url()?.startsWith(scheme) === true ? url() : undefined);
     this.probe = { port: settings.probePort };
     this.agent = new Agent({
       ...agentOptionsOf(settings, (fault) => (this.lookupFault = fault)),
-      // All workers inherit the same variable.
-      ...(nodeId !== undefined && cluster.isWorker && { nodeId: holdNodeId(nodeId, 'worker').nodeId }),
-      httpUrl: () => urlOf('http'),
-      rpcUrl: urlOf('tcp'),
+      httpUrl,
+      ...late,
       ...(options.calls && { [EARLY_CALLS]: options.calls }),
       probe: this.probe,
       logger: { debug: log, info: log, warn: log, error: log },
     });
   }
 
-  /** `host`: where coordinators reach this process. */
-  start(host: string): Promise<void> {
+  /** `host`: where coordinators reach this process. `isWorker`: it has no server. */
+  start(host: string, isWorker: boolean): Promise<void> {
+    this.isWorker = isWorker;
     Object.assign(this.probe, { host: bindHostFor(host), advertiseHost: host });
     return this.agent.start();
   }
@@ -65,6 +75,13 @@ export class Member {
   leave(): void {
     this.agent.leaveSync();
     for (const undo of this.signals?.toReversed() ?? []) undo();
+  }
+
+  private holdId(): HeldNodeId {
+    const { nodeId, service } = this.options.settings;
+    // All workers of node:cluster inherit the same variable.
+    if (nodeId !== undefined && cluster.isWorker) return holdNodeId(nodeId, 'worker');
+    return heldOrGiven(nodeId, this.isWorker && !service.includes('worker') ? `${service}-worker` : service);
   }
 
   private stopping(): void {

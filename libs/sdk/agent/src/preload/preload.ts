@@ -1,5 +1,5 @@
 /**
- * Waits until a process shows that it is a service, by a port or a consumer, and then makes it a member.
+ * Waits until a process shows that it is a service, by a port, a consumer or a schedule, and then makes it a member.
  * The environment is read as late as possible, because dotenv and pm2 fill it after the preload has run.
  */
 import cluster from 'node:cluster';
@@ -17,13 +17,14 @@ import { onConsumer } from '../integrations/kafka-clients.js';
 import { noteFatal, reportLastWords, sendFailedStart } from '../exits/last-words.js';
 import { observeNest } from '../nest/without-module.js';
 import { OWN_AGENTS } from '../identity/preloaded.js';
+import { onSubscription } from '../observe/subscriptions.js';
 import { Readiness } from '../requests/readiness.js';
 import { agentOptionsOf } from './agent-options.js';
 import { EarlyCalls } from './early-calls.js';
 import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
 import { Member } from './member.js';
 import type { Program } from './program.js';
-import { observeServers } from './servers.js';
+import { observeServers, observeUnopenedServers } from './servers.js';
 import { PARENT_VARIABLE, parentMark, serviceOf, type Settings, settingsOf, valueOf } from './settings.js';
 import { prepareSignals } from './signals.js';
 import { askPreload, type PreloadStatus, serveStatus } from './status.js';
@@ -31,6 +32,8 @@ import { summaryOf } from './summary.js';
 
 /** How long a program with a consumer or another kind of port is given to listen for HTTP. */
 const HTTP_MS_MAX = 1000;
+/** The further time for one that has made a server. A hybrid application of NestJS may never open that. */
+const SERVER_MS_MAX = 4000;
 /** A parent that waits for its child synchronously cannot answer. */
 const PARENT_MS_MAX = 200;
 const CHILD = 'the process that started it stands for it: give it another MUSTER_SERVICE to make it a member';
@@ -41,12 +44,15 @@ const variable = (name: string): string | undefined => valueOf(process.env, name
 
 export class Preload {
   private state: PreloadStatus['state'] = 'waiting';
-  private text = 'it has not opened a TCP port or run a Kafka consumer yet';
+  private text = 'it has not opened a TCP port, run a consumer or scheduled a job yet';
   private readonly printed = new Set<PreloadStatus['state']>();
   private readonly undo: Undo[] = [];
   private earlyCalls: EarlyCalls | undefined;
   private endpoints: Endpoint[] = [];
   private endpoint: Endpoint | undefined;
+  private unopenedCount = 0;
+  /** The start line has said that it has no port. */
+  private isAddressOwed = false;
   private knownSettings: Settings | undefined;
   private member: Member | undefined;
   private ownHost: string | undefined;
@@ -78,6 +84,8 @@ export class Preload {
         () => (this.seen.service = true),
         (endpoint) => this.attempt(() => this.listening(endpoint)),
       ),
+      ...observeUnopenedServers((by) => (this.unopenedCount += by)),
+      onSubscription(() => this.state === 'waiting' && this.attempt(() => this.subscribed())),
       onConsumer((consumer) => this.attempt(() => this.consumerMade(consumer))),
       onChannel(OWN_AGENTS, () => this.giveWay(OWN_AGENT)),
       before(cluster, 'fork', () => this.giveWay(PRIMARY)),
@@ -125,6 +133,7 @@ export class Preload {
     const { listenPort } = this.settings;
     this.endpoint = chosenOf(this.endpoints, { required: listenPort, likely: Number(variable('PORT')) });
     const { endpoint: chosen } = this;
+    if (this.state === 'joined' && this.member !== undefined) this.joined(this.member.agent.nodeId);
     // Programs open and close a port to see whether it is free.
     if (chosen !== undefined) this.joinIn(chosen.scheme === 'tcp' ? HTTP_MS_MAX : 0, () => chosen.isOpen);
     else if (this.state === 'waiting')
@@ -135,7 +144,15 @@ export class Preload {
   private consumerMade(consumer: object): void {
     this.seen.consumer = true;
     this.makeMember();
-    for (const method of ['run', 'consume']) before(consumer, method, () => this.joinIn(HTTP_MS_MAX));
+    for (const method of ['run', 'consume']) before(consumer, method, () => this.subscribed());
+  }
+
+  /** The first message may come at once, so the agent is made before the process joins. */
+  private subscribed(): void {
+    this.seen.consumer = true;
+    this.makeMember();
+    this.joinIn(HTTP_MS_MAX, () => this.unopenedCount === 0);
+    this.joinIn(HTTP_MS_MAX + SERVER_MS_MAX);
   }
 
   private joinIn(delayMs: number, isDue = (): boolean => true): void {
@@ -152,7 +169,7 @@ export class Preload {
     const parent = await askPreload(process.ppid, PARENT_MS_MAX);
     if (typeof parent === 'object' && parent.service === service && !['waiting', 'passive'].includes(parent.state))
       this.giveWay(CHILD);
-    await this.makeMember()?.start(this.ownHost);
+    await this.makeMember()?.start(this.ownHost, this.endpoint?.isOpen !== true && this.unopenedCount === 0);
   }
 
   private makeMember(): Member | undefined {
@@ -160,14 +177,29 @@ export class Preload {
     return (this.member ??= new Member({
       settings: this.settings,
       calls: this.earlyCalls?.handOver(),
-      url: () => this.url(),
-      onJoined: (nodeId) => this.print('joined', this.summary(nodeId)),
+      httpUrl: () => (this.endpoint?.scheme === 'tcp' ? undefined : this.url(this.endpoint)),
+      rpcUrl: () => this.url(this.rpcEndpoint()),
+      onJoined: (nodeId) => this.joined(nodeId),
       onFault: (reason) => this.print('failing', `${this.settings.service} cannot join, and keeps trying: ${reason}`),
     }));
   }
 
-  private url(): string | undefined {
-    const { endpoint, ownHost } = this;
+  /** The start line is printed once more when a member gets its first port. */
+  private joined(nodeId: string): void {
+    if (this.isAddressOwed && this.endpoint !== undefined) this.printed.delete('joined');
+    this.isAddressOwed = this.endpoint === undefined;
+    this.print('joined', this.summary(nodeId));
+  }
+
+  /** A hybrid application has one beside its port for HTTP. */
+  private rpcEndpoint(): Endpoint | undefined {
+    if (this.endpoint?.scheme === 'tcp') return this.endpoint;
+    if (!this.seen.nest || this.settings.listenPort !== undefined) return undefined;
+    return this.endpoints.find(({ scheme, isOpen }) => scheme === 'tcp' && isOpen);
+  }
+
+  private url(endpoint: Endpoint | undefined): string | undefined {
+    const { ownHost } = this;
     if (endpoint === undefined || ownHost === undefined) return undefined;
     return `${endpoint.scheme}://${urlHost(this.settings.host ?? hostOf(endpoint, ownHost))}:${endpoint.port}`;
   }
@@ -177,7 +209,7 @@ export class Preload {
       nodeId,
       service: this.settings.service,
       version: this.settings.tags['version'],
-      url: this.url(),
+      url: this.url(this.endpoint),
       ownHost: this.ownHost ?? '',
       files: loadedFiles(),
       ...foundLibraries(),
@@ -211,7 +243,7 @@ export class Preload {
     this.note('passive', reason);
     this.member?.leave();
     this.member = undefined;
-    for (const undo of this.undo.splice(0)) undo();
+    for (const undo of this.undo.splice(0).reverse()) undo();
   }
 
   /** No fault of ours or of the settings reaches the application. */

@@ -23,6 +23,24 @@ export const observeServers = (onAttempt: () => void, onListening: (endpoint: En
     });
   });
 
+/** Counts the servers that were made and have not tried to listen. NestJS makes its server before any consumer. */
+export function observeUnopenedServers(onChange: (by: 1 | -1) => void): Undo[] {
+  const [seen, unopened] = [new WeakSet<Server>(), new WeakSet<Server>()];
+  return [
+    // The constructors of Node's servers add this listener.
+    before(Server.prototype, 'on', (server: Server, [event]) => {
+      if (event !== 'connection' || seen.has(server)) return;
+      seen.add(server);
+      unopened.add(server);
+      onChange(1);
+    }),
+    before(Server.prototype, 'listen', (server: Server) => {
+      seen.add(server);
+      if (unopened.delete(server)) onChange(-1);
+    }),
+  ];
+}
+
 const endpointOf = (server: Server, { address, port }: AddressInfo): Endpoint => ({
   scheme: schemeOf(server),
   address,
