@@ -1,0 +1,82 @@
+import { freePort } from '@muster/testing';
+import { expectMessagesLinked } from '../../testing/nest-messages.js';
+import { microservice, nestProgram } from '../../testing/nest-programs.js';
+import { behaviourOf, routeOf, troubleOf } from '../../testing/work.js';
+import { contractFixture, serverFixture } from './harness.js';
+
+const run = contractFixture();
+const servers = { NATS: serverFixture('nats'), REDIS: serverFixture('redis'), RMQ: serverFixture('rabbitmq') };
+const SCHEDULE = { '@nestjs/schedule': 'Cron, Interval, ScheduleModule, Timeout' };
+const packagesOf = (nest: string, schedule: string, ...others: string[]): string[] => [
+  ...['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@${nest}`),
+  `@nestjs/schedule@${schedule}`,
+  'reflect-metadata@0.2.2',
+  'rxjs@7.8.2',
+  ...others,
+];
+const PACKAGES = {
+  10: packagesOf('10.0.0', '3.0.0', 'ioredis@5.3.2'),
+  11: packagesOf('11.1.6', '6.0.0', 'nats@2.29.3', '@grpc/grpc-js@1.13.4', '@grpc/proto-loader@0.7.15'),
+  12: packagesOf('12.5.1', '12.0.4', 'amqplib@2.4.4', 'amqp-connection-manager@5.0.1'),
+};
+
+function transportOf(name: keyof typeof servers): string {
+  const { url } = servers[name]();
+  const options = {
+    NATS: { servers: [url] },
+    REDIS: { host: '127.0.0.1', port: Number(new URL(url).port) },
+    RMQ: { urls: [url], queue: 'orders' },
+  };
+  return `{ transport: Transport.${name}, options: ${JSON.stringify(options[name])} }`;
+}
+
+describe.each([
+  [10, 'cjs', 'REDIS'],
+  [11, 'mjs', 'NATS'],
+  [12, 'mjs', 'RMQ'],
+  [12, 'cjs', 'RMQ'],
+] as const)('NestJS %s in %s, over %s', (major, format, transport) => {
+  const start = (body: string, isBare = false) =>
+    run({ packages: PACKAGES[major], files: nestProgram(format, body, SCHEDULE), isBare });
+
+  test('messages are calls to the patterns of their handlers', async () => {
+    await expectMessagesLinked(await start(`${microservice(transportOf(transport))} setInterval(round, 300);`));
+  });
+
+  test('a schedule makes a worker, whose failing and waiting jobs are named', async () => {
+    const program = await start(`
+      const root = rootOf({ fail: Cron('* * * * * *'), hang: Interval(200), paid: Interval(200) }, [ScheduleModule.forRoot()]);
+      await NestFactory.createApplicationContext(root, { logger: false });`);
+    expect((await routeOf(program, 'job Orders.fail')).failures.error).toContain('sold out');
+    const beat = await program.beat(({ results }) =>
+      results?.waiting?.some(({ route }) => route === 'job Orders.hang'),
+    );
+    expect(beat).toMatchObject({ nodeId: expect.stringMatching(/^shop-worker-/), results: { failed: 0 } });
+    expect(troubleOf(program)).toEqual(['job Orders.fail']);
+  });
+
+  test('replies and the log of a failed job are the same without the agent', async () => {
+    const body = `${microservice(transportOf(transport))}
+      console.log(await round());
+      await client.close();
+      await app.close();
+      const logger = { log() {}, warn() {}, error: (error) => console.log('logged', error.message) };
+      await NestFactory.createApplicationContext(rootOf({ fail: Timeout(1) }, [ScheduleModule.forRoot()]), { logger });`;
+    const bare = await behaviourOf(await start(body, true));
+    expect(bare).toEqual([0, expect.stringContaining('logged sold out')]);
+    expect(await behaviourOf(await start(body))).toEqual(bare);
+  });
+});
+
+test('a gRPC handler that throws is named, at the address that its callers use', async () => {
+  const url = `127.0.0.1:${await freePort()}`;
+  const body = `const grpc = { transport: Transport.GRPC, options: { url: '${url}', package: 'shop', protoPath: 'shop.proto' } };
+    await (await NestFactory.createMicroservice(rootOf({ fail: GrpcMethod('Orders') }), { ...grpc, logger: false })).listen();
+    const orders = ClientProxyFactory.create(grpc).getService('Orders');
+    setInterval(() => orders.fail({}).subscribe({ error() {} }), 200);`;
+  const proto = 'syntax = "proto3"; package shop; message None {} service Orders { rpc Fail (None) returns (None); }';
+  const program = await run({ packages: PACKAGES[11], files: { ...nestProgram('cjs', body), 'shop.proto': proto } });
+  expect((await routeOf(program, 'handler Orders.fail')).failures.error).toContain('sold out');
+  await program.beat(({ tags }) => tags['rpc-url'] === `tcp://${url}`);
+  expect(troubleOf(program)).toEqual([`grpc://${url}`, 'handler Orders.fail']);
+});
