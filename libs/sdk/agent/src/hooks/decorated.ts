@@ -21,7 +21,7 @@ export function whenDecorated(module: string, name: string, take: (type: never, 
   );
 }
 
-function callingFolderOf(part: string): string | undefined {
+export function callingFolderOf(part: string): string | undefined {
   for (const [, file = ''] of (new Error('stack').stack ?? '').matchAll(FRAME_FILE)) {
     const path = (file.startsWith('file:') ? fileURLToPath(file) : file).replaceAll('\\', '/');
     if (path.includes(part)) return path.slice(0, path.lastIndexOf(part) + part.length);

@@ -13,6 +13,7 @@ const HOOKS = [
   'mysql2',
   'mariadb',
   'mongodb',
+  'mongoose',
   'ioredis',
   '@redis/client',
   'bullmq',

@@ -149,7 +149,7 @@ export const follow = (
       },
   );
 
-const followedCallback = (callback: Method, outcome: Outcome): Method =>
+export const followedCallback = (callback: Method, outcome: Outcome): Method =>
   function (...args) {
     try {
       if (args[0]) outcome.failed(args[0]);
@@ -161,7 +161,7 @@ const followedCallback = (callback: Method, outcome: Outcome): Method =>
   };
 
 /** The caller gets the derived promise, so a rejection that it does not handle stays unhandled. */
-function followedPromise(result: unknown, outcome: Outcome): unknown {
+export function followedPromise(result: unknown, outcome: Outcome): unknown {
   if (typeof fieldsOf(result).then !== 'function') {
     outcome.drop();
     return result;

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { whenDecorated } from '../hooks/decorated.js';
 import { type Hook, isEnabled } from '../hooks/disabled.js';
+import { whenConstructed } from '../hooks/emitters.js';
 import { fieldsOf, safely } from '../hooks/guards.js';
 import { whenLoaded } from '../hooks/libraries.js';
 
@@ -14,6 +15,8 @@ export interface Integration {
   readonly patches: Readonly<Record<string, (exports: never) => unknown>>;
   /** For ES modules of NestJS: by the name of a class with a decorator. */
   readonly classes?: Readonly<Record<string, (type: never, folder: string) => unknown>>;
+  /** For other ES modules and for minified code: by a method that only this subclass of `EventEmitter` defines. */
+  readonly emitters?: Readonly<Record<string, (prototype: object) => unknown>>;
 }
 
 /** The names of the patched libraries, and those of the others with their versions. */
@@ -28,7 +31,7 @@ export function isSupported({ majors: [lowest, highest] }: Integration, version:
 const installed = new Set<Integration>();
 
 export function install(integration: Integration): void {
-  const { module, patches, classes = {} } = integration;
+  const { module, patches, classes = {}, emitters = {} } = integration;
   if (!isEnabled(module) || installed.has(integration)) return;
   installed.add(integration);
   const apply = (folder: string, patch: () => unknown): void => {
@@ -41,6 +44,8 @@ export function install(integration: Integration): void {
   };
   for (const [file, patch] of Object.entries(patches))
     whenLoaded(`${module}/${file}`, (exports, path) => apply(path.slice(0, -file.length), () => patch(exports)));
+  for (const [method, patch] of Object.entries(emitters))
+    whenConstructed(module, method, (prototype, folder) => apply(folder, () => patch(prototype)));
   for (const [name, patch] of Object.entries(classes))
     whenDecorated(module, name, (type, folder) => apply(folder, () => patch(type, folder)));
 }

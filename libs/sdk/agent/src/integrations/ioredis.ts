@@ -5,7 +5,9 @@ import { privateSlot } from '../hooks/private-slot.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { CallRule } from '../observe/call.js';
 import { classIn, classOf, failureOf } from '../observe/failure.js';
+import { AFTER_CLOSE } from './connections.js';
 import type { Integration } from './integration.js';
+import { BLOCKING, failureOfReply } from './redis-protocol.js';
 
 interface Place {
   readonly host?: string;
@@ -21,17 +23,11 @@ interface Command extends Record<'resolve' | 'reject', (outcome: unknown) => unk
   readonly name: string;
 }
 
-/** The first word of a reply is its code. Any other is an ordinary answer. */
-const CODES = [
-  [/^(?:NOAUTH|WRONGPASS)$/, 'auth'],
-  [/^(?:LOADING|READONLY|OOM|MISCONF|BUSY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS)$/, 'remote'],
-] as const;
 /** Most errors of ioredis itself have neither code nor type. */
 const MESSAGES = [
   [/^(?:Command timed out|Socket timeout)/, 'timeout'],
   [/^Connection (?:in subscriber|is in monitoring) mode/, 'local'],
 ] as const;
-const BLOCKING = /^(?:b[lrz]m?(?:pop|move)|xread|wait)/i;
 const seen = privateSlot<true>();
 /** The program has closed these clients while they worked. */
 const closed = new WeakSet<Redis>();
@@ -41,13 +37,10 @@ const COMMAND: CallRule = {
     const { name, message } = fieldsOf(error);
     if (name !== 'ReplyError')
       return failureOf(error, classIn(MESSAGES, String(message)) ?? classOf(error) ?? 'connect');
-    const [code = ''] = String(message).split(' ', 1);
-    const known = classIn(CODES, code);
-    return known && { class: known, code, error };
+    return failureOfReply(error);
   },
 };
 const BLOCKING_COMMAND: CallRule = { ...COMMAND, kind: 'open-ended' };
-const AFTER_CLOSE: CallRule = { failureOf: (error) => failureOf(error, 'local') };
 
 function patch(exports: unknown): void {
   const prototype = prototypeOf(exports, 'default');

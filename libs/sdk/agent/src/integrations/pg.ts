@@ -4,8 +4,9 @@ import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { CallRule } from '../observe/call.js';
 import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js';
-import { noteOrigin } from '../observe/origins.js';
 import { beginCheckout, drivers } from '../observe/pools.js';
+import { keepForPrisma } from '../observe/prisma-errors.js';
+import { noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
 
 interface Client {
@@ -40,6 +41,7 @@ function failureOfPg(error: unknown): Failure | undefined {
     severity === undefined
       ? (classIn(MESSAGES, String(message)) ?? classOf(error) ?? 'connect')
       : classIn(SQLSTATES, String(code));
+  if (known !== undefined) keepForPrisma(error);
   return known && failureOf(error, known);
 }
 
@@ -56,13 +58,6 @@ function addressOfClient(client: Client): string {
   return address;
 }
 
-/** An idle connection that is lost fails no call, but its error ends a process that does not listen for it. */
-function noteLoss(client: Client, error: unknown): void {
-  const target = CallTable.current?.target('postgres', addressOfClient(client));
-  if (target !== undefined)
-    noteOrigin(error, { target, failure: failureOfPg(error) ?? failureOf(error) }, performance.now());
-}
-
 function patch(exports: { readonly Client: new () => Client }): void {
   const client = prototypeOf(exports, 'Client');
   follow(client, 'connect', (self: Client) => CallTable.current?.begin('postgres', addressOfClient(self), CONNECT));
@@ -72,7 +67,12 @@ function patch(exports: { readonly Client: new () => Client }): void {
       ? undefined
       : CallTable.current?.begin('postgres', addressOfClient(self), QUERY),
   );
-  before(client, 'emit', (self: Client, { 0: event, 1: error }) => event === 'error' && noteLoss(self, error));
+  before(
+    client,
+    'emit',
+    (self: Client, { 0: event, 1: error }) =>
+      event === 'error' && noteLoss('postgres', addressOfClient(self), failureOfPg(error) ?? failureOf(error)),
+  );
   drivers.push((one) =>
     one instanceof exports.Client ? { scheme: 'postgres', address: addressOfClient(one) } : undefined,
   );

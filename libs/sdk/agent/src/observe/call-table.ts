@@ -21,6 +21,7 @@ const TARGETS_MAX = 64;
 /** Of those without trouble, in a heartbeat. */
 const DESTINATIONS_MAX = 8;
 const BROKERS_MAX = 1000;
+const COVERED_MAX = 1000;
 const ADDRESS = /^[\w.:[\]/-]{1,260}$/;
 const IP_ADDRESS = /^(?:[\d.]+|\[.*\]):\d+$/;
 const ANSWERED: CallRule = {};
@@ -36,6 +37,7 @@ export class CallTable {
   readonly durations = new Histograms(TARGETS_MAX, 'other targets');
   private readonly schemes = new Map<string, Map<string, Target>>();
   private readonly brokers = new Set<string>();
+  private readonly covered = new Set<string>();
   private readonly blamed = new WeakSet<Target>();
   private brokerAnsweredAtMs = -Infinity;
 
@@ -74,6 +76,15 @@ export class CallTable {
     return this.schemes.get(scheme)?.has(address) === true;
   }
 
+  /** The calls to this host count under another address, as for a member of a replica set. */
+  cover(address: string): void {
+    if (this.covered.size < COVERED_MAX) this.covered.add(address);
+  }
+
+  forget(scheme: string, address: string): void {
+    this.schemes.get(scheme)?.delete(address);
+  }
+
   addBroker(address: string): void {
     if (this.brokers.size < BROKERS_MAX) this.brokers.add(address);
   }
@@ -102,6 +113,7 @@ export class CallTable {
 
   /** Whether the calls on the connections to that address are observed. */
   private isCovered(address: string, orMessages = false): boolean {
+    if (this.covered.has(address)) return true;
     for (const [scheme, targets] of this.schemes)
       for (const one of scheme === 'tcp' ? [] : targets.values()) {
         if (one.address === address || isResolved(one, address)) return true;
@@ -162,9 +174,9 @@ export class CallTable {
   }
 }
 
-/** gRPC resolves a name itself, and connects to its addresses. */
+/** gRPC and nodemailer resolve a name themselves, and connect to its addresses. */
 const isResolved = (driver: Target, address: string): boolean =>
-  (driver.scheme === 'grpc' || driver.scheme === TELEMETRY) &&
+  (driver.scheme === 'grpc' || driver.scheme === 'smtp' || driver.scheme === TELEMETRY) &&
   IP_ADDRESS.test(address) &&
   driver.address.endsWith(address.slice(address.lastIndexOf(':')));
 

@@ -2,6 +2,7 @@
 import { errorClassOf } from '@muster/base';
 import type { FailureClass } from '@muster/contracts';
 import { type Fields, fieldsOf } from '../hooks/guards.js';
+import { causeBehindPrisma } from './prisma-errors.js';
 
 /** See `failuresSchema`. */
 export interface Failure {
@@ -45,7 +46,7 @@ export function causesOf(error: unknown): Fields[] {
   for (let one = error; typeof one === 'object' && one !== null && all.length < CAUSES_MAX;) {
     const fields = fieldsOf(one);
     all.push(fields);
-    one = fields.cause ?? fields.original ?? fields.driverError ?? fields.originalError;
+    one = causeBehindPrisma(fields) ?? fields.cause ?? fields.original ?? fields.driverError ?? fields.originalError;
   }
   return all;
 }

@@ -22,7 +22,20 @@ export interface Found {
 }
 
 /** For these libraries, only connections that fail or break are observed. */
-const UNOBSERVED = ['mysql', 'mysql2', 'mongodb', 'tedious', 'amqplib', 'nats', '@prisma/client', 'node-rdkafka'];
+const UNOBSERVED = [
+  'mysql',
+  'postgres',
+  'tedious',
+  'oracledb',
+  'cassandra-driver',
+  'bull',
+  'mqtt',
+  'nats',
+  '@nats-io/transport-node',
+  'node-rdkafka',
+];
+/** Before version 7, Prisma connects from a native engine. */
+const PRISMA_ENGINE = /@prisma.client.runtime.(?:library|binary)\.js$/;
 
 export function summaryOf(found: Found): string {
   const { nodeId, service, version, url, files, disabled } = found;
@@ -44,6 +57,7 @@ export function summaryOf(found: Found): string {
     ...found.unsupported.map((library) => `${library} (unsupported version)`),
     !hasLibraries && 'libraries inside a bundle, if it has one',
     ...UNOBSERVED.filter((name) => packages.has(name)).map((name) => `operations of ${name}`),
+    files.some((file) => PRISMA_ENGINE.test(file)) && 'operations of Prisma before 7',
   ].filter(Boolean);
   const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);
   return [

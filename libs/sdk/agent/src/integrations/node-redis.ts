@@ -1,0 +1,105 @@
+/** Commands of node-redis, and the wait for its pool. `redis` 4 has `@redis/client` 1; later versions are equal. */
+import { errorClassOf } from '@muster/base';
+import { before, fieldsOf, follow, followedPromise, type Method, safely, wrap } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import type { Call, CallRule } from '../observe/call.js';
+import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js';
+import { beginCheckout, drivers } from '../observe/pools.js';
+import { noteLoss } from './connections.js';
+import type { Integration } from './integration.js';
+import { BLOCKING, failureOfReply } from './redis-protocol.js';
+
+interface Client {
+  readonly options?: { readonly socket?: Readonly<{ host?: string; port?: number; path?: string }> };
+  readonly isReady: boolean;
+}
+
+const TYPES = [
+  [/Timeout/, 'timeout'],
+  [/^(?:ClientClosed|DisconnectsClient)Error$/, 'local'],
+  [/^(?:ClientOffline|SocketClosedUnexpectedly|ReconnectStrategy)Error$/, 'connect'],
+] as const;
+const BATCHES_AND_SCRIPTS = ['_executeMulti', '_executePipeline', 'multiExecutor', 'executeScript', 'executeFunction'];
+/** Why a client has no connection. That explains why its commands time out, or why it has closed itself. */
+const outages = new WeakMap<object, Failure>();
+
+/** Programs hold objects that are derived from the client or pool. */
+const selfOf = (derived: unknown): object => (fieldsOf(derived)['_self'] ?? derived) as object;
+
+function failureOfRedis(error: unknown): Failure | undefined {
+  const known = classIn(TYPES, errorClassOf(error)) ?? classOf(error);
+  return failureOfReply(error) ?? (known === undefined || known === 'bug' ? undefined : failureOf(error, known));
+}
+
+function addressOfClient({ options }: Client): string {
+  const { host, port = 6379, path } = options?.socket ?? {};
+  return path || addressOf(host, port);
+}
+
+const begin = (client: Client, kind?: CallRule['kind']): Call | undefined =>
+  CallTable.current?.begin('redis', addressOfClient(client), {
+    kind,
+    failureOf(error) {
+      const outage = outages.get(selfOf(client));
+      return outage === undefined ? failureOfRedis(error) : { ...outage, error };
+    },
+  });
+
+const beginCommand = (client: Client, name: unknown): Call | undefined =>
+  begin(client, BLOCKING.test(String(name)) ? 'open-ended' : undefined);
+
+/** A client connects again and again, and tells only its listeners why that fails. */
+function onEvent(client: Client, { 0: event, 1: error }: unknown[]): void {
+  if (event === 'ready' && outages.delete(selfOf(client)))
+    CallTable.current?.target('redis', addressOfClient(client)).addUntimed(performance.now());
+  if (event !== 'error' || client.isReady) return;
+  const failure = failureOfRedis(error) ?? failureOf(error, 'connect');
+  if (failure.class === 'local') return;
+  // The first error may be the end of an idle connection.
+  if (outages.has(selfOf(client))) begin(client, 'connect')?.end(failure);
+  else noteLoss('redis', addressOfClient(client), failure);
+  outages.set(selfOf(client), failure);
+}
+
+function patchClient(exports: { readonly default: new () => Client }): void {
+  const prototype = prototypeOf(exports, 'default') as object;
+  // In version 1, each command is an enumerable method that bypasses `sendCommand`.
+  for (const name of 'commandsExecutor' in prototype ? Object.keys(prototype) : [])
+    if (name !== 'Multi')
+      follow(prototype, name, (self: Client, args) =>
+        // It ignores a callback that is left from the API of `redis` 3.
+        typeof args.at(-1) === 'function' ? undefined : beginCommand(self, name),
+      );
+  follow(prototype, 'sendCommand', (self: Client, { 0: words }) => beginCommand(self, fieldsOf(words)[0]));
+  for (const name of BATCHES_AND_SCRIPTS) follow(prototype, name, (self: Client) => begin(self));
+  follow(prototype, 'connect', (self: Client) => begin(self, 'connect'));
+  before(prototype, 'emit', onEvent);
+  drivers.push((one) =>
+    one instanceof exports.default ? { scheme: 'redis', address: addressOfClient(one) } : undefined,
+  );
+}
+
+/** The wait ends when the pool runs the task. */
+const followedExecute = (original: Method): Method =>
+  function (task, ...rest) {
+    const wait = safely(() => beginCheckout(selfOf(this), fieldsOf(this).idleClients === 0, failureOfRedis));
+    if (wait === undefined) return original.call(this, task, ...rest);
+    let hasRun = false;
+    const run = (client: unknown): unknown => {
+      hasRun = true;
+      safely(() => wait.succeeded(client));
+      return wait.resume?.(() => (task as Method)(client));
+    };
+    const [drop, failed] = [() => wait.drop(), (error: unknown) => hasRun || wait.failed(error)];
+    return followedPromise(original.call(this, run, ...rest), { succeeded: drop, failed, drop });
+  };
+
+export const nodeRedis: Integration = {
+  module: '@redis/client',
+  majors: [1, 6],
+  patches: {
+    'dist/lib/client/index.js': patchClient,
+    'dist/lib/client/pool.js': (exports) => wrap(prototypeOf(exports, 'RedisClientPool'), 'execute', followedExecute),
+  },
+};

@@ -1,0 +1,85 @@
+/** Mail that nodemailer sends by SMTP. Messages and their addresses are never read. */
+import { getSystemErrorName } from 'node:util';
+import { fieldsOf, follow } from '../hooks/guards.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import type { Call, CallRule } from '../observe/call.js';
+import { classIn, type Failure } from '../observe/failure.js';
+import type { Integration } from './integration.js';
+
+interface Transport {
+  readonly options: Readonly<{
+    host?: string;
+    port?: unknown;
+    secure?: boolean;
+    maxConnections: number;
+    rateLimit?: number;
+  }>;
+  /** Only a pool has these. */
+  readonly _closed?: boolean;
+  readonly _queue?: readonly unknown[];
+  readonly _connections?: readonly { readonly available: boolean }[];
+}
+
+const REPLIES = [
+  [/^53[0458]$/, 'auth'],
+  [/^421$/, 'overload'],
+] as const;
+const CODES = [
+  [/^E(?:AUTH|NOAUTH|OAUTH2)$/, 'auth'],
+  [/^ETIMEDOUT$/, 'timeout'],
+  [/^E(?:CONNECTION|SOCKET|DNS|TLS|PROXY)$/, 'connect'],
+  [/^EPROTOCOL$/, 'remote'],
+] as const;
+
+/** A rejected recipient or message is an ordinary answer. A rejected sender or a server that defers mail is not. */
+export function failureOfSmtp(error: unknown): Failure | undefined {
+  const { code, responseCode, command, errno } = fieldsOf(error);
+  const reply = Number(responseCode);
+  const isRefusal = command === 'MAIL FROM' ? reply >= 400 && reply !== 552 : command === 'DATA' && reply < 500;
+  const known = classIn(REPLIES, String(reply)) ?? classIn(CODES, String(code)) ?? (isRefusal ? 'remote' : undefined);
+  // nodemailer overwrites the code of a system error.
+  const name = code === 'ESOCKET' && Number(errno) < 0 ? getSystemErrorName(Number(errno)) : String(code);
+  return known && { class: known, code: name, error };
+}
+
+const SEND: CallRule = { failureOf: failureOfSmtp };
+/** A pool is a queue of mail: it is meant to hold a batch for as long as that takes. */
+const QUEUED: CallRule = { ...SEND, kind: 'open-ended' };
+
+function begin({
+  options,
+  _closed: isClosed,
+  _queue: queue,
+  _connections: connections = [],
+}: Transport): Call | undefined {
+  const address = addressOf(options.host, Number(options.port) || (options.secure ? 465 : 587));
+  const busy = connections.filter(({ available }) => !available).length;
+  const isQueued = queue && (options.rateLimit || queue.length + busy >= options.maxConnections);
+  const call = CallTable.current?.begin('smtp', address, isQueued ? QUEUED : SEND);
+  // In most versions a closed pool never calls back.
+  if (isClosed) call?.end({ class: 'local', code: 'closed' });
+  return call;
+}
+
+const patched = new WeakSet<object>();
+
+function patch(prototype: object): void {
+  if (patched.has(prototype)) return;
+  patched.add(prototype);
+  for (const name of ['send', 'verify']) follow(prototype, name, begin);
+}
+
+const patchClass = ({ prototype }: { prototype: object }): void => patch(prototype);
+
+export const nodemailer: Integration = {
+  module: 'nodemailer',
+  majors: [6, 11],
+  // Unlike `emitters`, these also reach a transport that is older than the agent.
+  patches: {
+    'lib/smtp-transport/index.js': patchClass,
+    'lib/smtp-pool/index.js': patchClass,
+    'dist/cjs/smtp-transport/index.js': patchClass,
+    'dist/cjs/smtp-pool/index.js': patchClass,
+  },
+  emitters: { getAuth: patch, _processMessages: patch },
+};
