@@ -45,7 +45,7 @@ export function observeIfScheduler(type: unknown): void {
 
 export const nestSchedule: Integration = {
   module: '@nestjs/schedule',
-  majors: [3, 12],
+  majors: [4, 12],
   patches: {},
   classes: { ScheduleExplorer: patch },
 };

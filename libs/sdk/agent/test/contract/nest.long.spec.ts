@@ -1,10 +1,13 @@
 import { freePort } from '@muster/testing';
 import { expectMessagesLinked } from '../../testing/nest-messages.js';
 import { microservice, nestProgram } from '../../testing/nest-programs.js';
-import { behaviourOf, routeOf, troubleOf } from '../../testing/work.js';
+import { programFixture } from '../../testing/programs.js';
+import { behaviourOf, callOf, routeOf, troubleOf } from '../../testing/work.js';
 import { contractFixture, serverFixture } from './harness.js';
+import { installed } from './packages.js';
 
 const run = contractFixture();
+const runInWorkspace = programFixture();
 const servers = { NATS: serverFixture('nats'), REDIS: serverFixture('redis'), RMQ: serverFixture('rabbitmq') };
 const SCHEDULE = { '@nestjs/schedule': 'Cron, Interval, ScheduleModule, Timeout' };
 const packagesOf = (nest: string, schedule: string, ...others: string[]): string[] => [
@@ -15,9 +18,10 @@ const packagesOf = (nest: string, schedule: string, ...others: string[]): string
   ...others,
 ];
 const PACKAGES = {
-  10: packagesOf('10.0.0', '3.0.0', 'ioredis@5.3.2'),
+  // Early schedulers call `util.isString`, which Node 23 has removed.
+  10: packagesOf('10.0.0', '4.1.2', 'ioredis@5.3.2'),
   11: packagesOf('11.1.6', '6.0.0', 'nats@2.29.3', '@grpc/grpc-js@1.13.4', '@grpc/proto-loader@0.7.15'),
-  12: packagesOf('12.5.1', '12.0.4', 'amqplib@2.4.4', 'amqp-connection-manager@5.0.1'),
+  12: packagesOf('12.1.1', '12.0.4', 'amqplib@2.4.4', 'amqp-connection-manager@5.0.1'),
 };
 
 function transportOf(name: keyof typeof servers): string {
@@ -79,4 +83,31 @@ test('a gRPC handler that throws is named, at the address that its callers use',
   expect((await routeOf(program, 'handler Orders.fail')).failures.error).toContain('sold out');
   await program.beat(({ tags }) => tags['rpc-url'] === `tcp://${url}`);
   expect(troubleOf(program)).toEqual([`grpc://${url}`, 'handler Orders.fail']);
+});
+
+test('a frozen RabbitMQ gets the blame for messages that time out', async () => {
+  const { url, pid } = servers.RMQ();
+  const body = `${microservice(transportOf('RMQ'))} setInterval(() => ask('refuse', 3000), 300);`;
+  const program = await run({ packages: PACKAGES[12], files: nestProgram('mjs', body) });
+  await callOf(program, url, ({ n }) => n > 20);
+  try {
+    process.kill(pid, 'SIGSTOP');
+    await callOf(program, url, ({ overdue }) => overdue);
+    expect(troubleOf(program)).toEqual([url]);
+  } finally {
+    process.kill(pid, 'SIGCONT');
+  }
+});
+
+test('AgentModule observes a scheduler that was loaded before it', async () => {
+  // A copy of the scheduler shares the workspace's NestJS with the agent.
+  const body = `const { cpSync } = await import('node:fs');
+    for (const name of ['@nestjs/schedule', 'cron', 'luxon'])
+      cpSync(${JSON.stringify(await installed(PACKAGES[12]))} + '/' + name, 'node_modules/' + name, { recursive: true });
+    const { Interval, ScheduleModule } = await import('@nestjs/schedule');
+    const { AgentModule } = await import('@muster/agent');
+    const root = rootOf({ fail: Interval(100) }, [ScheduleModule.forRoot(), AgentModule.forRoot(options)]);
+    await NestFactory.createApplicationContext(root, { logger: false });`;
+  const program = await runInWorkspace(nestProgram('mjs', body)['main.mjs'] ?? '');
+  expect((await routeOf(program, 'job Orders.fail')).failures.error).toContain('sold out');
 });
