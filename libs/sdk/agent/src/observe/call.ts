@@ -76,7 +76,7 @@ export class Call implements Outcome {
     if (this.rule.kind === 'pool' || this.rule.kind === 'checkout') this.failedAtPool(error);
     else if (name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError') this.end(TIMEOUT, error);
     else if (name === 'AbortError' || name === 'CanceledError') this.cancelled(error);
-    else this.end((this.rule.failureOf ?? failureOf)(error));
+    else this.end((this.rule.failureOf ?? failureOf)(error) ?? this.withoutBroker(error));
   }
 
   cancelled(reason?: unknown): void {
@@ -113,6 +113,11 @@ export class Call implements Outcome {
     if (failure === undefined && kind !== undefined && durationMs >= GIVEN_UP_MS) return target.addUntimed(nowMs);
     // A server that lacks a column has answered.
     target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
+  }
+
+  /** What looks like the receiver's refusal cannot be one while the broker is away. */
+  private withoutBroker(error: unknown): Failure | undefined {
+    return this.target.troubledBroker?.(this.startedMs) && failureOf(error, 'connect');
   }
 
   private failedAtPool(error: unknown): void {

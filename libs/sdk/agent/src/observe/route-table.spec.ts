@@ -169,6 +169,15 @@ test.each([
   expect(failures).toMatchObject({ via });
 });
 
+test('a message that is refused while its broker is away has failed on that', () => {
+  table.target('tcp', 'nats:4222').add(nowMs, 1, { class: 'connect', code: 'ECONNREFUSED' });
+  const failures = request(() => {
+    table.send('nest a', { brokers: ['nats:4222'] }, { failureOf: () => undefined }).failed('Connection lost');
+    return thrown('Connection lost');
+  });
+  expect(failures).toMatchObject({ class: 'connect', via: 'tcp://nats:4222' });
+});
+
 describe('a request that hangs beside a driver that is not observed', () => {
   afterEach(() => void (CallTable.current = null));
 
