@@ -1,4 +1,5 @@
 /** Every application with every fault that applies to it. */
+import { DIRECTUS } from './applications/directus.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
 import { SHOP, SHOP_OF_ONE } from './applications/shop.js';
@@ -18,7 +19,7 @@ export interface Pair {
   readonly fault: Fault;
 }
 
-export const APPLICATIONS = [UNLEASH, VENDURE, NEXT, ...NEST, SHOP_OF_ONE, SHOP];
+export const APPLICATIONS = [UNLEASH, VENDURE, DIRECTUS, NEXT, ...NEST, SHOP_OF_ONE, SHOP];
 const FAULTS: Faults = { ...PORTABLE_FAULTS, ...SERVER_FAULTS, ...PROGRAM_FAULTS, ...HARMLESS_EVENTS };
 
 /** By fault, so that the pairs which run side by side are of different applications. */
