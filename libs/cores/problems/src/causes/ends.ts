@@ -147,7 +147,7 @@ function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Findin
       // A broker whose client is not observed may have swallowed them.
       cause: { kind: 'unknown', name },
       title: `The messages of ${formatNames(callers)} to ${name} ${edges.some(({ isWaiting }) => isWaiting) ? 'get no answer' : 'fail'}`,
-      advice: `No handler of ${name} fails or waits. Check that it still listens, its guards and pipes, and the broker.`,
+      advice: `No handler of ${name} fails or waits. Check that it still listens and keeps up, then its guards and the broker.`,
       service: name,
       ...naming([]),
     };
