@@ -17,6 +17,7 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/^\S*(?:CERT|ERR_TLS|ERR_SSL)/, 'fails the TLS handshake'],
   [/^40[13] /, 'refuses the credentials'],
   [/^429 /, 'refuses calls beyond its rate limit'],
+  [/^nacked /, 'rejects messages'],
   [/^blocked /, 'blocks its publishers'],
   [/^5[012]\d /, 'answers with errors'],
 ];
@@ -36,6 +37,8 @@ const MEANINGS = new Map([
   ['hung', 'the handler does not answer'],
   ['abandoned', 'the caller gave up waiting for the answer'],
   ['unsubscribed', 'its consumer has lost the subscription, and has not renewed it'],
+  ['rejected', 'the handler has rejected the message'],
+  ['nacked', 'a queue may be at its maximum length'],
   ['blocked', 'it takes no messages for lack of memory or disk space'],
   ['streamed', 'after the status 200'],
   ['broken', 'the answer broke off'],

@@ -9,7 +9,7 @@ import knex from 'knex';
 import pg from 'pg';
 import { failureOf } from '../src/observe/failure.js';
 import { errorText } from '../src/consumers/error-text.js';
-import { originOf } from '../src/engine/frames.js';
+import { originOf } from '../src/runtime/frames.js';
 import { outcomeOfError } from '../src/vitals/check-outcome.js';
 import { ResultWindow } from '../src/observe/result-window.js';
 

@@ -76,8 +76,12 @@ test.each([
 
 test('one job that stands still is a problem for as long as it does', () => {
   const hung = failures({ failed: 0, streak: 1, lastMs: 3_600_000, code: 'hung', via: '' });
-  stock({ routes: [{ route: 'handler of queue mails', n: 0, isStuck: true, failures: hung }] });
+  stock({
+    routes: [{ route: 'handler of queue mails', n: 0, isStuck: true, failures: hung }],
+    calls: [{ to: 'tcp://nats:4222', n: 0, ms: 0 }],
+  });
   expect(after(6)).toEqual(['stock fails the handler of queue mails']);
+  expect(world.open[0]?.cause?.kind).toBe('service');
   stock();
   expect(after(1)).toEqual([]);
 });

@@ -34,3 +34,6 @@ export const ownAdviceOf = (known: FailureClass, name: string): string | undefin
     ],
     ['disk', `The disk of ${name} is full. Free some space, or enlarge the volume.`],
   ]).get(known);
+
+export const hangAdviceOf = (name: string): string =>
+  `Look for a lock, a queue or a promise that never settles in ${name}, and for a call that its agent cannot see.`;

@@ -1,6 +1,7 @@
 /** Messages that are sent, and not handled: their handler does not answer, or their last consumer has left. */
 import { asSentence, formatNames } from '@muster/explain';
 import { destinationsOf, formatWork, isHandler, type Report } from '@muster/reports';
+import { hangAdviceOf } from './errors.js';
 import { type Facts, freshReportOf, servicesOf } from './facts.js';
 import type { Service, Trouble } from './trouble.js';
 
@@ -21,7 +22,7 @@ export function waitingHandlers({ name, own, isSuspected }: Service, facts: Fact
     reason: asSentence(
       `${work} has taken messages on ${formatNames(members.map(({ nodeId }) => nodeId))}, and their senders got no answer in time`,
     ),
-    advice: `Look for a lock, a queue or a promise that never settles in ${name}, and for a call that its agent cannot see.`,
+    advice: hangAdviceOf(name),
     members,
     openedAtUnixMs: facts.nowUnixMs,
   };
@@ -36,6 +37,8 @@ export function unconsumed({ name, all, isOpen }: Service, facts: Facts): Troubl
   if (last === undefined || consumers.some(({ status }) => status !== 'LEFT')) return null;
   if (all.some((one) => one.incarnation > last.incarnation && one.tags['version'] !== last.tags['version']))
     return null;
+  // Another problem of the service may be open, and then nothing else waits for a restart.
+  if (isOpen && facts.nowUnixMs - last.changedAtUnixMs < facts.graceMs) return null;
   const orphans = new Set(destinationsOf(reports?.of(last)));
   const others = new Map(members.map((one) => freshReportOf(one, facts)).map((one) => [one?.subscriptions, one]));
   for (const report of others.values()) for (const url of destinationsOf(report)) orphans.delete(url);

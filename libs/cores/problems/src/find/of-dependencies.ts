@@ -120,11 +120,11 @@ export const connection = (callers: readonly string[], target: Target): ProblemC
 
 /** A service without members is no problem until somebody calls it. */
 export function unanswered(
-  { name, all, called, servingCount, own, expectedCount }: Service,
+  { name, all, called, servingCount, own, expectedCount, isStuck }: Service,
   { nowUnixMs, reports }: Facts,
 ): Trouble | null {
-  // Members that are lost with their zone are a part of that problem.
-  if (called === undefined || servingCount > 0 || own.length < expectedCount) return null;
+  // Members that are lost with their zone, or stuck with their group, are a part of that problem.
+  if (called === undefined || isStuck || servingCount > 0 || own.length < expectedCount) return null;
   // Callers may give up on a service that was removed on purpose.
   if (called.failing.every(({ failures }) => (failures?.lastMs ?? 0) > CALLED_MS)) return null;
   const [last] = all.toSorted((a, b) => b.changedAtUnixMs - a.changedAtUnixMs);

@@ -21,7 +21,7 @@ import {
   targetNameOf,
   worstOf,
 } from '@muster/reports';
-import { isBug, isOfConnection, isPassedOn, ownAdviceOf } from './errors.js';
+import { hangAdviceOf, isBug, isOfConnection, isPassedOn, ownAdviceOf } from './errors.js';
 import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
 import { withRollout } from './of-versions.js';
 import { isPeer, isServing } from './member-status.js';
@@ -81,7 +81,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
       ),
     ),
     isOfConnection: isOfConnection(failure),
-    ...verdictOf(service, members, failure, facts),
+    ...verdictOf(service, members, failure, facts, worst[0].route),
     members,
     openedAtUnixMs: earliest([
       Math.round(facts.nowUnixMs - sinceMsOf(worst)),
@@ -110,6 +110,7 @@ function verdictOf(
   members: readonly Watched[],
   failure: Failures | undefined,
   facts: Facts,
+  route = '',
 ): Pick<Trouble, 'cause' | 'advice' | 'fault'> {
   // Of a released agent's text, only a bug is certain enough to be news.
   const fault = failure && (failure.class !== undefined || isBug(failure)) ? classOf(failure) : undefined;
@@ -148,6 +149,8 @@ function verdictOf(
       fault,
       advice: `It waits for none of its calls. Look for a lock, a queue or a promise that never settles in ${name}.`,
     };
+  // A consumer's connection to its broker is often unobserved, and its agent would have named a silent server.
+  if (failure?.code === 'hung' && (isHandler(route) || isJob(route))) return { fault, advice: hangAdviceOf(name) };
   const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
   const expected = ((all.count - theirs.count) * theirs.failed) / Math.max(1, theirs.count);
   const isClear =
