@@ -113,7 +113,7 @@ function channelClosed(channel: Channel): void {
   const { connection, consumers, unconfirmed } = stateOf(channel);
   const { broker, error, failure } = connection;
   if (error) consumers.lose(error);
-  consumers.requeued();
+  consumers.closed();
   for (const call of takeSettled(unconfirmed, ALL)) endUnanswered(call, failure);
   if (failure === undefined) return;
   // By now this is a function that throws.
@@ -154,7 +154,7 @@ function patchChannel(exports: unknown): void {
       function (...args) {
         const state = args[1] === null ? undefined : channels.get(this);
         const run = (): unknown => original.apply(this, args);
-        return state === undefined ? run() : state.consumers.deliver(fieldsOf(args[0]), run);
+        return state === undefined ? run() : state.consumers.deliver(fieldsOf(args[0]), fieldsOf(args[1]), run);
       },
   );
 }

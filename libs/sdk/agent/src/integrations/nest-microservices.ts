@@ -28,8 +28,9 @@ const PORTS: Fields = { 'amqp:': 5672, 'amqps:': 5671, ClientNats: 4222, ClientR
 /** Any other reply is a deliberate refusal by an `RpcException`. */
 const MESSAGE: CallRule = {
   failureOf(error) {
-    if (error instanceof Error) return failureOf(error, classOf(error) ?? 'connect');
-    const { message = error, statusCode, status } = fieldsOf(error);
+    const { message = error, statusCode, status, getError, getStatus } = fieldsOf(error);
+    // A client's `serializeError` may turn replies into exceptions of NestJS.
+    if (error instanceof Error && !getError && !getStatus) return failureOf(error, classOf(error) ?? 'connect');
     const isFault = FAULTS.test(String(message)) || Number(statusCode ?? status) >= 500;
     return isFault ? { class: 'remote', code: '500', error } : undefined;
   },

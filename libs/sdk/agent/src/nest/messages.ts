@@ -6,7 +6,7 @@ import type { ModulesContainer } from '@nestjs/core';
 import type { Agent } from '../agent.js';
 import { currentAttempt } from '../consumers/masked-errors.js';
 import { isEnabled } from '../hooks/disabled.js';
-import { after, type Fields, safely } from '../hooks/guards.js';
+import { after, type Fields, fieldsOf, safely } from '../hooks/guards.js';
 import { tasksOf } from '../instrumentation.js';
 import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
 import { noteSubscription } from '../observe/subscriptions.js';
@@ -22,6 +22,7 @@ interface Outcome {
 
 const HANDLER_METADATA = 'microservices:handler_type';
 const PATTERN_METADATA = 'microservices:pattern';
+const GRPC = { metadata: 'microservices:transport', value: 4 };
 const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
 /** By controller, or by its prototype for request-scoped ones: several applications may share a class. */
 const counts = new WeakMap<object, Count>();
@@ -87,6 +88,7 @@ function observeBinding(): void {
 
 function counted(handler: Handler, name: string, Observable: StreamClass): Handler {
   const rule = { name: `handler ${name}`, isNested: true };
+  const isGrpc = reflect.getMetadata(GRPC.metadata, handler) === GRPC.value;
   observeBinding();
   const wrapper: Handler = function (...args) {
     const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
@@ -94,6 +96,7 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
     if (count === undefined && attempt === undefined) return handler.apply(this, args);
     const agent = count?.();
     const task = agent && tasksOf.get(agent)?.begin(rule);
+    if (task && isGrpc) task.isOpenEnded = typeof fieldsOf(args[0]).pipe === 'function';
     const inTask = <T>(run: () => T): T => (task === undefined ? run() : task.run(run));
     const outcome: Outcome = {
       succeeded() {
@@ -108,6 +111,7 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
       },
     };
     const subscribe = (stream: Stream, to: Observer): unknown => {
+      if (task && isGrpc) task.isOpenEnded = true;
       const subscription = inTask(() => stream.subscribe(observedInto(to, outcome, () => task?.succeeded())));
       subscription.add(() => task?.drop());
       return subscription;

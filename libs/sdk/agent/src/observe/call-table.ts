@@ -49,6 +49,8 @@ export class CallTable {
 
   /** A message to a pattern or queue, as `noteSubscription` names it. */
   send(destination: string, transport: Transport, rule = ANSWERED): Call {
+    const peer = transport.peer === undefined ? undefined : this.target('tcp', transport.peer);
+    if (peer?.isIgnored) return new Call(peer, rule, this.options.nowMs);
     const target = this.target(DESTINATION, digestOf(destination));
     target.transport = transport;
     target.troubledBroker ??= (sinceMs) => this.troubledAmong(target.transport?.brokers ?? [], sinceMs);

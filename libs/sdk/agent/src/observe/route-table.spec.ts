@@ -202,3 +202,8 @@ describe('a request that hangs beside a driver that is not observed', () => {
     ['spares one that answers only now and then', 'awwww'.repeat(7), ''],
   ])('%s', (_, seconds, via) => expect(after(seconds)).toBe(via));
 });
+
+test('a message to a receiver that the program has excluded is not reported', () => {
+  table.send('nest a', { peer: 'secret:3001' }).failed(coded('ECONNREFUSED'));
+  expect(table.report()).toEqual([]);
+});

@@ -27,14 +27,18 @@ const OPTIONAL_MS = 60_000;
 const STUCK = { leastMs: 60_000, timesLongest: 4 };
 /** Clients subscribe again by themselves within this time. */
 const RESUBSCRIBE_MS = 15_000;
-/** A scheduled job keeps failing after so many runs in a row, if they have lasted this long. */
+/** A job keeps failing after so many runs in a row, if they have lasted this long. */
 const FAILED_RUNS = { count: 3, lastingMs: 20_000 };
+/** A schedule runs again, but a queue may never get another job. */
+const QUIET_QUEUE_MS = 7_200_000;
 
 interface Route {
   readonly durations: Histogram;
   /** When the newest work began that has succeeded. */
   newestMs: number;
   stuckAtMs: number;
+  /** Of its latest failure. It is reported for as long as the route is stuck. */
+  target?: Target | undefined;
   readonly results: ResultWindow;
   answers: number;
   /** The durations of its slowest answers, the longest first. */
@@ -44,8 +48,12 @@ interface Route {
   quickInARow: number;
 }
 
-const keepsFailing = ({ streak, streakMs, lastMs }: Failures): boolean =>
-  streak >= FAILED_RUNS.count && streakMs - lastMs >= FAILED_RUNS.lastingMs;
+const isJob = (name: string): boolean => name.startsWith('job ');
+const keepsFailing = (name: string, { code, streak, streakMs, lastMs }: Failures): boolean =>
+  (isJob(name) || (name.startsWith('handler of queue ') && lastMs < QUIET_QUEUE_MS)) &&
+  code !== 'hung' &&
+  streak >= FAILED_RUNS.count &&
+  streakMs - lastMs >= FAILED_RUNS.lastingMs;
 
 export class RouteTable {
   private readonly routes = new Map<string, Route>();
@@ -80,6 +88,7 @@ export class RouteTable {
       safely(() => work.originOf(failure, nowMs, isOptional)) ??
       (failure.class === 'timeout' ? CallTable.current?.blameSilent(nowMs) : undefined);
     if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
+    this.route(name).target = origin?.target;
     const own = { ...failure, via: hasContext() ? '' : undefined };
     results.add(nowMs, nowMs - work.startedMs, origin === undefined ? own : linked(failure, origin));
   }
@@ -89,7 +98,9 @@ export class RouteTable {
     const route = this.route(name);
     route.answers += 1;
     route.quickInARow = durationMs < ABANDONED_MS ? route.quickInARow + 1 : 0;
-    if (route.quickInARow === FORGETTING_ANSWERS) route.slowest = [];
+    // A frequent job may have real work only once a day.
+    if (route.quickInARow === FORGETTING_ANSWERS && !isJob(name)) route.slowest = [];
+    if (route.answers % FORGETTING_ANSWERS === 0 && name.startsWith('handler ')) route.slowest.shift();
     if (route.quickInARow === 0)
       route.slowest = [...route.slowest, durationMs].sort((a, b) => b - a).slice(0, HABIT_ANSWERS);
   }
@@ -122,7 +133,8 @@ export class RouteTable {
     const { answers = 0, slowest: [longestMs = 0] = [] } = this.routes.get(name) ?? {};
     if (answers === 0) return waitedMs < limitMs ? 'running' : 'stuck';
     const stuckMs = Math.max(STUCK.leastMs, STUCK.timesLongest * longestMs);
-    if (this.isOvertaken(name, work)) return waitedMs < stuckMs + KEPT_MS ? 'running' : 'lost';
+    // Later runs of a job may only have seen that this one is under way.
+    if (this.isOvertaken(name, work)) return waitedMs < stuckMs + KEPT_MS ? 'running' : isJob(name) ? 'stuck' : 'lost';
     return waitedMs < stuckMs ? 'hung' : 'stuck';
   }
 
@@ -135,7 +147,7 @@ export class RouteTable {
   lost(name: string, nowMs: number, sinceMs: number, failure: Failure): void {
     if (nowMs - sinceMs < RESUBSCRIBE_MS) return;
     const { stuckAtMs, results } = this.route(name);
-    if (stuckAtMs < sinceMs) results.add(nowMs, 0, failure);
+    if (stuckAtMs < sinceMs || results.streak === 0) results.add(nowMs, 0, failure);
     this.stuck(name, nowMs);
   }
 
@@ -147,10 +159,11 @@ export class RouteTable {
   /** Where `namesOf` gives several routes one name, the worst stands for them. */
   report(nowMs: number, namesOf: (routes: string[]) => string[]): RouteReport[] {
     const failing = [...this.routes]
-      .flatMap(([route, { results, stuckAtMs }]) => {
+      .flatMap(([route, { results, stuckAtMs, target }]) => {
         const { n, failures } = results.failedTotal === 0 ? { n: 0, failures: undefined } : results.figures(nowMs);
         if (failures === undefined) return [];
-        const isStuck = stuckAtMs === nowMs || (route.startsWith('job ') && keepsFailing(failures));
+        const isStuck = stuckAtMs === nowMs || keepsFailing(route, failures);
+        if (isStuck && target !== undefined) target.usedAtMs = nowMs;
         if (failures.lastMs > KEPT_MS && !isStuck) return [];
         return { route, n, total: results.failedTotal, ...(isStuck && { isStuck }), failures };
       })

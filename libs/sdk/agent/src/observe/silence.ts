@@ -24,11 +24,13 @@ export class Silence {
   }
 
   closed(socket: Counted): void {
+    if (socket.bytesRead > (this.sockets.get(socket)?.read ?? Infinity)) this.sinceMs = undefined;
     this.sockets.delete(socket);
   }
 
   /** Returns whether the server has sent anything since the last sample. */
   sample(nowMs: number): boolean {
+    if (this.sockets.size === 0) this.sinceMs = undefined;
     let [hasRead, hasWritten] = [false, false];
     for (const [{ bytesRead, bytesWritten }, before] of this.sockets) {
       hasRead ||= bytesRead > before.read;

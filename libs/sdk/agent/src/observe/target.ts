@@ -103,7 +103,7 @@ export class Target {
   }
 
   isInUse(nowMs: number): boolean {
-    return this.openSockets > 0 || nowMs - this.usedAtMs < KEPT_MS;
+    return this.openSockets + this.atServer.count > 0 || nowMs - this.usedAtMs < KEPT_MS;
   }
 
   /** No call fails or waits at the server. It answers as quickly as ever, or keeps not even one connection busy. */

@@ -1,5 +1,5 @@
 import { RouteTable } from './route-table.js';
-import { Tasks } from './tasks.js';
+import { handlerOfQueue, Tasks } from './tasks.js';
 
 const MAILS = { name: 'handler of queue mails' };
 const REPORT = { name: 'job Reports.send' };
@@ -88,4 +88,23 @@ test('a consumer has 15 s to subscribe again, from the return of its broker', ()
   expect(after(HOUR_MS)).toMatchObject([{ isStuck: true, total: 1 }]);
   renewed();
   expect(after(1000)).toEqual([]);
+});
+
+test('a subscription stays lost though a last delivery succeeds', () => {
+  const { tasks, after, succeed } = setUp();
+  tasks.unsubscribed(MAILS.name);
+  succeed(1, 20_000);
+  expect(after(30_000)).toMatchObject([{ isStuck: true, failures: { code: 'unsubscribed' } }]);
+});
+
+test('an idle stream neither waits nor hangs', () => {
+  const { tasks, after, succeed } = setUp();
+  succeed(20);
+  tasks.begin(MAILS).isOpenEnded = true;
+  expect([after(HOUR_MS), tasks.waiting(HOUR_MS)]).toEqual([[], []]);
+});
+
+test("the name of a queue loses a customer's address or id", () => {
+  expect(handlerOfQueue('{mail}.sendWelcome')).toBe('handler of queue {mail}.sendWelcome');
+  for (const queue of ['sync-jane@example.com', 'sync-83749201']) expect(handlerOfQueue(queue)).not.toMatch(/jane|837/);
 });

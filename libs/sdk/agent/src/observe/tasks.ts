@@ -1,8 +1,8 @@
 /** Messages and jobs under way. Nobody need be waiting for them, so only this process can tell that they hang. */
-import { errorClassOf } from '@muster/base';
+import { errorClassOf, redact } from '@muster/base';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
-import { currentWork, within } from './context.js';
+import { currentWork, hasContext, within } from './context.js';
 import { classOf, type Failure } from './failure.js';
 import type { RouteTable } from './route-table.js';
 import { Work } from './work.js';
@@ -25,7 +25,10 @@ interface Loss {
   sinceMs: number;
 }
 
-export const handlerOfQueue = memoized((queue) => `handler of queue ${queue}`);
+/** A queue may be named after a customer. Plain words are kept, however they are joined. */
+export const handlerOfQueue = memoized(
+  (queue) => `handler of queue ${/^(?:[a-z_.:{}-]|[A-Z][a-z]{2})+$/.test(queue) ? queue : redact(queue)}`,
+);
 
 /** Further tasks are counted when they end, but not noticed if they hang. */
 const OPEN_MAX = 10_000;
@@ -41,6 +44,8 @@ export const thrownFailure = (error: unknown): Failure => ({
 
 export class Task implements Outcome {
   isHung = false;
+  /** It serves a stream, which may be idle for any time. */
+  isOpenEnded = false;
 
   constructor(
     readonly rule: TaskRule,
@@ -99,11 +104,14 @@ export class Tasks {
   begin(given: TaskRule): Task {
     const outer = given.isNested ? currentWork() : undefined;
     const ofTransport = outer && this.open.get(outer);
-    const isWatched = given.isNested && (ofTransport ? ofTransport.rule.isWatched : this.watchedCount > 0);
+    const isWatched = given.isNested && (hasContext() ? ofTransport?.rule.isWatched : this.watchedCount > 0);
     ofTransport?.drop();
+    // Its own failures, such as messages without a handler, are no streak while others are handled.
+    if (ofTransport && this.routes.isFailing(ofTransport.rule.name))
+      this.routes.succeeded(ofTransport.rule.name, this.nowMs());
     const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end);
     if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
-    if (task.rule.isWatched) this.watchedCount += 1;
+    if (given.isWatched) this.watchedCount += 1;
     return task;
   }
 
@@ -115,7 +123,9 @@ export class Tasks {
     const failure: Failure = { class: 'local', code: 'unsubscribed', error };
     const loss = { name, failure, isBrokerAway, sinceMs: this.nowMs() };
     if (this.losses.size < LOSSES_MAX) this.losses.add(loss);
-    return () => void this.losses.delete(loss);
+    return () => {
+      if (this.losses.delete(loss) && this.routes.isFailing(name)) this.routes.succeeded(name, this.nowMs());
+    };
   }
 
   /** Counts the tasks that hang by now, and marks the consumers that stand still. */
@@ -126,7 +136,7 @@ export class Tasks {
       else routes.lost(loss.name, nowMs, loss.sinceMs, loss.failure);
     for (const task of this.open.values()) {
       const { rule, work } = task;
-      if (rule.isWatched) continue;
+      if (task.isOpenEnded || (rule.isWatched && this.isInsideWatched(task))) continue;
       const verdict = routes.verdictOn(rule, work, nowMs);
       const isCounted = task.isHung && (verdict !== 'stuck' || routes.isFailing(rule.name));
       if (verdict === 'lost') task.drop();
@@ -139,16 +149,21 @@ export class Tasks {
   /** Those that began before that time, unless later ones have overtaken them. */
   waiting(beforeMs: number): { route: string; work: Work }[] {
     return [...this.open.values()]
-      .filter(({ work }) => work.startedMs < beforeMs)
+      .filter(({ work, isOpenEnded }) => work.startedMs < beforeMs && !isOpenEnded)
       .filter(({ rule, work }) => rule.isWatched || !this.routes.isOvertaken(rule.name, work))
       .map(({ rule, work }) => ({ route: rule.name, work }));
+  }
+
+  /** Without a context, a handler of another transport may have been taken for that of a Kafka consumer. */
+  private isInsideWatched({ rule }: Task): boolean {
+    return !rule.isNested || hasContext() || this.watchedCount > 0;
   }
 
   private readonly end = ({ rule, work, isHung }: Task, failure?: Failure | null): void => {
     if (work.isOver) return;
     const nowMs = this.nowMs();
     this.open.delete(work);
-    if (rule.isWatched) this.watchedCount -= 1;
+    if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
     if (failure === undefined) {
       this.routes.answered(rule.name, nowMs - work.startedMs);
       this.routes.succeeded(rule.name, nowMs, work);

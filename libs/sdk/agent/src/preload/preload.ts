@@ -85,7 +85,8 @@ export class Preload {
         (endpoint) => this.attempt(() => this.listening(endpoint)),
       ),
       ...observeUnopenedServers((by) => (this.unopenedCount += by)),
-      onSubscription(() => this.state === 'waiting' && this.attempt(() => this.subscribed())),
+      // An imported file may subscribe before the main file has run dotenv.
+      onSubscription(() => this.state === 'waiting' && queueMicrotask(() => this.attempt(() => this.subscribed()))),
       onConsumer((consumer) => this.attempt(() => this.consumerMade(consumer))),
       onChannel(OWN_AGENTS, () => this.giveWay(OWN_AGENT)),
       before(cluster, 'fork', () => this.giveWay(PRIMARY)),

@@ -40,7 +40,12 @@ const MIXED = `
   await channel.cancel(consumerTag);
   await consume('renewed', () => () => consume('renewed', idle));
   await consume('deleted', idle);
-  for (const name of ['renewed', 'deleted']) await channel.deleteQueue(name);
+  await consume('retired', idle);
+  await channel.deleteQueue('retired');
+  // The agent does not see another thread, which so stands for an operator.
+  const operator = "require('amqplib').connect(process.env.URL).then(async (one) => { const admin = await one.createChannel();" +
+    "for (const name of ['renewed', 'deleted']) await admin.deleteQueue(name); await one.close(); })";
+  await once(new (process.getBuiltinModule('worker_threads').Worker)(operator, { eval: true }), 'exit');
   // Without a listener, the error of a channel ends its connection.
   const other = (await connect(url)).on('error', nothing);
   await consume('disconnected', idle, {}, other);

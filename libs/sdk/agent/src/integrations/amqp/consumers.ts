@@ -1,6 +1,6 @@
 /** The consumers of one channel. A delivery is done when its handler has ended and it is acknowledged. */
 import { types } from 'node:util';
-import { type Fields, safely, type Undo } from '../../hooks/guards.js';
+import { type Fields, fieldsOf, safely, type Undo } from '../../hooks/guards.js';
 import type { Failure } from '../../observe/failure.js';
 import { noteSubscription } from '../../observe/subscriptions.js';
 import { handlerOfQueue, type Task, Tasks } from '../../observe/tasks.js';
@@ -17,12 +17,16 @@ interface Delivery {
   readonly task: Task;
   /** How many of the handler's end and the acknowledgement are still to come. */
   stepCount: number;
+  /** It has come back from a dead-letter queue, as retries with a delay do. Its first rejection has counted. */
+  readonly isRetry: boolean;
 }
 
 const REJECTED: Failure = { class: 'other', code: 'rejected' };
 const LOSSES_MAX = 100;
 /** By queue, because any channel may renew a subscription. */
 const losses = new Map<string, Undo | undefined>();
+/** The channels that have consumers. */
+const consuming = new Set<Consumers>();
 
 function endLoss(queue: string): void {
   losses.get(queue)?.();
@@ -43,6 +47,7 @@ export class Consumers {
 
   add(tag: unknown, queue: string, noAck: boolean): void {
     this.byTag.set(tag, { queue, noAck, isAsync: false });
+    consuming.add(this);
     endLoss(queue);
     noteSubscription(`amqp ${queue}`);
   }
@@ -54,7 +59,15 @@ export class Consumers {
 
   /** The program cancels a consumer, or deletes a queue. */
   remove({ consumerTag, queue }: Fields): void {
-    for (const [tag, one] of this.byTag) if (tag === consumerTag || one.queue === queue) this.byTag.delete(tag);
+    this.byTag.delete(consumerTag);
+    if (typeof queue !== 'string') return;
+    for (const { byTag } of consuming) for (const [tag, one] of byTag) if (one.queue === queue) byTag.delete(tag);
+    endLoss(queue);
+  }
+
+  closed(): void {
+    consuming.delete(this);
+    this.requeued();
   }
 
   lose(error: unknown, tags = [...this.byTag.keys()]): void {
@@ -63,18 +76,20 @@ export class Consumers {
     for (const tag of tags) {
       const queue = this.byTag.get(tag)?.queue;
       this.byTag.delete(tag);
-      if (queue !== undefined && !losses.has(queue) && losses.size < LOSSES_MAX)
+      const isShared = [...consuming].some(({ byTag }) => [...byTag.values()].some((one) => one.queue === queue));
+      if (queue !== undefined && !isShared && !losses.has(queue) && losses.size < LOSSES_MAX)
         losses.set(queue, Tasks.current?.unsubscribed(handlerOfQueue(queue), error, isAway));
     }
   }
 
   /** amqplib ignores what a handler returns, and catches what it throws. */
-  deliver({ consumerTag, deliveryTag }: Fields, handler: () => unknown): unknown {
+  deliver({ consumerTag, deliveryTag }: Fields, message: Fields, handler: () => unknown): unknown {
     const consumer = this.byTag.get(consumerTag);
     const task = consumer && safely(() => Tasks.current?.begin({ name: handlerOfQueue(consumer.queue) }));
     if (consumer === undefined || task === undefined) return handler();
     const isFollowed = !consumer.noAck && this.unacknowledged.size < UNSETTLED_MAX;
-    const delivery = { task, stepCount: isFollowed && !this.acknowledgesBatches ? 2 : 1 };
+    const isRetry = 'x-death' in fieldsOf(fieldsOf(message.properties).headers);
+    const delivery = { task, isRetry, stepCount: isFollowed && !this.acknowledgesBatches ? 2 : 1 };
     if (isFollowed) this.unacknowledged.set(Number(deliveryTag), delivery);
     const fail = (error: unknown): never => {
       task.failed(error);
@@ -99,7 +114,9 @@ export class Consumers {
   }
 
   rejected(fields: Acknowledgement): void {
-    for (const { task } of takeSettled(this.unacknowledged, fields)) task.failed(undefined, REJECTED);
+    for (const { task, isRetry } of takeSettled(this.unacknowledged, fields))
+      if (isRetry) task.drop();
+      else task.failed(undefined, REJECTED);
   }
 
   /** The broker takes all deliveries back. */
