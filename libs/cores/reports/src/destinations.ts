@@ -11,6 +11,8 @@ export const destinationsOf = (report: Report | undefined): string[] =>
   (report?.subscriptions.match(/.{6}/g) ?? []).map((digest) => `${DESTINATION}://${digest}`);
 
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
+/** Nobody waits for its reply, and no consumer group judges it. */
+export const isOfQueue = (route: string): boolean => route.startsWith('handler of queue ');
 export const isJob = (route: string): boolean => route.startsWith('job ');
 /** A member's totals leave out its jobs and its plain consumers, whose failures take no requests away from it. */
 export const isInTotals = (route: string): boolean => !isJob(route) && !route.startsWith('handler of ');

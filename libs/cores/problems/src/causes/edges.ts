@@ -1,10 +1,12 @@
 /** The calls from one service to one target, where some of them fail or wait. */
+import type { Waiting } from '@muster/contracts';
 import { formatCount, formatNumber } from '@muster/explain';
 import {
   type Calls,
   failureCountOf,
   isConnections,
   isHandler,
+  isOfQueue,
   nounsOf,
   STREAK_EXPLAINS_MS,
   sumOf,
@@ -46,27 +48,37 @@ export const slowOf = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slo
 export const countOf = (calls: Calls): number => Math.max(calls.n, failedOf(calls) + slowOf(calls));
 const isTroubled = (calls: Calls): boolean => failedOf(calls) + slowOf(calls) > 0;
 
-function blocksHandler({ from, to, n, old, failures }: Calls, facts: Facts): boolean {
-  if (n > 0 && !old && !failures?.streak) return false;
+function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, facts: Facts): boolean {
+  if (!failures?.streak && (!(slow ?? overdue) || (n > 0 && !old))) return false;
   const { waiting = [], routes = [] } = freshReportOf(from, facts) ?? {};
-  const timedOut = routes.filter(
-    ({ failures: one }) => one.streak > 0 && one.failed > 0 && one.via === to && hasWaited(one),
+  // Without a context, an agent cannot tell whose call is overdue.
+  const isOfIt = ({ via }: Pick<Waiting, 'via'>): boolean => (via === undefined ? Boolean(overdue) : via === to);
+  const failing = routes.filter((one) => one.failures.streak > 0 && isOfIt(one.failures));
+  const timedOut = failing.filter(({ failures: one }) => one.via && one.failed > 0 && hasWaited(one));
+  return (
+    failing.some(({ isStuck }) => isStuck) ||
+    [...waiting.filter(isOfIt), ...timedOut].some(({ route }) => isHandler(route) && !isOfQueue(route))
   );
-  return [...waiting.filter(({ via }) => via === to), ...timedOut].some(({ route }) => isHandler(route));
 }
 
 export function edgesOf(targets: readonly Target[], facts: Facts): Edge[] {
   const edges: Edge[] = [];
   for (const target of targets) {
     const all = target.calls.concat(target.excused);
-    const troubled = Map.groupBy(all.filter(isTroubled), ({ from }) => from.service);
+    const troubled = Map.groupBy(
+      all.filter((one) => isTroubled(one) || blocksHandler(one, facts)),
+      ({ from }) => from.service,
+    );
     if (troubled.size === 0) continue;
     const counts = new Map<string, number>();
     for (const one of all) counts.set(one.from.service, (counts.get(one.from.service) ?? 0) + countOf(one));
     const failing = new Set(target.failing.map(({ from }) => from.service));
     for (const [service, calls] of troubled) {
       const count = counts.get(service) ?? 0;
-      const [failed, slow] = [sumOf(calls, failedOf), sumOf(calls, slowOf)];
+      const [failed, slow] = [
+        sumOf(calls, (one) => (isTroubled(one) ? failedOf(one) : failureCountOf(one.failures))),
+        sumOf(calls, slowOf),
+      ];
       const waited = slow + sumOf(calls, (one) => (one.failures && hasWaited(one.failures) ? failedOf(one) : 0));
       const isBlocking = calls.some((one) => blocksHandler(one, facts));
       const isWaiting = isBlocking || waited >= Math.max(WAITING.count, WAITING.share * count);

@@ -46,6 +46,11 @@ test.each<[string, Partial<Results>]>([
     { routes: [{ route: HANDLER, n: 4, failures: failures({ failed: 4, streak: 4, class: 'bug', via: '' }) }] },
   ],
   ['MongoDB at db:27017 does not answer > stock > api', { waiting: [{ route: HANDLER, via: DB }], calls: [HANGS] }],
+  ['MongoDB at db:27017 does not answer > stock > api', { waiting: [{ route: HANDLER }], calls: [HANGS] }],
+  [
+    'The messages of api to stock get no answer > api',
+    { waiting: [{ route: 'handler of queue videos', via: DB }], calls: [HANGS] },
+  ],
   ['The messages of api to stock get no answer > api', {}],
 ])('a sender that gets no reply: %s', (expected, results) => {
   apiFails();
@@ -86,13 +91,41 @@ test('one job that stands still is a problem for as long as it does', () => {
   expect(after(1)).toEqual([]);
 });
 
+test('an hourly job that fails on a database stays a part of its problem between the runs', () => {
+  for (const lastMs of [0, 200_000, 3_000_000]) {
+    const old = failures({ failed: 0, streak: 3, streakMs: 7_200_000 + lastMs, lastMs });
+    stock({
+      routes: [{ route: 'job A.b', n: 0, isStuck: true, failures: { ...old, via: DB } }],
+      calls: [{ to: DB, n: 0, ms: 0, failures: old }],
+    });
+    world.run(100);
+  }
+  expect(world.sent).toEqual(['opened dependency/db:27017']);
+});
+
+test('a job that keeps failing hides no later fault of its service', () => {
+  const job = {
+    route: 'job A.b',
+    n: 0,
+    isStuck: true,
+    failures: failures({ failed: 0, streak: 99, class: 'bug', via: '' }),
+  };
+  const lost = failures({ failed: 0, streak: 1, class: 'local', code: 'unsubscribed' });
+  stock({ routes: [job] });
+  world.run(100);
+  stock({ routes: [job, { route: 'handler of queue mails', n: 0, isStuck: true, failures: lost }] });
+  expect(after(6)).toEqual(['stock fails the handler of queue mails']);
+  expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
+});
+
 describe('the last consumer leaves', () => {
   beforeEach(() => {
     report('api-1', { calls: [SENDS] });
     world.set('stock-1', 'LEFT');
   });
 
-  test('which is a problem once messages have been sent to it for a minute', () => {
+  test('which is a problem once messages have been sent to it for a minute, though another kind of worker stays', () => {
+    stock({ subscriptions: 'yyyyyy' }, world.add('stock', 1)[0]);
     expect(after(55)).toEqual([]);
     expect(after(10)).toEqual([expect.stringContaining('stock has no consumer left')]);
   });

@@ -12,6 +12,7 @@ import {
   formatWork,
   isHandler,
   isJob,
+  isOfQueue,
   MINOR_SHARE,
   OUTLIER_TIMES,
   REAL_TRAFFIC_MIN,
@@ -32,6 +33,9 @@ type Reported = RouteReport & { readonly member: Watched };
 export const nounOf = (route: string): string => (isHandler(route) ? 'message' : isJob(route) ? 'run' : 'request');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
 
+/** A scheduled job fails until its next run, and must hide nothing meanwhile. */
+const isOfJob = ([first]: readonly Reported[]): boolean => isJob(first?.route ?? '');
+
 /** The members' requests of about the last 10 s. */
 export function requestsOf(members: readonly Watched[], facts: Facts): Tally {
   const all = members.map((member) => freshReportOf(member, facts)?.requests);
@@ -50,7 +54,9 @@ function routesOf(members: readonly Watched[], facts: Facts): Reported[][] {
         isStuck,
       })) ?? [],
   );
-  return [...Map.groupBy(all, ({ route }) => route).values()].sort((a, b) => failedOf(b) - failedOf(a));
+  return [...Map.groupBy(all, ({ route }) => route).values()].sort(
+    (a, b) => Number(isOfJob(a)) - Number(isOfJob(b)) || failedOf(b) - failedOf(a),
+  );
 }
 
 export function failingRequests(service: Service, facts: Facts): Trouble | null {
@@ -62,7 +68,9 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     .filter(({ failing, status }) => failing?.cause === 'errors' && status !== 'JOINING' && status !== 'DOWN')
     .filter((member) => !isOfGroup(member));
   const serving = own.filter((member) => isServing(member) || member.failing?.cause === 'errors');
-  const all = routesOf(serving, facts).filter(([first]) => !(isStuck && isHandler(first?.route ?? '')));
+  const all = routesOf(serving, facts).filter(
+    ([first]) => !(isStuck && first && isHandler(first.route) && !isOfQueue(first.route)),
+  );
   const routes = all.map((reports) => failingOf(reports, serving.length, isOpen)).filter(({ length }) => length > 0);
   const [worst = routesOf(marked, facts)[0] ?? (isSuspected ? all[0] : undefined), ...others] = routes;
   const failure = worstOf(worst ?? []);
@@ -82,6 +90,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     ),
     isOfConnection: isOfConnection(failure),
     ...verdictOf(service, members, failure, facts, worst[0].route),
+    ...(isOfJob(worst) && { fault: 'job' }),
     members,
     openedAtUnixMs: earliest([
       Math.round(facts.nowUnixMs - sinceMsOf(worst)),
@@ -199,6 +208,9 @@ function withoutRoutes(service: Service, members: readonly Watched[], facts: Fac
 /** A member without failures does not report the route. It is taken to get as many requests as those that do. */
 function failingOf(reports: readonly Reported[], memberCount: number, isOpen: boolean): Reported[] {
   if (failedOf(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
+  // Nobody waits for the jobs of a queue, and some take long.
+  if (reports.every(({ route, isStuck, failures }) => isOfQueue(route) && !isStuck && failures.code === 'hung'))
+    return [];
   const n = Math.floor(sumOf(reports, (one) => one.n) / reports.length);
   const others = Array.from({ length: memberCount - reports.length }, (): Figures => ({ n }));
   // Kafka clients repeat a failed record at once.

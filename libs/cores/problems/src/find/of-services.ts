@@ -76,6 +76,8 @@ function troubleOf(service: Service, facts: Facts): Trouble | null {
   const worstOf = (rules: readonly Rule[]): Trouble | null =>
     rules.reduce<Trouble | null>((worst, rule) => worst ?? rule(service, facts), null);
   const [loss, failure] = [worstOf(LOSSES), worstOf(FAILURES)];
+  const other = loss === null && failure?.fault === 'job' ? worstOf(OTHERS) : null;
+  if (other !== null) return { fault: other.kind, ...other };
   if (loss === null || failure === null) return loss ?? failure ?? worstOf(OTHERS);
   const members = [...new Set([...loss.members, ...failure.members])];
   if (members.length === loss.members.length) return loss;
