@@ -145,6 +145,7 @@ test('a check belongs to the call on which it fails, whatever it is called', () 
     cause: 'check',
     detail: 'it fails the check ready: no',
     isTotal: true,
+    isOut: true,
     sinceUnixMs: world.nowUnixMs,
   } as const;
   world.set('stock-1', 'DEGRADED', '', { failing });

@@ -35,13 +35,13 @@ function followSocket(socket: EventEmitter & Counted, address: string, table: Ca
   const add = (failure?: Failure): Target | undefined => {
     if (isOwn(socket)) return undefined;
     const target = table.target('tcp', address);
+    if (connected === undefined) target.isUnreachable = failure !== undefined;
     target.add(performance.now(), connected === undefined ? performance.now() - startedMs : 0, failure);
     if (failure !== undefined) noteOrigin(failure.error, { target, failure }, performance.now());
     return target;
   };
   const onConnect = (): void => {
     connected = safely(add);
-    if (connected !== undefined) connected.openSockets += 1;
     connected?.silence.opened(socket);
   };
   const onError = (error: unknown): void => {
@@ -54,8 +54,7 @@ function followSocket(socket: EventEmitter & Counted, address: string, table: Ca
     // A socket may connect again.
     socket.off('connect', onConnect).off(errorMonitor, onError);
     connected?.silence.closed(socket);
-    if (connected !== undefined) connected.openSockets -= 1;
-    else if (!hasFailed && performance.now() - startedMs >= GIVEN_UP_MS)
+    if (connected === undefined && !hasFailed && performance.now() - startedMs >= GIVEN_UP_MS)
       safely(() => add({ class: 'timeout', code: 'ETIMEDOUT' }));
   });
 }

@@ -20,6 +20,8 @@ export interface CallTableOptions {
 const TARGETS_MAX = 64;
 /** Of those without trouble, in a heartbeat. */
 const DESTINATIONS_MAX = 8;
+/** An idle consumer gets an answer this often. */
+const BROKER_IDLE_MS = 5000;
 const BROKERS_MAX = 1000;
 const COVERED_MAX = 1000;
 const ADDRESS = /^[\w.:[\]/-]{1,260}$/;
@@ -127,9 +129,12 @@ export class CallTable {
   private troubledAmong(addresses: readonly string[], sinceMs: number): Target | undefined {
     const all = [...this.schemes.values()].flatMap((targets) => addresses.flatMap((one) => targets.get(one) ?? []));
     const sockets = all.filter(({ scheme }) => scheme === 'tcp');
-    const isAway = sockets.every((one) => (one.isFailing && one.openSockets === 0) || one.hasFailedSince(sinceMs));
+    const isAway = sockets.every((one) => isDisconnected(one) || one.hasFailedSince(sinceMs));
     const driver = all.find((one) => one.scheme !== 'tcp' && one.isTroubledSince(sinceMs, this.options.nowMs()));
-    return driver ?? (isAway ? sockets[0] : undefined);
+    // Another broker of a Kafka cluster may stand in.
+    const isReplaced =
+      this.brokers.has(sockets[0]?.address ?? '') && this.brokerAnsweredAtMs >= sinceMs - BROKER_IDLE_MS;
+    return driver ?? (isAway && !isReplaced ? sockets[0] : undefined);
   }
 
   /** A driver that retries or queues has no error yet, so the error of its sockets explains why its calls wait. */
@@ -137,9 +142,18 @@ export class CallTable {
     const report = target.report(nowMs);
     const isTroubled = (report.failures ?? report.slow) !== undefined;
     if (isTroubled && hasContext() && !target.isUsedByWork) report.isBackground = true;
-    if ((report.overdue ?? report.slow) === undefined || report.failures !== undefined) return report;
-    const failures = this.schemes.get('tcp')?.get(target.address)?.report(nowMs).failures;
-    if (failures === undefined || failures.streak === 0) return report;
+    const sockets = this.schemes.get('tcp')?.get(target.address);
+    if (!sockets?.isFailing || report.failures !== undefined) return report;
+    const { failures } = sockets.report(nowMs);
+    if (failures === undefined) return report;
+    // A program may make no call while its client is disconnected. Kafka and replica sets have other hosts.
+    if ((report.overdue ?? report.slow) === undefined)
+      return isDisconnected(sockets) &&
+        target.scheme !== 'kafka' &&
+        !this.covered.has(target.address) &&
+        !target.hasAnsweredSince(nowMs - failures.streakMs)
+        ? { ...report, failures: { ...failures, failed: 0 } }
+        : report;
     const topic = target.topic === undefined ? {} : { topic: target.topic };
     return { ...report, failures: { ...failures, failed: 0, streak: 0, streakMs: 0, ...topic } };
   }
@@ -175,6 +189,8 @@ export class CallTable {
     return target;
   }
 }
+
+const isDisconnected = (sockets: Target): boolean => sockets.isUnreachable && !sockets.silence.hasOpenSocket();
 
 /** gRPC and nodemailer resolve a name themselves, and connect to its addresses. */
 const isResolved = (driver: Target, address: string): boolean =>

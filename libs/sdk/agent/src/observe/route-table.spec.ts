@@ -183,7 +183,7 @@ describe('a request that hangs beside a driver that is not observed', () => {
 
   /** One letter for each second: a request with its `a`nswer, a `w`rite alone, or nothing. */
   function after(seconds: string) {
-    const socket = { bytesRead: 0, bytesWritten: 0 };
+    const socket = { bytesRead: 0, bytesWritten: 0, destroyed: false };
     (CallTable.current = table).target('tcp', 'db:1433').silence.opened(socket);
     for (const letter of seconds) {
       if (letter !== '-') socket.bytesWritten += 1;
@@ -206,4 +206,14 @@ describe('a request that hangs beside a driver that is not observed', () => {
 test('a message to a receiver that the program has excluded is not reported', () => {
   table.send('nest a', { peer: 'secret:3001' }).failed(coded('ECONNREFUSED'));
   expect(table.report()).toEqual([]);
+});
+
+test('a client that makes no call while it cannot connect reports its connections, also if no socket said that it closed', () => {
+  const sockets = table.target('tcp', 'db:5432');
+  query().succeeded();
+  sockets.silence.opened({ bytesRead: 0, bytesWritten: 0, destroyed: true });
+  sockets.add((nowMs += 1000), 1, { class: 'connect', code: 'ECONNREFUSED' });
+  expect(table.report()[0]).not.toHaveProperty('failures');
+  sockets.isUnreachable = true;
+  expect(table.report()).toMatchObject([{ to: DB, failures: { streak: 1, code: 'ECONNREFUSED' } }]);
 });

@@ -4,9 +4,9 @@
  */
 import type { Socket } from 'node:net';
 
-export type Counted = Pick<Socket, 'bytesRead' | 'bytesWritten'>;
+export type Counted = Pick<Socket, 'bytesRead' | 'bytesWritten' | 'destroyed'>;
 
-const SOCKETS_MAX = 100;
+const SOCKETS_MAX = 1000;
 /** So many samples with an answer show a protocol of requests and answers. */
 const ANSWERS_MIN = 5;
 const SILENT_MS_MIN = 3000;
@@ -26,6 +26,12 @@ export class Silence {
   closed(socket: Counted): void {
     if (socket.bytesRead > (this.sockets.get(socket)?.read ?? Infinity)) this.sinceMs = undefined;
     this.sockets.delete(socket);
+  }
+
+  /** A driver may remove all listeners before it closes a socket, ours too. */
+  hasOpenSocket(): boolean {
+    for (const socket of this.sockets.keys()) if (socket.destroyed) this.closed(socket);
+    return this.sockets.size > 0;
   }
 
   /** Returns whether the server has sent anything since the last sample. */

@@ -41,7 +41,8 @@ export class Target {
   /** Its broker, if that has been in trouble since then. The broker is to blame in its place. */
   troubledBroker: ((sinceMs: number) => Target | undefined) | undefined;
   usedAtMs = 0;
-  openSockets = 0;
+  /** The latest attempt to connect has failed. */
+  isUnreachable = false;
   isUsedByWork = false;
   /** The Kafka topic of the latest call. */
   topic: string | undefined;
@@ -85,6 +86,10 @@ export class Target {
     this.localResults?.add(nowMs, 0);
   }
 
+  hasAnsweredSince(sinceMs: number): boolean {
+    return !this.isFailing && this.results.usedAtMs > sinceMs;
+  }
+
   hasFailedSince(sinceMs: number): boolean {
     return this.serverFailedAtMs >= sinceMs;
   }
@@ -103,7 +108,7 @@ export class Target {
   }
 
   isInUse(nowMs: number): boolean {
-    return this.openSockets + this.atServer.count > 0 || nowMs - this.usedAtMs < KEPT_MS;
+    return this.silence.hasOpenSocket() || this.atServer.count > 0 || nowMs - this.usedAtMs < KEPT_MS;
   }
 
   /** No call fails or waits at the server. It answers as quickly as ever, or keeps not even one connection busy. */
