@@ -131,7 +131,8 @@ export const problemSchema = z.object({
   cause: problemCauseSchema.optional(),
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `auth`, `overload`, `timeout`,
-   * `schema`, `pool`, `local`, `disk`, `bug`, `evicted` or `other`. More may be added. Absent: not known.
+   * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed` or `other`.
+   * More may be added. Absent: not known.
    */
   fault: z.string().optional(),
   /** The nearest first, 100 at most. Absent: none. */

@@ -58,6 +58,11 @@ export function endOf(key: string, links: readonly Link[], observed: Observed, e
         (one.failures.streak === 0 && (target.excused.includes(one) || one.failures.lastMs > SETTLING_MS)),
     );
   if (target.service === null) return isOver ? null : dependencyFinding({ ...target, failing }, rest.nowUnixMs);
+  if (edges.every((edge) => edge.isUnconnected) && failing.every((one) => target.excused.includes(one)))
+    return (
+      ofOwnFailures(target, [], evidence) ??
+      ofRestart({ ...target, calls: [...target.calls, ...failing], failing }, rest)
+    );
   const own = ofOwnFailures(target, edges, evidence);
   if (own !== null && (own.kind !== 'failing' || !edges.every((edge) => edge.isUnconnected))) return own;
   return isOver ? null : ofCallers({ ...target, failing }, edges, rest);
@@ -124,6 +129,21 @@ function ofOwnFailures({ key, service }: Target, edges: readonly Edge[], { rest,
   );
   return found.find((one) => one.key === key && one.kind !== 'degraded') ?? null;
 }
+
+/** The refused calls went to a member that is away or has just started, so the way to it is not at fault. */
+const ofRestart = (target: Target, { nowUnixMs }: Facts): Finding => ({
+  key: target.key,
+  kind: 'failing',
+  severity: 'warning',
+  cause: { kind: 'connection', name: `a member of ${target.name} that was away` },
+  title: `Calls went to a member of ${target.name} while it was away`,
+  reason: summaryOf(target),
+  isOfConnection: true,
+  advice: `Keep a member of ${target.name} serving during a restart, and let its callers try another.`,
+  service: target.name,
+  ...naming([]),
+  openedAtUnixMs: Math.round(nowUnixMs - sinceMsOf(target.failing)),
+});
 
 /** If several callers agree, the service is blamed. With one caller the connection is, under the caller's key. */
 function ofCallers(target: Target, edges: readonly Edge[], facts: Facts): Finding {

@@ -135,3 +135,29 @@ test.each([
   world.run(6);
   expect(world.sent).toEqual([`opened ${key}`]);
 });
+
+describe('calls that a restart refuses', () => {
+  const STOCK = 'http://stock:80';
+  const refused = () =>
+    report([call(STOCK, { failures: failures({ class: 'connect', code: 'ECONNREFUSED' }) })], {
+      class: 'connect',
+      via: STOCK,
+    });
+  beforeEach(() => void world.add('stock', 1, { httpUrl: STOCK }));
+
+  test('are not blamed on the network', () => {
+    world.report('stock-1', {});
+    expect(refused()).toEqual(['service/stock > orders']);
+  });
+
+  test('are sent again when the new process turns out to crash at its start', () => {
+    world.set('stock-1', 'LEFT');
+    refused();
+    world.reports.takeExit(
+      { ...world.members.get('stock-1')!, incarnation: 2, isAtStart: true, cause: 'exception' },
+      world.nowUnixMs,
+    );
+    refused();
+    expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
+  });
+});

@@ -29,6 +29,7 @@ export function crashLoop({ name, all, own, crashes, servingCount }: Service, fa
   const isNew = last.version !== undefined && previous !== undefined && ![previous, ...running].includes(last.version);
   return {
     kind: last.isAtStart ? 'not-ready' : 'damped',
+    ...(last.isAtStart && { fault: 'start' }),
     title: `${formatNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${last.isAtStart ? 'at start' : 'again and again'}${isNew ? ` on the new version ${last.version}` : ''}`,
     ...reasonWithPod(
       `${nodeIds.length === 1 ? '' : `${last.nodeId}: `}${asSentence(last.lastWords)}${often}`,

@@ -38,6 +38,7 @@ export function badVersion({ name, own }: Service, facts: Facts): Trouble | null
   const before = `${blame.previous.failed === 0 ? 'none' : formatNumber(blame.previous.failed)} of ${formatNumber(blame.previous.count)} on ${previous}`;
   return {
     kind: 'failing',
+    ...(worst?.class && { fault: worst.class }),
     cause: { kind: 'version', name: `version ${version} of ${name}` },
     title: `Version ${version} of ${name} fails ${isAll ? 'more requests' : blame.route}`,
     reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${formatSeconds(agoMs)} ago, ${figures}; ${before}.`,
