@@ -11,6 +11,7 @@ import { guessedPattern } from './route-names.js';
 export class Exchange {
   pattern: string | undefined;
   error: unknown;
+  mayBeGraphql = false;
   /** A failure that the status does not show. */
   failure: Failure | undefined;
 

@@ -11,7 +11,8 @@ const BYTES_MAX = 16_384;
 const SERVER_FAULT = /INTERNAL|UNAVAILABLE|TIMEOUT|DOWNSTREAM|SUBREQUEST/;
 
 /** An API may have any path, so its answers are known by their shape. */
-const mayBeGraphql = (method: string | undefined, url: string): boolean => method === 'POST' || QUERY_BY_GET.test(url);
+export const mayBeGraphql = (method: string | undefined, url: string): boolean =>
+  method === 'POST' || QUERY_BY_GET.test(url);
 
 /** Wraps the class of this response, once. */
 export const observeGraphql = oncePerClass((prototype) => {
@@ -21,7 +22,7 @@ export const observeGraphql = oncePerClass((prototype) => {
 /** Servers write a short answer in one piece. */
 function read({ req }: ServerResponse, { 0: piece }: unknown[]): void {
   const exchange = exchanges.get(req);
-  if (exchange === undefined || !mayBeGraphql(req.method, exchange.url)) return;
+  if (!exchange?.mayBeGraphql) return;
   const body = ArrayBuffer.isView(piece) ? Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength) : piece;
   if ((typeof body !== 'string' && !Buffer.isBuffer(body)) || body.length > BYTES_MAX) return;
   if (body.includes('"errors"')) exchange.failure ??= failureIn(jsonIn(body.toString()));

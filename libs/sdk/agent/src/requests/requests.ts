@@ -10,7 +10,7 @@ import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { Work } from '../observe/work.js';
 import { Exchange, exchanges, followBody, routeOf, unroutedNameOf } from './exchange.js';
-import { observeGraphql } from './graphql.js';
+import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
 import { isMeantToWait, isProbe } from './request-kinds.js';
@@ -139,7 +139,8 @@ export class Requests {
         // See `safely`.
       }
     });
-    if (this.readsGraphql) observeGraphql(response);
+    exchange.mayBeGraphql = this.readsGraphql && mayBeGraphql(request.method, url);
+    if (exchange.mayBeGraphql) observeGraphql(response);
     enter(work);
     if (request.method !== 'GET' && hasContext()) followBody(request);
   }
