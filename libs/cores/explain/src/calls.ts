@@ -18,9 +18,9 @@ export const formatCalls = ({
 }: CallerFigures): string =>
   [
     isUnobserved
-      ? `calls not seen; ${formatCount(count, 'new connection')} in 10 s`
+      ? `calls not seen; ${formatCount(Math.max(0, count - failed), 'new connection')} in 10 s`
       : `${count === 0 ? 'no call ended' : formatCount(count, 'call')} in 10 s`,
-    failed > 0 && `${formatNumber(failed)} failed`,
+    failed > 0 && (isUnobserved ? formatCount(failed, 'failure') : `${formatNumber(failed)} failed`),
     overdue > 0 && `${formatNumber(overdue)} overdue`,
     count > 0 && !isUnobserved && `${meanMs < 1 ? 'under 1 ms' : formatShort(meanMs)} each`,
     count > 0 && p95Ms >= 1 && `p95 ${formatShort(p95Ms)}`,

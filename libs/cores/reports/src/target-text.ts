@@ -41,6 +41,7 @@ const MEANINGS = new Map([
   ['nacked', 'a queue may be at its maximum length'],
   ['blocked', 'it takes no messages for lack of memory or disk space'],
   ['streamed', 'after the status 200'],
+  ['silent', 'work has timed out while this server sent nothing'],
   ['broken', 'the answer broke off'],
   ['timeout', 'no answer before the caller gave up'],
 ]);
@@ -48,8 +49,10 @@ const MEANINGS = new Map([
 export const memberCountOf = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
 export const servicesOf = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ from }) => from.service))].sort();
-export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>): readonly [string, string] =>
-  systemOf(scheme)?.nouns ?? NOUNS.get(scheme) ?? ['call', 'calls'];
+export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>, calls: readonly Calls[] = []): readonly [string, string] =>
+  worstOf(calls)?.code === 'silent'
+    ? ['call', 'calls']
+    : (systemOf(scheme)?.nouns ?? NOUNS.get(scheme) ?? ['call', 'calls']);
 
 /** The failure that most members report, so that one member's figures cannot replace it. */
 export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
@@ -146,7 +149,7 @@ export function summaryOf(target: Target): string {
   const counted = target.failing.filter((one) => !isConnections(one));
   const failing = counted.length > 0 ? counted : target.failing;
   const others = servicesOf(counted.length > 0 ? target.failing.filter(isConnections) : []);
-  const nouns = nounsOf(counted.length > 0 ? target : { scheme: 'tcp' });
+  const nouns = nounsOf(counted.length > 0 ? target : { scheme: 'tcp' }, failing);
   const failed = sumOf(failing, ({ failures }) => failureCountOf(failures));
   const [overdue, queued] = [sumOf(failing, (one) => one.overdue), sumOf(failing, (one) => one.queued)];
   const slow = sumOf(failing, (one) => one.slow);

@@ -111,5 +111,5 @@ export function formatEdge({ target, calls, count, failed, slow }: Edge): string
       : slow === 1
         ? 'is slow or unanswered'
         : 'are slow or unanswered';
-  return `${formatNumber(Math.max(failed, slow))} of ${formatCount(count, ...nounsOf(calls.every(isConnections) ? { scheme: 'tcp' } : target))} ${verb}`;
+  return `${formatNumber(Math.max(failed, slow))} of ${formatCount(count, ...nounsOf(calls.every(isConnections) ? { scheme: 'tcp' } : target, calls))} ${verb}`;
 }

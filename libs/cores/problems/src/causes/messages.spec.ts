@@ -85,7 +85,7 @@ test('one job that stands still is a problem for as long as it does', () => {
     routes: [{ route: 'handler of queue mails', n: 0, isStuck: true, failures: hung }],
     calls: [{ to: 'tcp://nats:4222', n: 0, ms: 0 }],
   });
-  expect(after(6)).toEqual(['stock fails the handler of queue mails']);
+  expect(after(6)).toEqual(['stock stands still in the handler of queue mails']);
   expect(world.open[0]?.cause?.kind).toBe('service');
   stock();
   expect(after(1)).toEqual([]);
@@ -114,7 +114,7 @@ test('a job that keeps failing hides no later fault of its service', () => {
   stock({ routes: [job] });
   world.run(100);
   stock({ routes: [job, { route: 'handler of queue mails', n: 0, isStuck: true, failures: lost }] });
-  expect(after(6)).toEqual(['stock fails the handler of queue mails']);
+  expect(after(6)).toEqual(['stock stands still in the handler of queue mails']);
   expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
 });
 

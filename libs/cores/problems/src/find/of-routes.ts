@@ -80,7 +80,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     others.length === 0 ? '' : ` Failing too: ${formatNames(others.map(([first]) => plain(first?.route ?? '')))}.`;
   const trouble: Trouble = {
     kind: 'failing',
-    title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} fails ${formatWork(worst[0].route)}`,
+    title: `${members.length === 1 && own.length > 1 ? worst[0].member.nodeId : name} ${standsStill(worst, failure) ? 'stands still in' : 'fails'} ${formatWork(worst[0].route)}`,
     reason: `${sentenceOf(worst, failure)}${callSentenceOf(failure)}${more}`,
     isTotal: [worst, ...others].some((reports) =>
       isTotal(
@@ -102,7 +102,8 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
 
 /** Every member that could answer fails the route, and none has succeeded since that began. */
 const isTotal = (reports: readonly Reported[], peers: readonly Watched[]): boolean =>
-  sumOf(reports, ({ failures }) => failures.failed) >= REAL_TRAFFIC_MIN &&
+  (sumOf(reports, ({ failures }) => failures.failed) >= REAL_TRAFFIC_MIN ||
+    reports.every(({ route, isStuck }) => isStuck && isHandler(route))) &&
   reports.length >= peers.length &&
   reports.every(({ failures }) => failures.streak >= Math.max(1, failures.failed));
 
@@ -222,11 +223,14 @@ function failingOf(reports: readonly Reported[], memberCount: number, isOpen: bo
   return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));
 }
 
+const standsStill = ([first]: readonly Reported[], { code }: Failures): boolean =>
+  first?.isStuck === true && (code === 'hung' || code === 'unsubscribed');
+
 function sentenceOf(reports: readonly Reported[], failure: Failures): string {
   const route = reports[0]?.route ?? '';
   const total = sumOf(reports, ({ n, failures }) => Math.max(n, failures.streak));
   const where = formatNames(reports.map(({ member }) => member.nodeId));
-  if (reports[0]?.isStuck && ['hung', 'unsubscribed'].includes(failure.code))
+  if (standsStill(reports, failure))
     return asSentence(`${formatWork(route)} stands still on ${where}: ${formatFailure(failure)}`);
   const share = `${formatNumber(failedOf(reports))} of its last ${formatCount(total, nounOf(route))}`;
   return asSentence(`${formatWork(route)} failed ${share} on ${where}: ${formatFailure(failure)}`);

@@ -66,7 +66,7 @@ export class CallTable {
     );
     const [target] = silent;
     if (target === undefined || silent.length > 1) return undefined;
-    const failure = { class: 'timeout', code: 'timeout' } as const;
+    const failure = { class: 'timeout', code: 'silent' } as const;
     target.add(nowMs, 0, failure);
     this.blamed.add(target);
     return { target, failure };

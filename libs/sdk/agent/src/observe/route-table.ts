@@ -86,7 +86,7 @@ export class RouteTable {
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
     const origin =
       safely(() => work.originOf(failure, nowMs, isOptional)) ??
-      (failure.class === 'timeout' ? CallTable.current?.blameSilent(nowMs) : undefined);
+      (work.mayHaveTimedOut(failure, nowMs) ? CallTable.current?.blameSilent(nowMs) : undefined);
     if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
     this.route(name).target = origin?.target;
     const own = { ...failure, via: hasContext() ? '' : undefined };

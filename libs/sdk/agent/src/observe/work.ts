@@ -52,6 +52,11 @@ export class Work {
     this.responsiveMs = responsiveMsAt(startedMs);
   }
 
+  /** A time limit of the program's own may throw a plain error. */
+  mayHaveTimedOut(failure: Failure, nowMs: number): boolean {
+    return failure.class === 'timeout' || (failure.class === 'other' && nowMs - this.startedMs >= TIME_LIMIT_MS_MIN);
+  }
+
   isStarved(nowMs: number): boolean {
     return wasStarved(nowMs - this.startedMs, responsiveMsAt(nowMs) - this.responsiveMs);
   }

@@ -24,7 +24,8 @@ export class EarlyCalls {
   /** Stops counting. Returns nothing if dotenv has changed since what may be reported. */
   handOver(): CallTable | undefined {
     for (const undo of this.undo.splice(0)) undo();
-    return this.countedWith === this.settings() ? this.table : undefined;
+    // A socket that is still connecting will count in this table.
+    return [undefined, this.settings()].includes(this.countedWith) ? this.table : undefined;
   }
 
   private settings(): string {
