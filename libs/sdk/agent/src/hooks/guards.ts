@@ -98,15 +98,20 @@ export const after = (
       },
   );
 
-/** For classes that only their instances reveal. The result calls `patch` once with the prototype of each. */
-export function oncePerClass(patch: (prototype: object) => void): (instance: unknown) => void {
+/** For a class that is found in several ways. The result calls `patch` once with each prototype. */
+export function oncePerPrototype(patch: (prototype: object) => void): (prototype: object) => void {
   const patched = new WeakSet<object>();
-  return (instance) => {
-    const prototype = Object.getPrototypeOf(instance) as object;
+  return (prototype) => {
     if (patched.has(prototype)) return;
     patched.add(prototype);
     patch(prototype);
   };
+}
+
+/** The same for classes that only their instances reveal. */
+export function oncePerClass(patch: (prototype: object) => void): (instance: unknown) => void {
+  const once = oncePerPrototype(patch);
+  return (instance) => once(Object.getPrototypeOf(instance) as object);
 }
 
 export interface Outcome {

@@ -1,7 +1,7 @@
 /** `send()` and `emit()` of NestJS on any transport, as calls to their pattern. Payloads are never read. */
 import { pathToFileURL } from 'node:url';
 import { isEnabled } from '../hooks/disabled.js';
-import { after, type Fields, fieldsOf, safely, wrap } from '../hooks/guards.js';
+import { after, type Fields, fieldsOf, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
@@ -75,11 +75,7 @@ function subscribed(stream: Stream, call: Call, to?: Observer): unknown {
   return subscription;
 }
 
-const patched = new WeakSet<object>();
-
-function patch(prototype: object): void {
-  if (patched.has(prototype)) return;
-  patched.add(prototype);
+const patch = oncePerPrototype((prototype) => {
   wrap(
     prototype,
     'send',
@@ -98,7 +94,7 @@ function patch(prototype: object): void {
     const call = 'connect' in stream ? begin(client, pattern) : undefined;
     if (call !== undefined) subscribed(stream, call);
   });
-}
+});
 
 /** For `AgentModule`, which may be loaded after NestJS. */
 export function observeIfClient(provider: unknown): void {

@@ -1,6 +1,6 @@
 /** Mail that nodemailer sends by SMTP. Messages and their addresses are never read. */
 import { getSystemErrorName } from 'node:util';
-import { fieldsOf, follow } from '../hooks/guards.js';
+import { fieldsOf, follow, oncePerPrototype } from '../hooks/guards.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classIn, type Failure } from '../observe/failure.js';
@@ -61,13 +61,9 @@ function begin({
   return call;
 }
 
-const patched = new WeakSet<object>();
-
-function patch(prototype: object): void {
-  if (patched.has(prototype)) return;
-  patched.add(prototype);
+const patch = oncePerPrototype((prototype) => {
   for (const name of ['send', 'verify']) follow(prototype, name, begin);
-}
+});
 
 const patchClass = ({ prototype }: { prototype: object }): void => patch(prototype);
 
