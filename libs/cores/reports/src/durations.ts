@@ -6,10 +6,7 @@ const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
 /** As many targets as an agent has. */
 const KEPT_MAX = 65;
 
-function countsOf(histogram: Histogram | undefined): number[] {
-  const given = histogram?.n.split(',') ?? [];
-  return Array.from({ length: BUCKETS.count }, (_, at) => Number(given[at - (histogram?.from ?? 0)]) || 0);
-}
+export const emptyBuckets = (): Float64Array => new Float64Array(BUCKETS.count);
 
 export class Durations {
   private readonly latest = new Map<string, readonly [now: Histogram, before: Histogram | undefined]>();
@@ -23,18 +20,22 @@ export class Durations {
     }
   }
 
-  /** By bucket. */
-  recentOf(name: string): number[] {
+  /** Adds the counts between its last two histograms to `buckets`. */
+  addRecent(name: string, buckets: Float64Array): void {
     const [now, before] = this.latest.get(name) ?? [];
-    const earlier = countsOf(before);
-    return countsOf(now).map((count, at) => Math.max(0, count - (earlier[at] ?? 0)));
+    const earlier = before?.n.split(',') ?? [];
+    now?.n.split(',', BUCKETS.count - now.from).forEach((count, offset) => {
+      const at = now.from + offset;
+      const more = (Number(count) || 0) - (Number(earlier[at - (before?.from ?? 0)]) || 0);
+      buckets[at] = (buckets[at] ?? 0) + Math.max(0, more);
+    });
   }
 }
 
 /** The middle of its bucket, so it is right within a fifth. Undefined without any count. */
-export function percentileMs(histograms: readonly (readonly number[])[], share: number): number | undefined {
+export function percentileMs(buckets: Float64Array, share: number): number | undefined {
   let total = 0;
-  const upTo = countsOf(undefined).map((_, at) => (total += histograms.reduce((sum, one) => sum + (one[at] ?? 0), 0)));
+  const upTo = buckets.map((count) => (total += count));
   const at = upTo.findIndex((count) => count >= share * total);
   return total === 0 ? undefined : Number((BUCKETS.firstMs * 2 ** ((at - 0.5) / BUCKETS.perDoubling)).toPrecision(2));
 }

@@ -1,6 +1,14 @@
 export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addresses.js';
 export { type Rollout } from './deployments.js';
-export { destinationsOf, isDestination, isHandler, isInTotals, isJob, isOfQueue } from './destinations.js';
+export {
+  destinationsOf,
+  isAwaitedHandler,
+  isDestination,
+  isHandler,
+  isInTotals,
+  isJob,
+  isOfQueue,
+} from './destinations.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
 export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';

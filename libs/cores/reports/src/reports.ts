@@ -17,7 +17,7 @@ export interface Report {
   readonly waiting: readonly Waiting[];
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
-  readonly durations: Pick<Durations, 'recentOf'> | undefined;
+  readonly durations: Pick<Durations, 'addRecent'> | undefined;
   /** Its requests of about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
   readonly nearLimits: readonly NearLimit[];

@@ -19,7 +19,7 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/^429 /, 'refuses calls beyond its rate limit'],
   [/^nacked /, 'rejects messages'],
   [/^blocked /, 'blocks its publishers'],
-  [/^5[012]\d /, 'answers with errors'],
+  [/^5\d\d /, 'answers with errors'],
 ];
 /** Where the code says no more. */
 const BY_CLASS = new Map<FailureClass, string>([

@@ -1,6 +1,6 @@
 /** The targets as `GET /cluster/dependencies` gives them. */
 import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
-import { percentileMs } from './durations.js';
+import { emptyBuckets, percentileMs } from './durations.js';
 import { sumOf } from './failing.js';
 import type { ReportsView } from './reports.js';
 import { formatFailure, memberCountOf, summaryOf, symptomOf, worstOf } from './target-text.js';
@@ -40,10 +40,9 @@ function figuresOf(service: string, calls: readonly Calls[], reports: ReportsVie
   const count = sumOf(calls, ({ n }) => n);
   const mean = (field: 'ms' | 'poolMs'): number =>
     Math.round((10 * sumOf(calls, (one) => one.n * (one[field] ?? 0))) / Math.max(1, count)) / 10;
-  const p95Ms = percentileMs(
-    calls.map(({ from, to, n }) => (n > 0 && reports.of(from)?.durations?.recentOf(to)) || []),
-    0.95,
-  );
+  const buckets = emptyBuckets();
+  for (const { from, to, n } of calls) if (n > 0) reports.of(from)?.durations?.addRecent(to, buckets);
+  const p95Ms = percentileMs(buckets, 0.95);
   const worst = worstOf(calls);
   return {
     service,

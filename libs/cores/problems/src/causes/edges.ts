@@ -4,9 +4,8 @@ import { formatCount, formatNumber } from '@muster/explain';
 import {
   type Calls,
   failureCountOf,
+  isAwaitedHandler,
   isConnections,
-  isHandler,
-  isOfQueue,
   nounsOf,
   STREAK_EXPLAINS_MS,
   sumOf,
@@ -57,7 +56,7 @@ function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, fac
   const timedOut = failing.filter(({ failures: one }) => one.via && one.failed > 0 && hasWaited(one));
   return (
     failing.some(({ isStuck }) => isStuck) ||
-    [...waiting.filter(isOfIt), ...timedOut].some(({ route }) => isHandler(route) && !isOfQueue(route))
+    [...waiting.filter(isOfIt), ...timedOut].some(({ route }) => isAwaitedHandler(route))
   );
 }
 

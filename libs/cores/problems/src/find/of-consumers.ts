@@ -1,6 +1,6 @@
 /** Messages that are sent, and not handled: their handler does not answer, or their last consumer has left. */
 import { asSentence, formatNames } from '@muster/explain';
-import { destinationsOf, formatWork, isDestination, isHandler, isOfQueue, type Report } from '@muster/reports';
+import { destinationsOf, formatWork, isAwaitedHandler, isDestination, type Report } from '@muster/reports';
 import { hangAdviceOf } from './errors.js';
 import { type Facts, freshReportOf, type Watched } from './facts.js';
 import { isPeer } from './member-status.js';
@@ -10,9 +10,7 @@ import type { Service, Trouble } from './trouble.js';
 export const waitingHandlerIn = (report: Report | undefined): Report['waiting'][number] | undefined =>
   report?.waiting.find(
     ({ route, via }) =>
-      isHandler(route) &&
-      !isOfQueue(route) &&
-      (via === undefined ? !report.calls.some(({ slow }) => slow) : via === ''),
+      isAwaitedHandler(route) && (via === undefined ? !report.calls.some(({ slow }) => slow) : via === ''),
   );
 
 /** Callers give up sooner than a member calls its own handler hung. */

@@ -10,6 +10,7 @@ import {
   type Figures,
   formatFailure,
   formatWork,
+  isAwaitedHandler,
   isHandler,
   isJob,
   isOfQueue,
@@ -68,9 +69,7 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     .filter(({ failing, status }) => failing?.cause === 'errors' && status !== 'JOINING' && status !== 'DOWN')
     .filter((member) => !isOfGroup(member));
   const serving = own.filter((member) => isServing(member) || member.failing?.cause === 'errors');
-  const all = routesOf(serving, facts).filter(
-    ([first]) => !(isStuck && first && isHandler(first.route) && !isOfQueue(first.route)),
-  );
+  const all = routesOf(serving, facts).filter(([first]) => !(isStuck && first && isAwaitedHandler(first.route)));
   const routes = all.map((reports) => failingOf(reports, serving.length, isOpen)).filter(({ length }) => length > 0);
   const [worst = routesOf(marked, facts)[0] ?? (isSuspected ? all[0] : undefined), ...others] = routes;
   const failure = worstOf(worst ?? []);
