@@ -29,7 +29,19 @@ const usual: Beat = {
     routes: [{ route: 'GET /', n: 9, total: 3, isStuck: true, failures }],
     waiting: [{ route: 'GET /', via: '' }],
     failedChecks: [{ name: 'bus', via: 'kafka://bus:9092' }],
-    durations: [{ of: 'GET /', ms: 9, from: 3, n: '8,0,1' }],
+    durations: [
+      {
+        of: 'GET /',
+        ms: 9,
+        from: 3,
+        n: '8,0,1',
+        failed: 1,
+        untimed: 1,
+        busyMs: 2,
+        uses: [{ to: 'redis://a:1', n: 2, ms: 3, poolMs: 1, waitMs: 2 }],
+      },
+    ],
+    usage: { upMs: 5000, n: 9, ms: 9, busyMs: 2, cpuMs: 2, runQueueMs: 1, gcMs: 1 },
     subscriptions: '1a2b3c',
     isEjected: true,
     calls: [

@@ -105,7 +105,8 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
 
 export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
-  const { count, failed, status, routes, waiting, failedChecks, durations, subscriptions, calls, isEjected } = json;
+  const { count, failed, status, routes, waiting, failedChecks, durations, usage, subscriptions, calls, isEjected } =
+    json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
@@ -117,6 +118,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (failedChecksRead === null) return null;
   const durationsRead = durations === undefined ? undefined : readList(durations, 32, readDurationsItem);
   if (durationsRead === null) return null;
+  const usageRead = usage === undefined ? undefined : readUsage(usage);
+  if (usageRead === null) return null;
   if (subscriptions !== undefined && !isText(subscriptions, 0, 1500)) return null;
   const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
   if (callsRead === null) return null;
@@ -127,6 +130,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (waitingRead !== undefined) result.waiting = waitingRead;
   if (failedChecksRead !== undefined) result.failedChecks = failedChecksRead;
   if (durationsRead !== undefined) result.durations = durationsRead;
+  if (usageRead !== undefined) result.usage = usageRead;
   if (subscriptions !== undefined) result.subscriptions = subscriptions;
   if (callsRead !== undefined) result.calls = callsRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
@@ -177,14 +181,57 @@ function readLocal(
   return result;
 }
 
+function readUsage(json: unknown): NonNullable<NonNullable<Beat['results']>['usage']> | null {
+  if (!isFields(json)) return null;
+  const { upMs, n, ms, busyMs, cpuMs, runQueueMs, gcMs } = json;
+  if (!isNumber(upMs, 0, Infinity)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (!isNumber(busyMs, 0, Infinity)) return null;
+  if (!isNumber(cpuMs, 0, Infinity)) return null;
+  if (!isNumber(runQueueMs, 0, Infinity)) return null;
+  if (!isNumber(gcMs, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['usage']> = { upMs, n, ms, busyMs, cpuMs, runQueueMs, gcMs };
+  return result;
+}
+
 function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['durations']>[number] | null {
   if (!isFields(json)) return null;
-  const { of, ms, from, n } = json;
+  const { of, ms, from, n, failed, untimed, busyMs, uses } = json;
   if (!isText(of, 1, 280)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (!isWhole(from, 0, 47)) return null;
   if (!isText(n, 0, 576)) return null;
+  if (failed !== undefined && !isWhole(failed, 0, Infinity)) return null;
+  if (untimed !== undefined && !isWhole(untimed, 0, Infinity)) return null;
+  if (busyMs !== undefined && !isNumber(busyMs, 0, Infinity)) return null;
+  const usesRead = uses === undefined ? undefined : readList(uses, 8, readUsesItem);
+  if (usesRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['durations']>[number] = { of, ms, from, n };
+  if (failed !== undefined) result.failed = failed;
+  if (untimed !== undefined) result.untimed = untimed;
+  if (busyMs !== undefined) result.busyMs = busyMs;
+  if (usesRead !== undefined) result.uses = usesRead;
+  return result;
+}
+
+function readUsesItem(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['durations']>[number]['uses']>[number] | null {
+  if (!isFields(json)) return null;
+  const { to, n, ms, poolMs, waitMs } = json;
+  if (!isText(to, 1, 280)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (poolMs !== undefined && !isNumber(poolMs, 0, Infinity)) return null;
+  if (waitMs !== undefined && !isNumber(waitMs, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['durations']>[number]['uses']>[number] = {
+    to,
+    n,
+    ms,
+  };
+  if (poolMs !== undefined) result.poolMs = poolMs;
+  if (waitMs !== undefined) result.waitMs = waitMs;
   return result;
 }
 

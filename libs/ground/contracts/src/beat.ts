@@ -27,6 +27,7 @@ import {
   nearLimitSchema,
   routeReportSchema,
   SUBSCRIPTIONS_MAX,
+  usageSchema,
   WAITING_ROUTES_MAX,
   waitingSchema,
 } from './traffic.js';
@@ -98,8 +99,10 @@ export const resultsSchema = z.object({
     .array(z.object({ name: checkResultSchema.shape.name, via: callReportSchema.shape.to }))
     .max(32)
     .optional(),
-  /** A few in turn, so that each with new counts comes about every 30 s. */
+  /** A few in turn, so that each with new counts comes within about a minute. */
   durations: z.array(histogramSchema).max(HISTOGRAMS_MAX).optional(),
+  /** Every 5 s while it has work. */
+  usage: usageSchema.optional(),
   /** The digests of the patterns and queues that it consumes, one after the other. */
   subscriptions: z
     .string()

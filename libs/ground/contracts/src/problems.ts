@@ -87,8 +87,8 @@ export type Affected = z.infer<typeof affectedSchema>;
 export const timelineEntrySchema = z.object({
   atUnixMs: z.int().min(0),
   /**
-   * `deployment`, `pod`, `opened`, `changed`, `affected`, `recovering`, `over`, `returned`, `merged` or `outlasting`.
-   * More may be added.
+   * `deployment`, `pod`, `opened`, `changed`, `affected`, `recovering`, `over`, `returned`, `merged`, `outlasting`,
+   * or `accepted` for a slowdown that closes without having ended. More may be added.
    */
   kind: z.string(),
   /** Contains names, but no other text supplied by members. */
@@ -132,7 +132,7 @@ export const problemSchema = z.object({
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `auth`, `overload`, `timeout`,
    * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed` or `other`.
-   * More may be added. Absent: not known.
+   * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */
   fault: z.string().optional(),
   /** The nearest first, 100 at most. Absent: none. */

@@ -15,6 +15,8 @@ export const WAITING_ROUTES_MAX = 3;
 export const TARGET_LENGTH_MAX = 280;
 export const ROUTE_LENGTH_MAX = 200;
 export const HISTOGRAMS_MAX = 32;
+/** Targets in the histogram of one route. */
+export const USES_MAX = 8;
 /** Bucket `i` ends at `firstMs * 2 ** (i / perDoubling)`. The last one also holds all beyond its 49 minutes. */
 export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 } as const;
 /** The scheme of a pattern or queue. Coordinators up to 1.1 ignore a target whose scheme has a hyphen. */
@@ -127,6 +129,18 @@ export type RouteReport = z.infer<typeof routeReportSchema>;
 export const waitingSchema = z.object({ route: routeReportSchema.shape.route, via: failuresSchema.shape.via });
 export type Waiting = z.infer<typeof waitingSchema>;
 
+/** The calls that the timed work of one route has made to one target. */
+export const useSchema = z.object({
+  to: callReportSchema.shape.to,
+  n: count,
+  /** The sum of their durations, without `poolMs`. */
+  ms: durationMs,
+  /** The sum of their waits for an exhausted pool. Absent: 0. */
+  poolMs: durationMs.optional(),
+  /** How long the work has waited for them, where parallel calls count once. Absent: `ms` plus `poolMs`. */
+  waitMs: durationMs.optional(),
+});
+
 /** Durations since the process started. All have the same `BUCKETS`, so they can be added and subtracted. */
 export const histogramSchema = z.object({
   /** A route, or the `to` of a call. */
@@ -137,8 +151,31 @@ export const histogramSchema = z.object({
   from: count.max(BUCKETS.count - 1),
   /** The count of each bucket: `8,0,1`. */
   n: z.string().max(12 * BUCKETS.count),
+  /** Those that failed. Absent: none. */
+  failed: count.optional(),
+  /** Work that is in no bucket: failures other than timeouts, long polls, and transfers that a client paces. */
+  untimed: count.optional(),
+  /** Only for work: the part of `ms` in which the event loop was busy, with this or any other work. Absent: 0. */
+  busyMs: durationMs.optional(),
+  /** Only for work. Absent: its calls are not followed, as before Node 24. */
+  uses: z.array(useSchema).max(USES_MAX).optional(),
 });
 export type Histogram = z.infer<typeof histogramSchema>;
+
+/** All timed work of a process since its start, and what its main thread has used. */
+export const usageSchema = z.object({
+  /** The age of the process. */
+  upMs: durationMs,
+  n: count,
+  ms: durationMs,
+  busyMs: durationMs,
+  cpuMs: durationMs,
+  /** Ready to run, but without a CPU: the host was busy, or the container was throttled. 0 except on Linux. */
+  runQueueMs: durationMs,
+  /** Pauses for garbage collection. */
+  gcMs: durationMs,
+});
+export type Usage = z.infer<typeof usageSchema>;
 
 export const nearLimitSchema = z.object({
   /** `heap`, in bytes that survive a full collection, or `files`, in descriptors. More may be added. */

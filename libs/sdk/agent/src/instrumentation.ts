@@ -20,6 +20,7 @@ import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
 import { NearLimits } from './vitals/near-limits.js';
 import type { Operations } from './vitals/operations.js';
+import { UsageMeter } from './vitals/usage.js';
 
 export interface InstrumentedAgent {
   readonly watchConsumer: (consumer: WatchableConsumer, options: WatchOptions) => unknown;
@@ -42,6 +43,7 @@ export class Instrumentation {
   readiness: Readiness | undefined;
   private readonly hasMessages: boolean;
   private readonly undo: Undo[] = [];
+  private readonly usage = new UsageMeter();
   private table: CallTable | undefined;
   private limits: NearLimits | null = null;
 
@@ -89,8 +91,9 @@ export class Instrumentation {
       calls,
     }).filter(([, { length }]) => length > 0);
     const isEjected = this.readiness?.isEjected;
-    if (parts.length === 0 && isEjected === undefined) return null;
-    return { ...Object.fromEntries(parts), ...(isEjected !== undefined && { isEjected }) };
+    const usage = safely(() => this.usage.take(nowMs(), requests.routes.durations, this.limits?.gcMs ?? 0));
+    if (parts.length === 0 && (isEjected ?? usage) === undefined) return null;
+    return { ...Object.fromEntries(parts), ...(usage && { usage }), ...(isEjected !== undefined && { isEjected }) };
   }
 
   nearLimits(): NearLimit[] | undefined {

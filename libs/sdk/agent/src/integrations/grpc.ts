@@ -38,5 +38,5 @@ function begin(target: string, method: string): Call | undefined {
   const [, resolver, name = ''] = TARGET.exec(target) ?? [];
   const scheme = method.startsWith('/opentelemetry.') ? TELEMETRY : resolver === 'muster' ? 'muster' : 'grpc';
   const address = resolver === 'dns' && !/:\d+$/.test(name) ? `${name}:443` : name;
-  return CallTable.current?.begin(scheme, address, { kind: 'open-ended' });
+  return CallTable.current?.begin(scheme, address, { kind: 'open-ended', isAwaited: true });
 }

@@ -65,7 +65,8 @@ export const observeFetch = (table: CallTable): Undo[] => [
 export const observeServiceCalls = (table: CallTable): Undo =>
   onChannel(SERVICE_CALLS, (message: ServiceCall) => {
     const call = calls.get(message);
-    if (call === undefined) calls.set(message, table.begin('muster', message.service, { kind: 'open-ended' }));
+    if (call === undefined)
+      calls.set(message, table.begin('muster', message.service, { kind: 'open-ended', isAwaited: true }));
     else if ('error' in message) call.failed(message.error);
     else call.answered(message.status ?? 0);
   });

@@ -44,7 +44,7 @@ export function failureOfSmtp(error: unknown): Failure | undefined {
 
 const SEND: CallRule = { failureOf: failureOfSmtp };
 /** A pool is a queue of mail: it is meant to hold a batch for as long as that takes. */
-const QUEUED: CallRule = { ...SEND, kind: 'open-ended' };
+const QUEUED: CallRule = { ...SEND, kind: 'open-ended', isAwaited: true };
 
 function begin({
   options,

@@ -15,6 +15,8 @@ export interface CallRule {
    * Default: a call that expects an answer.
    */
   readonly kind?: 'connect' | 'checkout' | 'pool' | 'open-ended' | 'long-poll';
+  /** Most of these open-ended calls are no streams, so work that waits for one is slow. */
+  readonly isAwaited?: boolean;
   /** Returns nothing for an ordinary answer, such as a duplicate key. */
   readonly failureOf?: (error: unknown) => Failure | undefined;
 }
@@ -88,7 +90,19 @@ export class Call implements Outcome {
     if (this.isOver) return;
     this.isOver = true;
     if (this.cohort !== undefined) this.cohort.count -= 1;
-    this.use?.end(nowMs);
+    const {
+      use,
+      rule: { kind, isAwaited },
+    } = this;
+    if (use === undefined) return;
+    const durationMs = nowMs - this.startedMs;
+    use.end(nowMs);
+    if (kind === 'pool') use.poolMs += durationMs;
+    else if (kind === 'connect') use.serverMs += durationMs;
+    else if (kind === undefined || isAwaited || (kind === 'open-ended' && durationMs < GIVEN_UP_MS)) {
+      use.count += 1;
+      use.serverMs += durationMs;
+    } else if (kind !== 'checkout' && this.work !== undefined) this.work.isTimed = false;
   }
 
   /** `subject`: the object by which the failure may reach the program. */

@@ -1,10 +1,14 @@
 import { encodeBeat } from '@muster/contracts';
 import { sampleBeat } from '../../testing/sample-beat.js';
 import { CallTable } from './call-table.js';
+import { UsageMeter } from '../vitals/usage.js';
+import { followContext } from './context.js';
 import { Histogram } from './histograms.js';
 import { RouteTable } from './route-table.js';
 import { Work } from './work.js';
 
+afterAll(followContext());
+const meter = new UsageMeter();
 let nowMs = 0;
 let table: CallTable;
 let routes: RouteTable;
@@ -17,7 +21,14 @@ function nextBeat() {
   nowMs += 1000;
   const durations = [...routes.durations.take(nowMs), ...table.durations.take(nowMs)];
   const failing = routes.report(nowMs, (names) => names);
-  const results = { count: nowMs, failed: 0, durations, calls: table.report(), ...(failing[0] && { routes: failing }) };
+  const results = {
+    count: nowMs,
+    failed: 0,
+    usage: meter.take(nowMs, routes.durations, 12_345),
+    durations,
+    calls: table.report(),
+    ...(failing[0] && { routes: failing }),
+  };
   return { durations, bytes: encodeBeat({ ...sampleBeat, httpUrl: 'http://10.42.17.113:3000', results }).length };
 }
 
@@ -29,17 +40,22 @@ test('a bucket holds its upper bound, and the outer ones all beyond them', () =>
   expect(histogram.encode('GET /').n).toMatch(/^1(,\d){46},1$/);
 });
 
-test('with 50 routes and 5 targets a heartbeat has under 1 kB on average, and each is sent about every 30 s', () => {
+test('with 50 routes and 5 targets a heartbeat has under 1 kB on average, and each is sent within about a minute', () => {
   const beats = Array.from({ length: 600 }, (_, second) => {
     for (let at = 0; at < 100; at++) {
       const ms = 2 * 1.5 ** ((at + second) % 13);
-      routes.succeeded(`GET /api/orders/:id/part${at % 50}`, nowMs, new Work(nowMs - ms));
+      const work = new Work(nowMs - ms);
+      const use = work.use(table.target('postgres', `database-${at % 5}:5432`))!;
+      use.begin(0);
+      use.end((use.serverMs = ms / 2));
+      use.count = 3;
+      routes.succeeded(`GET /api/orders/:id/part${at % 50}`, nowMs, work);
       table.target('postgres', `database-${at % 5}:5432`).add(nowMs, ms);
     }
     return nextBeat();
   });
   expect(beats.reduce((sum, { bytes }) => sum + bytes, 0) / beats.length).toBeLessThan(1000);
-  expect(new Set(beats.slice(-32).flatMap(({ durations }) => durations.map(({ of }) => of))).size).toBe(55);
+  expect(new Set(beats.slice(-62).flatMap(({ durations }) => durations.map(({ of }) => of))).size).toBe(55);
 });
 
 test('100,000 routes, hosts and errors leave 322 histograms, and heartbeats of under 16 kB', () => {
@@ -48,7 +64,7 @@ test('100,000 routes, hosts and errors leave 322 histograms, and heartbeats of u
     routes.failed(`GET /${at}`, nowMs, new Work(nowMs), failure);
     table.begin('https', `host-${at}:443`).end(failure);
   }
-  const beats = Array.from({ length: 40 }, nextBeat);
+  const beats = Array.from({ length: 60 }, nextBeat);
   expect(beats.flatMap(({ durations }) => durations)).toHaveLength(322);
   expect(Math.max(...beats.map(({ bytes }) => bytes))).toBeLessThan(16_000);
   expect([routes.has('GET /50000'), table.has('https', 'host-50000:443')]).toEqual([false, false]);

@@ -1,61 +1,144 @@
 /** The durations of work and calls since the start. Heartbeats carry them in turn. */
-import { BUCKETS, type Histogram as Encoded, HISTOGRAMS_MAX } from '@muster/contracts';
+import { BUCKETS, type Histogram as Encoded, HISTOGRAMS_MAX, type Usage, USES_MAX } from '@muster/contracts';
+import { hasContext } from './context.js';
+import type { Use, Work } from './work.js';
 
-/** Each histogram with new counts is sent about once in this time. */
-const ROUND_MS = 30_000;
+/** So many are sent each second, or this share of all if that is more. */
+const PER_SECOND = { least: 1.25, share: 1 / 40 };
+/** Every third turn goes to the one that has taken the most time, so that a slowdown shows within seconds. */
+const URGENT_EVERY = 3;
+/** After this time without a call, a target makes room for another. */
+const USE_KEPT_MS = 60_000;
+
+type UseTotals = Record<'n' | 'ms' | 'poolMs' | 'waitMs' | 'usedAtMs', number> & { readonly to: string };
 
 export class Histogram {
   isChanged = false;
+  count = 0;
+  sumMs = 0;
+  busyMs = 0;
+  sent = { atMs: -Infinity, sumMs: 0 };
   private readonly counts: number[] = Array.from({ length: BUCKETS.count }, () => 0);
-  private sumMs = 0;
+  private failed = 0;
+  private untimed = 0;
+  private uses: UseTotals[] | undefined;
 
-  add(durationMs: number): void {
+  add(durationMs: number, hasFailed = false): void {
     const { firstMs, perDoubling, count } = BUCKETS;
     const at = durationMs > firstMs ? Math.min(count - 1, Math.ceil(perDoubling * Math.log2(durationMs / firstMs))) : 0;
     this.counts[at] = (this.counts[at] ?? 0) + 1;
+    this.count += 1;
     this.sumMs += Math.max(0, durationMs);
+    if (hasFailed) this.failed += 1;
     this.isChanged = true;
   }
 
+  addWork(work: Work, nowMs: number, hasFailed: boolean): void {
+    this.isChanged = true;
+    if (hasFailed) this.failed += 1;
+    if (!work.isTimed) return void (this.untimed += 1);
+    this.add(work.durationMs(nowMs));
+    this.busyMs += work.busyMs(nowMs);
+    if (!hasContext()) return;
+    this.uses ??= [];
+    for (const use of work.uses) addUse(this.uses, use, nowMs);
+  }
+
   encode(of: string): Encoded {
-    const { counts } = this;
-    const from = counts.findIndex(Boolean);
+    const { counts, failed, untimed, busyMs, uses } = this;
+    const from = Math.max(0, counts.findIndex(Boolean));
     this.isChanged = false;
-    return { of, ms: Math.round(this.sumMs), from, n: counts.slice(from, counts.findLastIndex(Boolean) + 1).join() };
+    return {
+      of,
+      ms: Math.round(this.sumMs),
+      from,
+      n: counts.slice(from, counts.findLastIndex(Boolean) + 1).join(),
+      ...(failed > 0 && { failed }),
+      ...(untimed > 0 && { untimed }),
+      ...(busyMs >= 1 && { busyMs: Math.round(busyMs) }),
+      ...(uses && { uses: uses.map(encodeUse) }),
+    };
   }
 }
 
+function addUse(all: UseTotals[], use: Use, nowMs: number): void {
+  const { scheme, url } = use.target;
+  // Of a plain socket, only the connecting is seen.
+  const totals = scheme === 'tcp' ? undefined : (all.find(({ to }) => to === url) ?? newUse(all, url, nowMs));
+  if (totals === undefined) return;
+  totals.n += use.count;
+  totals.ms += use.serverMs;
+  totals.poolMs += use.poolMs;
+  // Work that does not await its call, or gives up on it, ends before it.
+  totals.waitMs += use.isPending ? use.waitedMs(nowMs) : Math.min(use.waitedMs(nowMs), use.serverMs + use.poolMs);
+  totals.usedAtMs = nowMs;
+}
+
+function newUse(all: UseTotals[], to: string, nowMs: number): UseTotals | undefined {
+  const at = all.length < USES_MAX ? all.length : all.findIndex(({ usedAtMs }) => nowMs - usedAtMs > USE_KEPT_MS);
+  return at < 0 ? undefined : (all[at] = { to, n: 0, ms: 0, poolMs: 0, waitMs: 0, usedAtMs: nowMs });
+}
+
+const encodeUse = ({ to, n, ms, poolMs, waitMs }: UseTotals): NonNullable<Encoded['uses']>[number] => ({
+  to,
+  n,
+  ms: Math.round(ms),
+  ...(poolMs >= 1 && { poolMs: Math.round(poolMs) }),
+  ...(Math.abs(ms + poolMs - waitMs) >= 1 && { waitMs: Math.round(waitMs) }),
+});
+
+export interface HistogramsOptions {
+  /** Further names share the histogram `others`. */
+  readonly countMax: number;
+  readonly others: string;
+  /** None is sent more often. */
+  readonly everyMs: number;
+}
+
 export class Histograms {
-  /** The one that was sent longest ago comes first. */
   private readonly byName = new Map<string, Histogram>();
   private takenAtMs: number | undefined;
   private due = 0;
+  private turn = 0;
 
-  /** Names beyond `countMax` share the histogram `others`. */
-  constructor(
-    private readonly countMax: number,
-    private readonly others: string,
-  ) {}
+  constructor(private readonly options: HistogramsOptions) {}
 
   of(given: string): Histogram {
-    const name = this.byName.size < this.countMax || this.byName.has(given) ? given : this.others;
+    const { countMax, others } = this.options;
+    const name = this.byName.size < countMax || this.byName.has(given) ? given : others;
     const histogram = this.byName.get(name) ?? new Histogram();
     this.byName.set(name, histogram);
     return histogram;
   }
 
+  totals(): Pick<Usage, 'n' | 'ms' | 'busyMs'> {
+    const sumOf = (field: 'count' | 'sumMs' | 'busyMs'): number =>
+      Math.round([...this.byName.values()].reduce((sum, one) => sum + one[field], 0));
+    return { n: sumOf('count'), ms: sumOf('sumMs'), busyMs: sumOf('busyMs') };
+  }
+
   /** At most half of what a heartbeat holds, because work and calls share it. */
   take(nowMs: number): Encoded[] {
-    const share = (nowMs - (this.takenAtMs ?? nowMs)) / ROUND_MS;
+    const seconds = (nowMs - (this.takenAtMs ?? nowMs)) / 1000;
     this.takenAtMs = nowMs;
-    this.due += share * this.byName.size;
+    this.due += seconds * Math.max(PER_SECOND.least, PER_SECOND.share * this.byName.size);
     const count = Math.min(HISTOGRAMS_MAX / 2, Math.floor(this.due));
     this.due %= 1;
-    const changed = count === 0 ? [] : [...this.byName].filter(([, one]) => one.isChanged);
-    return changed.slice(0, count).map(([name, histogram]) => {
-      this.byName.delete(name);
-      this.byName.set(name, histogram);
-      return histogram.encode(name);
-    });
+    return Array.from({ length: count }, () => this.takeNext(nowMs) ?? []).flat();
+  }
+
+  private takeNext(nowMs: number): Encoded | undefined {
+    const isUrgent = ++this.turn % URGENT_EVERY === 0;
+    const rankOf = ({ sumMs, sent }: Histogram): number => (isUrgent ? sumMs - sent.sumMs : nowMs - sent.atMs);
+    let next: readonly [string, Histogram] | undefined;
+    for (const entry of this.byName) {
+      const [, one] = entry;
+      const isReady = one.isChanged && nowMs - one.sent.atMs >= this.options.everyMs;
+      if (isReady && (next === undefined || rankOf(one) > rankOf(next[1]))) next = entry;
+    }
+    if (next === undefined) return undefined;
+    const [name, histogram] = next;
+    histogram.sent = { atMs: nowMs, sumMs: histogram.sumMs };
+    return histogram.encode(name);
   }
 }

@@ -58,7 +58,7 @@ const keepsFailing = (name: string, { code, streak, streakMs, lastMs }: Failures
 export class RouteTable {
   private readonly routes = new Map<string, Route>();
 
-  readonly durations = new Histograms(ROUTES_MAX, 'other routes');
+  readonly durations = new Histograms({ countMax: ROUTES_MAX, others: 'other routes', everyMs: 5000 });
 
   /** `shown` gives the name under which the durations of a route may leave the process. */
   constructor(
@@ -74,7 +74,7 @@ export class RouteTable {
     const route = this.route(name);
     route.results.add(nowMs, nowMs - (work?.startedMs ?? nowMs));
     if (work === undefined) return;
-    route.durations.add(nowMs - work.startedMs);
+    route.durations.addWork(work, nowMs, false);
     route.newestMs = Math.max(route.newestMs, work.startedMs);
     for (const { target, failure, hasRecovered } of work.uses)
       if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
@@ -82,7 +82,8 @@ export class RouteTable {
 
   failed(name: string, nowMs: number, work: Work, failure: Failure): void {
     const { results, durations, survivedAtMs } = this.route(name);
-    durations.add(nowMs - work.startedMs);
+    if (failure.class !== 'timeout') work.isTimed = false;
+    durations.addWork(work, nowMs, true);
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
     const origin =
       safely(() => work.originOf(failure, nowMs, isOptional)) ??

@@ -74,7 +74,7 @@ export class Target {
       return (this.localResults ??= new ResultWindow(this.hasMessages)).add(nowMs, durationMs, failure);
     if (failure === undefined) this.learn(nowMs, durationMs);
     else if (failure.code !== POOL_TIMEOUT) this.serverFailedAtMs = nowMs;
-    this.durations?.add(durationMs);
+    this.durations?.add(durationMs, failure !== undefined);
     this.results.add(nowMs, durationMs, failure);
     this.localResults?.add(nowMs, durationMs);
   }

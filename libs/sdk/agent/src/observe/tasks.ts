@@ -159,9 +159,10 @@ export class Tasks {
     return !rule.isNested || hasContext() || this.watchedCount > 0;
   }
 
-  private readonly end = ({ rule, work, isHung }: Task, failure?: Failure | null): void => {
+  private readonly end = ({ rule, work, isHung, isOpenEnded }: Task, failure?: Failure | null): void => {
     if (work.isOver) return;
     const nowMs = this.nowMs();
+    if (isOpenEnded) work.isTimed = false;
     this.open.delete(work);
     if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
     if (failure === undefined) {

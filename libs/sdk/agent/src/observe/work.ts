@@ -1,5 +1,5 @@
 /** A request, message or job under way, with the calls that it makes. Contexts keep it alive, so it holds nothing large. */
-import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
+import { busyMsAt, responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { type Failure, isCallersFault } from './failure.js';
 import { type Origin, originOf, quotedOriginOf } from './origins.js';
 import type { Target } from './target.js';
@@ -13,6 +13,10 @@ export class Use {
   /** The latest failure. It outlasts later successes, such as that of a rollback. */
   failure: Failure | undefined;
   hasRecovered = false;
+  /** Of the calls that have ended and expected a prompt answer. */
+  count = 0;
+  serverMs = 0;
+  poolMs = 0;
   private pendingCount = 0;
   private sinceMs = 0;
   private endedMs = 0;
@@ -44,12 +48,29 @@ export class Use {
 
 export class Work {
   isOver = false;
+  /** False if its duration says nothing about the service, because its client sets the pace. */
+  isTimed = true;
   readonly uses: Use[] = [];
 
   private readonly responsiveMs: number;
+  private readonly busyBeforeMs: number;
 
-  constructor(readonly startedMs: number) {
+  /** `queuedMs`: how long it may have lain unread, while the event loop stood still. */
+  constructor(
+    readonly startedMs: number,
+    private readonly queuedMs = 0,
+  ) {
     this.responsiveMs = responsiveMsAt(startedMs);
+    this.busyBeforeMs = busyMsAt(startedMs);
+  }
+
+  durationMs(nowMs: number): number {
+    return this.queuedMs + nowMs - this.startedMs;
+  }
+
+  /** The part of its duration in which the event loop was busy. */
+  busyMs(nowMs: number): number {
+    return this.queuedMs + Math.max(0, busyMsAt(nowMs) - this.busyBeforeMs);
   }
 
   /** A time limit of the program's own may throw a plain error. */

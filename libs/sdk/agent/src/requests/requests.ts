@@ -8,12 +8,13 @@ import { Call } from '../observe/call.js';
 import { enter, hasContext } from '../observe/context.js';
 import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
+import { lateMsAt } from '../runtime/stalls.js';
 import { Work } from '../observe/work.js';
 import { Exchange, exchanges, followBody, routeOf, unroutedNameOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
-import { isMeantToWait, isProbe } from './request-kinds.js';
+import { isMeantToWait, isProbe, isTransferOrPoll, waitsForClient } from './request-kinds.js';
 import { ConstantSegments, declaredSegments } from './route-names.js';
 import { KEPT_MS, RouteTable } from '../observe/route-table.js';
 
@@ -23,6 +24,8 @@ export interface RequestSource {
 }
 
 const WAITING_MS = 3000;
+/** Quicker requests are timed without a closer look, which would cost each of them. */
+const PROMPT_MS = 100;
 /** How APIs and forms answer wrong credentials. */
 const LOGIN_REFUSED = new Set([302, 303, 400, 401, 403, 422]);
 
@@ -84,6 +87,8 @@ export class Requests {
   /** Counts the requests that hang by now, and returns the routes that fail. */
   take(): RouteReport[] {
     const nowMs = this.nowMs();
+    for (const one of this.uncounted)
+      if (one.work.startedMs < nowMs - PROMPT_MS && waitsForClient(one)) one.work.isTimed = false;
     const isHung = (one: Exchange): boolean =>
       isOwed(one) && this.routes.isHung(routeOf(one), nowMs - one.work.startedMs);
     for (const exchange of this.uncounted.filter(isHung)) {
@@ -127,7 +132,8 @@ export class Requests {
   private begin(request: IncomingMessage, response: ServerResponse): void {
     if (isProbe(request) || isReadinessProbe(request)) return;
     const { url = '' } = request;
-    const work = new Work(this.nowMs());
+    const nowMs = this.nowMs();
+    const work = new Work(nowMs, lateMsAt(nowMs));
     const exchange = new Exchange(request, response, url, work, this.uncounted.length);
     this.uncounted.push(exchanges.set(request, exchange));
     allowOneMoreListener(response);
@@ -151,6 +157,7 @@ export class Requests {
     const { headersSent, statusCode, writableEnded } = exchange.response;
     const nowMs = this.nowMs();
     const route = routeOf(exchange);
+    if (exchange.work.startedMs < nowMs - PROMPT_MS && isTransferOrPoll(exchange)) exchange.work.isTimed = false;
     const failure = this.failureOf(exchange, route, nowMs - exchange.work.startedMs);
     if (failure === undefined && writableEnded && statusCode < 400)
       this.routes.answered(route, nowMs - exchange.work.startedMs);

@@ -6,14 +6,11 @@
  */
 import { performance } from 'node:perf_hooks';
 import { TickTimer } from '@muster/base';
-import { noteTick } from '../runtime/stalls.js';
+import { busyMsAt, noteTick } from '../runtime/stalls.js';
 import { sampleOf, TICK_MS } from './loop-sample.js';
 
 /** Enough for the longest heartbeat interval. */
 const SAMPLES_MAX = 1200;
-
-/** Time that this thread has spent outside of waiting for input. Only differences have a meaning. */
-const busyMsAt = (nowMs: number): number => nowMs - performance.nodeTiming.idleTime;
 
 export class LoopDelay {
   private delaysMs: number[] = [];

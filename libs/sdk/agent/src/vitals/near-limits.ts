@@ -19,6 +19,8 @@ export function heapLimitBytes(flags: string, ofV8Bytes: number): number {
 }
 
 export class NearLimits {
+  /** The pauses of all collections so far. */
+  gcMs = 0;
   private readonly near = new Map<string, NearLimit>();
   private readonly collections: PerformanceObserver;
   private readonly filesMax = Number(
@@ -33,7 +35,9 @@ export class NearLimits {
     // Only what survives a full collection counts: V8 lets garbage fill the heap.
     this.collections = new PerformanceObserver((list) =>
       safely(() => {
-        if (!list.getEntries().some(isFullCollection)) return;
+        const entries = list.getEntries();
+        for (const { duration } of entries) this.gcMs += duration;
+        if (!entries.some(isFullCollection)) return;
         const wasNear = this.near.has('heap');
         this.note({ resource: 'heap', used: oldGenerationBytes(), limit });
         if (!wasNear && this.near.has('heap')) onHeapNear();
