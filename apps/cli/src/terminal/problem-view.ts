@@ -1,6 +1,15 @@
 /** A problem as lines of a terminal: the reason, the tree from its cause to those affected, and its timeline. */
 import type { Mute, Problem } from '@muster/contracts';
-import { affectedName, affectedTree, type Branch, plain, rootOf, formatReturns, formatSeconds } from '@muster/explain';
+import {
+  affectedName,
+  affectedTree,
+  type Branch,
+  plain,
+  rootOf,
+  formatEnd,
+  formatReturns,
+  formatSeconds,
+} from '@muster/explain';
 import { formatMoment, wrap } from './layout.js';
 import type { Terminal } from './terminal.js';
 
@@ -16,9 +25,6 @@ const hanging = ({ columns }: Screen, text: string, first: string, others = firs
   );
 
 export const formatMute = ({ untilUnixMs, reason }: Mute): string => `${reason} (until ${formatMoment(untilUnixMs)})`;
-
-export const formatEnd = ({ openedAtUnixMs, closedAtUnixMs = 0, partOf }: Problem): string =>
-  partOf === undefined ? `over after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}` : `became a part of ${partOf}`;
 
 export function problemLines(screen: Screen, problem: Problem, mutes: readonly Mute[], nowUnixMs: number): string[] {
   const { red, yellow, dim, bold } = screen.colours;

@@ -1,6 +1,6 @@
 /** Lists of problems: open ones, worst first, and closed ones. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { affectedSentence, concerns, formatCount, formatSeconds } from '@muster/explain';
+import { affectedSentence, concerns, formatCount, formatEnd, formatSeconds } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { useMembers } from '../data/hooks.js';
@@ -89,22 +89,18 @@ export function ClosedProblems({ title, of }: { readonly title: string; readonly
   return (
     <Section title={title}>
       <ul className={styles.rows}>
-        {(isWhole ? of : of.slice(0, CLOSED_ROWS_MAX)).map(
-          ({ key, title: was, openedAtUnixMs, closedAtUnixMs = 0, partOf }) => (
-            <li key={`${key} ${openedAtUnixMs}`}>
-              <Link href={problemLink(key, openedAtUnixMs)}>
-                <Shape state="left" />
-                <span>{was}</span>
-                <span className={`${styles.reason} ${styles.quiet}`}>
-                  {formatDayAndMinute(openedAtUnixMs)},{' '}
-                  {partOf === undefined
-                    ? `over after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}`
-                    : 'merged into a larger one'}
-                </span>
-              </Link>
-            </li>
-          ),
-        )}
+        {(isWhole ? of : of.slice(0, CLOSED_ROWS_MAX)).map((one) => (
+          <li key={`${one.key} ${one.openedAtUnixMs}`}>
+            <Link href={problemLink(one.key, one.openedAtUnixMs)}>
+              <Shape state="left" />
+              <span>{one.title}</span>
+              <span className={`${styles.reason} ${styles.quiet}`}>
+                {formatDayAndMinute(one.openedAtUnixMs)},{' '}
+                {one.partOf === undefined ? formatEnd(one) : 'merged into a larger one'}
+              </span>
+            </Link>
+          </li>
+        ))}
       </ul>
       {of.length <= CLOSED_ROWS_MAX ? null : (
         <p className={styles.note}>

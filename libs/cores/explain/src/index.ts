@@ -67,3 +67,4 @@ export { affectedSentence } from './affected.js';
 export { affectedIn, concerns, findProblem, type ShownService, withProblems } from './problem-lookup.js';
 export { problemMarkdown, formatReturns } from './problem-markdown.js';
 export { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
+export { formatEnd, isAccepted } from './problem-end.js';

@@ -2,7 +2,7 @@
 import type { Histogram } from '@muster/contracts';
 
 /** `BUCKETS` of the contracts. */
-const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
+export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
 /** As many targets as an agent has. */
 const KEPT_MAX = 65;
 

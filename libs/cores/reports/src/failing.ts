@@ -6,7 +6,7 @@ import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK 
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'> & Pick<RouteReport, 'isStuck'>;
 
 /** `TRAFFIC_WINDOW_MS` of the contracts. */
-const WINDOW_MS = 10_000;
+export const WINDOW_MS = 10_000;
 
 export interface Judging {
   readonly isOpen: boolean;

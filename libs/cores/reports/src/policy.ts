@@ -133,3 +133,59 @@ export const DOWN_TIMES = 1.5;
 export const MEMBER_TIMES = 2;
 /** The same for the share of failed requests, which must also grow by more than it varies. */
 export const WORSE_SHARE = { times: 2, more: 0.25 };
+
+// Slowdowns
+
+/**
+ * Work is slow at so many times the usual and so much more, by the tag `slowdowns` of its service. On real series the
+ * absolute floor removes nine false alarms in ten.
+ */
+export const SLOW_FROM = {
+  strict: { times: 2, moreMs: 50 },
+  normal: { times: 3, moreMs: 200 },
+  lax: { times: 5, moreMs: 1000 },
+};
+/** A slowdown lasts while work is beyond this share of those margins. */
+export const SLOW_UNTIL = 0.5;
+/** Traffic from which a baseline shows a drastic change, and any. The first and last seconds of a minute are missing. */
+export const LEARNED_MS = { drastic: 10_000, usable: 45_000 };
+export const DRASTIC = { times: 10, moreMs: 500 };
+/**
+ * Median and tails. `share` of the work must be slow, where at most `usualShare` took that long before: cache misses
+ * stay normal. A tail needs more observations, and varies more.
+ */
+export const LEVELS = [
+  { share: 0.5, usualShare: 0.1, learnedMin: 5, lastingMs: 0 },
+  { share: 0.1, usualShare: 0.02, learnedMin: 100, lastingMs: 40_000 },
+  { share: 0.01, usualShare: 0.002, learnedMin: 2000, lastingMs: 300_000 },
+] as const;
+/** With fewer observations, a route counts only together with others. */
+export const ALONE_FROM = 20;
+/** Fewer may be the large requests of one customer. */
+export const SLOW_COUNT = { from: 10, until: 3 };
+/** The requests of a burst are slow together, so they must fall into several intervals. */
+export const SLOW_INTERVALS = { ms: 10_000, count: 3 };
+/** What is judged: a minute, or for a quiet route its last samples. */
+export const SLOW_WINDOW = { ms: 60_000, samples: 12, quietMs: 900_000 };
+/** Without slow work for this long, nothing suffers. */
+export const SLOW_IDLE_MS = 120_000;
+/**
+ * How long a slowdown lasts before it is a problem. Bursts and cold starts show in the service itself, and pass.
+ * A `job` may have more to do for a while. A `batch` in a queue, or a cache that fills, takes longer still.
+ * A group's trend is computed every 30 s, and `lag` takes two.
+ */
+export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batch: 900_000, lag: 35_000 };
+/** After this time a level is the new usual. */
+export const ACCEPTED_AFTER_MS = 3_600_000;
+/** In time with traffic. Durations must not follow a creeping slowdown, while the load follows the time of day. */
+export const HALF_LIFE_MS = { durations: 6 * 3_600_000, load: 600_000 };
+/** A consumer may fall behind with no slow message. So a load far above the usual is learned with this weight. */
+export const PEAK_WEIGHT = 0.01;
+/** If the event loop is busy for this share of the added time, every call only looks slow. */
+export const BUSY_SHARE = 0.75;
+/** Rates and means of half a minute vary by less than this factor. */
+export const GROWN_TIMES = 1.5;
+/** So much more traffic explains a slower target. */
+export const SURGE_TIMES = 3;
+/** As a slowdown ends its figures mislead, so another cause must hold for this long. */
+export const OTHER_CAUSE_MS = 30_000;

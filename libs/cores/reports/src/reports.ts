@@ -3,6 +3,7 @@ import type { Beat, CallReport, ExitReport, NearLimit, RouteReport, Waiting } fr
 import { plain, formatShare, withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
 import type { Member } from './addresses.js';
+import { Baselines, type BaselinesView } from './baselines/baselines.js';
 import { Deployments, type DeploymentsView } from './deployments.js';
 import { Durations } from './durations.js';
 import { formatEnding, formatNearLimit, lastWordsWithPod } from './ending-text.js';
@@ -57,6 +58,9 @@ export interface ReportsView {
   ageMs(nodeId: string): number;
   deploymentsOf(service: string): DeploymentsView | undefined;
   readonly crashes: readonly Crashes[];
+  /** By service. Their times are on the clock of `nowMs`. */
+  readonly baselines: ReadonlyMap<string, BaselinesView>;
+  readonly nowMs: number;
 }
 
 type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
@@ -103,6 +107,7 @@ const SAMPLES = { everyMs: 1900, keptMs: 9000 };
 const NONE: readonly never[] = [];
 
 export class Reports {
+  readonly baselines = new Baselines();
   private readonly received = new Map<string, Received>();
   /** By service and node, the oldest first. */
   private readonly series = new Map<string, Series>();
@@ -132,6 +137,7 @@ export class Reports {
     }
     if (beat.nearLimits !== undefined) received.warning = { limits: beat.nearLimits, atMs: nowMs };
     else if (nowMs - (received.warning?.atMs ?? nowMs) > WARNING_MS) received.warning = undefined;
+    this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
     // A blocked process repeats old figures, or sends none.
     if (beat.mainLagMs > 0) return;
     if (received.nearLimits === undefined) received.nearSinceMs = nowMs;
@@ -191,6 +197,7 @@ export class Reports {
 
   forget(nodeIds: readonly string[]): void {
     for (const nodeId of nodeIds) this.received.delete(nodeId);
+    this.baselines.forget(nodeIds);
     const used = new Set(Array.from(this.received.values(), ({ deployments }) => deployments));
     for (const [service, one] of this.deployments) if (!used.has(one)) this.deployments.delete(service);
   }
@@ -224,6 +231,8 @@ export class Reports {
       },
       ageMs: (nodeId) => nowMs - (this.received.get(nodeId)?.firstAtMs ?? -Infinity),
       deploymentsOf: (service) => this.deployments.get(service)?.view(nowMs),
+      baselines: this.baselines.services,
+      nowMs,
       crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, ...series }) => ({
         ...series,
         firstAgoMs: nowMs - firstAtMs,

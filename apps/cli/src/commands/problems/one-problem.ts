@@ -1,12 +1,12 @@
 /** `muster problems KEY`: one problem, open or closed, with its timeline. */
-import { findProblem, plain, problemMarkdown } from '@muster/explain';
+import { findProblem, plain, problemMarkdown, formatEnd } from '@muster/explain';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { formatMoment } from '../../terminal/layout.js';
-import { problemLines, formatEnd, timelineLines } from '../../terminal/problem-view.js';
+import { problemLines, timelineLines } from '../../terminal/problem-view.js';
 import { keyToShow } from './mute-key.js';
 
 interface ProblemOptions extends ClusterOptions {

@@ -1,13 +1,13 @@
 /** `muster problems`: what needs a person, why, and what to do. */
 import type { ClusterProblems, Mute, Problem } from '@muster/contracts';
-import { plain, formatCount } from '@muster/explain';
+import { plain, formatCount, formatEnd } from '@muster/explain';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { formatMoment, wrap } from '../../terminal/layout.js';
-import { problemLines, formatEnd, formatMute } from '../../terminal/problem-view.js';
+import { problemLines, formatMute } from '../../terminal/problem-view.js';
 
 export async function runProblems(
   context: CliContext,

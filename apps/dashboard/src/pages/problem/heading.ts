@@ -1,11 +1,19 @@
 /** The first lines of a problem's page. Pure. */
 import type { Problem } from '@muster/contracts';
-import { formatSeconds } from '@muster/explain';
+import { formatSeconds, isAccepted } from '@muster/explain';
 
 export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'rest' | 'lead', string>>;
 
 /** Titles are in the present tense, so that of a closed problem is only quoted. */
-export function headingOf({ title, earlier, reason, openedAtUnixMs, closedAtUnixMs, partOf }: Problem): HeadingTexts {
+export function headingOf({
+  title,
+  earlier,
+  reason,
+  openedAtUnixMs,
+  closedAtUnixMs,
+  partOf,
+  timeline,
+}: Problem): HeadingTexts {
   if (closedAtUnixMs === undefined) {
     const before = earlier === undefined ? '' : `Before that: ${earlier}. `;
     return { title, headline: `${title}.`, rest: '', lead: before + reason };
@@ -13,5 +21,12 @@ export function headingOf({ title, earlier, reason, openedAtUnixMs, closedAtUnix
   const lead = `At the time: “${`${title}. ${reason}`.trim()}”`;
   if (partOf !== undefined) return { title, headline: 'This problem became a part of a larger one.', rest: '', lead };
   const rest = `It lasted ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}.`;
+  if (isAccepted({ timeline }))
+    return {
+      title: `Accepted: ${title}`,
+      headline: 'This level was accepted as the new usual.',
+      rest: 'It had not recovered.',
+      lead,
+    };
   return { title: `Over: ${title}`, headline: 'This problem is over.', rest, lead };
 }

@@ -97,7 +97,7 @@ function remarkOn({ key, cause, kind }: Finding, graph: Graph): string {
   return cause?.kind === 'unknown' && kind !== 'back' ? `The cause is not known. ${seen}` : seen;
 }
 
-function deploymentsOf(key: string, facts: Facts): TimelineEntry[] {
+export function deploymentsOf(key: string, facts: Facts): TimelineEntry[] {
   if (!key.startsWith('service/')) return [];
   const name = nameIn(key);
   const entry = (agoMs: number, text: string): TimelineEntry => ({

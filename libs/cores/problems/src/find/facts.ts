@@ -66,6 +66,8 @@ export interface Findings {
   readonly unknown: ReadonlySet<string>;
   /** For each key whose trouble belongs to another problem: the key of that one. */
   readonly covering: ReadonlyMap<string, string>;
+  /** Slowdowns that end because their level has become the usual one. */
+  readonly accepted?: ReadonlySet<string>;
 }
 
 /** Nothing for a member that is gone, or whose figures are old. */

@@ -195,6 +195,7 @@ function failingOnes({ name, own }: Service, { nowUnixMs, graceMs }: Facts, with
   const isAlike = members.every(({ failing }) => failing?.cause === cause);
   return {
     kind: 'failing',
+    ...(isAlike && cause === 'slow' && { fault: 'slow' }),
     title: titleOf(name, members, (isAlike ? FAULTS[cause] : undefined) ?? ['is failing', 'are failing']),
     reason: ofOne(first, members, asSentence(detail)),
     isOfConnection: isConnectionLost(detail),

@@ -1,6 +1,6 @@
 /** What a message says, before it is given the markup of a receiver. */
 import type { Problem, Severity } from '@muster/contracts';
-import { affectedSentence, plain, formatCount, formatSeconds } from '@muster/explain';
+import { affectedSentence, isAccepted, plain, formatCount, formatSeconds } from '@muster/explain';
 import { NO_ZONE } from '../find/traits.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import type { ProblemNotification } from './notifications.js';
@@ -91,6 +91,8 @@ function paragraphOf({ change, problem, lastSent }: ProblemNotification, sender:
     lines: lines.filter((line) => line !== ''),
     link: linkOf(problem, sender),
   });
+  if (change === 'closed' && isAccepted(problem))
+    return linked(`☑️ Accepted as the new usual after ${lasted}, and still slow${key}: ${title}`);
   if (change === 'closed')
     return partOf === undefined
       ? linked(`✅ Over after ${lasted}${key}. It was: ${title}`)

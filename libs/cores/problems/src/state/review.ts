@@ -55,7 +55,7 @@ export function review(
       present.push(continued(problem, finding));
     } else if (partOf !== undefined) edits.push(...merging(written, partOf, nowUnixMs));
     else if (findings.unknown.has(written.key)) present.push(last.find((one) => isSame(one, written)) ?? written);
-    else edits.push(...ending(written, state, reviewing));
+    else edits.push(...ending(written, state, reviewing, findings.accepted?.has(written.key) ? ACCEPTED : OVER));
   }
   edits.push(...state.told.flatMap((entry) => withFullFigures(entry, present, nowUnixMs)));
   const fresh = [...found.values()].map((finding) => opened(finding, state, reviewing)).sort(worstFirst);
@@ -126,16 +126,22 @@ function merging(problem: Problem, partOf: string, atUnixMs: number): ProblemEdi
   ];
 }
 
-function ending(problem: Problem, { open }: ProblemState, { nowUnixMs, closeAfterMs }: Reviewing): ProblemEdit[] {
+const OVER = { kind: 'over', text: 'It is over' };
+const ACCEPTED = { kind: 'accepted', text: 'It has lasted, and is accepted as the new usual' };
+
+function ending(
+  problem: Problem,
+  { open }: ProblemState,
+  { nowUnixMs, closeAfterMs }: Reviewing,
+  end: typeof OVER,
+): ProblemEdit[] {
   const { closedAtUnixMs, partOf } = problem;
   if (closedAtUnixMs === undefined) {
     const atUnixMs = Math.max(nowUnixMs, problem.openedAtUnixMs);
     return [
       {
         kind: 'put',
-        problem: withEntries({ ...problem, closedAtUnixMs: atUnixMs }, [
-          { atUnixMs, kind: 'over', text: 'It is over' },
-        ]),
+        problem: withEntries({ ...problem, closedAtUnixMs: atUnixMs }, [{ atUnixMs, ...end }]),
       },
     ];
   }

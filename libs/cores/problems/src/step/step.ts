@@ -1,7 +1,7 @@
 /** The one loop from reports and facts to edits of the problem state. Coordinators, the simulation, tests and replays run it. */
 import type { Beat, ExitReport, Problem } from '@muster/contracts';
-import { type PodReport, Reports } from '@muster/reports';
-import { find, NO_MEMORY } from '../causes/find.js';
+import { type PodReport, Reports, type StoredBaselines } from '@muster/reports';
+import { findAll, NO_MEMORY } from '../causes/with-slowdowns.js';
 import type { Facts, Findings } from '../find/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
@@ -20,6 +20,8 @@ export type Input =
   | { readonly kind: 'beat'; readonly nowMs: number; readonly beat: Beat }
   | { readonly kind: 'exit'; readonly nowMs: number; readonly exit: ExitReport }
   | { readonly kind: 'pod'; readonly pod: PodReport }
+  /** What this coordinator had learned before its restart. */
+  | { readonly kind: 'baselines'; readonly nowMs: number; readonly stored: StoredBaselines }
   /** These nodes are no longer watched. */
   | { readonly kind: 'forget'; readonly nodeIds: readonly string[] }
   | { readonly kind: 'election' }
@@ -54,6 +56,9 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
     case 'pod':
       state.reports.takePod(input.pod);
       break;
+    case 'baselines':
+      state.reports.baselines.restore(input.stored, input.nowMs);
+      break;
     case 'forget':
       state.reports.forget(input.nodeIds);
       break;
@@ -66,7 +71,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
 function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const { stored, nowUnixMs, nowMs } = tick;
   const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs) };
-  const findings = find(facts, withPresent(stored, state.present).open, state.memory);
+  const findings = findAll(facts, withPresent(stored, state.present).open, state.memory);
   state.memory = findings.memory;
   return takeFindings(state, findings, tick);
 }

@@ -1,0 +1,115 @@
+/** Joins slowdowns and failures. Work that hangs is slow too, so a failure comes first, unless it names no cause. */
+import type { Problem } from '@muster/contracts';
+import { RECOVERY_MS, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { type Facts, type Finding, type Findings, nameIn, serviceKey } from '../find/facts.js';
+import { findSlowdowns, NO_SLOWDOWNS, type SlowdownMemory } from '../slowdowns/find.js';
+import { findingOf, isSlowdown, withHosts } from '../slowdowns/findings.js';
+import { deploymentsOf, fitted } from './describe.js';
+import { find, type Memory as FailureMemory, NO_MEMORY as NO_FAILURES } from './find.js';
+import { AFFECTED_MAX, harmedBy } from './recovery.js';
+
+export interface Memory {
+  readonly failures: FailureMemory;
+  readonly slowdowns: SlowdownMemory;
+  /** By key: the failure that has last held up its work. */
+  readonly failed: ReadonlyMap<string, { readonly key: string; readonly atUnixMs: number }>;
+}
+
+export const NO_MEMORY: Memory = { failures: NO_FAILURES, slowdowns: NO_SLOWDOWNS, failed: new Map() };
+
+const keysOf = ({ key, affected = [] }: Finding): string[] => [key, ...affected.map((one) => one.key)];
+/** It says only that members are slow or run badly. */
+const isVague = ({ kind, fault }: Finding): boolean => (kind === 'degraded' && fault === undefined) || fault === 'slow';
+/** A member that stays down, a bug or a failing job delays no work, and must hide no slowdown. */
+const isBeside = ({ key, kind, fault, downCount }: Finding): boolean =>
+  key.startsWith('service/') &&
+  ((kind === 'lost' && downCount !== undefined) ||
+    ['too-few', 'not-ready', 'degraded'].includes(kind) ||
+    ['job', 'bug', 'schema'].includes(fault ?? ''));
+
+/** `problems`: those in the problem state. */
+export function findAll(
+  facts: Facts,
+  problems: readonly Problem[],
+  memory: Memory,
+): Findings & { readonly memory: Memory } {
+  const before = problems.filter((one) => isSlowdown(one) && one.closedAtUnixMs === undefined);
+  const failures = find(
+    facts,
+    problems.filter((one) => !isSlowdown(one)),
+    memory.failures,
+  );
+  const failed = failedIn(failures, memory, facts);
+  const slowdowns = findSlowdowns(facts, new Set(before.flatMap(keysOf)), memory.slowdowns);
+  const found = new Map(failures.found.map((one) => [one.key, one]));
+  const [covering, unknown, accepted] = [new Map(failures.covering), new Set(failures.unknown), new Set<string>()];
+  const causes = new Map<string, string>();
+  const all = withHosts(Array.from(slowdowns.known.values(), ({ slowdown }) => slowdown));
+  for (const [key, own] of Map.groupBy(all, (one) => one.key)) {
+    const finding = withDeployments(findingOf(own, facts, facts.reports?.nowMs ?? 0), facts);
+    const failure = [key, ...own.map(({ root }) => serviceKey(root.service))]
+      .map((one) => failed.get(one))
+      .find(Boolean);
+    const isOpen = before.some((one) => one.key === key);
+    for (const one of keysOf(finding)) causes.set(one, failure?.key ?? key);
+    if (failure !== undefined && (!isOpen || found.has(failure.key))) continue;
+    for (const one of keysOf(finding)) {
+      const other = found.get(one);
+      if (other === undefined || !isVague(other)) continue;
+      found.delete(one);
+      if (one !== key) covering.set(one, key);
+    }
+    found.set(key, fitted(joined(found.get(key), finding)));
+  }
+  for (const problem of before.filter(({ key }) => !found.has(key))) {
+    const { key } = problem;
+    const whole = keysOf(problem)
+      .map((one) => causes.get(one) ?? failed.get(one)?.key)
+      .find((one) => one && found.has(one));
+    if (whole !== undefined) covering.set(key, whole);
+    else if (keysOf(problem).some((one) => wasAccepted(one, facts))) accepted.add(key);
+    // A coordinator that has just started has no samples yet.
+    else if (problem.openedAtUnixMs < facts.sinceUnixMs && facts.nowUnixMs - facts.sinceUnixMs < SLOW_IDLE_MS)
+      unknown.add(key);
+  }
+  return {
+    found: [...found.values()],
+    unknown,
+    covering,
+    accepted,
+    memory: { failures: failures.memory, slowdowns, failed },
+  };
+}
+
+/** The slow samples of an outage outlast it. */
+function failedIn({ found }: Findings, memory: Memory, { nowUnixMs }: Facts): Memory['failed'] {
+  const failed = new Map(
+    [...memory.failed].filter(([, { atUnixMs }]) => Math.abs(nowUnixMs - atUnixMs) < 2 * RECOVERY_MS),
+  );
+  for (const finding of found.filter((one) => !isVague(one) && !isBeside(one)))
+    for (const { key } of [finding, ...harmedBy(finding)]) failed.set(key, { key: finding.key, atUnixMs: nowUnixMs });
+  return failed;
+}
+
+function wasAccepted(key: string, { reports }: Facts): boolean {
+  const baselines = key.startsWith('service/') ? reports?.baselines.get(nameIn(key)) : undefined;
+  return baselines !== undefined && (reports?.nowMs ?? 0) - baselines.acceptedAtMs < SLOW_WINDOW.ms;
+}
+
+function withDeployments(finding: Finding, facts: Facts): Finding {
+  const timeline = finding.service === undefined ? [] : deploymentsOf(serviceKey(finding.service), facts);
+  const affected = finding.affected?.slice(0, AFFECTED_MAX);
+  return { ...finding, ...(affected && { affected }), ...(timeline.length > 0 && { timeline }) };
+}
+
+/** A service has one problem. The new fault makes it news. */
+const joined = (failure: Finding | undefined, slowdown: Finding): Finding =>
+  failure === undefined
+    ? slowdown
+    : {
+        ...failure,
+        fault: slowdown.fault,
+        title: `${failure.title}, and ${slowdown.title}`,
+        reason: `${failure.reason} ${slowdown.reason}`,
+        advice: `${failure.advice} ${slowdown.advice}`,
+      };

@@ -1,0 +1,289 @@
+import { type Piece, TimedWorld } from '../../testing/timed-world.js';
+import { groupIn } from '../../testing/world.js';
+import { described } from '../recording/replay.js';
+
+const [DB, ORDERS, API] = ['postgres://db:5432', 'http://orders:80', 'https://api.example.com:443'];
+const SLOW_DB = 'PostgreSQL at db:5432 is slow';
+const queries = (ms = 2, n = 4, poolMs = 0): Piece => ({ calls: [{ to: DB, n, ms, poolMs }] });
+const SEEDS = [11, 222, 3333, 44_444, 555_555];
+
+let world: TimedWorld;
+const does = (piece: Piece | TimedWorld['programs'][string]['piece'], perSecond = 1.5, service = 'orders') =>
+  (world.programs[service] = { perSecond, piece: typeof piece === 'function' ? piece : () => piece });
+
+function begin({ hasContext = true, seed = 1, tags = {}, count = 2 } = {}): void {
+  world = new TimedWorld(hasContext, seed);
+  world.start('orders', count, { tags: { version: '1', ...tags } });
+  does(queries());
+}
+
+/** The titles of all messages so far. */
+function after(seconds: number): string[] {
+  world.run(seconds);
+  return world.messages.flatMap(({ notifications }) =>
+    notifications.map(({ change, problem }) => (change === 'opened' ? problem.title : change)),
+  );
+}
+
+const lastText = (): string => described(world.messages.at(-1)!, () => '2026-01-01T14:02:10').text;
+const another = (service: string, piece: Piece): void => {
+  world.start(service, 1);
+  does(piece, 3, service);
+};
+
+beforeEach(() => begin());
+
+describe.each([true, false])('where calls are followed: %s', (hasContext) => {
+  test.each<[string, Piece, number?]>([
+    [SLOW_DB, queries(130)],
+    [SLOW_DB, queries(150, 4, 900)],
+    ['orders is slow: more queries to PostgreSQL at db:5432 for each request', queries(3, 200)],
+    ['orders is slow: waiting for the pool of connections to PostgreSQL at db:5432', queries(4, 4, 130)],
+    ['orders is slow: its own code keeps the CPU busy', { ...queries(9), cpuMs: 500 }],
+    ['orders is slow: garbage collection', { ...queries(), cpuMs: 50, gcMs: 450 }],
+    ['orders is slow: starved of CPU', { ...queries(9), cpuMs: 4, runQueueMs: 500 }],
+    ['orders is slow: more traffic than usual', queries(20, 4, 120), 30],
+    ['orders is slow', { ...queries(), idleMs: 500 }],
+  ])('after a minute at 3 requests a second, one message within the next says: %s', (title, piece, ...[perSecond]) => {
+    for (const seed of SEEDS) {
+      begin({ hasContext, seed });
+      world.run(60);
+      does(piece, perSecond);
+      expect(after(60)).toEqual([title]);
+      expect(after(120)).toEqual([title]);
+      does(queries());
+      expect(after(80)).toEqual([title, 'closed']);
+    }
+  });
+
+  test('a slow database is one problem for its callers, and for theirs', () => {
+    begin({ hasContext });
+    another('billing', queries());
+    another('web', { calls: [{ to: ORDERS, n: 1, ms: 12 }] });
+    world.run(60);
+    does(queries(300));
+    does(queries(300), 3, 'billing');
+    does({ calls: [{ to: ORDERS, n: 1, ms: 1210 }] }, 3, 'web');
+    expect(after(200)).toEqual([SLOW_DB]);
+    expect(world.open[0]?.affected?.map(({ name, through }) => `${name} ${through}`).sort()).toEqual([
+      'billing dependency/db:5432',
+      'orders dependency/db:5432',
+      'web service/orders',
+    ]);
+    expect(lastText()).toMatch(
+      /queries take \d\d0 ms, usually 2 ms.*GET \/a takes 1.\d s, usually 10 ms; \d+% of the added/s,
+    );
+  });
+
+  test.each([
+    [DB, 'The queries of web to PostgreSQL at db:5432 are slow'],
+    [ORDERS, 'The calls of web to orders are slow'],
+  ])('%s is not blamed for the way to it', (to, title) => {
+    begin({ hasContext });
+    another('web', { calls: [{ to, n: 1, ms: 12 }] });
+    world.run(60);
+    does({ calls: [{ to, n: 1, ms: 600 }] }, 3, 'web');
+    expect(after(60)).toEqual([title]);
+  });
+
+  test('a pool that transactions hold while they wait for an API is not the cause', () => {
+    begin({ hasContext });
+    const both = (ms: number, poolMs: number): Piece => ({
+      calls: [
+        { to: DB, n: 1, ms: 2, poolMs },
+        { to: API, n: 1, ms },
+      ],
+    });
+    does(both(20, 0));
+    world.run(60);
+    does(both(900, 3000));
+    expect(after(60)).toEqual(['HTTP server at api.example.com:443 is slow']);
+  });
+});
+
+test('a drastic change shows after 20 s of learning', () => {
+  world.run(20);
+  does(queries(300));
+  expect(after(45)).toEqual([SLOW_DB]);
+});
+
+test.each(SEEDS)('3 requests a second on 40 routes are judged together (seed %d)', (seed) => {
+  begin({ seed });
+  const spread = (ms: number) => does(() => ({ ...queries(ms), route: `GET /${Math.floor(40 * world.random())}` }));
+  spread(2);
+  world.run(300);
+  spread(130);
+  expect(after(60)).toEqual([SLOW_DB]);
+  expect(after(300)).toEqual([SLOW_DB]);
+});
+
+test.each([
+  [0.2, 90, 'slowest 10%'],
+  [0.03, 420, 'slowest 1%'],
+])('a slow share of %d shows within %d s', (share, seconds, words) => {
+  does(queries(), 20);
+  world.run(120);
+  does(() => queries(world.random() < share ? 300 : 2), 20);
+  expect(after(seconds)).toEqual([SLOW_DB]);
+  expect(lastText()).toContain(words);
+});
+
+test.each([0, 60])('one slow member of twelve, or of two, is named after %d s of learning', (seconds) => {
+  for (const count of [12, 2]) {
+    begin({ count });
+    world.run(seconds);
+    does((nodeId) => ({ ...queries(), idleMs: nodeId === 'orders-2' ? 700 : 0 }));
+    expect(after(75)).toEqual(['orders-2 is slow']);
+    world.stop('orders-2');
+    expect(after(90)).toEqual(['orders-2 is slow', 'closed']);
+  }
+});
+
+describe('a rollout', () => {
+  const rollOut = (): void => {
+    world.run(60);
+    world.start('orders', 2, { tags: { version: '2' } });
+    for (const nodeId of ['orders-1', 'orders-2']) world.stop(nodeId);
+  };
+
+  test.each([queries(3, 200), queries(130), { idleMs: 600 }])('of a slower version blames it: %j', (piece) => {
+    rollOut();
+    does(piece);
+    expect(after(60)).toEqual(['Version 2 of orders is slower than 1']);
+  });
+
+  test('is not blamed for a later slowdown', () => {
+    rollOut();
+    world.run(40);
+    does(queries(130));
+    expect(after(60)).toEqual([SLOW_DB]);
+  });
+
+  test('is not blamed for a database that others find slow too', () => {
+    another('billing', queries());
+    rollOut();
+    for (const service of ['orders', 'billing']) does(queries(130), 3, service);
+    expect(after(120)).toEqual([SLOW_DB]);
+  });
+
+  test('with one cold start after the other sends nothing', () => {
+    world.run(60);
+    does((_, age) => queries(age < 25 ? 300 : 2));
+    for (let at = 1; at < 8; at++) {
+      world.start('orders', 1);
+      world.stop(`orders-${at}`);
+      world.run(20);
+    }
+    expect(after(60)).toEqual([]);
+  });
+});
+
+test.each(SEEDS)('an hour of bursts, cache misses, exports, long polls and batches sends nothing (seed %d)', (seed) => {
+  begin({ seed });
+  another('polls', {});
+  another('worker', {});
+  for (let step = 0; step < 180; step++) {
+    const [isBurst, isCold, isCalm] = [step % 9 === 8, step % 20 > 16, step % 30 > 20];
+    does(
+      () => {
+        if (world.random() < 0.02) return { route: 'GET /export', ...queries(5000 * world.random() ** 4 + 1) };
+        return queries(2, world.random() < (isCold ? 0.3 : 0.01) ? 200 : 1, isBurst ? 600 : 0);
+      },
+      isBurst ? 15 : 1.5,
+    );
+    does({ idleMs: isCalm ? 20_000 : 1000 }, isCalm ? 0.5 : 10, 'polls');
+    does({ route: 'handler of queue mails', ...queries(2, isCalm ? 400 : 2) }, 1, 'worker');
+    world.run(20);
+  }
+  expect(after(0)).toEqual([]);
+});
+
+test('nothing is learned from an incident or from idleness, and a new leader goes on', () => {
+  world.run(60);
+  does(queries(130));
+  world.run(600);
+  world.elect();
+  expect(after(600)).toEqual([SLOW_DB]);
+  does({}, 0);
+  world.run(1800);
+  does(queries(130));
+  expect(after(60)).toEqual([SLOW_DB, 'closed', SLOW_DB]);
+  expect(lastText()).toContain('usually 2 ms');
+});
+
+test('a restarted coordinator needs no time to learn', () => {
+  world.run(60);
+  const [stored] = world.reports.baselines.stored(world.nowUnixMs);
+  begin();
+  world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored: stored! });
+  does(queries(130));
+  expect(after(60)).toEqual([SLOW_DB]);
+});
+
+test('a level that lasts an hour is accepted in those words, and a further slowdown is measured against it', () => {
+  world.run(60);
+  does(queries(130));
+  expect(after(3900)).toEqual([SLOW_DB, 'closed']);
+  expect(lastText()).toBe(`☑️ Accepted as the new usual after 60 min, and still slow (dependency/db:5432): ${SLOW_DB}`);
+  does(queries(700));
+  expect(after(60)).toHaveLength(3);
+  expect(lastText()).toContain('usually 130 ms');
+});
+
+test.each([
+  [' Strict', 30, 1],
+  ['', 30, 0],
+  ['lax', 130, 0],
+  ['lax', 500, 1],
+  ['off', 2000, 0],
+])('with slowdowns=%s, queries of %d ms send %d', (slowdowns, ms, count) => {
+  begin({ tags: { slowdowns } });
+  world.run(60);
+  does(queries(ms));
+  expect(after(90)).toHaveLength(count);
+});
+
+test.each<[string, number, number]>([
+  [SLOW_DB, 25, 9],
+  ['orders falls behind: more records than usual', 2, 90],
+])('a consumer that keeps falling behind: %s', (title, ms, perSecond) => {
+  const route = 'handler Orders.take';
+  const lag = (state: 'falling-behind' | 'catching-up' | 'flowing') =>
+    (world.facts = {
+      ...world.facts,
+      groups: [groupIn(state, { members: ['orders-1'], lagRecords: 900, lagSeconds: 40 })],
+    });
+  does({ route, ...queries() }, 20);
+  world.run(120);
+  does({ route, ...queries(ms) }, perSecond);
+  world.run(60);
+  lag('falling-behind');
+  expect(after(30)).toEqual([]);
+  expect(after(15)).toEqual([title]);
+  expect(lastText()).toContain('900 records and 40 s behind');
+  does({ route, ...queries() }, 90);
+  lag('catching-up');
+  expect(after(100)).toEqual([title]);
+  lag('flowing');
+  expect(after(40)).toEqual([title, 'closed']);
+});
+
+test('a member that stays down hides no slowdown', () => {
+  world.start('orders', 1);
+  world.run(60);
+  world.stop('orders-3', 'DOWN');
+  world.run(100);
+  does({ cpuMs: 500 });
+  expect(after(60).slice(1)).toEqual(['worsened']);
+  expect(lastText()).toContain('and orders is slow: its own code');
+});
+
+test('services that starve on one host have one problem', () => {
+  begin({ tags: { host: 'node-3' } });
+  world.start('web', 1, { tags: { host: 'node-3' } });
+  does({}, 1.5, 'web');
+  world.run(60);
+  for (const service of ['orders', 'web']) does({ runQueueMs: 600 }, 1.5, service);
+  world.run(90);
+  expect(world.open.map(({ key }) => key)).toEqual(['host/node-3']);
+});

@@ -1,0 +1,187 @@
+/** What a slowdown's problem says. */
+import {
+  asSentence,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
+  formatShort,
+} from '@muster/explain';
+import { exceededMs, formatWork, LEVELS, nounsOf, servicesOf, sumOf, systemOf, type Totals } from '@muster/reports';
+import { type Finding, nameIn } from '../find/facts.js';
+import { connection, dependency } from '../find/of-dependencies.js';
+import { nounOf } from '../find/of-routes.js';
+import { type Comparison, meanMsOf, per, rateOf, type Wait } from './added-time.js';
+import type { Diagnosis, Step } from './diagnose.js';
+
+type Text = Pick<Finding, 'title' | 'reason' | 'advice' | 'cause'>;
+
+const rounded = (value: number): number => Number(value.toPrecision(2));
+const formatMs = (ms: number): string => (ms < 1 ? 'under 1 ms' : formatShort(rounded(ms)));
+const formatMean = (value: number): string =>
+  value < 10 ? String(Math.round(10 * value) / 10) : formatNumber(rounded(value));
+const formatPart = (part: number, whole: number): string => formatShare(Math.min(1, per(part, whole)));
+
+/** `310 ms, usually 2 ms`. */
+function against<T>({ slow }: Step, { now, usual }: Comparison<T>, format: (one: T) => string, unit = ''): string {
+  return `${format(now)}${unit}, ${slow[0]?.isAgainstPeers ? 'on its peers' : 'usually'} ${format(usual)}`;
+}
+
+/** `GET /orders/:id takes 2.6 s, usually 40 ms`. */
+export function formatSlowWork(step: Step): string {
+  const [worst] = step.slow;
+  const mean = (one: Totals): string => formatMs(meanMsOf(one));
+  if (worst === undefined) return `its work takes ${against(step, step.load, mean)}`;
+  const { name, level } = worst;
+  if (level === LEVELS[0]) return `${formatWork(name)} takes ${against(step, worst, mean)}`;
+  const tail = against(step, worst, (one) => formatMs(exceededMs(one, level.share / 2)));
+  return `the slowest ${formatShare(level.share)} of ${formatWork(name)} take about ${tail}`;
+}
+
+/** `queries take 310 ms, usually 2 ms`. */
+export const formatWait = (step: Step, wait: Wait): string =>
+  `${nounsOf(wait.target)[1]} take ${against(step, wait, (one) => formatMs(meanMsOf(one)))}`;
+
+export const formatShareOf = ({ addedMs }: Step, wait: Wait): string =>
+  `${formatPart(wait.addedMs, addedMs)} of the added time`;
+
+const whoOf = ({ service, members, peers }: Step): string[] =>
+  peers.length > 0 && members.length > 0 ? members.map(({ nodeId }) => nodeId) : [service];
+
+function workSentences(step: Step): string {
+  const { slow, peers } = step;
+  const more = slow.length > 1 ? ` Slow too: ${formatNames(slow.slice(1).map(({ name }) => name))}.` : '';
+  const names = formatNames(peers.map(({ nodeId }) => nodeId));
+  return `${asSentence(formatSlowWork(step))}${more}${names && ` The same work is not slow on ${names}.`}`;
+}
+
+export function textOf(diagnosis: Diagnosis): Text {
+  const { root, rollout } = diagnosis;
+  const { service, fault, wait } = root;
+  const isOutside = wait !== undefined && (fault === 'target' || fault === 'connection');
+  if (isOutside && rollout === undefined) return ofTarget(diagnosis, wait);
+  const [what, evidence, advice] = wait !== undefined && fault !== 'traffic' ? ofCalls(root, wait) : ofProcess(root);
+  const reason = `${workSentences(root)} ${evidence}`;
+  if (rollout !== undefined)
+    return {
+      cause: { kind: 'version', name: `version ${rollout.version} of ${service}` },
+      title: `Version ${rollout.version} of ${service} is slower than ${rollout.previous}`,
+      reason: `${reason} Its rollout began ${formatSeconds(rollout.agoMs)} ago.`,
+      advice: `Roll ${service} back to ${rollout.previous}.`,
+    };
+  const who = whoOf(root);
+  const isOfSome = who[0] !== service;
+  return {
+    cause: { kind: fault === 'unknown' && !isOfSome ? 'unknown' : 'service', name: service },
+    title: `${formatNames(who)} ${who.length === 1 ? 'is' : 'are'} slow${what && `: ${what}`}`,
+    reason,
+    advice:
+      isOfSome && fault !== 'traffic'
+        ? `Replace ${formatNames(who)}, or look at what differs there. ${advice}`
+        : advice,
+  };
+}
+
+function ofTarget({ root, others: { slow, quick } = { slow: [], quick: [] } }: Diagnosis, wait: Wait): Text {
+  const { target } = wait;
+  const { name, key, scheme, service } = target;
+  const [, many] = nounsOf(target);
+  const callers = [...new Set([...whoOf(root), ...servicesOf(slow)])];
+  if (root.fault === 'connection') {
+    const quickMs = per(
+      sumOf(quick, ({ n, ms }) => n * ms),
+      sumOf(quick, ({ n }) => n),
+    );
+    const names = [...new Set(quick.map(({ from }) => (from.service === root.service ? from.nodeId : from.service)))];
+    const contrast =
+      service === null
+        ? `Those of ${formatNames(names)} take ${formatMs(quickMs)}.`
+        : `That time is not spent in ${name}.`;
+    return {
+      cause: connection(callers, target),
+      title: `The ${many} of ${formatNames(callers)} to ${name} are slow`,
+      reason: `The ${formatWait(root, wait)}. ${contrast} ${workSentences(root)}`,
+      advice: `Look at the network and at any proxy or broker between them${service === null ? `, and at the ${many} themselves` : ''}.`,
+    };
+  }
+  const whom =
+    callers.length > 2 && quick.length === 0
+      ? `all ${formatCount(callers.length, 'service')} that use it`
+      : formatNames(callers);
+  return {
+    cause: service === null ? dependency({ scheme, place: nameIn(key) }) : { kind: 'service', name },
+    title: `${name} is slow`,
+    reason: `Its ${formatWait(root, wait)}. ${callers.length > 1 ? `It is slow for ${whom}.` : ''}`,
+    advice: `Check the load of ${nameIn(key)}, and the network to it. ${systemOf(scheme)?.ifWaiting ?? ''}`,
+  };
+}
+
+type Parts = readonly [what: string, evidence: string, advice: string];
+
+const workNounOf = ({ slow }: Step): string => (slow[0] === undefined ? 'request or message' : nounOf(slow[0].name));
+
+function ofCalls(step: Step, wait: Wait): Parts {
+  const { service, fault } = step;
+  const { name } = wait.target;
+  const [noun, [, many]] = [workNounOf(step), nounsOf(wait.target)];
+  const share = formatShareOf(step, wait);
+  if (fault === 'calls')
+    return [
+      `more ${many} to ${name} for each ${noun}`,
+      `A ${noun} makes ${against(step, wait, ({ n }) => formatMean(per(n, wait.workCount)), ` ${many}`)}. They take ${share}.`,
+      `Look for ${many} in a loop in ${service}, for retries, and for a cache that misses.`,
+    ];
+  if (fault === 'pool')
+    return [
+      `waiting for the pool of connections to ${name}`,
+      `That is ${share}. With a connection, ${formatWait(step, wait)}.`,
+      `Look for what holds connections in ${service}, such as long transactions or a leak, or enlarge its pool.`,
+    ];
+  return ['', `${share} is spent on ${name}: ${formatWait(step, wait)}.`, `Look at what ${service} asks of ${name}.`];
+}
+
+function ofProcess(step: Step): Parts {
+  const { service, fault, load, wait, isBlocked } = step;
+  const noun = workNounOf(step);
+  const shareOf = (field: 'gcMs' | 'runQueueMs'): string =>
+    against(step, load, (one) => formatPart(one[field], one.spanMs), ' of the time');
+  switch (fault) {
+    case 'cpu':
+      return [
+        'its own code keeps the CPU busy',
+        `For each ${noun} the event loop uses ${against(step, load, ({ cpuMs, n }) => formatMs(per(cpuMs, n)), ' of CPU')}.`,
+        `Take a CPU profile of ${service}, for example with node --cpu-prof.`,
+      ];
+    case 'gc':
+      return [
+        'garbage collection',
+        `The collector pauses it for ${shareOf('gcMs')}.`,
+        `Look for what fills the heap of ${service}, or raise its --max-old-space-size.`,
+      ];
+    case 'starved':
+      return [
+        'starved of CPU',
+        `It waits for a CPU for ${shareOf('runQueueMs')}.`,
+        'Look at its CPU limit, and at what else runs on its host.',
+      ];
+    case 'traffic':
+      return [
+        'more traffic than usual',
+        `A member handles ${against(step, load, (one) => formatMean(1000 * rateOf(one)), ' a second')}. ${wait ? `${formatShareOf(step, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
+        `Find out where the traffic comes from. If it is wanted, ${wait ? `look at the capacity of ${wait.target.name}, and at the pool` : `add members to ${service}`}.`,
+      ];
+    default:
+      return isBlocked
+        ? [
+            'its event loop stands still',
+            'It uses little CPU meanwhile.',
+            `Look for synchronous calls in ${service}, such as to a disk or a child process.`,
+          ]
+        : [
+            '',
+            'The added time cannot be placed: neither the CPU nor any one observed target takes most of it.',
+            `Look for a lock, a queue, a timer, the thread pool or an unobserved library in ${service}.`,
+          ];
+  }
+}

@@ -1,0 +1,160 @@
+/** Turns the totals in heartbeats into samples for the baselines of their service, in bounded memory. */
+import type { Beat, Histogram, Usage } from '@muster/contracts';
+import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
+import { Series } from './series.js';
+import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
+import type { Source } from './slow-periods.js';
+import { betweenHistograms, betweenUsages, totalOf, type Totals } from './totals.js';
+
+/** What outlives a restart of the coordinator. */
+export interface StoredBaselines {
+  readonly service: string;
+  readonly learnedMs: number;
+  readonly load: Totals;
+  readonly series: readonly { readonly name: string; readonly idleMs: number; readonly usual: Totals }[];
+}
+
+export type BaselinesView = Pick<ServiceBaselines, 'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series'>;
+
+interface Process extends Source {
+  readonly incarnation: number;
+  readonly baselines: ServiceBaselines;
+  readonly firstSeenMs: number;
+  usage: Usage;
+  readonly latest: Map<Series, { histogram: Histogram; atMs: number }>;
+}
+
+/** Further ones are not measured. A service makes room by its series that was unused for longest. */
+export const BASELINE_LIMITS = { processes: 3000, series: 50_000, ofService: 400, ofAllProcesses: 200_000 };
+/** A weekly job keeps its baseline. */
+const KEPT_MS = 8 * 86_400_000;
+/** By then an agent has sent each histogram that has changed. */
+const ROUND_MS = 60_000;
+
+export class Baselines {
+  readonly services = new Map<string, ServiceBaselines>();
+  private readonly processes = new Map<string, Process>();
+  private counts = { series: 0, ofAllProcesses: 0 };
+  private sweptAtMs = -Infinity;
+
+  /** `knownMs`: for how long this coordinator has had heartbeats of that process. */
+  take(beat: Beat, knownMs: number, nowMs: number): void {
+    if (nowMs - this.sweptAtMs >= ROUND_MS) this.sweep(nowMs);
+    const source = this.processOf(beat, knownMs, nowMs);
+    if (source === undefined) return;
+    const { usage, durations = [], calls = [] } = beat.results ?? {};
+    const { baselines } = source;
+    source.lastSeenMs = nowMs;
+    if (usage !== undefined && usage.upMs > source.usage.upMs) {
+      const totals = betweenUsages(source.usage, usage, calls);
+      const isFailing = calls.some(({ overdue }) => overdue) || beat.vitals.errorRate > CLEAR_SHARE;
+      source.usage = usage;
+      baselines.load.take({ source, atMs: nowMs, totals, isPending: !isFailing && totals.spanMs < SLOW_WINDOW.ms });
+    }
+    for (const histogram of durations) this.takeHistogram(source, histogram, nowMs);
+    baselines.review(nowMs, beat.intervalMs);
+  }
+
+  forget(nodeIds: readonly string[]): void {
+    for (const nodeId of nodeIds) this.processes.delete(nodeId);
+  }
+
+  *stored(nowMs: number): Generator<StoredBaselines> {
+    for (const [service, { learnedMs, load, series }] of this.services)
+      yield {
+        service,
+        learnedMs,
+        load: load.before(nowMs),
+        series: Array.from(series.values(), ({ name, usedAtMs, usual }) => ({
+          name,
+          idleMs: Math.max(0, nowMs - usedAtMs),
+          usual,
+        })),
+      };
+  }
+
+  restore({ service, learnedMs, load, series }: StoredBaselines, nowMs: number): void {
+    const baselines = this.serviceOf(service);
+    [baselines.learnedMs, baselines.load.usual] = [learnedMs, totalOf([load])];
+    for (const { name, idleMs, usual } of series) {
+      const one = this.seriesOf(baselines, name, nowMs - idleMs);
+      if (one !== undefined) one.usual = totalOf([usual]);
+    }
+  }
+
+  private takeHistogram(source: Process, histogram: Histogram, nowMs: number): void {
+    const series = this.seriesOf(source.baselines, histogram.of, nowMs);
+    if (series === undefined) return;
+    const last = source.latest.get(series);
+    if (last === undefined && ++this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return;
+    // A blocked process repeats its last report.
+    if (last?.histogram.n === histogram.n) return;
+    source.latest.set(series, { histogram, atMs: nowMs });
+    // The first totals of an older process cover an unknown time.
+    if (last === undefined && source.firstWorkMs === -Infinity) return;
+    const spanMs = Math.min(SLOW_WINDOW.ms, Math.max(1000, nowMs - (last?.atMs ?? source.firstSeenMs)));
+    const totals = betweenHistograms(last?.histogram, histogram, spanMs);
+    const failed = (histogram.failed ?? 0) - (last?.histogram.failed ?? 0);
+    if (totals.n > 0)
+      source.baselines.take(series, { source, atMs: nowMs, totals, isPending: failed <= CLEAR_SHARE * totals.n });
+  }
+
+  /** Undefined until it reports work. */
+  private processOf(beat: Beat, knownMs: number, nowMs: number): Process | undefined {
+    const { nodeId, incarnation, service, tags, seq, intervalMs, results } = beat;
+    const known = this.processes.get(nodeId);
+    if (known?.incarnation === incarnation) return known;
+    if (results?.usage === undefined || (!known && this.processes.size >= BASELINE_LIMITS.processes)) return undefined;
+    const isFromStart = (seq - 1) * intervalMs < knownMs + REPORT_FRESH_MS;
+    const process: Process = {
+      nodeId,
+      incarnation,
+      baselines: this.serviceOf(service),
+      firstWorkMs: isFromStart ? nowMs : -Infinity,
+      firstSeenMs: nowMs,
+      lastSeenMs: nowMs,
+      usage: results.usage,
+      latest: new Map(),
+    };
+    process.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);
+    this.processes.set(nodeId, process);
+    return process;
+  }
+
+  private serviceOf(name: string): ServiceBaselines {
+    const baselines = this.services.get(name) ?? new ServiceBaselines();
+    this.services.set(name, baselines);
+    return baselines;
+  }
+
+  private seriesOf({ series }: ServiceBaselines, name: string, nowMs: number): Series | undefined {
+    const known = series.get(name);
+    if (known !== undefined) return known;
+    if (series.size >= BASELINE_LIMITS.ofService) {
+      const oldest = [...series.values()].reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
+      if (nowMs - oldest.usedAtMs < SLOW_WINDOW.quietMs) return undefined;
+      series.delete(oldest.name);
+    } else if (++this.counts.series > BASELINE_LIMITS.series) return undefined;
+    return series.set(name, new Series(name, nowMs)).get(name);
+  }
+
+  private sweep(nowMs: number): void {
+    const counts = { series: 0, ofAllProcesses: 0 };
+    const running = new Set<ServiceBaselines>();
+    for (const [nodeId, { baselines, latest, lastSeenMs }] of this.processes) {
+      if (nowMs - lastSeenMs > 2 * ROUND_MS) this.processes.delete(nodeId);
+      for (const one of latest.keys()) if (baselines.series.get(one.name) !== one) latest.delete(one);
+      counts.ofAllProcesses += latest.size;
+      running.add(baselines);
+    }
+    for (const [service, baselines] of this.services) {
+      const { series } = baselines;
+      for (const { name, usedAtMs } of series.values()) if (nowMs - usedAtMs > KEPT_MS) series.delete(name);
+      counts.series += series.size;
+      if (running.has(baselines)) continue;
+      baselines.review(nowMs, 0);
+      if (series.size === 0) this.services.delete(service);
+    }
+    [this.counts, this.sweptAtMs] = [counts, nowMs];
+  }
+}

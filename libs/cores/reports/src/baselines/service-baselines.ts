@@ -1,0 +1,111 @@
+/** The baselines of one service, and which of its work is slow. Every coordinator keeps them, so a new leader has them. */
+import {
+  CLEAR_SHARE,
+  DRASTIC,
+  LEARNED_MS,
+  LEVELS,
+  REPORT_FRESH_MS,
+  SLOW_FROM,
+  SLOW_INTERVALS,
+  SLOW_WINDOW,
+} from '../policy.js';
+import { Load } from './load.js';
+import { bySource, type Detection, type Series, type SlowWork } from './series.js';
+import { isSlowPart, type Margins, type Sample, slowCountOf, slowPeriodOf, type Source } from './slow-periods.js';
+
+/** The tag with which a service chooses `strict`, `lax` or `off`. */
+export const SLOWDOWNS_TAG = 'slowdowns';
+const REVIEW_EVERY_MS = 2500;
+/** For each service. Beyond it the window is shorter. */
+const SAMPLES_MAX = 20_000;
+const NEVER: Margins = { times: 1, moreMs: Infinity };
+const [MEDIAN] = LEVELS;
+
+export class ServiceBaselines {
+  readonly series = new Map<string, Series>();
+  readonly load = new Load();
+  /** For how long it has had traffic that was learned. */
+  learnedMs = 0;
+  slow: readonly SlowWork[] = [];
+  acceptedAtMs = -Infinity;
+  private setting = { incarnation: 0, value: '' };
+  /** Those that hold samples. */
+  private readonly suspects = new Set<Series>();
+  private learnedAtMs = Infinity;
+  private reviewedAtMs = -Infinity;
+  private lastSource: Source | undefined;
+  private hasPeers = false;
+
+  get isOff(): boolean {
+    return this.setting.value === 'off';
+  }
+
+  /** The newest process decides, so that a rollout can change it. */
+  configure(incarnation: number, tag = ''): void {
+    if (incarnation >= this.setting.incarnation) this.setting = { incarnation, value: tag.trim().toLowerCase() };
+  }
+
+  take(series: Series, sample: Sample): void {
+    this.hasPeers ||= (this.lastSource ??= sample.source) !== sample.source;
+    if (this.slow.length > 0 && series.isTarget) return;
+    if (series.take(sample, this.margins, this.hasPeers)) {
+      this.learnedMs += Math.min(SLOW_INTERVALS.ms, Math.max(0, sample.atMs - this.learnedAtMs));
+      this.learnedAtMs = sample.atMs;
+    }
+    if (series.samples.length > 0) this.suspects.add(series);
+  }
+
+  review(nowMs: number, intervalMs: number): void {
+    const { suspects } = this;
+    if (suspects.size === 0 || nowMs - this.reviewedAtMs < REVIEW_EVERY_MS) return;
+    this.reviewedAtMs = nowMs;
+    const { margins } = this;
+    const isPresent = ({ lastSeenMs }: Source): boolean => nowMs - lastSeenMs < intervalMs + REPORT_FRESH_MS;
+    for (const series of suspects) series.expire(nowMs, SAMPLES_MAX / suspects.size);
+    const together = this.detectTogether(nowMs, isPresent);
+    for (const series of suspects) {
+      series.conclude(together.get(series) ?? series.detect(margins, isPresent), margins, nowMs);
+      if (series.accept(nowMs)) [this.acceptedAtMs, this.load.usual] = [nowMs, this.load.since(-Infinity)];
+      if (series.samples.length === 0) suspects.delete(series);
+    }
+    this.slow = [...suspects].flatMap(({ slow }) => slow ?? []);
+    if (this.slow.length === 0) return;
+    this.load.exclude(Math.min(...this.slow.map(({ sinceMs }) => sinceMs)));
+    for (const series of suspects) if (series.isTarget) for (const sample of series.samples) sample.isPending = false;
+  }
+
+  private get margins(): Margins {
+    const { value } = this.setting;
+    const chosen = SLOW_FROM[value === 'strict' || value === 'lax' ? value : 'normal'];
+    if (this.isOff || this.learnedMs < LEARNED_MS.drastic) return NEVER;
+    return this.learnedMs < LEARNED_MS.usable
+      ? { ...DRASTIC, moreMs: Math.max(DRASTIC.moreMs, chosen.moreMs) }
+      : chosen;
+  }
+
+  /** Traffic that is spread over many routes is too little on each. Each request is still measured against its own. */
+  private detectTogether(nowMs: number, isPresent: (source: Source) => boolean): Map<Series, Detection> {
+    const found = new Map<Series, Detection>();
+    const work = [...this.suspects].filter(({ isTarget }) => !isTarget);
+    if (work.length < 2) return found;
+    const all = work
+      .flatMap((series) =>
+        series.judged(MEDIAN, this.margins).map(({ sample, slowCount }) => ({ sample, slowCount, series })),
+      )
+      .filter(({ sample }) => nowMs - sample.atMs < SLOW_WINDOW.ms)
+      .sort((a, b) => a.sample.atMs - b.sample.atMs);
+    const isOpen = work.some((one) => one.isOpen && one.slow?.level === MEDIAN);
+    for (const scope of [all, ...bySource(all.filter(({ sample }) => isPresent(sample.source)))]) {
+      const { judged = [], isLasting } = slowPeriodOf(scope, MEDIAN, isOpen) ?? {};
+      const first = judged[0]?.sample;
+      if (first === undefined || !isLasting) continue;
+      const { n } = this.load.since(first.atMs, scope === all ? undefined : new Set([first.source.nodeId]));
+      if (slowCountOf(judged) < CLEAR_SHARE * n) continue;
+      for (const [series, own] of Map.groupBy(judged, (one) => one.series))
+        if (slowCountOf(own) > 1 && isSlowPart(own, MEDIAN) && isSlowPart(own.slice(-3), MEDIAN))
+          found.set(series, { level: MEDIAN, usual: series.usual, fromMs: first.atMs });
+      if (scope === all) break;
+    }
+    return found;
+  }
+}
