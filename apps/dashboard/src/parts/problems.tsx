@@ -1,6 +1,6 @@
 /** Lists of problems: open ones, worst first, and closed ones. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { affectedSentence, concerns, formatCount, formatEnd, formatSeconds } from '@muster/explain';
+import { affectedSentence, concerns, formatCount, formatEnd } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { useMembers } from '../data/hooks.js';

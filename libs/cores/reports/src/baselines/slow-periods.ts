@@ -64,13 +64,14 @@ export function slowPeriodOf<T extends Judged>(all: readonly T[], level: Level, 
   const isSlow = intervals.map((interval) => isSlowPart(interval, level));
   const lastQuick = isSlow.findLastIndex((one, at) => !one && !(isOpen && isSlow[at - 1]));
   // The many requests of a burst must not make a slow median of the intervals around it.
-  const weak = intervals.flatMap((one, at) => (slowCountOf(one) < level.share * workCountOf(one) ? at : []));
-  const lastWeak = level === LEVELS[0] && !isOpen ? (weak.at(-2) ?? -1) : -1;
+  const isWeak = (one: readonly Judged[]): boolean => slowCountOf(one) < level.share * workCountOf(one);
+  const isStrict = level === LEVELS[0] && !isOpen;
+  const lastWeak = isStrict ? intervals.findLastIndex(isWeak) : -1;
   const slow = intervals.filter((_, at) => at > Math.max(lastQuick, lastWeak) && isSlow[at]);
   const judged = slow.flat();
   judged.splice(
     0,
-    judged.findIndex((one) => isSlowPart([one], level)),
+    judged.findIndex((one) => (isStrict ? !isWeak([one]) : isSlowPart([one], level))),
   );
   if (slowCountOf(judged) < Math.max(countMin, isOpen ? 0 : level.share * workCountOf(judged))) return null;
   return { judged, isLasting: isOpen || slow.length >= SLOW_INTERVALS.count };
