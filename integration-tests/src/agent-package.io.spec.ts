@@ -30,6 +30,11 @@ test('zod is loaded only to explain an invalid option', async () => {
   const printed = await run(`const { Agent } = require('muster-agent');
     const agent = new Agent({ ...${OPTIONS}, httpUrl: 'http://127.0.0.1:9000' });
     await agent.start();
+    const server = require('node:http').createServer((_, response) => response.end()).listen(0, '127.0.0.1');
+    agent.countRequests(server);
+    await require('node:events').once(server, 'listening');
+    await fetch('http://127.0.0.1:' + server.address().port);
+    server.close().closeAllConnections();
     agent.stop();
     console.log(require.resolve('zod') in require.cache);
     try { new Agent({ ...${OPTIONS}, service: 'Billing' }); } catch (error) { console.log(error.message); }`);

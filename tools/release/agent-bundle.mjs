@@ -52,11 +52,15 @@ export async function bundleAgent(root, folder, libraries) {
  */
 function lazyContracts(contracts, ofBeatReader) {
   const properties = Object.entries(contracts).map(([name, value]) => {
-    if (['string', 'number'].includes(typeof value)) return `${name}: ${JSON.stringify(value)}`;
+    if (isData(value)) return `${name}: ${JSON.stringify(value)}`;
     return `get ${name}() { return require('./${ofBeatReader.includes(name) ? BEAT_READER : 'contracts'}.cjs').${name}; }`;
   });
   return `module.exports = {\n  ${properties.join(',\n  ')},\n};\n`;
 }
+
+const isData = (value) =>
+  ['string', 'number', 'boolean'].includes(typeof value) ||
+  ([Object, Array].includes(value?.constructor) && Object.values(value).every(isData));
 
 /** A file beside the package would be left behind by the user's bundler. */
 const workerAsText = (code) => ({
