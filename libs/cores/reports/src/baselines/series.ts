@@ -100,11 +100,12 @@ export class Series {
   }
 
   /** Drops the samples that have left the window, and the oldest beyond `countMax`. */
-  expire(nowMs: number, countMax: number): void {
+  expire(nowMs: number, countMax: number, oldCountMax: number): void {
     const { samples } = this;
+    const oldCount = Math.min(SLOW_WINDOW.samples, oldCountMax);
     const isKept = ({ atMs }: Sample, at: number): boolean =>
       samples.length - at <= countMax &&
-      nowMs - atMs < (samples.length - at > SLOW_WINDOW.samples ? SLOW_WINDOW.ms : SLOW_WINDOW.quietMs);
+      nowMs - atMs < (samples.length - at > oldCount ? SLOW_WINDOW.ms : SLOW_WINDOW.quietMs);
     const first = samples.findIndex(isKept);
     const isOver = (samples[first]?.atMs ?? Infinity) > this.suspectAtMs;
     for (const sample of samples.splice(0, isOver ? samples.length : first)) this.learn(sample);

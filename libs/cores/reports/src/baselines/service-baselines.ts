@@ -11,13 +11,21 @@ import {
 } from '../policy.js';
 import { Load } from './load.js';
 import { bySource, type Detection, type Series, type SlowWork } from './series.js';
-import { isSlowPart, type Margins, type Sample, slowCountOf, slowPeriodOf, type Source } from './slow-periods.js';
+import {
+  isSlowPart,
+  type Judged,
+  type Margins,
+  type Sample,
+  slowCountOf,
+  slowPeriodOf,
+  type Source,
+} from './slow-periods.js';
 
 /** The tag with which a service chooses `strict`, `lax` or `off`. */
 export const SLOWDOWNS_TAG = 'slowdowns';
 const REVIEW_EVERY_MS = 2500;
-/** For each service. Beyond it the window is shorter. */
-const SAMPLES_MAX = 20_000;
+/** For each service. Beyond it the window is shorter. Quiet routes keep `old` ones from before the window. */
+const SAMPLES_MAX = { all: 20_000, old: 120 };
 const NEVER: Margins = { times: 1, moreMs: Infinity };
 const [MEDIAN] = LEVELS;
 
@@ -61,7 +69,8 @@ export class ServiceBaselines {
     this.reviewedAtMs = nowMs;
     const { margins } = this;
     const isPresent = ({ lastSeenMs }: Source): boolean => nowMs - lastSeenMs < intervalMs + REPORT_FRESH_MS;
-    for (const series of suspects) series.expire(nowMs, SAMPLES_MAX / suspects.size);
+    for (const series of suspects)
+      series.expire(nowMs, SAMPLES_MAX.all / suspects.size, SAMPLES_MAX.old / suspects.size);
     const together = this.detectTogether(nowMs, isPresent);
     for (const series of suspects) {
       series.conclude(together.get(series) ?? series.detect(margins, isPresent), margins, nowMs);
@@ -101,11 +110,23 @@ export class ServiceBaselines {
       if (first === undefined || !isLasting) continue;
       const { n } = this.load.since(first.atMs, scope === all ? undefined : new Set([first.source.nodeId]));
       if (slowCountOf(judged) < CLEAR_SHARE * n) continue;
-      for (const [series, own] of Map.groupBy(judged, (one) => one.series))
+      const bySeries = Map.groupBy(judged, (one) => one.series);
+      const fromMs = Math.max(first.atMs, earliestStartMsOf([...bySeries.values()]));
+      for (const [series, own] of bySeries)
         if (slowCountOf(own) > 1 && isSlowPart(own, MEDIAN) && isSlowPart(own.slice(-3), MEDIAN))
-          found.set(series, { level: MEDIAN, usual: series.usual, fromMs: first.atMs });
+          found.set(series, { level: MEDIAN, usual: series.usual, fromMs });
       if (scope === all) break;
     }
     return found;
   }
+}
+
+/** Until when the routes with most of the slow work were still quick. A few large requests may precede a burst. */
+function earliestStartMsOf(routes: readonly (readonly Judged[])[]): number {
+  const startMsOf = ([first]: readonly Judged[]): number =>
+    first ? first.sample.atMs - first.sample.totals.spanMs : 0;
+  let rest = slowCountOf(routes.flat()) / 2;
+  return startMsOf(
+    routes.toSorted((a, b) => startMsOf(a) - startMsOf(b)).find((one) => (rest -= slowCountOf(one)) <= 0) ?? [],
+  );
 }
