@@ -1,5 +1,7 @@
 /** CPU and memory use of processes, from Linux's /proc. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
 /** A process and all its descendants, by the parents that /proc names. Linux only. */
 export function processTree(rootPid: number): number[] {
@@ -68,3 +70,14 @@ export function threadsOf(pid: number): ThreadUse[] {
 /** For how long the main thread of a process was ready to run and got no processor, since it began. Milliseconds. */
 export const queuedMsOf = (pid: number): number =>
   Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6;
+
+/** What this process holds after a garbage collection. */
+export async function heldBytes(): Promise<number> {
+  setFlagsFromString('--expose-gc');
+  for (let round = 0; round < 3; round++) {
+    await new Promise(setImmediate);
+    runInNewContext('gc()');
+  }
+  const { heapUsed, external } = process.memoryUsage();
+  return heapUsed + external;
+}

@@ -1,4 +1,4 @@
-/** The benchmarks on the corpus, on `examples/shop`, and on the recording of incidents. */
+/** The benchmarks on the corpus, on `examples/shop`, on slowdowns, and on the recording of incidents. */
 import type { Command } from 'commander';
 import type { CorpusOptions } from '../corpus/corpus.js';
 import type { BenchReport } from '../report.js';
@@ -51,4 +51,29 @@ export function addShopBenchmarks(
     .action(async (options: { rounds: number; json?: boolean }) =>
       print(await (await import('./cost.js')).cost(options), options.json),
     );
+  addSlowdownBenchmarks(program, count, print);
 }
+
+const addSlowdownBenchmarks: typeof addShopBenchmarks = (program, count, print) => {
+  program
+    .command('quiet-hour')
+    .description('messages about a healthy service with bursts, cold starts, exports, uploads, long polls and batches')
+    .option('--minutes <n>', 'before the real slowdown', count, 60)
+    .option('--json', 'machine-readable')
+    .action(async (options: { minutes: number; json?: boolean }) =>
+      print(await (await import('../slowdowns/quiet-hour.js')).quietHour(options), options.json),
+    );
+  program
+    .command('latency-series')
+    .description('false alarms and events found in labelled hourly latencies, with a plain rule beside')
+    .argument('<folder>', 'CSV files with the columns TimeStamp, Value and Label')
+    .option('--json', 'machine-readable')
+    .action(async (folder: string, { json }: { json?: boolean }) =>
+      print((await import('../slowdowns/series.js')).series(folder), json),
+    );
+  program
+    .command('baselines')
+    .description('time and memory for the baselines of 50 and 500 services, with none, some and all of them slow')
+    .option('--json', 'machine-readable')
+    .action(async ({ json }: { json?: boolean }) => print(await (await import('../slowdowns/fleet.js')).fleet(), json));
+};
