@@ -178,7 +178,7 @@ export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batc
 /** After this time a level is the new usual. */
 export const ACCEPTED_AFTER_MS = 3_600_000;
 /** In time with traffic. Durations must not follow a creeping slowdown, while the load follows the time of day. */
-export const HALF_LIFE_MS = { durations: 6 * 3_600_000, load: 600_000 };
+export const HALF_LIFE_MS = { durations: 24 * 3_600_000, load: 600_000 };
 /** A consumer may fall behind with no slow message. So a load far above the usual is learned with this weight. */
 export const PEAK_WEIGHT = 0.01;
 /** If the event loop is busy for this share of the added time, every call only looks slow. */
