@@ -1,5 +1,5 @@
 // A healthy service whose response times vary widely. No URL or header says that a route may take long.
-const { EventEmitter, once } = require('node:events');
+const EventEmitter = require('node:events');
 const { pipeline } = require('node:stream/promises');
 const { Queue, Worker } = require('bullmq');
 const express = require('express');
@@ -35,7 +35,7 @@ const server = express()
     response.json((await query(5)).rows),
   )
   .get('/changes', async (_, response) => {
-    response.json(await once(changes, 'change', { signal: AbortSignal.timeout(20_000) }).catch(() => []));
+    response.json(await EventEmitter.once(changes, 'change', { signal: AbortSignal.timeout(20_000) }).catch(() => []));
   })
   .post('/changes', (_, response) => response.json(changes.emit('change')))
   .post('/index', async (request, response) => {
@@ -45,8 +45,7 @@ const server = express()
   })
   .listen(PORT, LISTEN_HOST);
 
-process.once('SIGTERM', async () => {
+process.once('SIGTERM', () => {
   changes.emit('change');
-  await Promise.all([once(server.close(), 'close'), worker.close()]);
-  process.exit(0);
+  server.close(() => void worker.close().then(() => process.exit(0)));
 });

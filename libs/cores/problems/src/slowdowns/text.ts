@@ -171,7 +171,11 @@ function ofProcess(step: Step): Parts {
         `A member handles ${against(step, load, (one) => formatMean(1000 * rateOf(one)), ' a second')}. ${wait ? `${formatShareOf(step, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
         `Find out where the traffic comes from. If it is wanted, ${wait ? `look at the capacity of ${wait.target.name}, and at the pool` : `add members to ${service}`}.`,
       ];
-    default:
+    case 'target':
+    case 'connection':
+    case 'calls':
+    case 'pool':
+    case 'unknown':
       return isBlocked
         ? [
             'its event loop stands still',

@@ -106,7 +106,7 @@ export class Baselines {
     if (known?.incarnation === incarnation) return known;
     if (results?.usage === undefined || (!known && this.processes.size >= BASELINE_LIMITS.processes)) return undefined;
     const isFromStart = (seq - 1) * intervalMs < knownMs + REPORT_FRESH_MS;
-    const process: Process = {
+    const source: Process = {
       nodeId,
       incarnation,
       baselines: this.serviceOf(service),
@@ -116,9 +116,9 @@ export class Baselines {
       usage: results.usage,
       latest: new Map(),
     };
-    process.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);
-    this.processes.set(nodeId, process);
-    return process;
+    source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);
+    this.processes.set(nodeId, source);
+    return source;
   }
 
   private serviceOf(name: string): ServiceBaselines {
