@@ -1,6 +1,6 @@
 /** Describes what is wrong with the calls to a target. */
 import type { FailureClass, Failures } from '@muster/contracts';
-import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds } from '@muster/explain';
+import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds, formatShort } from '@muster/explain';
 import { DESTINATION } from './destinations.js';
 import { commonest, failureCountOf, sumOf } from './failing.js';
 import { classOf, codesOf } from './legacy.js';
@@ -120,11 +120,14 @@ function isRestWell({ calls, failing }: Target): boolean {
   );
 }
 
+/** Calls still end, and no more are overdue than wait at the pool. */
+const isAnswered = ({ n, old, overdue = 0, queued = 0 }: Calls): boolean => n > 0 && overdue <= (old ? 0 : queued);
+
 export function symptomOf(target: Target): Symptom {
   const { name, failing, calls } = target;
   const worst = errorOf(failing);
   const isWaiting = worst === undefined || worst.code === 'pool-timeout';
-  const isSlow = worst === undefined && failing.every(({ overdue, n }) => !overdue && n > 0);
+  const isSlow = worst === undefined && failing.every(isAnswered);
   const well = calls.filter(({ n, old, overdue, slow, failures }) => n > 0 && !old && !overdue && !slow && !failures);
   const isShared = servicesOf(failing).length > 1;
   const isPartial =
@@ -171,6 +174,10 @@ export function summaryOf(target: Target): string {
     `${figures.filter(Boolean).join(' and ')}, in ${formatNames(servicesOf(failing), 5)}${too} (${formatNumber(memberCountOf(target.failing))} of ${formatCount(memberCountOf(calls), 'calling member')}).`,
     queued > 0 &&
       `The pool is exhausted: ${formatCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
+    queued > 0 &&
+      !worst &&
+      failing.every(isAnswered) &&
+      `With one, each takes ${formatShort(sumOf(failing, ({ ms }) => ms) / failing.length)}.`,
     worst && asSentence(`the error: ${formatFailure(worst)}`),
     well.length > 0 && `The ${nouns[1]} of ${formatNames(well)} succeed.`,
     overdue === 0 && idleMs >= IDLE_MS && `The last attempt was ${formatSeconds(idleMs)} ago, so it may work by now.`,

@@ -1,5 +1,5 @@
 import { type Piece, TimedWorld } from '../../testing/timed-world.js';
-import { groupIn } from '../../testing/world.js';
+import { groupIn, World } from '../../testing/world.js';
 import { described } from '../recording/replay.js';
 
 const [DB, ORDERS, API] = ['postgres://db:5432', 'http://orders:80', 'https://api.example.com:443'];
@@ -99,6 +99,18 @@ describe.each([true, false])('where calls are followed: %s', (hasContext) => {
     does(both(900, 3000));
     expect(after(60)).toEqual(['HTTP server at api.example.com:443 is slow']);
   });
+});
+
+test.each([
+  [undefined, 'answers slowly'],
+  [true, 'does not answer'],
+])('with calls overdue at the pool, and old figures %s, a server %s', (old, words) => {
+  const plain = new World();
+  plain.add('orders', 1);
+  const calls = [{ to: DB, n: 130, ms: 300, old, overdue: 33, slow: 200, queued: 122 }];
+  plain.report('orders-1', { results: { count: 100, failed: 0, calls } });
+  plain.run(2);
+  expect(plain.open.map(({ title }) => title)).toEqual([`PostgreSQL at db:5432 ${words}`]);
 });
 
 test('a drastic change shows after 20 s of learning', () => {
