@@ -1,5 +1,5 @@
 export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addresses.js';
-export { Baselines, type BaselinesView, type StoredBaselines } from './baselines/baselines.js';
+export { Baselines, type BaselinesView, type Increment, type StoredBaselines } from './baselines/baselines.js';
 export { concurrencyOf } from './baselines/load.js';
 export { type SlowWork } from './baselines/series.js';
 export { addTotals, addUse, exceededMs, noTotals, noUse, type Totals, type Use } from './baselines/totals.js';

@@ -4,7 +4,7 @@ import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
 import { Series } from './series.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
 import type { Source } from './slow-periods.js';
-import { betweenHistograms, betweenUsages, totalOf, type Totals } from './totals.js';
+import { betweenHistograms, betweenUsages, more, totalOf, type Totals } from './totals.js';
 
 /** What outlives a restart of the coordinator. */
 export interface StoredBaselines {
@@ -16,11 +16,21 @@ export interface StoredBaselines {
 
 export type BaselinesView = Pick<ServiceBaselines, 'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series'>;
 
+/** What a process has added to one of its histograms. */
+export interface Increment {
+  readonly name: string;
+  readonly isTarget: boolean;
+  readonly totals: Totals;
+  readonly failed: number;
+  readonly untimed: number;
+}
+
 interface Process extends Source {
+  firstWorkMs: number;
   readonly incarnation: number;
   readonly baselines: ServiceBaselines;
   readonly firstSeenMs: number;
-  usage: Usage;
+  usage: Usage | undefined;
   readonly latest: Map<Series, { histogram: Histogram; atMs: number }>;
 }
 
@@ -33,6 +43,7 @@ const ROUND_MS = 60_000;
 
 export class Baselines {
   readonly services = new Map<string, ServiceBaselines>();
+  readonly listeners: ((increment: Increment, beat: Beat) => void)[] = [];
   private readonly processes = new Map<string, Process>();
   private counts = { series: 0, ofAllProcesses: 0 };
   private sweptAtMs = -Infinity;
@@ -45,13 +56,19 @@ export class Baselines {
     const { usage, durations = [], calls = [] } = beat.results ?? {};
     const { baselines } = source;
     source.lastSeenMs = nowMs;
-    if (usage !== undefined && usage.upMs > source.usage.upMs) {
+    // A process may make calls long before its first work.
+    if (source.usage === undefined && source.firstWorkMs > -Infinity) source.firstWorkMs = nowMs;
+    source.usage ??= usage;
+    if (usage !== undefined && source.usage !== undefined && usage.upMs > source.usage.upMs) {
       const totals = betweenUsages(source.usage, usage, calls);
       const isFailing = calls.some(({ overdue }) => overdue) || beat.vitals.errorRate > CLEAR_SHARE;
       source.usage = usage;
       baselines.load.take({ source, atMs: nowMs, totals, isPending: !isFailing && totals.spanMs < SLOW_WINDOW.ms });
     }
-    for (const histogram of durations) this.takeHistogram(source, histogram, nowMs);
+    for (const histogram of durations) {
+      const increment = this.takeHistogram(source, histogram, nowMs);
+      if (increment !== undefined) for (const listener of this.listeners) listener(increment, beat);
+    }
     baselines.review(nowMs, beat.intervalMs);
   }
 
@@ -82,29 +99,40 @@ export class Baselines {
     }
   }
 
-  private takeHistogram(source: Process, histogram: Histogram, nowMs: number): void {
+  private takeHistogram(source: Process, histogram: Histogram, nowMs: number): Increment | undefined {
     const series = this.seriesOf(source.baselines, histogram.of, nowMs);
-    if (series === undefined) return;
+    if (series === undefined) return undefined;
     const last = source.latest.get(series);
-    if (last === undefined && ++this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return;
+    if (last === undefined && ++this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return undefined;
     // A blocked process repeats its last report.
-    if (last?.histogram.n === histogram.n) return;
+    if (last?.histogram.n === histogram.n && last.histogram.untimed === histogram.untimed) return undefined;
     source.latest.set(series, { histogram, atMs: nowMs });
     // The first totals of an older process cover an unknown time.
-    if (last === undefined && source.firstWorkMs === -Infinity) return;
+    if (last === undefined && source.firstWorkMs === -Infinity) return undefined;
     const spanMs = Math.min(SLOW_WINDOW.ms, Math.max(1000, nowMs - (last?.atMs ?? source.firstSeenMs)));
     const totals = betweenHistograms(last?.histogram, histogram, spanMs);
-    const failed = (histogram.failed ?? 0) - (last?.histogram.failed ?? 0);
+    const failed = more(histogram.failed, last?.histogram.failed);
     if (totals.n > 0)
       source.baselines.take(series, { source, atMs: nowMs, totals, isPending: failed <= CLEAR_SHARE * totals.n });
+    return {
+      name: series.name,
+      isTarget: series.isTarget,
+      totals,
+      failed,
+      untimed: more(histogram.untimed, last?.histogram.untimed),
+    };
   }
 
-  /** Undefined until it reports work. */
+  /** Undefined until it reports work or calls. */
   private processOf(beat: Beat, knownMs: number, nowMs: number): Process | undefined {
     const { nodeId, incarnation, service, tags, seq, intervalMs, results } = beat;
     const known = this.processes.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    if (results?.usage === undefined || (!known && this.processes.size >= BASELINE_LIMITS.processes)) return undefined;
+    if (
+      (results?.usage ?? results?.durations) === undefined ||
+      (!known && this.processes.size >= BASELINE_LIMITS.processes)
+    )
+      return undefined;
     const isFromStart = (seq - 1) * intervalMs < knownMs + REPORT_FRESH_MS;
     const source: Process = {
       nodeId,
@@ -113,7 +141,7 @@ export class Baselines {
       firstWorkMs: isFromStart ? nowMs : -Infinity,
       firstSeenMs: nowMs,
       lastSeenMs: nowMs,
-      usage: results.usage,
+      usage: undefined,
       latest: new Map(),
     };
     source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);

@@ -62,7 +62,7 @@ export function learn(usual: Totals, one: Totals, halfLives: number, weight = 1)
 }
 
 /** Bounded, so that no report makes a sum infinite. */
-const more = (now = 0, before = 0): number => Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, now - before)) || 0;
+export const more = (now = 0, before = 0): number => Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, now - before)) || 0;
 type Reported = NonNullable<Histogram['uses']>[number];
 const waitMsOf = (use: Reported | undefined): number => use?.waitMs ?? (use?.ms ?? 0) + (use?.poolMs ?? 0);
 

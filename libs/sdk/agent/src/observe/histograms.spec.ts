@@ -2,7 +2,7 @@ import { encodeBeat } from '@muster/contracts';
 import { sampleBeat } from '../../testing/sample-beat.js';
 import { CallTable } from './call-table.js';
 import { UsageMeter } from '../vitals/usage.js';
-import { followContext } from './context.js';
+import { followContext, within } from './context.js';
 import { Histogram } from './histograms.js';
 import { RouteTable } from './route-table.js';
 import { Work } from './work.js';
@@ -38,6 +38,19 @@ test('a bucket holds its upper bound, and the outer ones all beyond them', () =>
   expect(histogram.encode('GET /')).toEqual({ of: 'GET /', ms: 7, from: 4, n: '2,1,0,0,1' });
   for (const ms of [-1, 1e12]) histogram.add(ms);
   expect(histogram.encode('GET /').n).toMatch(/^1(,\d){46},1$/);
+});
+
+test('work waits once for parallel calls, and its wait for the pool is counted apart', () => {
+  const [work, histogram] = [new Work(nowMs), new Histogram()];
+  const make = (count: number, ms: number, kind?: 'pool') => {
+    const calls = Array.from({ length: count }, () => within(work, () => table.begin('postgres', 'db:5432', { kind })));
+    nowMs += ms;
+    for (const call of calls) call.succeeded();
+  };
+  make(1, 40, 'pool');
+  make(3, 100);
+  histogram.addWork(work, (nowMs += 10), false);
+  expect(histogram.encode('GET /')).toMatchObject({ ms: 150, uses: [{ n: 3, ms: 300, poolMs: 40, waitMs: 140 }] });
 });
 
 test('with 50 routes and 5 targets a heartbeat has under 1 kB on average, and each is sent within about a minute', () => {

@@ -123,3 +123,20 @@ test('one slow answer does not make it usual that a route hangs', async () => {
   await ask('/pay', 5000, leave);
   expect(failures()).toEqual(['GET /pay abandoned 1']);
 });
+
+test.each<[string, string, Act, object]>([
+  ['an answer is timed', '/pay', answer, { ms: 2000, n: '1' }],
+  ['a caller who gives up is timed', '/pay', leave, { ms: 2000, failed: 1 }],
+  ['an error is not timed', '/pay', (response) => response.writeHead(500).end(), { ms: 0, failed: 1, untimed: 1 }],
+  ['a long poll is not timed', '/pay?wait=30', answer, { ms: 0, untimed: 1 }],
+  [
+    'a download is not timed',
+    '/pay',
+    (response) => response.setHeader('content-disposition', 'attachment').end(),
+    { ms: 0, untimed: 1 },
+  ],
+])('%s', async (_, path, act, histogram) => {
+  requests.routes.durations.take(nowMs);
+  await ask(path, 2000, act);
+  expect(requests.routes.durations.take(nowMs)).toMatchObject([histogram]);
+});
