@@ -1,5 +1,5 @@
 /** Members that do made-up work, and report its durations as agents do. */
-import type { Histogram, Usage } from '@muster/contracts';
+import type { Environment, Histogram, Usage } from '@muster/contracts';
 import type { Watched } from '../src/index.js';
 import { World } from './world.js';
 
@@ -72,6 +72,8 @@ class Process {
 
 export class TimedWorld extends World {
   readonly programs: Record<string, Program> = {};
+  /** Of the processes that start from now on. */
+  environment: Environment | undefined;
   private readonly processes = new Map<string, Process>();
 
   constructor(
@@ -101,7 +103,11 @@ export class TimedWorld extends World {
         const { perSecond, piece } = this.programs[this.members.get(nodeId)!.service]!;
         for (let at = gap(); at < perSecond; at += gap())
           process.add(piece(nodeId, process.age), 0.7 + 0.6 * this.random());
-        this.report(nodeId, { results: process.results(this.hasContext), seq: process.age });
+        this.report(nodeId, {
+          results: process.results(this.hasContext),
+          seq: process.age,
+          environment: process.age === 1 ? this.environment : undefined,
+        });
       }
       super.run(1);
     }

@@ -69,6 +69,13 @@ export class World extends MemoryLeader {
     for (const nodeId of [nodeIds].flat()) this.beats.set(nodeId, fields);
   }
 
+  /** As after a member has been gone for long. */
+  forget(nodeId: string): void {
+    this.members.delete(nodeId);
+    this.beats.delete(nodeId);
+    this.reports.forget([nodeId]);
+  }
+
   /** Everything that is not in the problem state is lost. */
   elect(): void {
     this.take({ kind: 'election' });

@@ -2,6 +2,7 @@
 import type { Beat, Results } from '@muster/contracts';
 import { isInTotals } from './destinations.js';
 import { ORDINARY_SHARE, ROLLOUT_GAP_MS, TESTED_MS, VERSION_GONE_MS, WARM_MS } from './policy.js';
+import { ageMsOf, Starts } from './starts.js';
 import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';
 
 export interface Rollout {
@@ -29,10 +30,8 @@ const INTERVAL_MS = 2000;
 const HISTORY_MAX = 90;
 const VERSIONS_MAX = 8;
 
-/** The age of the process, derived from its heartbeat count so that no two clocks are compared. */
-const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
-
 export class Deployments {
+  readonly starts = new Starts();
   /** The newest first. */
   private versions: Seen[] = [];
   private rollout: {

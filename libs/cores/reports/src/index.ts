@@ -13,6 +13,7 @@ export {
   isJob,
   isOfQueue,
 } from './destinations.js';
+export { environmentDifferences, formatVersions, replacedBy, targetDifferences } from './differences.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
 export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
@@ -20,6 +21,7 @@ export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-l
 export * from './policy.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
 export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';
+export { type NewAddress } from './starts.js';
 export { systemOf } from './systems.js';
 export {
   formatFailure,

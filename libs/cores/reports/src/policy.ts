@@ -89,6 +89,8 @@ export const QUICK_RETURN_MS = 10_000;
 
 /** A deployment that is older has nothing to do with a new problem. */
 export const RECENT_DEPLOYMENT_MS = 1_800_000;
+/** Trouble that shows within this time after a start began with it: traffic comes late, and calls wait before they fail. */
+export const SINCE_START_MS = 120_000;
 /** A cold process may fail at first. */
 export const WARM_MS = 30_000;
 /** A version is compared with the one before for this long. Later, the traffic is no longer the same. */

@@ -9,12 +9,15 @@ import { Durations } from './durations.js';
 import { formatEnding, formatNearLimit, lastWordsWithPod } from './ending-text.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
-import { CRASH_SERIES_GAP_MS, MEMORY_FULL, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
+import { CRASH_SERIES_GAP_MS, MARK_LASTS_MS, MEMORY_FULL, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
+import type { Start, StartsView } from './starts.js';
 import type { Tally } from './version-test.js';
 
 export interface Report {
   readonly calls: readonly CallReport[];
   readonly routes: readonly RouteReport[];
+  /** While `routes` is empty: the last ones that it has reported, within about a minute. */
+  readonly earlierRoutes: readonly RouteReport[];
   readonly waiting: readonly Waiting[];
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
@@ -57,6 +60,9 @@ export interface ReportsView {
   /** How long ago the first heartbeat of the present process came. */
   ageMs(nodeId: string): number;
   deploymentsOf(service: string): DeploymentsView | undefined;
+  startsOf(service: string): StartsView | undefined;
+  /** The latest process of a node, also one that has crashed at start. */
+  startOf(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
   readonly crashes: readonly Crashes[];
   /** By service. Their times are on the clock of `nowMs`. */
   readonly baselines: ReadonlyMap<string, BaselinesView>;
@@ -78,6 +84,7 @@ interface Received {
   /** The pod of the previous process, unless that process left gracefully. */
   readonly earlierPod: PodProcess | undefined;
   readonly deployments: Deployments;
+  readonly start: Start;
   /** Totals, the oldest first. */
   readonly samples: (Tally & { readonly atMs: number })[];
   isLeaving: boolean;
@@ -86,6 +93,7 @@ interface Received {
   results: Beat['results'];
   /** The calls of the last heartbeat that had any. */
   lastCalls: readonly CallReport[] | undefined;
+  lastRoutes: { readonly routes: readonly RouteReport[]; readonly atMs: number } | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
   /** The limits that it was near within `WARNING_MS` before its latest heartbeat. */
@@ -100,6 +108,7 @@ interface Series extends Omit<Crashes, 'firstAgoMs' | 'lastAgoMs'> {
   readonly incarnation: number;
   readonly firstAtMs: number;
   readonly lastAtMs: number;
+  readonly start: Start | undefined;
 }
 
 const SERIES_MAX = 1000;
@@ -118,7 +127,9 @@ export class Reports {
     if (received === undefined || received.incarnation < beat.incarnation) {
       const deployments = this.deployments.get(beat.service) ?? new Deployments();
       this.deployments.set(beat.service, deployments);
-      this.received.set(beat.nodeId, (received = firstReceived(beat, received, deployments, nowMs)));
+      received?.deployments.starts.retire(received.start);
+      const start = deployments.starts.begin(beat, nowMs);
+      this.received.set(beat.nodeId, (received = firstReceived(beat, received, { deployments, start }, nowMs)));
       // The process has started, which ends a series of startup crashes. If the node ran before that series, the series
       // is kept to explain its absence.
       const series = this.series.get(keyOf(beat));
@@ -127,6 +138,7 @@ export class Reports {
     }
     if (beat.incarnation < received.incarnation || beat.seq <= received.seq) return;
     received.deployments.take(beat, beat.mainLagMs > 0 ? undefined : received.results, received.seq === 0, nowMs);
+    received.deployments.starts.takeBeat(received.start, beat, nowMs);
     received.isLeaving = beat.state !== 'running';
     received.seq = beat.seq;
     received.blockedAt = beat.blockedAt;
@@ -146,6 +158,8 @@ export class Reports {
     received.results = beat.results;
     if (beat.results?.durations) (received.durations ??= new Durations()).take(beat.results.durations);
     received.lastCalls = beat.results?.calls ?? received.lastCalls;
+    if (beat.results?.routes?.length) received.lastRoutes = { routes: beat.results.routes, atMs: nowMs };
+    else if (nowMs - (received.lastRoutes?.atMs ?? nowMs) > MARK_LASTS_MS) received.lastRoutes = undefined;
     received.freshUntilMs = nowMs + beat.intervalMs + REPORT_FRESH_MS;
   }
 
@@ -159,6 +173,7 @@ export class Reports {
     const last = this.series.get(key);
     if (last?.incarnation === incarnation) return;
     const before = last?.isAtStart === isAtStart ? last : undefined;
+    const known = received?.incarnation === incarnation ? received.start : undefined;
     const times = {
       firstAtMs: before?.firstAtMs ?? nowMs,
       lastAtMs: nowMs,
@@ -172,6 +187,7 @@ export class Reports {
       isAtStart,
       lastWords,
       version,
+      start: this.deployments.get(service)?.starts.takeExit(known, report, nowMs),
       class: report.class,
       via: report.via,
       targets: received?.lastCalls?.map(({ to }) => to) ?? last?.targets ?? NONE,
@@ -196,7 +212,11 @@ export class Reports {
   }
 
   forget(nodeIds: readonly string[]): void {
-    for (const nodeId of nodeIds) this.received.delete(nodeId);
+    for (const nodeId of nodeIds) {
+      const received = this.received.get(nodeId);
+      received?.deployments.starts.retire(received.start);
+      this.received.delete(nodeId);
+    }
     this.baselines.forget(nodeIds);
     const used = new Set(Array.from(this.received.values(), ({ deployments }) => deployments));
     for (const [service, one] of this.deployments) if (!used.has(one)) this.deployments.delete(service);
@@ -231,9 +251,14 @@ export class Reports {
       },
       ageMs: (nodeId) => nowMs - (this.received.get(nodeId)?.firstAtMs ?? -Infinity),
       deploymentsOf: (service) => this.deployments.get(service)?.view(nowMs),
+      startsOf: (service) => this.deployments.get(service)?.starts,
+      startOf: (node) => {
+        const series = this.series.get(keyOf(node));
+        return series?.isAtStart ? series.start : this.received.get(node.nodeId)?.start;
+      },
       baselines: this.baselines.services,
       nowMs,
-      crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, ...series }) => ({
+      crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, start: _, ...series }) => ({
         ...series,
         firstAgoMs: nowMs - firstAtMs,
         lastAgoMs: nowMs - lastAtMs,
@@ -282,7 +307,7 @@ function endedPodOf(member: ProcessStatus, received: Received | undefined): PodP
 const firstReceived = (
   { nodeId, service, incarnation, tags, sentUnixMs }: Beat,
   earlier: Received | undefined,
-  deployments: Deployments,
+  { deployments, start }: Pick<Received, 'deployments' | 'start'>,
   nowMs: number,
 ): Received => ({
   incarnation,
@@ -294,12 +319,14 @@ const firstReceived = (
       : { nodeId, service, incarnation, tags, lastBeatUnixMs: sentUnixMs, lastBeatAtMs: nowMs },
   earlierPod: earlier?.isLeaving === false ? earlier.pod : undefined,
   deployments,
+  start,
   samples: [],
   isLeaving: false,
   seq: 0,
   freshUntilMs: nowMs,
   results: undefined,
   lastCalls: earlier?.lastCalls,
+  lastRoutes: undefined,
   nearLimits: undefined,
   nearSinceMs: nowMs,
   warning: undefined,
@@ -326,6 +353,7 @@ function requestsOf({ results, samples }: Received): Report['requests'] {
 const reportOf = (received: Received, nowMs: number): Report => ({
   calls: received.results?.calls ?? NONE,
   routes: received.results?.routes ?? NONE,
+  earlierRoutes: received.results?.routes?.length ? NONE : (received.lastRoutes?.routes ?? NONE),
   waiting: received.results?.waiting ?? NONE,
   failedChecks: received.results?.failedChecks ?? NONE,
   subscriptions: received.results?.subscriptions ?? '',

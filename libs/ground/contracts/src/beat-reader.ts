@@ -38,6 +38,7 @@ export function readBeat(json: unknown): Beat | null {
     results,
     blockedAt,
     nearLimits,
+    environment,
   } = json;
   if (!(v === 1)) return null;
   if (!(isText(nodeId, 0, Infinity) && NODE_ID.test(nodeId))) return null;
@@ -67,6 +68,8 @@ export function readBeat(json: unknown): Beat | null {
   if (blockedAt !== undefined && !isText(blockedAt, 0, 400)) return null;
   const nearLimitsRead = nearLimits === undefined ? undefined : readList(nearLimits, 4, readNearLimitsItem);
   if (nearLimitsRead === null) return null;
+  const environmentRead = environment === undefined ? undefined : readEnvironment(environment);
+  if (environmentRead === null) return null;
   const result: Beat = {
     v,
     nodeId,
@@ -90,6 +93,20 @@ export function readBeat(json: unknown): Beat | null {
   if (resultsRead !== undefined) result.results = resultsRead;
   if (blockedAt !== undefined) result.blockedAt = blockedAt;
   if (nearLimitsRead !== undefined) result.nearLimits = nearLimitsRead;
+  if (environmentRead !== undefined) result.environment = environmentRead;
+  return result;
+}
+
+function readEnvironment(json: unknown): NonNullable<Beat['environment']> | null {
+  if (!isFields(json)) return null;
+  const { node, libraries, variables, isTruncated } = json;
+  if (!isText(node, 0, 64)) return null;
+  if (!isText(libraries, 0, 1000)) return null;
+  if (variables !== undefined && !isText(variables, 0, 4000)) return null;
+  if (isTruncated !== undefined && !(typeof isTruncated === 'boolean')) return null;
+  const result: NonNullable<Beat['environment']> = { node, libraries };
+  if (variables !== undefined) result.variables = variables;
+  if (isTruncated !== undefined) result.isTruncated = isTruncated;
   return result;
 }
 

@@ -5,6 +5,7 @@
  * judged by the receiver's own clock.
  */
 import { z } from 'zod';
+import { environmentSchema } from './environment.js';
 import { FRAMES_LENGTH_MAX } from './exits.js';
 import {
   incarnationSchema,
@@ -169,5 +170,7 @@ export const beatSchema = z.object({
   blockedAt: z.string().max(FRAMES_LENGTH_MAX).optional(),
   /** Resources whose limit the process has nearly reached. Absent: none. */
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
+  /** In a few of the first heartbeats, then in one of 60 at most, and in those of a leave. */
+  environment: environmentSchema.optional(),
 });
 export type Beat = z.infer<typeof beatSchema>;

@@ -1,5 +1,6 @@
 /** The body of `POST /cluster/exits`: how a process has ended. See `docs/guides/crashes.md`. */
 import { z } from 'zod';
+import { environmentSchema } from './environment.js';
 import { incarnationSchema, nodeIdSchema, serviceSchema } from './identity.js';
 import { failuresSchema } from './traffic.js';
 
@@ -31,5 +32,6 @@ export const exitReportSchema = endingSchema.extend({
   version: z.string().max(256).optional(),
   /** The process ended before its first heartbeat. */
   isAtStart: z.boolean(),
+  environment: environmentSchema.optional(),
 });
 export type ExitReport = z.infer<typeof exitReportSchema>;

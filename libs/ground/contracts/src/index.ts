@@ -308,6 +308,7 @@ export {
 } from './registration.js';
 export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';
 export * from './dependencies.js';
+export * from './environment.js';
 export * from './exits.js';
 export * from './traffic.js';
 export * from './trends.js';

@@ -130,7 +130,7 @@ export const problemSchema = z.object({
   /** Absent for jobs and for Muster itself. Older releases send none of the fields from here on. */
   cause: problemCauseSchema.optional(),
   /**
-   * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `auth`, `overload`, `timeout`,
+   * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `address`, `auth`, `overload`, `timeout`,
    * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed` or `other`.
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */

@@ -491,7 +491,7 @@ export class Agent {
 
   /** The main thread makes this beat, because it must not wait for a slow or dead engine. */
   private lastBeat(state: 'leaving' | 'left'): Beat {
-    const beat = completed(this.latest, this.source.take(0));
+    const beat = completed(this.latest, this.source.takeLast());
     return { ...beat, incarnation: this.currentIncarnation, seq: this.shared.add('seq'), state };
   }
 }

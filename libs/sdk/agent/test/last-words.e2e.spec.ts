@@ -65,6 +65,26 @@ test.each([
   expect(await endOf(source)).toMatchObject({ end, exits });
 });
 
+test('heartbeats and a crash at start carry versions and the names of variables, and no value', async () => {
+  const set = "process.env.SHOP_KEY = 'hunter2'; await import('express');";
+  const beat = await (
+    await run(`${set} ${STARTED} setInterval(() => {}, 1000);`)
+  ).beat(({ environment }) => environment);
+  const { exits } = await endOf(`${set} ${MADE} process.exit(1);`);
+  const environment = {
+    node: process.versions.node,
+    libraries: expect.stringMatching(/express@\d/),
+    variables: expect.stringContaining('SHOP_KEY+'),
+  };
+  expect([beat, ...exits]).toMatchObject([{ environment }, { environment }]);
+  expect(JSON.stringify([beat, exits])).not.toContain('hunter2');
+});
+
+test('MUSTER_DISABLE_HOOKS=variables keeps the names in the process', async () => {
+  const { exits } = await endOf(`process.env.MUSTER_DISABLE_HOOKS = 'variables'; ${MADE} process.exit(1);`);
+  expect(Object.keys(exits[0]!.environment!)).toEqual(['node', 'libraries']);
+});
+
 test('a blocked event loop is reported with function and line', async () => {
   const program = await run(
     `${STARTED}\nfunction spin() {\nfor (let n = 0; ; ) n = (n + 1) % 7;\n}\nsetTimeout(() => spin(), 200);`,

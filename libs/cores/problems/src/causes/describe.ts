@@ -9,6 +9,7 @@ import { type Edge, formatEdge } from './edges.js';
 import type { Observed } from './evidence.js';
 import type { Graph, Link } from './graph.js';
 import type { Incident } from './incidents.js';
+import { ADDRESS_FAULT } from './new-addresses.js';
 import { AFFECTED_MAX } from './recovery.js';
 
 const DEPLOYMENTS_MAX = 5;
@@ -36,7 +37,8 @@ export function describer({ facts, symptoms }: Observed, graph: Graph): (inciden
     });
     const all = [finding, ...reached.flatMap((link) => symptomOf(link) ?? [])];
     // A connection problem has its caller's key, so the caller's symptom counts too.
-    if (finding.cause?.kind === 'connection') all.push(symptoms.get(finding.key) ?? finding);
+    if (finding.cause?.kind === 'connection' || finding.fault === ADDRESS_FAULT)
+      all.push(symptoms.get(finding.key) ?? finding);
     const failedShare = Math.max(...all.map((one) => one.failedShare ?? 0));
     const timeline = [finding, ...affected].flatMap(({ key }) => deploymentsOf(key, facts)).slice(0, DEPLOYMENTS_MAX);
     return {
@@ -87,7 +89,8 @@ function waitingOn(edge: Edge, links: readonly Link[], facts: Facts): string {
 }
 
 /** Says so if the cause is not known, and lists the failing calls that are seen. */
-function remarkOn({ key, cause, kind }: Finding, graph: Graph): string {
+function remarkOn({ key, cause, kind, fault }: Finding, graph: Graph): string {
+  if (fault === ADDRESS_FAULT) return '';
   const others = graph
     .from(key)
     .flatMap(({ edge }) =>
@@ -124,6 +127,12 @@ export function fitted(given: Finding): Finding {
     reason: cut(finding.reason, REASON_LENGTH_MAX),
     advice: cut(finding.advice, REASON_LENGTH_MAX),
   };
+}
+
+/** Adds to the reason. A long error gives way, so that the sentence is not cut off. */
+export function withSentence(finding: Finding, sentence: string): Finding {
+  const end = cut(sentence, REASON_LENGTH_MAX / 2);
+  return { ...finding, reason: `${cut(finding.reason, REASON_LENGTH_MAX - end.length - 1)} ${end}` };
 }
 
 function cut(given: string, lengthMax: number): string {

@@ -13,7 +13,9 @@ import { describer, fitted } from './describe.js';
 import { type Evidence, evidenceOf, type Observed } from './evidence.js';
 import { type Incident, incidentsOf } from './incidents.js';
 import { withOneKafka } from './kafka.js';
+import { ADDRESS_FAULT, newAddressKeys, withNewAddresses } from './new-addresses.js';
 import { harmedBy, leftOverMsOf, settlingMsOf, withRecovering } from './recovery.js';
+import { withWhatChanged } from './what-changed.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Memory {
@@ -47,7 +49,8 @@ export function find(
   const affectedAt = new Map(
     [...memory.affectedAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECOVERY_MS),
   );
-  for (const { key } of before.flatMap(harmedBy)) affectedAt.set(key, facts.nowUnixMs);
+  for (const { key } of [...before.flatMap(harmedBy), ...before.filter(({ fault }) => fault === ADDRESS_FAULT)])
+    affectedAt.set(key, facts.nowUnixMs);
   const openAt = new Map(
     [...memory.openAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < MARK_LASTS_MS),
   );
@@ -97,14 +100,20 @@ function ofCauses(
 ): Findings {
   const evidence = evidenceOf(observed);
   const own = ownFindings(observed, evidence);
-  const incidents = incidentsOf(own.found, observed, evidence);
+  const incidents = withNewAddresses(incidentsOf(own.found, observed, evidence), observed, evidence);
   const ripe = incidents.filter((incident) => !isWaiting(incident));
-  const found = byKey(ripe.map(describer(observed, evidence.graph)));
+  const beganUnixMs = (finding: Finding): number =>
+    (before.find(({ key }) => key === finding.key) ?? finding).openedAtUnixMs;
+  const found = byKey(
+    ripe.map(describer(observed, evidence.graph)).map((one) => withWhatChanged(one, observed.facts, beganUnixMs(one))),
+  );
   const covering = new Map<string, string>();
   // A problem without a symptom is over, whatever its last few failures are linked to.
   for (const { finding, reached } of ripe.toReversed())
     for (const { from, effect } of reached)
       if (effect === 'fails' && observed.symptoms.has(from)) covering.set(from, finding.key);
+  for (const { finding } of ripe)
+    for (const key of newAddressKeys(finding, observed.facts)) covering.set(key, finding.key);
   for (const [key, whole] of own.covering) covering.set(key, whole);
   // A key that still has a symptom, but no finding or cause now, stays with its previous problem.
   const left = new Set([...observed.symptoms.keys()].filter((key) => !found.has(key) && !covering.has(key)));
@@ -120,7 +129,7 @@ function ofCauses(
 }
 
 function observe(facts: Facts, before: readonly Problem[], memory: Memory): Observed {
-  const open = new Set(before.map(({ key }) => key));
+  const open = new Set(before.flatMap((one) => [one.key, ...newAddressKeys(one, facts)]));
   const affected = new Set(memory.affectedAt.keys());
   const targets = targetsIn(facts, open);
   const groups = ofGroups(facts, open);

@@ -7,6 +7,7 @@ import { findingOf, isSlowdown, withHosts } from '../slowdowns/findings.js';
 import { deploymentsOf, fitted } from './describe.js';
 import { find, type Memory as FailureMemory, NO_MEMORY as NO_FAILURES } from './find.js';
 import { AFFECTED_MAX, harmedBy } from './recovery.js';
+import { withWhatChanged } from './what-changed.js';
 
 export interface Memory {
   readonly failures: FailureMemory;
@@ -59,7 +60,8 @@ export function findAll(
       found.delete(one);
       if (one !== key) covering.set(one, key);
     }
-    found.set(key, fitted(joined(found.get(key), finding)));
+    const isSinceStart = own.every(({ root }) => root.slow[0]?.isSinceStart);
+    found.set(key, fitted(joined(found.get(key), isSinceStart ? withWhatChanged(finding, facts, null) : finding)));
   }
   for (const problem of before.filter(({ key }) => !found.has(key))) {
     const { key } = problem;

@@ -25,7 +25,7 @@ import {
 } from '@muster/reports';
 import { hangAdviceOf, isBug, isOfConnection, isPassedOn, ownAdviceOf } from './errors.js';
 import { earliest, type Facts, freshReportOf, type Watched } from './facts.js';
-import { withRollout } from './of-versions.js';
+import { recentRollout, withRollout } from './of-versions.js';
 import { isPeer, isServing } from './member-status.js';
 import { ofOne, type Service, titleOf, type Trouble } from './trouble.js';
 
@@ -33,6 +33,9 @@ type Reported = RouteReport & { readonly member: Watched };
 
 export const nounOf = (route: string): string => (isHandler(route) ? 'message' : isJob(route) ? 'run' : 'request');
 const failedOf = (reports: readonly Reported[]): number => sumOf(reports, ({ failures }) => failureCountOf(failures));
+const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, one.n, one.failures.streak);
+const highestShareOf = (reports: readonly Reported[]): number =>
+  reports.reduce((most, one) => Math.max(most, shareOf(one)), 0);
 
 /** A scheduled job fails until its next run, and must hide nothing meanwhile. */
 const isOfJob = ([first]: readonly Reported[]): boolean => isJob(first?.route ?? '');
@@ -71,7 +74,12 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
   const serving = own.filter((member) => isServing(member) || member.failing?.cause === 'errors');
   const all = routesOf(serving, facts).filter(([first]) => !(isStuck && first && isAwaitedHandler(first.route)));
   const routes = all.map((reports) => failingOf(reports, serving.length, isOpen)).filter(({ length }) => length > 0);
-  const [worst = routesOf(marked, facts)[0] ?? (isSuspected ? all[0] : undefined), ...others] = routes;
+  const [noticed = routesOf(marked, facts)[0] ?? (isSuspected ? all[0] : undefined), ...others] = routes;
+  const version = recentRollout(name, facts)?.version;
+  const worst =
+    noticed && version !== undefined
+      ? withSameVersion(noticed, [...all.flat(), ...earlierOf(serving, facts)], version)
+      : noticed;
   const failure = worstOf(worst ?? []);
   if (worst?.[0] === undefined || failure === undefined) return withoutRoutes(service, marked, facts);
   const members = [...new Set([...[worst, ...others].flat().map(({ member }) => member), ...marked])];
@@ -97,6 +105,40 @@ export function failingRequests(service: Service, facts: Facts): Trouble | null 
     ]),
   };
   return withRollout(trouble, name, facts);
+}
+
+/** With little traffic, a member that fails may have no failure in its window. These add nothing to the figures. */
+const earlierOf = (members: readonly Watched[], facts: Facts): Reported[] =>
+  members.flatMap(
+    (member) =>
+      freshReportOf(member, facts)?.earlierRoutes.map(({ route, failures }) => ({
+        member,
+        route,
+        n: 0,
+        failures: { ...failures, failed: 0, streak: 0, streakMs: 0 },
+      })) ?? [],
+  );
+
+/**
+ * Near a threshold, chance decides which member of a new version is noticed first. Adds the others that fail the route
+ * with the same error. Unless that is a bug which older versions lack, their shares must be alike.
+ */
+function withSameVersion(noticed: Reported[], all: readonly Reported[], version: string): Reported[] {
+  const isNew = ({ member }: Reported): boolean => member.tags['version'] === version;
+  if (!noticed.every(isNew)) return noticed;
+  const { code, error, at } = worstOf(noticed) ?? {};
+  const members = new Set(noticed.map(({ member }) => member));
+  const alike = all.filter(
+    ({ route, member, failures }) =>
+      route === noticed[0]?.route &&
+      !members.has(member) &&
+      failures.code === code &&
+      failures.at === at &&
+      (at !== undefined || failures.error === error),
+  );
+  const isOfVersion = alike.every((one) => isNew(one) && isBug(one.failures));
+  const leastShare = isOfVersion ? 0 : MINOR_SHARE * highestShareOf(noticed);
+  return [...noticed, ...alike.filter((one) => isNew(one) && shareOf(one) >= leastShare)];
 }
 
 /** Every member that could answer fails the route, and none has succeeded since that began. */
@@ -216,8 +258,7 @@ function failingOf(reports: readonly Reported[], memberCount: number, isOpen: bo
   // Kafka clients repeat a failed record at once.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
   const failing = new Set(failingAmong([...reports, ...others], { isOpen, only }));
-  const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, one.n, one.failures.streak);
-  const highest = reports.reduce((most, one) => Math.max(most, shareOf(one)), 0);
+  const highest = highestShareOf(reports);
   // Leave out members that have only ordinary errors.
   return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));
 }

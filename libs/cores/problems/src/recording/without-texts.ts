@@ -9,6 +9,7 @@ const OWN_WORDS = /^[^:;("'`]*/;
 const ownWordsOf = (text: string): string => OWN_WORDS.exec(text)?.[0].trim() ?? '';
 
 function replacer(this: object, name: string, value: unknown): unknown {
+  if (name === 'variables' && 'libraries' in this) return undefined;
   if (typeof value !== 'string' || value === '') return value;
   if (name === 'error') return `${ERROR_CLASS.exec(value)?.[0] ?? 'Error'}: ${REMOVED}`;
   if (name !== 'reason' && name !== 'detail' && name !== 'stderr') return value;

@@ -14,6 +14,7 @@ export interface MainFacts {
   readonly unreached?: Beat['unreached'];
   readonly faulted?: Beat['faulted'];
   readonly results?: Beat['results'];
+  readonly environment?: Beat['environment'];
   readonly nearLimits?: Beat['nearLimits'];
 }
 
@@ -87,6 +88,7 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
     ...(beat.vitals.unmeasured?.eventLoop === true && { eventLoopDelayMs: 0 }),
   },
   ...(facts.results === undefined ? {} : { results: facts.results }),
+  ...(facts.environment === undefined ? {} : { environment: facts.environment }),
   ...(facts.nearLimits === undefined ? {} : { nearLimits: facts.nearLimits }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),

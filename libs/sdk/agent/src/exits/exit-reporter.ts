@@ -4,6 +4,8 @@ import type { CoordinatorList } from '../lane/coordinator-list.js';
 import type { EngineHost } from '../engine/engine-host.js';
 import { type ExitDelivery, sendExit } from '../engine/send-exit.js';
 import type { AgentOptions } from '../options/options.js';
+import { safely } from '../hooks/guards.js';
+import { ownEnvironment } from '../identity/environment.js';
 import { seedsIn } from '../identity/preloaded.js';
 
 export interface ExitingMember
@@ -27,7 +29,8 @@ function deliveryOf(
 /** For this process, which is exiting: it returns when the report is sent. */
 export function reportOwnExit(member: ExitingMember, ending: Ending, engine: EngineHost): void {
   const delivery = deliveryOf(member, ending);
-  if (delivery !== null) engine.sendExit(delivery);
+  if (delivery !== null)
+    engine.sendExit({ ...delivery, report: { ...delivery.report, environment: safely(ownEnvironment) } });
 }
 
 export async function reportExit(member: ExitingMember, ending: Ending): Promise<void> {

@@ -9,6 +9,7 @@ import { sendExitAndWait } from '../engine/engine-host.js';
 import { formatFrames, framesOf } from '../runtime/frames.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { onProcess } from '../hooks/process-events.js';
+import { ownEnvironment } from '../identity/environment.js';
 import { defaultNodeId, incarnationAt } from '../identity/incarnation.js';
 import { monoMs } from '../runtime/mono-clock.js';
 import { classOf } from '../observe/failure.js';
@@ -88,6 +89,7 @@ export function sendFailedStart(options: AgentOptions, ending: Ending): void {
       incarnation: incarnationAt(Date.now(), Math.random()),
       version: versionOf(options),
       isAtStart: true,
+      environment: safely(ownEnvironment),
       ...ending,
     },
     coordinators: typeof coordinators === 'function' ? [] : coordinators.map(coordinatorUrl),

@@ -10,12 +10,15 @@ import {
   urlSchema,
 } from '@muster/contracts';
 import type { MainFacts } from '../engine/messages.js';
+import { safely } from '../hooks/guards.js';
+import { ownEnvironment } from '../identity/environment.js';
 import { lateIdentityIn } from '../identity/preloaded.js';
 import { Instrumentation } from '../instrumentation.js';
 import type { AgentOptions } from '../options/options.js';
 import { Checks } from '../vitals/checks.js';
 import { LoopDelay } from '../vitals/loop-delay.js';
 import { Operations } from '../vitals/operations.js';
+import { EnvironmentSchedule } from './environment-schedule.js';
 
 export class MainFactsSource {
   readonly checks: Checks;
@@ -26,6 +29,7 @@ export class MainFactsSource {
   /** Members whose answers the host of this agent finds failing or slow. */
   faulted: () => readonly Faulted[] = () => [];
   private readonly delay: LoopDelay;
+  private readonly environment = new EnvironmentSchedule(() => this.readEnvironment());
   private isUrlReported = false;
 
   constructor(
@@ -52,9 +56,15 @@ export class MainFactsSource {
       results:
         traffic === null ? this.operations.totals() : { count: 0, failed: 0, ...this.operations.totals(), ...traffic },
       nearLimits: this.instrumentation.nearLimits(),
+      environment: this.environment.take(),
       unreached: reportsOf(this.unreached, UNREACHED_MAX),
       faulted: reportsOf(this.faulted, FAULTED_MAX),
     };
+  }
+
+  /** For the beats of a leave. The next process is compared with this one, also by a coordinator that has just started. */
+  takeLast(): MainFacts {
+    return { ...this.take(0), environment: this.readEnvironment() };
   }
 
   /** What is known without measuring anything. */
@@ -66,6 +76,11 @@ export class MainFactsSource {
     this.delay.close();
     this.checks.close();
     this.instrumentation.close();
+  }
+
+  /** An agent that stands for another process does not know what that one runs with. */
+  private readEnvironment(): MainFacts['environment'] {
+    return this.options.vitalsOf === undefined ? safely(ownEnvironment) : undefined;
   }
 
   /** A callback that throws must not stop the heartbeats. Trims the line break of a token read from a file. */

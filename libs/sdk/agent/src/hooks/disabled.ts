@@ -30,6 +30,7 @@ const HOOKS = [
   'context',
   'signals',
   'stalls',
+  'variables',
 ] as const;
 
 export type Hook = (typeof HOOKS)[number];

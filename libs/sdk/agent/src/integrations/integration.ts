@@ -19,8 +19,8 @@ export interface Integration {
   readonly emitters?: Readonly<Record<string, (prototype: object) => unknown>>;
 }
 
-/** The names of the patched libraries, and those of the others with their versions. */
-export const libraries = { patched: new Set<string>(), unsupported: new Set<string>() };
+/** The names of the patched libraries, and those of the others with their versions. `versions` has all: `pg@8.16.0`. */
+export const libraries = { patched: new Set<string>(), unsupported: new Set<string>(), versions: new Set<string>() };
 
 /** A version that cannot be read is taken to fit. */
 export function isSupported({ majors: [lowest, highest] }: Integration, version: unknown): boolean {
@@ -38,6 +38,7 @@ export function install(integration: Integration): void {
     // dotenv may have switched it off since.
     if (!isEnabled(module)) return;
     const { version } = fieldsOf(safely((): unknown => JSON.parse(readFileSync(`${folder}package.json`, 'utf8'))));
+    if (typeof version === 'string') libraries.versions.add(`${module}@${version}`);
     if (!isSupported(integration, version)) return void libraries.unsupported.add(`${module} ${String(version)}`);
     patch();
     libraries.patched.add(module);

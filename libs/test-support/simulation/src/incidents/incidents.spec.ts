@@ -1,4 +1,4 @@
-import { simulateRollout } from './rollouts.js';
+import { firstMessageOfRollout, simulateRollout } from './rollouts.js';
 import { simulateIncident } from './simulate-incident.js';
 
 // Each of these has shown a wrong rule: ordinary errors beside a cut connection, a cycle, the end of an incident.
@@ -13,3 +13,15 @@ test.each([64, 154, 479])('both faults of seed %i are told', (seed) => {
 test.each([1, 2, 3])('rollout %i is blamed for a bug, and not for cold starts and a sick member', (seed) => {
   expect([simulateRollout(seed, 0.3), simulateRollout(seed, 0)]).toEqual([expect.any(Number), null]);
 });
+
+// By chance, one member is noticed first. In the last two, the other has no failure in its window.
+test.each([2, 6, 9, 268, 351])(
+  'the first message of rollout %i names the new members that fail 8 %%, and no other',
+  (seed) => {
+    expect(firstMessageOfRollout(seed, [0.08, 0.08])).toMatchObject({
+      title: 'billing fails POST /invoices on the new version 2',
+      reason: expect.stringContaining('They share version 2'),
+    });
+    expect(firstMessageOfRollout(seed, [0.08, 0])?.nodeIds).toEqual(['new-0']);
+  },
+);

@@ -5,14 +5,17 @@ import type { Beat } from '@muster/contracts';
 import type { Fleet, Service } from './fleet.js';
 import { type Process, START_UNIX_MS } from './process.js';
 
+type Running = Pick<Service, 'agent' | 'processes'>;
+type Observed = Pick<Fleet, 'second' | 'random' | 'step'> & { readonly services: readonly Running[] };
+
 const LOST_HEARTBEATS = 0.1;
 
 export class Leader {
   private readonly problems = new MemoryLeader({ receiver: 'r', closeAfterMs: 30_000, waitMs: 5000, repeatMs: 0 });
   private readonly histories = new Map<Process, ResultHistory>();
-  private readonly services: readonly Service[];
+  private readonly services: readonly Running[];
 
-  constructor(private readonly fleet: Fleet) {
+  constructor(private readonly fleet: Observed) {
     this.services = fleet.services.filter(({ agent }) => agent !== 'none');
   }
 
@@ -54,7 +57,7 @@ export class Leader {
     this.problems.tick({ nowMs: nowUnixMs, nowUnixMs, facts });
   }
 
-  private hear(service: Service, process: Process): void {
+  private hear(service: Running, process: Process): void {
     const { record, isDead } = process;
     if (isDead !== (record.status === 'DOWN'))
       process.record = {
@@ -70,7 +73,7 @@ export class Leader {
     this.mark(service, process, beat);
   }
 
-  private mark({ processes }: Service, process: Process, { results = { count: 0, failed: 0 } }: Beat): void {
+  private mark({ processes }: Running, process: Process, { results = { count: 0, failed: 0 } }: Beat): void {
     const { nowUnixMs, histories } = this;
     const history = histories.get(process) ?? new ResultHistory(results, nowUnixMs);
     histories.set(process, history);

@@ -1,6 +1,8 @@
 /** A rolling update with cold starts, one sick member, bursts of errors and lost heartbeats. */
+import type { Problem } from '@muster/contracts';
 import { Reports } from '@muster/reports';
 import { SeededRandom } from '../seeded-random.js';
+import { Leader } from './leader.js';
 import { Process } from './process.js';
 
 const ROLLOUT_AT = 200;
@@ -40,4 +42,30 @@ export function simulateRollout(seed: number, bugShare: number): number | null {
     if (reports.view(second * 1000).deploymentsOf('billing')?.rollout?.blame) return second - ROLLOUT_AT;
   }
   return null;
+}
+
+const BUG = { code: '500', error: 'TypeError: no rate' };
+
+/** Members of a new version join two old ones, and fail these shares of their requests. Returns what is told first. */
+export function firstMessageOfRollout(seed: number, bugShares: readonly number[]): Problem | undefined {
+  const random = new SeededRandom(seed);
+  const [perSecond, routeCount, usualShare] = [3 + random.nextInt(28), 1 + random.nextInt(3), random.between(0, 0.005)];
+  const processes = [0, 1].map((at) => new Process('billing', `old-${at}`, { version: '1' }));
+  const shares = [0, 0, ...bugShares];
+  const step = (): void => {
+    fleet.second += 1;
+    for (const [at, process] of processes.entries())
+      for (let left = random.nextInt(2 * perSecond); left > 0; left--) {
+        const route = random.nextInt(routeCount);
+        const isBug = route === 0 && random.chance(routeCount * shares[at]!);
+        const failure = isBug ? BUG : random.chance(usualShare) ? FAILURE : undefined;
+        process.answered(ROUTES[route]!, fleet.second, { ms: 1, failure });
+      }
+  };
+  const fleet = { random, step, second: 0, services: [{ agent: 'new' as const, processes }] };
+  const leader = new Leader(fleet);
+  leader.run(30);
+  processes.push(...bugShares.map((_, at) => new Process('billing', `new-${at}`, { version: '2' }, fleet.second)));
+  while (leader.messages.length === 0 && fleet.second < WATCHED_SECONDS) leader.run(1);
+  return leader.messages[0]?.notifications[0]?.problem;
 }

@@ -1,0 +1,24 @@
+/** Which heartbeats carry the environment. It is repeated for coordinators that have started since. */
+import type { Environment } from '@muster/contracts';
+
+/** A coordinator may skip a heartbeat, and libraries may be loaded late. */
+const FIRST_GAPS = [1, 3, 15];
+const GAP_MIN = 60;
+/** A large environment is sent less often. */
+const BYTES_PER_BEAT = 10;
+
+export class EnvironmentSchedule {
+  private sentCount = 0;
+  private beatsLeft = 1;
+
+  constructor(private readonly read: () => Environment | undefined) {}
+
+  /** Call it once for each heartbeat. */
+  take(): Environment | undefined {
+    if (--this.beatsLeft > 0) return undefined;
+    const environment = this.read();
+    this.beatsLeft =
+      FIRST_GAPS[this.sentCount++] ?? Math.max(GAP_MIN, JSON.stringify({ environment }).length / BYTES_PER_BEAT);
+    return environment;
+  }
+}
