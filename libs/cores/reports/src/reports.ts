@@ -258,11 +258,14 @@ export class Reports {
       },
       baselines: this.baselines.services,
       nowMs,
-      crashes: Array.from(this.series.values(), ({ firstAtMs, lastAtMs, start: _, ...series }) => ({
-        ...series,
-        firstAgoMs: nowMs - firstAtMs,
-        lastAgoMs: nowMs - lastAtMs,
-      })),
+      crashes: Array.from(this.series.values(), (one) => {
+        const { firstAtMs, lastAtMs, start: _, ...series } = one;
+        return {
+          ...series,
+          firstAgoMs: nowMs - firstAtMs,
+          lastAgoMs: nowMs - lastAtMs,
+        };
+      }),
     };
   }
 
