@@ -71,6 +71,10 @@ const EVERYTHING = {
   notifications: {
     slackUrl: 'https://slack.example/hidden-4',
     webhookSecret: 'whsec_hidden-5',
+    smtpUrl: 'smtp://muster@mail.example',
+    smtpPassword: 'hidden-6',
+    emailFrom: 'muster@example.com',
+    receivers: { pay: { team: ['pay'], emailTo: 'pay@example.com', slackUrl: 'https://slack.example/hidden-7?a&b' } },
     existingSecret: 'theirs',
   },
   secrets: { tokens: { agent: null, billing: 'agent,service:billing' } },
@@ -170,6 +174,11 @@ test('with a Secret of your own, every rendering is the same, and all names foll
     MUSTER_CLUSTER_COORDINATORS: 'http://blue-coordinator-0.blue-coordinator:8081',
     KAFKA_BROKERS: 'blue-kafka:9092',
   });
+});
+
+test('named receivers are kept in the Secret as JSON', () => {
+  const stored = find(everything, 'Secret', 'muster-values').data?.['receivers'] ?? '';
+  expect(parse(Buffer.from(stored, 'base64').toString())).toEqual(EVERYTHING.notifications.receivers);
 });
 
 test('an Ingress closes reading, and `config` and `extraEnv` have the last word', () => {

@@ -95,8 +95,18 @@ notifications:
   webhookSecret: ''
   alertmanagerUrl: ''
   aliveUrl: ''
+  smtpUrl: ''
+  smtpPassword: ''
+  emailFrom: ''
+  # Addresses, separated by commas.
+  emailTo: ''
+  pagerdutyKey: ''
+  pagerdutyUrl: ''
+  # Named receivers, such as { payments: { team: payments, emailTo: pay@example.com } }.
+  receivers: {}
   # Instead: a Secret with any of the keys slack-url, teams-url, discord-url, google-chat-url, webhook-url,
-  # webhook-secret, alertmanager-url and alive-url.
+  # webhook-secret, alertmanager-url, alive-url, smtp-url, smtp-password, email-from, email-to, pagerduty-key,
+  # pagerduty-url and receivers (YAML or JSON).
   existingSecret: ''
 
 secrets:

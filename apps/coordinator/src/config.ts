@@ -4,7 +4,8 @@ import { HEARTBEATS_TOPIC } from '@muster/contracts';
 import { z } from 'zod';
 import { groups } from './consumer-groups/settings.js';
 import { leases } from './leases/settings.js';
-import { notify, problems } from './problems/settings.js';
+import { problems } from './problems/settings.js';
+import { notify } from './receivers/settings.js';
 import { podFacts } from './reports/settings.js';
 
 const joining = z.strictObject({

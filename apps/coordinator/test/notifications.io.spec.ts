@@ -8,6 +8,7 @@ import { coordinatorSchema } from '../src/config.js';
 import { beating, endAll, overBus, start } from '../testing/coordinator-app.js';
 import { CoordinatorTrio } from '../testing/coordinator-trio.js';
 import { loneCluster } from '../testing/lone-cluster.js';
+import { mailServer } from '../testing/mail-server.js';
 import { MemoryBus } from '../testing/memory-bus.js';
 
 const QUICK = { MUSTER_NOTIFY_WAIT_MS: '0', MUSTER_PROBLEMS_CLOSE_AFTER_MS: '0' };
@@ -28,9 +29,9 @@ const problemsAt = async (url: string): Promise<ClusterProblems> =>
   clusterProblemsSchema.parse(await (await fetch(`${url}/cluster/problems`)).json());
 
 /** A member whose critical check the test can fail. */
-function member(bus: MemoryBus, service: string): (detail: string | null) => void {
+function member(bus: MemoryBus, service: string, tags = {}): (detail: string | null) => void {
   const checks = [{ name: 'db', ok: true, critical: true, detail: '' }];
-  beating({ nodeId: `${service}-1`, service, vitals: { ...VITALS, checks } }, overBus(bus));
+  beating({ nodeId: `${service}-1`, service, tags, vitals: { ...VITALS, checks } }, overBus(bus));
   return (detail) => void (checks[0] = { name: 'db', critical: true, ok: detail === null, detail: detail ?? '' });
 }
 
@@ -86,6 +87,42 @@ test('a problem reaches a webhook, signed with each secret, while Slack hangs; i
       body: { message: expect.stringContaining(advice) },
     });
     expect((await coordinator.postTo('/cluster/problems/mute', { key, forMs: 0 })).code).toBe(200);
+  }
+});
+
+test('a team gets its mail and a pager each problem, while another mail hangs; one receiver can be tested', async () => {
+  const { address, mails, close } = await mailServer({
+    disabledCommands: ['STARTTLS', 'AUTH'],
+    onRcptTo: (to, _, done) => void (to.address === 'hangs@example.com' || done()),
+  });
+  try {
+    const coordinator = await start(new MemoryBus(), {
+      ...QUICK,
+      MUSTER_NOTIFY_WEBHOOK_URL: inbox.url + HOOK,
+      MUSTER_NOTIFY_PAGERDUTY_URL: `${inbox.url}/pager`,
+      MUSTER_NOTIFY_SMTP_URL: `smtp://${address}`,
+      MUSTER_NOTIFY_EMAIL_FROM: 'muster@example.com',
+      MUSTER_NOTIFY_EMAIL_TO: 'hangs@example.com',
+      MUSTER_NOTIFY_RECEIVERS: `{shop: {team: shop, emailTo: shop@example.com}, shop-2: {pagerdutyKey: ${'k'.repeat(32)}}}`,
+      MUSTER_PROBLEMS_MIN_MEMBERS: 'legacy=1',
+      MUSTER_PROBLEMS_GRACE_MS: '1000',
+    });
+    const web = member(coordinator.bus, 'web', { team: 'shop' });
+    await coordinator.until('web-1', 'HEALTHY');
+    web('refused');
+    await until('all are notified', () => mails[0] && inbox.at(HOOK)[0] && inbox.at('/pager')[1]);
+    expect(mails).toMatchObject([
+      { recipients: ['shop@example.com'], subject: expect.stringContaining('web is down') },
+    ]);
+    expect(changesIn(inbox.at(HOOK))).toEqual(['opened service/legacy']);
+    const sendTest = (receiver: string) => coordinator.postTo('/cluster/notifications/test', { receiver });
+    expect((await sendTest('shop')).body).toMatchObject({ receivers: [{ name: 'shop/email', fault: '' }] });
+    expect(await sendTest('sho')).toMatchObject({
+      code: 400,
+      body: { message: expect.stringContaining('shop-2/pagerduty') },
+    });
+  } finally {
+    await close();
   }
 });
 

@@ -94,7 +94,7 @@ http{{ if .Values.ingress.tlsSecret }}s{{ end }}://{{ .Values.ingress.host }}
 {{- end }}
 {{- range $key, $value := $given }}
 {{- if $value }}
-{{ $key }}: {{ b64enc $value | quote }}
+{{ $key }}: {{ kindIs "map" $value | ternary (toJson $value) $value | b64enc | quote }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -10,11 +10,11 @@ export function ofReceivers(answer: ClusterProblems | null): Finding[] {
   const receivers = answer?.receivers ?? [];
   const failing = receivers.filter(({ fault }) => fault !== '');
   if (failing.length > 0)
-    return failing.map(({ name, fault }) => ({
+    return failing.map(({ name, fault, route }) => ({
       topic,
       state: 'wrong',
       text: plain(`${name}: ${fault}`),
-      remedy: '`muster notify test`',
+      remedy: route === undefined ? '`muster notify test`' : `\`muster notify test ${plain(name)}\``,
     }));
   const text = plain(
     `problems are sent to ${formatNames(
@@ -23,4 +23,34 @@ export function ofReceivers(answer: ClusterProblems | null): Finding[] {
     )}`,
   );
   return receivers.length === 0 ? [] : [{ topic, state: 'ok', text, remedy: null }];
+}
+
+/** Gaps in the routing by team. `teams`: by service. */
+export function ofTeams(answer: ClusterProblems | null, teams: ReadonlyMap<string, string>): Finding[] {
+  const receivers = (answer?.receivers ?? []).filter(({ name }) => name !== 'alive');
+  const routed = new Set(receivers.flatMap(({ route }) => route?.teams ?? []));
+  if (routed.size === 0) return [];
+  const findings: Finding[] = [];
+  if (receivers.every(({ route }) => route?.teams.length))
+    findings.push({
+      topic,
+      state: 'wrong',
+      text: 'nobody is notified of problems without a team, such as those of Muster itself',
+      remedy: 'set a default receiver, such as notify.emailTo or notify.slackUrl',
+    });
+  const tagged = new Set(teams.values());
+  const note = (text: string, names: readonly string[]): void => {
+    const remedy = 'compare the tag team with notify.receivers';
+    if (names.length > 0)
+      findings.push({ topic, state: 'unknown', text: plain(`${text} ${formatNames(names, 5)}`), remedy });
+  };
+  note(
+    'no receiver has the team of',
+    [...teams].flatMap(([service, team]) => (routed.has(team) ? [] : `${service} (${team})`)),
+  );
+  note(
+    'no service has the team',
+    [...routed].filter((team) => !tagged.has(team)),
+  );
+  return findings;
 }

@@ -3,7 +3,7 @@ import type { Timers } from '@muster/base';
 import type { Logger, ReceiverStatus } from '@muster/contracts';
 import { NO_BACKOFF, backoffAfter } from '@muster/problems';
 import { ANSWER_MS_MAX } from './notifier.js';
-import { call } from './receivers.js';
+import { call } from '../receivers/http.js';
 
 export interface AliveCallsOptions {
   readonly url: string;

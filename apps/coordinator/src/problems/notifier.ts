@@ -9,17 +9,20 @@ import {
   dueNotifications,
   backoffAfter,
   type Reply,
+  type Selection,
   type Sender,
   activeNotifications,
 } from '@muster/problems';
 import type { ProblemTracker } from './problem-tracker.js';
-import type { Message, Receiver } from './receivers.js';
-import type { NotifySettings } from './settings.js';
+import type { Message, Receiver } from '../receivers/receiver.js';
+import type { NotifySettings } from '../receivers/settings.js';
 
 export interface NotifierOptions {
   readonly receiver: Receiver;
   readonly settings: Pick<NotifySettings, 'waitMs' | 'repeatMs'>;
   readonly sender: (omittedCount: number) => Sender;
+  /** Absent without named receivers. */
+  readonly select?: Selection | undefined;
   readonly clock: Timers;
   readonly logger: Logger;
   readonly count: (outcome: 'delivered' | 'failed') => void;
@@ -43,7 +46,8 @@ export class Notifier {
   constructor(private readonly options: NotifierOptions) {}
 
   get status(): ReceiverStatus {
-    return { name: this.options.receiver.name, fault: this.backoff.fault };
+    const { name, route } = this.options.receiver;
+    return { name, fault: this.backoff.fault, ...(route && { route }) };
   }
 
   /** `trackers`: those whose problems this coordinator may send now. */
@@ -59,7 +63,7 @@ export class Notifier {
     const message = { notifications: [], active: [], omittedBefore: 0, isTest: true };
     const reply = await receiver.send(message, sender(0), timeoutMs);
     const backoff = backoffAfter(NO_BACKOFF, reply, clock.nowMs());
-    this.backoff = backoff.fault === '' ? backoff : { ...this.backoff, fault: backoff.fault };
+    this.backoff = backoff.failures === 0 ? backoff : { ...this.backoff, fault: backoff.fault };
     return this.status;
   }
 
@@ -72,10 +76,12 @@ export class Notifier {
       if (!(await this.record(tracker))) continue;
       const message = this.due(tracker);
       if (message === null) continue;
-      const [{ notifications }, { omittedCount }] = [message, tracker];
-      this.waitingCount += notifications.length;
+      const { omittedCount } = tracker;
+      const notifications = message.notifications.slice(0, receiver.isUnbatched ? 1 : undefined);
+      this.waitingCount += message.notifications.length;
       if (clock.nowMs() < this.backoff.notBeforeMs) continue;
-      if (!this.note(await receiver.send(message, sender(omittedCount), ANSWER_MS_MAX))) return;
+      const { answerMsMax = ANSWER_MS_MAX } = receiver;
+      if (!this.note(await receiver.send({ ...message, notifications }, sender(omittedCount), answerMsMax))) return;
       this.waitingCount -= notifications.length;
       this.lastSent.set(tracker, { atMs: clock.nowMs(), omittedCount });
       if (notifications.length > 0)
@@ -86,23 +92,26 @@ export class Notifier {
   }
 
   private due(tracker: ProblemTracker): Message | null {
-    const { receiver, settings, clock } = this.options;
-    const { name, needsResend } = receiver;
+    const { receiver, settings, clock, select } = this.options;
+    const { name, needsResend = false, hasOwnReminders, isUnbatched } = receiver;
     const { state } = tracker;
-    const repeatMs = needsResend ? 0 : settings.repeatMs;
+    const repeatMs = hasOwnReminders ? 0 : settings.repeatMs;
     const notifications = dueNotifications(state, name, {
       nowUnixMs: clock.nowUnixMs(),
       waitMs: settings.waitMs,
       repeatMs,
       isRouting: needsResend,
+      select,
     });
     const { atMs = -Infinity, omittedCount: omittedBefore = 0 } = this.lastSent.get(tracker) ?? {};
     const agoMs = clock.nowMs() - atMs;
     const isResent = needsResend && (agoMs >= RESEND_EVERY_MS || notifications.length > 0);
     const active = isResent ? activeNotifications(state, name) : [];
     // The first message about a large outage waits for `waitMs`, and then carries the count.
-    const hasSent = state.told.some((entry) => entry.receiver === name);
-    const isCountDue = hasSent && isOmittedDue(tracker.omittedCount, { count: omittedBefore, agoMs });
+    // A default receiver also gets the count if all listed problems have gone to teams.
+    const getsAnyCount = select !== undefined && receiver.route === undefined;
+    const hasSent = state.told.some((entry) => entry.receiver === name || getsAnyCount);
+    const isCountDue = hasSent && !isUnbatched && isOmittedDue(tracker.omittedCount, { count: omittedBefore, agoMs });
     const isDue = notifications.length + active.length > 0 || isCountDue;
     return isDue ? { notifications, active, omittedBefore, isTest: false } : null;
   }
@@ -117,11 +126,11 @@ export class Notifier {
     const { receiver, clock, logger, count } = this.options;
     const before = this.backoff.fault;
     this.backoff = backoffAfter(this.backoff, reply, clock.nowMs());
-    const { fault } = this.backoff;
+    const { fault, failures } = this.backoff;
     count(fault === '' ? 'delivered' : 'failed');
     if (fault !== '' && fault !== before)
       logger.error({ receiver: receiver.name, fault }, 'a notification was not delivered');
     if (fault === '' && before !== '') logger.info({ receiver: receiver.name }, 'notifications are delivered again');
-    return fault === '';
+    return failures === 0;
   }
 }

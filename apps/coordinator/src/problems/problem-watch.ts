@@ -11,6 +11,8 @@ import {
   MAJORITY_KEY,
   muteOf,
   openKeys,
+  Routing,
+  type Selection,
   type Sender,
   StepState,
   takeFindings,
@@ -22,8 +24,8 @@ import { Notifier } from './notifier.js';
 import { ProblemTracker } from './problem-tracker.js';
 import { factsOf, type Sources, withoutMajority } from './facts.js';
 import { observeProblems } from './problem-metrics.js';
-import { receiversOf } from './receivers.js';
-import type { NotifySettings } from './settings.js';
+import { receiversOf } from '../receivers/receivers.js';
+import type { NotifySettings } from '../receivers/settings.js';
 import { AgreedProblemStore, LocalProblemStore } from './problem-store.js';
 
 export interface ProblemWatchOptions extends Sources {
@@ -52,6 +54,8 @@ export class ProblemWatch {
   private readonly alive: readonly AliveCalls[];
   private readonly startedUnixMs: number;
   private leadsSinceUnixMs: number;
+  /** Built when a tick first needs it. */
+  private routing: Routing | null = null;
   private ticksAlone = 0;
   private readonly aloneState = new StepState();
   private timer: { cancel(): void } | null = null;
@@ -75,9 +79,19 @@ export class ProblemWatch {
     });
     const { onError } = this;
     const sender = (omittedCount: number): Sender => this.sender(omittedCount);
+    const isRouted = receivers.some(({ route }) => route !== undefined);
     this.notifiers = receivers.map(
       (receiver) =>
-        new Notifier({ receiver, settings: notify, sender, clock, logger, onError, count: counter(receiver.name) }),
+        new Notifier({
+          receiver,
+          settings: notify,
+          sender,
+          clock,
+          logger,
+          onError,
+          count: counter(receiver.name),
+          select: isRouted ? this.selection(receiver.name) : undefined,
+        }),
     );
     const { aliveUrl: url, aliveEveryMs: everyMs } = notify;
     this.alive = url === undefined ? [] : [new AliveCalls({ url, everyMs, clock, logger, count: counter('alive') })];
@@ -133,10 +147,14 @@ export class ProblemWatch {
     return erasedCount;
   }
 
-  async sendTest(): Promise<TestNotificationResult> {
+  /** `receiver`: one destination, or a named receiver with all of its own. Default: all. */
+  async sendTest(receiver?: string): Promise<TestNotificationResult> {
     const { clock, nodeId } = this.options;
     const startedMs = clock.nowMs();
-    const tests = [...this.notifiers, ...this.alive].map(async (one) => ({
+    const chosen = [...this.notifiers, ...this.alive].filter(
+      ({ status }) => receiver === undefined || `${status.name}/`.startsWith(`${receiver}/`),
+    );
+    const tests = chosen.map(async (one) => ({
       ...(await one.sendTest(TEST_MS_MAX)),
       tookMs: Math.round(clock.nowMs() - startedMs),
     }));
@@ -157,6 +175,7 @@ export class ProblemWatch {
       );
     }
     if (this.timer === null) return;
+    this.routing = null;
     for (const notifier of this.notifiers) notifier.tick(this.leads ? [this.alone, this.agreed] : [this.alone]);
   }
 
@@ -171,6 +190,22 @@ export class ProblemWatch {
     const waitMs = cluster.status().contactAgeMs === null ? Math.max(ALONE_MS, settings.graceMs) : ALONE_MS;
     const isMuted = muteOf(this.agreed.state, MAJORITY_KEY, nowUnixMs) !== undefined;
     return isMuted || nowUnixMs - finding.openedAtUnixMs < waitMs ? [] : [finding];
+  }
+
+  private selection(receiver: string): Selection {
+    const { cluster, groups, clock } = this.options;
+    return (problem) => {
+      this.routing ??= new Routing(
+        this.notifiers.map(({ status }) => status),
+        this.agreed.state,
+        {
+          members: Array.from(cluster.membership.all(), ({ record }) => record),
+          groups: groups.view().groups,
+          nowUnixMs: clock.nowUnixMs(),
+        },
+      );
+      return this.routing.select(receiver, problem);
+    };
   }
 
   private sender(omittedCount: number): Sender {

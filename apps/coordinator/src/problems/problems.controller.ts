@@ -8,6 +8,7 @@ import {
   Incoming,
   parseEraseTextsRequest,
   parseMuteRequest,
+  parseTestNotificationRequest,
   actionReason,
 } from '@muster/cluster-api';
 import type { EraseTextsResult, MuteResult, TestNotificationResult } from '@muster/contracts';
@@ -66,9 +67,17 @@ export class ProblemsController {
   @HttpCode(200)
   @ApiTestNotification()
   trial(@Incoming() request: ClusterRequest): Promise<TestNotificationResult> {
-    // Refuses a request without a JSON body, which any web page could make a browser send.
-    actionReason('mute', request.body);
-    return this.atLeader.perform(request, () => this.watch.sendTest());
+    const { receiver } = parseTestNotificationRequest(request.body);
+    return this.atLeader.perform(request, async () => {
+      const result = await this.watch.sendTest(receiver);
+      if (receiver === undefined || result.receivers.length > 0) return result;
+      const names =
+        this.watch
+          .view()
+          .receivers?.map(({ name }) => name)
+          .join(', ') || 'none';
+      throw new AppError('ORDER_INVALID', `no receiver has this name. The leader has: ${names}`, { statusCode: 400 });
+    });
   }
 
   private reasonOf(action: 'mute' | 'erase', given: object, { headers }: ClusterRequest): string {

@@ -1,3 +1,4 @@
+export { teamsByService } from './teams.js';
 export {
   asSentence,
   capital,

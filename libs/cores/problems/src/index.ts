@@ -15,6 +15,9 @@ export { find, type Memory } from './causes/find.js';
 export { MAJORITY_KEY, majorityLost, raftStalled } from './find/of-cluster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
 export { alertsBody, omittedAlert, testAlerts, webhookBody } from './notify/formats.js';
+export { emailOf } from './notify/email.js';
+export { pagerDutyEvents, pagerDutyTest } from './notify/pagerduty.js';
+export { type Routed, Routing, type Selection } from './notify/routing.js';
 export { type Sender, textOf } from './notify/text.js';
 export {
   delivered,

@@ -4,6 +4,7 @@ export {
   holderOf,
   isCarriedOut,
   parseEraseTextsRequest,
+  parseTestNotificationRequest,
   parseMuteRequest,
   PAST_TENSE,
   actionReason,

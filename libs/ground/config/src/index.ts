@@ -1,3 +1,4 @@
+export { didYouMean } from './did-you-mean.js';
 export { tokenSource } from './access-section.js';
 export { clusterSecrets, type ClusterSecretsOptions } from './cluster-secrets.js';
 export { coordinatorAddresses, coordinatorSource, type Lookup } from '@muster/net';

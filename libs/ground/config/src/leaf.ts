@@ -22,6 +22,8 @@ export interface SettingMeta {
   readonly env?: string;
   /** What the default is, where it is worked out at start. */
   readonly defaultDoc?: string;
+  /** Marks a map of sections, whose variable holds YAML or JSON. Shown if the value is no map. */
+  readonly yamlExample?: string;
 }
 
 export type LeafKind = 'number' | 'boolean' | 'list' | 'map' | 'text';

@@ -10,7 +10,7 @@ import { ConfigError } from './config-error.js';
 import { didYouMean } from './did-you-mean.js';
 import { type Environment, plainEnvironment } from './environment.js';
 import { fileSettings, isMap, sectionOf } from './file-settings.js';
-import { choiceOf, fromText, millisecondsOf } from './from-text.js';
+import { choiceOf, fromText, fromYaml, millisecondsOf } from './from-text.js';
 import { isToolVariable, KNOWN_SECTIONS } from './known-names.js';
 import { choicesOf, envName, type Leaf, leavesOf, sectionsOf } from './leaf.js';
 import { filled } from './placeholders.js';
@@ -65,6 +65,8 @@ function load<S extends z.ZodType>(schema: S, source: ConfigSource): z.output<S>
     const parsed = leaf.schema.safeParse(found?.value);
     if (found !== null && found.missing.length > 0) problems.push(problemOf(leaf, found, whyMissing(found.missing)));
     else if (parsed.success) valid.set(leaf.key, parsed.data);
+    else if (leaf.meta.yamlExample !== undefined && !isMap(found?.value))
+      problems.push(problemOf(leaf, found, `must be a map in YAML or JSON, such as ${leaf.meta.yamlExample}`));
     else problems.push(problemOf(leaf, found, ruleOf(parsed.error.issues, leaf.meta.range)));
   }
   problems.push(...brokenRelations(leaves, given, valid));
@@ -138,6 +140,7 @@ function givenBy(leaf: Leaf, written: unknown, from: string, env: Environment): 
     typeof value === 'string'
       ? (choiceOf(choicesOf(leaf), value) ??
         (leaf.kind === 'number' && leaf.key.endsWith('Ms') ? millisecondsOf(value) : undefined) ??
+        (leaf.meta.yamlExample === undefined ? undefined : fromYaml(value)) ??
         (isText ? fromText(leaf.kind, value) : value))
       : value;
   return { value: read, from, written: value === written ? read : written, missing };
@@ -147,7 +150,7 @@ const whyMissing = (names: readonly string[]): string =>
   `${names.join(' and ')} must be set in the environment, or write $\${ for the text itself`;
 
 /** The values of these settings stay out of messages, which end up in logs. */
-const SECRET = /(password|secret|token|key)s?$|^notify\.(?!page)\w+Url$/i;
+const SECRET = /(password|secret|token|key)s?$|^notify\.((?!page)\w+Url|receivers)$/i;
 
 /** A connection string of an unknown form cannot be masked in part. */
 const mayBeSecret = (key: string, value: unknown): boolean =>

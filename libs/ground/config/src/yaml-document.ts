@@ -10,7 +10,7 @@ export const yamlLibrary = (): typeof import('yaml') => createRequire(import.met
 
 export const parseYaml = (
   text: string,
-  options: { lineCounter?: LineCounter; prettyErrors?: boolean; schema?: 'failsafe' } = {},
+  options: { lineCounter?: LineCounter; prettyErrors?: boolean; schema?: 'failsafe'; logLevel?: 'error' } = {},
 ): Document => yamlLibrary().parseDocument(text, { ...options, merge: true });
 
 /** Leaves out unknown top-level keys that begin with `x-` or carry an anchor. Throws if an alias cannot be resolved. */

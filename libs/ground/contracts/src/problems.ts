@@ -156,11 +156,24 @@ export const muteSchema = z.object({
 });
 export type Mute = z.infer<typeof muteSchema>;
 
+/** Which problems a named receiver gets. */
+export const receiverRouteSchema = z.object({
+  /** Values of the tag `team`, in lower case. Empty: the problems of all. */
+  teams: z.array(z.string()),
+  minSeverity: severitySchema,
+});
+export type ReceiverRoute = z.infer<typeof receiverRouteSchema>;
+
 export const receiverStatusSchema = z.object({
-  /** `webhook`, `slack`, `teams`, `discord`, `google-chat`, `alertmanager`, `alertmanager-2`, or `alive`. Never an address. */
+  /**
+   * `webhook`, `slack`, `teams`, `discord`, `google-chat`, `email`, `pagerduty`, `alertmanager`, `alertmanager-2`, or
+   * `alive`. A named receiver has its name in front: `payments/email`. Never an address.
+   */
   name: z.string(),
   /** Why the last attempt failed; empty if it did not. */
   fault: z.string(),
+  /** Absent for a default receiver. */
+  route: receiverRouteSchema.optional(),
 });
 export type ReceiverStatus = z.infer<typeof receiverStatusSchema>;
 
@@ -209,6 +222,12 @@ export const eraseTextsResultSchema = z.object({
   remains: z.array(z.string()),
 });
 export type EraseTextsResult = z.infer<typeof eraseTextsResultSchema>;
+
+export const testNotificationRequestSchema = operatorRequestSchema.extend({
+  /** `slack`, `payments` or `payments/email`. Absent: all receivers. */
+  receiver: z.string().min(1).max(100).optional(),
+});
+export type TestNotificationRequest = z.input<typeof testNotificationRequestSchema>;
 
 export const testNotificationResultSchema = z.object({
   /** The coordinator that sent the test notification. */

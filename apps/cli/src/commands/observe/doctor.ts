@@ -1,5 +1,6 @@
 /** `muster doctor`: what is wrong with the cluster, and what to do about it. */
 import type { ConsumerGroups, MemberStatusView } from '@muster/contracts';
+import { teamsByService } from '@muster/explain';
 import { askFirst, readStatus } from '../../cluster-client/cluster-client.js';
 import { getJson, getText, type TextAnswer, type Token } from '../../cluster-client/http-json.js';
 import { tryPort } from '../../cluster-client/port-probe.js';
@@ -15,7 +16,7 @@ import { diagnose, diagnoseLocal } from '../../terminal/diagnosis.js';
 import type { Finding, SelfReport } from '../../terminal/finding.js';
 import { ofGroups } from '../../terminal/group-findings.js';
 import { padRight } from '../../terminal/layout.js';
-import { ofReceivers } from '../../terminal/receiver-findings.js';
+import { ofReceivers, ofTeams } from '../../terminal/receiver-findings.js';
 import { isGroups } from './groups.js';
 
 const ANSWER_MS_MAX = 2_000;
@@ -47,6 +48,7 @@ export async function runDoctor(context: CliContext, options: ClusterOptions, se
     ...diagnose(status, raft, reports, context.nowUnixMs()),
     ...ofGroups(groups, living),
     ...ofReceivers(problems),
+    ...ofTeams(problems, teamsByService(Object.values(status.membership))),
   ]);
 }
 

@@ -105,8 +105,11 @@ function declareActions(program: Command, context: CliContext, done: (code: Exit
       .command('notify')
       .description('notifications about problems')
       .command('test')
-      .description('let the leader send a trial message to every receiver, and show the answers'),
-  ).action(async (flags: ClusterFlags) =>
-    done(await (await import('./test-notification.js')).runTestNotification(context, clusterOptionsOf(flags))),
+      .description('let the leader send a trial message to every receiver, and show the answers')
+      .argument('[receiver]', 'only this one, such as slack, payments or payments/email'),
+  ).action(async (receiver: string | undefined, flags: ClusterFlags) =>
+    done(
+      await (await import('./test-notification.js')).runTestNotification(context, clusterOptionsOf(flags), receiver),
+    ),
   );
 }

@@ -1,7 +1,7 @@
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import { Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
-import { ofReceivers } from '../../terminal/receiver-findings.js';
+import { ofReceivers, ofTeams } from '../../terminal/receiver-findings.js';
 import { keyToMute, keyToUnmute } from './mute-key.js';
 
 const visit = new Visit();
@@ -82,6 +82,20 @@ test('a member stands for its problem, and a typo ends no mute', () => {
   expect(() => keyToMute(`job/web/${'a'.repeat(1001)}`, known)).toThrow('at most 1000 characters');
   expect(keyToUnmute('web', known)).toBe('service/web');
   expect(() => keyToUnmute('wep', known)).toThrow('service/wep is not muted. Muted: service/web.');
+});
+
+test('doctor names teams without a receiver, receivers without a service, and the lack of a default', () => {
+  const pay = { name: 'pay/email', fault: '', route: { teams: ['payments'], minSeverity: 'warning' as const } };
+  const texts = (other: string, team: string): string[] =>
+    ofTeams({ ...answer, receivers: [pay, { name: other, fault: '' }] }, new Map([['billing', team]])).map(
+      ({ text }) => text,
+    );
+  expect(texts('slack', 'payments')).toEqual([]);
+  expect(texts('alive', 'paymnets')).toEqual([
+    expect.stringContaining('nobody is notified'),
+    'no receiver has the team of billing (paymnets)',
+    'no service has the team payments',
+  ]);
 });
 
 test('a trial fails if one receiver does, or if there is none', async () => {

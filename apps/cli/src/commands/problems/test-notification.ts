@@ -1,4 +1,4 @@
-/** `muster notify test`: the leader sends a test notification to every receiver. */
+/** `muster notify test`: the leader sends a test notification to one receiver, or to all. */
 import type { TestNotificationResult } from '@muster/contracts';
 import { plain, formatShort } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';
@@ -8,13 +8,17 @@ import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { padRight } from '../../terminal/layout.js';
 
-export async function runTestNotification(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
+export async function runTestNotification(
+  context: CliContext,
+  options: ClusterOptions,
+  receiver?: string,
+): Promise<ExitCode> {
   const { terminal } = context;
   const { green, red } = terminal.colours;
   const answer = await postAction(
     urlsFor(context, options),
     '/cluster/notifications/test',
-    {},
+    { receiver },
     { token: tokenFor(context, options) },
   );
   const { receivers, sentBy = '' } = (answer ?? {}) as Partial<TestNotificationResult>;
@@ -24,7 +28,7 @@ export async function runTestNotification(context: CliContext, options: ClusterO
   if (receivers.length === 0)
     throw new CliError(
       EXIT.failed,
-      `${plain(sentBy)} leads, and has no receiver: start all coordinators with MUSTER_NOTIFY_WEBHOOK_URL, MUSTER_NOTIFY_SLACK_URL or MUSTER_NOTIFY_ALERTMANAGER_URL`,
+      `${plain(sentBy)} leads, and has no receiver: start all coordinators with MUSTER_NOTIFY_WEBHOOK_URL, MUSTER_NOTIFY_SLACK_URL, MUSTER_NOTIFY_EMAIL_TO or another receiver`,
     );
   const width = Math.max(...receivers.map(({ name }) => name.length));
   if (!options.json)

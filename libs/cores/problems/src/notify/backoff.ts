@@ -2,15 +2,22 @@
 
 export type Reply =
   /** `retryAfterMs`: the header of that name. `word`: a short code that the receiver gave as its reason, a hint, or empty. */
-  | { readonly status: number; readonly retryAfterMs: number | null; readonly word: string }
-  | { readonly status: null; readonly why: string };
+  | {
+      readonly status: number;
+      readonly retryAfterMs: number | null;
+      readonly word: string;
+      /** It was delivered, but not to all recipients. A retry would repeat it for the others. */
+      readonly partialFault?: string;
+    }
+  /** `isRefusal`: a permanent error of a protocol other than HTTP. */
+  | { readonly status: null; readonly why: string; readonly isRefusal?: boolean };
 
 export interface Backoff {
   /** Attempts that have failed in a row. */
   readonly failures: number;
   /** Monotonic. */
   readonly notBeforeMs: number;
-  /** Why the last attempt failed; empty if it did not. */
+  /** Why the last attempt failed, wholly or in part; empty if it did not. */
   readonly fault: string;
 }
 
@@ -25,8 +32,9 @@ const RETRY_AFTER_MS_MAX = 3_600_000;
 
 export function backoffAfter({ failures }: Backoff, reply: Reply, nowMs: number): Backoff {
   const { status } = reply;
-  if (status !== null && status >= 200 && status < 300) return { ...NO_BACKOFF, notBeforeMs: nowMs + BETWEEN_MS };
-  const isTransient = status === null || status === 408 || status === 429 || status >= 500;
+  if (status !== null && status >= 200 && status < 300)
+    return { failures: 0, notBeforeMs: nowMs + BETWEEN_MS, fault: reply.partialFault ?? '' };
+  const isTransient = status === null ? reply.isRefusal !== true : status === 408 || status === 429 || status >= 500;
   const { fromMs, toMs } = isTransient ? TRANSIENT : REFUSED;
   const requestedMs = status === null ? 0 : Math.min(reply.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX);
   const pauseMs = status === 410 ? Infinity : Math.max(requestedMs, Math.min(toMs, fromMs * 2 ** failures));

@@ -1,6 +1,6 @@
 /** Notifications for chat services. In each format, text of members can neither mention anybody nor disguise a link. */
 import type { ProblemNotification } from './notifications.js';
-import { joined, type Paragraph, paragraphsOf, type Sender, FORMATTED_MAX, textOf } from './text.js';
+import { joined, type Paragraph, paragraphsOf, type Sender, FORMATTED_MAX, textOf, truncated } from './text.js';
 
 export type ChatFormat = (notifications: readonly ProblemNotification[], sender: Sender) => object;
 
@@ -105,8 +105,7 @@ function fitting<Body extends object>(
   };
 }
 
-const cut = (line: string): string =>
-  line.length <= SHORT_LINE_LENGTH_MAX ? line : `${line.slice(0, SHORT_LINE_LENGTH_MAX - 1).toWellFormed()}…`;
+const cut = (line: string): string => truncated(line, SHORT_LINE_LENGTH_MAX);
 
 /** As JSON in UTF-8. */
 const bytesOf = (body: object): number => encodeURIComponent(JSON.stringify(body)).replace(/%../g, '.').length;

@@ -12,6 +12,7 @@ import {
 } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
 import { extentOf, isWorse } from './escalation.js';
+import type { Selection } from './routing.js';
 
 export interface ProblemNotification {
   readonly change: ProblemChange;
@@ -20,6 +21,8 @@ export interface ProblemNotification {
   readonly lastSent: NotificationLogEntry | null;
   /** The affected that are not muted, and have no message of their own. Default: none. */
   readonly audience?: readonly Affected[];
+  /** What `select` has returned for it. */
+  readonly subjects?: readonly string[];
 }
 
 export interface NotifyOptions {
@@ -30,6 +33,8 @@ export interface NotifyOptions {
   readonly repeatMs: number;
   /** The receiver gets an alert for each affected service. Default: false. */
   readonly isRouting?: boolean;
+  /** Decides only who gets an opening: what follows goes to all who got that. Default: the receiver gets everything. */
+  readonly select?: Selection | undefined;
 }
 
 const CHANGES: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
@@ -40,20 +45,25 @@ const OUTLASTING_EVERY_MS = 60_000;
 export function dueNotifications(
   state: ProblemState,
   receiver: string,
-  { nowUnixMs, waitMs, repeatMs, isRouting = false }: NotifyOptions,
+  { nowUnixMs, waitMs, repeatMs, isRouting = false, select }: NotifyOptions,
 ): ProblemNotification[] {
-  const lastSentOf = (problem: Problem): NotificationLogEntry | null => lastSentTo(state, receiver, problem);
+  const told = state.told.filter((entry) => entry.receiver === receiver);
+  const lastSentOf = (problem: Problem): NotificationLogEntry | null => lastSentTo({ told }, receiver, problem);
   const share = (sinceUnixMs: number, ofMs: number): number => (ofMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / ofMs);
   const all: (ProblemNotification & { readonly waitedShare: number })[] = [];
   const isMuted = (key: string): boolean => muteOf(state, key, nowUnixMs) !== undefined;
   // An affected service whose own problem was sent already has an alert.
-  const sent = new Set(state.told.filter((entry) => entry.receiver === receiver).map(({ key }) => key));
+  const sent = new Set(told.map(({ key }) => key));
   for (const problem of state.open.filter(({ partOf }) => partOf === undefined)) {
     const lastSent = lastSentOf(problem);
-    const audience = (problem.affected ?? []).filter(({ key }) => !isMuted(key) && !sent.has(key));
+    const subjects = select?.(problem);
+    if (lastSent === null && subjects?.length === 0) continue;
+    const audience = (problem.affected ?? []).filter(
+      ({ key }) => !isMuted(key) && !sent.has(key) && subjects?.includes(key) !== false,
+    );
     if (isSilenced(problem, audience, lastSent, isMuted)) continue;
     const add = (change: ProblemChange, waitedShare: number): void =>
-      void all.push({ change, problem, lastSent, audience, waitedShare });
+      void all.push({ change, problem, lastSent, audience, ...(subjects && { subjects }), waitedShare });
     if (lastSent === null) add('opened', share(problem.openedAtUnixMs, waitMs));
     else if (problem.closedAtUnixMs !== undefined) continue;
     else if (isWorse(problem, audience, lastSent, { nowUnixMs, waitMs, isRouting })) add('worsened', 1);
@@ -108,7 +118,11 @@ export const activeNotifications = (state: ProblemState, receiver: string): Prob
     return lastSent === null ? [] : [{ change: 'reminder', problem, lastSent } as const];
   });
 
-const lastSentTo = (state: ProblemState, receiver: string, problem: Problem): NotificationLogEntry | null =>
+const lastSentTo = (
+  state: Pick<ProblemState, 'told'>,
+  receiver: string,
+  problem: Problem,
+): NotificationLogEntry | null =>
   state.told.find((entry) => entry.receiver === receiver && isSame(entry, problem)) ?? null;
 
 /** The edits that record a delivery. */
@@ -117,7 +131,7 @@ export const delivered = (
   receiver: string,
   atUnixMs: number,
 ): ProblemEdit[] =>
-  notifications.map(({ change, problem, lastSent, audience = [] }) => ({
+  notifications.map(({ change, problem, lastSent, audience = [], subjects }) => ({
     kind: change === 'closed' ? 'settled' : 'told',
     told: {
       receiver,
@@ -126,6 +140,7 @@ export const delivered = (
       severity: lastSent?.severity === 'critical' ? 'critical' : problem.severity,
       ...(ALIVE.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
       extent: extentOf(problem, audience, lastSent?.extent),
+      ...(subjects && { subjects }),
       atUnixMs,
     },
   }));

@@ -44,6 +44,9 @@ export const shown = (problem: Problem, { hasReasons }: Sender): Problem =>
 export const isTest = (notifications: readonly ProblemNotification[], { omittedCount }: Sender): boolean =>
   notifications.length + omittedCount === 0;
 
+export const truncated = (text: string, lengthMax: number): string =>
+  (text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`).toWellFormed();
+
 export const formatOmitted = (count: number): string =>
   `${formatCount(count, 'open problem')} beyond the ${OPEN_MAX} that Muster lists`;
 

@@ -15,6 +15,8 @@ export interface NotificationLogEntry {
   readonly wasAlive?: true;
   /** The largest extent that was sent. Older releases neither write nor read it. */
   readonly extent?: Extent;
+  /** The services and groups for which the receiver was chosen, by key. Only where there are named receivers. */
+  readonly subjects?: readonly string[];
   readonly atUnixMs: number;
 }
 

@@ -8,6 +8,8 @@ import {
   type OperatorAction,
   operatorRequestSchema,
   problemKeyFault,
+  type TestNotificationRequest,
+  testNotificationRequestSchema,
 } from '@muster/contracts';
 import { describeRejection, type Rejection, type SingleOutcome } from '@muster/membership';
 import { AppError } from '@muster/service-host';
@@ -97,6 +99,17 @@ export function parseEraseTextsRequest(body: unknown): Required<EraseTextsReques
   throw new AppError(
     'ORDER_INVALID',
     `${describeIssues(parsed.error)}: the body is JSON such as {"key":"service/billing"}, or {"key":null} for all problems`,
+    { statusCode: 400 },
+  );
+}
+
+/** Also refuses a request without a JSON body, which any web page could make a browser send. */
+export function parseTestNotificationRequest(body: unknown): TestNotificationRequest {
+  const parsed = testNotificationRequestSchema.safeParse(body);
+  if (parsed.success) return parsed.data;
+  throw new AppError(
+    'ORDER_INVALID',
+    `${describeIssues(parsed.error)}: the body is JSON such as {"receiver":"slack"}, or {} for all receivers`,
     { statusCode: 400 },
   );
 }

@@ -11,6 +11,7 @@ import {
   operatorResultSchema,
   PARAMETER_SCHEMAS,
   READ_HEADERS,
+  testNotificationRequestSchema,
   testNotificationResultSchema,
 } from '@muster/contracts';
 import { ApiJsonBody, ApiParameters, ApiRefusals } from '@muster/service-host';
@@ -111,8 +112,11 @@ export const ApiEraseTexts = (): MethodDecorator =>
 
 export const ApiTestNotification = (): MethodDecorator =>
   applyDecorators(
-    ApiOperation({ operationId: 'testNotifications', summary: 'The leader sends a trial message to every receiver.' }),
-    ApiJsonBody(operatorRequestSchema),
+    ApiOperation({
+      operationId: 'testNotifications',
+      summary: 'The leader sends a trial message to one receiver, or to all.',
+    }),
+    ApiJsonBody(testNotificationRequestSchema),
     ApiOkResponse({ description: 'what each receiver answered', standardSchema: testNotificationResultSchema }),
     ApiRefusals({ 409: 'The cluster has no coordinators.', 503: 'No leader answers.' }),
   );

@@ -1,0 +1,64 @@
+/** Notifications as events of PagerDuty's Events API v2. */
+import type { Severity } from '@muster/contracts';
+import { affectedSentence } from '@muster/explain';
+import type { ProblemNotification } from './notifications.js';
+import { formatOmitted, linkOf, type Sender, shown, textOf, truncated } from './text.js';
+
+const SUMMARY_LENGTH_MAX = 1024;
+const NAME_LENGTH_MAX = 255;
+
+export interface PagerDutyEvent {
+  /** Identifies the alert. It may be longer than a `dedup_key`, so the sender hashes it. */
+  readonly alert: string;
+  readonly event_action: 'trigger' | 'resolve';
+  readonly payload?: object;
+  readonly client?: string;
+  readonly client_url?: string | undefined;
+}
+
+/**
+ * A second trigger only adds to the log of an alert, and notifies nobody once that is acknowledged. So a warning that
+ * becomes critical is replaced by a new alert. A closing resolves both, because a leader may have died before it
+ * recorded the second; PagerDuty drops what matches no alert.
+ */
+export function pagerDutyEvents({ change, problem, lastSent }: ProblemNotification, sender: Sender): PagerDutyEvent[] {
+  const visible = shown(problem, sender);
+  const { key, openedAtUnixMs, title, reason, advice, service, cause, fault, kind } = visible;
+  const alertOf = (severity: Severity): string => [sender.cluster, key, openedAtUnixMs, severity].join();
+  const resolve = (severity: Severity): PagerDutyEvent => ({ alert: alertOf(severity), event_action: 'resolve' });
+  if (change === 'closed') return [resolve('critical'), resolve('warning')];
+  const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
+  const trigger: PagerDutyEvent = {
+    alert: alertOf(severity),
+    event_action: 'trigger',
+    client: 'Muster',
+    client_url: linkOf(problem, sender) ?? undefined,
+    payload: {
+      summary: truncated(title, SUMMARY_LENGTH_MAX),
+      source: truncated(cause?.name || key, NAME_LENGTH_MAX),
+      severity,
+      timestamp: sender.formatTime(openedAtUnixMs),
+      component: service,
+      group: sender.cluster,
+      class: fault ?? kind,
+      custom_details: {
+        problem: key,
+        reason: reason || undefined,
+        affected: affectedSentence(visible) || undefined,
+        advice,
+        omitted: sender.omittedCount === 0 ? undefined : formatOmitted(sender.omittedCount),
+      },
+    },
+  };
+  return lastSent === null || lastSent.severity === severity ? [trigger] : [trigger, resolve(lastSent.severity)];
+}
+
+/** The test alert is resolved at once, so that it does not escalate. */
+export function pagerDutyTest(sender: Sender): PagerDutyEvent[] {
+  const alert = [sender.cluster, 'test', sender.nowUnixMs].join();
+  const payload = { summary: textOf([], { ...sender, pageUrl: null }), source: sender.cluster, severity: 'info' };
+  return [
+    { alert, event_action: 'trigger', client: 'Muster', payload },
+    { alert, event_action: 'resolve' },
+  ];
+}
