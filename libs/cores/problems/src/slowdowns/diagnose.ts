@@ -96,15 +96,15 @@ export function stepOf(
   };
 }
 
-/** Long polls take longer when there is less to say, and then fewer of them come. */
+/** Long polls take longer when there is less to say, and then fewer of them come: as many wait as before. */
 export const isLongPoll = ({ fault, isBlocked, slow }: Step): boolean =>
   fault === 'unknown' &&
   !isBlocked &&
   slow.every(
     (one) =>
       !one.name.startsWith('handler ') &&
-      growthOf(one, rateOf) < 1 / 2 &&
-      growthOf(one, concurrencyOf) < growthOf(one, meanMsOf) / 2,
+      (growthOf(one, rateOf) < 1 / 2 ||
+        (growthOf(one, meanMsOf) >= GROWN_TIMES && growthOf(one, concurrencyOf) < GROWN_TIMES)),
   );
 
 export function diagnose(step: Step, context: Context, callers: readonly Step[] = []): Diagnosis {

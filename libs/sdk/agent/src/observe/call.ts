@@ -124,7 +124,9 @@ export class Call implements Outcome {
       this.link(failure, subject);
     } else if (kind === 'pool' || kind === 'checkout' || kind === 'connect') return;
     else if (this.use !== undefined) this.use.hasRecovered = true;
-    if (failure === undefined && kind !== undefined && durationMs >= GIVEN_UP_MS) return target.addUntimed(nowMs);
+    // A blocking read ends when there is something to read, however quick its server is.
+    if (failure === undefined && kind !== undefined && (!this.rule.isAwaited || durationMs >= GIVEN_UP_MS))
+      return target.addUntimed(nowMs);
     // A server that lacks a column has answered.
     target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
   }

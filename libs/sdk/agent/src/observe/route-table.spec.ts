@@ -217,3 +217,30 @@ test('a client that makes no call while it cannot connect reports its connection
   sockets.isUnreachable = true;
   expect(table.report()).toMatchObject([{ to: DB, failures: { streak: 1, code: 'ECONNREFUSED' } }]);
 });
+
+test.each([
+  ['nothing', false],
+  ['a query', true],
+])('a route that usually waits a second for %s hangs after 20 s: %s', (_, hasQuery) => {
+  for (let at = 0; at < 30; at++) {
+    const work = new Work(nowMs);
+    work.busyMs = () => 1;
+    const call = hasQuery ? within(work, query) : undefined;
+    nowMs += 1000;
+    call?.succeeded();
+    routes.answered('GET /changes', 1000, work);
+  }
+  expect([routes.isHung('GET /changes', 20_000), routes.isHung('GET /changes', 65_000)]).toEqual([hasQuery, true]);
+});
+
+test('a blocking read that ends within a second does not make its server slow', () => {
+  for (const [ms, rule] of [
+    [2, {}],
+    [900, { kind: 'open-ended' }],
+  ] as const) {
+    const call = query(rule);
+    nowMs += ms;
+    call.succeeded();
+  }
+  expect(table.report()).toEqual([{ to: DB, n: 2, ms: 2 }]);
+});

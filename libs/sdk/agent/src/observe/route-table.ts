@@ -16,6 +16,8 @@ export const KEPT_MS = 600_000;
 /** A route that is not known yet may be a long poll, which rarely lasts beyond a minute. */
 const HUNG_MS = { known: 10_000, unknown: 65_000 };
 const KNOWN_FROM_ANSWERS = 20;
+/** A route that idles this long for this share of its answers waits for events, and those may pause. */
+const LONG_POLL = { ms: 500, share: 0.1 };
 const ABANDONED_MS = 1000;
 /** After this many quick answers in a row, an earlier slow one no longer counts as normal for the route. */
 const FORGETTING_ANSWERS = 200;
@@ -41,6 +43,7 @@ interface Route {
   target?: Target | undefined;
   readonly results: ResultWindow;
   answers: number;
+  idleAnswers: number;
   /** The durations of its slowest answers, the longest first. */
   slowest: number[];
   /** When it has last succeeded although its call to that target had failed. */
@@ -95,9 +98,11 @@ export class RouteTable {
   }
 
   /** Learns from a good answer, also from one that came too late to count. */
-  answered(name: string, durationMs: number): void {
+  answered(name: string, durationMs: number, request?: Work): void {
     const route = this.route(name);
     route.answers += 1;
+    if (durationMs >= LONG_POLL.ms && hasContext() && request?.hasIdled(request.startedMs + durationMs))
+      route.idleAnswers += 1;
     route.quickInARow = durationMs < ABANDONED_MS ? route.quickInARow + 1 : 0;
     // A frequent job may have real work only once a day.
     if (route.quickInARow === FORGETTING_ANSWERS && !isJob(name)) route.slowest = [];
@@ -107,11 +112,9 @@ export class RouteTable {
   }
 
   isHung(name: string, waitedMs: number): boolean {
-    const { answers = 0 } = this.routes.get(name) ?? {};
-    return (
-      waitedMs >=
-      Math.max(answers >= KNOWN_FROM_ANSWERS ? HUNG_MS.known : HUNG_MS.unknown, 2 * this.longestUsualMs(name))
-    );
+    const { answers = 0, idleAnswers = 0 } = this.routes.get(name) ?? {};
+    const isKnown = answers >= KNOWN_FROM_ANSWERS && idleAnswers < LONG_POLL.share * answers;
+    return waitedMs >= Math.max(isKnown ? HUNG_MS.known : HUNG_MS.unknown, 2 * this.longestUsualMs(name));
   }
 
   isFailing(name: string): boolean {
@@ -202,6 +205,7 @@ export class RouteTable {
       newestMs: -Infinity,
       stuckAtMs: -Infinity,
       answers: 0,
+      idleAnswers: 0,
       slowest: [],
       quickInARow: 0,
     };

@@ -78,6 +78,11 @@ export class Work {
     return failure.class === 'timeout' || (failure.class === 'other' && nowMs - this.startedMs >= TIME_LIMIT_MS_MIN);
   }
 
+  /** It has spent most of its time neither on a call nor in the event loop. */
+  hasIdled(nowMs: number): boolean {
+    return this.uses.reduce((sum, use) => sum + use.waitedMs(nowMs), this.busyMs(nowMs)) < this.durationMs(nowMs) / 2;
+  }
+
   isStarved(nowMs: number): boolean {
     return wasStarved(nowMs - this.startedMs, responsiveMsAt(nowMs) - this.responsiveMs);
   }

@@ -160,7 +160,7 @@ export class Requests {
     if (exchange.work.startedMs < nowMs - PROMPT_MS && isTransferOrPoll(exchange)) exchange.work.isTimed = false;
     const failure = this.failureOf(exchange, route, nowMs - exchange.work.startedMs);
     if (failure === undefined && writableEnded && statusCode < 400)
-      this.routes.answered(route, nowMs - exchange.work.startedMs);
+      this.routes.answered(route, nowMs - exchange.work.startedMs, exchange.work);
     if (isCounted || (failure === undefined && !headersSent)) return;
     this.operations.observe(failure === undefined, isFault(statusCode) ? statusCode : undefined);
     if (failure !== undefined) return this.failed(exchange, nowMs, failure);
