@@ -23,7 +23,7 @@ const REMAINS = [
   'A problem that lasts shows what its members report now. Upgrade their agents, and restart or forget those that are DOWN.',
   "The Raft log and its snapshot keep the old texts until the next compaction, and the files' free space may keep them longer. Only new data folders are sure to be without them.",
   'The last words of crashed members stay in events, history and saved states, until these expire or are deleted.',
-  'The other coordinators keep recent heartbeats in memory for recordings, for six hours at most or until they restart.',
+  'The other coordinators keep recent heartbeats and errors in memory, for a day at most or until they restart.',
   'Backups of data folders, and notifications that were sent, are unchanged. Delete them where they are.',
 ];
 

@@ -1,9 +1,10 @@
 /** Passes everything from which problems are found to the core's `step`, and records it. */
 import { randomUUID } from 'node:crypto';
-import { gzipSync } from 'node:zlib';
+import { deflateRawSync, gzipSync, inflateRawSync } from 'node:zlib';
 import { redactStored } from '@muster/base';
 import type { RecordingPage } from '@muster/contracts';
 import { type Input, type ProblemEdit, Recorder, RECORDING_FORMAT, step, StepState } from '@muster/problems';
+import { type Codec, PerformanceHistory, TimeSeries } from '@muster/reports';
 
 export interface PageQuery {
   readonly fromMs: number;
@@ -13,9 +14,15 @@ export interface PageQuery {
 }
 
 const PAGE_BYTES = 1_000_000;
+const DEFLATE: Codec = {
+  // A copy, because the result keeps all of zlib's 16 kB buffer alive.
+  compress: (text) => new Uint8Array(deflateRawSync(text)),
+  decompress: (bytes) => inflateRawSync(bytes).toString(),
+};
 
 export class ProblemInputs {
   readonly state = new StepState(redactStored);
+  readonly history = new PerformanceHistory(new TimeSeries(DEFLATE));
   private recorder = new Recorder(gzipSync, redactStored);
   private recorderId = randomUUID();
 
@@ -26,6 +33,7 @@ export class ProblemInputs {
   }
 
   eraseRecording(): void {
+    this.history.eraseTexts();
     [this.recorder, this.recorderId] = [new Recorder(gzipSync, redactStored), randomUUID()];
   }
 

@@ -4,15 +4,20 @@ import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
-import { BaselineStore } from './baseline-store.js';
+import { ReportStore } from './report-store.js';
 import { observeCalls } from './call-metrics.js';
 import { ExitsController } from './exits.controller.js';
+import { PerformanceViews } from './performance-views.js';
 import { PodWatch } from './pod-watch.js';
 import { ReportViews } from './report-views.js';
 
 const FORGET_EVERY_MS = 10_000;
 
-@Module({ controllers: [ExitsController], providers: [BaselineStore, PodWatch, ReportViews], exports: [ReportViews] })
+@Module({
+  controllers: [ExitsController],
+  providers: [PerformanceViews, ReportStore, PodWatch, ReportViews],
+  exports: [PerformanceViews, ReportViews],
+})
 export class ReportsModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
 

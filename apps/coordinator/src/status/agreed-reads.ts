@@ -14,6 +14,7 @@ import {
   pageOf,
   pastQuery,
   type PastQuery,
+  type PerformanceRequest,
   queryOf,
   refuseForeign,
   sinceOf,
@@ -33,6 +34,7 @@ import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { Reads } from '../leader/reads.js';
 import { Leases } from '../leases/leases.js';
 import { ProblemWatch } from '../problems/problem-watch.js';
+import { PerformanceViews } from '../reports/performance-views.js';
 import { ReportViews } from '../reports/report-views.js';
 import { Streams } from './streams.js';
 import { Views } from './views.js';
@@ -49,6 +51,7 @@ export class AgreedReads implements ClusterReads {
     private readonly problemWatch: ProblemWatch,
     private readonly heldLeases: Leases,
     private readonly reports: ReportViews,
+    private readonly charts: PerformanceViews,
     @Inject(RAFT_CONTROL) private readonly raft: RaftControl,
     @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowUnixMs' | 'nowMs'>,
   ) {}
@@ -79,6 +82,11 @@ export class AgreedReads implements ClusterReads {
 
   dependencies(request: ClusterRequest): Promise<object> {
     return this.reads.answer(request, () => this.reports.dependencies());
+  }
+
+  /** Each coordinator has its own history, and a page must not jump between them. */
+  async performance(request: ClusterRequest, query: PerformanceRequest): Promise<object> {
+    return this.ratherAtLeader<object>(request, () => this.charts.answer(query));
   }
 
   history(request: ClusterRequest): Promise<object> {

@@ -64,6 +64,10 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
+  performance(request: ClusterRequest): Promise<object> {
+    return this.passOn(request);
+  }
+
   problems(request: ClusterRequest): Promise<object> {
     return this.passOn(request);
   }

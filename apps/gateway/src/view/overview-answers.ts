@@ -59,6 +59,10 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
       return problemsFrom(status, null);
     case '/cluster/recording':
       throw new AppError('CONFLICT', 'recordings need coordinators, and this cluster has none', { statusCode: 409 });
+    case '/cluster/performance':
+      throw new AppError('CONFLICT', 'response times need coordinators, and this cluster has none', {
+        statusCode: 409,
+      });
     case '/cluster/dependencies':
       return { dependencies: [], services: [], omittedCount: 0 };
     case '/cluster/leases':

@@ -69,3 +69,4 @@ export { affectedIn, concerns, findProblem, type ShownService, withProblems } fr
 export { problemMarkdown, formatReturns } from './problem-markdown.js';
 export { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
 export { formatEnd, isAccepted } from './problem-end.js';
+export * from './performance.js';

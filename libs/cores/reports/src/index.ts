@@ -36,3 +36,7 @@ export {
 export { dependenciesOf } from './target-view.js';
 export { type Calls, type Target, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';
+export { type Annotations, PerformanceHistory, type Snapshot } from './performance/history.js';
+export { dueForSnapshot, keepSnapshot, performanceOfProblem } from './performance/of-problems.js';
+export { type PerformanceFacts, performanceOf, type PerformanceQuery } from './performance/query.js';
+export { type Codec, type Slot, TimeSeries } from './performance/time-series.js';

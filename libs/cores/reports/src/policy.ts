@@ -191,3 +191,19 @@ export const GROWN_TIMES = 1.5;
 export const SURGE_TIMES = 3;
 /** As a slowdown ends its figures mislead, so another cause must hold for this long. */
 export const OTHER_CAUSE_MS = 30_000;
+
+// Charts
+
+/**
+ * What the page points out, with no message. Two versions are compared by their medians, which cold starts leave alone,
+ * and only around the rollout, so that a later incident is not the version's. A bucket is a factor of 1.4 wide.
+ */
+export const NOTABLE = {
+  times: 1.5,
+  moreMs: 20,
+  count: 20,
+  failed: 5,
+  failedTimes: 3,
+  failedShare: 0.01,
+  aroundMs: 1_800_000,
+};

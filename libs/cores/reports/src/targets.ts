@@ -95,7 +95,7 @@ function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[]
 type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;
 
 /** Thousands of members name the same few addresses, so each is parsed once. */
-function resolver(
+export function resolver(
   members: readonly Member[],
   reports: ReportsView,
   targets: Map<string, Target>,

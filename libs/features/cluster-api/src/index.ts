@@ -11,7 +11,7 @@ export {
   stillBeats,
   unknownMember,
 } from './events/action-texts.js';
-export { wholeIn } from './past/whole.js';
+export { wholeIn } from './queries/whole.js';
 export { BeatReceiver, BeatsController } from './http/beats.controller.js';
 export { ClusterReads } from './http/cluster-reads.js';
 export { ClusterController } from './http/cluster.controller.js';
@@ -48,3 +48,4 @@ export {
   REGISTRATIONS_PATH,
   RegistrationsController,
 } from './http/registrations.controller.js';
+export { type PerformanceRequest } from './queries/performance-query.js';

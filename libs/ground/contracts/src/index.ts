@@ -316,3 +316,4 @@ export * from './topology.js';
 export * from './problems.js';
 export * from './recording.js';
 export * from './leases.js';
+export * from './performance.js';

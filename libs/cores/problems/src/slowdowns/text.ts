@@ -2,11 +2,11 @@
 import {
   asSentence,
   formatCount,
+  formatMean,
+  formatMs,
   formatNames,
-  formatNumber,
   formatSeconds,
   formatShare,
-  formatShort,
 } from '@muster/explain';
 import { exceededMs, formatWork, LEVELS, nounsOf, servicesOf, sumOf, systemOf, type Totals } from '@muster/reports';
 import { type Finding, nameIn } from '../find/facts.js';
@@ -17,10 +17,6 @@ import type { Diagnosis, Step } from './diagnose.js';
 
 type Text = Pick<Finding, 'title' | 'reason' | 'advice' | 'cause'>;
 
-const rounded = (value: number): number => Number(value.toPrecision(2));
-const formatMs = (ms: number): string => (ms < 1 ? 'under 1 ms' : formatShort(rounded(ms)));
-const formatMean = (value: number): string =>
-  value < 10 ? String(Math.round(10 * value) / 10) : formatNumber(rounded(value));
 const formatPart = (part: number, whole: number): string => formatShare(Math.min(1, per(part, whole)));
 
 /** `310 ms, usually 2 ms`. */

@@ -1,6 +1,7 @@
 import type { WatchQuery } from '../live/watch-query.js';
 import type { ClusterRequest } from '../queries/cluster-request.js';
 import type { MemberTest } from '../queries/member-query.js';
+import type { PerformanceRequest } from '../queries/performance-query.js';
 import type { statusQuery } from '../queries/status-query.js';
 
 /**
@@ -14,6 +15,7 @@ export abstract class ClusterReads {
   abstract why(request: ClusterRequest, nodeId: string): Promise<object>;
   abstract services(request: ClusterRequest): Promise<object>;
   abstract recording(request: ClusterRequest): Promise<object>;
+  abstract performance(request: ClusterRequest, query: PerformanceRequest): Promise<object>;
   abstract dependencies(request: ClusterRequest): Promise<object>;
   abstract problems(request: ClusterRequest): Promise<object>;
   abstract history(request: ClusterRequest): Promise<object>;

@@ -9,6 +9,7 @@ import {
   coordinatorsViewSchema,
   memberStatusViewSchema,
   PARAMETER_SCHEMAS,
+  performanceSchema,
   recordingPageSchema,
   statusAnswer,
   whySchema,
@@ -19,6 +20,7 @@ import { ApiOperation } from '@nestjs/swagger';
 import { z } from 'zod';
 import { type ClusterRequest, Incoming, optionalParameter } from '../queries/cluster-request.js';
 import { MEMBER_FILTERS, memberQuery } from '../queries/member-query.js';
+import { PERFORMANCE_PARAMETERS, performanceQuery } from '../queries/performance-query.js';
 import { STATUS_PARAMETERS, statusQuery } from '../queries/status-query.js';
 import { ClusterReads } from './cluster-reads.js';
 import { ApiRead, NODE_ID, UNKNOWN_MEMBER } from './descriptions.js';
@@ -97,6 +99,19 @@ export class ClusterController {
   @ApiRead('the targets, failing ones first; none where gateways share a backend', clusterDependenciesSchema)
   dependencies(@Incoming() request: ClusterRequest): Promise<object> {
     return this.reads.dependencies(request);
+  }
+
+  @Get('performance')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'getPerformance',
+    summary: 'Rate, failures and response times of a service or dependency, within the last 24 hours.',
+  })
+  @ApiParameters(...PERFORMANCE_PARAMETERS)
+  @ApiRead('the figures; no rows for a key of which nothing is known', performanceSchema)
+  @ApiRefusals({ 404: 'No such problem is kept.', 409: 'The cluster has no coordinators.' })
+  performance(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.performance(request, performanceQuery(request.url));
   }
 
   @Get('problems')

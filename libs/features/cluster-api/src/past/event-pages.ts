@@ -11,7 +11,7 @@ import {
   type PastEvents,
 } from '@muster/contracts';
 import { AppError } from '@muster/service-host';
-import { wholeIn } from './whole.js';
+import { wholeIn } from '../queries/whole.js';
 
 export interface PastQuery {
   /** Only events before this log index; `NEWEST` for all. */

@@ -5,7 +5,7 @@ import {
   HISTORY_MINUTES_DEFAULT,
   HISTORY_MINUTES_MAX,
 } from '@muster/contracts';
-import { wholeIn } from './whole.js';
+import { wholeIn } from '../queries/whole.js';
 
 /** A status change. `from` is null for a new member, and `to` for a forgotten one. */
 export interface Turn {

@@ -1,0 +1,110 @@
+/** Feeds the history of performance, and runs its queries one at a time, in slices that leave room for heartbeats. */
+import { messageOf, type Timer, TIMERS, type Timers } from '@muster/base';
+import type { PerformanceRequest } from '@muster/cluster-api';
+import type { Performance } from '@muster/contracts';
+import {
+  dueForSnapshot,
+  keepSnapshot,
+  type PerformanceFacts,
+  performanceOf,
+  performanceOfProblem,
+} from '@muster/reports';
+import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
+import { Cluster } from '../agreement/cluster.js';
+import { ProblemInputs } from '../recording/problem-inputs.js';
+
+const TICK_MS = 1000;
+const ANNOTATE_EVERY_MS = 5000;
+const SLICE_MS = 5;
+const WAITING_MAX = 16;
+
+@Injectable()
+export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
+  private timersInUse: Timer[] = [];
+  /** Equal queries share an answer. */
+  private readonly waiting = new Map<string, Promise<Performance>>();
+  private last: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly inputs: ProblemInputs,
+    private readonly cluster: Cluster,
+    @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'logger'>,
+    @Inject(TIMERS) private readonly timers: Timers,
+  ) {}
+
+  onModuleInit(): void {
+    const [{ history, state }, { timers }] = [this.inputs, this];
+    state.reports.baselines.listeners.push((increment, beat) => history.take(increment, beat, timers.nowUnixMs()));
+    this.timersInUse = [
+      timers.every(TICK_MS, () => history.tick(timers.nowUnixMs())),
+      timers.every(ANNOTATE_EVERY_MS, () => this.annotate()),
+    ];
+  }
+
+  onModuleDestroy(): void {
+    for (const timer of this.timersInUse) timer.cancel();
+  }
+
+  async answer(request: PerformanceRequest): Promise<Performance> {
+    const id = JSON.stringify(request);
+    const shared = this.waiting.get(id);
+    if (shared !== undefined) return shared;
+    if (this.waiting.size >= WAITING_MAX)
+      throw new AppError('OVERLOADED', `${WAITING_MAX} queries for charts wait already: try again in a second`, {
+        statusCode: 503,
+      });
+    const answer = this.last.then(() => this.run(this.queryOf(request))).finally(() => this.waiting.delete(id));
+    this.waiting.set(id, answer);
+    this.last = answer.catch(() => undefined);
+    return answer;
+  }
+
+  private queryOf({
+    key,
+    row,
+    minutes = 60,
+    until = Infinity,
+    opened,
+  }: PerformanceRequest): Generator<void, Performance> {
+    const facts = this.facts();
+    const untilUnixMs = Math.min(until, facts.nowUnixMs);
+    if (opened === undefined)
+      return performanceOf({ key, row, fromUnixMs: Math.max(0, untilUnixMs - 60_000 * minutes), untilUnixMs }, facts);
+    const { open, closed } = this.cluster.problemState;
+    const problem = [...open, ...closed].find((one) => one.key === key && one.openedAtUnixMs === opened);
+    if (problem === undefined)
+      throw new AppError('NOT_FOUND', 'no problem with that key and opening time is kept', { statusCode: 404 });
+    return performanceOfProblem(problem, facts);
+  }
+
+  private async run(query: Generator<void, Performance>): Promise<Performance> {
+    for (let sinceMs = this.timers.nowMs(); ;) {
+      const { done, value } = query.next();
+      if (done) return value;
+      if (this.timers.nowMs() - sinceMs < SLICE_MS) continue;
+      await new Promise<void>((resolve) => this.timers.immediately(resolve));
+      sinceMs = this.timers.nowMs();
+    }
+  }
+
+  private annotate(): void {
+    const { history, members, reports, nowUnixMs } = this.facts();
+    history.annotate(members, reports, nowUnixMs);
+    const due = dueForSnapshot(history, this.cluster.problemState.closed, nowUnixMs);
+    if (due === undefined || this.waiting.size > 0) return;
+    this.answer({ key: due.key, opened: due.openedAtUnixMs }).then(
+      (answer) => keepSnapshot(history, due, answer),
+      (error: unknown) => this.host.logger.debug({ reason: messageOf(error) }, 'the chart of a problem was not kept'),
+    );
+  }
+
+  private facts(): PerformanceFacts {
+    return {
+      history: this.inputs.history,
+      members: Array.from(this.cluster.membership.all(), ({ record }) => record),
+      reports: this.inputs.state.reports.view(this.timers.nowMs()),
+      nowUnixMs: Math.round(this.timers.nowUnixMs()),
+    };
+  }
+}

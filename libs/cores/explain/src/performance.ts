@@ -1,0 +1,48 @@
+/** The figures of a service or dependency in words, for the page and the command line. */
+import type { RolloutComparison, TimePart, WorkFigures } from '@muster/contracts';
+import { formatCount, formatNumber, formatShare, formatShort } from './format.js';
+
+const rounded = (value: number): number => Number(value.toPrecision(2));
+
+/** Two digits: `310 ms`, `2.6 s`. */
+export const formatMs = (ms: number): string => (ms < 1 ? 'under 1 ms' : formatShort(rounded(ms)));
+
+export const formatMean = (value: number): string =>
+  value < 10 ? String(Math.round(10 * value) / 10) : formatNumber(rounded(value));
+
+/** `12/s`, `3/min`, `0.5/h`. */
+export function formatWorkRate(perSecond: number): string {
+  if (perSecond === 0 || perSecond >= 0.5) return `${formatMean(perSecond)}/s`;
+  return perSecond >= 1 / 60 ? `${formatMean(60 * perSecond)}/min` : `${rounded(3600 * perSecond)}/h`;
+}
+
+/** A single failure is never rounded away. */
+export const formatFailedShare = ({ count, failed }: Pick<WorkFigures, 'count' | 'failed'>): string =>
+  failed === 0 ? '0%' : failed < count / 1000 ? '<0.1%' : `${rounded((100 * failed) / count)}%`;
+
+export function timePartNameOf({ kind, name = '' }: TimePart): string {
+  if (kind === 'calls') return name;
+  return kind === 'pool' ? `the pool of ${name}` : kind === 'event-loop' ? 'its event loop' : 'something unobserved';
+}
+
+/** `92% on PostgreSQL at db:5432 (8 calls)`. */
+export const formatTimePart = (part: TimePart, meanMs: number): string =>
+  `${formatShare(Math.min(1, part.ms / meanMs))} on ${timePartNameOf(part)}${(part.calls ?? 0) >= 1.5 ? ` (${formatMean(part.calls ?? 0)} calls)` : ''}`;
+
+/** Whether the rollout has made anything worse, and then a sentence for each such route. */
+export function rolloutSentencesOf({ version, previous, comparedCount, worse }: RolloutComparison): string[] {
+  if (worse.length === 0)
+    return [
+      comparedCount === 0
+        ? `There was too little work to compare ${version} with ${previous}.`
+        : `${version} is not clearly slower than ${previous}, and does not fail more, on ${formatCount(comparedCount, 'route')}.`,
+    ];
+  const details = worse.map(({ name, before, after, isSlower, failsMore }) => {
+    const changes = [
+      failsMore && `fails ${formatFailedShare(after)}, before ${formatFailedShare(before)}`,
+      isSlower && `takes ${formatMs(after.p50Ms ?? 0)}, before ${formatMs(before.p50Ms ?? 0)}`,
+    ];
+    return `${name} ${changes.filter(Boolean).join(', and ')}.`;
+  });
+  return [`${version} did worse than ${previous}.`, ...details];
+}

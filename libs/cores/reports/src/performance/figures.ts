@@ -1,0 +1,89 @@
+/** From sums to the figures that people read. */
+import type { PerformanceRow, TimePart, WorkFigures } from '@muster/contracts';
+import { beyond } from '../baselines/slow-periods.js';
+import { addTotals, exceededMs, noTotals, type Totals } from '../baselines/totals.js';
+import { sumOf } from '../failing.js';
+import { NOTABLE, SLOW_FROM } from '../policy.js';
+import { addSums, noSums, type Sums } from './cells.js';
+
+export interface Named {
+  readonly key?: string;
+  readonly name: string;
+}
+
+export interface Measured {
+  readonly sums: Sums;
+  readonly usual: Totals | undefined;
+}
+
+export const rounded = (value: number): number => Number(value.toPrecision(3));
+const percentilesOf = (totals: Totals): Record<'p50Ms' | 'p95Ms', number> => ({
+  p50Ms: rounded(exceededMs(totals, 0.5)),
+  p95Ms: rounded(exceededMs(totals, 0.05)),
+});
+
+export const figuresOf = ({ count, failed, totals }: Sums): WorkFigures => ({
+  count,
+  failed,
+  ...(totals.n > 0
+    ? { meanMs: rounded(totals.ms / totals.n), ...percentilesOf(totals) }
+    : { meanMs: null, p50Ms: null, p95Ms: null }),
+});
+
+/** They add up to the mean. The event loop may be busy while a call is under way, and that time counts for the call. */
+export function partsOf({ n, ms, busyMs, uses }: Totals, nameOf: (url: string) => Named): TimePart[] {
+  if (uses === undefined || n === 0 || ms === 0) return [];
+  const waitMs = sumOf(uses, (use) => use.waitMs);
+  const scale = ms / Math.max(ms, waitMs);
+  const restMs = Math.max(0, ms - waitMs);
+  const ofTargets = [...Map.groupBy(uses, ({ to }) => nameOf(to).name).values()].flatMap((own): TimePart[] => {
+    const target = nameOf(own[0]?.to ?? '');
+    return [
+      {
+        kind: 'calls',
+        ...target,
+        ms: scale * sumOf(own, (use) => use.ms),
+        calls: rounded(sumOf(own, (use) => use.n) / n),
+      },
+      { kind: 'pool', ...target, ms: scale * sumOf(own, (use) => use.poolMs) },
+    ];
+  });
+  return [...ofTargets, { kind: 'event-loop', ms: Math.min(restMs, busyMs) }, { kind: 'other', ms: restMs - busyMs }]
+    .filter((part) => part.ms > 0)
+    .map((part) => ({ ...part, ms: rounded(part.ms / n) }))
+    .sort((a, b) => b.ms - a.ms);
+}
+
+export function rowOf(
+  named: Named,
+  all: readonly Measured[],
+  seconds: number,
+  nameOf: (url: string) => Named,
+): PerformanceRow {
+  const [sum, mix] = [noSums(), noTotals()];
+  for (const { sums, usual } of all) {
+    addSums(sum, sums);
+    if (usual?.n) addTotals(mix, usual, sums.totals.n / usual.n);
+  }
+  const figures = figuresOf(sum);
+  const usual = mix.n > 0 ? percentilesOf(mix) : null;
+  const isBeyond = (field: 'p50Ms' | 'p95Ms'): boolean =>
+    (figures[field] ?? 0) >= beyond(usual?.[field] ?? Infinity, SLOW_FROM.strict);
+  return {
+    ...named,
+    ...figures,
+    perSecond: rounded(sum.count / Math.max(1, seconds)),
+    usual,
+    isSlow: isBeyond('p50Ms') || isBeyond('p95Ms'),
+    parts: partsOf(sum.totals, nameOf),
+  };
+}
+
+const failedShareOf = ({ count, failed }: PerformanceRow): number =>
+  failed > NOTABLE.failedShare * count ? failed / count : 0;
+
+export const worstFirst = (a: PerformanceRow, b: PerformanceRow): number =>
+  failedShareOf(b) - failedShareOf(a) ||
+  Number(b.isSlow) - Number(a.isSlow) ||
+  (b.p95Ms ?? 0) - (a.p95Ms ?? 0) ||
+  b.count - a.count;

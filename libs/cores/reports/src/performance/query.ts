@@ -1,0 +1,131 @@
+/** Answers `GET /cluster/performance`. It yields after each slot, so that its shell can let other work run. */
+import type { Performance, PerformanceRow } from '@muster/contracts';
+import { type Member, targetNameOf } from '../addresses.js';
+import { SLOW_WINDOW } from '../policy.js';
+import type { ReportsView } from '../reports.js';
+import { resolver } from '../targets.js';
+import { addSums, type Cell, noSums, type Sums } from './cells.js';
+import { Chart } from './chart.js';
+import { type Measured, type Named, rowOf, worstFirst } from './figures.js';
+import { callsTableOf, type PerformanceHistory, UPTIME } from './history.js';
+import { comparisonOf } from './rollout.js';
+import { DAY_MS, type Range, type TimeSeries } from './time-series.js';
+import { unobservedOfDependency, unobservedOfService } from './unobserved.js';
+
+export interface PerformanceQuery extends Range {
+  readonly key: string;
+  /** The name of the one row to chart. */
+  readonly row?: string | undefined;
+}
+
+export interface PerformanceFacts {
+  readonly history: PerformanceHistory;
+  readonly members: readonly Member[];
+  readonly reports: ReportsView;
+  readonly nowUnixMs: number;
+}
+
+interface Part extends Measured {
+  readonly named: Named;
+}
+
+const ROWS_MAX = 500;
+
+/** By name. `onCell` also gets the cells that arrived after the range, and reach back into it. */
+function* sumsOf(
+  series: TimeSeries,
+  table: string,
+  range: Range,
+  onCell?: (cell: Cell, atUnixMs: number) => void,
+): Generator<void, Map<string, Sums>> {
+  const sums = new Map<string, Sums>();
+  const { fromUnixMs, untilUnixMs } = range;
+  for (const slot of series.slots(table, { fromUnixMs, untilUnixMs: untilUnixMs + SLOW_WINDOW.ms })) {
+    for (const cell of series.cellsOf(slot)) {
+      onCell?.(cell, slot.atUnixMs);
+      if (slot.atUnixMs < untilUnixMs) sums.set(cell.name, addSums(sums.get(cell.name) ?? noSums(), cell));
+    }
+    yield;
+  }
+  return sums;
+}
+
+export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts): Generator<void, Performance> {
+  const [{ key, row }, { history, members, reports, nowUnixMs }] = [query, facts];
+  const { series } = history;
+  const [isService, subject] = [key.startsWith('service/'), key.slice(key.indexOf('/') + 1)];
+  const untilUnixMs = Math.min(nowUnixMs, query.untilUnixMs);
+  const range = { fromUnixMs: Math.min(untilUnixMs, Math.max(query.fromUnixMs, untilUnixMs - DAY_MS)), untilUnixMs };
+  const chart = new Chart(
+    range,
+    Math.max(0, ...[UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs)),
+  );
+  const seen = { fromUnixMs: Infinity };
+  yield* sumsOf(series, UPTIME, chart, (cell, atUnixMs) => chart.addUptime(cell, atUnixMs));
+  const own = yield* sumsOf(series, key, chart, (cell, atUnixMs) => {
+    seen.fromUnixMs = Math.min(seen.fromUnixMs, cell.fromUnixMs);
+    if (row === undefined || (isService ? cell.name : cell.name.split(' ')[0]) === row) chart.add(cell, atUnixMs);
+  });
+  const calls = isService ? yield* sumsOf(series, callsTableOf(subject), chart) : [];
+  const { errors = [], rollouts = [] } = history.annotations.get(key) ?? {};
+  const last = rollouts.findLast(({ atUnixMs }) => atUnixMs < untilUnixMs);
+
+  const nameOf = namesAmong(facts);
+  const partOf = (named: Named, service: string, name: string, sums: Sums): Part => ({
+    named,
+    sums,
+    usual: reports.baselines.get(service)?.series.get(name)?.usual,
+  });
+  const parts = Array.from(own, ([name, sums]) => {
+    const [caller = '', url = ''] = name.split(' ');
+    return isService
+      ? partOf({ name }, subject, name, sums)
+      : partOf({ key: `service/${caller}`, name: caller }, caller, url, sums);
+  });
+  const seconds = chart.secondsSince(own.size > 0 ? seen.fromUnixMs : 0);
+  const rowsOf = (all: readonly Part[]): PerformanceRow[] =>
+    Array.from(
+      Map.groupBy(all, ({ named }) => named.name),
+      ([name, some]) => rowOf(some[0]?.named ?? { name }, some, seconds, nameOf),
+    )
+      .sort(worstFirst)
+      .slice(0, ROWS_MAX);
+  const name = isService ? subject : targetNameOf([...own.keys()][0]?.split(' ')[1] ?? `tcp://${subject}`);
+  return {
+    key,
+    name,
+    fromUnixMs: chart.fromUnixMs,
+    untilUnixMs,
+    stepMs: chart.stepMs,
+    lines: chart.lines(nowUnixMs),
+    total: rowOf(
+      { name: row ?? name },
+      parts.filter(({ named }) => named.name === (row ?? named.name)),
+      seconds,
+      nameOf,
+    ),
+    rows: rowsOf(parts),
+    calls: rowsOf(Array.from(calls, ([url, sums]) => partOf(nameOf(url), subject, url, sums))),
+    errors: errors
+      .filter((one) => one.lastUnixMs >= chart.fromUnixMs && one.firstUnixMs <= untilUnixMs)
+      .map(({ kind: _, ...one }) => one)
+      .sort((a, b) => b.lastUnixMs - a.lastUnixMs),
+    rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
+    lastRollout: last === undefined ? null : yield* comparisonOf(series, key, last),
+    unobserved: isService
+      ? unobservedOfService(
+          members.filter(({ service }) => service === subject),
+          reports,
+          own,
+        )
+      : unobservedOfDependency(key, members, reports),
+  };
+}
+
+function namesAmong({ members, reports }: PerformanceFacts): (url: string) => Named {
+  const resolve = resolver(members, reports, new Map());
+  return (url) => {
+    const target = resolve(url)?.target;
+    return target === undefined ? { name: targetNameOf(url) } : { key: target.key, name: target.name };
+  };
+}

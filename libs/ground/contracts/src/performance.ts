@@ -1,0 +1,110 @@
+/** What `GET /cluster/performance` answers: how a service or dependency has done. See `docs/guides/page.md`. */
+import { z } from 'zod';
+
+const amount = z.number().min(0);
+const unixMs = z.int().min(0);
+/** Null if nothing was timed. Percentiles are right within a fifth. */
+const durationMs = amount.nullable();
+
+export const workFiguresSchema = z.object({
+  count: amount,
+  failed: amount,
+  meanMs: durationMs,
+  p50Ms: durationMs,
+  p95Ms: durationMs,
+});
+export type WorkFigures = z.infer<typeof workFiguresSchema>;
+
+/** A part of the mean duration. */
+export const timePartSchema = z.object({
+  /** `calls` to a target, the wait for its `pool`, the busy `event-loop`, or `other`. More may be added. */
+  kind: z.string(),
+  /** Key and name of the target. */
+  key: z.string().optional(),
+  name: z.string().optional(),
+  ms: amount,
+  /** For each piece of work. */
+  calls: amount.optional(),
+});
+export type TimePart = z.infer<typeof timePartSchema>;
+
+export const performanceRowSchema = workFiguresSchema.extend({
+  name: z.string(),
+  /** Of a caller or target: `service/web`, `dependency/db:5432`. */
+  key: z.string().optional(),
+  perSecond: amount,
+  /** Today's baseline, for the same mix of work. Null: none has been learned. */
+  usual: z.object({ p50Ms: amount, p95Ms: amount }).nullable(),
+  /** Its median or p95 is at least twice the usual, and 50 ms more. */
+  isSlow: z.boolean(),
+  /** The largest first. Empty for calls, and where the calls of work are not followed. */
+  parts: z.array(timePartSchema),
+});
+export type PerformanceRow = z.infer<typeof performanceRowSchema>;
+
+/** One value for each step. Null: not known, or for a share or duration, there was nothing to measure. */
+const line = z.array(amount.nullable());
+
+export const rolloutMarkSchema = z.object({ atUnixMs: unixMs, version: z.string(), previous: z.string() });
+export type RolloutMark = z.infer<typeof rolloutMarkSchema>;
+
+/** The two versions, within 30 minutes of the start of the rollout. */
+export const rolloutComparisonSchema = rolloutMarkSchema.extend({
+  /** Routes with enough work on both. */
+  comparedCount: amount,
+  /** Ten at most. */
+  worse: z.array(
+    z.object({
+      name: z.string(),
+      before: workFiguresSchema,
+      after: workFiguresSchema,
+      isSlower: z.boolean(),
+      failsMore: z.boolean(),
+    }),
+  ),
+});
+export type RolloutComparison = z.infer<typeof rolloutComparisonSchema>;
+
+export const errorKindSchema = z.object({
+  /** A route, a target or a caller. */
+  name: z.string(),
+  /** May quote members. */
+  text: z.string(),
+  firstUnixMs: unixMs,
+  lastUnixMs: unixMs,
+});
+export type ErrorKind = z.infer<typeof errorKindSchema>;
+
+export const performanceSchema = z.object({
+  key: z.string(),
+  name: z.string(),
+  /** The start of the first step. */
+  fromUnixMs: unixMs,
+  untilUnixMs: unixMs,
+  stepMs: amount,
+  /** Like `total`, of the row that was asked for, or else of all. The last four add up to `meanMs`. */
+  lines: z.object({
+    perSecond: line,
+    failedShare: line,
+    p50Ms: line,
+    p95Ms: line,
+    meanMs: line,
+    callsMs: line,
+    poolMs: line,
+    eventLoopMs: line,
+    otherMs: line,
+  }),
+  total: performanceRowSchema,
+  /** The routes, handlers and jobs of a service, or the callers of a dependency. Failing ones first, then slow ones, then by p95. */
+  rows: z.array(performanceRowSchema),
+  /** All calls of a service, by target, in the same order. */
+  calls: z.array(performanceRowSchema),
+  /** The latest first. */
+  errors: z.array(errorKindSchema),
+  rollouts: z.array(rolloutMarkSchema),
+  /** The latest of the day that began before `untilUnixMs`. */
+  lastRollout: rolloutComparisonSchema.nullable(),
+  /** Sentences on what these figures lack now. */
+  unobserved: z.array(z.string()),
+});
+export type Performance = z.infer<typeof performanceSchema>;
