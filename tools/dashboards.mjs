@@ -19,12 +19,13 @@ const HEIGHT = { stat: 4, timeseries: 8, table: 8, heatmap: 8, row: 1 };
 
 const target =
   (type) =>
-  ({ expr, legend, instant }, index) => ({
+  ({ expr, legend, instant, interval }, index) => ({
     refId: String.fromCharCode('A'.charCodeAt(0) + index),
     datasource: DATASOURCE,
     expr,
     legendFormat: legend ?? '__auto',
     editorMode: 'code',
+    interval,
     ...(instant || type === 'table'
       ? { instant: true, range: false, ...(type === 'table' ? { format: 'table' } : {}) }
       : { range: true }),

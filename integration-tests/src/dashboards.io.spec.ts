@@ -47,7 +47,7 @@ test('the reader of expressions finds metrics and nothing else', () => {
 });
 
 test('dashboards keep their uids, on which links depend', () => {
-  const names = ['agents', 'coordinators', 'gateway', 'gossip', 'members', 'overview', 'pipeline', 'raft'];
+  const names = ['agents', 'coordinators', 'gateway', 'gossip', 'members', 'overview', 'pipeline', 'raft', 'services'];
   expect(dashboards.map(([, { uid }]) => uid)).toEqual(expect.arrayContaining(names.map((name) => `muster-${name}`)));
 });
 

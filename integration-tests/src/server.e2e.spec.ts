@@ -45,6 +45,20 @@ test('it has no members but its two parts and the service, and the health check 
 });
 
 test(
+  'its second port has the metrics of work, and asks for no token',
+  async () => {
+    const [, url = ''] =
+      /"httpUrl":"(.*?)"/.exec(await server.answers('/cluster/members/billing', '"httpUrl":"')) ?? [];
+    await fetch(`http://127.0.0.1:${new URL(url).port}`);
+    const scrape = async (): Promise<string> => (await fetch(`http://127.0.0.1:${server.port + 1}/metrics`)).text();
+    const text = await eventually('work is counted', scrape, (one) => one.includes('cluster_work_total{'), WAIT_MS);
+    expect(text).toMatch(/^cluster_work_total\{member_service="billing",.*\} 1$/m);
+    expect(text).toMatch(/^coordinator_limit_used_ratio\{limit="baseline-series"\} 0\.\d/m);
+  },
+  WAIT_MS,
+);
+
+test(
   'a second server on the same folder is refused',
   async () => {
     expect(await exitOf(server.muster(['server', '--port', String(server.port)]))).toMatch(/code 5: .* already/);

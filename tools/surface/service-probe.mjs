@@ -43,7 +43,7 @@ function typeOf(metric) {
 
 const described = (metric) => ({
   name: metric.name,
-  type: typeOf(metric),
+  type: metric.type ?? typeOf(metric),
   labels: metric.labelNames,
   buckets: metric.upperBounds,
 });

@@ -8,12 +8,16 @@ interface Observed {
   readonly waiting: () => readonly (readonly [receiver: string, count: number])[];
 }
 
+/** Further problems are only counted. */
+const NAMED_MAX = 200;
+
 /** Returns a factory that creates the counter of each receiver. */
 export function observeProblems(
   registry: Registry,
   { open, waiting }: Observed,
 ): (receiver: string) => (outcome: 'delivered' | 'failed') => void {
   const registers = [registry];
+  observeEach(registry, () => open()?.slice(0, NAMED_MAX) ?? []);
   new Gauge({
     name: 'cluster_problems',
     help: 'Open problems, muted ones included. Only the leader has them.',
@@ -46,4 +50,30 @@ export function observeProblems(
     for (const outcome of ['delivered', 'failed']) attempts.inc({ receiver, outcome }, 0);
     return (outcome) => attempts.inc({ receiver, outcome });
   };
+}
+
+function observeEach(registry: Registry, named: () => readonly Problem[]): void {
+  new Gauge({
+    name: 'cluster_problem_start_time_seconds',
+    help: 'When an open problem was opened, in seconds since 1970. Only the leader has them.',
+    labelNames: ['problem', 'kind', 'severity', 'cause'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const { key, kind, severity, cause, openedAtUnixMs } of named()) {
+        const name = cause === undefined || cause.kind === 'unknown' ? '' : cause.name;
+        this.set({ problem: key.toWellFormed(), kind, severity, cause: name }, openedAtUnixMs / 1000);
+      }
+    },
+  });
+  new Gauge({
+    name: 'cluster_problem_affected',
+    help: 'Services and consumer groups that an open problem lists as affected. Only the leader has them.',
+    labelNames: ['problem'],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const { key, affected = [] } of named()) this.set({ problem: key.toWellFormed() }, affected.length);
+    },
+  });
 }

@@ -2,7 +2,7 @@
 import { TIMERS, type Timers } from '@muster/base';
 import type { ClusterDependencies, Why } from '@muster/contracts';
 import { openKeys } from '@muster/problems';
-import { dependenciesOf, reportedOf, Reports, withPodLastWords } from '@muster/reports';
+import { dependenciesOf, reportedOf, Reports, type TargetFacts, withPodLastWords } from '@muster/reports';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 
@@ -22,13 +22,17 @@ export class ReportViews {
   dependencies(): ClusterDependencies {
     const atMs = this.timers.nowMs();
     if (this.last !== null && atMs - this.last.atMs < SHARED_MS) return this.last.answer;
-    const answer = dependenciesOf({
-      members: Array.from(this.cluster.membership.all(), ({ record }) => record),
-      reports: this.reports.view(atMs),
-      open: openKeys(this.cluster.problemState),
-    });
+    const answer = dependenciesOf(this.facts());
     this.last = { atMs, answer };
     return answer;
+  }
+
+  facts(): TargetFacts {
+    return {
+      members: Array.from(this.cluster.membership.all(), ({ record }) => record),
+      reports: this.reports.view(this.timers.nowMs()),
+      open: openKeys(this.cluster.problemState),
+    };
   }
 
   explained(why: Why): Why {

@@ -1,5 +1,6 @@
 /** What members report of their calls, routes, limits and exits. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
+import { WorkCounters } from '@muster/reports';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';
@@ -10,6 +11,7 @@ import { ExitsController } from './exits.controller.js';
 import { PerformanceViews } from './performance-views.js';
 import { PodWatch } from './pod-watch.js';
 import { ReportViews } from './report-views.js';
+import { observeLimits, observeWork } from './work-metrics.js';
 
 const FORGET_EVERY_MS = 10_000;
 
@@ -26,11 +28,16 @@ export class ReportsModule implements OnModuleInit, OnModuleDestroy {
     private readonly views: ReportViews,
     private readonly detection: Detection,
     @Inject(SERVICE_HOST) private readonly host: Pick<ServiceHost, 'metrics'>,
-    @Inject(TIMERS) private readonly timers: Pick<Timers, 'every'>,
+    @Inject(TIMERS) private readonly timers: Pick<Timers, 'every' | 'nowMs'>,
   ) {}
 
   onModuleInit(): void {
     observeCalls(this.host.metrics, () => this.views.dependencies());
+    const { baselines } = this.inputs.state.reports;
+    const counters = new WorkCounters(() => this.views.facts());
+    baselines.listeners.push((increment, { service }) => counters.take(increment, service, this.timers.nowMs()));
+    observeWork(this.host.metrics, counters, baselines);
+    observeLimits(this.host.metrics, counters, baselines, this.inputs.history.series);
     this.timer = this.timers.every(FORGET_EVERY_MS, () => {
       const nodeIds = this.inputs.state.reports.nodeIds().filter((id) => this.detection.incarnation(id) === null);
       this.inputs.take({ kind: 'forget', nodeIds });

@@ -3,6 +3,8 @@ export { Baselines, type BaselinesView, type Increment, type StoredBaselines } f
 export { concurrencyOf } from './baselines/load.js';
 export { type SlowWork } from './baselines/series.js';
 export { addTotals, addUse, exceededMs, noTotals, noUse, type Totals, type Use } from './baselines/totals.js';
+export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
+export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { type Rollout } from './deployments.js';
 export {
   destinationsOf,
@@ -34,7 +36,7 @@ export {
   worstOf,
 } from './target-text.js';
 export { dependenciesOf } from './target-view.js';
-export { type Calls, type Target, targetsOf } from './targets.js';
+export { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';
 export { type Annotations, PerformanceHistory, type Snapshot } from './performance/history.js';
 export { dueForSnapshot, keepSnapshot, performanceOfProblem } from './performance/of-problems.js';

@@ -76,6 +76,17 @@ export class Baselines {
     for (const nodeId of nodeIds) this.processes.delete(nodeId);
   }
 
+  /** Of each limit. Above 1, something was refused. */
+  usedShares(): typeof BASELINE_LIMITS {
+    const largest = [...this.services.values()].reduce((most, { series }) => Math.max(most, series.size), 0);
+    return {
+      processes: this.processes.size / BASELINE_LIMITS.processes,
+      series: this.counts.series / BASELINE_LIMITS.series,
+      ofService: largest / BASELINE_LIMITS.ofService,
+      ofAllProcesses: this.counts.ofAllProcesses / BASELINE_LIMITS.ofAllProcesses,
+    };
+  }
+
   *stored(nowMs: number): Generator<StoredBaselines> {
     for (const [service, { learnedMs, load, series }] of this.services)
       yield {

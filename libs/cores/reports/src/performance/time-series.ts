@@ -51,7 +51,7 @@ export class TimeSeries {
 
   constructor(
     private readonly codec: Codec,
-    private readonly bytesMax = BYTES_MAX,
+    readonly bytesMax = BYTES_MAX,
   ) {}
 
   add(table: string, cell: Cell): void {
