@@ -1,6 +1,7 @@
 /** The features of a consumer, and its place in the cluster. */
 import { AgentModule, memberOptions } from '@muster/agent';
 import { coordinatorSource, tokenSource } from '@muster/config';
+import { tagsSchema } from '@muster/contracts';
 import { gossipProvider } from '@muster/gossip-node';
 import { MessagingModule, serviceBus } from '@muster/messaging';
 import type { ServiceHost } from '@muster/service-host';
@@ -23,11 +24,14 @@ export class ConsumerModule {
   static forRoot(config: ConsumerConfig, host: ServiceHost): DynamicModule {
     const bus = serviceBus({ config, host, batchRecordsMax: BATCH_RECORDS_MAX[databaseKind(databaseUrlOf(config))] });
     const coordinators = coordinatorSource(config.cluster.coordinators);
+    const member = memberOptions({ config, host, bus, coordinators, token: tokenSource(config.access) });
+    // Batches grow with the load, so a longer one is no slowdown. The user's tags may leave no room for saying so.
+    const tags = tagsSchema.safeParse({ slowdowns: 'off', ...member.tags }).data ?? member.tags;
     return {
       module: ConsumerModule,
       imports: [
         MessagingModule.forRoot({ bus }),
-        AgentModule.forRoot(memberOptions({ config, host, bus, coordinators, token: tokenSource(config.access) })),
+        AgentModule.forRoot({ ...member, tags }),
         ...(config.database.name === undefined ? [] : [PartsModule]),
       ],
       providers: [gossipProvider(config, host)],

@@ -68,7 +68,11 @@ export const dashboard = {
           'max(cluster_problems{severity="critical"})',
         ),
         alarming('Warnings', 'Open warnings, muted ones included.', 'max(cluster_problems{severity="warning"})'),
-        figure('short')('Services serving', 'Services that are neither impaired nor down.', inState('serving')),
+        alarming(
+          'Overdue calls',
+          'Calls that have waited for too long, and have not ended.',
+          `sum(max by (${CALL}) (cluster_calls_overdue)) or 0 * max(cluster_call_targets_omitted)`,
+        ),
         alarming('Services impaired', 'Services that serve, but have faulty members.', inState('impaired')),
         alarming('Services down', 'Services that have failed or were shut down.', inState('down')),
         alarming(
@@ -134,19 +138,7 @@ export const dashboard = {
         ),
       ),
     ]),
-    row('Calls to dependencies and services', [
-      ...mainPanels('target', CALL, CALLS),
-      counted(
-        'Overdue calls',
-        'Calls that have waited for too long, and have not ended.',
-        top(CALL, `max by (${CALL}) (cluster_calls_overdue{${CHOSEN}})`),
-      ),
-      lasting(
-        'Wait for the pool',
-        'The mean wait of a call for a connection.',
-        top(CALL, `max by (${CALL}) (cluster_call_pool_wait_seconds{${CHOSEN}})`),
-      ),
-    ]),
+    row('Calls to dependencies and services', mainPanels('target', CALL, CALLS)),
     row('Limits', [
       share('Limits used', 'At 100%, further work is not measured, or is counted in an overflow series.', [
         'max by (limit) (coordinator_limit_used_ratio)',

@@ -12,6 +12,7 @@ import { type Database, SHORT_MS_MAX } from '../database/database.js';
 import { faultOf, reasonOf } from '../database/error-facts.js';
 import { FREQUENT } from '../database/open-database.js';
 import { queryRows } from '../database/query-rows.js';
+import type { BatchTimes } from './batch-report.js';
 import { isOlder, type PositionStore, type StoredPosition } from './position-store.js';
 import type { SinkMetrics } from './sink-metrics.js';
 import type { DecodedRow, Insert, SinkTable } from './sink-table.js';
@@ -22,7 +23,7 @@ export interface BatchWriterParts {
   readonly table: SinkTable;
   readonly metrics: SinkMetrics;
   /** Called for each batch, so that failures lower the health score. */
-  readonly operation: (ok: boolean) => void;
+  readonly operation: (ok: boolean, times: BatchTimes) => void;
   /** How long one statement may take at most. Milliseconds. */
   readonly statementMsMax: number;
 }
@@ -58,17 +59,28 @@ export class BatchWriter {
   /** Resolves when every record is stored or set aside; rejects with `RetryLater` while that is not possible. */
   async write(batch: RecordBatch): Promise<void> {
     if (batch.isStale()) return;
+    const startMs = performance.now();
     const rows = batch.records.map((record) => this.table.decode(record));
+    const decodeMs = performance.now() - startMs;
+    let storeFromMs: number | undefined;
+    const report = (ok: boolean, nowMs = performance.now()): void =>
+      this.parts.operation(ok, {
+        topic: batch.topic,
+        ms: nowMs - startMs,
+        decodeMs,
+        storeMs: storeFromMs && nowMs - storeFromMs,
+      });
     try {
       await this.table.admit?.(batch.records);
       await this.setPoisonAside(batch, rows);
+      storeFromMs = performance.now();
       await inSpan('INSERT', { 'db.system.name': 'postgresql', 'db.operation.batch.size': rows.length }, () =>
         this.store(batch, { records: batch.records, rows }),
       );
       this.setAside.delete(partitionKey(batch));
-      this.parts.operation(true);
+      report(true);
     } catch (error) {
-      this.parts.operation(false);
+      report(false);
       throw error instanceof RetryLater ? error : new RetryLater(reasonOf(error), { cause: error });
     }
   }

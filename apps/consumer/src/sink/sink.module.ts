@@ -1,15 +1,16 @@
 /** Stores what comes from the bus, or from a backup. */
-import { Agent } from '@muster/agent';
+import { Agent, countOwnWork } from '@muster/agent';
 import type { MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS, MessageBusStrategy } from '@muster/messaging';
 import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { type FactoryProvider, Module } from '@nestjs/common';
 import { ModuleRef } from '@nestjs/core';
-import type { ConsumerConfig } from '../config.js';
+import { type ConsumerConfig, databaseUrlOf } from '../config.js';
 import { Database } from '../database/database.js';
 import { DatabaseModule } from '../database/database.module.js';
 import { LogUpkeep } from '../retention/log-upkeep.js';
 import { RetentionModule } from '../retention/retention.module.js';
+import { databaseTargetOf, workOf } from './batch-report.js';
 import { BatchWriter } from './batch-writer.js';
 import { EVENT_TABLE } from './event-table.js';
 import { Holdings } from './holdings.js';
@@ -28,16 +29,28 @@ const EVENTS = Symbol('EVENTS');
 
 const writer = (provide: symbol, tableToken: symbol): FactoryProvider => ({
   provide,
-  inject: [Database, PositionStore, tableToken, SinkMetrics, Agent],
-  useFactory: (database: Database, positions: PositionStore, table: SinkTable, metrics: SinkMetrics, agent: Agent) =>
-    new BatchWriter({
+  inject: [Database, PositionStore, tableToken, SinkMetrics, Agent, SERVICE_CONFIG],
+  useFactory: (
+    database: Database,
+    positions: PositionStore,
+    table: SinkTable,
+    metrics: SinkMetrics,
+    agent: Agent,
+    config: ConsumerConfig,
+  ) => {
+    const target = databaseTargetOf(databaseUrlOf(config));
+    return new BatchWriter({
       database,
       positions,
       table,
       metrics,
-      operation: (ok) => agent.operation(ok),
+      operation: (ok, times) => {
+        agent.operation(ok);
+        countOwnWork(agent, workOf(ok, times, target));
+      },
       statementMsMax: database.statementTimeoutMs,
-    }),
+    });
+  },
 });
 
 @Module({

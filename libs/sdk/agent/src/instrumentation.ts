@@ -13,6 +13,7 @@ import { watchEveryConsumer } from './integrations/kafka-clients.js';
 import { reportLastWords } from './exits/last-words.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
 import { followContext } from './observe/context.js';
+import { takeOwnWork } from './observe/own-work.js';
 import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
 import type { AgentOptions } from './options/options.js';
@@ -44,6 +45,7 @@ export class Instrumentation {
   private readonly hasMessages: boolean;
   private readonly undo: Undo[] = [];
   private readonly usage = new UsageMeter();
+  private agent: InstrumentedAgent | undefined;
   private table: CallTable | undefined;
   private limits: NearLimits | null = null;
 
@@ -56,6 +58,7 @@ export class Instrumentation {
   }
 
   start(agent: InstrumentedAgent, { onExit, onHeapNear }: Reactions): void {
+    this.agent = agent;
     tasksOf.set(agent, this.requests.tasks);
     const { hasMessages, options } = this;
     const { vitalsOf, countCalls, countRequests, watchConsumers } = options;
@@ -86,7 +89,10 @@ export class Instrumentation {
       routes: routes.map((route) => ({ ...route, failures: withReportedVia(route.failures, calls) })),
       waiting: safely(() => requests.waiting().map((one) => withReportedVia(one, calls))) ?? [],
       failedChecks: failedChecks.map((one) => withReportedVia(one, calls)).filter(({ via }) => via),
-      durations: [...requests.routes.durations.take(nowMs()), ...(table?.durations.take(nowMs()) ?? [])],
+      durations: [
+        ...requests.routes.durations.take(nowMs()),
+        ...(table?.durations.take(nowMs()) ?? takeOwnWork(this.agent, nowMs())),
+      ],
       subscriptions: Tasks.current === requests.tasks ? subscriptions() : '',
       calls,
     }).filter(([, { length }]) => length > 0);

@@ -12,6 +12,12 @@ const USE_KEPT_MS = 60_000;
 
 type UseTotals = Record<'n' | 'ms' | 'poolMs' | 'waitMs' | 'usedAtMs', number> & { readonly to: string };
 
+interface Measured {
+  readonly ms: number;
+  readonly busyMs: number;
+  readonly calls: readonly { readonly to: string; readonly ms: number }[];
+}
+
 export class Histogram {
   isChanged = false;
   count = 0;
@@ -42,6 +48,25 @@ export class Histogram {
     if (!hasContext()) return;
     this.uses ??= [];
     for (const use of work.uses) addUse(this.uses, use, nowMs);
+  }
+
+  /** For work that has timed itself, and whose targets never change. */
+  addMeasured({ ms, busyMs, calls }: Measured, hasFailed: boolean): void {
+    this.isChanged = true;
+    if (hasFailed) {
+      this.failed += 1;
+      this.untimed += 1;
+      return;
+    }
+    this.add(ms);
+    this.busyMs += busyMs;
+    this.uses ??= [];
+    for (const call of calls) {
+      const totals = this.uses.find(({ to }) => to === call.to) ?? newUse(this.uses, call.to, 0);
+      if (totals === undefined) continue;
+      totals.n += 1;
+      totals.waitMs = totals.ms += call.ms;
+    }
   }
 
   encode(of: string): Encoded {

@@ -1,0 +1,13 @@
+import { countOwnWork, takeOwnWork } from './own-work.js';
+
+test('own work is reported with its call, and a failure is counted but not timed', () => {
+  const [agent, to] = [{}, 'postgres://db:5432'];
+  for (const ok of [true, true, false])
+    countOwnWork(agent, { name: 'batch', ok, ms: 8, busyMs: 1, call: { to, ms: 6 } });
+  takeOwnWork(agent, 0);
+  expect(takeOwnWork(agent, 2000)).toMatchObject([
+    { of: to, n: '3', ms: 18, failed: 1 },
+    { of: 'batch', n: '2', ms: 16, busyMs: 2, failed: 1, untimed: 1, uses: [{ to, n: 2, ms: 12 }] },
+  ]);
+  expect(takeOwnWork({}, 2000)).toEqual([]);
+});
