@@ -1,5 +1,5 @@
 /** The figures of a service or dependency in words, for the page and the command line. */
-import type { RolloutComparison, TimePart, WorkFigures } from '@muster/contracts';
+import type { PerformanceRow, RolloutComparison, TimePart, WorkFigures } from '@muster/contracts';
 import { formatCount, formatNumber, formatShare, formatShort } from './format.js';
 
 const rounded = (value: number): number => Number(value.toPrecision(2));
@@ -20,7 +20,7 @@ export function formatWorkRate(perSecond: number): string {
 export const formatFailedShare = ({ count, failed }: Pick<WorkFigures, 'count' | 'failed'>): string =>
   failed === 0 ? '0%' : failed < count / 1000 ? '<0.1%' : `${rounded((100 * failed) / count)}%`;
 
-export function timePartNameOf({ kind, name = '' }: TimePart): string {
+function timePartNameOf({ kind, name = '' }: TimePart): string {
   if (kind === 'calls') return name;
   return kind === 'pool' ? `the pool of ${name}` : kind === 'event-loop' ? 'its event loop' : 'something unobserved';
 }
@@ -28,6 +28,10 @@ export function timePartNameOf({ kind, name = '' }: TimePart): string {
 /** `92% on PostgreSQL at db:5432 (8 calls)`. */
 export const formatTimePart = (part: TimePart, meanMs: number): string =>
   `${formatShare(Math.min(1, part.ms / meanMs))} on ${timePartNameOf(part)}${(part.calls ?? 0) >= 1.5 ? ` (${formatMean(part.calls ?? 0)} calls)` : ''}`;
+
+/** The parts that take a tenth of the time or more. */
+export const formatTimeParts = ({ parts, meanMs }: PerformanceRow): string =>
+  parts.flatMap((part) => (meanMs && part.ms >= meanMs / 10 ? formatTimePart(part, meanMs) : [])).join(', ');
 
 /** Whether the rollout has made anything worse, and then a sentence for each such route. */
 export function rolloutSentencesOf({ version, previous, comparedCount, worse }: RolloutComparison): string[] {

@@ -1,4 +1,4 @@
-/** The response of `GET /cluster/topology`: routes, calls and topics. See `docs/guides/topology.md`. */
+/** The response of `GET /cluster/topology`: routes, calls and topics. See `docs/guides/page.md#topology`. */
 import { z } from 'zod';
 import { consumerGroupSchema } from './consumer-groups.js';
 import { clusterDependenciesSchema } from './dependencies.js';

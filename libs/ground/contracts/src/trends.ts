@@ -1,4 +1,4 @@
-/** The response of `GET /cluster/trends`: the last hour, as one gateway saw it. See `docs/guides/trends.md`. */
+/** The response of `GET /cluster/trends`: the last hour, as one gateway saw it. See `docs/guides/page.md#trends`. */
 import { z } from 'zod';
 import { consumptionStateSchema } from './consumer-groups.js';
 import { memberStatusSchema } from './member.js';

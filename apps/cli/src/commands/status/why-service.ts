@@ -1,20 +1,26 @@
-/** `muster why SERVICE`: its state, and the problems that are about it or affect it. */
+/** `muster why SERVICE`: its state, its figures, and the problems that are about it or affect it. */
 import { concerns, plain, withProblems } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
+import { readPerformance } from '../../cluster-client/performance-client.js';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { someOf, wrap } from '../../terminal/layout.js';
+import { performanceLines } from '../../terminal/performance-view.js';
 import { problemLines } from '../../terminal/problem-view.js';
+
+/** As on the page. */
+const MINUTES = 15;
 
 /** False, with nothing printed, if no service of that name is known. */
 export async function explainService(context: CliContext, name: string, options: ClusterOptions): Promise<boolean> {
   const { terminal } = context;
   const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
-  const status = (await readStatus(urls, token).catch(() => null))?.status;
-  if (status === undefined) return false;
+  const found = await readStatus(urls, token).catch(() => null);
+  if (found === null) return false;
+  const { status, url } = found;
   const members = Object.values(status.membership).filter(({ service }) => service === name);
   const ids = members.map(({ nodeId }) => nodeId).toSorted();
   const answer = await readProblems(urls, token).catch(() => null);
@@ -23,10 +29,11 @@ export async function explainService(context: CliContext, name: string, options:
   );
   if (members.length + problems.length === 0) return false;
   const services = servicesOf(members);
+  const performance = await readPerformance(url, token, `service/${name}`, MINUTES);
   if (options.json) {
     terminal.print(
       JSON.stringify(
-        { hasQuorum: status.hasQuorum, service: services[0] ?? null, problems: answer && problems },
+        { hasQuorum: status.hasQuorum, service: services[0] ?? null, problems: answer && problems, performance },
         null,
         2,
       ),
@@ -45,6 +52,7 @@ export async function explainService(context: CliContext, name: string, options:
     ...(status.hasQuorum ? [] : ['No quorum: this may be out of date.']),
     ...problems.flatMap((one) => ['', ...problemLines(terminal, one, answer?.mutes ?? [], context.nowUnixMs())]),
     ...(problems.length > 0 ? [] : [answer === null ? 'The problems could not be read.' : 'No open problem names it.']),
+    ...(performance === null ? [] : performanceLines(terminal, performance, MINUTES)),
     ...(example === undefined
       ? []
       : [

@@ -108,7 +108,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     calls: rowsOf(Array.from(calls, ([url, sums]) => partOf(nameOf(url), subject, url, sums))),
     errors: errors
       .filter((one) => one.lastUnixMs >= chart.fromUnixMs && one.firstUnixMs <= untilUnixMs)
-      .map(({ kind: _, ...one }) => one)
+      .map((one) => ({ name: one.name, text: one.text, firstUnixMs: one.firstUnixMs, lastUnixMs: one.lastUnixMs }))
       .sort((a, b) => b.lastUnixMs - a.lastUnixMs),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
     lastRollout: last === undefined ? null : yield* comparisonOf(series, key, last),

@@ -1,0 +1,62 @@
+/** The figures of a service, as its page has them. */
+import type { Performance, PerformanceRow } from '@muster/contracts';
+import {
+  formatFailedShare,
+  formatMs,
+  formatSeconds,
+  formatTimeParts,
+  formatWorkRate,
+  rolloutSentencesOf,
+} from '@muster/explain';
+import { layOutTable, wrap } from './layout.js';
+import { printable } from './printable.js';
+import type { Terminal } from './terminal.js';
+
+const SHOWN_MAX = { rows: 10, errors: 5 };
+
+export function performanceLines(terminal: Terminal, performance: Performance, minutes: number): string[] {
+  const { total, rows, calls, errors, lastRollout, unobserved, untilUnixMs } = performance;
+  const ago = (unixMs: number): string => `${formatSeconds(untilUnixMs - unixMs)} ago`;
+  const list = (title: string, texts: readonly string[]): string[] =>
+    texts.length === 0 ? [] : ['', title, ...texts.flatMap((text) => indented(terminal, text))];
+  return [
+    ...tableLines(terminal, `LAST ${minutes} MIN`, rows.length > 1 ? [{ ...total, name: 'all work' }, ...rows] : rows),
+    ...tableLines(terminal, 'ITS CALLS', calls),
+    ...(lastRollout === null
+      ? []
+      : list(`Latest rollout, ${ago(lastRollout.atUnixMs)}:`, rolloutSentencesOf(lastRollout))),
+    ...list(
+      'Latest kinds of error:',
+      errors.slice(0, SHOWN_MAX.errors).map(({ name, text, lastUnixMs }) => `${ago(lastUnixMs)}, ${name}: ${text}`),
+    ),
+    ...list('Not observed:', unobserved),
+  ];
+}
+
+const indented = ({ columns }: Terminal, text: string): string[] =>
+  text === '' ? [] : wrap(printable(text), (columns ?? Infinity) - 2).map((line) => `  ${line}`);
+
+function tableLines(terminal: Terminal, heading: string, all: readonly PerformanceRow[]): string[] {
+  if (all.length === 0) return [];
+  const { dim, red, yellow } = terminal.colours;
+  const rows = all.slice(0, SHOWN_MAX.rows);
+  const [titles = '', ...lines] = layOutTable(
+    [heading, 'RATE', 'FAILED', 'MEDIAN', 'P95', 'USUALLY'].map((title) => ({ title })),
+    rows.map((row) => [
+      printable(row.name),
+      formatWorkRate(row.perSecond),
+      (row.failed > 0 ? red : String)(formatFailedShare(row)),
+      ...[row.p50Ms, row.p95Ms].map((ms) => (ms === null ? '-' : (row.isSlow ? yellow : String)(formatMs(ms)))),
+      row.usual === null ? '-' : `${formatMs(row.usual.p50Ms)} / ${formatMs(row.usual.p95Ms)}`,
+    ]),
+  );
+  return [
+    '',
+    dim(titles),
+    ...rows.flatMap((row, at) => [
+      lines[at] ?? '',
+      ...indented(terminal, formatTimeParts(row)).map((line) => dim(line)),
+    ]),
+    ...(all.length > rows.length ? [dim(`and ${all.length - rows.length} more; --json has all`)] : []),
+  ];
+}
