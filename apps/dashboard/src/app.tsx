@@ -5,6 +5,7 @@ import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
 import { ConsumersPage } from './pages/consumers/page.js';
 import { CoordinatorsPage } from './pages/coordinators/page.js';
+import { DependencyPage } from './pages/dependency/page.js';
 import { EventsPage } from './pages/events/page.js';
 import { GroupPage } from './pages/group/page.js';
 import { HealthPage } from './pages/health/page.js';
@@ -27,6 +28,7 @@ export const App = (): ReactNode => (
         <Route path="/" component={OverviewPage} />
         <Route path="/problem" component={ProblemPage} />
         <Route path="/services/:name">{({ name }) => <ServicePage key={name} name={name} />}</Route>
+        <Route path="/dependency" component={DependencyPage} />
         <Route path="/topology" component={TopologyPage} />
         <Route path="/members" component={MembersPage} />
         <Route path="/members/:nodeId">{({ nodeId }) => <MemberPage key={nodeId} nodeId={nodeId} />}</Route>

@@ -46,7 +46,8 @@ export class PerformanceFiles {
     );
     const errors: unknown[] = [];
     this.isUsed = names.length > 0;
-    for (const name of names.sort().reverse()) await this.read(name).catch((error: unknown) => errors.push(error));
+    for (const name of names.sort((a, b) => (a < b ? 1 : -1)))
+      await this.read(name).catch((error: unknown) => errors.push(error));
     if (errors.length > 0) throw errors[0];
   }
 

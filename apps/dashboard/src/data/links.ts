@@ -25,6 +25,13 @@ function queryOf(values: Readonly<Record<string, string | null | undefined>>): s
   return given.length === 0 ? '' : `?${new URLSearchParams(given)}`;
 }
 
-/** A dependency has a page of its own only while it is a problem. */
-export const targetLink = ({ key, name, state }: Readonly<Record<'key' | 'name' | 'state', string>>): string =>
-  key.startsWith('service/') ? serviceLink(name) : state === 'failing' ? problemLink(key) : '/topology#dependencies';
+/** For `service/NAME` or `dependency/ADDRESS`. An address may be the path of a socket, so it travels in the query. */
+export function subjectLink(key: string, query = ''): string {
+  const [name, rest] = [key.slice(key.indexOf('/') + 1), Object.fromEntries(new URLSearchParams(query))];
+  return key.startsWith('service/')
+    ? serviceLink(name) + queryOf(rest)
+    : `/dependency${queryOf({ address: name, ...rest })}`;
+}
+
+export const targetLink = ({ key, state }: Readonly<Record<'key' | 'state', string>>): string =>
+  state === 'failing' && !key.startsWith('service/') ? problemLink(key) : subjectLink(key);

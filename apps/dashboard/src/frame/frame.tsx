@@ -1,7 +1,8 @@
 /** The frame around every page: navigation, live indicator and current user. */
+import type { ClusterLeases, ConsumerGroups } from '@muster/contracts';
 import type { ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
-import { useClusterName } from '../data/hooks.js';
+import { useAnswer, useClusterName, useHasQuorum, useIsKnown } from '../data/hooks.js';
 import { useHasStorage } from '../parts/storage.js';
 import { Finder } from './finder.js';
 import styles from './frame.module.css';
@@ -12,10 +13,29 @@ import { tabOf, TABS } from './tabs.js';
 import { switchTheme } from './theme.js';
 import { Who } from './who.js';
 
+const USE_EVERY_MS = 30_000;
+
+/** Each coordinator reads the heartbeats in a group of its own. */
+const isOfCoordinator = ({ group, members }: ConsumerGroups['groups'][number]): boolean =>
+  group === `coordinator-${members[0]}`;
+
+/** The paths of features that this cluster does not use. Their addresses and keys still work. */
+function useUnusedTabs(): string[] {
+  const mayAsk = [useIsKnown(), useHasQuorum()].every(Boolean);
+  const groups = useAnswer<ConsumerGroups>(mayAsk ? '/cluster/groups' : null, USE_EVERY_MS).value;
+  const leases = useAnswer<ClusterLeases>(mayAsk ? '/cluster/leases?limit=1' : null, USE_EVERY_MS).value;
+  return [
+    ...(useHasStorage() ? [] : ['/logs', '/history']),
+    ...(groups?.groups.every(isOfCoordinator) && groups.kafkas.length === 0 ? ['/groups'] : []),
+    ...(leases?.leases.length === 0 ? ['/leases'] : []),
+  ];
+}
+
 export function Frame({ children }: { readonly children: ReactNode }): ReactNode {
   const [location] = useLocation();
   const here = tabOf(location);
-  const tabs = useHasStorage() ? TABS : TABS.filter(({ path }) => !['/logs', '/history'].includes(path));
+  const unused = useUnusedTabs();
+  const tabs = TABS.filter(({ path }) => path === here || !unused.includes(path));
   return (
     <>
       <a className={styles.skip} href="#main">

@@ -18,6 +18,11 @@ export interface TrendPlotProps {
   readonly onCursor: (step: number | null) => void;
   /** It shows what is wrong, and is drawn larger. */
   readonly isLead: boolean;
+  readonly formatTime?: (unixMs: number) => string;
+  /** The label of the right edge. */
+  readonly end?: string;
+  /** So many of the last steps may not have their reading yet. */
+  readonly lateSteps?: number;
 }
 
 const MOVES: Readonly<Record<string, number>> = {
@@ -32,17 +37,16 @@ const MOVES: Readonly<Record<string, number>> = {
 const COLUMNS = 24;
 const LISTED_MAX = 4;
 
-export function TrendPlot({ plot, marks, first, last, timeOf, cursor, onCursor, isLead }: TrendPlotProps): ReactNode {
-  const { title, format, formatTop = format } = plot;
+export function TrendPlot(props: TrendPlotProps): ReactNode {
+  const { plot, marks, first, last, timeOf, cursor, onCursor, isLead, formatTime = formatClock } = props;
+  const { title, level, format, formatTop = format } = plot;
   const count = last - first + 1;
   const values = Array.from({ length: count }, (_, at) => plot.values[first + at] ?? null);
-  const top = roundTop(Math.max(plot.topMin, ...values.map(Number)));
-  const { line, area } = outlineOf(values, top);
-  // The last step may not have its first reading yet.
-  const step = cursor ?? (values.at(-1) === null ? last - 1 : last);
+  const top = roundTop(Math.max(plot.topMin, level?.value ?? 0, ...values.map(Number)));
+  const step = cursor ?? Math.max(last - (props.lateSteps ?? 1), first + values.findLastIndex((one) => one !== null));
   const value = values[step - first] ?? null;
   const reading = readingOf(plot, step);
-  const summary = summaryOf(plot, values, (at) => timeOf(first + at));
+  const summary = summaryOf(plot, values, (at) => formatTime(timeOf(first + at)));
   const leftOf = (at: number): string => `${((at - first + 0.5) / count) * 100}%`;
   const columnOf = (at: number): number => Math.floor(at / Math.ceil(count / COLUMNS));
   const columns = Map.groupBy(
@@ -53,9 +57,12 @@ export function TrendPlot({ plot, marks, first, last, timeOf, cursor, onCursor, 
   return (
     <figure className={isLead ? styles.lead : styles.plot}>
       <figcaption>
-        <span>{title}</span>
         <span>
-          {cursor !== null ? formatClock(timeOf(step)) : value === null ? '' : 'latest'} <b>{reading}</b>
+          {title}
+          {level && <small> · {level.text}</small>}
+        </span>
+        <span>
+          {cursor !== null ? formatTime(timeOf(step)) : value === null ? '' : 'latest'} <b>{reading}</b>
         </span>
       </figcaption>
       <div
@@ -66,13 +73,10 @@ export function TrendPlot({ plot, marks, first, last, timeOf, cursor, onCursor, 
         aria-valuemin={first}
         aria-valuemax={last}
         aria-valuenow={step}
-        aria-valuetext={[`${formatClock(timeOf(step))}: ${reading}`, ...near.map(({ text }) => text)].join('. ')}
+        aria-valuetext={[`${formatTime(timeOf(step))}: ${reading}`, ...near.map(({ text }) => text)].join('. ')}
         {...handlersOf(first, last, step, onCursor)}
       >
-        <svg viewBox={`0 0 ${count} 100`} preserveAspectRatio="none" aria-hidden="true">
-          <path className={styles.area} d={area} />
-          <path className={styles.line} d={line} />
-        </svg>
+        <Drawing {...{ plot, marks, first, count, top }} />
         <small>{formatTop(top)}</small>
         <small>0</small>
         <Marks columns={columns} leftOf={leftOf} />
@@ -86,13 +90,67 @@ export function TrendPlot({ plot, marks, first, last, timeOf, cursor, onCursor, 
         <Listed marks={near} />
       </div>
       <p className={styles.axis}>
-        <span>{formatClock(timeOf(first))}</span>
+        <span>{formatTime(timeOf(first))}</span>
         <span>{summary}</span>
-        <span>now</span>
+        <span>{props.end ?? 'now'}</span>
       </p>
+      <Legend plot={plot} step={step} />
     </figure>
   );
 }
+
+function Drawing({
+  plot,
+  marks,
+  first,
+  count,
+  top,
+}: Pick<TrendPlotProps, 'plot' | 'marks' | 'first'> & Readonly<Record<'count' | 'top', number>>): ReactNode {
+  const { layers, level } = plot;
+  const outline = (all: readonly Pick<Plot, 'values'>[]): ReturnType<typeof outlineOf> => {
+    const sumAt = (step: number): number | null =>
+      (all[0]?.values[step] ?? null) === null ? null : all.reduce((sum, { values }) => sum + (values[step] ?? 0), 0);
+    return outlineOf(
+      Array.from({ length: count }, (_, at) => sumAt(first + at)),
+      top,
+    );
+  };
+  const { line, area } = outline([plot]);
+  const percentOf = (steps: number): string => `${(100 * steps) / count}%`;
+  return (
+    <>
+      {marks.map(({ step, lastStep }, at) =>
+        lastStep === undefined ? null : (
+          <span
+            key={at}
+            className={styles.band}
+            style={{ left: percentOf(step - first + 0.5), width: percentOf(lastStep - step + 0.5) }}
+          />
+        ),
+      )}
+      <svg viewBox={`0 0 ${count} 100`} preserveAspectRatio="none" aria-hidden="true">
+        <path className={styles.area} d={area} />
+        {layers
+          ?.map(({ name }, at) => <path key={name} data-layer={at} d={outline(layers.slice(0, at + 1)).area} />)
+          .reverse() ?? <path className={styles.line} d={line} />}
+      </svg>
+      {level?.value ? <span className={styles.level} style={{ bottom: `${(100 * level.value) / top}%` }} /> : null}
+    </>
+  );
+}
+
+const Legend = ({ plot: { layers, format }, step }: { readonly plot: Plot; readonly step: number }): ReactNode =>
+  layers && (
+    <ul className={styles.legend}>
+      {layers.map(({ name, values }, at) =>
+        values.some(Boolean) ? (
+          <li key={name} data-layer={at}>
+            {name} <b>{values[step] ? format(values[step]) : ''}</b>
+          </li>
+        ) : null,
+      )}
+    </ul>
+  );
 
 function handlersOf(
   first: number,
@@ -122,13 +180,13 @@ function handlersOf(
 }
 
 /** Names the worst of the values and its latest time. Empty for a flat line. */
-function summaryOf({ kind, format }: Plot, values: Values, timeOf: (at: number) => number): string {
+function summaryOf({ kind, format }: Plot, values: Values, timeAt: (at: number) => string): string {
   const known = values.filter((value) => value !== null);
   if (known.length === 0) return 'no readings';
   const [lowest, highest] = [Math.min(...known), Math.max(...known)];
   if (format(lowest) === format(highest)) return '';
   const [label, worst] = kind === 'score' ? ['lowest', lowest] : ['highest', highest];
-  return `${label} ${format(worst)} at ${formatClock(timeOf(values.lastIndexOf(worst)))}`;
+  return `${label} ${format(worst)} at ${timeAt(values.lastIndexOf(worst))}`;
 }
 
 function readingOf({ values, format, detail, kind }: Plot, step: number): string {

@@ -3,7 +3,7 @@ import type { ConsumptionState, Trends } from '@muster/contracts';
 import { happened, formatCount, formatNumber, formatSeconds, formatShort, type State, stateOf } from '@muster/explain';
 
 export type Values = readonly (number | null)[];
-export type PlotKind = 'failed' | 'errors' | 'latency' | 'score' | 'lag' | 'wait';
+export type PlotKind = 'failed' | 'errors' | 'latency' | 'score' | 'lag' | 'wait' | 'tail' | 'rate' | 'parts';
 
 export interface Plot {
   readonly kind: PlotKind;
@@ -14,21 +14,27 @@ export interface Plot {
   readonly formatTop?: (value: number) => string;
   /** The scale reaches at least this far, so that noise does not fill the plot. */
   readonly topMin: number;
+  /** A dashed line to compare with. */
+  readonly level?: { readonly value: number; readonly text: string };
+  /** Parts that add up to the values, the lowest first. */
+  readonly layers?: readonly { readonly name: string; readonly values: Values }[];
   /** What stands behind the value of a step. */
   readonly detail?: (step: number) => string;
 }
 
 export interface Mark {
   readonly step: number;
+  /** Of something that lasts. */
+  readonly lastStep?: number;
   readonly state: State;
   readonly atUnixMs: number;
   readonly text: string;
 }
 
 /** A few failures among many requests must not read as 0%. */
-const formatPercent = (share: number): string => `${Number((share * 100).toPrecision(share < 0.1 ? 2 : 3))}%`;
+export const formatPercent = (share: number): string => `${Number((share * 100).toPrecision(share < 0.1 ? 2 : 3))}%`;
 const COMPACT = new Intl.NumberFormat('en-US', { notation: 'compact' });
-const formatLatency = (ms: number): string => (ms < 10 ? `${Number(ms.toFixed(1))} ms` : formatShort(ms));
+export const formatLatency = (ms: number): string => (ms < 10 ? `${Number(ms.toFixed(1))} ms` : formatShort(ms));
 
 /** The plots that have readings. The members' own error rate is left out while it is zero and request counts exist. */
 export function plotsOf(trends: Trends, of: 'member' | 'service' | 'group'): Plot[] {

@@ -11,14 +11,19 @@ import styles from './trends.module.css';
 
 const EVERY_MS = 5000;
 const HOUR_STEPS = 360;
+const LOW_SCORE = 70;
 const CLOSE_STEPS = 60;
 
 export const useTrends = (query: Readonly<Record<string, string>>): Answer<Trends> =>
   useAnswer<Trends>(`/cluster/trends?${new URLSearchParams(query)}`, EVERY_MS);
 
-export function ServiceTrends({ name }: { readonly name: string }): ReactNode {
+/** `isBrief`: beside the agents' own figures, only the lag and a score that has dropped add anything. */
+export function ServiceTrends({ name, isBrief }: { readonly name: string; readonly isBrief: boolean }): ReactNode {
   const answer = useTrends({ service: name });
-  return <TrendSection answer={answer} plots={answer.value && plotsOf(answer.value, 'service')} />;
+  const isNews = ({ kind, values }: Plot): boolean =>
+    kind === 'lag' || (kind === 'score' && values.some((score) => (score ?? 100) < LOW_SCORE));
+  const plots = answer.value && plotsOf(answer.value, 'service').filter((one) => !isBrief || isNews(one));
+  return isBrief && !plots?.length ? null : <TrendSection answer={answer} plots={plots} />;
 }
 
 export function GroupTrends({ group, kafka }: { readonly group: string; readonly kafka: string | null }): ReactNode {

@@ -19,6 +19,7 @@ import { Facts } from '../../parts/facts.js';
 import { FaultLine } from '../../parts/fault.js';
 import { useHasLogs } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
+import { ProblemCharts, useProblemPerformance } from '../../parts/performance/charts.js';
 import { ClosedProblems } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
@@ -92,11 +93,13 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   const isDependency = key.startsWith('dependency/');
   const [first = null, second = null] = logsOf(problem);
   const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
+  const performance = useProblemPerformance(problem);
   const isMuted = all.mutes.some((one) => one.key === key);
   return (
     <Page {...headingOf(problem)} below={isOpen ? <StatusLine problem={problem} isMuted={isMuted} /> : undefined}>
       <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
         {children}
+        {performance && <ProblemCharts of={performance} problem={problem} />}
         <div className={styles.pair}>
           {isOpen ? (
             <Section title="What to do">
@@ -117,7 +120,9 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
         <Path problem={problem} open={all.problems} requestedKey={requestedKey} />
         <Timeline problem={problem} />
         {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
-        {service === undefined || isDependency ? null : <ServiceTrends name={service} />}
+        {service === undefined || isDependency ? null : (
+          <ServiceTrends name={service} isBrief={performance !== undefined} />
+        )}
         {group === undefined ? null : <GroupTrends group={group} kafka={kafka ?? null} />}
       </Columns>
     </Page>

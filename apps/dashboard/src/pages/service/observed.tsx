@@ -33,10 +33,14 @@ export const callerRows = (target: CallTarget | undefined): ReactNode[] =>
 export const calledByRows = ({ observed }: Topology, service: string): ReactNode[] =>
   callerRows(observed?.services.find(({ name }) => name === service));
 
-export const callsRows = ({ observed }: Topology, caller: string): ReactNode[] =>
+export const callsRows = (
+  { observed }: Topology,
+  caller: string,
+  shown: readonly { readonly key?: string | undefined }[] = [],
+): ReactNode[] =>
   [...(observed?.services ?? []), ...(observed?.dependencies ?? [])].flatMap((target) =>
     target.callers
-      .filter(({ service }) => service === caller)
+      .filter(({ service }) => service === caller && !shown.some(({ key }) => key === target.key))
       .map((of) => <Row key={target.key} name={target.name} href={targetLink(target)} of={of} />),
   );
 

@@ -1,9 +1,10 @@
-/** One service: its state and the reason, members, availability, routes, callers and topics. */
-import type { ServiceHistory, Topology } from '@muster/contracts';
+/** One service: its state and the reason, performance, members, availability, callers and topics. */
+import type { PerformanceRow, ServiceHistory, Topology } from '@muster/contracts';
 import {
   asSentence,
   availabilitySentence,
   briefly,
+  concerns,
   formatCount,
   stateOf,
   stateWord,
@@ -22,7 +23,8 @@ import type { Member } from '../../live/brief-message.js';
 import { FaultLine } from '../../parts/fault.js';
 import { LogsLink } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
-import { Problems } from '../../parts/problems.js';
+import { PerformanceNotes, PerformanceSections, usePerformance } from '../../parts/performance/performance.js';
+import { ClosedProblems, Problems } from '../../parts/problems.js';
 import { Shape } from '../../parts/shape.js';
 import { useHasStorage } from '../../parts/storage.js';
 import { ServiceTrends } from '../../parts/trends.js';
@@ -47,6 +49,10 @@ export function ServicePage({ name }: Named): ReactNode {
   const answer = useProblems().value;
   const [service] = useMemo(() => withProblems(servicesOf(members), answer?.problems ?? []), [members, answer]);
   const hasStorage = useHasStorage();
+  const performance = usePerformance(`service/${name}`);
+  const [open = [], closed = []] = [answer?.problems, answer?.closed].map((some) =>
+    some?.filter((one) => concerns(one, name) && one.partOf === undefined),
+  );
   if (!isKnown) return <Page title={name} headline={name} />;
   const reason = service?.reason ?? 'No member of the cluster has this service name.';
   // A reason may begin with a node id, which keeps its case.
@@ -68,16 +74,20 @@ export function ServicePage({ name }: Named): ReactNode {
       <Columns
         aside={
           <>
-            <Ties name={name} />
+            <PerformanceNotes of={performance.value}>
+              <ClosedProblems title="Earlier problems" of={closed} />
+            </PerformanceNotes>
+            <Ties name={name} charted={performance.value?.calls} />
             {hasStorage ? <Availability name={name} /> : null}
           </>
         }
       >
         <Problems answer={answer} service={name} />
+        <PerformanceSections answer={performance} problems={[...open, ...closed]} />
         {service === undefined ? null : (
           <>
             <Members name={name} members={members} />
-            <ServiceTrends name={name} />
+            <ServiceTrends name={name} isBrief={Boolean(performance.value?.rows.length)} />
           </>
         )}
       </Columns>
@@ -122,11 +132,11 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
   );
 }
 
-function Ties({ name }: Named): ReactNode {
+function Ties({ name, charted }: Named & { readonly charted: readonly PerformanceRow[] | undefined }): ReactNode {
   const { value, fault } = useAnswer<Topology>(...TOPOLOGY);
   if (value === undefined) return <FaultLine fault={fault} what="Routes, callers and topics could not be read" />;
   const calls = [
-    ...callsRows(value, name),
+    ...callsRows(value, name, charted),
     ...value.calls
       .filter(({ from }) => from === name)
       .map((call) => <CallRow key={call.to} name={call.to} call={call} />),
@@ -134,54 +144,56 @@ function Ties({ name }: Named): ReactNode {
   return (
     <>
       <FaultLine fault={fault} what="Routes, callers and topics may be out of date" />
-      <Section title="Routes">
-        <List none={`${value.servedBy} has no route to it.`}>
-          {value.routes
-            .filter(({ service }) => service === name)
-            .map(({ prefix, methods, allow }, at) => (
-              <li key={at}>
-                <code>{prefix}</code>
-                <small>
-                  {methods?.join(', ') ?? 'all methods'}, for {ALLOWED[allow] ?? `the role ${allow}`}
-                </small>
-              </li>
-            ))}
-        </List>
-      </Section>
-      <Section title="Called by">
-        <List none="No caller was seen.">
-          {[
-            ...calledByRows(value, name),
-            ...value.calls
-              .filter(({ to }) => to === name)
-              .map((call) => <CallRow key={call.from} name={call.from} call={call} />),
-          ]}
-        </List>
-        <CallsNote of={value} />
-      </Section>
-      {calls.length === 0 ? null : (
-        <Section title="Calls">
-          <List none="">{calls}</List>
-        </Section>
-      )}
-      <Section title="Topics it reads">
-        <List none="None of its members is known to be in a consumer group.">
-          {value.reads
-            .filter(({ service }) => service === name)
-            .map((read, at) => (
-              <ReadRow key={at} read={read} />
-            ))}
-        </List>
-        <ReadsNote of={value} />
-      </Section>
+      <List title="Routes at the gateway">
+        {value.routes
+          .filter(({ service }) => service === name)
+          .map(({ prefix, methods, allow }, at) => (
+            <li key={at}>
+              <code>{prefix}</code>
+              <small>
+                {methods?.join(', ') ?? 'all methods'}, for {ALLOWED[allow] ?? `the role ${allow}`}
+              </small>
+            </li>
+          ))}
+      </List>
+      <List title="Called by" note={value.calls.some(({ to }) => to === name) && <CallsNote of={value} />}>
+        {[
+          ...calledByRows(value, name),
+          ...value.calls
+            .filter(({ to }) => to === name)
+            .map((call) => <CallRow key={call.from} name={call.from} call={call} />),
+        ]}
+      </List>
+      <List title={charted?.length ? 'Other calls' : 'Calls'}>{calls}</List>
+      <List title="Topics it reads">
+        {value.reads
+          .filter(({ service }) => service === name)
+          .map((read, at) => (
+            <ReadRow key={at} read={read} />
+          ))}
+      </List>
+      <ReadsNote of={value} />
     </>
   );
 }
 
 const ALLOWED: Readonly<Record<string, string>> = { anyone: 'anyone', 'signed-in': 'callers who are signed in' };
 
-const List = ({ none, children }: { readonly none: string; readonly children: readonly ReactNode[] }): ReactNode =>
-  children.length === 0 ? <p className={styles.none}>{none}</p> : <ul className={styles.ties}>{children}</ul>;
+const List = ({
+  title,
+  note,
+  children,
+}: {
+  readonly title: string;
+  readonly note?: ReactNode;
+  readonly children: readonly ReactNode[];
+}): ReactNode =>
+  children.length === 0 ? null : (
+    <Section title={title}>
+      <ul className={styles.ties}>{children}</ul>
+      {note}
+    </Section>
+  );
 
 function Availability({ name }: Named): ReactNode {
   const path = `/cluster/history/services/${encodeURIComponent(name)}?from=24h&limit=0`;

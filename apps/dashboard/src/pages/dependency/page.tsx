@@ -1,0 +1,37 @@
+/** One database, broker or other server, as its callers see it. */
+import type { ReactNode } from 'react';
+import { useSearchParams } from 'wouter';
+import { useProblems } from '../../data/problems.js';
+import { Columns, Page } from '../../parts/page.js';
+import { PerformanceNotes, PerformanceSections, usePerformance } from '../../parts/performance/performance.js';
+import { ClosedProblems, ProblemList } from '../../parts/problems.js';
+import { Callers } from '../service/observed.js';
+
+export function DependencyPage(): ReactNode {
+  const address = useSearchParams()[0].get('address') ?? '';
+  const key = `dependency/${address}`;
+  const [answer, all] = [usePerformance(key), useProblems().value];
+  const [open = [], closed = []] = [all?.problems, all?.closed].map((some) => some?.filter((one) => one.key === key));
+  const name = answer.value?.name ?? address;
+  return (
+    <Page
+      title={name}
+      headline={`${open[0]?.title ?? name}.`}
+      lead="Its callers measure these figures, so they include the network."
+    >
+      <Columns
+        aside={
+          <>
+            <PerformanceNotes of={answer.value}>
+              <ClosedProblems title="Earlier problems" of={closed} />
+            </PerformanceNotes>
+            <Callers targetKey={key} />
+          </>
+        }
+      >
+        <ProblemList of={all && { ...all, problems: open, omittedCount: 0 }} />
+        <PerformanceSections answer={answer} problems={[...open, ...closed]} />
+      </Columns>
+    </Page>
+  );
+}

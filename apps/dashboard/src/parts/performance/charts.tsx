@@ -1,0 +1,71 @@
+/** The plots of a service, a dependency or a problem, with one cursor. */
+import type { Performance, Problem } from '@muster/contracts';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'wouter';
+import { useAnswer } from '../../data/hooks.js';
+import { subjectLink } from '../../data/links.js';
+import { Section } from '../page.js';
+import { formatClock, formatDayAndMinute, formatMinute } from '../time.js';
+import { TrendPlot } from '../trend-plot.js';
+import { firstStepOf, type Plot } from '../trend-plots.js';
+import styles from '../trends.module.css';
+import { leadPlotsOf, performanceMarksOf } from './plots.js';
+
+const EVERY_MS = 10_000;
+
+interface ChartsProps {
+  readonly of: Performance;
+  readonly plots: readonly Plot[];
+  readonly problems: readonly Problem[];
+  readonly isLead?: boolean;
+}
+
+export function Charts({ of, plots, problems, isLead = false }: ChartsProps): ReactNode {
+  const [cursorUnixMs, setCursorUnixMs] = useState<number | null>(null);
+  const { fromUnixMs, untilUnixMs, stepMs, lines } = of;
+  const marks = performanceMarksOf(of, problems);
+  const [first, last] = [firstStepOf(plots, marks, lines.p50Ms.length), lines.p50Ms.length - 1];
+  const timeOf = (step: number): number => fromUnixMs + step * stepMs;
+  const cursor =
+    cursorUnixMs === null ? null : Math.max(first, Math.min(last, Math.round((cursorUnixMs - fromUnixMs) / stepMs)));
+  const isToday = (unixMs: number): boolean => new Date(unixMs).toDateString() === new Date().toDateString();
+  const formatTime = (unixMs: number): string =>
+    (isToday(unixMs) ? (stepMs < 60_000 ? formatClock : formatMinute) : formatDayAndMinute)(unixMs);
+  return (
+    <div className={styles.plots}>
+      {plots.map((plot) => (
+        <TrendPlot
+          key={plot.kind}
+          {...{ plot, marks, first, last, timeOf, cursor, isLead, formatTime }}
+          end={formatMinute(untilUnixMs)}
+          lateSteps={1 + Math.ceil(45_000 / stepMs)}
+          onCursor={(step) => setCursorUnixMs(step === null ? null : timeOf(step))}
+        />
+      ))}
+    </div>
+  );
+}
+
+export function useProblemPerformance({ key, openedAtUnixMs }: Problem): Performance | undefined {
+  const { value } = useAnswer<Performance>(
+    `/cluster/performance?${new URLSearchParams({ key, opened: String(openedAtUnixMs) })}`,
+    EVERY_MS,
+  );
+  return value?.total.count ? value : undefined;
+}
+
+export function ProblemCharts({ of, problem }: { readonly of: Performance; readonly problem: Problem }): ReactNode {
+  const { key, name, total, fromUnixMs, untilUnixMs } = of;
+  const range =
+    problem.closedAtUnixMs === undefined
+      ? ''
+      : `?minutes=${Math.min(1440, Math.ceil((untilUnixMs - fromUnixMs) / 60_000))}&until=${untilUnixMs}`;
+  return (
+    <Section
+      title={total.name === name ? name : `${name}: ${total.name}`}
+      more={<Link href={subjectLink(key, range)}>All its figures</Link>}
+    >
+      <Charts of={of} plots={leadPlotsOf(of, problem)} problems={[problem]} isLead />
+    </Section>
+  );
+}

@@ -1,0 +1,169 @@
+/** How a service or dependency has done. The address holds the time range and the charted row. */
+import type { Performance, Problem } from '@muster/contracts';
+import { formatNames, formatSeconds, rolloutSentencesOf } from '@muster/explain';
+import { type ReactNode, useState } from 'react';
+import { Link, useLocation, useSearchParams } from 'wouter';
+import { withParam } from '../../data/filter.js';
+import { type Answer, useAnswer } from '../../data/hooks.js';
+import { subjectLink } from '../../data/links.js';
+import { FaultLine } from '../fault.js';
+import { Section } from '../page.js';
+import { Shape } from '../shape.js';
+import { formatDayAndMinute, Moment } from '../time.js';
+import { Charts } from './charts.js';
+import styles from './performance.module.css';
+import { performancePlotsOf } from './plots.js';
+import { Rows } from './rows.js';
+
+const RANGES = [
+  [15, '15 min'],
+  [60, '1 h'],
+  [360, '6 h'],
+  [1440, '24 h'],
+] as const;
+const MINUTES = 15;
+
+const only = (params: URLSearchParams, ...names: string[]): URLSearchParams =>
+  new URLSearchParams([...params].filter(([name]) => names.includes(name)));
+const minutesIn = (params: URLSearchParams): number => Number(params.get('minutes')) || MINUTES;
+
+/** The last answer stays while that for another range or row is on its way. */
+export function usePerformance(key: string): Answer<Performance> {
+  const [params] = useSearchParams();
+  const minutes = minutesIn(params);
+  const query = new URLSearchParams([['key', key], ['minutes', String(minutes)], ...only(params, 'until', 'row')]);
+  const answer = useAnswer<Performance>(`/cluster/performance?${query}`, minutes > 60 ? 60_000 : 5000);
+  const [last, setLast] = useState(answer.value);
+  if (answer.value !== undefined && answer.value !== last) setLast(answer.value);
+  return { ...answer, value: answer.value ?? (last?.key === key ? last : undefined) };
+}
+
+export function PerformanceSections({
+  answer,
+  problems,
+}: {
+  readonly answer: Answer<Performance>;
+  readonly problems: readonly Problem[];
+}): ReactNode {
+  const [[params], [path]] = [useSearchParams(), useLocation()];
+  const { value, fault } = answer;
+  // Older coordinators, and a cluster without any, have no figures.
+  const faultLine = (
+    <FaultLine
+      fault={[404, 409].includes(fault?.statusCode ?? 0) ? null : fault}
+      what="The response times could not be read"
+    />
+  );
+  if (value === undefined) return faultLine;
+  const [row, minutes, isPast] = [params.get('row'), minutesIn(params), params.has('until')];
+  const withRow = (name: string): string => `${path}?${withParam(params, 'row', name)}`;
+  const span = RANGES.find(([one]) => one === minutes)?.[1] ?? formatSeconds(60_000 * minutes);
+  const ranges = (
+    <nav className={styles.ranges} aria-label="Time range">
+      {RANGES.map(([one, name]) => (
+        <Link
+          key={one}
+          replace
+          href={`${path}?${withParam(only(params, 'address', 'row'), 'minutes', String(one))}`}
+          aria-current={one === minutes && !isPast}
+        >
+          {name}
+        </Link>
+      ))}
+    </nav>
+  );
+  return (
+    <>
+      <Section
+        title={isPast ? `${span} until ${formatDayAndMinute(value.untilUnixMs)}` : `The last ${span}`}
+        more={ranges}
+      >
+        {faultLine}
+        {row === null ? null : (
+          <p className={styles.chosen}>
+            Only <b>{row}</b>. <Link href={withRow('')}>Show all</Link>
+          </p>
+        )}
+        {value.total.count === 0 ? <p className={styles.quiet}>No work was reported in this time.</p> : null}
+        <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
+      </Section>
+      <Rows
+        title={value.key.startsWith('service/') ? 'Routes, handlers and jobs' : 'Callers'}
+        rows={value.rows}
+        hrefOf={({ name }) => withRow(name)}
+        chosen={row}
+      />
+      <Rows
+        title="Its calls"
+        rows={value.calls}
+        hrefOf={({ key }) => key && subjectLink(key, String(only(params, 'minutes', 'until')))}
+      />
+    </>
+  );
+}
+
+/** For the narrow column. */
+export function PerformanceNotes({
+  of,
+  children,
+}: {
+  readonly of: Performance | undefined;
+  readonly children: ReactNode;
+}): ReactNode {
+  const { lastRollout: rollout, errors = [], unobserved = [] } = of ?? {};
+  const [verdict, ...details] = rollout ? rolloutSentencesOf(rollout) : [];
+  return (
+    <>
+      {rollout ? (
+        <Section
+          title="Latest rollout"
+          more={
+            <span className={styles.quiet}>
+              <Shape state="joining" /> <Moment unixMs={rollout.atUnixMs} />
+            </span>
+          }
+        >
+          <ul className={styles.list}>
+            <li className={details.length > 0 ? styles.slow : undefined}>{verdict}</li>
+            {details.map((text) => (
+              <li key={text}>{text}</li>
+            ))}
+          </ul>
+        </Section>
+      ) : null}
+      {children}
+      {errors.length === 0 ? null : <Errors of={errors} />}
+      {unobserved.length === 0 ? null : (
+        <Section title="Not observed">
+          <ul className={styles.list}>
+            {unobserved.map((text) => (
+              <li key={text}>
+                <small>{text}</small>
+              </li>
+            ))}
+          </ul>
+        </Section>
+      )}
+    </>
+  );
+}
+
+const Errors = ({ of }: { readonly of: Performance['errors'] }): ReactNode => (
+  <Section title="Latest kinds of error">
+    <ul className={styles.list}>
+      {Array.from(
+        Map.groupBy(of, ({ text }) => text),
+        ([text, own]) => (
+          <li key={text}>
+            {text}
+            <small>
+              {formatNames(own.map(({ name }) => name))}; first{' '}
+              <Moment unixMs={Math.min(...own.map((one) => one.firstUnixMs))} />, last{' '}
+              <Moment unixMs={own[0]?.lastUnixMs ?? 0} />
+            </small>
+          </li>
+        ),
+      )}
+    </ul>
+  </Section>
+);

@@ -1,0 +1,87 @@
+/** Routes, callers or targets as a table, the worst first. */
+import type { PerformanceRow } from '@muster/contracts';
+import { formatFailedShare, formatMs, formatTimeParts, formatWorkRate } from '@muster/explain';
+import { type ReactNode, useState } from 'react';
+import { Link } from 'wouter';
+import { Button } from '../button.js';
+import { Section } from '../page.js';
+import styles from './performance.module.css';
+
+const SHOWN_MAX = 10;
+
+interface RowsProps {
+  readonly title: string;
+  readonly rows: readonly PerformanceRow[];
+  readonly hrefOf: (row: PerformanceRow) => string | undefined;
+  readonly chosen?: string | null;
+}
+
+export function Rows({ title, rows, hrefOf, chosen }: RowsProps): ReactNode {
+  const [isWhole, setIsWhole] = useState(false);
+  if (rows.length === 0) return null;
+  return (
+    <Section title={title} isQuiet>
+      <table className={styles.table}>
+        <thead>
+          <tr>
+            {[title, 'Rate', 'Failed', 'Median', 'p95'].map((name) => (
+              <th key={name} scope="col">
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {(isWhole ? rows : rows.slice(0, SHOWN_MAX)).map((row) => (
+            <Row key={row.name} row={row} href={hrefOf(row)} isChosen={row.name === chosen} />
+          ))}
+        </tbody>
+      </table>
+      {rows.length <= SHOWN_MAX ? null : (
+        <p className={styles.more}>
+          <Button kind="plain" aria-expanded={isWhole} onClick={() => setIsWhole(!isWhole)}>
+            {isWhole ? 'Show fewer' : `Show all ${rows.length}`}
+          </Button>
+        </p>
+      )}
+    </Section>
+  );
+}
+
+function Row({
+  row,
+  href,
+  isChosen,
+}: {
+  readonly row: PerformanceRow;
+  readonly href: string | undefined;
+  readonly isChosen: boolean;
+}): ReactNode {
+  const { name, usual, isSlow, failed } = row;
+  return (
+    <tr aria-current={isChosen || undefined}>
+      <th scope="row">
+        {href === undefined ? (
+          name
+        ) : (
+          <Link href={href} onClick={() => scrollTo(0, 0)}>
+            {name}
+          </Link>
+        )}
+        <small>{formatTimeParts(row)}</small>
+      </th>
+      <td>{formatWorkRate(row.perSecond)}</td>
+      <td className={failed > 0 ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>
+      {(['p50Ms', 'p95Ms'] as const).map((field) => {
+        const [ms, usualMs = Infinity] = [row[field], usual?.[field]];
+        const isLonger = isSlow && (ms ?? 0) >= 2 * usualMs;
+        return (
+          <td key={field} className={isLonger ? styles.slow : undefined}>
+            {ms === null ? '–' : formatMs(ms)}
+            {isLonger ? <small>usually {formatMs(usualMs)}</small> : null}
+          </td>
+        );
+      })}
+    </tr>
+  );
+}
