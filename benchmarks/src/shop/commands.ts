@@ -72,6 +72,13 @@ const addSlowdownBenchmarks: typeof addShopBenchmarks = (program, count, print) 
       print((await import('../slowdowns/series.js')).series(folder), json),
     );
   program
+    .command('full-day')
+    .description('memory and disk of `muster server` with a day of 30 services, and how soon a page shows 200 routes')
+    .option('--json', 'machine-readable')
+    .action(async ({ json }: { json?: boolean }) =>
+      print(await (await import('../slowdowns/full-day.js')).fullDay(), json),
+    );
+  program
     .command('baselines')
     .description('time and memory for the baselines of 50 and 500 services, with none, some and all of them slow')
     .option('--json', 'machine-readable')
