@@ -21,6 +21,7 @@ export const FIRST_RELEASE = 'bef4165';
 /** The same holds for these commits, which have no version number. */
 export const SECOND_RELEASE = '831d973a';
 export const THIRD_RELEASE = '28d27d14';
+export const FOURTH_RELEASE = '41f285a8';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
 export async function pastRelease(commit = FIRST_RELEASE) {

@@ -9,7 +9,13 @@ import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync } from 'node:fs';
 import { ROOT, type Seat, until } from '@muster/test-cluster';
 import { findServer, type SearchResult, SERVER_KINDS } from '@muster/test-servers';
-import { FIRST_RELEASE, pastRelease, SECOND_RELEASE, THIRD_RELEASE } from '../../tools/past-release.mjs';
+import {
+  FIRST_RELEASE,
+  FOURTH_RELEASE,
+  pastRelease,
+  SECOND_RELEASE,
+  THIRD_RELEASE,
+} from '../../tools/past-release.mjs';
 import { Drill, tableOf } from './upgrade/drill.js';
 import { Fleet } from './upgrade/fleet.js';
 import type { Place } from './upgrade/place.js';
@@ -24,6 +30,7 @@ const RELEASES = [
   [FIRST_RELEASE, 1, 'it has format 4, this build reads format 1: start the build that wrote it'],
   [SECOND_RELEASE, 2, 'the agreed state has version 4, and this release reads it up to version 2'],
   [THIRD_RELEASE, 4, null],
+  [FOURTH_RELEASE, 4, null],
 ] as const;
 
 let name = '';
