@@ -1,6 +1,6 @@
 apiVersion: v2
 name: muster
-description: Service discovery, health and routing for services on Kafka
+description: Watches your services and Kafka consumers, and sends one message that names the cause when something fails or slows down
 type: application
 # `npm run release` writes both.
 version: 1.1.2-dev

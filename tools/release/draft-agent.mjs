@@ -74,7 +74,7 @@ function manifestOf(root, version) {
   return {
     name: 'muster-agent',
     version,
-    description: 'Makes a service a member of a Muster cluster, and calls healthy instances of other services.',
+    description: 'Reports the requests, calls and crashes of a Node service to Muster, without a code change.',
     license: 'Apache-2.0',
     main: './index.cjs',
     types: './index.d.ts',

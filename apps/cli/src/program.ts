@@ -57,7 +57,7 @@ export function createProgram(context: CliContext): (args: readonly string[]) =>
 /** All commands with their options. */
 export function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   const program = new Command('muster')
-    .description('Who is here, how well is each of them, and where should the next request go?')
+    .description('Watches your services, and names the cause when one fails or slows down.')
     .version(ownVersion())
     .exitOverride()
     .configureOutput({

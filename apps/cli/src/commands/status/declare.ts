@@ -25,10 +25,11 @@ export function declareStatus(program: Command, context: CliContext, done: (code
     async (flags: ClusterFlags) =>
       done(await (await import('./routes.js')).runRoutes(context, clusterOptionsOf(flags))),
   );
-  command('why <node>', 'explain a member (evidence, probes, what would change it) or a service (its problems)').action(
-    async (node: string, flags: ClusterFlags) => {
-      const { runWhy } = await import('./why.js');
-      done(await runWhy(context, { ...clusterOptionsOf(flags), node }));
-    },
-  );
+  command(
+    'why <node>',
+    'explain a member (evidence, probes, what would change it) or a service (problems, figures)',
+  ).action(async (node: string, flags: ClusterFlags) => {
+    const { runWhy } = await import('./why.js');
+    done(await runWhy(context, { ...clusterOptionsOf(flags), node }));
+  });
 }
