@@ -1,4 +1,5 @@
 export declare const FIRST_RELEASE: string;
 export declare const SECOND_RELEASE: string;
 export declare const THIRD_RELEASE: string;
+export declare const FOURTH_RELEASE: string;
 export declare function pastRelease(commit?: string): Promise<string>;
