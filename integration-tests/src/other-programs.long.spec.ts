@@ -190,7 +190,7 @@ test(
 );
 
 test(
-  'the tutorial: Python and nginx are called through the gateway, and leave',
+  'the examples: Python and nginx are called through the gateway, and leave',
   async () => {
     const [pythonPort, nginxPort] = [await freePort(), await freePort()];
     const conf = join(folder, 'nginx.conf');

@@ -34,7 +34,7 @@ const database = z.strictObject({
       defaultDoc: 'what `search_path` of the server says, usually `public`',
     }),
   name: databaseName.optional().meta({
-    doc: 'Name of the database at `database.url`, if it is one of [several](../operating/databases.md). All its consumers use the same name.',
+    doc: 'Name of the database at `database.url`, if it is one of [several](../operating/log-storage.md#several-databases). All its consumers use the same name.',
     defaultDoc: 'there is only one database',
   }),
   names: z.array(databaseName).min(1).max(16).optional().meta({

@@ -22,7 +22,7 @@ export function ofGroups(answer: ConsumerGroups | null, living: readonly MemberS
       if (handOver === undefined) return finding('ok', `those of Kafka "${name}" are watched`);
       return handOver.problem === ''
         ? finding('ok', `those of Kafka "${name}" are watched, and crashed members are removed from them`)
-        : finding('wrong', `Kafka "${name}": ${handOver.problem}`, 'see docs/guides/hand-over.md');
+        : finding('wrong', `Kafka "${name}": ${handOver.problem}`, 'see docs/guides/stuck-consumers.md#hand-over');
     }),
     ...ofProbePorts({ kafkas, groups }, living),
   ];
