@@ -10,6 +10,7 @@ import {
   SLOW_WINDOW,
 } from '../policy.js';
 import { Load } from './load.js';
+import { waitsForEvents } from './long-polls.js';
 import { bySource, type Detection, type Series, type SlowWork } from './series.js';
 import {
   isSlowPart,
@@ -77,7 +78,8 @@ export class ServiceBaselines {
       if (series.accept(nowMs)) [this.acceptedAtMs, this.load.usual] = [nowMs, this.load.since(-Infinity)];
       if (series.samples.length === 0) suspects.delete(series);
     }
-    this.slow = [...suspects].flatMap(({ slow }) => slow ?? []);
+    const load = this.load.before(nowMs);
+    this.slow = [...suspects].flatMap(({ slow }) => (slow === null || waitsForEvents(slow, load) ? [] : slow));
     if (this.slow.length === 0) return;
     this.load.exclude(Math.min(...this.slow.map(({ sinceMs }) => sinceMs)));
     for (const series of suspects) if (series.isTarget) for (const sample of series.samples) sample.isPending = false;

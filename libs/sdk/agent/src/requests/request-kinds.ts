@@ -5,6 +5,8 @@ import type { Exchange } from './exchange.js';
 const PROBE_PATH = /^[^?]*\/(?:health(?:z|-?check)?|livez|readyz|liveness|readiness|metrics)(?:\/\w+)?\/?(?:\?|$)/;
 const PROBE_AGENT = /^(?:kube-probe|ELB-HealthChecker|GoogleHC|Consul Health Check|Prometheus)/;
 const WAITING_URL = /[/=-](?:(?:long)?poll(?:ing)?|watch|stream|sse)(?:[/?&]|$)|[?&](?:wait|watch|timeout)\w*=/i;
+/** HTML, and React's server components. */
+const PAGE_TYPE = /^text\/(?:html|x-component)/;
 /** A phone needs some hundred milliseconds to send this much. */
 const UPLOAD_BYTES = 256_000;
 
@@ -24,3 +26,7 @@ export const isTransferOrPoll = ({ url, request: { headers }, response }: Exchan
 /** The client has yet to send the rest of its body, or to read what was sent to it. */
 export const waitsForClient = ({ request, response }: Exchange): boolean =>
   (request.method !== 'GET' && !request.complete && request.readableLength === 0) || response.writableNeedDrain;
+
+/** An answer that is written piece by piece takes as long as there is data. A page that streams is awaited all the same. */
+export const isExport = ({ response }: Exchange): boolean =>
+  response.headersSent && !response.writableEnded && !PAGE_TYPE.test(String(response.getHeader('content-type')));

@@ -124,7 +124,17 @@ test('one slow answer does not make it usual that a route hangs', async () => {
   expect(failures()).toEqual(['GET /pay abandoned 1']);
 });
 
+const streamed =
+  (type: string): Act =>
+  (response) => {
+    response.setHeader('content-type', type).write('a');
+    requests.take();
+    response.end();
+  };
+
 test.each<[string, string, Act, object]>([
+  ['an export is not timed', '/pay', streamed('text/csv'), { ms: 0, untimed: 1 }],
+  ['a page that streams is timed', '/pay', streamed('text/html'), { ms: 2000 }],
   ['an answer is timed', '/pay', answer, { ms: 2000, n: '1' }],
   ['a caller who gives up is timed', '/pay', leave, { ms: 2000, failed: 1 }],
   ['an error is not timed', '/pay', (response) => response.writeHead(500).end(), { ms: 0, failed: 1, untimed: 1 }],

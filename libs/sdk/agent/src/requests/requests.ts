@@ -14,7 +14,7 @@ import { Exchange, exchanges, followBody, routeOf, unroutedNameOf } from './exch
 import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
-import { isMeantToWait, isProbe, isTransferOrPoll, waitsForClient } from './request-kinds.js';
+import { isExport, isMeantToWait, isProbe, isTransferOrPoll, waitsForClient } from './request-kinds.js';
 import { ConstantSegments, declaredSegments } from './route-names.js';
 import { KEPT_MS, RouteTable } from '../observe/route-table.js';
 
@@ -88,7 +88,7 @@ export class Requests {
   take(): RouteReport[] {
     const nowMs = this.nowMs();
     for (const one of this.uncounted)
-      if (one.work.startedMs < nowMs - PROMPT_MS && waitsForClient(one)) one.work.isTimed = false;
+      if (one.work.startedMs < nowMs - PROMPT_MS && (waitsForClient(one) || isExport(one))) one.work.isTimed = false;
     const isHung = (one: Exchange): boolean =>
       isOwed(one) && this.routes.isHung(routeOf(one), nowMs - one.work.startedMs);
     for (const exchange of this.uncounted.filter(isHung)) {
