@@ -42,7 +42,32 @@ async function install(name: string) {
 }
 
 test(
-  'the tutorial: no order fails while one billing answers 500, nor when it is killed',
+  'the tutorial: an unchanged service joins, and its stopped database is named as the cause',
+  async () => {
+    const run = await install('notes');
+    const [port, databasePort] = [await freePort(), await freePort()];
+    const database = run(`npm run database -- --port=${databasePort}`, {});
+    const notes = run('node notes.mjs', {
+      PORT: String(port),
+      DATABASE_URL: `postgres://postgres@127.0.0.1:${databasePort}/postgres`,
+      NODE_OPTIONS: '--require muster-agent/register',
+    });
+    await cluster.eventually('it to join', () => notes.output().includes('joined notes'), WAIT_MS);
+    const read = async (): Promise<string> => (await fetch(`http://127.0.0.1:${port}/notes/7`)).text();
+    await until('a note', WAIT_MS, async () => (await read()).includes('Buy milk') || undefined);
+    await database.stop('SIGKILL');
+    const problems = await until('the problem', WAIT_MS, async () => {
+      for (let count = 0; count < 10; count++) await read();
+      const { out } = cluster.muster('problems');
+      return out.includes(`PostgreSQL at localhost:${databasePort} refuses connections`) ? out : undefined;
+    });
+    expect(problems).toContain('notes');
+  },
+  TEST_MS,
+);
+
+test(
+  'plain-node: no order fails while one billing answers 500, nor when it is killed',
   async () => {
     const run = await install('plain-node');
     const [first, second, shop] = [await freePort(), await freePort(), await freePort()];
