@@ -95,6 +95,13 @@ test('downsampling loses no request, downtime is a gap, and after a day nothing 
   expect([history.series.byteCount, last(1440).rows]).toEqual([0, []]);
 });
 
+test('a member that returns after a long silence is not counted twice', () => {
+  run(100);
+  skip(5);
+  run(1);
+  expect(last(15).total.count).toEqual(near(4000));
+});
+
 test('beyond its bytes, the oldest figures go', () => {
   begin(true, 60_000);
   run(1500);

@@ -45,6 +45,8 @@ export class Baselines {
   readonly services = new Map<string, ServiceBaselines>();
   readonly listeners: ((increment: Increment, beat: Beat) => void)[] = [];
   private readonly processes = new Map<string, Process>();
+  /** The incarnations of processes that were silent for long. If one returns, its totals must not count again. */
+  private readonly swept = new Map<string, number>();
   private counts = { series: 0, ofAllProcesses: 0 };
   private sweptAtMs = -Infinity;
 
@@ -73,7 +75,7 @@ export class Baselines {
   }
 
   forget(nodeIds: readonly string[]): void {
-    for (const nodeId of nodeIds) this.processes.delete(nodeId);
+    for (const nodeId of nodeIds) for (const known of [this.processes, this.swept]) known.delete(nodeId);
   }
 
   /** Of each limit. Above 1, something was refused. */
@@ -144,7 +146,7 @@ export class Baselines {
       (!known && this.processes.size >= BASELINE_LIMITS.processes)
     )
       return undefined;
-    const isFromStart = (seq - 1) * intervalMs < knownMs + REPORT_FRESH_MS;
+    const isFromStart = this.swept.get(nodeId) !== incarnation && (seq - 1) * intervalMs < knownMs + REPORT_FRESH_MS;
     const source: Process = {
       nodeId,
       incarnation,
@@ -180,9 +182,11 @@ export class Baselines {
   private sweep(nowMs: number): void {
     const counts = { series: 0, ofAllProcesses: 0 };
     const running = new Set<ServiceBaselines>();
-    for (const [nodeId, { baselines, latest, lastSeenMs }] of this.processes) {
-      if (nowMs - lastSeenMs > 2 * ROUND_MS) this.processes.delete(nodeId);
-      for (const one of latest.keys()) if (baselines.series.get(one.name) !== one) latest.delete(one);
+    for (const [nodeId, source] of this.processes) {
+      const { baselines, latest, lastSeenMs, incarnation } = source;
+      if (nowMs - lastSeenMs > 2 * ROUND_MS && this.processes.delete(nodeId)) this.swept.set(nodeId, incarnation);
+      for (const one of latest.keys())
+        if (baselines.series.get(one.name) !== one && latest.delete(one)) source.firstWorkMs = -Infinity;
       counts.ofAllProcesses += latest.size;
       running.add(baselines);
     }
