@@ -101,7 +101,12 @@ export class RouteTable {
   answered(name: string, durationMs: number, request?: Work): void {
     const route = this.route(name);
     route.answers += 1;
-    if (durationMs >= LONG_POLL.ms && hasContext() && request?.hasIdled(request.startedMs + durationMs))
+    if (
+      durationMs >= LONG_POLL.ms &&
+      hasContext() &&
+      request &&
+      request.idleMs(request.startedMs + durationMs) > durationMs / 2
+    )
       route.idleAnswers += 1;
     route.quickInARow = durationMs < ABANDONED_MS ? route.quickInARow + 1 : 0;
     // A frequent job may have real work only once a day.

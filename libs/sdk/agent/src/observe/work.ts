@@ -78,9 +78,9 @@ export class Work {
     return failure.class === 'timeout' || (failure.class === 'other' && nowMs - this.startedMs >= TIME_LIMIT_MS_MIN);
   }
 
-  /** It has spent most of its time neither on a call nor in the event loop. */
-  hasIdled(nowMs: number): boolean {
-    return this.uses.reduce((sum, use) => sum + use.waitedMs(nowMs), this.busyMs(nowMs)) < this.durationMs(nowMs) / 2;
+  /** The part of its duration that was spent neither on a call nor in the event loop. */
+  idleMs(nowMs: number): number {
+    return this.uses.reduce((rest, use) => rest - use.waitedMs(nowMs), this.durationMs(nowMs) - this.busyMs(nowMs));
   }
 
   isStarved(nowMs: number): boolean {

@@ -35,11 +35,19 @@ export function noteError(request: unknown, error: unknown): void {
   if (exchange !== undefined) exchange.error ??= error;
 }
 
-/** A body that arrives later does so in the context of its connection. Wraps the class of this request, once. */
+/** Quicker requests are timed without a closer look, which would cost each of them. */
+export const PROMPT_MS = 100;
+
+/**
+ * A body that arrives later does so in the context of its connection, and at the pace of its client. Wraps the class of
+ * this request, once.
+ */
 export const followBody = oncePerClass((prototype) => {
-  before(prototype, 'push', (self: IncomingMessage) => {
+  before(prototype, 'push', (self: IncomingMessage, [chunk]) => {
     const exchange = exchanges.get(self);
-    if (exchange !== undefined) enter(exchange.work);
+    if (exchange === undefined) return;
+    enter(exchange.work);
+    if (chunk === null && exchange.work.idleMs(performance.now()) >= PROMPT_MS) exchange.work.isTimed = false;
   });
 });
 

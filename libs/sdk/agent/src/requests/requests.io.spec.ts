@@ -1,7 +1,9 @@
 /** Real connections, on a clock that the test moves. */
 import { once } from 'node:events';
-import { createServer, get, type ServerResponse } from 'node:http';
+import { createServer, get, type IncomingMessage, request as post, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { performance } from 'node:perf_hooks';
+import { until } from '@muster/testing';
 import { Operations } from '../vitals/operations.js';
 import { Requests } from './requests.js';
 
@@ -149,4 +151,20 @@ test.each<[string, string, Act, object]>([
   requests.routes.durations.take(nowMs);
   await ask(path, 2000, act);
   expect(requests.routes.durations.take(nowMs)).toMatchObject([histogram]);
+});
+
+test('a small upload that arrives slowly is not timed', async () => {
+  requests.routes.durations.take(nowMs);
+  const upload = post({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, method: 'PUT' }).on(
+    'error',
+    () => {},
+  );
+  upload.write('a');
+  const [request, response] = (await once(server, 'request')) as [IncomingMessage, ServerResponse];
+  const { idleTime } = performance.nodeTiming;
+  await until('the server has waited', () => performance.nodeTiming.idleTime > idleTime + 150);
+  upload.end('b');
+  await request.toArray();
+  await once(response.end(), 'close');
+  expect(requests.routes.durations.take((nowMs += 2000))).toMatchObject([{ untimed: 1 }]);
 });

@@ -10,7 +10,7 @@ import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { lateMsAt } from '../runtime/stalls.js';
 import { Work } from '../observe/work.js';
-import { Exchange, exchanges, followBody, routeOf, unroutedNameOf } from './exchange.js';
+import { Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
@@ -24,8 +24,6 @@ export interface RequestSource {
 }
 
 const WAITING_MS = 3000;
-/** Quicker requests are timed without a closer look, which would cost each of them. */
-const PROMPT_MS = 100;
 /** How APIs and forms answer wrong credentials. */
 const LOGIN_REFUSED = new Set([302, 303, 400, 401, 403, 422]);
 
@@ -148,7 +146,7 @@ export class Requests {
     exchange.mayBeGraphql = this.readsGraphql && mayBeGraphql(request.method, url);
     if (exchange.mayBeGraphql) observeGraphql(response);
     enter(work);
-    if (request.method !== 'GET' && hasContext()) followBody(request);
+    if (request.method !== 'GET') followBody(request);
   }
 
   private end(exchange: Exchange): void {
