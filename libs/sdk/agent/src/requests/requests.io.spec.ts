@@ -154,7 +154,7 @@ test.each<[string, string, Act, object]>([
 });
 
 test('a small upload that arrives slowly is not timed', async () => {
-  requests.routes.durations.take(nowMs);
+  requests.routes.durations.take((nowMs = performance.now()));
   const upload = post({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, method: 'PUT' }).on(
     'error',
     () => {},
