@@ -49,7 +49,7 @@ import { CoordinatorList } from './lane/coordinator-list.js';
 import { deferred } from './runtime/deferred.js';
 import { EngineHost } from './engine/engine-host.js';
 import { markAt } from './engine/main-watch.js';
-import { completed, type EngineSetup, type FromEngine, type MainFacts } from './engine/messages.js';
+import { completed, type EngineSetup, type FromEngine, type MainFacts, TOO_LATE } from './engine/messages.js';
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { type ExitingMember, reportExit, reportOwnExit } from './exits/exit-reporter.js';
 import { fixedSetup } from './heartbeats/engine-setup.js';
@@ -449,7 +449,7 @@ export class Agent {
       return this.engine.post({
         kind: 'confirmed',
         seq: draft.seq,
-        reason: 'the main loop came too late',
+        reason: TOO_LATE,
         facts: this.facts,
       });
     this.facts = this.source.take(Math.max(0, nowMs - dueMonoMs));

@@ -71,6 +71,25 @@ test('a beat that is not confirmed in time goes by the direct lane, and a bus th
   expect([seqs(carried), lanes]).toEqual([[1], ['direct']]);
 });
 
+test('results that come too late for their beat go with the next one, once', async () => {
+  const { router, carried } = routerWith({ intervalMs: 20 });
+  const usage = { upMs: 9, n: 1, ms: 1, busyMs: 1, cpuMs: 1, runQueueMs: 0, gcMs: 0 };
+  for (const seq of [1, 2, 3, 4]) {
+    const isLate = seq <= 2;
+    router.hand(beat(seq), 0);
+    if (isLate) await until('it is carried', () => carried.length === seq);
+    router.confirmed(seq, 'there is no bus', {
+      ...facts,
+      results: { count: seq, failed: 0, ...(isLate && { usage }) },
+    });
+  }
+  expect(carried.slice(1).map(({ results }) => [results?.count, results?.usage])).toEqual([
+    [1, usage],
+    [3, usage],
+    [4, undefined],
+  ]);
+});
+
 test('a main loop that stands still is not waited for, and at most three beats lie before it', () => {
   const { router, carried, posted } = routerWith();
   router.hand(beat(1, { mainLagMs: 5000 }), 0);

@@ -7,7 +7,7 @@ import type { Timer, Timers } from '@muster/base';
 import type { Beat, BeatResult } from '@muster/contracts';
 import type { DirectLanes } from '../lane/direct-lanes.js';
 import { LaneChangeLog } from './lane-change-log.js';
-import { completed, type FromEngine, type MainFacts } from './messages.js';
+import { completed, type FromEngine, type MainFacts, TOO_LATE } from './messages.js';
 
 export interface HeartbeatRouterOptions {
   readonly lanes: Pick<DirectLanes, 'send' | 'isOpen' | 'isOpening' | 'fault' | 'lastAckMs'>;
@@ -43,6 +43,8 @@ export class HeartbeatRouter {
   private readonly unconfirmed = new Map<number, Unconfirmed>();
   /** Recent direct-lane beats by sequence number, each with why the bus failed; null if the bus was not tried. */
   private readonly carried = new Map<number, string | null>();
+  /** The results that came too late for their beat. A busy main loop may be late for every one. */
+  private missed: Pick<Beat, 'seq' | 'results'> | undefined;
 
   constructor(private readonly options: HeartbeatRouterOptions) {
     this.confirmMs = Math.min(CONFIRM_MS_MAX, Math.max(CONFIRM_MS_MIN, options.intervalMs / 2));
@@ -55,7 +57,7 @@ export class HeartbeatRouter {
     if (beat.mainLagMs >= this.confirmMs) return this.carry(beat, 'the main loop stands still');
     const limit = this.options.timers.wakeAfter(this.confirmMs, () => {
       waiting.isLate = true;
-      this.carry(beat, `the bus took longer than ${this.confirmMs} ms`);
+      this.carry(this.withMissed(beat), `the bus took longer than ${this.confirmMs} ms`);
     });
     const waiting: Unconfirmed = { beat, limit, isLate: false };
     this.unconfirmed.set(beat.seq, waiting);
@@ -68,15 +70,15 @@ export class HeartbeatRouter {
     else this.hand(beat, beat.sentMonoMs);
   }
 
-  /** Handles the result of a publish; `reason` is null on success. A late result is ignored. */
+  /** Handles the result of a publish; `reason` is null on success. A late one changes no lane. */
   confirmed(seq: number, reason: string | null, facts: MainFacts): void {
     const waiting = this.unconfirmed.get(seq);
     if (waiting === undefined) return;
     waiting.limit.cancel();
     this.unconfirmed.delete(seq);
-    if (waiting.isLate) return;
     const beat = completed(waiting.beat, facts);
-    if (reason !== null) return this.carry(beat, reason);
+    if (waiting.isLate) return void (this.missed = reason === TOO_LATE ? undefined : beat);
+    if (reason !== null) return this.carry(this.withMissed(beat), reason);
     const { lanes, note } = this.options;
     note.note('bus', '', beat);
     if (lanes.isOpen && this.options.timers.nowMs() - lanes.lastAckMs > LANE_CHECK_MS) lanes.send(beat);
@@ -104,6 +106,17 @@ export class HeartbeatRouter {
   close(): void {
     for (const { limit } of this.unconfirmed.values()) limit.cancel();
     this.unconfirmed.clear();
+  }
+
+  /** Usage and durations are sent in turns, so newer results may lack them. */
+  private withMissed(beat: Beat): Beat {
+    const missed = this.missed?.seq === beat.seq - 1 ? this.missed.results : undefined;
+    if (missed === undefined) return beat;
+    const { usage, durations } = missed;
+    return {
+      ...beat,
+      results: { ...(usage && { usage }), ...(durations && { durations }), ...(beat.results ?? missed) },
+    };
   }
 
   private carry(beat: Beat, reason: string | null): void {

@@ -93,3 +93,6 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
 });
+
+/** The reason with which the main thread confirms a beat for which it has taken no new facts. */
+export const TOO_LATE = 'the main loop came too late';
