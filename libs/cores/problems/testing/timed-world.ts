@@ -1,5 +1,5 @@
 /** Members that do made-up work, and report its durations as agents do. */
-import type { Environment, Histogram, Usage } from '@muster/contracts';
+import type { Beat, Environment, Histogram, Usage } from '@muster/contracts';
 import type { Watched } from '../src/index.js';
 import { World } from './world.js';
 
@@ -17,6 +17,8 @@ export interface Piece {
 export interface Program {
   perSecond: number;
   piece: (nodeId: string, ageSeconds: number) => Piece;
+  /** Replaces parts of what it reports. */
+  results?: Partial<Beat['results']>;
 }
 
 class Process {
@@ -100,11 +102,11 @@ export class TimedWorld extends World {
     const gap = (): number => -Math.log(this.random());
     for (let second = 0; second < seconds; second++) {
       for (const [nodeId, process] of this.processes) {
-        const { perSecond, piece } = this.programs[this.members.get(nodeId)!.service]!;
+        const { perSecond, piece, results } = this.programs[this.members.get(nodeId)!.service]!;
         for (let at = gap(); at < perSecond; at += gap())
           process.add(piece(nodeId, process.age), 0.7 + 0.6 * this.random());
         this.report(nodeId, {
-          results: process.results(this.hasContext),
+          results: { ...process.results(this.hasContext), ...results },
           seq: process.age,
           environment: process.age === 1 ? this.environment : undefined,
         });

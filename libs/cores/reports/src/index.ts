@@ -17,7 +17,7 @@ export {
 } from './destinations.js';
 export { environmentDifferences, formatVersions, replacedBy, targetDifferences } from './differences.js';
 export { formatNearLimit, formatPod } from './ending-text.js';
-export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf } from './failing.js';
+export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf, WINDOW_MS } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export * from './policy.js';

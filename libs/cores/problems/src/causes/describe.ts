@@ -88,6 +88,8 @@ function waitingOn(edge: Edge, links: readonly Link[], facts: Facts): string {
   return plain(`${formatNames(routes)} ${routes.length === 1 ? 'waits' : 'wait'}`);
 }
 
+export const NOT_KNOWN = 'The cause is not known.';
+
 /** Says so if the cause is not known, and lists the failing calls that are seen. */
 function remarkOn({ key, cause, kind, fault }: Finding, graph: Graph): string {
   if (fault === ADDRESS_FAULT) return '';
@@ -97,7 +99,7 @@ function remarkOn({ key, cause, kind, fault }: Finding, graph: Graph): string {
       edge?.isFailing && !cause?.name.endsWith(` to ${edge.target.name}`) ? edge.target.name : [],
     );
   const seen = others.length === 0 ? '' : `The calls of ${nameIn(key)} to ${formatNames(others)} fail too.`;
-  return cause?.kind === 'unknown' && kind !== 'back' ? `The cause is not known. ${seen}` : seen;
+  return cause?.kind === 'unknown' && kind !== 'back' ? `${NOT_KNOWN} ${seen}` : seen;
 }
 
 export function deploymentsOf(key: string, facts: Facts): TimelineEntry[] {

@@ -15,6 +15,7 @@ import {
 } from '@muster/reports';
 import { hasWaited } from '../find/errors.js';
 import { type Facts, freshReportOf } from '../find/facts.js';
+import { isOwnQueue } from '../slowdowns/queueing.js';
 
 export interface Edge {
   readonly service: string;
@@ -65,7 +66,7 @@ export function edgesOf(targets: readonly Target[], facts: Facts): Edge[] {
   for (const target of targets) {
     const all = target.calls.concat(target.excused);
     const troubled = Map.groupBy(
-      all.filter((one) => isTroubled(one) || blocksHandler(one, facts)),
+      all.filter((one) => (isTroubled(one) && (one.overdue || !isOwnQueue(one, facts))) || blocksHandler(one, facts)),
       ({ from }) => from.service,
     );
     if (troubled.size === 0) continue;

@@ -2,9 +2,10 @@
 import type { Problem } from '@muster/contracts';
 import { RECOVERY_MS, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { type Facts, type Finding, type Findings, nameIn, serviceKey } from '../find/facts.js';
-import { findSlowdowns, NO_SLOWDOWNS, type SlowdownMemory } from '../slowdowns/find.js';
+import { diagnoserOf, findSlowdowns, NO_SLOWDOWNS, type SlowdownMemory } from '../slowdowns/find.js';
 import { findingOf, isSlowdown, withHosts } from '../slowdowns/findings.js';
-import { deploymentsOf, fitted } from './describe.js';
+import { isOfTimeouts } from '../slowdowns/queueing.js';
+import { deploymentsOf, fitted, NOT_KNOWN } from './describe.js';
 import { find, type Memory as FailureMemory, NO_MEMORY as NO_FAILURES } from './find.js';
 import { AFFECTED_MAX, harmedBy } from './recovery.js';
 import { withWhatChanged } from './what-changed.js';
@@ -41,11 +42,16 @@ export function findAll(
     memory.failures,
   );
   const failed = failedIn(failures, memory, facts);
-  const slowdowns = findSlowdowns(facts, new Set(before.flatMap(keysOf)), memory.slowdowns);
+  const open = new Set(before.flatMap(keysOf));
+  const slowdowns = findSlowdowns(facts, open, memory.slowdowns);
   const found = new Map(failures.found.map((one) => [one.key, one]));
+  for (const one of explainTimeouts(failures.found, slowdowns, facts)) found.set(one.key, one);
   const [covering, unknown, accepted] = [new Map(failures.covering), new Set(failures.unknown), new Set<string>()];
   const causes = new Map<string, string>();
-  const all = withHosts(Array.from(slowdowns.known.values(), ({ slowdown }) => slowdown));
+  const all = withHosts(
+    Array.from(slowdowns.known.values(), ({ slowdown }) => slowdown),
+    open,
+  );
   for (const [key, own] of Map.groupBy(all, (one) => one.key)) {
     const finding = withDeployments(findingOf(own, facts, facts.reports?.nowMs ?? 0), facts);
     const failure = [key, ...own.map(({ root }) => serviceKey(root.service))]
@@ -103,6 +109,26 @@ function withDeployments(finding: Finding, facts: Facts): Finding {
   const affected = finding.affected?.slice(0, AFFECTED_MAX);
   return { ...finding, ...(affected && { affected }), ...(timeline.length > 0 && { timeline }) };
 }
+
+/** A slowdown keeps its cause when callers give up, and need not have lasted then. */
+function explainTimeouts(failures: readonly Finding[], slowdowns: SlowdownMemory, facts: Facts): Finding[] {
+  const diagnose = diagnoserOf(facts);
+  return failures
+    .filter((one) => isOfTimeouts(one, facts))
+    .flatMap((failure) => {
+      const { key } = failure;
+      const slowdown = slowdowns.known.get(key)?.slowdown ?? diagnose(nameIn(key));
+      if (slowdown?.key !== key || ['unknown', 'connection'].includes(slowdown.root.fault)) return [];
+      return fitted(explained(failure, findingOf([slowdown], facts, facts.reports?.nowMs ?? 0)));
+    });
+}
+
+const explained = (timeouts: Finding, slowdown: Finding): Finding => ({
+  ...joined({ ...timeouts, reason: timeouts.reason.replace(NOT_KNOWN, '').trim() }, slowdown),
+  fault: timeouts.fault,
+  cause: slowdown.cause,
+  advice: slowdown.advice,
+});
 
 /** A service has one problem. The new fault makes it news. */
 const joined = (failure: Finding | undefined, slowdown: Finding): Finding =>

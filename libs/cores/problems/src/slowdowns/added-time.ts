@@ -9,6 +9,7 @@ import {
   noTotals,
   noUse,
   SLOW_FROM,
+  sumOf,
   SURGE_TIMES,
   type Target,
   type Totals,
@@ -70,7 +71,11 @@ export function addedTimeOf(
   const [work, all] = [normalized(slow), normalized([load])];
   const addedMs = work.now.ms - work.usual.ms;
   // More requests to one costly route hardly show in the count of all.
-  const traffic = Math.max(growthOf(load, rateOf), per(work.usual.ms, concurrencyOf(load.usual)));
+  const usualMs = Math.max(
+    concurrencyOf(load.usual),
+    sumOf(slow, ({ usual }) => concurrencyOf(usual)),
+  );
+  const traffic = Math.max(growthOf(load, rateOf), per(work.usual.ms, usualMs));
   const isBusy = work.now.busyMs - work.usual.busyMs >= BUSY_SHARE * addedMs;
   // A thread that has been woken, and gets no CPU, still counts as idle.
   const isQueued = all.now.runQueueMs - all.usual.runQueueMs >= BUSY_SHARE * Math.min(1, addedMs);

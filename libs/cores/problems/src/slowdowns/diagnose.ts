@@ -81,8 +81,10 @@ export function stepOf(
     nowMs - SLOW_INTERVALS.ms,
     Math.max(fromMs + SLOW_INTERVALS.ms, nowMs - SLOW_WINDOW.ms / 2),
   );
+  const recent = baselines.load.since(recentMs, worst && nodeIds);
   const load = {
-    now: baselines.load.since(recentMs, worst && nodeIds),
+    // A busy event loop misses reports.
+    now: recent.n > 0 ? recent : baselines.load.since(fromMs, worst && nodeIds),
     usual: worst?.isAgainstPeers ? baselines.load.since(recentMs, peerIds) : baselines.load.before(fromMs),
   };
   return {

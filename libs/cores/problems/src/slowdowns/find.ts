@@ -2,8 +2,8 @@
 import { OTHER_CAUSE_MS, type ReportsView, SLOW_LASTING_MS, targetsOf } from '@muster/reports';
 import { type Facts, groupKey, serviceKey } from '../find/facts.js';
 import type { Context } from './diagnose.js';
-import type { Slowdown } from './findings.js';
-import { ofAllSlowWork, ofLag, ofSlowWork } from './suffering.js';
+import { hostKeyOf, type Slowdown } from './findings.js';
+import { ofAllSlowWork, ofLag, ofSlowWork, ofSuddenLoad } from './suffering.js';
 
 /** Both by the key of the service or group that suffers. */
 export interface SlowdownMemory {
@@ -21,6 +21,7 @@ export const NO_SLOWDOWNS: SlowdownMemory = { known: new Map(), laggingSinceMs: 
 /** Of known slowdowns, so many are diagnosed again in one evaluation. */
 const REFRESHED_MAX = 50;
 
+const placeOf = (slowdown: Slowdown): string => hostKeyOf(slowdown) ?? slowdown.key;
 const causeOf = ({ key, root, rollout }: Slowdown): string => `${key} ${root.fault} ${rollout?.version}`;
 
 /** `open`: the keys that open slowdowns affect. */
@@ -60,11 +61,20 @@ export function findSlowdowns(facts: Facts, open: ReadonlySet<string>, memory: S
       });
   }
   // Once a cause is known, all that are slow for it belong in its first message.
-  const causes = new Set(Array.from(next.known.values(), ({ slowdown }) => slowdown.key));
+  const causes = new Set(Array.from(next.known.values(), ({ slowdown }) => placeOf(slowdown)));
   for (const [service, { slow }] of causes.size === 0 ? [] : baselines)
     if (slow.length > 0 && !next.known.has(serviceKey(service)))
-      keep(serviceKey(service), (within) => [ofAllSlowWork(service, within)].find((one) => one && causes.has(one.key)));
+      keep(serviceKey(service), (within) =>
+        [ofAllSlowWork(service, within)].find((one) => one && causes.has(placeOf(one))),
+      );
   return next;
+}
+
+/** For services whose work has become slow just now. */
+export function diagnoserOf(facts: Facts): (service: string) => Slowdown | undefined {
+  const { reports } = facts;
+  let context: Context | undefined;
+  return (service) => reports && ofSuddenLoad(service, (context ??= contextOf(facts, reports)));
 }
 
 function contextOf(facts: Facts, reports: ReportsView): Context {

@@ -15,18 +15,19 @@ const PREFIX = 'slow-';
 export const isSlowdown = ({ fault, kind }: Pick<Finding, 'fault' | 'kind'>): boolean =>
   kind === 'degraded' && fault?.startsWith(PREFIX) === true;
 
-/** Services that starve on one host have one problem. */
-export function withHosts(all: readonly Slowdown[]): Slowdown[] {
-  const hostOf = ({ root: { fault, members } }: Slowdown): string | undefined => {
-    const hosts = new Set(members.map((one) => HOST.of(one) ?? 'localhost'));
-    return fault === 'starved' && hosts.size === 1 ? [...hosts][0] : undefined;
-  };
-  return [...Map.groupBy(all, hostOf)].flatMap(([host, own]) =>
-    host === undefined || own.every(({ key }) => key === own[0]?.key)
-      ? own
-      : own.map((one) => ({ ...one, key: `host/${host}` })),
-  );
+/** Undefined unless its members starve on one host. */
+export function hostKeyOf({ root: { fault, members } }: Slowdown): string | undefined {
+  const hosts = new Set(members.map((one) => HOST.of(one) ?? 'localhost'));
+  return fault === 'starved' && hosts.size === 1 ? `host/${[...hosts][0]}` : undefined;
 }
+
+/** Services that starve on one host have one problem, until the last of them has recovered. */
+export const withHosts = (all: readonly Slowdown[], open: ReadonlySet<string>): Slowdown[] =>
+  [...Map.groupBy(all, hostKeyOf)].flatMap(([key, own]) =>
+    key === undefined || (!open.has(key) && own.every((one) => one.key === own[0]?.key))
+      ? own
+      : own.map((one) => ({ ...one, key })),
+  );
 
 /** All have the same key. */
 export function findingOf(all: readonly Slowdown[], facts: Facts, nowMs: number): Finding {
@@ -51,8 +52,9 @@ export function findingOf(all: readonly Slowdown[], facts: Facts, nowMs: number)
     ...(isOnlyLag && ofLagAlone(root, text.reason)),
     ...(key.startsWith('host/') && {
       cause: { kind: 'host', name: HOST.format(nameIn(key)) },
-      title: `${formatNames(services)} are slow: starved of CPU on ${HOST.format(nameIn(key))}`,
+      title: `${formatNames(services)} ${services.length === 1 ? 'is' : 'are'} slow: starved of CPU on ${HOST.format(nameIn(key))}`,
       reason: `${root.service}: ${text.reason}`,
+      advice: 'Look at what else runs on that host, and at the CPU limits.',
     }),
     ...(key.startsWith('service/') ? { service: nameIn(key) } : services.length === 1 && { service: root.service }),
     ...about([...new Map(all.flatMap((one) => one.root.members).map((one) => [one.nodeId, one])).values()]),

@@ -1,4 +1,4 @@
-import { type Piece, TimedWorld } from '../../testing/timed-world.js';
+import { type Piece, type Program, TimedWorld } from '../../testing/timed-world.js';
 import { groupIn, World } from '../../testing/world.js';
 import { described } from '../recording/replay.js';
 
@@ -71,7 +71,7 @@ describe.each([true, false])('where calls are followed: %s', (hasContext) => {
       'web service/orders',
     ]);
     expect(lastText()).toMatch(
-      /queries take \d\d0 ms, usually 2 ms.*GET \/a takes 1.\d s, usually 10 ms; \d+% of the added/s,
+      /Queries to it take \d\d0 ms, usually 2 ms.*GET \/a takes 1.\d s, usually 10 ms; \d+% of the added/s,
     );
   });
 
@@ -111,6 +111,31 @@ test.each([
   plain.report('orders-1', { results: { count: 100, failed: 0, calls } });
   plain.run(2);
   expect(plain.open.map(({ title }) => title)).toEqual([`PostgreSQL at db:5432 ${words}`]);
+});
+
+test.each([
+  [30, 4, 'orders fails GET /a, and orders is slow: more traffic than usual'],
+  [1.5, 400, 'PostgreSQL at db:5432 answers slowly'],
+])('callers give up behind a pool, at %d requests a second and queries of %d ms: %s', (perSecond, ms, title) => {
+  world.run(90);
+  const program: Program = does(queries(ms, 4, 2000), perSecond);
+  world.run(10);
+  const n = 10 * perSecond;
+  const failures = { failed: n, streak: n, streakMs: 9000, lastMs: 0, code: 'abandoned', class: 'timeout', via: DB };
+  program.results = {
+    routes: [{ route: 'GET /a', n, failures }],
+    calls: [{ to: DB, n: 4 * n, ms, poolMs: 2000, slow: 4 * n }],
+  };
+  expect(after(90)).toEqual([title]);
+  expect(lastText()).not.toContain('not known');
+});
+
+test('the cold start of a new service is not its usual time', () => {
+  does((_, age) => ({ ...queries(), cpuMs: age < 5 ? 2000 : 2 }));
+  world.run(60);
+  does(queries(200));
+  expect(after(60)).toEqual([SLOW_DB]);
+  expect(lastText()).toContain('usually 10 ms');
 });
 
 test('a drastic change shows after 20 s of learning', () => {
@@ -295,7 +320,12 @@ test('services that starve on one host have one problem', () => {
   world.start('web', 1, { tags: { host: 'node-3' } });
   does({}, 1.5, 'web');
   world.run(60);
-  for (const service of ['orders', 'web']) does({ runQueueMs: 600 }, 1.5, service);
-  world.run(90);
+  for (const service of ['orders', 'web']) {
+    does({ runQueueMs: 600 }, 1.5, service);
+    world.run(12);
+  }
+  world.run(60);
+  does({}, 1.5, 'web');
+  expect(after(90)).toEqual(['orders and web are slow: starved of CPU on host node-3']);
   expect(world.open.map(({ key }) => key)).toEqual(['host/node-3']);
 });

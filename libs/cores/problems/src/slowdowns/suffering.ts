@@ -1,6 +1,7 @@
 /** The services and consumer groups whose work has been slow for long enough, each with its diagnosis. */
 import type { ConsumerGroup } from '@muster/contracts';
 import {
+  DRASTIC,
   GROWN_TIMES,
   isAwaitedHandler,
   isJob,
@@ -56,6 +57,14 @@ export function ofSlowWork(service: string, known: readonly SlowWork[], context:
 export function ofAllSlowWork(service: string, context: Context): Diagnosis | undefined {
   const step = stepOf(service, context.baselines.get(service)?.slow ?? [], context.nowMs, context);
   return step && diagnose(step, context);
+}
+
+/** Before any route has been slow for long enough, all work of the service must be drastically so. */
+export function ofSuddenLoad(service: string, context: Context): Diagnosis | undefined {
+  const baselines = context.baselines.get(service);
+  if (baselines === undefined || baselines.isOff) return undefined;
+  const step = stepOf(service, baselines.slow, context.nowMs - SLOW_WINDOW.ms / 2, context);
+  return step && growthOf(step.load, meanMsOf) >= DRASTIC.times ? diagnose(step, context) : undefined;
 }
 
 /** A consumer falls behind because each record takes longer, or else because more of them come. */

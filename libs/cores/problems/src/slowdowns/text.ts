@@ -36,8 +36,8 @@ export function formatSlowWork(step: Step): string {
 }
 
 /** `queries take 310 ms, usually 2 ms`. */
-export const formatWait = (step: Step, wait: Wait): string =>
-  `${nounsOf(wait.target)[1]} take ${against(step, wait, (one) => formatMs(meanMsOf(one)))}`;
+export const formatWait = (step: Step, wait: Wait, whither = ''): string =>
+  `${nounsOf(wait.target)[1]}${whither} take ${against(step, wait, (one) => formatMs(meanMsOf(one)))}`;
 
 export const formatShareOf = ({ addedMs }: Step, wait: Wait): string =>
   `${formatPart(wait.addedMs, addedMs)} of the added time`;
@@ -108,7 +108,7 @@ function ofTarget({ root, others: { slow, quick } = { slow: [], quick: [] } }: D
   return {
     cause: service === null ? dependency({ scheme, place: nameIn(key) }) : { kind: 'service', name },
     title: `${name} is slow`,
-    reason: `Its ${formatWait(root, wait)}. ${callers.length > 1 ? `It is slow for ${whom}.` : ''}`,
+    reason: `${asSentence(formatWait(root, wait, ' to it'))} ${callers.length > 1 ? `It is slow for ${whom}.` : ''}`,
     advice: `Check the load of ${nameIn(key)}, and the network to it. ${systemOf(scheme)?.ifWaiting ?? ''}`,
   };
 }
@@ -131,7 +131,7 @@ function ofCalls(step: Step, wait: Wait): Parts {
   if (fault === 'pool')
     return [
       `waiting for the pool of connections to ${name}`,
-      `That is ${share}. With a connection, ${formatWait(step, wait)}.`,
+      `The wait for a connection is ${share}. With one, ${formatWait(step, wait)}.`,
       `Look for what holds connections in ${service}, such as long transactions or a leak, or enlarge its pool.`,
     ];
   return ['', `${share} is spent on ${name}: ${formatWait(step, wait)}.`, `Look at what ${service} asks of ${name}.`];
@@ -152,19 +152,19 @@ function ofProcess(step: Step): Parts {
     case 'gc':
       return [
         'garbage collection',
-        `The collector pauses it for ${shareOf('gcMs')}.`,
+        `The collector pauses the process for ${shareOf('gcMs')}.`,
         `Look for what fills the heap of ${service}, or raise its --max-old-space-size.`,
       ];
     case 'starved':
       return [
         'starved of CPU',
-        `It waits for a CPU for ${shareOf('runQueueMs')}.`,
+        `The process waits for a CPU ${shareOf('runQueueMs')}.`,
         'Look at its CPU limit, and at what else runs on its host.',
       ];
     case 'traffic':
       return [
         'more traffic than usual',
-        `A member handles ${against(step, load, (one) => formatMean(1000 * rateOf(one)), ' a second')}. ${wait ? `${formatShareOf(step, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
+        `A member handles ${against(step, load, (one) => formatMean(1000 * rateOf(one)), ` ${step.slow.length === 0 ? 'requests or messages' : `${noun}s`} a second`)}. ${wait ? `${formatShareOf(step, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
         `Find out where the traffic comes from. If it is wanted, ${wait ? `look at the capacity of ${wait.target.name}, and at the pool` : `add members to ${service}`}.`,
       ];
     case 'target':

@@ -4,9 +4,11 @@ import {
   ACCEPTED_AFTER_MS,
   ALONE_FROM,
   HALF_LIFE_MS,
+  LEARNED_MS,
   LEVELS,
   OUTLIER_TIMES,
   SLOW_COUNT,
+  SLOW_FROM,
   SLOW_IDLE_MS,
   SLOW_INTERVALS,
   SLOW_LASTING_MS,
@@ -56,6 +58,10 @@ export interface Detection {
 const [MEDIAN] = LEVELS;
 const NONE: readonly never[] = [];
 
+/** The first requests load code and open connections. Before there is a baseline, nothing shows that they are slow. */
+const isCold = ({ atMs, source, totals }: Sample): boolean =>
+  atMs - source.firstWorkMs < LEARNED_MS.drastic && totals.ms > SLOW_FROM.normal.moreMs * totals.n;
+
 export const bySource = <T extends Judged>(all: readonly T[]): T[][] => [
   ...Map.groupBy(all, ({ sample }) => sample.source).values(),
 ];
@@ -80,7 +86,7 @@ export class Series {
     return /^[a-z-]+:\/\/|^other targets$/.test(this.name);
   }
 
-  /** Returns whether it was learned at once. */
+  /** Returns whether it counts as ordinary traffic. */
   take(sample: Sample, margins: Margins, hasPeers: boolean): boolean {
     const { usual } = this;
     const { totals, atMs, source } = sample;
@@ -96,7 +102,10 @@ export class Series {
     if (isSlow || mayBeOutlier || this.slow !== null) this.suspectAtMs = atMs;
     if (this.suspectAtMs === atMs || this.samples.length > 0) this.samples.push(sample);
     if (this.slow !== null || (isSlow && atMs - source.firstWorkMs < WARM_MS)) sample.isPending = false;
-    return !isSlow && this.learn(sample);
+    const isOrdinary = !isSlow && sample.isPending;
+    if (isCold(sample) && !isJob(this.name)) sample.isPending = false;
+    if (isOrdinary) this.learn(sample);
+    return isOrdinary;
   }
 
   /** Drops the samples that have left the window, and the oldest beyond `countMax`. */
@@ -201,13 +210,12 @@ export class Series {
     return totalOf(members.sort((a, b) => a.ms / a.n - b.ms / b.n).slice(0, members.length / 2));
   }
 
-  private learn(sample: Sample): boolean {
-    if (!sample.isPending) return false;
+  private learn(sample: Sample): void {
+    if (!sample.isPending) return;
     const { totals, atMs } = sample;
     sample.isPending = false;
     learn(this.usual, totals, Math.min(totals.spanMs, Math.max(0, atMs - this.learnedAtMs)) / HALF_LIFE_MS.durations);
     this.learnedAtMs = Math.max(this.learnedAtMs, atMs);
-    return true;
   }
 }
 
