@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { messageOf } from '@muster/base';
+import { programIn } from '@muster/testing';
 import { busyLoops } from '../busy-loops.js';
 import { machineConditions } from '../conditions.js';
 import { printLine } from '../progress.js';
@@ -11,6 +12,7 @@ import type { Application } from './deploy/application.js';
 import { install, packAgent } from './deploy/install.js';
 import { requireServers } from './deploy/servers.js';
 import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
+import { formatAlert } from './play/latency-peer.js';
 import { printMessage } from './play/watch.js';
 import { type PairOptions, runPair } from './run-pair.js';
 import { RECORDINGS, type Run, Runs } from './runs.js';
@@ -34,6 +36,10 @@ const folderOf = ({ source }: Application): string => join(CACHE, basename(sourc
 const lineOf = (name: string, text: string): string => `${name.padEnd(NAME_WIDTH)}  ${text}`;
 const chosen = (names: readonly string[], { quick }: CorpusOptions): Pair[] =>
   pairsNamed(names).filter(({ name }) => !quick || QUICK.includes(name));
+
+function printPeer({ peer }: Run): void {
+  if (peer) printLine(lineOf('  Prometheus', peer.map(formatAlert).join('; ')));
+}
 
 const answerOf = ({ fault: { cause } }: Pair): string =>
   cause === null
@@ -86,6 +92,7 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): Map<string,
       printLine(lineOf(name, now));
       if (!['right', 'no alarm'].includes(run.score.verdict)) printLine(lineOf('  wanted', answerOf(pair)));
       if (now !== before) printLine(lineOf(`  was, in ${set}`, before));
+      printPeer(run);
       if (save) runs.save(name, run);
     }
   }
@@ -98,7 +105,9 @@ async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<
   if (!resume) runs.remove(pairs.map(({ name }) => name));
   const done = runs.read();
   const queue = pairs.filter(({ name }) => !done.has(name));
-  printLine(`corpus: ${queue.length} to play, two to three minutes each; recordings go to ${runs.folder}`);
+  printLine(`corpus: ${queue.length} to play, two to five minutes each; recordings go to ${runs.folder}`);
+  if (queue.some(({ fault }) => fault.hasPeer) && programIn('prometheus', process.env) === null)
+    throw new Error('The slowdowns need prometheus on the PATH.');
   if (queue.length > 0) await installAll(queue.map(({ application }) => application));
   const stopping = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort());
@@ -125,6 +134,7 @@ async function playOne(pair: Pair, runs: Runs, options: PairOptions): Promise<vo
     runs.save(pair.name, run, recording);
     printLine(lineOf(pair.name, formatScore(run.score)));
     printLine(lineOf('', formatWindow(run.during)));
+    printPeer(run);
   } catch (error) {
     if (!options.signal.aborted) printLine(lineOf(pair.name, `does not count: ${messageOf(error)}`));
   }

@@ -4,7 +4,11 @@ const namesOf = (...names: string[]) => pairsNamed(names).map(({ name }) => name
 
 test('a name chooses a pair, an application, or a fault on every application that has its part', () => {
   expect(namesOf(...QUICK).toSorted()).toEqual(QUICK.toSorted());
-  expect(namesOf('nest-tcp')).toEqual(['nest-tcp/service-killed', 'nest-tcp/handler-throws', 'nest-tcp/handler-hangs']);
+  expect(namesOf('nest-nats')).toEqual([
+    'nest-nats/broker-stopped',
+    'nest-nats/handler-throws',
+    'nest-nats/handler-hangs',
+  ]);
   expect(namesOf('api-401')).toEqual(['unleash/api-401', 'directus/api-401', 'next/api-401', 'nest-rabbitmq/api-401']);
   expect(() => namesOf('unleash/broker-stopped')).toThrow('--list');
 });

@@ -10,6 +10,7 @@ import { HARMLESS_EVENTS } from './faults/harmless.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
 import { PORTABLE_FAULTS } from './faults/portable.js';
+import { SLOWDOWNS } from './faults/slowdowns.js';
 import type { Fault, Faults } from './play/fault.js';
 
 export interface Pair {
@@ -20,7 +21,7 @@ export interface Pair {
 }
 
 export const APPLICATIONS = [UNLEASH, VENDURE, DIRECTUS, NEXT, ...NEST, SHOP_OF_ONE, SHOP];
-const FAULTS: Faults = { ...PORTABLE_FAULTS, ...SERVER_FAULTS, ...PROGRAM_FAULTS, ...HARMLESS_EVENTS };
+const FAULTS: Faults = { ...PORTABLE_FAULTS, ...SERVER_FAULTS, ...PROGRAM_FAULTS, ...SLOWDOWNS, ...HARMLESS_EVENTS };
 
 /** By fault, so that the pairs which run side by side are of different applications. */
 export const PAIRS: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]) =>
@@ -47,9 +48,10 @@ export const QUICK = [
   'shop-2/route-fails',
 ];
 
-/** Each name is that of a pair, an application or a fault. None means all. */
+/** Each name is that of a pair, an application or a fault, or is `slowdowns`. None means all. */
 export function pairsNamed(names: readonly string[]): Pair[] {
-  const isNamed = (pair: Pair, name: string): boolean => [pair.name, ...pair.name.split('/')].includes(name);
+  const isNamed = (pair: Pair, name: string): boolean =>
+    [pair.name, ...pair.name.split('/')].includes(name) || (name === 'slowdowns' && pair.fault.hasPeer === true);
   const unknown = names.find((name) => !PAIRS.some((pair) => isNamed(pair, name)));
   if (unknown !== undefined) throw new Error(`There is no pair, application or fault ${unknown}; --list shows them.`);
   return PAIRS.filter((pair) => names.length === 0 || names.some((name) => isNamed(pair, name)));

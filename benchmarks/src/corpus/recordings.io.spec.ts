@@ -39,7 +39,7 @@ test('every pair has a recording', () => {
   expect(PAIRS.map(({ name }) => name).filter((name) => !runs.has(name))).toEqual([]);
 });
 
-test('all recordings take less than 5 MB', () => {
+test('all recordings take less than 6 MB', () => {
   const sizes = globSync(join(RECORDINGS, '**', '*.jsonl*')).map((file) => statSync(file).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(5_000_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(6_000_000);
 });

@@ -3,7 +3,7 @@
  * depend on what Muster says, so that later rules find in the recording what today's miss.
  */
 import { readFileSync } from 'node:fs';
-import { loadavg } from 'node:os';
+import { hostname, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { gunzipSync } from 'node:zlib';
@@ -12,6 +12,7 @@ import { Inbox } from '@muster/testing';
 import { LocalDeployment } from './deploy/local-deployment.js';
 import type { Pair } from './pairs.js';
 import type { Fault, Testbed } from './play/fault.js';
+import { startLatencyPeer } from './play/latency-peer.js';
 import { openWindow, whyNotWorking } from './play/measure.js';
 import { play, startTestbed } from './play/player.js';
 import { Watch } from './play/watch.js';
@@ -38,10 +39,11 @@ export interface PairOptions {
 
 /** Rejects if the run does not count. */
 export async function runPair(
-  { application, fault }: Pair,
+  { application: usual, fault }: Pair,
   options: PairOptions,
 ): Promise<{ run: Run; recording: Uint8Array }> {
   const { folder, signal, onMessage } = options;
+  const application = { ...usual, requestsPerSecond: fault.requestsPerSecond ?? usual.requestsPerSecond };
   await using cleanup = new AsyncDisposableStack();
   const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
   const server = cleanup.adopt(await TestServer.plan(), (one) => one.close());
@@ -49,12 +51,15 @@ export async function runPair(
     signal.throwIfAborted();
     const deployment = await LocalDeployment.prepare(application, { folder, ...fault.needs }, cleanup);
     deployment.variables['MUSTER_URL'] = server.url;
-    await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+    if (fault.hasPeer && application.hasMetrics) deployment.variables['METRICS'] = 'on';
+    const kafka = fault.watchesKafka && { KAFKA_BROKERS: new URL(deployment.part('broker').url).host };
+    await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka });
     const watch = await Watch.start({ url: server.url, inbox, onMessage, signal });
     return startTestbed({ application, deployment, watch, providerUrl: deployment.parts.provider?.url }, cleanup);
   });
   const { watch } = testbed;
   refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
+  const alertsSince = fault.hasPeer ? await startLatencyPeer(testbed, cleanup) : undefined;
 
   const stalls = cleanup.adopt(monitorEventLoopDelay({ resolution: 100 }), (one) => void one.disable());
   stalls.enable();
@@ -64,15 +69,17 @@ export async function runPair(
   await watch.wait(1000 * (fault.warmUpSeconds ?? WARM_UP_SECONDS));
   const before = await warmUp();
   const { held: during, ...times } = await playMeasured(testbed, fault);
+  const peer = await alertsSince?.(times.beganUnixMs);
   refuse(whyInvalid(fault.harms, before, during));
   if (fault.cause !== null) await recover(testbed);
   const stallMs = Math.round(stalls.max / 1e6);
   if (stallMs > STALL_MS_MAX)
     refuse(`the machine stalled for ${stallMs} ms: close other programs, or use fewer --jobs`);
 
-  const truth = { ...times, keys: keysOf(testbed) };
+  const nodeId = fault.program && testbed.deployment.firstOf(fault.program).nodeId;
+  const truth = { ...times, nodeId, keys: keysOf(testbed) };
   const score = scoreOf(fault.cause, truth, watch.messages);
-  return { run: { score, truth, before, during, load }, recording: await record(server) };
+  return { run: { score, truth, before, during, load, peer }, recording: await record(server) };
 }
 
 /** What leads up to a fault may do harm too, which is not the fault's. */
@@ -103,7 +110,7 @@ async function recover(testbed: Testbed): Promise<void> {
 }
 
 function keysOf({ application, deployment }: Testbed): Truth['keys'] {
-  const keys: Record<string, string[]> = {};
+  const keys: Record<string, string[]> = { host: ['host/localhost', `host/${hostname()}`] };
   for (const name of ['database', 'broker', 'provider', 'statistics'] as const) {
     const part = deployment.parts[name];
     if (part) keys[name] = [`dependency/localhost:${new URL(part.url).port}`];

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, gunzipSync, gzipSync } from 'node:zlib';
 import { redactStored } from '@muster/base';
 import { described, type Header, type Line, Replay } from '@muster/problems';
+import type { PeerAlert } from './play/latency-peer.js';
 import type { Window } from './score/harm.js';
 import type { Message, Score, Truth } from './score/score.js';
 
@@ -14,6 +15,7 @@ export interface Run {
   readonly during: Window;
   /** The machine's highest load average, from the warm-up on. */
   readonly load: number;
+  readonly peer?: readonly PeerAlert[];
 }
 
 /** `current` is made anew when the agent reports more. The other folders are those of released agents, and stay. */

@@ -12,7 +12,7 @@ export function addShopBenchmarks(
   program
     .command('corpus')
     .description('faults of real applications: how often the first message names the cause')
-    .argument('[names...]', 'pairs such as unleash/database-frozen, applications or faults; by default all')
+    .argument('[names...]', 'pairs such as unleash/database-frozen, applications, faults, or slowdowns; by default all')
     .option('--list', 'only list the pairs, with their right answers')
     .option('--quick', 'a cross-section')
     .option('--resume', 'leave out the pairs that have a result from an earlier run')

@@ -103,7 +103,7 @@ export const quietHour = ({ minutes }: { readonly minutes: number }): Promise<Be
     await using cleanup = new AsyncDisposableStack();
     const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
     const server = cleanup.adopt(await TestServer.plan(), (one) => one.close());
-    const deployment = await LocalDeployment.prepare(ARCHIVE, { folder, proxy: true }, cleanup);
+    const deployment = await LocalDeployment.prepare(ARCHIVE, { folder, proxy: 'database' }, cleanup);
     deployment.variables['MUSTER_URL'] = server.url;
     await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
     const watch = await Watch.start({ url: server.url, inbox, onMessage: printMessage });

@@ -12,6 +12,11 @@ export const env = process.env as Record<string, string>;
 export const hasBug = (name: string): boolean => readFileSync(env.BUG_FILE, 'utf8') === name;
 export const forever = (): Promise<never> => new Promise(() => {});
 
+/** Takes the same time on any machine. */
+export function repeatFor(ms: number, step: () => unknown): void {
+  for (const endMs = performance.now() + ms; performance.now() < endMs;) step();
+}
+
 function transportOf(service: string, groupId: string): object {
   const url = env.BROKER_URL ?? env[`${service.toUpperCase()}_URLS`];
   const { host, hostname, port } = new URL(url);

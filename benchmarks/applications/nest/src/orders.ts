@@ -1,7 +1,7 @@
 /** Takes orders. It waits for the stock, and not for the payment. */
 import { Controller } from '@nestjs/common';
 import { MessagePattern, Payload } from '@nestjs/microservices';
-import { ask, clientOf, serve } from './common.js';
+import { ask, clientOf, hasBug, repeatFor, serve } from './common.js';
 import { Order } from './database.js';
 
 const [stock, payments] = await Promise.all([clientOf('stock', 'stock.reserve'), clientOf('payments')]);
@@ -18,6 +18,7 @@ class OrdersController {
 
   @MessagePattern('orders.list')
   async list(): Promise<object> {
+    if (hasBug('gc-bound')) repeatFor(600, () => globalThis.gc?.());
     return { orders: await Order.find().limit(5).lean() };
   }
 }

@@ -1,6 +1,9 @@
+import { slowDown } from '../bugs.js';
+
 export const dynamic = 'force-dynamic';
 
-export default function Layout({ children }) {
+export default async function Layout({ children }) {
+  await slowDown();
   return (
     <html lang="en">
       <body>{children}</body>

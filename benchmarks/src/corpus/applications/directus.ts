@@ -49,6 +49,7 @@ export const DIRECTUS: Application = {
   provider: 'api',
   hasUploads: true,
   web: 'directus',
+  bugs: { 'redis-slow': 'directus' },
   only: [
     'database-stopped',
     'database-frozen',
@@ -60,6 +61,7 @@ export const DIRECTUS: Application = {
     'column-missing',
     'api-401',
     'disk-full',
+    'redis-slow',
     'bad-requests',
     'idle',
   ],

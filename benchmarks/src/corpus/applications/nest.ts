@@ -7,7 +7,11 @@ const over = (transport: BrokerKind | 'tcp'): Application => ({
   name: `nest-${transport}`,
   source: 'benchmarks/applications/nest',
   programs: [
-    ...['payments', 'stock', 'orders'].map((name) => ({ name, args: [`dist/${name}.js`], ready: 'is ready\n' })),
+    ...['payments', 'stock', 'orders'].map((name) => ({
+      name,
+      args: ['--expose-gc', `dist/${name}.js`],
+      ready: 'is ready\n',
+    })),
     { name: 'api', args: ['dist/api.js'] },
   ],
   instances: 1,
@@ -26,7 +30,12 @@ const over = (transport: BrokerKind | 'tcp'): Application => ({
     'middleware-hangs': 'api',
     'route-hangs': 'api',
     'type-error': 'api',
-    ...(transport === 'kafka' && { 'rebalance-loop': 'payments' }),
+    ...(transport === 'kafka' && {
+      'rebalance-loop': 'payments',
+      'consumer-slow': 'payments',
+      'consumer-flooded': 'payments',
+    }),
+    ...(transport === 'tcp' && { 'cpu-bound': 'stock', 'gc-bound': 'orders' }),
   },
   requestsPerSecond: 5,
   request: (at) =>
@@ -42,9 +51,17 @@ export const NEST: readonly Application[] = [
   {
     ...over('kafka'),
     setup: ['dist/topics.js'],
-    only: [...HANDLERS, 'database-stopped', 'database-frozen', 'service-killed', 'rebalance-loop'],
+    only: [
+      ...HANDLERS,
+      'database-stopped',
+      'database-frozen',
+      'service-killed',
+      'rebalance-loop',
+      'consumer-slow',
+      'consumer-flooded',
+    ],
   },
   { ...over('redis'), only: [...HANDLERS, 'broker-stopped'] },
   { ...over('nats'), only: [...HANDLERS, 'broker-stopped'] },
-  { ...over('tcp'), only: [...HANDLERS, 'service-killed'] },
+  { ...over('tcp'), only: [...HANDLERS, 'service-killed', 'cpu-bound', 'gc-bound'] },
 ];

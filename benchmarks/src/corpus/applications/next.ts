@@ -1,6 +1,8 @@
 /** Three pages and a route handler in a production build of Next.js, with `pg`. */
 import { type Application, inTurn, type Request } from '../deploy/application.js';
 
+const BUGS = ['pool-leak', 'wrong-setting', 'api-slow', 'more-queries', 'pool-held', 'timer-added', 'version-slow'];
+
 export const NEXT: Application = {
   name: 'next',
   source: 'benchmarks/applications/next',
@@ -14,7 +16,7 @@ export const NEXT: Application = {
   hasFewQueries: true,
   provider: 'api',
   web: 'storefront',
-  bugs: { 'pool-leak': 'storefront', 'wrong-setting': 'storefront' },
+  bugs: Object.fromEntries(BUGS.map((name) => [name, 'storefront'])),
   requestsPerSecond: 4,
   request: (at) =>
     inTurn<Request>(at, [

@@ -21,7 +21,10 @@ export const SHOP_OF_ONE: Application = {
     'route-fails-after-gap': 'orders',
     'heap-leak': 'catalog',
     'poison-record': 'mailer',
+    'way-slow': 'orders',
+    'host-starved': 'web',
   },
+  hasMetrics: true,
   jobsDone: 'SELECT DISTINCT id FROM shop.mails',
   requestsPerSecond: 8,
   request(at) {

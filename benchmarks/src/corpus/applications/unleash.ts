@@ -23,6 +23,7 @@ export const UNLEASH: Application = {
   table: { name: 'features', column: 'description', reader: 'unleash' },
   provider: 'api',
   web: 'unleash',
+  bugs: { crowd: 'unleash', 'member-starved': 'unleash', 'member-way-slow': 'unleash' },
   async seed(send, url) {
     const headers = { authorization: TOKEN };
     const webhook = { provider: 'webhook', enabled: true, parameters: { url }, events: ['feature-metadata-updated'] };

@@ -35,6 +35,7 @@ export const VENDURE: Application = {
   hasUploads: true,
   web: 'server',
   worker: 'worker',
+  bugs: { 'cpu-limit': 'server' },
   async seed(send) {
     const login = `mutation { login(username: "admin", password: "${ADMIN_PASSWORD}") { __typename } }`;
     const token = (await send(admin(login, 'CurrentUser'))).get('vendure-auth-token');

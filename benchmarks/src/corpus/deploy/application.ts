@@ -29,8 +29,8 @@ export interface Request {
   readonly timeoutMs?: number;
 }
 
-/** Rejects unless the answer is good. */
-export type Send = (request: Request, headers?: Env) => Promise<Headers>;
+/** Rejects unless the answer is good. `onTry` gets each instance that is asked. */
+export type Send = (request: Request, headers?: Env, onTry?: (url: string) => void) => Promise<Headers>;
 
 export interface Application {
   readonly name: string;
@@ -56,13 +56,15 @@ export interface Application {
   readonly provider?: 'api' | 'mail';
   /** `web` stores uploads in `DATA_FOLDER`. */
   readonly hasUploads?: boolean;
+  /** With `METRICS`, its programs serve the durations of their requests to Prometheus. */
+  readonly hasMetrics?: boolean;
   /** The program that takes the customers' requests. */
   readonly web: string;
   /** A program for which `web` waits. */
   readonly backend?: string;
   /** A program for which no request waits. */
   readonly worker?: string;
-  /** For each fault that needs a bug in the code, the program that has it. */
+  /** For each fault that needs a bug in the code, or is fitted to one application, the program that has it. */
   readonly bugs?: Readonly<Record<string, string>>;
   /** A query with one row for each job that is done. Absent: the calls that the provider accepts count. */
   readonly jobsDone?: string;

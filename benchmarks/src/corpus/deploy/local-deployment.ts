@@ -16,8 +16,10 @@ const DISK_BYTES = 16_000_000;
 export interface Needs {
   /** Of each program. */
   readonly instances?: number;
-  /** A proxy before the database, which can delay its answers. */
-  readonly proxy?: boolean;
+  /** A proxy before that server, which can delay its answers. */
+  readonly proxy?: 'database' | 'broker';
+  /** The usual delay of that proxy, or without one of the API. */
+  readonly delayMs?: number;
   readonly smallDisk?: boolean;
   /** A second API, which always answers 503. */
   readonly statistics?: boolean;
@@ -61,12 +63,14 @@ export class LocalDeployment implements Deployment {
     if (broker) parts.broker = await startServer(broker, cleanup);
     if (provider) parts.provider = await (provider === 'api' ? startApi : startMail)(cleanup, options.folder);
     if (options.statistics) parts.statistics = Object.assign(await startApi(cleanup), { refusal: 503 });
-    if (options.proxy) {
-      parts.proxy = cleanup.adopt(new Cable(new URL(parts.database.url)), (one) => one.cut());
-      parts.proxy.delayMs = 0;
+    const { proxy, delayMs = 0 } = options;
+    const server = proxy && parts[proxy];
+    if (server) {
+      parts.proxy = cleanup.adopt(new Cable(new URL(server.url)), (one) => one.cut());
+      parts.proxy.delayMs = delayMs;
       await parts.proxy.mend();
-      parts.database = { ...parts.database, url: withPort(parts.database.url, parts.proxy.port) };
-    }
+      parts[proxy] = { ...server, url: withPort(server.url, parts.proxy.port) };
+    } else if (parts.provider) parts.provider.delayMs = delayMs;
     const deployment = cleanup.adopt(new LocalDeployment(application, options, parts), (one) => one.stop());
     deployment.switchBug('');
     if (setup) await runnerIn(options.folder)(process.execPath, setup, deployment.env());

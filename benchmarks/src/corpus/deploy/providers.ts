@@ -10,6 +10,8 @@ export interface Provider {
   acceptedCount: number;
   /** The status with which it refuses every call. */
   refusal: number | null;
+  /** Of each answer of an API. */
+  delayMs?: number;
 }
 
 interface SmtpServer extends EventEmitter {
@@ -22,7 +24,8 @@ export async function startApi(cleanup: AsyncDisposableStack): Promise<Provider>
   const api: Provider = { url: inbox.url, acceptedCount: 0, refusal: null };
   inbox.answer = (response) => {
     if (api.refusal === null) api.acceptedCount += 1;
-    response.writeHead(api.refusal ?? 200, { 'content-type': 'application/json' }).end('{}');
+    response.writeHead(api.refusal ?? 200, { 'content-type': 'application/json' });
+    setTimeout(() => response.end('{}'), api.delayMs);
   };
   return api;
 }

@@ -33,7 +33,6 @@ export const PROGRAM_FAULTS: Faults = {
   'worker-hangs': sticking(HANGS, 'backlog'),
   'handler-throws': switched(/RangeError/, 'failures'),
   'handler-hangs': sticking(HANGS, 'failures'),
-  'handler-slow': switched(/slow/, 'latency', { warmUpSeconds: 60 }),
   'rebalance-loop': switched(/rebalanc|session/i, 'backlog', { seconds: 100 }),
   'middleware-hangs': switched(HANGS, 'failures'),
   // One slow answer must not make the hang look usual.

@@ -13,17 +13,6 @@ const bySql = (cause: Cause, statements: readonly string[], repair: string): Fau
   },
 });
 
-const slowerBy = (delayMs: number): Fault => ({
-  cause: { parties: ['database'], says: /slow/ },
-  harms: ['latency'],
-  needs: { proxy: true },
-  warmUpSeconds: 60,
-  inject({ deployment }) {
-    deployment.part('proxy').delayMs = delayMs;
-    return () => (deployment.part('proxy').delayMs = 0);
-  },
-});
-
 const refusing = (status: number): Fault => ({
   cause: { parties: ['provider'], says: new RegExp(`\\b${status}\\b`) },
   harms: ['backlog'],
@@ -34,9 +23,6 @@ const refusing = (status: number): Fault => ({
 });
 
 export const SERVER_FAULTS: Faults = {
-  'database-slow': () => slowerBy(300),
-  // Where a request makes many queries, its customer gives up first, which is `database-frozen` again.
-  'database-very-slow': ({ hasFewQueries }) => hasFewQueries && slowerBy(2000),
   'connection-limit'(application) {
     const sql = dialectOf(application);
     const cause = { parties: ['database'], says: /too many|limit|max_user_connections/i };

@@ -25,6 +25,14 @@ export interface Fault<On extends Deployment = LocalDeployment> {
   /** Of ordinary traffic before it, and of the fault itself, where the usual times are too short. */
   readonly warmUpSeconds?: number;
   readonly seconds?: number;
+  /** In place of the application's. */
+  readonly requestsPerSecond?: number;
+  /** Where the cause is one member, it is the first of this program. */
+  readonly program?: string;
+  /** Muster is given the application's Kafka, without which it knows no lag. */
+  readonly watchesKafka?: boolean;
+  /** Prometheus runs beside it, with rules for latency. */
+  readonly hasPeer?: boolean;
   /** What leads up to it. Messages during that time are not judged. */
   readonly prepare?: (testbed: Testbed<On>) => Promise<unknown>;
   readonly inject: (testbed: Testbed<On>) => Repair | Promise<Repair>;

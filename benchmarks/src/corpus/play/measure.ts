@@ -34,6 +34,7 @@ export async function openWindow(testbed: Testbed): Promise<() => Promise<Window
     const { p50, p90 } = spread(samples.length === 0 ? [0] : samples.map(({ tookMs }) => tookMs));
     return {
       requests: samples.length,
+      seconds: Math.round((performance.now() - start.ms) / 1000),
       failed: samples.filter(({ fault }) => fault !== null).length,
       p50Ms: Math.round(p50),
       p90Ms: Math.round(p90),

@@ -1,12 +1,14 @@
 /** The customers of an application. They ask at a steady rate, whether or not earlier requests have been answered. */
 import { messageOf } from '@muster/base';
 import type { Application, Request, Send } from '../deploy/application.js';
-import type { Deployment, Env } from '../deploy/deployment.js';
+import type { Deployment, Env, Repair } from '../deploy/deployment.js';
 
 const TIMEOUT_MS = 10_000;
 
 export interface Sample {
   readonly tookMs: number;
+  /** The instance that was asked last. */
+  readonly url: string;
   /** Null for a good answer. */
   readonly fault: string | null;
 }
@@ -14,7 +16,11 @@ export interface Sample {
 /** Like a load balancer, it takes turns, and tries the next instance if one cannot be reached. */
 export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
   const turns = new Map<string, number>();
-  return async ({ path, body, method = body ? 'POST' : 'GET', answer = '', mayFail, timeoutMs = TIMEOUT_MS }, more) => {
+  return async (
+    { path, body, method = body ? 'POST' : 'GET', answer = '', mayFail, timeoutMs = TIMEOUT_MS },
+    more,
+    onTry,
+  ) => {
     const isJson = body !== undefined && !(body instanceof FormData);
     const options = {
       method,
@@ -26,6 +32,7 @@ export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
     const turn = (turns.get(method + path) ?? 0) + 1;
     turns.set(method + path, turn);
     for (const url of turn % 2 === 0 ? deployment.webUrls() : deployment.webUrls().toReversed()) {
+      if (!options.signal.aborted) onTry?.(url);
       const response = await fetch(url + path, options).catch(() => null);
       if (response === null) continue;
       const text = await response.text();
@@ -39,6 +46,8 @@ export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
 export class Traffic {
   /** In the order in which the requests ended. */
   readonly samples: Sample[] = [];
+  /** The oldest first. */
+  private readonly open = new Set<{ readonly startedMs: number }>();
   private sent = 0;
   private timer: NodeJS.Timeout | undefined;
 
@@ -58,11 +67,28 @@ export class Traffic {
       this.timer = setInterval(() => void this.ask(request(++this.sent)), 1000 / (factor * requestsPerSecond));
   }
 
+  /** Adds customers who ask again as soon as they have an answer. */
+  crowd(count: number): Repair {
+    let isOver = false;
+    const visit = (): void => {
+      if (!isOver) void this.ask(this.application.request(++this.sent)).then(visit);
+    };
+    for (let at = 0; at < count; at++) visit();
+    return () => (isOver = true);
+  }
+
+  get longestWaitMs(): number {
+    const [oldest] = this.open;
+    return oldest === undefined ? 0 : performance.now() - oldest.startedMs;
+  }
+
   /** Never rejects. */
   async ask(request: Request): Promise<void> {
-    const startedMs = performance.now();
-    const fault = await this.send(request, this.headers).then(() => null, messageOf);
-    this.samples.push({ tookMs: performance.now() - startedMs, fault });
+    const one = { startedMs: performance.now(), url: '' };
+    this.open.add(one);
+    const fault = await this.send(request, this.headers, (url) => (one.url = url)).then(() => null, messageOf);
+    this.open.delete(one);
+    this.samples.push({ tookMs: performance.now() - one.startedMs, url: one.url, fault });
   }
 
   stop(): void {

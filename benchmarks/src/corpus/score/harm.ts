@@ -1,10 +1,11 @@
 /** Whether a fault has taken hold, by what the customers and the processes saw. Muster has no say in that. */
 
-export type Harm = 'failures' | 'latency' | 'backlog' | 'crashes';
+export type Harm = 'failures' | 'latency' | 'slowdown' | 'backlog' | 'lag' | 'crashes';
 
 /** A stretch of time, seen from outside the application. */
 export interface Window {
   readonly requests: number;
+  readonly seconds?: number;
   readonly failed: number;
   /** A cold start raises the tail of the time before a fault, but not its median. */
   readonly p50Ms?: number;
@@ -23,9 +24,16 @@ const JOBS_SHARE_MAX = 0.7;
 
 const hasFailures = ({ failed, requests }: Window): boolean => failed > FAILED_SHARE_MIN * requests;
 
+/** The slowdown for which a message is due within a minute. */
+const isSlowdown = (beforeMs = 0, duringMs = 0): boolean => duringMs >= Math.max(5 * beforeMs, beforeMs + 500);
+const jobsPerRequest = ({ jobsPerSecond, seconds = NaN, requests }: Window): number =>
+  ((jobsPerSecond ?? NaN) * seconds) / requests;
+
 const harmsOf = (before: Window, during: Window): Record<Harm, boolean> => ({
   failures: hasFailures(during),
   latency: Math.max(during.p90Ms - before.p90Ms, (during.p50Ms ?? 0) - (before.p50Ms ?? 0)) >= DELAY_MS_MIN,
+  slowdown: isSlowdown(before.p50Ms, during.p50Ms) || isSlowdown(before.p90Ms, during.p90Ms),
+  lag: jobsPerRequest(during) < JOBS_SHARE_MAX * jobsPerRequest(before),
   backlog: (during.jobsPerSecond ?? Infinity) < JOBS_SHARE_MAX * (before.jobsPerSecond ?? 0),
   crashes: during.crashes > 0,
 });

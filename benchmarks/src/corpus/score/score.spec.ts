@@ -54,6 +54,15 @@ test('programs that share a service are told apart by their members', () => {
   expect(['worker-1', 'server-2'].map(verdictOf)).toEqual(['right', 'wrong']);
 });
 
+test('a slowdown must name the right member and place, or admit a place that nobody can see', () => {
+  const verdictOf = (cause: object, one: object) =>
+    scoreOf({ parties: ['web'], ...cause }, { ...TRUTH, nodeId: 'web-1' }, [at(110, { ...WEB, ...one })]).verdict;
+  expect(verdictOf({ says: /pool/ }, { fault: 'slow-cpu' })).toBe('wrong');
+  expect(verdictOf({ isUnknown: true }, { cause: { kind: 'unknown' } })).toBe('right');
+  expect(verdictOf({ isOfOneMember: true }, { nodeIds: ['web-1'] })).toBe('right');
+  expect(verdictOf({ isOfOneMember: true }, { nodeIds: ['web-1', 'web-2'] })).toBe('wrong');
+});
+
 test('a problem counts once, and one from before anything was wrong is a false alarm', () => {
   const messages = [at(10, WEB), at(40, closed(WEB)), at(107, DATABASE), at(120, { ...DATABASE, change: 'worsened' })];
   expect(score(...messages)).toMatchObject({ falseAlarms: 1, problems: 1, seconds: 7 });

@@ -5,10 +5,14 @@ export const VERDICTS = ['right', 'symptom only', 'wrong', 'silent', 'no alarm',
 export type Verdict = (typeof VERDICTS)[number];
 
 export interface Cause {
-  /** Whom a message may blame: `database`, `broker`, `provider`, or the name of a program. */
+  /** Whom a message may blame: `database`, `broker`, `provider`, `host`, or the name of a program. */
   readonly parties: readonly string[];
   /** What it must also say in its title or reason. */
   readonly says?: RegExp;
+  /** No observer can see where the time goes, so it must admit that. */
+  readonly isUnknown?: boolean;
+  /** It must be about `Truth.nodeId` alone. */
+  readonly isOfOneMember?: boolean;
 }
 
 /** What happened, apart from Muster. */
@@ -20,6 +24,7 @@ export interface Truth {
   readonly repairedUnixMs: number;
   /** The keys of the problems that blame each party. */
   readonly keys: Readonly<Record<string, readonly string[]>>;
+  readonly nodeId?: string;
 }
 
 export type Notified = Problem & { readonly change: string };
@@ -55,6 +60,9 @@ function blames({ key, nodeIds }: Notified, party: string, keys: Truth['keys']):
   return parties.includes(party) && (parties.length === 1 || nodeIds.every((one) => one.startsWith(`${party}-`)));
 }
 
+/** A slowdown of the right party still misleads if it puts the time in the wrong place. */
+const placesTime = ({ fault = '' }: Notified): boolean => fault.startsWith('slow-') && fault !== 'slow-unknown';
+
 /** `cause` is null for a harmless event. */
 export function scoreOf(cause: Cause | null, truth: Truth, messages: readonly Message[]): Score {
   const { calmUntilUnixMs, beganUnixMs, repairedUnixMs, keys } = truth;
@@ -76,14 +84,21 @@ export function scoreOf(cause: Cause | null, truth: Truth, messages: readonly Me
   const problems = latestOf(since.filter(isOpen)).length;
   const first = during.find(isOpen);
   if (first === undefined) return { ...nothing, problems, verdict: 'silent' };
-  const isGuilty = (one: Notified): boolean => cause.parties.some((party) => blames(one, party, keys));
-  const named = during.filter((one) => one.atUnixMs === first.atUnixMs && isOpen(one) && one.cause?.kind !== 'unknown');
+  const isGuilty = (one: Notified): boolean =>
+    cause.parties.some((party) => blames(one, party, keys)) &&
+    (!cause.isOfOneMember || one.nodeIds.join() === truth.nodeId);
+  const named = during.filter(
+    (one) =>
+      one.atUnixMs === first.atUnixMs &&
+      isOpen(one) &&
+      (one.cause?.kind !== 'unknown' || (cause.isUnknown && isGuilty(one))),
+  );
   // "The group is stuck" states a symptom and blames nobody, unless it goes on to say what the fault is.
   const isOfGroup = (one: Notified): boolean => one.cause?.kind === 'group';
   const right = named.find(
     (one) => isGuilty(one) && (cause.says?.test(`${one.title}\n${one.reason}`) ?? !isOfGroup(one)),
   );
-  const wrong = named.find((one) => !isGuilty(one) && !isOfGroup(one));
+  const wrong = named.find((one) => (!isGuilty(one) || placesTime(one)) && !isOfGroup(one));
   // A closing is sent some time after the end that it states.
   const wasAllClear = since.some(
     ({ atUnixMs }) =>

@@ -12,6 +12,8 @@ export class Cable {
   port = 0;
   /** Delays the answers, on connections that were opened while it was not null. */
   delayMs: number | null = null;
+  /** Chooses among those connections, by the port of the client. */
+  isDelayed = (_port: number): boolean => true;
 
   constructor(
     private readonly target: { readonly hostname: string; readonly port: string },
@@ -57,7 +59,9 @@ export class Cable {
   private passDelayed(from: Socket, to: Socket): void {
     let last: Promise<unknown> = Promise.resolve();
     const later = (pass: () => void): void =>
-      void (last = Promise.all([last, this.delayMs && sleep(this.delayMs)]).then(pass));
+      void (last = Promise.all([last, this.delayMs && this.isDelayed(to.remotePort ?? 0) && sleep(this.delayMs)]).then(
+        pass,
+      ));
     for (const socket of [from, to]) socket.setNoDelay();
     from.on('data', (chunk) => later(() => to.write(chunk))).on('close', () => later(() => to.end()));
   }

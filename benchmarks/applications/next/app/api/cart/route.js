@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { bug } from '../../../bugs.js';
 import { database } from '../../../database.js';
 
 export async function POST(request) {
@@ -9,6 +9,6 @@ export async function POST(request) {
     await client.query('INSERT INTO cart VALUES ($1)', [product]);
     return Response.json({ product });
   } finally {
-    if ((await readFile(process.env.BUG_FILE, 'utf8')) !== 'pool-leak') client.release();
+    if ((await bug()) !== 'pool-leak') client.release();
   }
 }
