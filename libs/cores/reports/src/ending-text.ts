@@ -1,6 +1,7 @@
 /** How a process has ended, as a phrase. */
 import type { Ending, NearLimit } from '@muster/contracts';
 import { plain, formatNumber, formatShare } from '@muster/explain';
+import { targetNameOf } from './addresses.js';
 import type { PodFacts } from './pod.js';
 
 export function formatEnding(ending: Ending): string {
@@ -8,13 +9,15 @@ export function formatEnding(ending: Ending): string {
   return plain(`${causeOf(ending)}${stderr ? `, after writing: ${stderr}` : ''}`);
 }
 
-function causeOf({ cause, code, signal, error = 'error', frames }: Ending): string {
+function causeOf({ cause, code, signal, error = 'error', frames, via }: Ending): string {
   const thrown = `${error}${frames ? `, at ${frames}` : ''}`;
   if (cause === 'exception') return `it ended on an uncaught ${thrown}`;
   if (cause === 'rejection') return `it ended on an unhandled ${thrown}`;
   if (cause === 'heap') return "it reached V8's heap limit";
   if (cause === 'oom') return 'the kernel killed it for lack of memory (OOM kill)';
   if (signal !== undefined) return `it was ended by ${signal}`;
+  if (via !== undefined)
+    return `it exited with code ${code}, after a call to ${targetNameOf(via)} had failed: ${error}`;
   if (code === 0) return 'it exited with code 0, without leaving the cluster';
   return code === undefined ? 'it exited with an unknown code' : `it exited with code ${code}`;
 }

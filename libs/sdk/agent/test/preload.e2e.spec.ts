@@ -192,6 +192,16 @@ describe('a member ends as it would without the preload', () => {
       Array.from({ length: count }, () => ({ isAtStart: true, error: 'Error: no database' })),
     );
   });
+
+  test('a start that fails on its database is reported, also with the exit code 0', async () => {
+    const program = await start({
+      'main.cjs': "new (require('pg').Client)('postgres://127.0.0.1:1/a').connect().catch(() => process.exit());",
+    });
+    expect(await program.ended()).toBe(0);
+    expect(program.coordinator.exits).toMatchObject([
+      { isAtStart: true, class: 'connect', via: 'postgres://127.0.0.1:1' },
+    ]);
+  });
 });
 
 describe('with bad input a program serves, ends by itself with its code, and one line says why', () => {

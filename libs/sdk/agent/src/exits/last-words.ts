@@ -78,9 +78,9 @@ export function reportFailedStart(options: AgentOptions): void {
   });
 }
 
-/** For a process that exits before it has an agent. Does nothing for the exit code 0. */
+/** For a process that exits before it has an agent. The exit code 0 counts only after a failed call. */
 export function sendFailedStart(options: AgentOptions, ending: Ending): void {
-  if (ending.code === 0) return;
+  if (ending.code === 0 && ending.via === undefined) return;
   const { service, coordinators, token, tls } = options;
   const delivery = {
     report: {

@@ -1,4 +1,5 @@
 /** Counts calls until the process has an agent. Programs connect before they listen, and may crash on that. */
+import type { Ending } from '@muster/contracts';
 import { disabledHooks } from '../hooks/disabled.js';
 import type { Undo } from '../hooks/guards.js';
 import { observeCalls } from '../integrations/list.js';
@@ -26,6 +27,16 @@ export class EarlyCalls {
     for (const undo of this.undo.splice(0)) undo();
     // A socket that is still connecting will count in this table.
     return [undefined, this.settings()].includes(this.countedWith) ? this.table : undefined;
+  }
+
+  /** The failure of a database or broker that has answered none of the recent calls. */
+  unanswered(): Pick<Ending, 'error' | 'class' | 'via'> | undefined {
+    if (this.countedWith !== this.settings()) return undefined;
+    const { to, failures } =
+      this.table
+        .report()
+        .find((one) => !/^(?:https?|tcp):/.test(one.to) && one.n > 0 && one.failures?.failed === one.n) ?? {};
+    return failures && { error: failures.error ?? failures.code, class: failures.class, via: to };
   }
 
   private settings(): string {

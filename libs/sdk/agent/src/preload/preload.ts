@@ -225,8 +225,10 @@ export class Preload {
   /** A failing script must not be reported as a failing service. */
   private endedAtStart(ending: Ending): void {
     if (this.state === 'failing') return;
+    // A program may log that it cannot connect, and then exit with any code.
+    const failure = ending.cause === 'exit' ? this.earlyCalls?.unanswered() : undefined;
     if ((this.seen.service || this.program.isEntry) && !this.isForbidden())
-      sendFailedStart(agentOptionsOf(this.settings), ending);
+      sendFailedStart(agentOptionsOf(this.settings), { ...ending, ...failure });
   }
 
   private markChildren(): void {
