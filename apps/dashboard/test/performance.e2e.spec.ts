@@ -42,7 +42,7 @@ afterAll(async () => {
     await running.stop();
     await server.start({});
 
-    const { page, complaints } = await open(browser, `${server.url}/ui/services/orders`, {
+    const { page, complaints } = await open(browser, `${server.url}/ui/services/orders?minutes=15`, {
       viewport: { width: 390, height: 800 },
     });
     await page.getByText('2 did worse than 1.').waitFor();
@@ -63,6 +63,6 @@ afterAll(async () => {
 
     const why = Service.start('why', [programOf('cli'), 'why', 'orders', '--url', server.url], {});
     await why.succeeds(60_000);
-    expect(why.output).toMatch(/GET \/orders\/:id .*% on HTTP server.*2 did worse than 1.*TypeError/s);
+    expect(why.output).toMatch(/2 did worse than 1.*GET \/orders\/:id takes/s);
   });
 });

@@ -116,6 +116,7 @@ function Drawing({
     );
   };
   const { line, area } = outline([plot]);
+  const labelled = marks.findLast(({ label }) => label);
   const percentOf = (steps: number): string => `${(100 * steps) / count}%`;
   return (
     <>
@@ -134,6 +135,11 @@ function Drawing({
           ?.map(({ name }, at) => <path key={name} data-layer={at} d={outline(layers.slice(0, at + 1)).area} />)
           .reverse() ?? <path className={styles.line} d={line} />}
       </svg>
+      {labelled && (
+        <span className={styles.label} style={{ right: percentOf(count - (labelled.step - first + 0.5)) }}>
+          {labelled.label}
+        </span>
+      )}
       {level?.value ? <span className={styles.level} style={{ bottom: `${(100 * level.value) / top}%` }} /> : null}
     </>
   );

@@ -24,6 +24,8 @@ export interface Plot {
 
 export interface Mark {
   readonly step: number;
+  /** Written into the plot. */
+  readonly label?: string;
   /** Of something that lasts. */
   readonly lastStep?: number;
   readonly state: State;

@@ -1,6 +1,17 @@
 /** The figures of a service or dependency in words, for the page and the command line. */
-import type { PerformanceRow, RolloutComparison, TimePart, WorkFigures } from '@muster/contracts';
+import type { PerformanceRow, Problem, RolloutComparison, TimePart, WorkFigures } from '@muster/contracts';
 import { formatCount, formatNumber, formatShare, formatShort } from './format.js';
+
+export const PERFORMANCE_MINUTES = 15;
+
+/** Those since the newest open problem began, if that is less than the usual range. */
+export const minutesOfInterest = (problems: readonly Problem[], nowUnixMs: number): number =>
+  Math.min(
+    PERFORMANCE_MINUTES,
+    ...problems.flatMap(({ openedAtUnixMs, closedAtUnixMs }) =>
+      closedAtUnixMs === undefined ? Math.max(1, Math.floor((nowUnixMs - openedAtUnixMs) / 60_000)) : [],
+    ),
+  );
 
 const rounded = (value: number): number => Number(value.toPrecision(2));
 

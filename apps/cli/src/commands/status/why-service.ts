@@ -1,5 +1,5 @@
 /** `muster why SERVICE`: its state, its figures, and the problems that are about it or affect it. */
-import { concerns, plain, withProblems } from '@muster/explain';
+import { concerns, minutesOfInterest, plain, withProblems } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readPerformance } from '../../cluster-client/performance-client.js';
@@ -10,9 +10,6 @@ import { tokenFor } from '../../options/credentials.js';
 import { someOf, wrap } from '../../terminal/layout.js';
 import { performanceLines } from '../../terminal/performance-view.js';
 import { problemLines } from '../../terminal/problem-view.js';
-
-/** As on the page. */
-const MINUTES = 15;
 
 /** False, with nothing printed, if no service of that name is known. */
 export async function explainService(context: CliContext, name: string, options: ClusterOptions): Promise<boolean> {
@@ -29,7 +26,8 @@ export async function explainService(context: CliContext, name: string, options:
   );
   if (members.length + problems.length === 0) return false;
   const services = servicesOf(members);
-  const performance = await readPerformance(url, token, `service/${name}`, MINUTES);
+  const minutes = minutesOfInterest(problems, context.nowUnixMs());
+  const performance = await readPerformance(url, token, `service/${name}`, minutes);
   if (options.json) {
     terminal.print(
       JSON.stringify(
@@ -52,7 +50,7 @@ export async function explainService(context: CliContext, name: string, options:
     ...(status.hasQuorum ? [] : ['No quorum: this may be out of date.']),
     ...problems.flatMap((one) => ['', ...problemLines(terminal, one, answer?.mutes ?? [], context.nowUnixMs())]),
     ...(problems.length > 0 ? [] : [answer === null ? 'The problems could not be read.' : 'No open problem names it.']),
-    ...(performance === null ? [] : performanceLines(terminal, performance, MINUTES)),
+    ...(performance === null ? [] : performanceLines(terminal, performance, minutes)),
     ...(example === undefined
       ? []
       : [

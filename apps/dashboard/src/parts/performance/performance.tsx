@@ -1,10 +1,16 @@
 /** How a service or dependency has done. The address holds the time range and the charted row. */
 import type { Performance, Problem } from '@muster/contracts';
-import { formatNames, formatSeconds, rolloutSentencesOf } from '@muster/explain';
+import {
+  formatNames,
+  formatSeconds,
+  minutesOfInterest,
+  PERFORMANCE_MINUTES,
+  rolloutSentencesOf,
+} from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link, useLocation, useSearchParams } from 'wouter';
 import { withParam } from '../../data/filter.js';
-import { type Answer, useAnswer } from '../../data/hooks.js';
+import { type Answer, useAnswer, useEachSecond } from '../../data/hooks.js';
 import { subjectLink } from '../../data/links.js';
 import { FaultLine } from '../fault.js';
 import { Section } from '../page.js';
@@ -16,23 +22,27 @@ import { performancePlotsOf } from './plots.js';
 import { Rows } from './rows.js';
 
 const RANGES = [
+  [2, '2 min'],
   [15, '15 min'],
   [60, '1 h'],
   [360, '6 h'],
   [1440, '24 h'],
 ] as const;
-const MINUTES = 15;
 
 const only = (params: URLSearchParams, ...names: string[]): URLSearchParams =>
   new URLSearchParams([...params].filter(([name]) => names.includes(name)));
-const minutesIn = (params: URLSearchParams): number => Number(params.get('minutes')) || MINUTES;
+const minutesIn = (params: URLSearchParams): number => Number(params.get('minutes')) || PERFORMANCE_MINUTES;
 
 /** The last answer stays while that for another range or row is on its way. */
-export function usePerformance(key: string): Answer<Performance> {
+export function usePerformance(key: string | null, ownMinutes?: number): Answer<Performance> {
   const [params] = useSearchParams();
-  const minutes = minutesIn(params);
-  const query = new URLSearchParams([['key', key], ['minutes', String(minutes)], ...only(params, 'until', 'row')]);
-  const answer = useAnswer<Performance>(`/cluster/performance?${query}`, minutes > 60 ? 60_000 : 5000);
+  const minutes = ownMinutes ?? minutesIn(params);
+  const query = new URLSearchParams([
+    ['key', key ?? ''],
+    ['minutes', String(minutes)],
+    ...only(params, 'until', 'row'),
+  ]);
+  const answer = useAnswer<Performance>(key && `/cluster/performance?${query}`, minutes > 60 ? 60_000 : 5000);
   const [last, setLast] = useState(answer.value);
   if (answer.value !== undefined && answer.value !== last) setLast(answer.value);
   return { ...answer, value: answer.value ?? (last?.key === key ? last : undefined) };
@@ -87,17 +97,35 @@ export function PerformanceSections({
         {value.total.count === 0 ? <p className={styles.quiet}>No work was reported in this time.</p> : null}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>
+      <Tables of={value} problems={problems} withRow={withRow} />
+    </>
+  );
+}
+
+/** Unless a range was chosen, they begin with the open problem, so that earlier figures do not dilute it. */
+function Tables({
+  of,
+  problems,
+  withRow,
+}: {
+  readonly of: Performance;
+  readonly problems: readonly Problem[];
+  readonly withRow: (name: string) => string;
+}): ReactNode {
+  const [params] = useSearchParams();
+  const range = only(params, 'minutes', 'until');
+  const minutes = useEachSecond((nowUnixMs) => minutesOfInterest(problems, nowUnixMs));
+  const recent = usePerformance(range.size === 0 && minutes < PERFORMANCE_MINUTES ? of.key : null, minutes).value;
+  const [{ rows, calls }, span] = recent?.rows.length ? [recent, `, last ${minutes} min`] : [of, ''];
+  return (
+    <>
       <Rows
-        title={value.key.startsWith('service/') ? 'Routes, handlers and jobs' : 'Callers'}
-        rows={value.rows}
+        title={(of.key.startsWith('service/') ? 'Routes, handlers and jobs' : 'Callers') + span}
+        rows={rows}
         hrefOf={({ name }) => withRow(name)}
-        chosen={row}
+        chosen={params.get('row')}
       />
-      <Rows
-        title="Its calls"
-        rows={value.calls}
-        hrefOf={({ key }) => key && subjectLink(key, String(only(params, 'minutes', 'until')))}
-      />
+      <Rows title={`Its calls${span}`} rows={calls} hrefOf={({ key }) => key && subjectLink(key, String(range))} />
     </>
   );
 }

@@ -75,6 +75,7 @@ export function performanceMarksOf(
     ...rollouts.map(({ atUnixMs, version }): Mark => ({
       ...at(atUnixMs),
       state: 'joining',
+      label: version,
       text: `Rollout of ${version}`,
     })),
     ...problems.flatMap(({ openedAtUnixMs, closedAtUnixMs = untilUnixMs, severity, title }): Mark | [] =>

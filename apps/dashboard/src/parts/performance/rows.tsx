@@ -1,7 +1,7 @@
 /** Routes, callers or targets as a table, the worst first. */
 import type { PerformanceRow } from '@muster/contracts';
 import { formatFailedShare, formatMs, formatTimeParts, formatWorkRate } from '@muster/explain';
-import { type ReactNode, useState } from 'react';
+import { Fragment, type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { Button } from '../button.js';
 import { Section } from '../page.js';
@@ -65,7 +65,12 @@ function Row({
           name
         ) : (
           <Link href={href} onClick={() => scrollTo(0, 0)}>
-            {name}
+            {name.split(/(?=\/)/).map((part, at) => (
+              <Fragment key={at}>
+                {at > 2 && <wbr />}
+                {part}
+              </Fragment>
+            ))}
           </Link>
         )}
         <small>{formatTimeParts(row)}</small>

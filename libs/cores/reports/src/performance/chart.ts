@@ -13,6 +13,8 @@ interface Point {
 }
 
 const STEPS_MS = [STEP_MS, 60_000, 120_000, 600_000];
+/** A step of which the coordinator has seen less has no rate. */
+const UPTIME_SHARE = 0.85;
 const POINTS_MAX = 150;
 /** Agents send a busy route this often. */
 const REPORT_MS = 5000;
@@ -71,9 +73,7 @@ export class Chart implements Range {
       parts.map((own) => (own.length === 0 ? null : sumOf(own, ({ kind, ms }) => (kind === wanted ? ms : 0))));
     return {
       perSecond: points.map(({ doneCount, uptimeMs }, at) =>
-        at + 1 > reported || uptimeMs < stepMs / 4
-          ? null
-          : rounded((1000 * doneCount) / (stepMs - uptimeMs < REPORT_MS ? stepMs : uptimeMs)),
+        at + 1 > reported || uptimeMs < UPTIME_SHARE * stepMs ? null : rounded((1000 * doneCount) / stepMs),
       ),
       failedShare: figures.map(({ count, failed }) => (count > 0 ? rounded(failed / count) : null)),
       p50Ms: figures.map(({ p50Ms }) => p50Ms),

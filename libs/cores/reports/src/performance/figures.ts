@@ -63,7 +63,7 @@ export function rowOf(
   const [sum, mix] = [noSums(), noTotals()];
   for (const { sums, usual } of all) {
     addSums(sum, sums);
-    if (usual?.n) addTotals(mix, usual, sums.totals.n / usual.n);
+    if (usual !== undefined && usual.n >= NOTABLE.count) addTotals(mix, usual, sums.totals.n / usual.n);
   }
   const figures = figuresOf(sum);
   const usual = mix.n > 0 ? percentilesOf(mix) : null;
@@ -82,8 +82,13 @@ export function rowOf(
 const failedShareOf = ({ count, failed }: PerformanceRow): number =>
   failed > NOTABLE.failedShare * count ? failed / count : 0;
 
+/** A tail may be slow from a short incident that is over. */
+export const isMostlySlow = ({ p50Ms, usual }: PerformanceRow): boolean =>
+  (p50Ms ?? 0) >= beyond(usual?.p50Ms ?? Infinity, SLOW_FROM.strict);
+
 export const worstFirst = (a: PerformanceRow, b: PerformanceRow): number =>
   failedShareOf(b) - failedShareOf(a) ||
+  Number(isMostlySlow(b)) - Number(isMostlySlow(a)) ||
   Number(b.isSlow) - Number(a.isSlow) ||
   (b.p95Ms ?? 0) - (a.p95Ms ?? 0) ||
   b.count - a.count;

@@ -44,6 +44,7 @@ export class PerformanceHistory {
   /** The one that has changed last comes last. */
   readonly annotations = new Map<string, Annotations>();
   readonly snapshots = new Map<string, Snapshot>();
+  private blindMs: number | undefined;
   private tickedAtUnixMs = Infinity;
 
   constructor(readonly series: TimeSeries) {}
@@ -73,7 +74,9 @@ export class PerformanceHistory {
   tick(nowUnixMs: number): void {
     const count = Math.min(STEP_MS, Math.round(nowUnixMs - this.tickedAtUnixMs));
     this.tickedAtUnixMs = nowUnixMs;
-    if (count > 0)
+    // After a restart, the first report of each route only says where to count from.
+    this.blindMs = (this.blindMs ?? (this.series.byteCount > 0 ? 2 * STEP_MS : 0)) - Math.max(0, count);
+    if (count > 0 && this.blindMs < 0)
       this.series.add(UPTIME, {
         name: '',
         version: '',

@@ -1,5 +1,6 @@
 /** The figures that go with a problem. */
 import type { Performance, Problem } from '@muster/contracts';
+import { isMostlySlow } from './figures.js';
 import type { PerformanceHistory } from './history.js';
 import { type PerformanceFacts, performanceOf } from './query.js';
 
@@ -27,7 +28,9 @@ export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts)
   const all = yield* performanceOf({ key, ...range }, facts);
   const during = yield* performanceOf({ key, fromUnixMs: openedAtUnixMs, untilUnixMs: closedAtUnixMs }, facts);
   const isSlowdown = problem.fault?.startsWith('slow-') === true;
-  const harmed = during.rows.filter(({ isSlow, failed }) => (isSlowdown ? isSlow : failed > 0));
+  const mostly = during.rows.filter((one) => isSlowdown && isMostlySlow(one));
+  const harmed =
+    mostly.length > 0 ? mostly : during.rows.filter(({ isSlow, failed }) => (isSlowdown ? isSlow : failed > 0));
   const row = harmed.length < during.rows.length / 2 && problem.fault !== 'slow-traffic' ? harmed[0]?.name : undefined;
   return row === undefined ? all : yield* performanceOf({ key, row, ...range }, facts);
 }
