@@ -147,6 +147,8 @@ export const SLOW_FROM = {
   normal: { times: 3, moreMs: 200 },
   lax: { times: 5, moreMs: 1000 },
 };
+/** Calls add up, so far less delay makes work slow. Such calls are learned only once no slowdown has followed. */
+export const HELD_BACK = { times: 3, moreMs: 5 };
 /** A slowdown lasts while work is beyond this share of those margins. */
 export const SLOW_UNTIL = 0.5;
 /** Traffic from which a baseline shows a drastic change, and any. The first and last seconds of a minute are missing. */

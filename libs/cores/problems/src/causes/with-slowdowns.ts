@@ -76,6 +76,7 @@ export function findAll(
       .find((one) => one && found.has(one));
     if (whole !== undefined) covering.set(key, whole);
     else if (keysOf(problem).some((one) => wasAccepted(one, facts))) accepted.add(key);
+    else if (isStopped(problem, facts)) unknown.add(key);
     // A coordinator that has just started has no samples yet.
     else if (problem.openedAtUnixMs < facts.sinceUnixMs && facts.nowUnixMs - facts.sinceUnixMs < SLOW_IDLE_MS)
       unknown.add(key);
@@ -97,6 +98,15 @@ function failedIn({ found }: Findings, memory: Memory, { nowUnixMs }: Facts): Me
   for (const finding of found.filter((one) => !isVague(one) && !isBeside(one)))
     for (const { key } of [finding, ...harmedBy(finding)]) failed.set(key, { key: finding.key, atUnixMs: nowUnixMs });
   return failed;
+}
+
+/** A service that does not run has not recovered. After a while it counts as removed. */
+function isStopped({ service }: Problem, { members, nowUnixMs }: Facts): boolean {
+  const own = members.filter((one) => one.service === service);
+  return (
+    own.every(({ status }) => status === 'LEFT') &&
+    own.some((one) => nowUnixMs - one.changedAtUnixMs < SLOW_WINDOW.quietMs)
+  );
 }
 
 function wasAccepted(key: string, { reports }: Facts): boolean {

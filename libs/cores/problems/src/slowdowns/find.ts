@@ -47,7 +47,9 @@ export function findSlowdowns(facts: Facts, open: ReadonlySet<string>, memory: S
   };
   for (const [service, { slow }] of baselines)
     if (slow.some(({ lastedMs }) => lastedMs >= SLOW_LASTING_MS.target || memory.known.has(serviceKey(service))))
-      keep(serviceKey(service), (within, last) => ofSlowWork(service, last?.path[0]?.slow ?? [], within));
+      keep(serviceKey(service), (within, last) =>
+        within.members.has(service) ? ofSlowWork(service, last?.path[0]?.slow ?? [], within) : last,
+      );
   for (const group of groups ?? []) {
     const key = groupKey(group);
     if (group.state !== 'falling-behind' && !(group.state === 'catching-up' && open.has(key))) continue;

@@ -1,6 +1,7 @@
 /** One finding for all that are slow for the same cause. */
 import type { Affected, ConsumerGroup } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatSeconds, plain } from '@muster/explain';
+import { nounsOf } from '@muster/reports';
 import { about, type Facts, type Finding, groupKey, nameIn, serviceKey } from '../find/facts.js';
 import { HOST } from '../find/traits.js';
 import type { Diagnosis, Step } from './diagnose.js';
@@ -79,7 +80,10 @@ function affectedBy({ key, path, group }: Slowdown): Affected[] {
       name: service,
       through: next === undefined ? key : serviceKey(next.service),
       evidence: wait === undefined ? '' : formatWait(step, wait),
-      effect: plain(formatSlowWork(step) + (wait && !next ? `; ${formatShareOf(step, wait)} is spent on it` : '')),
+      effect: plain(
+        formatSlowWork(step) +
+          (wait && !next ? `; ${formatShareOf(step, wait)} is spent on its ${nounsOf(wait.target)[1]}` : ''),
+      ),
       ...(slow.length > 0 && { severity: 'warning' }),
     };
   });

@@ -189,6 +189,17 @@ describe('a rollout', () => {
     expect(after(60)).toEqual(['Version 2 of orders is slower than 1']);
   });
 
+  test('that is slower is not over while it is stopped, and is blamed again after its restart', () => {
+    rollOut();
+    does(queries(3, 200));
+    world.run(90);
+    for (const nodeId of ['orders-3', 'orders-4']) world.stop(nodeId);
+    expect(after(200)).toEqual(['Version 2 of orders is slower than 1']);
+    world.start('orders', 2, { tags: { version: '2' } });
+    world.run(90);
+    expect(world.open).toMatchObject([{ cause: { kind: 'version' }, fault: 'slow-calls' }]);
+  });
+
   test('is not blamed for a later slowdown', () => {
     rollOut();
     world.run(40);
@@ -233,6 +244,26 @@ test.each(SEEDS)('an hour of bursts, cache misses, exports, long polls and batch
     world.run(20);
   }
   expect(after(0)).toEqual([]);
+});
+
+test.each(SEEDS)('a burst during a batch has not lasted as long as that (seed %d)', (seed) => {
+  begin({ seed });
+  const mix = (count: number, poolMs: number, perSecond: number) =>
+    does(
+      () =>
+        perSecond * world.random() < 2
+          ? { route: 'handler of queue mails', ...queries(2, count) }
+          : queries(2, world.random() < 0.03 ? 200 : 4, poolMs),
+      perSecond,
+    );
+  mix(2, 0, 3);
+  world.run(120);
+  mix(400, 0, 3);
+  world.run(80);
+  mix(400, 200, 30);
+  world.run(15);
+  mix(400, 0, 3);
+  expect(after(60)).toEqual([]);
 });
 
 test('nothing is learned from an incident or from idleness, and a new leader goes on', () => {

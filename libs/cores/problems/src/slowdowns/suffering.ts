@@ -43,7 +43,7 @@ export function ofSlowWork(service: string, known: readonly SlowWork[], context:
       return isLongPoll(step) ? [] : { work, restMs: lastingMsOf(work, diagnose(step, context), step) - work.lastedMs };
     });
   if (timed.every(({ restMs }) => restMs > 0)) return undefined;
-  const slow = timed.filter(({ restMs }) => restMs < SLOW_LASTING_MS.own).map(({ work }) => work);
+  const slow = timed.filter(({ restMs }) => restMs < SLOW_LASTING_MS.target).map(({ work }) => work);
   const step = stepOf(service, slow, context.nowMs, context);
   if (step === undefined) return undefined;
   const diagnosis = diagnose(step, context);

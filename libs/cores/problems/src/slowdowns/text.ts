@@ -12,7 +12,7 @@ import { exceededMs, formatWork, LEVELS, nounsOf, servicesOf, sumOf, systemOf, t
 import { type Finding, nameIn } from '../find/facts.js';
 import { connection, dependency } from '../find/of-dependencies.js';
 import { nounOf } from '../find/of-routes.js';
-import { type Comparison, meanMsOf, per, rateOf, type Wait } from './added-time.js';
+import { type Comparison, growthOf, meanMsOf, per, rateOf, type Wait } from './added-time.js';
 import type { Diagnosis, Step } from './diagnose.js';
 
 type Text = Pick<Finding, 'title' | 'reason' | 'advice' | 'cause'>;
@@ -125,7 +125,7 @@ function ofCalls(step: Step, wait: Wait): Parts {
   if (fault === 'calls')
     return [
       `more ${many} to ${name} for each ${noun}`,
-      `A ${noun} makes ${against(step, wait, ({ n }) => formatMean(per(n, wait.workCount)), ` ${many}`)}. They take ${share}.`,
+      `A ${noun} makes ${against(step, wait, ({ n }) => formatMean(per(n, wait.workCount)), ` ${many} to ${name}`)}. They take ${share}.`,
       `Look for ${many} in a loop in ${service}, for retries, and for a cache that misses.`,
     ];
   if (fault === 'pool')
@@ -140,6 +140,7 @@ function ofCalls(step: Step, wait: Wait): Parts {
 function ofProcess(step: Step): Parts {
   const { service, fault, load, wait, isBlocked } = step;
   const noun = workNounOf(step);
+  const route = step.slow.slice(0, 1).find((one) => growthOf(one, rateOf) > growthOf(load, rateOf));
   const shareOf = (field: 'gcMs' | 'runQueueMs'): string =>
     against(step, load, (one) => formatPart(one[field], one.spanMs), ' of the time');
   switch (fault) {
@@ -164,7 +165,7 @@ function ofProcess(step: Step): Parts {
     case 'traffic':
       return [
         'more traffic than usual',
-        `A member handles ${against(step, load, (one) => formatMean(1000 * rateOf(one)), ` ${step.slow.length === 0 ? 'requests or messages' : `${noun}s`} a second`)}. ${wait ? `${formatShareOf(step, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
+        `A member handles ${against(step, route ?? load, (one) => formatMean(1000 * rateOf(one)), ` ${step.slow.length === 0 ? 'requests or messages' : `${noun}s`}${route ? ' of that kind' : ''} a second`)}. ${wait ? `${formatShareOf(step, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
         `Find out where the traffic comes from. If it is wanted, ${wait ? `look at the capacity of ${wait.target.name}, and at the pool` : `add members to ${service}`}.`,
       ];
     case 'target':

@@ -188,7 +188,7 @@ export class Baselines {
       for (const one of latest.keys())
         if (baselines.series.get(one.name) !== one && latest.delete(one)) source.firstWorkMs = -Infinity;
       counts.ofAllProcesses += latest.size;
-      running.add(baselines);
+      if (this.processes.has(nodeId)) running.add(baselines);
     }
     for (const [service, baselines] of this.services) {
       const { series } = baselines;

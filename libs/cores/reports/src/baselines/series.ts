@@ -112,7 +112,8 @@ export class Series {
   expire(nowMs: number, countMax: number, oldCountMax: number): void {
     const { samples } = this;
     const oldCount = Math.min(SLOW_WINDOW.samples, oldCountMax);
-    const isKept = ({ atMs }: Sample, at: number): boolean =>
+    const isKept = ({ atMs, source }: Sample, at: number): boolean =>
+      nowMs - source.lastSeenMs < SLOW_WINDOW.ms + SLOW_INTERVALS.ms &&
       samples.length - at <= countMax &&
       nowMs - atMs < (samples.length - at > oldCount ? SLOW_WINDOW.ms : SLOW_WINDOW.quietMs);
     const first = samples.findIndex(isKept);

@@ -2,6 +2,7 @@
 import {
   CLEAR_SHARE,
   DRASTIC,
+  HELD_BACK,
   LEARNED_MS,
   LEVELS,
   REPORT_FRESH_MS,
@@ -57,7 +58,7 @@ export class ServiceBaselines {
   take(series: Series, sample: Sample): void {
     this.hasPeers ||= (this.lastSource ??= sample.source) !== sample.source;
     if (this.slow.length > 0 && series.isTarget) return;
-    if (series.take(sample, this.margins, this.hasPeers)) {
+    if (series.take(sample, series.isTarget ? HELD_BACK : this.margins, this.hasPeers)) {
       this.learnedMs += Math.min(SLOW_INTERVALS.ms, Math.max(0, sample.atMs - this.learnedAtMs));
       this.learnedAtMs = sample.atMs;
     }
@@ -116,17 +117,23 @@ export class ServiceBaselines {
       const fromMs = Math.max(first.atMs, earliestStartMsOf([...bySeries.values()]));
       for (const [series, own] of bySeries)
         if (slowCountOf(own) > 1 && isSlowPart(own, MEDIAN) && isSlowPart(own.slice(-3), MEDIAN))
-          found.set(series, { level: MEDIAN, usual: series.usual, fromMs });
+          found.set(series, {
+            level: MEDIAN,
+            usual: series.usual,
+            fromMs: series.isOpen
+              ? fromMs
+              : Math.max(fromMs, own.findLast((one) => !isSlowPart([one], MEDIAN))?.sample.atMs ?? startMsOf(own)),
+          });
       if (scope === all) break;
     }
     return found;
   }
 }
 
+const startMsOf = ([first]: readonly Judged[]): number => (first ? first.sample.atMs - first.sample.totals.spanMs : 0);
+
 /** Until when the routes with most of the slow work were still quick. A few large requests may precede a burst. */
 function earliestStartMsOf(routes: readonly (readonly Judged[])[]): number {
-  const startMsOf = ([first]: readonly Judged[]): number =>
-    first ? first.sample.atMs - first.sample.totals.spanMs : 0;
   let rest = slowCountOf(routes.flat()) / 2;
   return startMsOf(
     routes.toSorted((a, b) => startMsOf(a) - startMsOf(b)).find((one) => (rest -= slowCountOf(one)) <= 0) ?? [],
