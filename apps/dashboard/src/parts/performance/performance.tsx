@@ -42,7 +42,7 @@ export function usePerformance(key: string | null, ownMinutes?: number): Answer<
     ['minutes', String(minutes)],
     ...only(params, 'until', 'row'),
   ]);
-  const answer = useAnswer<Performance>(key && `/cluster/performance?${query}`, minutes > 60 ? 60_000 : 5000);
+  const answer = useAnswer<Performance>(key && `/cluster/performance?${query}`, minutes > 60 ? 20_000 : 5000);
   const [last, setLast] = useState(answer.value);
   if (answer.value !== undefined && answer.value !== last) setLast(answer.value);
   return { ...answer, value: answer.value ?? (last?.key === key ? last : undefined) };

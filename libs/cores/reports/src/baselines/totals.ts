@@ -3,10 +3,9 @@ import type { CallReport, Histogram, Usage } from '@muster/contracts';
 import { BUCKETS } from '../durations.js';
 import { WINDOW_MS } from '../failing.js';
 
-export const USE_FIELDS = ['n', 'ms', 'poolMs', 'waitMs'] as const;
 /** As in the contracts. `spanMs` is the time that they cover, summed over processes. */
 export const FIELDS = ['n', 'ms', 'busyMs', 'spanMs', 'cpuMs', 'runQueueMs', 'gcMs'] as const;
-export type Use = Record<(typeof USE_FIELDS)[number], number> & { readonly to: string };
+export type Use = Record<'n' | 'ms' | 'poolMs' | 'waitMs', number> & { readonly to: string };
 
 export interface Totals extends Record<(typeof FIELDS)[number], number> {
   /** By bucket, up to the last one that is filled. */
@@ -32,12 +31,22 @@ export const noTotals = (): Totals => ({
 });
 
 export function addUse(sum: Use, one: Use, weight = 1): Use {
-  for (const field of USE_FIELDS) sum[field] += weight * one[field];
+  sum.n += weight * one.n;
+  sum.ms += weight * one.ms;
+  sum.poolMs += weight * one.poolMs;
+  sum.waitMs += weight * one.waitMs;
   return sum;
 }
 
 export function addTotals(sum: Totals, one: Totals, weight = 1): Totals {
-  for (const field of FIELDS) sum[field] += weight * one[field];
+  // By name, because a day's chart adds up 100,000 of these.
+  sum.n += weight * one.n;
+  sum.ms += weight * one.ms;
+  sum.busyMs += weight * one.busyMs;
+  sum.spanMs += weight * one.spanMs;
+  sum.cpuMs += weight * one.cpuMs;
+  sum.runQueueMs += weight * one.runQueueMs;
+  sum.gcMs += weight * one.gcMs;
   if (sum.counts.length < one.counts.length) sum.counts = one.counts.map((_, at) => sum.counts[at] ?? 0);
   one.counts.forEach((count, at) => (sum.counts[at] = (sum.counts[at] ?? 0) + weight * count));
   if (one.uses === undefined) return sum;
