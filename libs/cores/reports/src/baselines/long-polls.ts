@@ -10,7 +10,7 @@ const observedShareOf = ({ busyMs, uses = [], spanMs }: Totals): number =>
   (busyMs + sumOf(uses, ({ waitMs }) => waitMs)) / Math.max(1, spanMs);
 
 /**
- * It has always waited long, for nothing that is observed, and its requests do not pile up as slow ones do. `load` is
+ * It has always waited long, for nothing that is observed, and it still does. `load` is
  * the usual one of its process, whose calls stand in where those of a route are not followed.
  */
 export const waitsForEvents = ({ name, now, usual }: SlowWork, load: Totals): boolean =>
@@ -18,4 +18,4 @@ export const waitsForEvents = ({ name, now, usual }: SlowWork, load: Totals): bo
   !isJob(name) &&
   usual.ms >= SLOW_FROM.normal.moreMs * usual.n &&
   observedShareOf(usual.uses === undefined ? load : usual) < concurrencyOf(usual) / 2 &&
-  concurrencyOf(now) < SLOW_FROM.normal.times * concurrencyOf(usual);
+  observedShareOf(now) < concurrencyOf(now) / 2;
