@@ -87,7 +87,12 @@ function samplesOf({ schema }: Parameter): [value: string, isValid: boolean][] {
 }
 
 /** What a request needs beside the parameter under test. */
-const BESIDE: Readonly<Record<string, string>> = { format: 'json', time: 'now', nonce: 'a-nonce-of-this-test' };
+const BESIDE: Readonly<Record<string, string>> = {
+  key: 'service/any',
+  format: 'json',
+  time: 'now',
+  nonce: 'a-nonce-of-this-test',
+};
 
 const MARKER = 'T0PSECRET';
 const SECRETS = new RegExp(`${MARKER}|${tokenOf('')}`);

@@ -17,8 +17,12 @@ const UNIX_MS = PARAMETER_SCHEMAS.whole(0, Number.MAX_SAFE_INTEGER);
 
 export const PERFORMANCE_PARAMETERS = [
   {
-    ...optionalParameter('key', '`service/NAME` or `dependency/HOST:PORT`; with `opened`, the key of a problem.'),
+    ...optionalParameter('key', '`service/NAME` or `dependency/HOST:PORT`; with `opened`, the key of a problem.', {
+      type: 'string',
+      pattern: '^[a-z]+/.',
+    }),
     required: true,
+    allowEmptyValue: false,
   },
   optionalParameter('row', 'Charts only this route, or this caller of a dependency.'),
   optionalParameter('minutes', 'How far back; 60 by default.', PARAMETER_SCHEMAS.whole(1, MINUTES_MAX)),
