@@ -48,6 +48,7 @@ async function cluster(facts: {
       service: 'consumer',
       status,
       marks,
+      tags: {},
       httpUrl: url,
       probeUrl: facts.probeUrl ?? null,
       reason: 'silent',
