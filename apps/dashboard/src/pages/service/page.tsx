@@ -48,7 +48,7 @@ export function ServicePage({ name }: Named): ReactNode {
   const members = useMemo(() => all.filter(({ service }) => service === name), [all, name]);
   const answer = useProblems().value;
   const [service] = useMemo(() => withProblems(servicesOf(members), answer?.problems ?? []), [members, answer]);
-  const hasStorage = useHasStorage();
+  const hasStorage = useHasStorage() && all.length > 0;
   const performance = usePerformance(`service/${name}`);
   const [open = [], closed = []] = [answer?.problems, answer?.closed].map((some) =>
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
