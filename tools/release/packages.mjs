@@ -102,7 +102,7 @@ function manifestFor(manifest, version) {
 
 /** Compiled files whose source still exists: the compiler does not delete stale output. */
 function compiledFiles(source) {
-  return readdirSync(join(source, 'dist'), { recursive: true })
+  return readdirSync(join(source, 'dist'), { recursive: true, encoding: 'utf8' })
     .filter((file) => /\.(js|d\.ts)$/.test(file))
     .filter((file) => existsSync(join(source, 'src', file.replace(/\.(js|d\.ts)$/, '.ts'))))
     .toSorted();

@@ -97,7 +97,7 @@ function service(name, { release, url, run, work }) {
   });
   child.stdout.once('data', (port) => {
     const call = () => fetch(`http://127.0.0.1:${Number(port)}/orders`).then((answer) => answer.text(), String);
-    const timer = setInterval(call, 200);
+    const timer = setInterval(() => void call(), 200);
     child.once('exit', () => clearInterval(timer));
   });
   return child;

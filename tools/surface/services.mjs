@@ -59,7 +59,9 @@ function run(folder, data) {
     child.once('close', (code, signal) =>
       code === 0
         ? done()
-        : failed(new Error(`the services of ${folder} ended with ${signal ?? code}:\n${Buffer.concat(said)}`)),
+        : failed(
+            new Error(`the services of ${folder} ended with ${signal ?? code}:\n${Buffer.concat(said).toString()}`),
+          ),
     );
   });
 }

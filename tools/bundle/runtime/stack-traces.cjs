@@ -27,6 +27,7 @@ function originOf(file, line, column) {
 }
 
 exports.mapStackTraces = function mapStackTraces(folder) {
+  // oxlint-disable-next-line typescript/unbound-method -- Node's formatter does not use `this`.
   const format = Error.prepareStackTrace;
   // Bounded by the number of calls in the code.
   const origins = new Map();
