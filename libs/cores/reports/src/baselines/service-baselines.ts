@@ -22,6 +22,7 @@ import {
   slowPeriodOf,
   type Source,
 } from './slow-periods.js';
+import type { Totals } from './totals.js';
 
 /** The tag with which a service chooses `strict`, `lax` or `off`. */
 export const SLOWDOWNS_TAG = 'slowdowns';
@@ -79,8 +80,10 @@ export class ServiceBaselines {
       if (series.accept(nowMs)) [this.acceptedAtMs, this.load.usual] = [nowMs, this.load.since(-Infinity)];
       if (series.samples.length === 0) suspects.delete(series);
     }
-    const load = this.load.before(nowMs);
-    this.slow = [...suspects].flatMap(({ slow }) => (slow === null || waitsForEvents(slow, load) ? [] : slow));
+    let load: Totals | undefined;
+    this.slow = [...suspects].flatMap(({ slow }) =>
+      slow === null || waitsForEvents(slow, (load ??= this.load.before(nowMs))) ? [] : slow,
+    );
     if (this.slow.length === 0) return;
     this.load.exclude(Math.min(...this.slow.map(({ sinceMs }) => sinceMs)));
     for (const series of suspects) if (series.isTarget) for (const sample of series.samples) sample.isPending = false;

@@ -25,14 +25,13 @@ export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts)
     [own, `service/${service ?? ''}`, ...affected.map((one) => one.key)].find(
       (one) => series.slots(one, range).length > 0,
     ) ?? own;
-  const all = yield* performanceOf({ key, ...range }, facts);
   const during = yield* performanceOf({ key, fromUnixMs: openedAtUnixMs, untilUnixMs: closedAtUnixMs }, facts);
   const isSlowdown = problem.fault?.startsWith('slow-') === true;
   const mostly = during.rows.filter((one) => isSlowdown && isMostlySlow(one));
   const harmed =
     mostly.length > 0 ? mostly : during.rows.filter(({ isSlow, failed }) => (isSlowdown ? isSlow : failed > 0));
   const row = harmed.length < during.rows.length / 2 && problem.fault !== 'slow-traffic' ? harmed[0]?.name : undefined;
-  return row === undefined ? all : yield* performanceOf({ key, row, ...range }, facts);
+  return yield* performanceOf({ key, row, ...range }, facts);
 }
 
 /** Forgets the snapshots of other problems than these, and returns one that is due for its own. */
