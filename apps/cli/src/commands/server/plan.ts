@@ -1,7 +1,7 @@
 /** Plans the two processes of a server. Pure. */
 import { urlHost } from '@muster/base';
 import { isLoopback } from '@muster/net';
-import { GATEWAY_NODE_ARGS } from '../../local-cluster/child-environment.js';
+import { GATEWAY_NODE_ARGS, SERVER_COORDINATOR_NODE_ARGS } from '../../local-cluster/child-environment.js';
 import type { ProcessSpec } from '../../local-cluster/process-spec.js';
 import type { Programs } from '../../local-cluster/programs.js';
 import type { ServerSettings } from './settings.js';
@@ -36,7 +36,7 @@ export function planServer(settings: ServerSettings, place: ServerPlace): Server
       nodeId: name,
       httpUrl: `${origin}:${at}`,
       ports: [at],
-      args: [...(role === 'gateway' ? GATEWAY_NODE_ARGS : []), place.programOf(role)],
+      args: [...(role === 'gateway' ? GATEWAY_NODE_ARGS : SERVER_COORDINATOR_NODE_ARGS), place.programOf(role)],
       env: {
         MUSTER_NODE_ID: name,
         MUSTER_NODE_DATA_DIR: settings.home,

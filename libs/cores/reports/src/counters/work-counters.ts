@@ -1,7 +1,7 @@
 /** The work and the calls of each service since this coordinator started, with few enough labels for Prometheus. */
 import type { Increment } from '../baselines/baselines.js';
 import { BUCKETS } from '../durations.js';
-import { sumOf } from '../failing.js';
+import { splitTime } from '../performance/time-split.js';
 import { resolver, type TargetFacts } from '../targets.js';
 import { LabelTable } from './label-table.js';
 
@@ -44,22 +44,17 @@ export class WorkCounters {
     const route = name.toWellFormed();
     const counters = this.routes.countersOf(service, { route }, nowMs);
     add(counters, increment);
-    const { ms, busyMs, uses } = totals;
-    if (uses === undefined) return;
+    if (totals.uses === undefined) return;
     const parts = (counters.partsMs ??= { calls: 0, pool: 0, 'event-loop': 0, other: 0 });
-    // As on the page: waits that overlap share the time, and a busy event loop counts only outside of them.
-    const allWaitMs = sumOf(uses, (use) => use.waitMs);
-    for (const use of uses) {
-      const waitMs = use.waitMs * (allWaitMs > ms ? ms / allWaitMs : 1);
-      const poolShare = use.poolMs && use.poolMs / (use.ms + use.poolMs);
-      parts.calls += waitMs * (1 - poolShare);
-      parts.pool += waitMs * poolShare;
-      if (waitMs > 0)
-        this.waits.countersOf(service, { route, target: this.targetOf(use.to, nowMs) }, nowMs).ms += waitMs;
+    const { targets, eventLoopMs, otherMs } = splitTime(totals);
+    for (const { to, callsMs, poolMs } of targets) {
+      parts.calls += callsMs;
+      parts.pool += poolMs;
+      if (callsMs + poolMs > 0)
+        this.waits.countersOf(service, { route, target: this.targetOf(to, nowMs) }, nowMs).ms += callsMs + poolMs;
     }
-    const restMs = Math.max(0, ms - allWaitMs);
-    parts['event-loop'] += Math.min(restMs, busyMs);
-    parts.other += Math.max(0, restMs - busyMs);
+    parts['event-loop'] += eventLoopMs;
+    parts.other += otherMs;
   }
 
   private targetOf(url: string, nowMs: number): string {

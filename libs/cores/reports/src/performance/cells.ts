@@ -1,5 +1,7 @@
 /** What one version has done on one route or target in some time, and its compact form. */
 import { addTotals, noTotals, type Totals } from '../baselines/totals.js';
+import { BUCKETS } from '../durations.js';
+import { poolWaitMsOf } from './time-split.js';
 
 export interface Sums {
   /** With the work that is not timed. */
@@ -26,6 +28,7 @@ type Packed = [
 
 /** In one slot. Further names share one cell. */
 const CELLS_MAX = 600;
+const NO_COUNTS = Array.from({ length: BUCKETS.count }, () => 0);
 
 export const noSums = (): Sums => ({ count: 0, failed: 0, totals: noTotals() });
 
@@ -59,27 +62,29 @@ export function encodeCells(cells: Iterable<Cell>, atUnixMs: number): string {
         counts.slice(bucket, counts.findLastIndex(Boolean) + 1),
         uses
           ?.filter((use) => use.n + use.waitMs > 0)
-          .map((use) => [use.to, use.n, poolWaitMsOf(use), round(use.waitMs)]) ?? null,
+          .map((use) => [use.to, use.n, round(poolWaitMsOf(use)), round(use.waitMs)]) ?? null,
       ];
     }),
   );
 }
 
-/** Parallel calls count once in `waitMs`, so the pool gets its share of that. */
-const poolWaitMsOf = ({ ms, poolMs, waitMs }: Record<'ms' | 'poolMs' | 'waitMs', number>): number =>
-  poolMs && Math.round((waitMs * poolMs) / (ms + poolMs));
-
-export const decodeCells = (text: string, atUnixMs: number): Cell[] =>
-  (JSON.parse(text) as Packed[]).map(
-    ([name, version, [from, until, untimed, failed, ms, busyMs, bucket], counts, uses]) => {
-      const totals = noTotals();
-      while (totals.counts.length < bucket) totals.counts.push(0);
-      totals.counts.push(...counts);
-      totals.n = counts.reduce((sum, count) => sum + count, 0);
-      totals.ms = ms;
-      totals.busyMs = busyMs;
-      totals.uses = uses?.map(([to, n, poolMs, waitMs]) => ({ to, n, ms: waitMs - poolMs, poolMs, waitMs }));
-      const [fromUnixMs, untilUnixMs] = [atUnixMs + 1000 * from, atUnixMs + 1000 * Math.max(from + 1, until)];
-      return { name, version, fromUnixMs, untilUnixMs, count: totals.n + untimed, failed, totals };
-    },
-  );
+/** One at a time, so that the 50,000 cells of a day's chart are collected young. */
+export function* decodeCells(text: string, atUnixMs: number): Generator<Cell> {
+  for (const [name, version, sums, counts, uses] of JSON.parse(text) as Packed[]) {
+    const [from, until, untimed, failed, ms, busyMs, bucket] = sums;
+    // Not `noTotals()`: its objects mostly live long, so V8 may allocate them in the old generation.
+    const totals: Totals = {
+      n: counts.reduce((sum, count) => sum + count, 0),
+      ms,
+      busyMs,
+      spanMs: 0,
+      cpuMs: 0,
+      runQueueMs: 0,
+      gcMs: 0,
+      counts: NO_COUNTS.slice(0, bucket).concat(counts),
+      uses: uses?.map(([to, n, poolMs, waitMs]) => ({ to, n, ms: waitMs - poolMs, poolMs, waitMs })),
+    };
+    const [fromUnixMs, untilUnixMs] = [atUnixMs + 1000 * from, atUnixMs + 1000 * Math.max(from + 1, until)];
+    yield { name, version, fromUnixMs, untilUnixMs, count: totals.n + untimed, failed, totals };
+  }
+}

@@ -5,6 +5,7 @@ import { addTotals, exceededMs, noTotals, type Totals } from '../baselines/total
 import { sumOf } from '../failing.js';
 import { NOTABLE, SLOW_FROM } from '../policy.js';
 import { addSums, noSums, type Sums } from './cells.js';
+import { splitTime } from './time-split.js';
 
 export interface Named {
   readonly key?: string;
@@ -30,25 +31,24 @@ export const figuresOf = ({ count, failed, totals }: Sums): WorkFigures => ({
     : { meanMs: null, p50Ms: null, p95Ms: null }),
 });
 
-/** They add up to the mean. The event loop may be busy while a call is under way, and that time counts for the call. */
-export function partsOf({ n, ms, busyMs, uses }: Totals, nameOf: (url: string) => Named): TimePart[] {
+/** They add up to the mean. */
+export function partsOf(totals: Totals, nameOf: (url: string) => Named): TimePart[] {
+  const { n, ms, uses } = totals;
   if (uses === undefined || n === 0 || ms === 0) return [];
-  const waitMs = sumOf(uses, (use) => use.waitMs);
-  const scale = ms / Math.max(ms, waitMs);
-  const restMs = Math.max(0, ms - waitMs);
-  const ofTargets = [...Map.groupBy(uses, ({ to }) => nameOf(to).name).values()].flatMap((own): TimePart[] => {
+  const { targets, eventLoopMs, otherMs } = splitTime(totals);
+  const ofTargets = [...Map.groupBy(targets, ({ to }) => nameOf(to).name).values()].flatMap((own): TimePart[] => {
     const target = nameOf(own[0]?.to ?? '');
     return [
       {
         kind: 'calls',
         ...target,
-        ms: scale * sumOf(own, (use) => use.ms),
+        ms: sumOf(own, (use) => use.callsMs),
         calls: rounded(sumOf(own, (use) => use.n) / n),
       },
-      { kind: 'pool', ...target, ms: scale * sumOf(own, (use) => use.poolMs) },
+      { kind: 'pool', ...target, ms: sumOf(own, (use) => use.poolMs) },
     ];
   });
-  return [...ofTargets, { kind: 'event-loop', ms: Math.min(restMs, busyMs) }, { kind: 'other', ms: restMs - busyMs }]
+  return [...ofTargets, { kind: 'event-loop', ms: eventLoopMs }, { kind: 'other', ms: otherMs }]
     .filter((part) => part.ms > 0)
     .map((part) => ({ ...part, ms: rounded(part.ms / n) }))
     .sort((a, b) => b.ms - a.ms);

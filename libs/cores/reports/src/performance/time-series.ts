@@ -87,7 +87,7 @@ export class TimeSeries {
       .filter(({ atUnixMs, stepMs }) => atUnixMs + stepMs > fromUnixMs && atUnixMs < untilUnixMs);
   }
 
-  cellsOf({ bytes, atUnixMs }: Slot): Cell[] {
+  cellsOf({ bytes, atUnixMs }: Slot): Generator<Cell> {
     return decodeCells(this.codec.decompress(bytes), atUnixMs);
   }
 
