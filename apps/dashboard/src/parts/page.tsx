@@ -62,15 +62,17 @@ export interface SectionProps {
   readonly title: string;
   /** The heading is for screen readers only. */
   readonly isQuiet?: boolean;
+  /** In the narrow column. Where there is only one column, it comes before the main one. */
+  readonly isFirst?: boolean;
   /** A link or a button at the right of the heading. */
   readonly more?: ReactNode;
   readonly id?: string;
   readonly children: ReactNode;
 }
 
-export function Section({ title, isQuiet = false, more, id, children }: SectionProps): ReactNode {
+export function Section({ title, isQuiet = false, isFirst = false, more, id, children }: SectionProps): ReactNode {
   return (
-    <section className={styles.section} id={id}>
+    <section className={isFirst ? styles.first : styles.section} id={id}>
       <div className={isQuiet ? styles.hidden : styles.sectionHead}>
         <h2>{title}</h2>
         {more}

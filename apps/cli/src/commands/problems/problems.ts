@@ -47,7 +47,7 @@ function notesOf({ problems, omittedCount, mutes, receivers }: ClusterProblems):
     ...ahead.map((mute) => `${mute.key} is ${formatMute(mute)}`),
     ...(receivers ?? []).flatMap(({ name, fault }) => (fault === '' ? [] : [`The receiver ${name} fails: ${fault}.`])),
     ...(receivers?.length === 0 && problems.length > 0
-      ? ['Nobody is told of problems. Set notify.webhookUrl or notify.slackUrl at the coordinators.']
+      ? ['Nobody is told of problems. Set a receiver, such as notify.slackUrl or notify.emailTo, at the coordinators.']
       : []),
   ];
 }

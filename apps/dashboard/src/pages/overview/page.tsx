@@ -69,8 +69,8 @@ function Known(): ReactNode {
       <Columns
         aside={
           <>
-            <WhatHappened />
             <ClosedProblems title="Closed problems" of={answer?.closed ?? []} />
+            <WhatHappened />
             <Coordinators of={coordinators} />
           </>
         }

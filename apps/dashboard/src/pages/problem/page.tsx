@@ -1,11 +1,12 @@
 /** The page of one problem, where the link in a message leads: the reason, what to do, and where to look next. */
-import type { ClusterProblems, Problem } from '@muster/contracts';
+import type { ClusterProblems, Problem, ReceiverStatus } from '@muster/contracts';
 import {
   affectedIn,
   asSentence,
   briefly,
   findProblem,
   formatCount,
+  formatNames,
   formatReturns,
   stateOf,
   stateWord,
@@ -170,6 +171,14 @@ const StatusLine = ({ problem, isMuted }: { readonly problem: Problem; readonly 
   </p>
 );
 
+/** Which problems a receiver gets. Empty if it gets all. */
+function scopeOf(route: ReceiverStatus['route'], all: readonly ReceiverStatus[]): string[] {
+  if (route === undefined) return all.some((one) => one.route?.teams.length) ? ['only what no team gets'] : [];
+  const teams = route.teams.length > 0 ? ` of ${formatNames(route.teams)}` : '';
+  if (route.minSeverity === 'critical') return [`only critical problems${teams}`];
+  return teams === '' ? [] : [`only problems${teams}`];
+}
+
 function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
   const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
   const receivers = all.receivers?.filter(({ name }) => name !== 'alive');
@@ -193,13 +202,13 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'reques
         <Section title="Notifications">
           {receivers.length === 0 ? (
             <p className={styles.quiet}>
-              Nobody is told. Set notify.webhookUrl or notify.slackUrl at the coordinators.
+              Nobody is told. Set a receiver, such as notify.slackUrl or notify.emailTo, at the coordinators.
             </p>
           ) : (
             <Facts
-              of={receivers.map(({ name, fault }) => [
+              of={receivers.map(({ name, fault, route }) => [
                 name,
-                fault === '' ? 'no attempt has failed' : asSentence(fault),
+                fault === '' ? [...scopeOf(route, receivers), 'no attempt has failed'].join('; ') : asSentence(fault),
               ])}
             />
           )}

@@ -145,6 +145,7 @@ export function PerformanceNotes({
       {rollout ? (
         <Section
           title="Latest rollout"
+          isFirst
           more={
             <span className={styles.quiet}>
               <Shape state="joining" /> <Moment unixMs={rollout.atUnixMs} />
