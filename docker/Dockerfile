@@ -43,7 +43,7 @@ FROM ${NODE_IMAGE}
 ARG VERSION
 LABEL org.opencontainers.image.title="muster" \
       org.opencontainers.image.version="${VERSION}" \
-      org.opencontainers.image.description="Membership and health for services on Kafka" \
+      org.opencontainers.image.description="Watches your services and Kafka consumers, and sends one message that names the cause when something fails or slows down" \
       org.opencontainers.image.licenses="Apache-2.0"
 WORKDIR /app
 ENV NODE_ENV=production NODE_OPTIONS="--enable-source-maps --disable-warning=TimeoutNegativeWarning" MUSTER_NODE_DATA_DIR=/var/lib/muster

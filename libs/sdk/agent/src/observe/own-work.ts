@@ -12,7 +12,7 @@ export interface OwnWork {
 
 const byAgent = new WeakMap<object, Histograms>();
 
-/** For Muster's own services, which run without the hooks. */
+/** @internal For Muster's own services, which run without the hooks. */
 export function countOwnWork(agent: object, { name, ok, ms, busyMs, call }: OwnWork): void {
   const all = byAgent.get(agent) ?? new Histograms({ countMax: 16, others: 'other routes', everyMs: 5000 });
   byAgent.set(agent, all);
