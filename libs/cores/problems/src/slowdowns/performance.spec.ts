@@ -95,6 +95,17 @@ test('downsampling loses no request, downtime is a gap, and after a day nothing 
   expect([history.series.byteCount, last(1440).rows]).toEqual([0, []]);
 });
 
+test('the latest p95 always includes the slow route, whichever route has reported last', () => {
+  run(120);
+  const latest = Array.from({ length: 30 }, () => (run(1), known(last(2).lines.p95Ms).at(-1)!));
+  expect(Math.min(...latest)).toBeGreaterThan(250);
+});
+
+test('a day of which only minutes are known has steps of a minute', () => {
+  run(300);
+  expect(last(1440)).toMatchObject({ stepMs: 60_000, total: { count: last(15).total.count } });
+});
+
 test('a member that returns after a long silence is not counted twice', () => {
   run(100);
   skip(5);
@@ -111,7 +122,7 @@ test('beyond its bytes, the oldest figures go', () => {
 
 test.each([
   [2, /^2 is not clearly slower than 1, and does not fail more, on 1 route.$/],
-  [20, /^2 did worse than 1. GET \/a takes \d\d ms, before \d+ ms.$/],
+  [20, /^2 did worse than 1. GET \/a takes \d\d ms in the median, before \d+ ms.$/],
 ])('a canary whose queries take %d ms is compared by its own requests', (ms, words) => {
   run(60);
   world.start('orders', 1, { tags: { version: '2' } });

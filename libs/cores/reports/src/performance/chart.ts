@@ -67,18 +67,20 @@ export class Chart implements Range {
   lines(nowUnixMs: number): Performance['lines'] {
     const { points, reach, stepMs } = this;
     const reported = this.placeOf(nowUnixMs - Math.max(REPORT_MS, (2 * reach.ms) / Math.max(1, reach.count)));
-    const figures = points.map(({ sums }) => figuresOf(sums));
-    const parts = points.map(({ sums }) => partsOf(sums.totals, () => ({ name: '' })));
+    // Routes report in turn, so a step that has just begun has the durations of only some.
+    const timed = points.map(({ sums }, at) => (at + STEP_MS / 2 / stepMs > reported ? noSums() : sums));
+    const durations = timed.map(figuresOf);
+    const parts = timed.map((sums) => partsOf(sums.totals, () => ({ name: '' })));
     const lineOf = (wanted: string): (number | null)[] =>
       parts.map((own) => (own.length === 0 ? null : sumOf(own, ({ kind, ms }) => (kind === wanted ? ms : 0))));
     return {
       perSecond: points.map(({ doneCount, uptimeMs }, at) =>
         at + 1 > reported || uptimeMs < UPTIME_SHARE * stepMs ? null : rounded((1000 * doneCount) / stepMs),
       ),
-      failedShare: figures.map(({ count, failed }) => (count > 0 ? rounded(failed / count) : null)),
-      p50Ms: figures.map(({ p50Ms }) => p50Ms),
-      p95Ms: figures.map(({ p95Ms }) => p95Ms),
-      meanMs: figures.map(({ meanMs }) => meanMs),
+      failedShare: points.map(({ sums: { count, failed } }) => (count > 0 ? rounded(failed / count) : null)),
+      p50Ms: durations.map(({ p50Ms }) => p50Ms),
+      p95Ms: durations.map(({ p95Ms }) => p95Ms),
+      meanMs: durations.map(({ meanMs }) => meanMs),
       callsMs: lineOf('calls'),
       poolMs: lineOf('pool'),
       eventLoopMs: lineOf('event-loop'),

@@ -30,6 +30,14 @@ interface Part extends Measured {
 }
 
 const ROWS_MAX = 500;
+const HOUR_MS = 3_600_000;
+
+/** At most a day. Hours before the first figures are left out, because they would only make the steps coarser. */
+function rangeOf(series: TimeSeries, { fromUnixMs, untilUnixMs }: Range): Range {
+  const starts = series.slots(UPTIME, { fromUnixMs: 0, untilUnixMs }).map(({ atUnixMs }) => atUnixMs);
+  const firstUnixMs = Math.max(untilUnixMs - DAY_MS, Math.min(untilUnixMs - HOUR_MS, ...starts));
+  return { fromUnixMs: Math.min(untilUnixMs, Math.max(fromUnixMs, firstUnixMs)), untilUnixMs };
+}
 
 /** By name. `onCell` also gets the cells that arrived after the range, and reach back into it. */
 function* sumsOf(
@@ -55,7 +63,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
   const { series } = history;
   const [isService, subject] = [key.startsWith('service/'), key.slice(key.indexOf('/') + 1)];
   const untilUnixMs = Math.min(nowUnixMs, query.untilUnixMs);
-  const range = { fromUnixMs: Math.min(untilUnixMs, Math.max(query.fromUnixMs, untilUnixMs - DAY_MS)), untilUnixMs };
+  const range = rangeOf(series, { fromUnixMs: query.fromUnixMs, untilUnixMs });
   const chart = new Chart(
     range,
     Math.max(0, ...[UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs)),

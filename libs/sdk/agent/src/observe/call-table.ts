@@ -36,7 +36,7 @@ export const addressOf = (host: unknown, port: unknown): string =>
 export class CallTable {
   /** The table in which the library hooks count. Hooks stay installed for good, and do nothing without a table. */
   static current: CallTable | null = null;
-  readonly durations = new Histograms({ countMax: TARGETS_MAX, others: 'other targets', everyMs: 30_000 });
+  readonly durations = new Histograms({ countMax: TARGETS_MAX, others: 'other targets', everyMs: 10_000 });
   private readonly schemes = new Map<string, Map<string, Target>>();
   private readonly brokers = new Set<string>();
   private readonly covered = new Set<string>();
