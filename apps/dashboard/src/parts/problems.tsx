@@ -3,6 +3,7 @@ import type { ClusterProblems, Problem } from '@muster/contracts';
 import { affectedSentence, concerns, formatCount, formatEnd } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
+import { changeOf } from '../data/changed-problem.js';
 import { useMembers } from '../data/hooks.js';
 import { problemLink } from '../data/links.js';
 import { isAbout } from '../data/about.js';
@@ -11,7 +12,7 @@ import { Button } from './button.js';
 import { Section } from './page.js';
 import styles from './problems.module.css';
 import { Shape } from './shape.js';
-import { Ago, formatDayAndMinute } from './time.js';
+import { Ago, formatDayAndMinute, formatMinute } from './time.js';
 
 const ROWS_MAX = 6;
 const CLOSED_ROWS_MAX = 3;
@@ -49,7 +50,7 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
               <Link href={problemLink(problem.key)}>
                 <Shape state={shapeOf(problem)} label={problem.severity} />
                 <b>{problem.title}</b>
-                <Ago unixMs={problem.openedAtUnixMs} className={styles.quiet} />
+                <Ago unixMs={changeOf(problem)?.atUnixMs ?? problem.openedAtUnixMs} className={styles.quiet} />
                 <span className={styles.reason}>
                   {problem.reason}
                   {mute === undefined ? null : (
@@ -59,6 +60,7 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
                 {problem.affected === undefined ? null : (
                   <span className={styles.reason}>{affectedSentence(problem)}</span>
                 )}
+                <BeganAs problem={problem} />
               </Link>
             </li>
           );
@@ -83,6 +85,18 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
   );
 }
 
+function BeganAs({ problem }: { readonly problem: Problem }): ReactNode {
+  const change = changeOf(problem);
+  return (
+    change && (
+      <span className={`${styles.reason} ${styles.quiet}`}>
+        It began at {formatMinute(problem.openedAtUnixMs)} as “{change.firstTitle}”, and changed at{' '}
+        {formatMinute(change.atUnixMs)}.
+      </span>
+    )
+  );
+}
+
 export function ClosedProblems({ title, of }: { readonly title: string; readonly of: readonly Problem[] }): ReactNode {
   const [isWhole, setIsWhole] = useState(false);
   if (of.length === 0) return null;
@@ -98,6 +112,7 @@ export function ClosedProblems({ title, of }: { readonly title: string; readonly
                 {formatDayAndMinute(one.openedAtUnixMs)},{' '}
                 {one.partOf === undefined ? formatEnd(one) : 'merged into a larger one'}
               </span>
+              <BeganAs problem={one} />
             </Link>
           </li>
         ))}

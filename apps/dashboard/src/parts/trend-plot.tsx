@@ -3,7 +3,7 @@ import { STATES } from '@muster/explain';
 import type { DOMAttributes, PointerEvent, ReactNode } from 'react';
 import { Shape } from './shape.js';
 import { formatClock } from './time.js';
-import { type Mark, outlineOf, type Plot, roundTop, type Values } from './trend-plots.js';
+import { heightOf, type Mark, outlineOf, type Plot, roundTop, type Values } from './trend-plots.js';
 import styles from './trends.module.css';
 
 export interface TrendPlotProps {
@@ -60,6 +60,7 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
         <span>
           {title}
           {level && <small> · {level.text}</small>}
+          {plot.isLog && <small> · log scale</small>}
         </span>
         <span>
           {cursor !== null ? formatTime(timeOf(step)) : value === null ? '' : 'latest'} <b>{reading}</b>
@@ -78,13 +79,13 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
       >
         <Drawing {...{ plot, marks, first, count, top }} />
         <small>{formatTop(top)}</small>
-        <small>0</small>
+        <small>{plot.isLog ? formatTop(1) : 0}</small>
         <Marks columns={columns} leftOf={leftOf} />
         {cursor === null ? null : <span className={styles.cursor} style={{ left: leftOf(step) }} />}
         {value === null ? null : (
           <span
             className={styles.dot}
-            style={{ left: leftOf(cursor ?? step + 0.5), bottom: `${(value / top) * 100}%` }}
+            style={{ left: leftOf(cursor ?? step + 0.5), bottom: `${100 * heightOf(plot, value, top)}%` }}
           />
         )}
         <Listed marks={near} />
@@ -111,8 +112,8 @@ function Drawing({
     const sumAt = (step: number): number | null =>
       (all[0]?.values[step] ?? null) === null ? null : all.reduce((sum, { values }) => sum + (values[step] ?? 0), 0);
     return outlineOf(
-      Array.from({ length: count }, (_, at) => sumAt(first + at)),
-      top,
+      Array.from({ length: count }, (_, at) => sumAt(first + at)).map((sum) => sum && heightOf(plot, sum, top)),
+      1,
     );
   };
   const { line, area } = outline([plot]);
@@ -140,7 +141,9 @@ function Drawing({
           {labelled.label}
         </span>
       )}
-      {level?.value ? <span className={styles.level} style={{ bottom: `${(100 * level.value) / top}%` }} /> : null}
+      {level?.value ? (
+        <span className={styles.level} style={{ bottom: `${100 * heightOf(plot, level.value, top)}%` }} />
+      ) : null}
     </>
   );
 }

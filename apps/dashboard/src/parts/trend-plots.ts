@@ -14,6 +14,8 @@ export interface Plot {
   readonly formatTop?: (value: number) => string;
   /** The scale reaches at least this far, so that noise does not fill the plot. */
   readonly topMin: number;
+  /** The scale is logarithmic, and begins at 1. */
+  readonly isLog?: boolean;
   /** A dashed line to compare with. */
   readonly level?: { readonly value: number; readonly text: string };
   /** Parts that add up to the values, the lowest first. */
@@ -124,6 +126,10 @@ export function roundTop(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
 }
+
+/** From 0 at the bottom to 1 at the top. */
+export const heightOf = ({ isLog }: Plot, value: number, top: number): number =>
+  isLog ? Math.log(Math.max(1, value)) / Math.log(top) : value / top;
 
 /** Paths in a box that is one unit wide for each value and 100 high. A gap interrupts both. */
 export function outlineOf(values: Values, top: number): { readonly line: string; readonly area: string } {

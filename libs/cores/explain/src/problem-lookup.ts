@@ -30,8 +30,8 @@ export const concerns = (problem: Problem, service: string): boolean =>
   problem.service === service || affectedIn(problem, `service/${service}`) !== undefined;
 
 export interface ShownService extends ServiceStatus {
-  /** Replaces the state `serving`, which looks only at members, while a problem concerns the service. */
-  readonly trouble?: 'impaired' | 'affected' | 'recovering';
+  /** Replaces the state, which looks only at members, while a problem concerns a service without a faulty one. */
+  readonly trouble?: 'impaired' | 'affected' | 'recovering' | 'down';
 }
 
 /** Adds what open problems say to each service. Those that plainly serve come after those that a problem concerns. */
@@ -42,6 +42,9 @@ export function withProblems(services: readonly ServiceStatus[], problems: reado
     if (problem === undefined) return service;
     const affected = affectedIn(problem, `service/${service.name}`);
     const after = (effect = ''): string => plain(effect === '' ? problem.title : `${effect} (${problem.title})`);
+    // A process that fails at its start never joins, so the service looks as if it had been stopped.
+    if (service.state === 'down' && service.faultyCount === 0 && problem.fault === 'start' && affected === undefined)
+      return { ...service, trouble: 'down', reason: 'its new process fails at start' };
     if (service.state !== 'serving')
       return affected === undefined ? service : { ...service, reason: after(service.reason) };
     const trouble = problem.kind === 'back' ? 'recovering' : affected === undefined ? 'impaired' : 'affected';

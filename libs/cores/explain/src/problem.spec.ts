@@ -59,6 +59,14 @@ test.each<[Partial<Problem>, string, string]>([
   ]);
 });
 
+test.each([
+  ['start', 'down'],
+  ['slow-calls', undefined],
+])('a stopped service with the fault %s is shown as %s', (fault, trouble) => {
+  const stopped = { name: 'web', state: 'down', faultyCount: 0 } as ServiceStatus;
+  expect(withProblems([stopped], [{ ...problem, service: 'web', affected: [], fault }])[0]?.trouble).toBe(trouble);
+});
+
 test('Markdown has the end, the tree and the timeline, and no empty section', () => {
   const text = markdown({ closedAtUnixMs: 50_000, timeline: [{ atUnixMs: 9000, kind: 'opened', text: 'db fails' }] });
   expect(text).toContain('- **Ended:** 1970-01-01 00:00:50 UTC, after 41 s');

@@ -37,7 +37,7 @@ function print(terminal: Terminal, hasQuorum: boolean, services: readonly ShownS
   const rowOf = (service: ShownService): string[] => [
     service.name,
     service.trouble !== undefined
-      ? colours.yellow(service.trouble)
+      ? colours[service.trouble === 'down' ? 'red' : 'yellow'](service.trouble)
       : isStopped(service)
         ? colours.dim(service.state)
         : paintServiceState(colours, service.state),

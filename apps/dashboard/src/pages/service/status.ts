@@ -9,6 +9,7 @@ export const isOwn = (service: string): boolean => ['coordinator', 'gateway', 'p
 /** Undefined stands for a service that is named somewhere, and has no member. */
 export function serviceStatusOf(service: ShownService | undefined): readonly [shape: State, label: string] {
   if (service === undefined) return ['left', 'no members'];
+  if (service.trouble === 'down') return ['down', 'down'];
   if (isStopped(service)) return ['left', 'stopped'];
   if (service.trouble !== undefined)
     return [service.trouble === 'recovering' ? 'joining' : 'degraded', service.trouble];

@@ -1,7 +1,11 @@
 /** Turns an answer of `/cluster/performance` into plots and marks. Pure. */
 import type { Performance, Problem } from '@muster/contracts';
 import { formatFailedShare, formatMs, formatWorkRate } from '@muster/explain';
+import { changeOf } from '../../data/changed-problem.js';
 import { formatLatency, formatPercent, type Mark, type Plot, type PlotKind } from '../trend-plots.js';
+
+/** A peak of so many times the usual would flatten everything else on a linear scale. */
+const LOG_FROM_TIMES = 100;
 
 /** Those that have readings. */
 export function performancePlotsOf({ lines, total }: Performance): Plot[] {
@@ -17,6 +21,7 @@ export function performancePlotsOf({ lines, total }: Performance): Plot[] {
     kind,
     title,
     values: lines[field],
+    isLog: lines[field].some((ms) => (ms ?? 0) > LOG_FROM_TIMES * Math.max(1, usual?.[field] ?? Infinity)),
     ...time,
     ...(usual && { level: { value: usual[field], text: `usually ${formatMs(usual[field])}` } }),
   });
@@ -71,6 +76,10 @@ export function performanceMarksOf(
   const stepOf = (unixMs: number): number =>
     Math.max(0, Math.floor((Math.min(unixMs, untilUnixMs - 1) - fromUnixMs) / stepMs));
   const at = (atUnixMs: number): Pick<Mark, 'step' | 'atUnixMs'> => ({ atUnixMs, step: stepOf(atUnixMs) });
+  const period = (beginUnixMs: number, endUnixMs: number, mark: Pick<Mark, 'state' | 'text'>): Mark[] =>
+    endUnixMs < fromUnixMs || beginUnixMs > untilUnixMs
+      ? []
+      : [{ ...at(beginUnixMs), lastStep: stepOf(endUnixMs), ...mark }];
   return [
     ...rollouts.map(({ atUnixMs, version }): Mark => ({
       ...at(atUnixMs),
@@ -78,15 +87,14 @@ export function performanceMarksOf(
       label: version,
       text: `Rollout of ${version}`,
     })),
-    ...problems.flatMap(({ openedAtUnixMs, closedAtUnixMs = untilUnixMs, severity, title }): Mark | [] =>
-      closedAtUnixMs < fromUnixMs || openedAtUnixMs > untilUnixMs
-        ? []
-        : {
-            ...at(openedAtUnixMs),
-            lastStep: stepOf(closedAtUnixMs),
-            state: severity === 'critical' ? 'down' : 'degraded',
-            text: title,
-          },
-    ),
+    ...problems.flatMap((problem) => {
+      const { openedAtUnixMs, closedAtUnixMs = untilUnixMs, severity, title } = problem;
+      const change = changeOf(problem);
+      const state = severity === 'critical' ? 'down' : 'degraded';
+      return [
+        ...(change ? period(openedAtUnixMs, change.atUnixMs, { state: 'left', text: change.firstTitle }) : []),
+        ...period(change?.atUnixMs ?? openedAtUnixMs, closedAtUnixMs, { state, text: title }),
+      ];
+    }),
   ].toSorted((a, b) => a.atUnixMs - b.atUnixMs);
 }

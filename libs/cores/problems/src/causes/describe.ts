@@ -70,8 +70,9 @@ function effectOf(
       sumOf([...new Set(routes)], ({ failures }) => failures.failed),
     ) / count;
   const route = worst[0]?.route ?? '';
+  const verb = routes.every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
   return {
-    effect: `${share >= 0.01 && isInTotals(route) ? formatShare(share) : 'some'} of its ${nounOf(route)}s fail`,
+    effect: `${share >= 0.01 && isInTotals(route) ? formatShare(share) : 'some'} of its ${nounOf(route)}s ${verb}`,
     ...(worst[0]?.route && { detail: cut(`${worst[0].route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
   };
 }

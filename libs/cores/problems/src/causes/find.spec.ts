@@ -179,7 +179,10 @@ describe('one cause', () => {
     expect(world.open).toMatchObject([
       {
         cause: { kind: 'connection' },
-        affected: [{ effect: 'POST /orders waits' }, { name: 'web', through: 'service/orders' }],
+        affected: [
+          { effect: 'POST /orders waits' },
+          { name: 'web', through: 'service/orders', effect: expect.stringMatching(/requests hang$/) },
+        ],
       },
     ]);
   });

@@ -1,0 +1,30 @@
+import type { Performance, Problem } from '@muster/contracts';
+import { heightOf } from '../trend-plots.js';
+import { performanceMarksOf, performancePlotsOf } from './plots.js';
+
+test.each([
+  [
+    240_000,
+    [
+      { step: 1, lastStep: 4, text: 'slow' },
+      { step: 4, lastStep: 9, text: 'crashes', state: 'down' },
+    ],
+  ],
+  [65_000, [{ step: 1, lastStep: 9, text: 'crashes', state: 'down' }]],
+])('a problem that changes at %d ms is marked with what was true at each time', (atUnixMs, marks) => {
+  const chart = { fromUnixMs: 0, untilUnixMs: 600_000, stepMs: 60_000, rollouts: [] } as unknown as Performance;
+  const timeline = [
+    { atUnixMs: 60_000, kind: 'opened', text: 'slow' },
+    { atUnixMs, kind: 'changed', text: 'crashes' },
+  ];
+  const problem = { title: 'crashes', severity: 'critical', openedAtUnixMs: 60_000, timeline } as Problem;
+  expect(performanceMarksOf(chart, [problem])).toMatchObject(marks);
+});
+
+test('an outage does not flatten a later slowdown', () => {
+  const plots = performancePlotsOf({
+    lines: { p50Ms: [10, 200], p95Ms: [20, 10_000, 100], perSecond: [], failedShare: [] },
+    total: { count: 9, failed: 0, perSecond: 1, parts: [], usual: { p50Ms: 10, p95Ms: 20 } },
+  } as unknown as Performance);
+  expect(plots.map((plot) => heightOf(plot, 100, 10_000))).toEqual([0.01, expect.closeTo(0.5)]);
+});
