@@ -18,7 +18,7 @@ export interface Run {
   readonly peer?: readonly PeerAlert[];
 }
 
-/** `current` is made anew when the agent reports more. The other folders are those of released agents, and stay. */
+/** `current` is made anew when the agent reports more. Those of released agents and `regressions` stay. */
 export const RECORDINGS = join(import.meta.dirname, '..', '..', 'testdata', 'corpus');
 
 const objectsIn = (bytes: Buffer): unknown[] =>

@@ -90,10 +90,16 @@ export function findAll(
   };
 }
 
-/** The slow samples of an outage outlast it. */
-function failedIn({ found }: Findings, memory: Memory, { nowUnixMs }: Facts): Memory['failed'] {
+/** The slow samples of an outage outlast it. Only work that is slow after the recovery is a slowdown. */
+function failedIn({ found }: Findings, memory: Memory, { nowUnixMs, reports }: Facts): Memory['failed'] {
+  const slowAgoMsOf = (key: string): number => {
+    const slow = key.startsWith('service/') ? reports?.baselines.get(nameIn(key))?.slow : undefined;
+    return reports && slow?.length ? reports.nowMs - Math.max(...slow.map(({ lastMs }) => lastMs)) : 0;
+  };
   const failed = new Map(
-    [...memory.failed].filter(([, { atUnixMs }]) => Math.abs(nowUnixMs - atUnixMs) < 2 * RECOVERY_MS),
+    [...memory.failed].filter(
+      ([key, { atUnixMs }]) => Math.abs(nowUnixMs - atUnixMs) - slowAgoMsOf(key) < 2 * RECOVERY_MS,
+    ),
   );
   for (const finding of found.filter((one) => !isVague(one) && !isBeside(one)))
     for (const { key } of [finding, ...harmedBy(finding)]) failed.set(key, { key: finding.key, atUnixMs: nowUnixMs });

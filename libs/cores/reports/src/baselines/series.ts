@@ -35,6 +35,8 @@ export interface SlowWork {
   readonly name: string;
   readonly level: Level;
   readonly sinceMs: number;
+  /** When slow work was last reported. */
+  readonly lastMs: number;
   /** At this level, up to its latest slow work. The cold starts of several processes do not add up. */
   readonly lastedMs: number;
   /** It began with the first work of its members. */
@@ -180,6 +182,7 @@ export class Series {
       name: this.name,
       level,
       sinceMs,
+      lastMs,
       lastedMs: Math.max(isAsBefore ? before.lastedMs : 0, Math.min(lastMs - this.levelSinceMs, oldestMs)),
       isSinceStart: before?.isSinceStart ?? own.every(({ source }) => sinceMs - source.firstWorkMs < WARM_MS / 2),
       now: totalOf(own.map(({ totals }) => totals)),
