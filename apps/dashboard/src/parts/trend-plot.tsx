@@ -60,7 +60,6 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
         <span>
           {title}
           {level && <small> · {level.text}</small>}
-          {plot.isLog && <small> · log scale</small>}
         </span>
         <span>
           {cursor !== null ? formatTime(timeOf(step)) : value === null ? '' : 'latest'} <b>{reading}</b>
@@ -80,6 +79,7 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
         <Drawing {...{ plot, marks, first, count, top }} />
         <small>{formatTop(top)}</small>
         <small>{plot.isLog ? formatTop(1) : 0}</small>
+        {plot.isLog && <small className={styles.scale}>log</small>}
         <Marks columns={columns} leftOf={leftOf} />
         {cursor === null ? null : <span className={styles.cursor} style={{ left: leftOf(step) }} />}
         {value === null ? null : (

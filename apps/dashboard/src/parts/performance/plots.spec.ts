@@ -21,10 +21,13 @@ test.each([
   expect(performanceMarksOf(chart, [problem])).toMatchObject(marks);
 });
 
-test('an outage does not flatten a later slowdown', () => {
+test.each([
+  [10_000, 0.5],
+  [300, 0.01],
+])('with a peak of %d ms, 100 ms is drawn at %d of 10 s in both plots', (peakMs, height) => {
   const plots = performancePlotsOf({
-    lines: { p50Ms: [10, 200], p95Ms: [20, 10_000, 100], perSecond: [], failedShare: [] },
+    lines: { p50Ms: [10, 200], p95Ms: [20, peakMs, 100], perSecond: [], failedShare: [] },
     total: { count: 9, failed: 0, perSecond: 1, parts: [], usual: { p50Ms: 10, p95Ms: 20 } },
   } as unknown as Performance);
-  expect(plots.map((plot) => heightOf(plot, 100, 10_000))).toEqual([0.01, expect.closeTo(0.5)]);
+  expect(plots.map((plot) => heightOf(plot, 100, 10_000))).toEqual([expect.closeTo(height), expect.closeTo(height)]);
 });

@@ -17,11 +17,12 @@ export function performancePlotsOf({ lines, total }: Performance): Plot[] {
     { name: 'event loop', values: lines.eventLoopMs },
     { name: 'unobserved', values: lines.otherMs },
   ];
+  const isLog = lines.p95Ms.some((ms) => (ms ?? 0) > LOG_FROM_TIMES * Math.max(1, usual?.p95Ms ?? Infinity));
   const duration = (kind: PlotKind, title: string, field: 'p50Ms' | 'p95Ms'): Plot => ({
     kind,
     title,
     values: lines[field],
-    isLog: lines[field].some((ms) => (ms ?? 0) > LOG_FROM_TIMES * Math.max(1, usual?.[field] ?? Infinity)),
+    isLog,
     ...time,
     ...(usual && { level: { value: usual[field], text: `usually ${formatMs(usual[field])}` } }),
   });
