@@ -4,7 +4,7 @@ import { isReady, nameOf, output } from '@muster/test-cluster';
 import { repositoryFile } from '../repository.js';
 import { COORDINATORS, type Installation } from './installation.js';
 import { coordinatorsBeforeGateways, type Harm } from './judge.js';
-import { oomKill, outlier } from './plain-service.js';
+import { oomKill, oomKillFailing, outlier } from './plain-service.js';
 
 export type Drill = (installation: Installation, image: string) => Promise<Harm | void>;
 
@@ -154,6 +154,7 @@ export const DRILLS: Readonly<Record<string, Drill>> = {
   'lost-volume': lostVolume,
   'all-coordinators': allCoordinators,
   crash,
-  outlier,
   'oom-kill': oomKill,
+  outlier,
+  'oom-kill-failing': oomKillFailing,
 };

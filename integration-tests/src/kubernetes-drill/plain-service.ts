@@ -44,36 +44,60 @@ type Called = Record<'requests' | 'failed' | 'unanswered' | 'lastFailedMs', numb
 export const outlier = (installation: Installation, image: string): Promise<Harm> =>
   withPods(installation, image, async (pods) => {
     const { namespace } = installation;
-    const { membership } = await installation.status();
-    const failing = async (some: readonly string[]): Promise<Called> => {
-      const urls = some.map((pod) => membership[pod]?.httpUrl ?? '');
-      const script = ['node', '--input-type=module', '-e', CALLERS, ...urls];
-      return JSON.parse(await namespace.kubectl(['exec', 'witness', '--', ...script])) as Called;
-    };
     const allReady = async (): Promise<void> => assert.equal((await namespace.pods('plain')).filter(isReady).length, 4);
-    const one = await failing(pods.slice(0, 1));
+    const one = await callWhileFailing(installation, pods.slice(0, 1));
     console.log(`        ${one.failed} of ${one.requests} requests got 500, the last after ${one.lastFailedMs} ms`);
     assert(one.failed > 0 && one.unanswered === 0 && one.lastFailedMs <= OUT_MS_MAX, JSON.stringify(one));
     await namespace.until('the outlier is back on trial', allReady);
-    assert.equal((await failing(pods)).unanswered, 0);
+    assert.equal((await callWhileFailing(installation, pods)).unanswered, 0);
     await allReady();
     return [];
   });
 
 export const oomKill = (installation: Installation, image: string): Promise<Harm> =>
   withPods(installation, image, async ([victim = '']) => {
-    const { namespace } = installation;
-    await namespace.read(victim, PORT, '/fill');
-    const first = await namespace.until('the kill is told', async () => {
-      const problem = (await installation.seen()).notifications.find(({ title }) => title.includes(victim));
-      assert(problem !== undefined);
-      return `${problem.title}: ${problem.reason}`;
-    });
-    console.log(`        ${first}`);
-    assert.match(first, /OOMKilled/);
+    await installation.namespace.read(victim, PORT, '/fill');
+    assert.match(await firstMessage(installation, victim), /OOMKilled/);
     await installation.settled();
     return [victim];
   });
+
+/** A crash in a service that was reported as failing is sent at once, before the kubelet knows its reason. */
+export const oomKillFailing = (installation: Installation, image: string): Promise<Harm> =>
+  withPods(installation, image, async ([victim = '']) => {
+    const { namespace } = installation;
+    await callWhileFailing(installation, [victim]);
+    await namespace.until('the service is reported as failing', async () => {
+      const last = (await installation.seen()).notifications.findLast(({ key }) => key === 'service/plain');
+      assert(last !== undefined && last.change !== 'closed');
+    });
+    await namespace.read(victim, PORT, '/status/200');
+    await namespace.read(victim, PORT, '/fill');
+    await firstMessage(installation, victim, 'OOMKilled');
+    await installation.settled();
+    return [victim];
+  });
+
+/** Waits for a message about that pod whose reason has `word`, and prints it. */
+async function firstMessage(installation: Installation, pod: string, word = ''): Promise<string> {
+  const text = await installation.namespace.until(`the kill of ${pod} is sent`, async () => {
+    const { notifications } = await installation.seen();
+    const problem = notifications.find(
+      ({ change, title, reason }) => change !== 'closed' && title.includes(pod) && (reason ?? '').includes(word),
+    );
+    assert(problem !== undefined);
+    return `${problem.title}: ${problem.reason}`;
+  });
+  console.log(`        ${text}`);
+  return text;
+}
+
+async function callWhileFailing(installation: Installation, pods: readonly string[]): Promise<Called> {
+  const { membership } = await installation.status();
+  const urls = pods.map((pod) => membership[pod]?.httpUrl ?? '');
+  const script = ['node', '--input-type=module', '-e', CALLERS, ...urls];
+  return JSON.parse(await installation.namespace.kubectl(['exec', 'witness', '--', ...script])) as Called;
+}
 
 /** `harm` gets the names of the pods, and returns those whose process it ended. */
 async function withPods(

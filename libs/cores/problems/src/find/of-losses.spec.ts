@@ -42,8 +42,42 @@ test.each([false, true])('an OOM kill is in the first message and the closed pro
   world.set('shop-1', 'HEALTHY');
   world.run(70);
   expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
-  expect(world.state.closed[0]?.reason).toContain(OOM);
+  expect(world.state.closed[0]).toMatchObject({ fault: 'oom-killed', reason: expect.stringContaining(OOM) });
   expect(world.state.closed[0]?.timeline?.filter(({ kind }) => kind === 'pod')).toHaveLength(1);
+});
+
+test.each([
+  [{ reason: 'OOMKilled' }, {}, false, [OOM]],
+  [{ reason: 'OOMKilled' }, {}, true, [OOM]],
+  [{}, { reason: 'Evicted' }, false, ['Its pod was evicted.']],
+  [{ exitCode: 1 }, {}, false, []],
+])('a crash in an open problem is sent at once, and a kill by Kubernetes follows (%#)', (end, pod, isBack, texts) => {
+  const failing = { cause: 'check', detail: 'the cache is full', sinceUnixMs: T0, isTotal: true } as const;
+  world.set('shop-1', 'DEGRADED', '', { failing });
+  world.run(1);
+  expect(world.sent).toEqual(['opened service/shop']);
+  world.set('shop-1', 'DOWN', CRASH, { failing: undefined });
+  world.run(1);
+  expect(world.sent.slice(1)).toEqual(['worsened service/shop']);
+  if (isBack) restart();
+  answer(end, pod);
+  world.elect();
+  world.run(120);
+  expect(world.messages.slice(2).map(({ notifications }) => notifications[0]?.problem.reason)).toEqual(
+    texts.map((text) => expect.stringContaining(text)),
+  );
+});
+
+test('an OOM kill that the kubelet reports late is sent, and the next crash is the same problem', () => {
+  world.set('shop-1', 'DOWN', CRASH);
+  world.run(10);
+  answer({ reason: 'OOMKilled' });
+  expect(world.messages[1]?.notifications[0]?.problem).toMatchObject({ fault: 'oom-killed' });
+  world.set('shop-1', 'HEALTHY');
+  world.run(10);
+  world.set('shop-2', 'DOWN', CRASH);
+  world.run(10);
+  expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
 });
 
 test('the next crash does not inherit the OOM kill', () => {

@@ -5,6 +5,12 @@ import { earliest, type Facts, type Finding, type Watched } from './facts.js';
 
 export const COORDINATOR = 'coordinator';
 
+const OOM_KILLED = 'oom-killed';
+const POD_EVICTED = 'pod-evicted';
+
+/** These faults refine `down`. Kubernetes reports them a second or more after the verdict. */
+export const isPodFault = (fault: string | undefined): boolean => fault === OOM_KILLED || fault === POD_EVICTED;
+
 export type Trouble = Pick<
   Finding,
   'kind' | 'title' | 'reason' | 'advice' | 'openedAtUnixMs' | 'cause' | 'fault' | 'isOfConnection' | 'timeline'
@@ -50,18 +56,20 @@ export const sinceChange = (members: readonly Watched[]): Pick<Trouble, 'members
   openedAtUnixMs: earliest(members.map(({ changedAtUnixMs }) => changedAtUnixMs)),
 });
 
-/** A reason that ends with what Kubernetes knows of that member's end, and the same for the timeline. */
+/** A reason that ends with what Kubernetes knows of that member's end, and the same as a fault and for the timeline. */
 export function reasonWithPod(
   reason: string,
   member: Watched | undefined,
   { reports, nowUnixMs }: Facts,
-): Pick<Trouble, 'reason' | 'timeline'> {
+): Pick<Trouble, 'reason' | 'fault' | 'timeline'> {
   const pod = member && reports?.podOf(member);
   if (member === undefined || pod === undefined) return { reason };
   const text = `${member.nodeId} ended: ${formatPod(pod)}`;
   const hasEnded = (pod.exitCode ?? pod.eviction) !== undefined;
   return {
     reason: `${reason} ${podSentenceOf(member, reports)}`,
+    ...(pod.eviction !== undefined && { fault: POD_EVICTED }),
+    ...(pod.isOomKilled && { fault: OOM_KILLED }),
     ...(hasEnded && { timeline: [{ atUnixMs: Math.round(nowUnixMs - pod.agoMs), kind: 'pod', text }] }),
   };
 }

@@ -1,6 +1,7 @@
 /** Whether a problem has become clearly worse since a receiver was last notified of it. */
 import type { Affected, Problem } from '@muster/contracts';
 import { DOWN_TIMES, MEMBER_TIMES, UNFOLDING_MS, WORSE_SHARE } from '@muster/reports';
+import { isPodFault } from '../find/trouble.js';
 import { rankOf } from '../state/history.js';
 import type { Extent, NotificationLogEntry } from '../state/problem-state.js';
 
@@ -22,11 +23,14 @@ export function isWorse(
   if (severity === 'critical' && last.severity !== 'critical') return true;
   if (last.wasAlive && (downCount > 0 || kind === 'damped' || (kind === 'back' && memberCount > 0))) return true;
   const { extent } = last;
-  if (extent === undefined || kind === 'back') return false;
-  if (isRouting && audience.some((one) => rankOf(one.severity) > rankOf(extent.affected[one.key]))) return true;
+  if (extent === undefined) return false;
   const agoMs = Math.abs(nowUnixMs - last.atUnixMs);
+  const isNewlyExplained = agoMs >= waitMs && hasNewCause(problem, extent);
+  // A container often runs again before the reason for its end is due.
+  if (kind === 'back') return isNewlyExplained && isPodFault(problem.fault);
+  if (isNewlyExplained) return true;
+  if (isRouting && audience.some((one) => rankOf(one.severity) > rankOf(extent.affected[one.key]))) return true;
   if (agoMs >= waitMs && downCount > extent.memberCount && downCount >= DOWN_TIMES * extent.downCount) return true;
-  if (agoMs >= waitMs && hasNewCause(problem, extent)) return true;
   if (agoMs < UNFOLDING_MS) return false;
   return (
     (memberCount >= MEMBER_TIMES * extent.memberCount && memberCount > extent.memberCount + 1) ||

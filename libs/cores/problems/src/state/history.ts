@@ -3,6 +3,7 @@ import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import { AFFECTED_MAX } from '../causes/recovery.js';
 import { type Finding, isSuspicion } from '../find/facts.js';
+import { isPodFault } from '../find/trouble.js';
 
 const TIMELINE_MAX = 20;
 /** Two leaders date the same deployment a little differently. */
@@ -70,6 +71,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
   const isExplained = entries.some(({ kind }) => kind === 'pod') && finding.nodeIds.join() === written.nodeIds.join();
   const kept = {
     ...(isExplained && { reason: finding.reason, advice: finding.advice }),
+    ...(isExplained && isPodFault(finding.fault) && { fault: finding.fault }),
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
@@ -78,8 +80,10 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
   return withEntries({ ...(isWorse ? finding : written), ...kept }, entries);
 }
 
+const unrefined = (fault: string): string => (isPodFault(fault) ? 'down' : fault);
+
 export const isOtherFault = ({ fault }: Problem, finding: Finding): boolean =>
-  fault !== undefined && finding.fault !== undefined && fault !== finding.fault;
+  fault !== undefined && finding.fault !== undefined && unrefined(fault) !== unrefined(finding.fault);
 
 export const rankOf = (severity: string | undefined): number => ['warning', 'critical'].indexOf(severity ?? '');
 const precisionOf = ({ cause }: Finding): number => (cause?.kind === 'version' ? 2 : cause?.kind === 'unknown' ? 0 : 1);
