@@ -1,12 +1,11 @@
 /** The page of one problem, where the link in a message leads: the reason, what to do, and where to look next. */
-import type { ClusterProblems, Problem, ReceiverStatus } from '@muster/contracts';
+import type { ClusterProblems, Problem } from '@muster/contracts';
 import {
   affectedIn,
   asSentence,
   briefly,
   findProblem,
   formatCount,
-  formatNames,
   formatReturns,
   stateOf,
   stateWord,
@@ -33,6 +32,7 @@ import { Path } from './path.js';
 import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
 import { headingOf } from './heading.js';
+import { scopeOf } from './receiver-scope.js';
 
 export function ProblemPage(): ReactNode {
   const [params] = useSearchParams();
@@ -170,14 +170,6 @@ const StatusLine = ({ problem, isMuted }: { readonly problem: Problem; readonly 
     </span>
   </p>
 );
-
-/** Which problems a receiver gets. Empty if it gets all. */
-function scopeOf(route: ReceiverStatus['route'], all: readonly ReceiverStatus[]): string[] {
-  if (route === undefined) return all.some((one) => one.route?.teams.length) ? ['only what no team gets'] : [];
-  const teams = route.teams.length > 0 ? ` of ${formatNames(route.teams)}` : '';
-  if (route.minSeverity === 'critical') return [`only critical problems${teams}`];
-  return teams === '' ? [] : [`only problems${teams}`];
-}
 
 function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
   const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
