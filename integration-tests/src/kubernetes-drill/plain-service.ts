@@ -10,7 +10,7 @@ const OUT_MS_MAX = 10_000;
 const PROGRAM = `let status = 200;
 require('node:http').createServer(({ url }, response) => {
   if (url.startsWith('/status/')) return response.end(String((status = Number(url.slice(8)))));
-  if (url.startsWith('/fill')) setTimeout(() => Buffer.alloc(2 ** 30, 1), 100);
+  if (url.startsWith('/fill')) return response.end('{}', () => setTimeout(() => Buffer.alloc(2 ** 30, 1), 100));
   response.writeHead(status).end('{}');
 }).listen(${PORT});
 process.on('SIGTERM', () => process.exit());`;
@@ -71,7 +71,6 @@ export const oomKillFailing = (installation: Installation, image: string): Promi
       const last = (await installation.seen()).notifications.findLast(({ key }) => key === 'service/plain');
       assert(last !== undefined && last.change !== 'closed');
     });
-    await namespace.read(victim, PORT, '/status/200');
     await namespace.read(victim, PORT, '/fill');
     await firstMessage(installation, victim, 'OOMKilled');
     await installation.settled();
