@@ -52,7 +52,7 @@ test.each([
   [{}, { reason: 'Evicted' }, false, ['Its pod was evicted.']],
   [{ exitCode: 1 }, {}, false, []],
 ])('a crash in an open problem is sent at once, and a kill by Kubernetes follows (%#)', (end, pod, isBack, texts) => {
-  const failing = { cause: 'check', detail: 'the cache is full', sinceUnixMs: T0, isTotal: true } as const;
+  const failing = { cause: 'check', detail: 'the cache is full', sinceUnixMs: T0, isTotal: true, isOut: true };
   world.set('shop-1', 'DEGRADED', '', { failing });
   world.run(1);
   expect(world.sent).toEqual(['opened service/shop']);
