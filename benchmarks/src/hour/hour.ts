@@ -8,7 +8,7 @@ import { Sender, SERVICE } from '../brokers/sender.js';
 import { printLine } from '../progress.js';
 import { SHOP } from '../corpus/applications/shop.js';
 import { senderTo, Traffic } from '../corpus/play/traffic.js';
-import { type Finding, judge, type MadeFault, type Seen, timeOf, missingClosings } from './judge.js';
+import { type Finding, judge, type MadeFault, MIB, type Seen, timeOf, missingClosings } from './judge.js';
 import { type Round, roundsOf } from './plan.js';
 import { SERVICES, setStage, type Stage, USER } from './stage.js';
 import { FAULTS } from './targets.js';
@@ -108,8 +108,8 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
     const [failedBefore, notifiedBefore] = [visitor.failures.length, watch.notifications.length];
     faults.push(...(await play(stage, watch, rounds.next().value)));
     sayFailures(visitor.failures.slice(failedBefore));
-    for (const { change, key, title, openedAtUnixMs } of watch.notifications.slice(notifiedBefore))
-      say(`  ${change} ${key}: ${title}`, openedAtUnixMs);
+    for (const { change, key, title, openedAtUnixMs, receivedUnixMs } of watch.notifications.slice(notifiedBefore))
+      say(`  ${change} ${key} of ${timeOf(openedAtUnixMs)}: ${title}`, receivedUnixMs);
   }
   say('no more faults; waiting until all is well');
   done.abort();
@@ -148,7 +148,7 @@ async function play({ targets }: Stage, watch: Watch, { faults, holdMs, restMs }
   await insist('recovered', () => watch.away());
   const recoveredUnixMs = Date.now();
   await pause(restMs);
-  watch.sampleMemory();
+  sayMemory(watch.sampleMemory());
   for (const { nodeId, status, reason, atUnixMs } of await watch.readChanges()) {
     if (status !== 'SUSPECT' && status !== 'DOWN') continue;
     say(`  ${nodeId} ${status}: ${reason}`, atUnixMs);
@@ -159,6 +159,11 @@ async function play({ targets }: Stage, watch: Watch, { faults, holdMs, restMs }
   }
   say(`  all worked again ${((recoveredUnixMs - endedUnixMs) / 1000).toFixed(1)} s after the end`, recoveredUnixMs);
   return faults.map((fault) => ({ ...fault, beganUnixMs, endedUnixMs, recoveredUnixMs }));
+}
+
+function sayMemory(samples: Seen['memory']): void {
+  const coordinators = samples.filter(({ process }) => process.startsWith('coordinator'));
+  say(`  ${coordinators.map(({ process, bytes }) => `${process} ${Math.round(bytes / MIB)} MiB`).join(', ')}`);
 }
 
 function sayFailures(failures: Seen['requests']['failures']): void {

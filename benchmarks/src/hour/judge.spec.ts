@@ -21,7 +21,13 @@ const failed = (sentUnixMs: number, failedUnixMs: number): Seen['requests'] => (
   answered: 9,
   failures: [{ what: '/web: 502', sentUnixMs, failedUnixMs }],
 });
-const opened = { key: 'service/web', openedAtUnixMs: 103_000, change: 'opened', title: 'web-1 has crashed' } as const;
+const opened = {
+  key: 'service/web',
+  openedAtUnixMs: 103_000,
+  receivedUnixMs: 113_000,
+  change: 'opened',
+  title: 'web-1 has crashed',
+} as const;
 const closed = { ...opened, change: 'closed' } as const;
 const stalled = down({ nodeId: 'web-2', status: 'SUSPECT', reason: 'its main loop has not moved for 0.7 s' });
 const waited = (forMs: number): Seen['waits'] => [{ nodeId: 'web-2', forMs, untilUnixMs: 103_200 }];
@@ -32,6 +38,9 @@ const crashDuring = (target: string, atUnixMs = 103_010): Partial<Seen> => ({
   changes: [down(), down({ nodeId: 'orders-1', reason: 'process is gone' })],
 });
 const aboutOrders = [opened, closed].map((one) => ({ ...one, key: 'service/orders', title: 'orders fails' }));
+const dated = (openedAtUnixMs: number, receivedUnixMs: number): Partial<Seen> => ({
+  notifications: [opened, closed].map((one) => ({ ...one, openedAtUnixMs, receivedUnixMs })),
+});
 
 const GOOD: Seen = {
   members: ['web-1', 'web-2'],
@@ -50,6 +59,7 @@ test.each<[string, Partial<Seen>]>([
   ['a kill that is noticed and closed', {}],
   ['a suspected member that got no processor', { changes: [down(), stalled], waits: waited(600) }],
   ['an instance of the shop that crashes with its database', crashDuring('postgres')],
+  ['a message during the fault, of a problem that is dated before it', dated(89_000, 120_000)],
   ['a message that is repeated', { notifications: [opened, opened, closed, closed] }],
   ['a request that was under way when the fault began', { requests: failed(99_990, 100_010) }],
   [
@@ -65,6 +75,7 @@ test.each<[string, Partial<Seen>, RegExp]>([
   ['an instance of the shop that crashes with a coordinator', crashDuring('coordinator-2'), /orders-1: exit code 1/],
   ['a verdict long before the crash', crashDuring('postgres', 110_000), /orders-1.*not harmed/],
   ['a message that blames a bystander', { notifications: aboutOrders }, /orders fails/],
+  ['a message before the fault', dated(89_000, 99_000), /web-1 has crashed/],
   ['a lost record', { records: { acknowledged: 40, stored: 39, unread: 0 } }, /^39 are stored/],
   ['a doubled record', { records: { acknowledged: 40, stored: 41, unread: 0 } }, /^41 are stored/],
   ['an unread record', { records: { acknowledged: 40, stored: 40, unread: 1 } }, /have not read 1/],

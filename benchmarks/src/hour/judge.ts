@@ -55,6 +55,7 @@ export interface Seen {
   readonly notifications: readonly {
     readonly key: string;
     readonly openedAtUnixMs: number;
+    readonly receivedUnixMs: number;
     readonly change: ProblemChange;
     readonly title: string;
   }[];
@@ -82,7 +83,7 @@ const OUTAGE_NOTICED_MS = 30_000;
 const STARVED = { forMs: 500, nearMs: 1000 };
 /** Heaps and caches fill during this time, and it takes twice as long again to see a trend. Milliseconds. */
 const WARM_UP_MS = 10 * 60_000;
-const MIB = 2 ** 20;
+export const MIB = 2 ** 20;
 const GROWTH_MAX = { bytes: 16 * MIB, share: 0.15 };
 
 export const timeOf = (unixMs: number): string => new Date(unixMs).toISOString().slice(11, 23);
@@ -240,14 +241,21 @@ function crashesDuringFaults({ crashes, faults }: Seen): Finding {
   );
 }
 
-/** A service that suffers from another's fault belongs in that problem, and gets no message of its own. */
+/**
+ * A service that suffers from another's fault belongs in that problem, and gets no message of its own. A slowdown is
+ * dated by its first slow sample, which may be of the round before, so the time of the message counts too.
+ */
 function noBystanderBlamed({ notifications, faults }: Seen): Finding {
   const openings = notifications.filter(({ change }) => change === 'opened');
   const breaches = openings
     .filter(({ key }) => SHOP_SERVICES.some((service) => key === `service/${service}`))
     .filter(
-      ({ key, openedAtUnixMs }) =>
-        !faults.some((fault) => key === `service/${roleOf(fault.target)}` && covers(fault, openedAtUnixMs)),
+      ({ key, openedAtUnixMs, receivedUnixMs }) =>
+        !faults.some(
+          (fault) =>
+            key === `service/${roleOf(fault.target)}` &&
+            (covers(fault, openedAtUnixMs) || covers(fault, receivedUnixMs)),
+        ),
     )
     .map(({ title, openedAtUnixMs }) => `${timeOf(openedAtUnixMs)} ${title}`);
   return finding('no message blames a service of the shop that was not harmed', openings.length, 'openings', breaches);

@@ -49,8 +49,9 @@ export class Watch {
     return changes;
   }
 
-  /** Call it only between faults. */
-  sampleMemory(): void {
+  /** Call it only between faults. Returns the new samples. */
+  sampleMemory(): readonly MemorySample[] {
+    const countBefore = this.memory.length;
     const nowMs = performance.now();
     for (const { name, member, crashes = [] } of this.stage.targets) {
       if (member === undefined) continue;
@@ -64,6 +65,7 @@ export class Watch {
         if (crashes.length === 0) throw error;
       }
     }
+    return this.memory.slice(countBefore);
   }
 
   /** Notes how long each member has waited for a processor since the last call. */
@@ -109,7 +111,9 @@ export class Watch {
   }
 
   get notifications(): Seen['notifications'] {
-    return this.stage.inbox.received.flatMap(({ text }) => notificationSchema.parse(JSON.parse(text)).data.problems);
+    return this.stage.inbox.received.flatMap(({ text, atUnixMs }) =>
+      notificationSchema.parse(JSON.parse(text)).data.problems.map((one) => ({ ...one, receivedUnixMs: atUnixMs })),
+    );
   }
 
   /** The log records beyond what the readers have committed, as the brokers say. */
