@@ -11,7 +11,16 @@ import { isReady, nameOf, type Namespace } from '@muster/test-cluster';
 import type { Seen } from './witness.js';
 
 export const COORDINATORS = ['muster-coordinator-0', 'muster-coordinator-1', 'muster-coordinator-2'] as const;
-const MEMBERS = ['muster-coordinator', 'muster-gateway', 'muster-producer', 'muster-consumer', 'hello', 'plain'];
+/** One for each drill, because a service has one problem, which sends each fault once. */
+export const PLAIN = { outlier: 'plain', oomKill: 'hungry', oomKillFailing: 'failing' } as const;
+const MEMBERS = [
+  'muster-coordinator',
+  'muster-gateway',
+  'muster-producer',
+  'muster-consumer',
+  'hello',
+  ...Object.values(PLAIN),
+];
 const COORDINATOR_PORT = 8081;
 const WITNESS_PORT = 9000;
 /** So that 30 pods fit on two cores. */

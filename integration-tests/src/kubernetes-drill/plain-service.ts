@@ -1,7 +1,7 @@
 /** Drills on a program that knows nothing of Muster, in four pods behind a plain Service. */
 import assert from 'node:assert/strict';
 import { isReady, nameOf } from '@muster/test-cluster';
-import type { Installation } from './installation.js';
+import { type Installation, PLAIN } from './installation.js';
 import type { Harm } from './judge.js';
 
 const PORT = 9000;
@@ -21,11 +21,12 @@ process.on('SIGTERM', () => process.exit());`;
  */
 const CALLERS = `import { Agent, get } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
+const [service, ...urls] = process.argv.slice(1);
 const seen = { requests: 0, failed: 0, unanswered: 0, lastFailedMs: 0 };
 const beginMs = performance.now() + 3000;
 for (let at = 0; at < 32; at++) {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-  const call = () => get('http://plain:${PORT}/', { agent }, (response) => {
+  const call = () => get('http://' + service + ':${PORT}/', { agent }, (response) => {
     seen.requests += 1;
     if (response.resume().statusCode === 200) return;
     seen.failed += 1;
@@ -34,7 +35,7 @@ for (let at = 0; at < 32; at++) {
   setTimeout(() => setInterval(call, 500), at * 15);
 }
 await pause(3000);
-await Promise.all(process.argv.slice(1).map((url) => fetch(url + '/status/500')));
+await Promise.all(urls.map((url) => fetch(url + '/status/500')));
 await pause(18_000);
 console.log(JSON.stringify(seen));
 process.exit();`;
@@ -42,20 +43,21 @@ process.exit();`;
 type Called = Record<'requests' | 'failed' | 'unanswered' | 'lastFailedMs', number>;
 
 export const outlier = (installation: Installation, image: string): Promise<Harm> =>
-  withPods(installation, image, async (pods) => {
+  withPods(installation, { service: PLAIN.outlier, image }, async (pods) => {
     const { namespace } = installation;
-    const allReady = async (): Promise<void> => assert.equal((await namespace.pods('plain')).filter(isReady).length, 4);
-    const one = await callWhileFailing(installation, pods.slice(0, 1));
+    const allReady = async (): Promise<void> =>
+      assert.equal((await namespace.pods(PLAIN.outlier)).filter(isReady).length, 4);
+    const one = await callWhileFailing(installation, PLAIN.outlier, pods.slice(0, 1));
     console.log(`        ${one.failed} of ${one.requests} requests got 500, the last after ${one.lastFailedMs} ms`);
     assert(one.failed > 0 && one.unanswered === 0 && one.lastFailedMs <= OUT_MS_MAX, JSON.stringify(one));
     await namespace.until('the outlier is back on trial', allReady);
-    assert.equal((await callWhileFailing(installation, pods)).unanswered, 0);
+    assert.equal((await callWhileFailing(installation, PLAIN.outlier, pods)).unanswered, 0);
     await allReady();
     return [];
   });
 
 export const oomKill = (installation: Installation, image: string): Promise<Harm> =>
-  withPods(installation, image, async ([victim = '']) => {
+  withPods(installation, { service: PLAIN.oomKill, image }, async ([victim = '']) => {
     await installation.namespace.read(victim, PORT, '/fill');
     assert.match(await firstMessage(installation, victim), /OOMKilled/);
     await installation.settled();
@@ -64,11 +66,13 @@ export const oomKill = (installation: Installation, image: string): Promise<Harm
 
 /** A crash in a service that was reported as failing is sent at once, before the kubelet knows its reason. */
 export const oomKillFailing = (installation: Installation, image: string): Promise<Harm> =>
-  withPods(installation, image, async ([victim = '']) => {
+  withPods(installation, { service: PLAIN.oomKillFailing, image }, async ([victim = '']) => {
     const { namespace } = installation;
-    await callWhileFailing(installation, [victim]);
+    await callWhileFailing(installation, PLAIN.oomKillFailing, [victim]);
     await namespace.until('the service is reported as failing', async () => {
-      const last = (await installation.seen()).notifications.findLast(({ key }) => key === 'service/plain');
+      const last = (await installation.seen()).notifications.findLast(
+        ({ key }) => key === `service/${PLAIN.oomKillFailing}`,
+      );
       assert(last !== undefined && last.change !== 'closed');
     });
     await namespace.read(victim, PORT, '/fill');
@@ -91,34 +95,34 @@ async function firstMessage(installation: Installation, pod: string, word = ''):
   return text;
 }
 
-async function callWhileFailing(installation: Installation, pods: readonly string[]): Promise<Called> {
+async function callWhileFailing(installation: Installation, service: string, pods: readonly string[]): Promise<Called> {
   const { membership } = await installation.status();
   const urls = pods.map((pod) => membership[pod]?.httpUrl ?? '');
-  const script = ['node', '--input-type=module', '-e', CALLERS, ...urls];
+  const script = ['node', '--input-type=module', '-e', CALLERS, service, ...urls];
   return JSON.parse(await installation.namespace.kubectl(['exec', 'witness', '--', ...script])) as Called;
 }
 
 /** `harm` gets the names of the pods, and returns those whose process it ended. */
 async function withPods(
   installation: Installation,
-  image: string,
+  { service, image }: Readonly<Record<'service' | 'image', string>>,
   harm: (pods: readonly string[]) => Promise<string[]>,
 ): Promise<Harm> {
   const { namespace } = installation;
-  await namespace.apply(resourcesOf(image));
-  await namespace.addAgent('plain');
-  await namespace.kubectl(['scale', 'deployment/plain', '--replicas=4']);
-  await namespace.rolledOut('deployment/plain');
+  await namespace.apply(resourcesOf(service, image));
+  await namespace.addAgent(service);
+  await namespace.kubectl(['scale', `deployment/${service}`, '--replicas=4']);
+  await namespace.rolledOut(`deployment/${service}`);
   await installation.settled();
-  const crashed = await harm((await namespace.pods('plain')).map(nameOf));
-  await namespace.kubectl(['delete', 'deployment/plain', 'service/plain', '--cascade=foreground']);
-  return { crashed, problems: ['service/plain'] };
+  const crashed = await harm((await namespace.pods(service)).map(nameOf));
+  await namespace.kubectl(['delete', `deployment/${service}`, `service/${service}`, '--cascade=foreground']);
+  return { crashed, problems: [`service/${service}`] };
 }
 
-function resourcesOf(image: string): object[] {
-  const labels = { 'app.kubernetes.io/name': 'plain' };
+function resourcesOf(service: string, image: string): object[] {
+  const labels = { 'app.kubernetes.io/name': service };
   const container = {
-    name: 'plain',
+    name: service,
     image,
     command: ['node', '-e', PROGRAM],
     env: [{ name: 'MUSTER_READINESS', value: 'true' }],
@@ -133,7 +137,7 @@ function resourcesOf(image: string): object[] {
   };
   const securityContext = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
   const template = { metadata: { labels }, spec: { securityContext, containers: [container] } };
-  const metadata = { name: 'plain' };
+  const metadata = { name: service };
   return [
     {
       apiVersion: 'apps/v1',
