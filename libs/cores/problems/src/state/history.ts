@@ -80,7 +80,8 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
   return withEntries({ ...(isWorse ? finding : written), ...kept }, entries);
 }
 
-const unrefined = (fault: string): string => (isPodFault(fault) ? 'down' : fault);
+/** An OOM kill or an eviction is a crash whose reason is known. */
+export const unrefined = (fault: string | undefined): string | undefined => (isPodFault(fault) ? 'down' : fault);
 
 export const isOtherFault = ({ fault }: Problem, finding: Finding): boolean =>
   fault !== undefined && finding.fault !== undefined && unrefined(fault) !== unrefined(finding.fault);

@@ -2,7 +2,7 @@
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import { CALM_TIMES_MAX, RISING_MS } from '@muster/reports';
 import type { Finding, Findings } from '../find/facts.js';
-import { affectedEntries, isOtherFault, recorded, withEntries } from './history.js';
+import { affectedEntries, isOtherFault, recorded, unrefined, withEntries } from './history.js';
 import {
   type ProblemState,
   type ProblemEdit,
@@ -68,7 +68,7 @@ export function review(
 const isNewFault = (written: Problem, finding: Finding, { closed }: ProblemState): boolean =>
   (written.partOf ?? written.returns) === undefined &&
   isOtherFault(written, finding) &&
-  closed.find(({ key }) => key === written.key)?.fault !== finding.fault;
+  unrefined(closed.find(({ key }) => key === written.key)?.fault) !== unrefined(finding.fault);
 
 function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receivers }: Reviewing): ProblemEdit[] {
   const known = [...open, ...closed];

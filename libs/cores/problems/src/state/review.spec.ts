@@ -1,0 +1,42 @@
+import type { Problem } from '@muster/contracts';
+import { EMPTY_PROBLEM_STATE } from './problem-state.js';
+import { review } from './review.js';
+
+const findingOf = (fault: string, openedAtUnixMs: number): Problem => ({
+  key: 'service/billing',
+  kind: 'failing',
+  severity: 'warning',
+  fault,
+  title: `billing: ${fault}`,
+  reason: '',
+  advice: '',
+  nodeIds: ['billing-1'],
+  memberCount: 1,
+  openedAtUnixMs,
+});
+
+test.each([
+  ['down', 'down', 'put'],
+  ['oom-killed', 'down', 'put'],
+  ['pod-evicted', 'down', 'put'],
+  ['down', 'oom-killed', 'put'],
+  ['schema', 'down', 'close'],
+])(
+  'after %s and then a bug, %s makes the edit %s: only faults that take turns are one problem',
+  (first, third, kind) => {
+    const state = {
+      ...EMPTY_PROBLEM_STATE,
+      closed: [{ ...findingOf(first, 1000), closedAtUnixMs: 2000 }],
+      open: [{ ...findingOf('bug', 3000), closedAtUnixMs: 4000 }],
+    };
+    const findings = {
+      found: [findingOf(third, 5000)],
+      unknown: new Set<string>(),
+      covering: new Map<string, string>(),
+    };
+
+    const { edits } = review(state, findings, [], { nowUnixMs: 5000, closeAfterMs: 60_000, receivers: [] });
+
+    expect(edits).toMatchObject([{ kind, problem: { openedAtUnixMs: 3000 } }]);
+  },
+);
