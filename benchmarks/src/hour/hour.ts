@@ -1,6 +1,8 @@
 /** `npm run drill:hour`: the whole product under load, with faults from a seed. `judge.ts` says what has to hold. */
 import { randomInt } from 'node:crypto';
-import { loadavg } from 'node:os';
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { loadavg, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { messageOf, withinMs } from '@muster/base';
 import { furnish, until } from '@muster/test-cluster';
@@ -8,13 +10,15 @@ import { Sender, SERVICE } from '../brokers/sender.js';
 import { printLine } from '../progress.js';
 import { SHOP } from '../corpus/applications/shop.js';
 import { senderTo, Traffic } from '../corpus/play/traffic.js';
-import { type Finding, judge, type MadeFault, MIB, type Seen, timeOf, missingClosings } from './judge.js';
+import { type Finding, judge, type MadeFault, noBystanderBlamed, type Seen, timeOf, missingClosings } from './judge.js';
 import { type Round, roundsOf } from './plan.js';
 import { SERVICES, setStage, type Stage, USER } from './stage.js';
 import { FAULTS } from './targets.js';
 import { Visitor } from './visitor.js';
 import { PRESENT, Watch } from './watch.js';
 
+/** What is needed to explain a broken promise outlasts the drill there. */
+const OUTPUT = join(tmpdir(), `muster-drill-${Date.now()}`);
 const RECOVERY_MS_MAX = 180_000;
 /** A problem that has come and gone closes up to ten minutes after its end. */
 const SETTLING_MS_MAX = 960_000;
@@ -36,7 +40,8 @@ export async function hour({
   seed?: number;
 }): Promise<number> {
   furnish();
-  say(`seed ${seed}; starting`);
+  mkdirSync(OUTPUT);
+  say(`seed ${seed}; starting; memory samples and recordings go to ${OUTPUT}`);
   const stage = await setStage();
   try {
     const findings = judge(await drill(stage, roundsOf(seed, stage.targets), minutes));
@@ -108,8 +113,11 @@ async function drill(stage: Stage, rounds: Iterator<Round, never>, minutes: numb
     const [failedBefore, notifiedBefore] = [visitor.failures.length, watch.notifications.length];
     faults.push(...(await play(stage, watch, rounds.next().value)));
     sayFailures(visitor.failures.slice(failedBefore));
-    for (const { change, key, title, openedAtUnixMs, receivedUnixMs } of watch.notifications.slice(notifiedBefore))
+    const notifications = watch.notifications.slice(notifiedBefore);
+    for (const { change, key, title, openedAtUnixMs, receivedUnixMs } of notifications)
       say(`  ${change} ${key} of ${timeOf(openedAtUnixMs)}: ${title}`, receivedUnixMs);
+    if (noBystanderBlamed({ notifications, faults }).outcome === 'broken')
+      say(`  ${await watch.record(join(OUTPUT, `${Date.now()}.jsonl.gz`)).catch(messageOf)}`);
   }
   say('no more faults; waiting until all is well');
   done.abort();
@@ -148,7 +156,13 @@ async function play({ targets }: Stage, watch: Watch, { faults, holdMs, restMs }
   await insist('recovered', () => watch.away());
   const recoveredUnixMs = Date.now();
   await pause(restMs);
-  sayMemory(watch.sampleMemory());
+  appendFileSync(
+    join(OUTPUT, 'memory.jsonl'),
+    watch
+      .sampleMemory()
+      .map((one) => `${JSON.stringify(one)}\n`)
+      .join(''),
+  );
   for (const { nodeId, status, reason, atUnixMs } of await watch.readChanges()) {
     if (status !== 'SUSPECT' && status !== 'DOWN') continue;
     say(`  ${nodeId} ${status}: ${reason}`, atUnixMs);
@@ -159,11 +173,6 @@ async function play({ targets }: Stage, watch: Watch, { faults, holdMs, restMs }
   }
   say(`  all worked again ${((recoveredUnixMs - endedUnixMs) / 1000).toFixed(1)} s after the end`, recoveredUnixMs);
   return faults.map((fault) => ({ ...fault, beganUnixMs, endedUnixMs, recoveredUnixMs }));
-}
-
-function sayMemory(samples: Seen['memory']): void {
-  const coordinators = samples.filter(({ process }) => process.startsWith('coordinator'));
-  say(`  ${coordinators.map(({ process, bytes }) => `${process} ${Math.round(bytes / MIB)} MiB`).join(', ')}`);
 }
 
 function sayFailures(failures: Seen['requests']['failures']): void {

@@ -16,7 +16,12 @@ const down = (more: Partial<Change> = {}): Change => ({
   ...more,
 });
 const memory = (minutes: number, mibAt: (minute: number) => number): MemorySample[] =>
-  Array.from({ length: minutes + 1 }, (_, at) => ({ process: 'web-1', ageMs: at * 60_000, bytes: mibAt(at) * MIB }));
+  Array.from({ length: minutes + 1 }, (_, at) => ({
+    process: 'web-1',
+    ageMs: at * 60_000,
+    bytes: mibAt(at) * MIB,
+    slackBytes: 0,
+  }));
 const failed = (sentUnixMs: number, failedUnixMs: number): Seen['requests'] => ({
   answered: 9,
   failures: [{ what: '/web: 502', sentUnixMs, failedUnixMs }],

@@ -29,7 +29,10 @@ export interface MemorySample {
   /** Names one process, and not its successor. */
   readonly process: string;
   readonly ageMs: number;
+  /** Resident, without files and without `slackBytes`. */
   readonly bytes: number;
+  /** Garbage and free space in V8's heap. */
+  readonly slackBytes: number;
 }
 
 /** Time in which the main thread of a member was ready to run and got no processor, as the kernel counts it. */
@@ -245,7 +248,7 @@ function crashesDuringFaults({ crashes, faults }: Seen): Finding {
  * A service that suffers from another's fault belongs in that problem, and gets no message of its own. A slowdown is
  * dated by its first slow sample, which may be of the round before, so the time of the message counts too.
  */
-function noBystanderBlamed({ notifications, faults }: Seen): Finding {
+export function noBystanderBlamed({ notifications, faults }: Pick<Seen, 'notifications' | 'faults'>): Finding {
   const openings = notifications.filter(({ change }) => change === 'opened');
   const breaches = openings
     .filter(({ key }) => SHOP_SERVICES.some((service) => key === `service/${service}`))

@@ -3,7 +3,7 @@
  * is the end of every process.
  */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentOptions } from '@muster/agent';
 import { LOGS_TOPIC } from '@muster/contracts';
@@ -32,6 +32,7 @@ const FIRST_SLOT = 111;
 const ROLES = [...SERVICES.toReversed(), 'gateway', 'producer', 'consumer', READERS, ...SHOP_SERVICES];
 const NAMES = ['redis', ...ROLES.flatMap((role) => [`${role}-1`, `${role}-2`])];
 const SERVICE_PROGRAM = [process.execPath, join(import.meta.dirname, 'service-main.js'), String(PORT)];
+const HEAP_SLACK = join(import.meta.dirname, 'heap-slack.js');
 const READER_PROGRAM = [process.execPath, join(import.meta.dirname, '..', 'consumers', 'consumer-main.js')];
 
 export interface Stage {
@@ -46,6 +47,8 @@ export interface Stage {
   /** Receives the notifications. */
   readonly inbox: Inbox;
   readonly password: string;
+  /** Bytes, as `heap-slack.ts` reports them. 0 for a process that has just started. */
+  heapSlackOf(pid: number): number;
   stop(): Promise<void>;
 }
 
@@ -62,7 +65,8 @@ export async function setStage(): Promise<Stage> {
   const addressOf = (name: string): string => hosts[NAMES.indexOf(name)]!.address;
   const password = writeFiles(folder, addressOf);
   // V8 enlarges the young generation after each burst, by up to 100 MiB in all, which would look like a leak.
-  process.env['NODE_OPTIONS'] = '--max-semi-space-size=1';
+  process.env['NODE_OPTIONS'] = `--max-semi-space-size=1 --require ${JSON.stringify(HEAP_SLACK)}`;
+  process.env['DRILL_HEAP_SLACK_FOLDER'] = folder;
   const group = await CoordinatorGroup.start({
     count: 3,
     isApart: true,
@@ -102,6 +106,10 @@ export async function setStage(): Promise<Stage> {
     webUrls: urlsOf('web'),
     inbox,
     password,
+    heapSlackOf(pid) {
+      const file = join(folder, `heap-slack-${pid}`);
+      return existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
+    },
     stop,
   };
 }

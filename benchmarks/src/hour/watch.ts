@@ -1,4 +1,6 @@
 /** Reads what the judge needs from the running cluster. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import {
   clusterProblemsSchema,
   type ClusterStatus,
@@ -6,7 +8,7 @@ import {
   LOGS_TOPIC,
   notificationSchema,
 } from '@muster/contracts';
-import { until } from '@muster/test-cluster';
+import { programOf, until } from '@muster/test-cluster';
 import kafkajs from 'kafkajs';
 import { memoryOf, queuedMsOf } from '../processes.js';
 import { eventsSince } from '../soak.js';
@@ -59,7 +61,9 @@ export class Watch {
       const firstMs = this.firstSeenMs.get(process) ?? nowMs;
       this.firstSeenMs.set(process, firstMs);
       try {
-        this.memory.push({ process, ageMs: nowMs - firstMs, bytes: memoryOf(member.pid).anonymousBytes });
+        const slackBytes = this.stage.heapSlackOf(member.pid);
+        const bytes = memoryOf(member.pid).anonymousBytes - slackBytes;
+        this.memory.push({ process, ageMs: nowMs - firstMs, bytes, slackBytes });
       } catch (error) {
         // An instance of the shop may be waiting for its restart. Every other member has to run.
         if (crashes.length === 0) throw error;
@@ -129,6 +133,12 @@ export class Watch {
     } finally {
       await admin.disconnect();
     }
+  }
+
+  /** Saves the last ten minutes for `muster replay`. Returns what the command says. */
+  async record(file: string): Promise<string> {
+    const command = [programOf('cli'), 'problems', '--record', file, '--url', await this.leaderUrl()];
+    return (await promisify(execFile)(process.execPath, command, { timeout: LEADER_MS_MAX })).stdout.trim();
   }
 
   private async leaderUrl(): Promise<string> {
