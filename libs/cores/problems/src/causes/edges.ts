@@ -101,6 +101,15 @@ export function edgesOf(targets: readonly Target[], facts: Facts): Edge[] {
   return edges;
 }
 
+/** A member that is away refuses calls at once if its host runs. Otherwise each call waits until it gives up. */
+export const waitsForAbsentMember = ({ target, calls }: Edge): boolean =>
+  calls.some(
+    (one) =>
+      !one.isBackground &&
+      (slowOf(one) > 0 || (one.failures && hasWaited(one.failures))) &&
+      target.excused.includes(one),
+  );
+
 /** `48 of 50 queries fail`. */
 export function formatEdge({ target, calls, count, failed, slow }: Edge): string {
   const verb =

@@ -10,6 +10,7 @@ import { ofServices } from '../find/of-services.js';
 import { ofZones } from '../find/of-zones.js';
 import { servicesOfGroups } from './by-topics.js';
 import { describer, fitted } from './describe.js';
+import { waitsForAbsentMember } from './edges.js';
 import { type Evidence, evidenceOf, type Observed } from './evidence.js';
 import { type Incident, incidentsOf } from './incidents.js';
 import { withOneKafka } from './kafka.js';
@@ -35,7 +36,12 @@ export const NO_MEMORY: Memory = {
   servicesOfGroups: new Map(),
 };
 
-const NO_FINDINGS: Findings = { found: [], unknown: new Set(), covering: new Map() };
+export interface Failures extends Findings {
+  /** For each service that waits for an absent member, directly or through others: the key of that problem. */
+  readonly delayed: ReadonlyMap<string, string>;
+}
+
+const NO_FINDINGS: Failures = { found: [], unknown: new Set(), covering: new Map(), delayed: new Map() };
 
 const byKey = (found: readonly Finding[]): Map<string, Finding> => new Map(found.map((one) => [one.key, one]));
 
@@ -44,7 +50,7 @@ export function find(
   facts: Facts,
   problems: readonly Problem[],
   memory = NO_MEMORY,
-): Findings & { readonly memory: Memory } {
+): Failures & { readonly memory: Memory } {
   const before = problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined);
   const affectedAt = new Map(
     [...memory.affectedAt].filter(([, atUnixMs]) => Math.abs(facts.nowUnixMs - atUnixMs) < RECOVERY_MS),
@@ -75,6 +81,7 @@ export function find(
     found: [...found, ...ofBacklog(facts, open)].map(fitted),
     unknown: new Set([...causes.unknown, ...jobs.unknown]),
     covering: new Map([...covering, ...merged]),
+    delayed: causes.delayed,
     memory: { unexplainedSince, affectedAt, openAt, servicesOfGroups: observed.servicesOfGroups },
   };
 }
@@ -97,7 +104,7 @@ function ofCauses(
   observed: Observed,
   before: readonly Problem[],
   isWaiting: (incident: Incident) => boolean,
-): Findings {
+): Failures {
   const evidence = evidenceOf(observed);
   const own = ownFindings(observed, evidence);
   const incidents = withNewAddresses(incidentsOf(own.found, observed, evidence), observed, evidence);
@@ -125,7 +132,15 @@ function ofCauses(
     const finding = withRecovering(problem, found.get(key), left);
     if (finding !== undefined) found.set(key, finding);
   }
-  return { found: [...found.values()], unknown: new Set([...unknown, ...left]), covering };
+  return { found: [...found.values()], unknown: new Set([...unknown, ...left]), covering, delayed: delayedBy(ripe) };
+}
+
+function delayedBy(incidents: readonly Incident[]): Failures['delayed'] {
+  const delayed = new Map<string, string>();
+  for (const { finding, reached } of incidents)
+    for (const { from, to, edge } of reached)
+      if (edge && (waitsForAbsentMember(edge) || (edge.isWaiting && delayed.has(to)))) delayed.set(from, finding.key);
+  return delayed;
 }
 
 function observe(facts: Facts, before: readonly Problem[], memory: Memory): Observed {

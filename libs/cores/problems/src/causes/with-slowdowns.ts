@@ -6,7 +6,7 @@ import { diagnoserOf, findSlowdowns, NO_SLOWDOWNS, type SlowdownMemory } from '.
 import { findingOf, isSlowdown, withHosts } from '../slowdowns/findings.js';
 import { isOfTimeouts } from '../slowdowns/queueing.js';
 import { deploymentsOf, fitted, NOT_KNOWN } from './describe.js';
-import { find, type Memory as FailureMemory, NO_MEMORY as NO_FAILURES } from './find.js';
+import { type Failures, find, type Memory as FailureMemory, NO_MEMORY as NO_FAILURES } from './find.js';
 import { AFFECTED_MAX, harmedBy } from './recovery.js';
 import { withWhatChanged } from './what-changed.js';
 
@@ -22,7 +22,7 @@ export const NO_MEMORY: Memory = { failures: NO_FAILURES, slowdowns: NO_SLOWDOWN
 const keysOf = ({ key, affected = [] }: Finding): string[] => [key, ...affected.map((one) => one.key)];
 /** It says only that members are slow or run badly. */
 const isVague = ({ kind, fault }: Finding): boolean => (kind === 'degraded' && fault === undefined) || fault === 'slow';
-/** A member that stays down, a bug or a failing job delays no work, and must hide no slowdown. */
+/** A member that stays down, a bug or a failing job delays no work of its service, and must hide no slowdown. */
 const isBeside = ({ key, kind, fault, downCount }: Finding): boolean =>
   key.startsWith('service/') &&
   ((kind === 'lost' && downCount !== undefined) ||
@@ -91,7 +91,7 @@ export function findAll(
 }
 
 /** The slow samples of an outage outlast it. Only work that is slow after the recovery is a slowdown. */
-function failedIn({ found }: Findings, memory: Memory, { nowUnixMs, reports }: Facts): Memory['failed'] {
+function failedIn({ found, delayed }: Failures, memory: Memory, { nowUnixMs, reports }: Facts): Memory['failed'] {
   const slowAgoMsOf = (key: string): number => {
     const slow = key.startsWith('service/') ? reports?.baselines.get(nameIn(key))?.slow : undefined;
     return reports && slow?.length ? reports.nowMs - Math.max(...slow.map(({ lastMs }) => lastMs)) : 0;
@@ -101,6 +101,7 @@ function failedIn({ found }: Findings, memory: Memory, { nowUnixMs, reports }: F
       ([key, { atUnixMs }]) => Math.abs(nowUnixMs - atUnixMs) - slowAgoMsOf(key) < 2 * RECOVERY_MS,
     ),
   );
+  for (const [caller, key] of delayed) failed.set(caller, { key, atUnixMs: nowUnixMs });
   for (const finding of found.filter((one) => !isVague(one) && !isBeside(one)))
     for (const { key } of [finding, ...harmedBy(finding)]) failed.set(key, { key: finding.key, atUnixMs: nowUnixMs });
   return failed;

@@ -90,6 +90,8 @@ function contextOf(facts: Facts, reports: ReportsView): Context {
       members.filter(({ status }) => status !== 'LEFT' && status !== 'DOWN'),
       ({ service }) => service,
     ),
-    targets: new Map(targets.flatMap((target) => target.calls.map(({ to }) => [to, target] as const))),
+    targets: new Map(
+      targets.flatMap((target) => target.calls.concat(target.excused).map(({ to }) => [to, target] as const)),
+    ),
   };
 }

@@ -346,6 +346,37 @@ test('a member that stays down hides no slowdown', () => {
   expect(lastText()).toContain('and orders is slow: its own code');
 });
 
+describe('a caller that still tries a member that is down', () => {
+  const LOST = 'http://10.0.0.3:80';
+  const tries = (piece: Piece, ms: number, code: string): void => {
+    const failures = { failed: 30, streak: 30, streakMs: 9000, lastMs: 100, code, class: 'connect' } as const;
+    const calls = [{ to: LOST, n: 30, ms, failures, ...(ms > 500 && { slow: 30 }) }];
+    world.programs['web'] = {
+      perSecond: 3,
+      piece: () => ({ ...piece, calls: [{ to: LOST, n: 1, ms }] }),
+      results: { calls },
+    };
+  };
+
+  beforeEach(() => {
+    world.start('orders', 1, { httpUrl: LOST });
+    another('web', { calls: [{ to: LOST, n: 1, ms: 10 }] });
+    world.run(60);
+    world.stop('orders-3', 'DOWN');
+  });
+
+  test('is part of that problem while it waits for it', () => {
+    tries({}, 3000, 'EHOSTUNREACH');
+    expect(after(120)).toEqual([expect.stringContaining('orders-3')]);
+    expect(world.open[0]?.affected).toMatchObject([{ name: 'web' }]);
+  });
+
+  test('has slowdowns of its own if it is refused at once', () => {
+    tries({ cpuMs: 300 }, 1, 'ECONNREFUSED');
+    expect(after(120)).toEqual([expect.stringContaining('orders-3'), 'web is slow: its own code keeps the CPU busy']);
+  });
+});
+
 test('services that starve on one host have one problem', () => {
   begin({ tags: { host: 'node-3' } });
   world.start('web', 1, { tags: { host: 'node-3' } });
