@@ -102,13 +102,12 @@ export function edgesOf(targets: readonly Target[], facts: Facts): Edge[] {
 }
 
 /** A member that is away refuses calls at once if its host runs. Otherwise each call waits until it gives up. */
-export const waitsForAbsentMember = ({ target, calls }: Edge): boolean =>
-  calls.some(
-    (one) =>
-      !one.isBackground &&
-      (slowOf(one) > 0 || (one.failures && hasWaited(one.failures))) &&
-      target.excused.includes(one),
+export function waitsForAbsentMember({ target, calls }: Edge): boolean {
+  const waiting = new Set(
+    calls.filter((one) => !one.isBackground && (slowOf(one) > 0 || (one.failures && hasWaited(one.failures)))),
   );
+  return target.excused.some((one) => waiting.has(one));
+}
 
 /** `48 of 50 queries fail`. */
 export function formatEdge({ target, calls, count, failed, slow }: Edge): string {

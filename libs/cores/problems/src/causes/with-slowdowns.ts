@@ -1,7 +1,8 @@
 /** Joins slowdowns and failures. Work that hangs is slow too, so a failure comes first, unless it names no cause. */
 import type { Problem } from '@muster/contracts';
-import { RECOVERY_MS, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { type Facts, type Finding, type Findings, nameIn, serviceKey } from '../find/facts.js';
+import { isLeftOver, isRecovering, type LastFailures, sinceRecovery, slowWorkOf } from '../slowdowns/after-failure.js';
 import { diagnoserOf, findSlowdowns, NO_SLOWDOWNS, type SlowdownMemory } from '../slowdowns/find.js';
 import { findingOf, isSlowdown, withHosts } from '../slowdowns/findings.js';
 import { isOfTimeouts } from '../slowdowns/queueing.js';
@@ -13,8 +14,8 @@ import { withWhatChanged } from './what-changed.js';
 export interface Memory {
   readonly failures: FailureMemory;
   readonly slowdowns: SlowdownMemory;
-  /** By key: the failure that has last held up its work. */
-  readonly failed: ReadonlyMap<string, { readonly key: string; readonly atUnixMs: number }>;
+  /** Kept during the recovery, and while the work is slow. */
+  readonly failed: LastFailures;
 }
 
 export const NO_MEMORY: Memory = { failures: NO_FAILURES, slowdowns: NO_SLOWDOWNS, failed: new Map() };
@@ -41,9 +42,15 @@ export function findAll(
     problems.filter((one) => !isSlowdown(one)),
     memory.failures,
   );
-  const failed = failedIn(failures, memory, facts);
+  const lastFailed = failedIn(failures, memory, facts);
+  const failed = new Map([...lastFailed].filter(([key, { atUnixMs }]) => isLeftOver(key, atUnixMs, facts)));
   const open = new Set(before.flatMap(keysOf));
-  const slowdowns = findSlowdowns(facts, open, memory.slowdowns);
+  const slowdowns = findSlowdowns(
+    facts,
+    open,
+    memory.slowdowns,
+    (key) => !open.has(key) && isRecovering(key, lastFailed, facts),
+  );
   const found = new Map(failures.found.map((one) => [one.key, one]));
   for (const one of explainTimeouts(failures.found, slowdowns, facts)) found.set(one.key, one);
   const [covering, unknown, accepted] = [new Map(failures.covering), new Set(failures.unknown), new Set<string>()];
@@ -53,7 +60,10 @@ export function findAll(
     open,
   );
   for (const [key, own] of Map.groupBy(all, (one) => one.key)) {
-    const finding = withDeployments(findingOf(own, facts, facts.reports?.nowMs ?? 0), facts);
+    const finding = withDeployments(
+      sinceRecovery(findingOf(own, facts, facts.reports?.nowMs ?? 0), own, lastFailed, facts),
+      facts,
+    );
     const failure = [key, ...own.map(({ root }) => serviceKey(root.service))]
       .map((one) => failed.get(one))
       .find(Boolean);
@@ -86,19 +96,15 @@ export function findAll(
     unknown,
     covering,
     accepted,
-    memory: { failures: failures.memory, slowdowns, failed },
+    memory: { failures: failures.memory, slowdowns, failed: lastFailed },
   };
 }
 
-/** The slow samples of an outage outlast it. Only work that is slow after the recovery is a slowdown. */
-function failedIn({ found, delayed }: Failures, memory: Memory, { nowUnixMs, reports }: Facts): Memory['failed'] {
-  const slowAgoMsOf = (key: string): number => {
-    const slow = key.startsWith('service/') ? reports?.baselines.get(nameIn(key))?.slow : undefined;
-    return reports && slow?.length ? reports.nowMs - Math.max(...slow.map(({ lastMs }) => lastMs)) : 0;
-  };
+function failedIn({ found, delayed }: Failures, memory: Memory, facts: Facts): LastFailures {
+  const { nowUnixMs } = facts;
   const failed = new Map(
     [...memory.failed].filter(
-      ([key, { atUnixMs }]) => Math.abs(nowUnixMs - atUnixMs) - slowAgoMsOf(key) < 2 * RECOVERY_MS,
+      ([key, { atUnixMs }]) => slowWorkOf(key, facts).length > 0 || isLeftOver(key, atUnixMs, facts),
     ),
   );
   for (const [caller, key] of delayed) failed.set(caller, { key, atUnixMs: nowUnixMs });

@@ -24,8 +24,13 @@ const REFRESHED_MAX = 50;
 const placeOf = (slowdown: Slowdown): string => hostKeyOf(slowdown) ?? slowdown.key;
 const causeOf = ({ key, root, rollout }: Slowdown): string => `${key} ${root.fault} ${rollout?.version}`;
 
-/** `open`: the keys that open slowdowns affect. */
-export function findSlowdowns(facts: Facts, open: ReadonlySet<string>, memory: SlowdownMemory): SlowdownMemory {
+/** `open`: the keys that open slowdowns affect. One that `isRecovering` is left out: its figures are of the outage. */
+export function findSlowdowns(
+  facts: Facts,
+  open: ReadonlySet<string>,
+  memory: SlowdownMemory,
+  isRecovering: (key: string) => boolean,
+): SlowdownMemory {
   const { reports, groups } = facts;
   if (reports === undefined) return NO_SLOWDOWNS;
   const { nowMs, baselines } = reports;
@@ -35,6 +40,7 @@ export function findSlowdowns(facts: Facts, open: ReadonlySet<string>, memory: S
     [...memory.known.values()].sort((a, b) => a.diagnosedAtMs - b.diagnosedAtMs).slice(0, REFRESHED_MAX),
   );
   const keep = (key: string, diagnose: (within: Context, last?: Slowdown) => Slowdown | undefined): void => {
+    if (isRecovering(key)) return;
     const last = memory.known.get(key);
     if (last !== undefined && !due.has(last)) return void next.known.set(key, last);
     const slowdown = diagnose((context ??= contextOf(facts, reports)), last?.slowdown);

@@ -130,6 +130,24 @@ test.each([
   expect(lastText()).not.toContain('not known');
 });
 
+test('a slowdown that follows an outage has its own cause and start', () => {
+  world.run(90);
+  const program: Program = does(queries(2000));
+  const failures = { failed: 15, streak: 15, streakMs: 9000, lastMs: 0, code: 'ETIMEDOUT', class: 'timeout' };
+  program.results = {
+    routes: [{ route: 'GET /a', n: 15, failures: { ...failures, via: DB } }],
+    calls: [{ to: DB, n: 15, ms: 2000, failures }],
+  };
+  world.run(40);
+  const endUnixMs = world.nowUnixMs;
+  does({ ...queries(), idleMs: 500 });
+  expect(after(120).filter((one) => one !== 'closed')).toEqual([
+    'PostgreSQL at db:5432 does not answer in time',
+    'orders is slow',
+  ]);
+  expect(world.open[0]?.openedAtUnixMs).toBeGreaterThanOrEqual(endUnixMs - 1000);
+});
+
 test('the cold start of a new service is not its usual time', () => {
   does((_, age) => ({ ...queries(), cpuMs: age < 5 ? 2000 : 2 }));
   world.run(60);
@@ -369,6 +387,17 @@ describe('a caller that still tries a member that is down', () => {
     tries({}, 3000, 'EHOSTUNREACH');
     expect(after(120)).toEqual([expect.stringContaining('orders-3')]);
     expect(world.open[0]?.affected).toMatchObject([{ name: 'web' }]);
+  });
+
+  test('takes its own callers into that problem', () => {
+    const to = 'http://web:80';
+    another('edge', { calls: [{ to, n: 1, ms: 12 }] });
+    world.run(60);
+    tries({}, 3000, 'EHOSTUNREACH');
+    const program: Program = does({ calls: [{ to, n: 1, ms: 3010 }] }, 3, 'edge');
+    program.results = { calls: [{ to, n: 30, ms: 3010, slow: 30 }] };
+    expect(after(120).filter((title) => title.includes('slow'))).toEqual([]);
+    expect(world.open).toMatchObject([{ affected: [{ name: 'web' }, { name: 'edge' }] }]);
   });
 
   test('has slowdowns of its own if it is refused at once', () => {
