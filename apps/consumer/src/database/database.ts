@@ -76,6 +76,8 @@ export class Database {
   readonly precedence = new Precedence();
   /** As found at the last opening. `LogUpkeep` notices when another consumer has changed it. */
   layout: Layout = BLOCKS;
+  /** The latest error of an outage. Undefined unless it is down. */
+  outage: unknown;
   /** The probe. It runs after each opening, and every two seconds while the database is open. */
   poll: Work<unknown> = (manager) => manager.query(MAY_WRITE);
   /** Called after each opening, so that waiting batches can resume. */
@@ -158,7 +160,7 @@ export class Database {
   }
 
   private settle(): void {
-    if (this.opened !== null && this.failedWrites.reason() === null) this.become('up', '');
+    if (this.opened !== null && this.failedWrites.reason() === null) this.become('up');
   }
 
   private note(opened: OpenDatabase, error: unknown, writer: string | undefined): void {
@@ -167,7 +169,7 @@ export class Database {
     if (fault === 'data' || (fault !== 'lost' && writer === undefined)) return;
     const reason = reasonOf(error);
     if (writer !== undefined) this.failedWrites.failed(writer, reason, performance.now());
-    this.become('down', reason);
+    this.become('down', error);
     if (fault === 'lost') this.lose(opened, isDamaged ? reason : null);
   }
 
@@ -246,7 +248,7 @@ export class Database {
       if (this.opened !== null) this.onOpened();
     } catch (error) {
       this.failures++;
-      if (!signal.aborted) this.become('down', reasonOf(error));
+      if (!signal.aborted) this.become('down', error);
     }
   }
 
@@ -266,7 +268,9 @@ export class Database {
     }
   }
 
-  private become(state: 'up' | 'down', detail: string): void {
+  private become(state: 'up' | 'down', error?: unknown): void {
+    const detail = state === 'up' ? '' : reasonOf(error);
+    this.outage = error;
     if (this.current.state === state && this.current.detail === detail) return;
     const isChange = this.current.state !== state;
     this.current = {

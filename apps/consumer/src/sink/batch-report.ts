@@ -1,5 +1,7 @@
-/** What a batch adds to the charts of the consumer and of its database. */
+/** What a batch adds to the figures of the consumer and of its database. */
 import type { OwnWork } from '@muster/agent';
+import { AppError } from '@muster/service-host';
+import { sqlState } from '../database/error-facts.js';
 
 export interface BatchTimes {
   readonly topic: string;
@@ -17,10 +19,23 @@ export function databaseTargetOf(databaseUrl: string): string | undefined {
   return `postgres://${url.hostname.toLowerCase()}:${url.port || 5432}`;
 }
 
-export const workOf = (ok: boolean, { topic, ms, decodeMs, storeMs }: BatchTimes, to: string | undefined): OwnWork => ({
+/** An `AppError` refuses what the server has answered, such as its encoding. */
+const causeOf = (error: unknown): OwnWork['cause'] => ({
+  class: sqlState(error) === null && !(error instanceof AppError) ? 'connect' : 'remote',
+  error,
+});
+
+/** `outage`: why the database is down, if it is. */
+export const workOf = (
+  ok: boolean,
+  { topic, ms, decodeMs, storeMs }: BatchTimes,
+  to: string | undefined,
+  outage: unknown,
+): OwnWork => ({
   name: `handler of topic ${topic}`,
   ok,
   ms,
   busyMs: decodeMs,
   call: to === undefined || storeMs === undefined ? undefined : { to, ms: storeMs },
+  cause: ok || outage === undefined ? undefined : causeOf(outage),
 });

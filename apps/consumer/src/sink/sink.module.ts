@@ -46,7 +46,7 @@ const writer = (provide: symbol, tableToken: symbol): FactoryProvider => ({
       metrics,
       operation: (ok, times) => {
         agent.operation(ok);
-        countOwnWork(agent, workOf(ok, times, target));
+        countOwnWork(agent, workOf(ok, times, target, database.outage));
       },
       statementMsMax: database.statementTimeoutMs,
     });

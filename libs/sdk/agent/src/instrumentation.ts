@@ -13,7 +13,7 @@ import { watchEveryConsumer } from './integrations/kafka-clients.js';
 import { reportLastWords } from './exits/last-words.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
 import { followContext } from './observe/context.js';
-import { takeOwnWork } from './observe/own-work.js';
+import { failingOwnCalls, takeOwnWork } from './observe/own-work.js';
 import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
 import type { AgentOptions } from './options/options.js';
@@ -39,7 +39,7 @@ export const tasksOf = new WeakMap<object, Tasks>();
 
 export class Instrumentation {
   readonly requests: Requests;
-  calls: () => CallReport[] = () => [];
+  calls: () => CallReport[] = () => failingOwnCalls(this.agent, nowMs());
   /** Undefined unless this agent stands for a process that answers readiness probes. */
   readiness: Readiness | undefined;
   private readonly hasMessages: boolean;

@@ -1,4 +1,4 @@
-import { countOwnWork, takeOwnWork } from './own-work.js';
+import { countOwnWork, failingOwnCalls, takeOwnWork } from './own-work.js';
 
 test('own work is reported with its call, and a failure is counted but not timed', () => {
   const [agent, to] = [{}, 'postgres://db:5432'];
@@ -10,4 +10,15 @@ test('own work is reported with its call, and a failure is counted but not timed
     { of: 'batch', n: '2', ms: 16, busyMs: 2, failed: 1, untimed: 1, uses: [{ to, n: 2, ms: 12 }] },
   ]);
   expect(takeOwnWork({}, 2000)).toEqual([]);
+});
+
+test('a call is reported only while its target makes work fail', () => {
+  const [agent, to] = [{}, 'postgres://db:5432'];
+  const work = { name: 'batch', ok: false, ms: 8, busyMs: 1, call: { to, ms: 6 } };
+  countOwnWork(agent, work, 0);
+  expect(failingOwnCalls(agent, 0)).toEqual([]);
+  const error = Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
+  countOwnWork(agent, { ...work, cause: { class: 'connect', error } }, 1000);
+  expect(failingOwnCalls(agent, 1000)).toMatchObject([{ to, n: 2, failures: { failed: 1, code: 'ECONNREFUSED' } }]);
+  expect(failingOwnCalls(agent, 12_000)).toEqual([]);
 });

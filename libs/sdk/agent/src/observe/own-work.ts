@@ -1,6 +1,14 @@
-/** Work that Muster's own services time themselves. Only its histograms are reported, so its failures open no problem. */
-import { type Histogram, ROUTE_LENGTH_MAX, TARGET_LENGTH_MAX } from '@muster/contracts';
+/** Work that Muster's own services time themselves. */
+import {
+  type CallReport,
+  type FailureClass,
+  type Histogram,
+  ROUTE_LENGTH_MAX,
+  TARGET_LENGTH_MAX,
+} from '@muster/contracts';
+import { failureOf } from './failure.js';
 import { Histograms } from './histograms.js';
+import { ResultWindow } from './result-window.js';
 
 export interface OwnWork {
   readonly name: string;
@@ -8,18 +16,44 @@ export interface OwnWork {
   readonly ms: number;
   readonly busyMs: number;
   readonly call?: { readonly to: string; readonly ms: number } | undefined;
+  /** Set if the target of the call is why it has failed. */
+  readonly cause?: { readonly class: FailureClass; readonly error: unknown } | undefined;
 }
 
-const byAgent = new WeakMap<object, Histograms>();
+interface Figures {
+  readonly durations: Histograms;
+  readonly byTarget: Map<string, ResultWindow>;
+}
+
+const byAgent = new WeakMap<object, Figures>();
 
 /** @internal For Muster's own services, which run without the hooks. */
-export function countOwnWork(agent: object, { name, ok, ms, busyMs, call }: OwnWork): void {
-  const all = byAgent.get(agent) ?? new Histograms({ countMax: 16, others: 'other routes', everyMs: 5000 });
-  byAgent.set(agent, all);
+export function countOwnWork(
+  agent: object,
+  { name, ok, ms, busyMs, call, cause }: OwnWork,
+  nowMs = performance.now(),
+): void {
+  const figures: Figures = byAgent.get(agent) ?? {
+    durations: new Histograms({ countMax: 16, others: 'other routes', everyMs: 5000 }),
+    byTarget: new Map(),
+  };
+  byAgent.set(agent, figures);
+  const { durations, byTarget } = figures;
   const calls = call === undefined || call.to.length > TARGET_LENGTH_MAX ? [] : [call];
-  for (const one of calls) all.of(one.to).add(one.ms, !ok);
-  all.of(name.slice(0, ROUTE_LENGTH_MAX)).addMeasured({ ms, busyMs, calls }, !ok);
+  for (const one of calls) {
+    const results = byTarget.get(one.to) ?? new ResultWindow(true);
+    byTarget.set(one.to, results);
+    results.add(nowMs, one.ms, cause && failureOf(cause.error, cause.class));
+    durations.of(one.to).add(one.ms, !ok);
+  }
+  durations.of(name.slice(0, ROUTE_LENGTH_MAX)).addMeasured({ ms, busyMs, calls }, !ok);
 }
 
 export const takeOwnWork = (agent: object | undefined, nowMs: number): Histogram[] =>
-  (agent && byAgent.get(agent)?.take(nowMs)) ?? [];
+  (agent && byAgent.get(agent)?.durations.take(nowMs)) ?? [];
+
+/** Only while they fail: the time of a batch says nothing about how quick its server is for others. */
+export const failingOwnCalls = (agent: object | undefined, nowMs: number): CallReport[] =>
+  [...((agent && byAgent.get(agent)?.byTarget) ?? [])]
+    .map(([to, results]) => ({ to, ...results.figures(nowMs) }))
+    .filter(({ failures }) => failures?.failed);
