@@ -47,6 +47,8 @@ LABEL org.opencontainers.image.title="muster" \
       org.opencontainers.image.licenses="Apache-2.0"
 WORKDIR /app
 ENV NODE_ENV=production NODE_OPTIONS="--enable-source-maps --disable-warning=TimeoutNegativeWarning" MUSTER_NODE_DATA_DIR=/var/lib/muster
+# As under `npm start`. Otherwise glibc keeps tens of MiB that threads and large buffers have freed.
+ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
 # Where `muster server` listens unless it is told otherwise.
 ENV MUSTER_CLI_SERVER_HOST=::
 # Group 0 may write too, because OpenShift runs a container as an arbitrary user of that group.
