@@ -16,12 +16,7 @@ const down = (more: Partial<Change> = {}): Change => ({
   ...more,
 });
 const memory = (minutes: number, mibAt: (minute: number) => number): MemorySample[] =>
-  Array.from({ length: minutes + 1 }, (_, at) => ({
-    process: 'web-1',
-    ageMs: at * 60_000,
-    bytes: mibAt(at) * MIB,
-    slackBytes: 0,
-  }));
+  Array.from({ length: minutes + 1 }, (_, at) => ({ process: 'web-1', ageMs: at * 60_000, bytes: mibAt(at) * MIB }));
 const failed = (sentUnixMs: number, failedUnixMs: number): Seen['requests'] => ({
   answered: 9,
   failures: [{ what: '/web: 502', sentUnixMs, failedUnixMs }],
@@ -64,7 +59,6 @@ test.each<[string, Partial<Seen>]>([
   ['a kill that is noticed and closed', {}],
   ['a suspected member that got no processor', { changes: [down(), stalled], waits: waited(600) }],
   ['an instance of the shop that crashes with its database', crashDuring('postgres')],
-  ['a message during the fault, of a problem that is dated before it', dated(89_000, 120_000)],
   ['a message that is repeated', { notifications: [opened, opened, closed, closed] }],
   ['a request that was under way when the fault began', { requests: failed(99_990, 100_010) }],
   [
@@ -80,7 +74,7 @@ test.each<[string, Partial<Seen>, RegExp]>([
   ['an instance of the shop that crashes with a coordinator', crashDuring('coordinator-2'), /orders-1: exit code 1/],
   ['a verdict long before the crash', crashDuring('postgres', 110_000), /orders-1.*not harmed/],
   ['a message that blames a bystander', { notifications: aboutOrders }, /orders fails/],
-  ['a message before the fault', dated(89_000, 99_000), /web-1 has crashed/],
+  ['a problem that is dated before its fault', dated(89_000, 120_000), /web-1 has crashed/],
   ['a lost record', { records: { acknowledged: 40, stored: 39, unread: 0 } }, /^39 are stored/],
   ['a doubled record', { records: { acknowledged: 40, stored: 41, unread: 0 } }, /^41 are stored/],
   ['an unread record', { records: { acknowledged: 40, stored: 40, unread: 1 } }, /have not read 1/],

@@ -29,10 +29,7 @@ export interface MemorySample {
   /** Names one process, and not its successor. */
   readonly process: string;
   readonly ageMs: number;
-  /** Resident, without files and without `slackBytes`. */
   readonly bytes: number;
-  /** Garbage and free space in V8's heap. */
-  readonly slackBytes: number;
 }
 
 /** Time in which the main thread of a member was ready to run and got no processor, as the kernel counts it. */
@@ -86,7 +83,7 @@ const OUTAGE_NOTICED_MS = 30_000;
 const STARVED = { forMs: 500, nearMs: 1000 };
 /** Heaps and caches fill during this time, and it takes twice as long again to see a trend. Milliseconds. */
 const WARM_UP_MS = 10 * 60_000;
-export const MIB = 2 ** 20;
+const MIB = 2 ** 20;
 const GROWTH_MAX = { bytes: 16 * MIB, share: 0.15 };
 
 export const timeOf = (unixMs: number): string => new Date(unixMs).toISOString().slice(11, 23);
@@ -244,21 +241,14 @@ function crashesDuringFaults({ crashes, faults }: Seen): Finding {
   );
 }
 
-/**
- * A service that suffers from another's fault belongs in that problem, and gets no message of its own. A slowdown is
- * dated by its first slow sample, which may be of the round before, so the time of the message counts too.
- */
+/** A service that suffers from another's fault belongs in that problem, and gets no message of its own. */
 export function noBystanderBlamed({ notifications, faults }: Pick<Seen, 'notifications' | 'faults'>): Finding {
   const openings = notifications.filter(({ change }) => change === 'opened');
   const breaches = openings
     .filter(({ key }) => SHOP_SERVICES.some((service) => key === `service/${service}`))
     .filter(
-      ({ key, openedAtUnixMs, receivedUnixMs }) =>
-        !faults.some(
-          (fault) =>
-            key === `service/${roleOf(fault.target)}` &&
-            (covers(fault, openedAtUnixMs) || covers(fault, receivedUnixMs)),
-        ),
+      ({ key, openedAtUnixMs }) =>
+        !faults.some((fault) => key === `service/${roleOf(fault.target)}` && covers(fault, openedAtUnixMs)),
     )
     .map(({ title, openedAtUnixMs }) => `${timeOf(openedAtUnixMs)} ${title}`);
   return finding('no message blames a service of the shop that was not harmed', openings.length, 'openings', breaches);

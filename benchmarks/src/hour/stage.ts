@@ -3,7 +3,7 @@
  * is the end of every process.
  */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentOptions } from '@muster/agent';
 import { LOGS_TOPIC } from '@muster/contracts';
@@ -32,7 +32,9 @@ const FIRST_SLOT = 111;
 const ROLES = [...SERVICES.toReversed(), 'gateway', 'producer', 'consumer', READERS, ...SHOP_SERVICES];
 const NAMES = ['redis', ...ROLES.flatMap((role) => [`${role}-1`, `${role}-2`])];
 const SERVICE_PROGRAM = [process.execPath, join(import.meta.dirname, 'service-main.js'), String(PORT)];
-const HEAP_SLACK = join(import.meta.dirname, 'heap-slack.js');
+/** As the image and `npm start` set them for Muster's own services. */
+const MALLOC = { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' };
+const OWN_SERVICES = ['gateway', 'producer', 'consumer'];
 const READER_PROGRAM = [process.execPath, join(import.meta.dirname, '..', 'consumers', 'consumer-main.js')];
 
 export interface Stage {
@@ -47,8 +49,6 @@ export interface Stage {
   /** Receives the notifications. */
   readonly inbox: Inbox;
   readonly password: string;
-  /** Bytes, as `heap-slack.ts` reports them. 0 for a process that has just started. */
-  heapSlackOf(pid: number): number;
   stop(): Promise<void>;
 }
 
@@ -65,13 +65,13 @@ export async function setStage(): Promise<Stage> {
   const addressOf = (name: string): string => hosts[NAMES.indexOf(name)]!.address;
   const password = writeFiles(folder, addressOf);
   // V8 enlarges the young generation after each burst, by up to 100 MiB in all, which would look like a leak.
-  process.env['NODE_OPTIONS'] = `--max-semi-space-size=1 --require ${JSON.stringify(HEAP_SLACK)}`;
-  process.env['DRILL_HEAP_SLACK_FOLDER'] = folder;
+  process.env['NODE_OPTIONS'] = '--max-semi-space-size=1';
   const group = await CoordinatorGroup.start({
     count: 3,
     isApart: true,
     busUrl: `kafka://${kafka.kafka.url}`,
     env: {
+      ...MALLOC,
       MUSTER_NODE_PROBE_PORT: String(PROBE_PORT),
       MUSTER_COORDINATOR_MEMBERS_FILE: join(folder, 'members.yaml'),
       // One for each broker. Coordinators send their heartbeats to every partition, and twelve fill a machine of two cores.
@@ -106,10 +106,6 @@ export async function setStage(): Promise<Stage> {
     webUrls: urlsOf('web'),
     inbox,
     password,
-    heapSlackOf(pid) {
-      const file = join(folder, `heap-slack-${pid}`);
-      return existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
-    },
     stop,
   };
 }
@@ -193,6 +189,7 @@ function commandOf(nodeId: string, { folder, brokers, coordinators, addressOf }:
 function envOf(nodeId: string, around: Surroundings): Record<string, string> {
   const { folder, brokers, coordinators, databaseUrl, addressOf } = around;
   return {
+    ...(OWN_SERVICES.includes(roleOf(nodeId)) && MALLOC),
     MUSTER_NODE_ID: nodeId,
     MUSTER_NODE_DATA_DIR: join(folder, nodeId),
     MUSTER_NODE_ADVERTISE_HOST: addressOf(nodeId),

@@ -61,9 +61,7 @@ export class Watch {
       const firstMs = this.firstSeenMs.get(process) ?? nowMs;
       this.firstSeenMs.set(process, firstMs);
       try {
-        const slackBytes = this.stage.heapSlackOf(member.pid);
-        const bytes = memoryOf(member.pid).anonymousBytes - slackBytes;
-        this.memory.push({ process, ageMs: nowMs - firstMs, bytes, slackBytes });
+        this.memory.push({ process, ageMs: nowMs - firstMs, bytes: memoryOf(member.pid).anonymousBytes });
       } catch (error) {
         // An instance of the shop may be waiting for its restart. Every other member has to run.
         if (crashes.length === 0) throw error;
