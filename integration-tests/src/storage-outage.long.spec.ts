@@ -11,9 +11,23 @@ afterEach(async () => {
   for (const close of opened.splice(0).toReversed()) await close();
 }, WAIT_MS);
 
-test(
-  'an outage of the log storage is one problem, which names its PostgreSQL',
-  async () => {
+test.each([
+  {
+    what: 'refuses connections',
+    harm: (cable: Cable) => cable.cut(),
+    mend: (cable: Cable) => cable.mend(),
+  },
+  {
+    what: 'does not answer in time',
+    harm: (cable: Cable) => {
+      cable.hush();
+      cable.delayMs = 10_000;
+    },
+    mend: async (cable: Cable) => void (cable.delayMs = null),
+  },
+])(
+  'a PostgreSQL of the log storage that $what is one problem, which says so',
+  async ({ what, harm, mend }) => {
     const [postgres, inbox] = await Promise.all([OwnPostgres.start(), Inbox.open()]);
     const cable = new Cable(new URL(postgres.url));
     opened.push(
@@ -54,12 +68,12 @@ test(
     await eventually('records are stored', stored, (count) => count > 50, WAIT_MS);
     const sent = () => inbox.received.flatMap(({ text }) => notificationSchema.parse(JSON.parse(text)).data.problems);
 
-    cable.cut();
+    harm(cable);
     await eventually('a message', sent, (all) => all.length > 0, WAIT_MS);
-    await cable.mend();
+    await mend(cable);
     const all = await eventually('its end', sent, (now) => now.at(-1)?.change === 'closed', WAIT_MS);
     expect(all).toMatchObject([
-      { title: `PostgreSQL at localhost:${cable.port} refuses connections`, affected: [{ name: 'consumer' }] },
+      { title: `PostgreSQL at localhost:${cable.port} ${what}`, affected: [{ name: 'consumer' }] },
       { change: 'closed' },
     ]);
   },

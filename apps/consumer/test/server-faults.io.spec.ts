@@ -2,6 +2,7 @@
 import { type Logger, LOGS_TOPIC, RetryLater } from '@muster/contracts';
 import { Cable, eventually, until } from '@muster/testing';
 import { Database } from '../src/database/database.js';
+import { workOf } from '../src/sink/batch-report.js';
 import { LOG_TABLE } from '../src/sink/log-table.js';
 import { batchOf, logs } from '../testing/batches.js';
 import { DATABASE_KINDS, newDatabase, onServer, type TestDatabase } from '../testing/databases.js';
@@ -24,6 +25,8 @@ function openWatched(url: string): { database: Database; told: string[]; polls: 
   database.start();
   return { database, told, polls: () => polls };
 }
+const classOfOutage = ({ outage }: Database) =>
+  workOf(false, { topic: 'logs', ms: 1, decodeMs: 0, storeMs: 1 }, undefined, outage).cause?.class;
 const THERE = 'the database is available';
 const AWAY = 'the database is unavailable; trying again';
 
@@ -34,6 +37,43 @@ described('a PostgreSQL server', () => {
     target = await newDatabase('postgres');
   });
   afterEach(() => target.drop());
+
+  test.each([
+    { what: 'refuses connections', isCut: true, expected: 'connect' },
+    { what: 'does not answer a login', delayMs: 7000, expected: 'timeout' },
+    { what: 'refuses the login', parts: { username: 'nobody_here' }, expected: 'auth' },
+    { what: 'lacks the database', parts: { pathname: '/not_here' }, expected: 'remote' },
+  ])('that $what fails batches as $expected', async ({ isCut, delayMs, parts, expected }) => {
+    const cable = new Cable(new URL(target.url));
+    cable.delayMs = delayMs ?? null;
+    await cable.mend();
+    if (isCut) cable.cut();
+    const { database } = openWatched(
+      Object.assign(new URL(target.url), { host: `127.0.0.1:${cable.port}` }, parts as Partial<URL>).href,
+    );
+    try {
+      await until('it is down', () => database.state().state === 'down', 20_000);
+      expect(classOfOutage(database)).toBe(expected);
+    } finally {
+      await database.stop();
+      cable.cut();
+    }
+  });
+
+  test('that does not answer a query fails batches as timeout, also when that ends other queries', async () => {
+    const { database } = openWatched(target.url);
+    try {
+      await until('it is up', () => database.state().state === 'up');
+      const slow = (withinMs: number) => database.use((manager) => manager.query('SELECT pg_sleep(5)'), { withinMs });
+      await Promise.all([
+        expect(slow(2000)).rejects.toThrow('no answer'),
+        expect(slow(10_000)).rejects.toThrow('terminated'),
+      ]);
+      expect(classOfOutage(database)).toBe('timeout');
+    } finally {
+      await database.stop();
+    }
+  });
 
   test('whose disk is full is down once, with the reason, until the batch that failed is stored', async () => {
     const { database, told, polls } = openWatched(target.url);
@@ -49,6 +89,7 @@ described('a PostgreSQL server', () => {
     const large = batchOf({ values: logs(3, { message: 'large' }) });
     await expect(writer.write(large)).rejects.toThrow(RetryLater);
     expect(database.state()).toMatchObject({ state: 'down', detail: expect.stringMatching(/No space left/) });
+    expect(classOfOutage(database)).toBe('remote');
     const before = polls();
     for (let batch = 0; batch < 5; batch++)
       await writer.write(batchOf({ partition: 1, first: batch, values: logs(1) }));

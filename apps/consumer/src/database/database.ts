@@ -169,7 +169,8 @@ export class Database {
     if (fault === 'data' || (fault !== 'lost' && writer === undefined)) return;
     const reason = reasonOf(error);
     if (writer !== undefined) this.failedWrites.failed(writer, reason, performance.now());
-    this.become('down', error);
+    // Closing a lost pool fails its other work, whose errors say nothing about the server.
+    if (this.opened === opened || this.current.state !== 'down') this.become('down', error);
     if (fault === 'lost') this.lose(opened, isDamaged ? reason : null);
   }
 

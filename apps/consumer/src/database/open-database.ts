@@ -27,6 +27,9 @@ export const MAY_WRITE = 'UPDATE bus_position SET updated_at = updated_at WHERE 
 
 /** No connection could be obtained, or it did not answer in time. */
 class Unreachable extends Error {}
+class QueryTimeoutError extends Unreachable {
+  override readonly name = 'QueryTimeoutError';
+}
 
 /** Work may fail for other reasons than the database. */
 export const isOfDatabase = (error: unknown): boolean => error instanceof TypeORMError || error instanceof Unreachable;
@@ -74,7 +77,7 @@ export class OpenDatabase {
       const kind = transaction ?? (this.isPooled ? 'write' : 'none');
       return await (kind === 'none' ? work(runner.manager) : this.inTransaction(runner, connection, BEGIN[kind], work));
     } catch (error) {
-      throw limit?.isOver === true ? new Unreachable(`no answer within ${withinMs} ms`, { cause: error }) : error;
+      throw limit?.isOver === true ? new QueryTimeoutError(`no answer within ${withinMs} ms`, { cause: error }) : error;
     } finally {
       limit?.clear();
       await runner.release();

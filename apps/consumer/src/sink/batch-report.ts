@@ -1,7 +1,6 @@
 /** What a batch adds to the figures of the consumer and of its database. */
-import type { OwnWork } from '@muster/agent';
+import { classOfPgOutage, type OwnWork } from '@muster/agent';
 import { AppError } from '@muster/service-host';
-import { sqlState } from '../database/error-facts.js';
 
 export interface BatchTimes {
   readonly topic: string;
@@ -21,7 +20,7 @@ export function databaseTargetOf(databaseUrl: string): string | undefined {
 
 /** An `AppError` refuses what the server has answered, such as its encoding. */
 const causeOf = (error: unknown): OwnWork['cause'] => ({
-  class: sqlState(error) === null && !(error instanceof AppError) ? 'connect' : 'remote',
+  class: error instanceof AppError ? 'remote' : classOfPgOutage(error),
   error,
 });
 

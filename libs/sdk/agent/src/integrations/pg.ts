@@ -3,7 +3,8 @@ import { before, fieldsOf, follow } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { CallRule } from '../observe/call.js';
-import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js';
+import { type Failure, failureOf } from '../observe/failure.js';
+import { classOfPg } from '../observe/pg-errors.js';
 import { beginCheckout, drivers } from '../observe/pools.js';
 import { keepForPrisma } from '../observe/prisma-errors.js';
 import { noteLoss } from './connections.js';
@@ -18,29 +19,9 @@ interface Pool extends Readonly<Record<'totalCount' | 'idleCount' | 'waitingCoun
   readonly options: { readonly max: number };
 }
 
-/** Any other SQLSTATE is an ordinary answer, such as that to a duplicate key. */
-const SQLSTATES = [
-  [/^(?:08|57P)/, 'connect'],
-  [/^28/, 'auth'],
-  [/^53300/, 'overload'],
-  [/^(?:55P03|57014)/, 'timeout'],
-  [/^(?:42703|42P01|3F000)/, 'schema'],
-  [/^(?:3D|53|57|58|XX|25006)/, 'remote'],
-] as const;
-/** The errors of pg itself have neither code nor type. */
-const MESSAGES = [
-  [/^(?:Query read timeout|timeout expired|timeout exceeded when trying to connect)$/, 'timeout'],
-  [/^(?:Client was closed|Client has already been connected|Cannot use a pool after calling end)/, 'local'],
-  [/^SASL: /, 'auth'],
-] as const;
-
 function failureOfPg(error: unknown): Failure | undefined {
-  const { severity, code, name, message } = fieldsOf(error);
-  if (name === 'TypeError') return undefined;
-  const known =
-    severity === undefined
-      ? (classIn(MESSAGES, String(message)) ?? classOf(error) ?? 'connect')
-      : classIn(SQLSTATES, String(code));
+  if (fieldsOf(error).name === 'TypeError') return undefined;
+  const known = classOfPg(error);
   if (known !== undefined) keepForPrisma(error);
   return known && failureOf(error, known);
 }

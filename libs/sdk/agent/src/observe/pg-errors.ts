@@ -1,0 +1,39 @@
+/** Classifies the errors of `pg`. */
+import type { FailureClass } from '@muster/contracts';
+import { fieldsOf } from '../hooks/guards.js';
+import { causesOf, classIn, classOf, failureOf, isCallersFault } from './failure.js';
+
+/** Any other SQLSTATE is an ordinary answer, such as that to a duplicate key. */
+const SQLSTATES = [
+  [/^(?:08|57P)/, 'connect'],
+  [/^28/, 'auth'],
+  [/^53300/, 'overload'],
+  [/^(?:55P03|57014)/, 'timeout'],
+  [/^(?:42703|42P01|3F000)/, 'schema'],
+  [/^(?:3D|53|57|58|XX|25006)/, 'remote'],
+] as const;
+/** The errors of pg itself have neither code nor type. */
+const MESSAGES = [
+  [/^(?:Query read timeout|timeout expired|timeout exceeded when trying to connect)$/, 'timeout'],
+  [/^(?:Client was closed|Client has already been connected|Cannot use a pool after calling end)/, 'local'],
+  [/^SASL: /, 'auth'],
+] as const;
+
+/** pg-pool wraps the error of a connection that it has ended itself. */
+const POOL_CONNECT_TIMEOUT = 'Connection terminated due to connection timeout';
+
+/** Undefined for an ordinary answer. */
+export function classOfPg(error: unknown): FailureClass | undefined {
+  const { severity, code, message } = fieldsOf(error);
+  return severity === undefined
+    ? (classIn(MESSAGES, String(message)) ?? classOf(error) ?? 'connect')
+    : classIn(SQLSTATES, String(code));
+}
+
+/** @internal For Muster's own services, which know that the server is down. The error may wrap that of `pg`. */
+export function classOfPgOutage(error: unknown): FailureClass {
+  const causes = causesOf(error);
+  if (classOf(error) === 'timeout' || causes.some(({ message }) => message === POOL_CONNECT_TIMEOUT)) return 'timeout';
+  const failure = failureOf(error, classOfPg(causes.at(-1)));
+  return isCallersFault(failure) ? 'remote' : failure.class;
+}
