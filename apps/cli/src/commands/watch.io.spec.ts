@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import type { CliContext } from '../context.js';
 import { EXIT } from '../exit-codes.js';
 import { createTerminal } from '../terminal/terminal.js';
-import { runWatch } from './status/read.js';
+import { runWatch } from './status/watch.js';
 
 const member = (status: string): object => ({
   nodeId: 'a',

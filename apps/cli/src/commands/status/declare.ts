@@ -19,7 +19,7 @@ export function declareStatus(program: Command, context: CliContext, done: (code
       done(await (await import('./services.js')).runServices(context, clusterOptionsOf(flags))),
   );
   command('watch', 'one line per change of membership, until Ctrl-C').action(async (flags: ClusterFlags) =>
-    done(await (await load()).runWatch(context, clusterOptionsOf(flags))),
+    done(await (await import('./watch.js')).runWatch(context, clusterOptionsOf(flags))),
   );
   command('routes', 'show the routes of a gateway, with request counts per member').action(
     async (flags: ClusterFlags) =>

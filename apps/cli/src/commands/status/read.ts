@@ -1,8 +1,7 @@
-/** The commands that read a cluster, local or not: status, members, watch. */
+/** The commands that read a cluster, local or not: status and members. */
 import type { ClusterStatus, MemberStatusView } from '@muster/contracts';
 import { brakeTitle, briefly, formatCount, formatDuration, formatNames, formatNumber } from '@muster/explain';
 import { readStatus } from '../../cluster-client/cluster-client.js';
-import { watchCluster } from '../../cluster-client/watch-stream.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
@@ -10,12 +9,9 @@ import { tokenFor } from '../../options/credentials.js';
 import { hasNoCoordinators } from '../../terminal/diagnosis.js';
 import { layOutTable, formatClock } from '../../terminal/layout.js';
 import { marksOf } from '../../terminal/marks.js';
-import { MembershipView } from '../../terminal/membership-view.js';
-import { type MembershipChange, paintMember, Timeline } from '../../terminal/timeline.js';
+import { paintMember } from '../../terminal/timeline.js';
 
 const SICK = ['DEGRADED', 'SUSPECT', 'DOWN'];
-/** A name as wide as most; longer ones push their line to the right. */
-const NODE_WIDTH = 14;
 
 export async function runStatus(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
   const { url, status } = await readStatus(urlsFor(context, options), tokenFor(context, options));
@@ -83,38 +79,6 @@ export async function runMembers(context: CliContext, options: ClusterOptions): 
   return EXIT.ok;
 }
 
-/** One line per change until Ctrl-C; with --json one object per line. */
-export async function runWatch(context: CliContext, options: ClusterOptions): Promise<ExitCode> {
-  const { terminal } = context;
-  const timeline = new Timeline(terminal, NODE_WIDTH);
-  const view = new MembershipView();
-  let isFirst = true;
-  await watchCluster(
-    // Try coordinators first. The watcher skips a gateway that does not stream.
-    urlsFor(context, options).toReversed(),
-    {
-      onMessage(message) {
-        if (message.kind === 'snapshot' && isFirst) {
-          isFirst = false;
-          if (!options.json) {
-            printMembers(context, Object.values(message.status.membership));
-            terminal.print();
-          }
-        }
-        for (const change of view.apply(message, context.nowUnixMs())) {
-          if (options.json) terminal.print(JSON.stringify(forPrograms(change)));
-          else timeline.change(change);
-        }
-      },
-      onConnected() {},
-      onLost: (url, why) => terminal.complain(`muster: lost sight of the cluster: ${url}: ${why}; trying again …`),
-    },
-    context.stopRequested,
-    tokenFor(context, options),
-  );
-  return EXIT.ok;
-}
-
 /** `19 members have shut down: 17 of billing and 2 of search`. */
 function formatLeft(left: readonly MemberStatusView[]): string {
   const counts = [...Map.groupBy(left, ({ service }) => service)]
@@ -132,12 +96,7 @@ function isHealthy(status: ClusterStatus): boolean {
   );
 }
 
-function forPrograms(change: MembershipChange): object {
-  const { kind, atUnixMs, ...facts } = change;
-  return { time: new Date(atUnixMs).toISOString(), ...(kind === 'status' ? {} : { kind }), ...facts };
-}
-
-function printMembers(context: CliContext, members: readonly MemberStatusView[]): void {
+export function printMembers(context: CliContext, members: readonly MemberStatusView[]): void {
   const { terminal } = context;
   const { dim, yellow } = terminal.colours;
   const hasMarks = members.some((member) => marksOf(member).length > 0);
