@@ -123,8 +123,9 @@ function monthOf(name = ''): number {
 
 /** A day is allowed for clocks and zones that are ahead. */
 function latestYear(month: number, day: number, nowUnixMs: number): number {
-  const year = new Date(nowUnixMs).getUTCFullYear();
-  return Date.UTC(year, month - 1, day) > nowUnixMs + DAY_MS ? year - 1 : year;
+  const latestUnixMs = nowUnixMs + DAY_MS;
+  const year = new Date(latestUnixMs).getUTCFullYear();
+  return Date.UTC(year, month - 1, day) > latestUnixMs ? year - 1 : year;
 }
 
 /** Converts `+01`, `+0100` or `+01:00` to milliseconds. No offset means UTC. */
