@@ -18,6 +18,7 @@ import type { ScaleOptions } from './scale/scale.js';
 import { addEmbeddedBenchmarks } from './embedded/commands.js';
 import { addOverloadBenchmark } from './overload/commands.js';
 import { addShopBenchmarks } from './shop/commands.js';
+import { runInsideWithKafka } from './with-kafka.js';
 
 const count = (text: string): number => {
   const value = Number(text);
@@ -260,7 +261,7 @@ program
   .action(async (options: BrokersOptions & { json?: boolean }) => {
     if (process.env[INSIDE] !== undefined)
       return print(await (await import('./brokers/brokers.js')).brokers(options), options.json);
-    const code = await runInside(process.env);
+    const code = await runInsideWithKafka(process.env);
     if (code === null) throw new Error('this needs Linux with `unshare`, `nsenter` and `ip`');
     process.exitCode = code;
   });
@@ -480,7 +481,7 @@ program
   .option('--seed <n>', 'the same seed gives the same faults (default: a random one)', countOrNone)
   .action(async (options: { minutes: number; seed?: number }) => {
     if (process.env[INSIDE] !== undefined) process.exit(await (await import('./hour/hour.js')).hour(options));
-    const code = await (await import('./hour/shop.js')).withInstalledShop(runInside);
+    const code = await (await import('./hour/shop.js')).withInstalledShop(runInsideWithKafka);
     if (code === null) throw new Error('this needs Linux with `unshare`, `nsenter`, `ip` and `iptables`');
     process.exitCode = code;
   });

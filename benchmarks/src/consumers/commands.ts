@@ -1,7 +1,8 @@
 /** The benchmarks of stuck-consumer detection. */
-import { INSIDE, runInside } from '@muster/test-cluster';
+import { INSIDE } from '@muster/test-cluster';
 import type { Command } from 'commander';
 import type { BenchReport } from '../report.js';
+import { runInsideWithKafka } from '../with-kafka.js';
 import type { BusyOptions } from './busy-hand-over.js';
 
 export function addConsumerBenchmarks(
@@ -45,7 +46,7 @@ export function addConsumerBenchmarks(
     'consumers are paused, cut off, restarted and killed while leaders change: is a living one removed from its group?',
     async (options: { rounds: number; seed: number }) => {
       if (process.env[INSIDE] !== undefined) return (await import('./no-removal.js')).noRemoval(options);
-      const code = await runInside(process.env);
+      const code = await runInsideWithKafka(process.env);
       if (code === null) throw new Error('this needs Linux with `unshare`, `nsenter`, `ip` and `iptables`');
       return process.exit(code);
     },

@@ -22,6 +22,7 @@ export { RedisGroup, whyNoRedisGroup } from './redis-group.js';
 export { type OwnDatabase, ownDatabase } from './own-database.js';
 export { OwnPostgres } from './own-postgres.js';
 export { RedisCluster, type RedisClusterTls } from './redis-cluster.js';
+export { kafkaJars } from './kafka-jars.js';
 export { kafkaProgram, launchJavaClient } from './kafka-program.js';
 export { OwnServer, whyNoOwnServer } from './own-server.js';
 export type { OwnServerKind } from './server-programs.js';
