@@ -75,7 +75,11 @@ const messages = (): Notification['data'][] =>
     .map(({ text }) => (JSON.parse(text) as Notification).data)
     .map((data) => ({ ...data, problems: data.problems.filter(({ group = GROUP }) => group === GROUP) }))
     .filter(({ problems }) => problems.length > 0);
-const told = (): string[][] => messages().map(({ problems }) => problems.map(({ change, key }) => `${change} ${key}`));
+/** No problem is expected to worsen. If one does, the failure shows the message. */
+const told = (): string[][] =>
+  messages().map(({ text, problems }) =>
+    problems.map(({ change, key }) => `${change} ${key}${change === 'worsened' ? `: ${text}` : ''}`),
+  );
 
 interface Visit {
   readonly text: string;
