@@ -1,11 +1,20 @@
-/** What every backend promises. Each fixture opens stores on one and the same backend, as several processes do. */
+/** What every backend promises. Two stores are opened on one URL, as several processes do. */
 import { eventually, failureOf } from '@muster/testing';
-import { KEY_BYTES_MAX, type SharedStore, StoreError, type StoredEntry, VALUE_BYTES_MAX } from '../src/index.js';
+import {
+  KEY_BYTES_MAX,
+  openStore,
+  type SharedStore,
+  StoreError,
+  type StoredEntry,
+  VALUE_BYTES_MAX,
+} from '../src/index.js';
 
-export interface StoreFixture {
-  /** Opens another store on the same backend. */
-  open(namespace?: string): Promise<SharedStore>;
-}
+/**
+ * Opens a store for a test that is not about time limits. A first command includes the connection, which to a Redis
+ * Cluster is six TLS handshakes. On a busy machine they take longer than the default limit.
+ */
+export const openTestStore = (url: string, namespace: string): Promise<SharedStore> =>
+  openStore({ url, namespace, timeoutMs: 15_000 });
 
 /** Texts that mean something to a path, a pattern, a database or a protocol. */
 const AWKWARD = [
@@ -38,17 +47,13 @@ export async function allOf(store: SharedStore, prefix: string, limit = 3): Prom
   return found;
 }
 
-export function sharedStoreContract(name: string, fixtureOf: () => Promise<StoreFixture>): void {
+export function sharedStoreContract(name: string, urlOf: () => string): void {
   describe(`a shared store on ${name}`, () => {
-    let fixture: StoreFixture;
     let one: SharedStore;
     let two: SharedStore;
-    beforeAll(async () => {
-      fixture = await fixtureOf();
-    });
     beforeEach(async () => {
       const namespace = `contract-${process.pid}-${Math.random()}`;
-      [one, two] = await Promise.all([fixture.open(namespace), fixture.open(namespace)]);
+      [one, two] = await Promise.all([openTestStore(urlOf(), namespace), openTestStore(urlOf(), namespace)]);
     });
     afterEach(async () => {
       await Promise.all([one.close(), two.close()]);
@@ -58,7 +63,7 @@ export function sharedStoreContract(name: string, fixtureOf: () => Promise<Store
     timesContract(() => ({ one, two }));
 
     test('namespaces keep their keys apart', async () => {
-      const other = await fixture.open('another/{of}..them');
+      const other = await openTestStore(urlOf(), 'another/{of}..them');
       await one.put('a', 'of one');
       expect(await other.get('a')).toBeUndefined();
       expect(await allOf(other, '')).toEqual([]);
@@ -217,6 +222,8 @@ function timesContract(both: Both): void {
 
   test('tries are counted by all together, from the first one until its time is over', async () => {
     const { one, two } = both();
+    // Connecting must not use up the time of the count.
+    await Promise.all([one.ping(), two.ping()]);
     const counts = await Promise.all(
       Array.from({ length: 8 }, (_, i) => (i % 2 === 0 ? one : two).increment('tries', 1500)),
     );

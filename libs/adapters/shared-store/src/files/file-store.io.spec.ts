@@ -12,7 +12,7 @@ const folder = mkdtempSync(join(tmpdir(), 'muster-store-'));
 const url = `file:${folder}`;
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-sharedStoreContract('files', async () => ({ open: (namespace = 'contract') => openStore({ url, namespace }) }));
+sharedStoreContract('files', () => url);
 
 test('writes remove what expired before', async () => {
   const store = await openStore({ url, namespace: 'sweep' });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createServer, getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { RedisCluster, whyNoRedisGroup } from '@muster/test-servers';
 import { eventually, failureOf, TestAuthority } from '@muster/testing';
-import { sharedStoreContract } from '../../testing/shared-store-contract.js';
+import { openTestStore, sharedStoreContract } from '../../testing/shared-store-contract.js';
 import { openStore } from '../open-store.js';
 
 test('a server that routes by name is told the name', async () => {
@@ -42,15 +42,13 @@ else
       rmSync(folder, { recursive: true, force: true });
     });
 
-    sharedStoreContract('Redis Cluster', async () => ({
-      open: (namespace = 'contract') => openStore({ url: `${cluster.url(cluster.ports[4])}/1`, namespace }),
-    }));
+    sharedStoreContract('Redis Cluster', () => `${cluster.url(cluster.ports[4])}/1`);
 
     test('the store goes on when the node in its URL, which holds its keys, is killed', async () => {
       const port = await cluster.primaryOf('muster:{failover}:keys');
-      const store = await openStore({ url: cluster.url(port), namespace: 'failover' });
+      const store = await openTestStore(cluster.url(port), 'failover');
       const others = `${cluster.url(port)}?nodes=${cluster.ports.map((other) => `localhost:${other}`).join()}`;
-      const later = await openStore({ url: others, namespace: 'failover' });
+      const later = await openTestStore(others, 'failover');
       try {
         await store.put('a', '1');
         await cluster.kill(port);

@@ -8,7 +8,7 @@ const url = process.env['REDIS_URL'];
 if (url === undefined || url === '') {
   test.todo('a shared store keeps its contract on Redis (set REDIS_URL=redis://host:port to run it)');
 } else {
-  sharedStoreContract('Redis', async () => ({ open: (namespace = 'contract') => openStore({ url, namespace }) }));
+  sharedStoreContract('Redis', () => url);
 
   test('Redis is left with nothing of what expired once others write', async () => {
     const namespace = `sweep-${process.pid}`;

@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'muster-store-'));
 const url = `sqlite:${join(folder, 'new', 'store.db')}`;
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-sharedStoreContract('SQLite', async () => ({ open: (namespace = 'contract') => openStore({ url, namespace }) }));
+sharedStoreContract('SQLite', () => url);
 
 test('writes remove what expired before', async () => {
   const file = join(folder, 'sweep.db');
