@@ -112,7 +112,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} ends in {{ $value }} days'
-          description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/security.md, "Replace certificates".'
+          description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/tls.md, "Replace certificates".'
           runbook: docs/operating/runbooks.md#mustercertificateendssoon
 
   - name: muster-storage

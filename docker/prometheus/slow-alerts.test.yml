@@ -100,7 +100,7 @@ tests:
           - exp_labels: { severity: warning, instance: c1, file: /tls/c1.pem }
             exp_annotations:
               summary: 'The certificate /tls/c1.pem of c1 ends in 20.75 days'
-              description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/security.md, "Replace certificates".'
+              description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/tls.md, "Replace certificates".'
               runbook: docs/operating/runbooks.md#mustercertificateendssoon
       - { eval_time: 70m, alertname: MusterCertificateEndsSoon, exp_alerts: [] }
 
