@@ -69,24 +69,13 @@ afterAll(async () => {
   for (const close of opened.splice(0).toReversed()) await close();
 }, WAIT_MS);
 
-/**
- * Without the consumer groups of other suites, which may share the Kafka. Also without the one update that names the
- * cause of shop, if the first message did not: it is due a minute later, which is about when these tests end.
- */
-function messages(): Notification['data'][] {
-  const all = inbox.received.map(({ text }) => (JSON.parse(text) as Notification).data);
-  const explained = all
-    .flatMap(({ problems }) => problems)
-    .find(({ key, cause }) => key === 'service/shop' && cause?.kind !== 'unknown');
-  const update = explained?.change === 'worsened' ? explained : undefined;
-  return all
-    .map((data) => ({
-      ...data,
-      problems: data.problems.filter((one) => (one.group ?? GROUP) === GROUP && one !== update),
-    }))
+/** Without the consumer groups of other suites, which may share the Kafka. */
+const messages = (): Notification['data'][] =>
+  inbox.received
+    .map(({ text }) => (JSON.parse(text) as Notification).data)
+    .map((data) => ({ ...data, problems: data.problems.filter(({ group = GROUP }) => group === GROUP) }))
     .filter(({ problems }) => problems.length > 0);
-}
-/** No other problem is expected to worsen. If one does, the failure shows the message. */
+/** No problem is expected to worsen. If one does, the failure shows the message. */
 const told = (): string[][] =>
   messages().map(({ text, problems }) =>
     problems.map(({ change, key }) => `${change} ${key}${change === 'worsened' ? `: ${text}` : ''}`),

@@ -24,6 +24,8 @@ export interface Report {
   readonly durations: Pick<Durations, 'addRecent'> | undefined;
   /** Its requests of about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
+  /** Those of them that have ended within that time. Up to 2 s at its start are left out. */
+  readonly requestsWithin: (ms: number) => Tally;
   readonly nearLimits: readonly NearLimit[];
   /** For how long it has been near a limit. */
   readonly nearForMs: number;
@@ -347,9 +349,10 @@ function sample({ samples, firstAtMs }: Received, { results }: Beat, nowMs: numb
   while (nowMs - (samples[1]?.atMs ?? nowMs) >= SAMPLES.keptMs) samples.shift();
 }
 
-function requestsOf({ results, samples }: Received): Report['requests'] {
-  const count = Math.max(0, (results?.count ?? 0) - (samples[0]?.count ?? 0));
-  const failed = Math.max(0, (results?.failed ?? 0) - (samples[0]?.failed ?? 0));
+function requestsOf({ results, samples }: Received, fromMs = -Infinity): Report['requests'] {
+  const base = samples.find(({ atMs }) => atMs >= fromMs) ?? results;
+  const count = Math.max(0, (results?.count ?? 0) - (base?.count ?? 0));
+  const failed = Math.max(0, (results?.failed ?? 0) - (base?.failed ?? 0));
   return { count, failed: Math.min(count, failed), status: results?.status };
 }
 
@@ -362,6 +365,7 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   subscriptions: received.results?.subscriptions ?? '',
   durations: received.durations,
   requests: requestsOf(received),
+  requestsWithin: (ms) => requestsOf(received, nowMs - ms),
   nearLimits: received.nearLimits ?? NONE,
   nearForMs: nowMs - received.nearSinceMs,
   blockedAt: received.blockedAt,

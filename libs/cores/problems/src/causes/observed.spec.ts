@@ -161,3 +161,33 @@ describe('calls that a restart refuses', () => {
     expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
   });
 });
+
+describe('a member that answers 500, and then gets few requests from its callers', () => {
+  /** Each member has served 20 requests a second. The arguments are per second, for the six seconds of the fault. */
+  function causesAfterStreak(own: { good: number }, peer: { good: number; failed: number }) {
+    const peers = world.add('orders', 2);
+    for (let second = -15; second <= 6; second++) {
+      const [before, since] = [20 * (15 + Math.min(0, second)), Math.max(0, second)];
+      const streak = failures({ class: 'other', via: '', failed: since, streak: since, streakMs: 1000 * (since - 1) });
+      const routes = since === 0 ? [] : [{ route: 'GET /a', n: since + 20 * (10 - since), failures: streak }];
+      world.report('orders-1', { results: { count: before + since * (1 + own.good), failed: since, routes } });
+      world.report(peers, {
+        results: { count: before + since * (peer.good + peer.failed), failed: since * peer.failed },
+      });
+      world.run(1);
+    }
+    return world.open.map(({ cause }) => cause?.kind);
+  }
+
+  test('is blamed at once, although most of its last requests were good', () => {
+    expect(causesAfterStreak({ good: 0 }, { good: 30, failed: 0 })).toEqual(['service']);
+  });
+
+  test.each([
+    ['its peers have had no request since', { good: 0 }, { good: 0, failed: 0 }],
+    ['its peers fail too', { good: 0 }, { good: 25, failed: 5 }],
+    ['it serves other routes, and may alone be asked for this one', { good: 20 }, { good: 20, failed: 0 }],
+  ])('is not blamed for its streak if %s', (_, own, peer) => {
+    expect(causesAfterStreak(own, peer)).not.toContain('service');
+  });
+});

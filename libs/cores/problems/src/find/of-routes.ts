@@ -40,9 +40,9 @@ const highestShareOf = (reports: readonly Reported[]): number =>
 /** A scheduled job fails until its next run, and must hide nothing meanwhile. */
 const isOfJob = ([first]: readonly Reported[]): boolean => isJob(first?.route ?? '');
 
-/** The members' requests of about the last 10 s. */
-export function requestsOf(members: readonly Watched[], facts: Facts): Tally {
-  const all = members.map((member) => freshReportOf(member, facts)?.requests);
+/** The members' requests of about the last 10 s, or of a shorter time. */
+export function requestsOf(members: readonly Watched[], facts: Facts, withinMs = Infinity): Tally {
+  const all = members.map((member) => freshReportOf(member, facts)?.requestsWithin(withinMs));
   return { count: sumOf(all, (one) => one?.count), failed: sumOf(all, (one) => one?.failed) };
 }
 
@@ -202,19 +202,26 @@ function verdictOf(
     };
   // A consumer's connection to its broker is often unobserved, and its agent would have named a silent server.
   if (failure?.code === 'hung' && (isHandler(route) || isJob(route))) return { fault, advice: hangAdviceOf(name) };
-  const [theirs, all] = [requestsOf(members, facts), requestsOf(own, facts)];
-  const expected = ((all.count - theirs.count) * theirs.failed) / Math.max(1, theirs.count);
-  const isClear =
-    theirs.failed >= CLEAR_SHARE * theirs.count && expected >= OUTLIER_TIMES * (1 + all.failed - theirs.failed);
-  // Callers pause a member that fails, so it may have no figures now.
-  const isOutlier =
-    own.some((one) => !members.includes(one) && isPeer(one, members)) &&
-    (isClear || (all.failed === theirs.failed && members.every(({ failing }) => failing?.isTotal)));
-  return isOutlier
+  return areOutliers(members, own, failure?.streakMs ?? 0, facts)
     ? {
         advice: `The other members answer. Replace ${formatNames(members.map(({ nodeId }) => nodeId))}, or look at what differs there.`,
       }
     : { cause: { kind: 'unknown', name }, advice: `Look at what ${name} waits for or calls, and at its last change.` };
+}
+
+/** Whether the other members of the service answer what these fail. */
+function areOutliers(members: readonly Watched[], own: readonly Watched[], streakMs: number, facts: Facts): boolean {
+  const others = own.filter((one) => !members.includes(one));
+  if (!others.some((one) => isPeer(one, members))) return false;
+  const failedElsewhere = requestsOf(others, facts).failed;
+  // Callers pause a member that fails, so it may have no figures now.
+  if (failedElsewhere === 0 && members.every(({ failing }) => failing?.isTotal)) return true;
+  // While they avoid it, most of its figures are successes from before its streak.
+  return [Infinity, streakMs].some((withinMs) => {
+    const { count, failed } = requestsOf(members, facts, withinMs);
+    const expected = (requestsOf(others, facts, withinMs).count * failed) / Math.max(1, count);
+    return failed >= CLEAR_SHARE * count && expected >= OUTLIER_TIMES * (1 + failedElsewhere);
+  });
 }
 
 /** Of a driver that is not observed only the connections are seen. Older agents do not see the wait for a reply either. */
