@@ -8,6 +8,7 @@ import {
   type Report,
   RESTART_MS,
   sumOf,
+  type Tally,
   type Target,
 } from '@muster/reports';
 import { type Facts, type Finding, type Findings, freshReportOf, serviceKey, type Watched } from '../find/facts.js';
@@ -148,11 +149,14 @@ function without(
   const restOf = (nodeId: string, report: Report | undefined): Report | undefined => {
     if (report === undefined || !explained.some(({ routes }) => routes.has(nodeId))) return report;
     const routes = report.routes.filter(({ route }) => !isExplained(nodeId, route));
-    const failed = Math.min(
-      report.requests.failed,
-      sumOf(routes, ({ failures }) => failures.failed),
-    );
-    return { ...report, routes, requests: { ...report.requests, failed } };
+    const failedMax = sumOf(routes, ({ failures }) => failures.failed);
+    const capped = <T extends Tally>(all: T): T => ({ ...all, failed: Math.min(all.failed, failedMax) });
+    return {
+      ...report,
+      routes,
+      requests: capped(report.requests),
+      requestsWithin: (ms) => capped(report.requestsWithin(ms)),
+    };
   };
   const unmarked = (member: Watched): Watched => {
     const { nodeId, service, failing, status, reason } = member;

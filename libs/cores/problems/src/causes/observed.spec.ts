@@ -191,3 +191,23 @@ describe('a member that answers 500, and then gets few requests from its callers
     expect(causesAfterStreak(own, peer)).not.toContain('service');
   });
 });
+
+test('failures that a server explains do not hide that one member alone fails another route', () => {
+  const peers = world.add('orders', 2);
+  const [shared, own] = [
+    { route: 'GET /a', n: 200, failures: failures({ class: 'remote', via: API, failed: 200 }) },
+    { route: 'GET /b', n: 200, failures: failures({ class: 'other', via: '', failed: 200, streak: 0, streakMs: 0 }) },
+  ];
+  // Totals are sampled every 2 s. At an odd second they cover 10 s, as the routes do.
+  for (let second = 1; second <= 31; second++) {
+    const results = { count: 40 * second, calls: [{ ...API_FAILS, n: 200 }] };
+    world.report('orders-1', { results: { ...results, failed: 40 * second, routes: [shared, own] } });
+    world.report(peers, { results: { ...results, failed: 20 * second, routes: [shared] } });
+    world.run(1);
+  }
+  expect(world.open.find(({ key }) => key === 'service/orders')).toMatchObject({
+    title: 'orders-1 fails GET /b',
+    failedShare: 0.17,
+    cause: { kind: 'service' },
+  });
+});
