@@ -66,7 +66,7 @@ export function fileSettings(
 }
 
 /** Text in place of a section is often a setting without a blank after its colon, such as `secret:abc`. */
-const shownAsSection = (value: unknown): string =>
+export const shownAsSection = (value: unknown): string =>
   typeof value === 'string' ? 'a single value' : Array.isArray(value) ? 'a list' : shown(value);
 
 function leafNamed(name: string, leaves: readonly Leaf[]): Leaf | undefined {

@@ -1,7 +1,7 @@
 /** Converts the text of an environment variable to its setting's type. The schema validates the result. */
 import { unquoted } from './environment.js';
 import type { LeafKind } from './leaf.js';
-import { parseYaml } from './yaml-document.js';
+import { readYaml } from './yaml-document.js';
 
 const NUMBER = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
 const BOOLEANS: Readonly<Record<string, boolean>> = {
@@ -31,14 +31,10 @@ export function fromText(kind: LeafKind, text: string): unknown {
   }
 }
 
-/** Returns the text unchanged if it is not YAML. The parser's errors and warnings would quote it, secrets included. */
+/** Returns the text unchanged if it is not YAML. */
 export function fromYaml(text: string): unknown {
-  const document = parseYaml(text, { logLevel: 'error' });
-  try {
-    return document.errors.length > 0 ? text : document.toJS();
-  } catch {
-    return text;
-  }
+  const read = readYaml(text);
+  return read.kind === 'read' ? read.value : text;
 }
 
 /** Matches a choice in any case: `INFO` gives `info`. */

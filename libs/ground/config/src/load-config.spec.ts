@@ -1,3 +1,4 @@
+/** @slow */
 import { resolve } from 'node:path';
 import fc from 'fast-check';
 import { z } from 'zod';
@@ -317,12 +318,12 @@ describe('A7: one clear line for', () => {
     [
       'a file that is a list',
       { file: '- heartbeat' },
-      'MUSTER_CONFIG names muster.yaml, which holds ["heartbeat"]: it must hold sections, such as "heartbeat:"',
+      'MUSTER_CONFIG names muster.yaml, which holds a list: it must hold sections, such as "heartbeat:"',
     ],
     [
       'a setting written twice',
       { file: 'phi: { threshold: 8, threshold: 9 }' },
-      'MUSTER_CONFIG names muster.yaml, which cannot be read: Map keys must be unique at line 1, column 22:',
+      'MUSTER_CONFIG names muster.yaml, which cannot be read: line 1: this name is there twice',
     ],
     [
       'a section written as __proto__',

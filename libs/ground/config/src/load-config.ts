@@ -9,7 +9,7 @@ import type { z } from 'zod';
 import { ConfigError } from './config-error.js';
 import { didYouMean } from './did-you-mean.js';
 import { type Environment, plainEnvironment } from './environment.js';
-import { fileSettings, isMap, sectionOf } from './file-settings.js';
+import { fileSettings, isMap, sectionOf, shownAsSection } from './file-settings.js';
 import { choiceOf, fromText, fromYaml, millisecondsOf } from './from-text.js';
 import { isToolVariable, KNOWN_SECTIONS } from './known-names.js';
 import { choicesOf, envName, type Leaf, leavesOf, sectionsOf } from './leaf.js';
@@ -18,7 +18,7 @@ import { RELATIONS } from './relations.js';
 import { savedText } from './saved-text.js';
 import { withoutNamedSecrets } from './without-secrets.js';
 import { ruleOf, shown } from './wording.js';
-import { parseYaml, valueOf } from './yaml-document.js';
+import { readYaml } from './yaml-document.js';
 
 export interface ConfigSource {
   readonly env: Environment;
@@ -206,10 +206,10 @@ function readSections(schema: z.ZodType, source: ConfigSource, problems: string[
   const path = source.env['MUSTER_CONFIG'];
   if (path === undefined || path === '') return new Map();
   const own = sectionsOf(schema).map(([section]) => section);
-  const document = readYaml(path, { source, own }, problems) ?? {};
+  const document = readFile(path, { source, own }, problems) ?? {};
   if (!isMap(document)) {
     problems.push(
-      `MUSTER_CONFIG names ${path}, which holds ${shown(document)}: it must hold sections, such as "heartbeat:"`,
+      `MUSTER_CONFIG names ${path}, which holds ${shownAsSection(document)}: it must hold sections, such as "heartbeat:"`,
     );
     return new Map();
   }
@@ -218,20 +218,23 @@ function readSections(schema: z.ZodType, source: ConfigSource, problems: string[
   return found.values;
 }
 
-function readYaml(path: string, { source, own }: { source: ConfigSource; own: string[] }, problems: string[]): unknown {
+function readFile(path: string, { source, own }: { source: ConfigSource; own: string[] }, problems: string[]): unknown {
+  let reasons: readonly string[];
   try {
-    const document = parseYaml(textOf(path, source));
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    return valueOf(document, (key) => sectionOf(key, own) !== undefined);
+    const read = readYaml(textOf(path, source), { isKnown: (key) => sectionOf(key, own) !== undefined });
+    if (read.kind === 'read') return read.value;
+    reasons = read.problems;
   } catch (error) {
-    problems.push(`MUSTER_CONFIG names ${path}, which cannot be read: ${whyUnread(error)}`);
-    return null;
+    reasons = [whyUnread(error)];
   }
+  // The parser's later complaints mostly follow from its first.
+  problems.push(`MUSTER_CONFIG names ${path}, which cannot be read: ${reasons[0]}`);
+  return null;
 }
 
 const textOf = (path: string, source: ConfigSource): string => source.readFile?.(path) ?? savedText(readFileSync(path));
 
-/** Checks the shape, because an error of the parser or the disk may come from another realm. */
+/** Checks the shape, because an error of the disk may come from another realm. */
 const whyUnread = (error: unknown): string =>
   ((error as { message?: string }).message ?? String(error)).split('\n')[0] ?? '';
 

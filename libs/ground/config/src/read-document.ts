@@ -3,7 +3,7 @@ import type { Document, LineCounter } from 'yaml';
 import type { z } from 'zod';
 import { didYouMean } from './did-you-mean.js';
 import { ruleOf, shown } from './wording.js';
-import { parseYaml, valueOf, yamlLibrary } from './yaml-document.js';
+import { readYaml, yamlLibrary } from './yaml-document.js';
 
 export type ReadDocument<T> =
   | {
@@ -30,25 +30,12 @@ export function readDocument<S extends z.ZodType>(
       kind: 'unreadable',
       problems: ['it is not in UTF-8: save it as UTF-8, which some editors call plain text'],
     };
-  const yaml = yamlLibrary();
-  const lines = new yaml.LineCounter();
-  const document = parseYaml(text, { lineCounter: lines, prettyErrors: false });
-  if (document.errors.length > 0)
-    return {
-      kind: 'unreadable',
-      problems: document.errors.map(
-        ({ pos, message }) => `line ${lines.linePos(pos[0]).line}: ${withoutSource(message)}`,
-      ),
-    };
+  const read = readYaml(text, { isKnown: (key) => key === names[0] });
+  if (read.kind === 'unreadable') return read;
+  const { value, document, lines } = read;
   const lineOf = (path: readonly PropertyKey[]): number => lineIn(document, lines, path);
-  if (!yaml.isMap(document.contents))
+  if (!yamlLibrary().isMap(document.contents))
     return { kind: 'unreadable', problems: [`line 1: it must hold "${names[0]}:", and below that what belongs to it`] };
-  let value: unknown;
-  try {
-    value = valueOf(document, (key) => key === names[0]);
-  } catch (error) {
-    return { kind: 'unreadable', problems: [`an alias cannot be used: ${withoutSource((error as Error).message)}`] };
-  }
   const first = schema.safeParse(value);
   const parsed = first.success ? first : schema.safeParse(withTextAsWritten(value, first.error.issues, text));
   if (parsed.success) return { kind: 'read', value: parsed.data, lineOf };
@@ -65,9 +52,6 @@ export function readDocument<S extends z.ZodType>(
   };
 }
 
-/** The parser's messages end with the text at fault, which may be a secret. The line number is enough. */
-const withoutSource = (message: string): string => message.replace(/: .*/s, '');
-
 /** YAML reads `true` and `1.10` as a boolean and a number. Where the schema wants text, takes them as written. */
 function withTextAsWritten(value: unknown, issues: readonly z.core.$ZodIssue[], text: string): unknown {
   const at = (root: unknown, path: readonly PropertyKey[]): unknown =>
@@ -77,8 +61,10 @@ function withTextAsWritten(value: unknown, issues: readonly z.core.$ZodIssue[], 
     .map(({ path }) => path)
     .filter((path) => ['number', 'boolean'].includes(typeof at(value, path)));
   if (paths.length === 0) return value;
-  const written = valueOf(parseYaml(text, { schema: 'failsafe' }), () => true);
-  for (const path of paths) Reflect.set(at(value, path.slice(0, -1)) as object, path.at(-1) ?? '', at(written, path));
+  const written = readYaml(text, { schema: 'failsafe' });
+  if (written.kind === 'read')
+    for (const path of paths)
+      Reflect.set(at(value, path.slice(0, -1)) as object, path.at(-1) ?? '', at(written.value, path));
   return value;
 }
 

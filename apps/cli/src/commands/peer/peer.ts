@@ -1,7 +1,7 @@
 /** `muster peer`: runs a peer in a thread of this process, and shows what it says. */
 import { existsSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { messageOf } from '@muster/base';
+import { jsonIn, messageOf } from '@muster/base';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { formatClock } from '../../terminal/layout.js';
@@ -114,10 +114,14 @@ function readKeyring(file: string): string[] {
   let keys: unknown;
   try {
     const text = readFileSync(file, 'utf8').trim();
-    keys = text.startsWith('[') ? JSON.parse(text) : text.split(/\s+/).filter((line) => line !== '');
+    // The errors of `JSON.parse` would quote the keys.
+    keys = text.startsWith('[') ? jsonIn(text) : text.split(/\s+/).filter((line) => line !== '');
   } catch (error) {
     throw new CliError(EXIT.usage, `cannot read the keys in ${file}: ${messageOf(error)}`, { cause: error });
   }
   if (Array.isArray(keys) && keys.length > 0 && keys.every((key) => typeof key === 'string')) return keys;
-  throw new CliError(EXIT.usage, `${file} holds no keys: make one with \`serf keygen\` or \`openssl rand -base64 32\``);
+  throw new CliError(
+    EXIT.usage,
+    `${file} holds no list of keys: make one with \`serf keygen\` or \`openssl rand -base64 32\``,
+  );
 }
