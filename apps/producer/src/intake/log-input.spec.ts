@@ -1,3 +1,4 @@
+/** @slow */
 import { decodeLog, encodeLog, logInputSchema, type LogRecord } from '@muster/contracts';
 import { damaged } from '@muster/testing';
 import fc from 'fast-check';
@@ -277,7 +278,7 @@ test('an array is taken exactly if it is valid JSON, however it is damaged', () 
   );
   const isJson = (text: string): boolean => parseJson(text).kind === 'ok';
   fc.assert(
-    fc.property(damaged(Buffer.from(body)), (bytes) => {
+    fc.property(damaged(fc, Buffer.from(body)), (bytes) => {
       const text = bytes.toString();
       const intake = takeText(text);
       if (!text.trimStart().startsWith('[')) return;

@@ -1,3 +1,4 @@
+/** @slow */
 import { decodeLog, encodeLog } from '@muster/contracts';
 import { AppError } from '@muster/service-host';
 import { damaged } from '@muster/testing';
@@ -114,5 +115,5 @@ test.each(['json', 'protobuf'] as const)('a damaged request in %s gives readable
     }
   };
   expect(otlpRecords(new ReceivedBody(sample, form), context).length).toBeGreaterThan(0);
-  fc.assert(fc.property(damaged(sample), isSound), { numRuns: 1500 });
+  fc.assert(fc.property(damaged(fc, sample), isSound), { numRuns: 1500 });
 });

@@ -31,7 +31,7 @@ const SAMPLES = [
 test('a damaged line of any format becomes a record that consumers can read', () => {
   const arrival = { ...context, producerId: 'p', source: undefined, service: 'lines', isCut: false };
   fc.assert(
-    fc.property(damaged(...SAMPLES.map((line) => Buffer.from(line))), (bytes) => {
+    fc.property(damaged(fc, ...SAMPLES.map((line) => Buffer.from(line))), (bytes) => {
       const reading = readLine(decodeText(bytes, null).text, context);
       return isBlank(reading) || decodeLog(encodeLog(newRecord(reading, arrival))).kind === 'ok';
     }),

@@ -187,7 +187,7 @@ async function dropped(): Promise<number> {
 test('of damaged and blank messages each is stored or counted', async () => {
   const samples = [...EXAMPLES.map(([text]) => Buffer.from(text)), Buffer.from(' ')];
   const sent = fc
-    .sample(damaged(...samples), 3000)
+    .sample(damaged(fc, ...samples), 3000)
     .map((bytes) => (bytes[0] === 0x3c ? bytes : Buffer.concat([Buffer.from('<'), bytes])));
   open().end(Buffer.concat([...sent.flatMap((bytes) => [Buffer.from(`${bytes.length} `), bytes]), Buffer.from(' \n')]));
   await shows('dropped_total{reason="empty"} 1');

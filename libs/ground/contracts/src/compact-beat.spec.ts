@@ -1,3 +1,4 @@
+/** @slow */
 import { damaged } from '@muster/testing';
 import fc from 'fast-check';
 import { anyBeat, sampleBeat, sampleReportingBeat } from '../testing/samples.js';
@@ -105,7 +106,7 @@ test('a damaged beat of either form gives a valid beat or a short reason', () =>
   const samples = [sampleBeat, sampleReportingBeat].flatMap((beat) => [encodeBeat(beat), encodeCompactBeat(beat)]);
   const decoder = acquainted();
   fc.assert(
-    fc.property(damaged(...samples), (bytes) => {
+    fc.property(damaged(fc, ...samples), (bytes) => {
       const decoded = decoder.decode(bytes);
       return decoded.kind === 'ok' ? beatSchema.safeParse(decoded.value).success : decoded.reason.length < 4000;
     }),

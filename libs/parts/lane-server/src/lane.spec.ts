@@ -75,7 +75,7 @@ const TALK = [
 
 test('damaged talk in any pieces yields only valid messages, and leaves no memory behind', () => {
   fc.assert(
-    fc.property(damaged(Buffer.from(TALK)), fc.integer({ min: 1, max: 300 }), (bytes, size) => {
+    fc.property(damaged(fc, Buffer.from(TALK)), fc.integer({ min: 1, max: 300 }), (bytes, size) => {
       const memory = { unfinishedBytes: 0 };
       const { socket, messages, cuts } = opened(memory);
       for (let at = 0; at < bytes.length; at += size) socket.emit('data', bytes.subarray(at, at + size));

@@ -1,3 +1,4 @@
+/** @slow */
 import { createRequire } from 'node:module';
 import { damaged as damagedBytes } from '@muster/testing';
 import fc from 'fast-check';
@@ -210,7 +211,7 @@ it('a batch with any damage in its records gives whole offsets, and spares the n
   const next = await batchOf([one], { firstOffset: 2 });
   const bodies = fc
     .constantFrom(...samples)
-    .chain((sample) => fc.tuple(fc.constant(sample), damagedBytes(sample.subarray(61))));
+    .chain((sample) => fc.tuple(fc.constant(sample), damagedBytes(fc, sample.subarray(61))));
   await fc.assert(
     fc.asyncProperty(bodies, async ([sample, body]) => {
       const batch = Buffer.concat([sample.subarray(0, 61), body]);
