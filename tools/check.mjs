@@ -7,12 +7,13 @@
  *     --dry-run                   only says what would run
  */
 import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { planCheck } from './test/check-plan.mjs';
-import { jestCommand } from './test/jest.mjs';
+import { jestCommand, NX_RESULTS } from './test/jest.mjs';
 import { NX, Run } from './test/run.mjs';
 import { projects, root } from './test/specs.mjs';
-import { checkRepository, lintAndTypes } from './test/static-checks.mjs';
+import { checkProjects } from './test/static-checks.mjs';
 import { summarise } from './test/summary.mjs';
 import { TARGETS } from './test/tiers.mjs';
 
@@ -61,7 +62,7 @@ function printPlan(all, plan) {
       .join(', ');
   for (const tier of Object.keys(TARGETS)) console.log(`  ${tier}: ${listOf(tier, true) || 'none'}`);
   for (const tier of Object.keys(TARGETS))
-    if (listOf(tier, false) !== '') console.log(`  left to \`npm test\`, ${tier}: ${listOf(tier, false)}`);
+    if (listOf(tier, false) !== '') console.log(`  left to \`npm run test:all\`, ${tier}: ${listOf(tier, false)}`);
 }
 
 /** Runs the plan, and returns the spec files that it holds. */
@@ -73,27 +74,28 @@ async function runPlan(run, all, plan) {
     );
     if (planned.length === 0) return;
     for (const { specs } of planned) for (const spec of specs) if (spec.tier === tier) files.add(spec.file);
+    run.passed.forget([...files]);
     if (tier !== 'unit') await run.needServers();
     const names = planned.map(({ name }) => name).join(',');
     const args = [NX, 'run-many', '-t', TARGETS[tier], '-p', names, '--outputStyle=static-failures-only'];
     await run.step(`${tier} tests`, { args });
   };
   const statics = async () => {
-    await checkRepository(run);
     const names = all.flatMap(({ name, folder }) => (folder in plan ? [name] : []));
-    await lintAndTypes(run, names);
+    await checkProjects(run, names);
   };
   const tests = async () => {
     for (const tier of Object.keys(TARGETS)) await runTier(tier);
   };
   await Promise.all([statics(), tests()]);
-  await run.step('commands in texts exist', jestCommand('uncached', [HINTS_SPEC], { workers: 1 }));
+  run.passed.forget([HINTS_SPEC]);
+  await run.step('commands in texts exist', jestCommand(join(NX_RESULTS, 'uncached'), [HINTS_SPEC], { workers: 1 }));
   return [...files];
 }
 
 async function main() {
   const { values } = parseArgs({ options: OPTIONS });
-  const run = new Run('check', { isSeedFixed: true });
+  const run = new Run('check', { isSeedFixed: true, results: NX_RESULTS });
   const all = projects();
   const plan = planOf(run, all, values);
   if (Object.keys(plan).length === 0) return console.log('Nothing to check. `--base HEAD~1` checks the last commit.');

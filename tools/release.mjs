@@ -15,7 +15,6 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { missingPrograms, writeArtifacts } from './release/artifacts.mjs';
 import { notesOf, unreleased, withRelease } from './release/changelog.mjs';
-import { hasPassed } from './release/passed-tests.mjs';
 import { refusals } from './release/refusals.mjs';
 import {
   compareVersions,
@@ -26,10 +25,13 @@ import {
   wantedVersion,
   writeVersion,
 } from './release/version.mjs';
+import { PassedTests } from './test/passed-tests.mjs';
+import { projects } from './test/specs.mjs';
+import { CHECKS } from './test/static-checks.mjs';
 
 const root = resolve(import.meta.dirname, '..');
 const CHANGELOG = 'CHANGELOG.md';
-const TEST_SCRIPTS = { test: ['--test'], 'test:long': ['--test', '--long', '--rest'] };
+const TEST_SCRIPTS = { 'test:all': '--all', 'test:long': '--long' };
 const SURFACE = join('tools', 'surface', 'main.mjs');
 const SURFACE_EXCEPTIONS = 'tools/surface/exceptions.json';
 const RELEASES = 'docs/releases';
@@ -39,7 +41,7 @@ const say = (text) => console.log(text);
 const lines = (text) => text.split('\n').filter((line) => line !== '');
 const changedFiles = () => lines(git('status', '--porcelain')).map((line) => line.slice(3));
 const readChangelog = () => readFileSync(join(root, CHANGELOG), 'utf8');
-const nameOf = (script) => (script === 'test' ? 'npm test' : `npm run ${script}`);
+const nameOf = (script) => `npm run ${script}`;
 const today = () => new Date().toISOString().slice(0, 10);
 const node = (args, options) => spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8', ...options });
 
@@ -86,19 +88,30 @@ function surfaceRefusals() {
   return ['the public surface has lost what is listed above: give it back, or do as tools/surface/README.md says'];
 }
 
-/** Runs the suites that have not passed on this tree. A missing server is a failure. */
+/** The checks and specs of a script that have not passed on this tree. */
+function unpassed(script) {
+  const passed = new PassedTests(root);
+  const isLong = script === 'test:long';
+  const specs = projects().flatMap((project) => project.specs.filter(({ tier }) => (tier === 'long') === isLong));
+  return [...(isLong ? [] : CHECKS), ...specs.map(({ file }) => file)].filter((name) => !passed.has(name));
+}
+
+/** Runs what has not passed on this tree. A missing server and a skipped test are failures. */
 function test() {
-  for (const [script, args] of Object.entries(TEST_SCRIPTS)) {
-    if (hasPassed(root, script)) continue;
+  for (const [script, flag] of Object.entries(TEST_SCRIPTS)) {
+    if (unpassed(script).length === 0) continue;
     say(`\n${nameOf(script)}, which has not passed in this state yet`);
-    const { status } = node([join('tools', 'run.cjs'), ...args], {
+    const { status } = node([join('tools', 'run.cjs'), '--test', flag, '--rest'], {
       stdio: 'inherit',
       env: { ...process.env, CI: 'true' },
     });
     if (status !== 0) throw new Error(`${nameOf(script)} failed: mend what it names above, commit that, and try again`);
+    if (changedFiles().length > 0)
+      throw new Error('files were changed while the tests ran: commit or stash them, and try again');
+    const skipping = unpassed(script);
+    if (skipping.length > 0)
+      throw new Error(`tests were skipped in ${skipping.join(', ')}: install what they name above, and try again`);
   }
-  if (changedFiles().length > 0)
-    throw new Error('files were changed while the tests ran: commit or stash them, and try again');
 }
 
 /** Rolls back if any step up to the commit fails. */
@@ -141,7 +154,7 @@ async function rehearse(version) {
   const folder = mkdtempSync(join(tmpdir(), 'muster-release-'));
   try {
     const packages = await writeArtifacts(root, folder, { version, withImage: false });
-    const missing = Object.keys(TEST_SCRIPTS).filter((script) => !hasPassed(root, script));
+    const missing = Object.keys(TEST_SCRIPTS).filter((script) => unpassed(script).length > 0);
     say('\nWithout --dry-run this would');
     if (missing.length > 0) say(`  run ${missing.map(nameOf).join(' and ')}`);
     say(`  write ${version} into ${placesOfVersion(root).length} files, and ${surfaceOf(version)}`);

@@ -5,7 +5,7 @@
  *   node tools/run.cjs [COMMAND …]       the muster command line (`npm start`, `npm run muster -- …`)
  *   node tools/run.cjs --build           compiles everything
  *   node tools/run.cjs --check …         tools/check.mjs
- *   node tools/run.cjs --test [--long] … tools/test.mjs
+ *   node tools/run.cjs --test …          tools/test.mjs
  *   node tools/run.cjs --bench …         benchmarks/dist/main.js
  *   node tools/run.cjs --incident …      benchmarks/dist/shop/script.js, for integration-tests/incident.sh
  *   node tools/run.cjs --simulate …      libs/test-support/simulation/dist/main.js
@@ -330,7 +330,7 @@ switch (wanted) {
     prepare(allProjects(), function () {
       preparePage(function () {
         // Otherwise the first test that starts a cluster does it, within its time limit.
-        (rest.length === 0 ? prepareForCluster : runAtOnce)(function () {
+        (rest[0] === '--all' || rest[0] === '--long' ? prepareForCluster : runAtOnce)(function () {
           run(path.join('tools', 'test.mjs'), rest);
         });
       });

@@ -1,27 +1,33 @@
 /**
- * What `npm test` runs once everything is built: the static checks and all tests against real servers, without a cache.
+ * The test commands, once everything is built. None of them uses a cache.
  *
- *   npm test                      everything but the long tier
- *   npm test -- agent PATH …      the tests of these projects, folders or files only
- *     --tier unit|io|e2e          only this tier
- *     -t TITLE                    only the tests whose title matches
+ *   npm test                      types, lint and the quick tests; needs only Node
+ *   npm run test:all              all static checks, and every tier but `long`, against real servers
+ *     --without-quick             only what `npm test` leaves
+ *   npm run test:long             the drills (`*.long.spec.ts`)
+ *
+ *   … -- agent PATH …             all tests of these projects, folders or files, quick or not
+ *     --tier unit|io|e2e          all tests of this tier
+ *     -t TITLE                    all tests whose title matches
  *     --times                     lists the time of every file
- *   npm run test:long [-- …]      the drills (`*.long.spec.ts`), one file at a time
- *     --rest                      those that have not passed on this commit's tree
+ *     --rest                      only what has not passed on this commit's tree
  *
  * A missing server fails the run when CI is set, and is only reported otherwise.
  */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { committedTree, hasPassed, rememberPassed } from './release/passed-tests.mjs';
-import { jestCommand } from './test/jest.mjs';
 import { isCi, Run } from './test/run.mjs';
 import { selectSpecs } from './test/selection.mjs';
-import { INTEGRATION_TESTS, projects, root } from './test/specs.mjs';
-import { checkRepository, lintAndTypes } from './test/static-checks.mjs';
-import { summarise } from './test/summary.mjs';
-import { TARGETS, WORKERS } from './test/tiers.mjs';
+import { projects, root } from './test/specs.mjs';
+import { CHECKS, QUICK_CHECKS } from './test/static-checks.mjs';
+import { runLong, runTiers } from './test/suites.mjs';
+import { leftByQuick, summarise } from './test/summary.mjs';
+import { TARGETS } from './test/tiers.mjs';
 
 const OPTIONS = {
+  all: { type: 'boolean' },
+  'without-quick': { type: 'boolean' },
   long: { type: 'boolean' },
   rest: { type: 'boolean' },
   times: { type: 'boolean' },
@@ -29,64 +35,43 @@ const OPTIONS = {
   title: { type: 'string', short: 't' },
 };
 
-/** Whole clusters run one at a time and mostly wait, so all other work runs beside them. */
-async function runTiers(run, specs, { title, isWhole }) {
-  const groups = Object.groupBy(specs, ({ file, tier }) => {
-    if (tier === 'unit') return 'unit';
-    return tier === 'e2e' && file.startsWith(`${INTEGRATION_TESTS}/`) ? 'clusters' : 'rest';
+/** The static checks and specs that the arguments ask for. */
+function choose(all, values, args) {
+  const unknown = values.tier?.find((tier) => !Object.hasOwn(TARGETS, tier));
+  if (unknown !== undefined) throw new Error(`--tier is unit, io or e2e, not '${unknown}'`);
+  const specs = selectSpecs(all, args, values.long ? ['long'] : (values.tier ?? Object.keys(TARGETS)));
+  const isWhole = !values.long && args.length === 0 && values.tier === undefined && values.title === undefined;
+  const checks = isWhole ? CHECKS : [];
+  const part = (isQuick) => ({
+    checks: checks.filter((check) => QUICK_CHECKS.includes(check) === isQuick),
+    specs: specs.filter((spec) => spec.isQuick === isQuick),
   });
-  const jest = async (group, label, workers) => {
-    const files = groups[group]?.map(({ file }) => file);
-    if (files === undefined) return;
-    if (group !== 'unit') await run.needServers();
-    const count = files.length === 1 ? '1 file' : `${files.length} files`;
-    await run.step(`${label}: ${count}`, jestCommand(group, files, { workers, title }));
-  };
-  const others = async () => {
-    if (isWhole) {
-      await checkRepository(run);
-      await lintAndTypes(run);
-    }
-    await jest('unit', 'unit tests', WORKERS.unit);
-    await jest('rest', 'io and e2e tests', WORKERS.io);
-  };
-  await Promise.all([others(), jest('clusters', 'e2e tests of whole clusters', 1)]);
-}
-
-async function runLong(run, specs, { title, remember }) {
-  if (specs.length > 0) await run.needServers();
-  for (const { file } of specs) {
-    const hasPassedNow = await run.step(file, jestCommand(file, [file], { workers: WORKERS.long, title }));
-    if (hasPassedNow && title === undefined) remember(file);
-  }
+  if (values['without-quick']) return part(false);
+  return isWhole && !values.all ? { ...part(true), left: part(false) } : { checks, specs };
 }
 
 async function main() {
   const { values, positionals: args } = parseArgs({ options: OPTIONS, allowPositionals: true });
-  const { long: isLong, title } = values;
-  const unknown = values.tier?.find((tier) => !Object.hasOwn(TARGETS, tier));
-  if (unknown !== undefined) throw new Error(`--tier is unit, io or e2e, not '${unknown}'`);
-  const chosen = selectSpecs(projects(), args, isLong ? ['long'] : (values.tier ?? Object.keys(TARGETS)));
-  const specs = values.rest ? chosen.filter(({ file }) => !hasPassed(root, file)) : chosen;
-  const isWhole = args.length === 0 && values.tier === undefined && title === undefined;
-  const tree = committedTree(root);
-  const run = new Run('test', { isSeedFixed: isCi });
-  /** A pass counts for a release only with all servers, and if the checkout has not changed meanwhile. */
-  const remember = (what) => {
-    const isComplete = !run.isInterrupted && run.servers.every((server) => server.found);
-    if (isComplete && tree !== null && committedTree(root) === tree) rememberPassed(root, what, tree);
-  };
+  const all = projects();
+  const { left, ...chosen } = choose(all, values, args);
+  const results = join(root, '.nx', 'test-runs', String(process.pid));
+  const run = new Run('test', { isSeedFixed: isCi, results });
+  const isDue = (name) => !values.rest || !run.passed.has(name);
+  const [checks, specs] = [chosen.checks.filter(isDue), chosen.specs.filter(({ file }) => isDue(file))];
   if (values.rest)
-    run.say(`${chosen.length - specs.length} of ${chosen.length} files have passed in this state already`);
+    run.say(`${chosen.specs.length - specs.length} of ${chosen.specs.length} files have passed in this state already`);
   try {
-    await (isLong ? runLong(run, specs, { title, remember }) : runTiers(run, specs, { title, isWhole }));
+    await (values.long ? runLong : runTiers)(run, { checks, specs, title: values.title, isBrief: left !== undefined });
   } finally {
     await run.stopServers();
   }
   const files = specs.map(({ file }) => file);
-  const slowest = values.times ? files.length : undefined;
-  process.exitCode = summarise(run, files, { slowest, showsSkipped: title === undefined });
-  if (process.exitCode === 0 && isWhole) remember(isLong ? 'test:long' : 'test');
+  process.exitCode = summarise(run, files, {
+    slowest: values.times ? files.length : undefined,
+    showsSkipped: values.title === undefined,
+    closing: left && leftByQuick(left, selectSpecs(all, [], ['long'])),
+  });
+  rmSync(results, { recursive: true, force: true });
 }
 
 await main().catch((error) => {

@@ -1,4 +1,4 @@
-# What an operator should know without looking. Tested by `promtool test rules docker/prometheus/alerts.test.yml`, which `npm test` runs.
+# What an operator should know without looking. Tested by `promtool test rules docker/prometheus/alerts.test.yml`, which `npm run test:all` runs.
 # `unless on () ALERTS{…}` keeps an alert silent while its likely cause fires: see docs/operating/monitoring.md.
 groups:
   - name: muster

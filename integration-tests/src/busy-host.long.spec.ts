@@ -1,4 +1,8 @@
-/** Every core of the host busy beside the members: the score says so, and nobody is blamed for it. */
+/**
+ * Every core of the host busy beside the members: the score says so, and nobody is blamed for it.
+ *
+ * @alone It fills every core, and judges how fast the score follows.
+ */
 import { availableParallelism } from 'node:os';
 import { clusterStatusSchema } from '@muster/contracts';
 import { TestCluster } from '@muster/test-cluster';

@@ -1,4 +1,8 @@
-/** Real coordinators tell of a lost zone once, of a rollout never, and go on telling while their leaders are killed. */
+/**
+ * Real coordinators tell of a lost zone once, of a rollout never, and go on telling while their leaders are killed.
+ *
+ * @minutes 4
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,8 @@
-/** Consul's Java and Python clients, checked members through failures, process 1, and `examples/other-programs`. */
+/**
+ * Consul's Java and Python clients, checked members through failures, process 1, and `examples/other-programs`.
+ *
+ * @minutes 4
+ */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect } from 'node:net';

@@ -1,4 +1,8 @@
-/** One outage, one alert: `promtool` evaluates all rules on the metrics that an outage and its consequences produce. */
+/**
+ * One outage, one alert: `promtool` evaluates all rules on the metrics that an outage and its consequences produce.
+ *
+ * @slow
+ */
 import { ALERTS_FILE, withPrometheus, promtool } from '../testing/prometheus.js';
 
 /** A series is `instance metric`, optionally followed by labels. Its value is constant, grows (`1+5`) or is `stale`. */

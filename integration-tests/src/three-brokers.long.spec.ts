@@ -1,4 +1,8 @@
-/** Logs and heartbeats on three real brokers, while each is killed, frozen, cut off and restarted: `bench -- brokers`. */
+/**
+ * Logs and heartbeats on three real brokers, while each is killed, frozen, cut off and restarted: `bench -- brokers`.
+ *
+ * @minutes 10
+ */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';

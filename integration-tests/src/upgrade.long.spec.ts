@@ -4,6 +4,8 @@
  * back before it goes forward again.
  *
  * Every process is stopped in order, so that a doubt about anybody is a mistake.
+ *
+ * @alone It compares pauses of writes, and allows no doubt about any member.
  */
 import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync } from 'node:fs';

@@ -1,8 +1,18 @@
 /** How jest is called, and where it leaves its results. */
+import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { root } from './specs.mjs';
+import { workersOf } from './tiers.mjs';
 
-export const RESULTS = join(root, '.nx', 'test-results');
+/** Where Nx's targets leave their results: nx.json names it as their output. */
+export const NX_RESULTS = join(root, '.nx', 'test-results');
+
+/** How many files of a tier this machine runs at a time. @param {import('./tiers.mjs').Tier} tier @returns {number} */
+export const workers = (tier) =>
+  workersOf(tier, {
+    cores: availableParallelism(),
+    memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+  });
 
 /** Each spec loads its modules anew. With a larger young generation most of that garbage is never copied. */
 const NODE_FLAGS = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', '--max-semi-space-size=64'];
@@ -11,23 +21,28 @@ const NODE_FLAGS = ['--experimental-vm-modules', '--disable-warning=Experimental
 const WORKER_MEMORY_MAX = '600MB';
 
 /**
- * @param {string} name of the result file below `RESULTS`
+ * @param {string} result the path of the result file, without `.json`
  * @param {string[]} files
- * @param {{ workers: number, title?: string }} options `title` runs only the tests that match it.
+ * @param {{ workers: number, title?: string, progress?: string }} options `title` runs only the tests that match it.
+ *   With `progress`, jest prints only failures, and lines of progress with this label.
  * @returns {import('./run.mjs').Command}
  */
-export function jestCommand(name, files, { workers, title }) {
+export function jestCommand(result, files, { workers: count, title, progress }) {
   return {
     args: [
       ...NODE_FLAGS,
       join(root, 'node_modules', 'jest', 'bin', 'jest.js'),
-      `--maxWorkers=${workers}`,
-      '--reporters=default',
+      `--maxWorkers=${count}`,
+      ...(progress === undefined ? ['--reporters=default'] : []),
       `--reporters=${join(root, 'tools', 'test', 'reporter.mjs')}`,
       ...(title === undefined ? [] : [`--testNamePattern=${title}`]),
-      ...(workers > 1 && files.length > 1 ? [`--workerIdleMemoryLimit=${WORKER_MEMORY_MAX}`] : []),
+      ...(count > 1 && files.length > 1 ? [`--workerIdleMemoryLimit=${WORKER_MEMORY_MAX}`] : []),
       `--filter=${join(root, 'tools', 'test', 'filter.cjs')}`,
     ],
-    env: { MUSTER_TEST_FILES: JSON.stringify(files), MUSTER_TEST_RESULT: join(RESULTS, `${name}.json`) },
+    env: {
+      MUSTER_TEST_FILES: JSON.stringify(files),
+      MUSTER_TEST_RESULT: `${result}.json`,
+      MUSTER_TEST_PROGRESS: progress,
+    },
   };
 }

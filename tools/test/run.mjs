@@ -1,10 +1,10 @@
-/** One run of `npm test` or `npm run check`: its steps, the servers that they need, and an orderly end at a signal. */
+/** One run of a test command or `npm run check`: its steps, the servers that they need, and an orderly end at a signal. */
 import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { findServer, SERVER_ENV, SERVER_KINDS, versionOf } from '@muster/test-servers';
-import { RESULTS } from './jest.mjs';
+import { PassedTests } from './passed-tests.mjs';
 import { root } from './specs.mjs';
 
 export const isCi = !['', '0', 'false', undefined].includes(process.env.CI);
@@ -17,7 +17,7 @@ const VERSION_MS_MAX = 60_000;
 
 /**
  * Arguments for Node, and variables beside those of the run.
- * @typedef {{ args: string[], env?: Record<string, string> }} Command
+ * @typedef {{ args: string[], env?: Record<string, string | undefined> }} Command
  */
 
 /** A fixed seed makes results depend on the files alone; a random one finds new cases. */
@@ -34,14 +34,17 @@ export class Run {
   /** @type {import('@muster/test-servers').SearchResult[]} */
   servers = [];
   isInterrupted = false;
+  passed = new PassedTests(root);
   #name;
   #groups = new Set();
+  #heldCount = 0;
   /** @type {Promise<void> | undefined} */
   #serverSearch;
 
-  /** @param {string} name @param {{ isSeedFixed: boolean }} options */
-  constructor(name, { isSeedFixed }) {
+  /** @param {string} name @param {{ isSeedFixed: boolean, results: string }} options `results` is a folder. */
+  constructor(name, { isSeedFixed, results }) {
     this.#name = name;
+    this.results = results;
     this.seed = seedOf(isSeedFixed);
     this.env = {
       ...process.env,
@@ -57,7 +60,7 @@ export class Run {
       MUSTER_TEST_SEED: String(this.seed),
       MUSTER_TEST_PLATFORM: `${process.version} ${process.platform} ${process.arch}`,
     };
-    rmSync(RESULTS, { recursive: true, force: true });
+    rmSync(results, { recursive: true, force: true });
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => this.#interrupt(signal));
   }
 
@@ -69,13 +72,16 @@ export class Run {
   /**
    * Runs a step in its own process group, so that its children can be stopped too. Resolves with its success.
    * @param {string} title
-   * @param {Command & { repeat?: string }} command `repeat` is what to type to run it alone.
+   * @param {Command & { repeat?: string, isHeld?: boolean }} command `repeat` is what to type to run it alone.
+   *   `isHeld` prints its output in one piece when it ends, for steps that run side by side.
    * @returns {Promise<boolean>}
    */
-  step(title, { args, env, repeat }) {
+  step(title, { args, env, repeat, isHeld = false }) {
     if (this.isInterrupted) return Promise.resolve(false);
     this.say(title);
-    const options = { cwd: root, env: { ...this.env, ...env }, stdio: ['ignore', 'inherit', 'inherit'] };
+    const held = isHeld ? holdOutput(join(this.results, `${++this.#heldCount}.log`)) : undefined;
+    const output = held?.descriptor ?? 'inherit';
+    const options = { cwd: root, env: { ...this.env, ...env }, stdio: ['ignore', output, output] };
     const child = spawn(process.execPath, args, { ...options, detached: true });
     this.#groups.add(child.pid);
     const limit = setTimeout(() => {
@@ -86,6 +92,8 @@ export class Run {
       child.once('close', (code) => {
         clearTimeout(limit);
         this.#groups.delete(child.pid);
+        const text = held?.take() ?? '';
+        if (text !== '') this.say(`${code === 0 ? 'passed' : 'FAILED'}: ${title}\n${text}`);
         if (code !== 0) this.failedSteps.push({ title, repeat });
         done(code === 0);
       }),
@@ -135,6 +143,29 @@ export class Run {
     this.say(`${signal}: stopping what was started`);
     for (const group of this.#groups) endGroup(group);
   }
+}
+
+/**
+ * Works through the items in their order, `count` at a time.
+ * @template T @param {T[]} items @param {number} count @param {(item: T) => Promise<unknown>} work
+ */
+export async function sideBySide(items, count, work) {
+  const queue = items.values();
+  const worker = async () => {
+    for (const item of queue) await work(item);
+  };
+  await Promise.all(Array.from({ length: count }, worker));
+}
+
+/** A file and not a pipe, which a process that outlives its step would keep open. */
+function holdOutput(file) {
+  mkdirSync(dirname(file), { recursive: true });
+  const descriptor = openSync(file, 'w');
+  const take = () => {
+    closeSync(descriptor);
+    return readFileSync(file, 'utf8').trimEnd();
+  };
+  return { descriptor, take };
 }
 
 /** Sends SIGTERM to a process group, and SIGKILL after the grace period. */

@@ -1,9 +1,9 @@
-/** The spec files of the checkout, each with its project and the tier that its name gives it. */
+/** The spec files of the checkout, each with its project and what its name and tags say. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { workspaceFolders } from '../workspace.mjs';
-import { tierOf } from './tiers.mjs';
+import { specOf } from './tiers.mjs';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/\\]$/, '');
 
@@ -11,7 +11,7 @@ export const root = fileURLToPath(new URL('../..', import.meta.url)).replace(/[/
 export const INTEGRATION_TESTS = 'integration-tests';
 
 /**
- * @typedef {{ file: string, tier: import('./tiers.mjs').Tier }} Spec `file` is relative to the checkout.
+ * @typedef {import('./tiers.mjs').Spec} Spec
  * @typedef {{ folder: string, name: string, specs: Spec[] }} Project
  */
 
@@ -29,6 +29,6 @@ export function specsIn(folder) {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const file = `${folder}/${entry.name}`;
     if (entry.isDirectory()) return ['node_modules', 'dist'].includes(entry.name) ? [] : specsIn(file);
-    return entry.name.endsWith('.spec.ts') ? [{ file, tier: tierOf(file) }] : [];
+    return entry.name.endsWith('.spec.ts') ? [specOf(file, readFileSync(join(root, file), 'utf8'))] : [];
   });
 }

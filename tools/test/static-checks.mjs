@@ -1,5 +1,6 @@
 /** The checks that run no test: those of the whole repository, and lint and types of each project. */
-import { NX } from './run.mjs';
+import { workers } from './jest.mjs';
+import { NX, sideBySide } from './run.mjs';
 
 const OXFMT = 'node_modules/oxfmt/bin/oxfmt';
 const OXLINT = 'node_modules/oxlint/bin/oxlint';
@@ -10,15 +11,19 @@ const REPOSITORY_CHECKS = {
   'all code has the form that `npm run format` gives': `${OXFMT} --check`,
   'lint of tools and examples': `${OXLINT} --deny-warnings tools examples jest.config.mjs`,
   'dashboards are what their sources say': 'tools/dashboards.mjs --check',
-  'kubernetes/ is what its sources say': 'tools/kubernetes.mjs --check',
   'docs/reference/configuration.md is up to date': 'tools/config-docs.mjs --check',
   'the reader of beats is what their schema says': 'tools/beat-reader.mjs --check',
-  'docs/api is what the services say': 'tools/api-docs.mjs --check',
   'links in the documents lead somewhere': 'tools/doc-links.mjs',
   'one version in all places': 'tools/release/version.mjs --check',
   'docs/reference/errors.md explains every code': 'tools/error-docs.mjs',
-  'nothing public is lost since the releases': 'tools/surface/main.mjs',
   'mutants apply to the code as it is': 'tools/mutants.mjs --check',
+};
+
+/** These need `helm`, or start the services. */
+const SLOW_REPOSITORY_CHECKS = {
+  'kubernetes/ is what its sources say': 'tools/kubernetes.mjs --check',
+  'docs/api is what the services say': 'tools/api-docs.mjs --check',
+  'nothing public is lost since the releases': 'tools/surface/main.mjs',
 };
 
 /** One program for all projects reads the types of Node and of the packages once. The page has the browser's globals. */
@@ -28,20 +33,30 @@ const ALL_PROJECTS = {
   'types of the page': `${TSC} -p apps/dashboard/tsconfig.spec.json`,
 };
 
-async function runEach(run, checks) {
-  for (const [title, line] of Object.entries(checks))
-    await run.step(title, { args: line.split(' '), repeat: `npx node ${line}` });
-}
+const COMMANDS = { ...ALL_PROJECTS, ...REPOSITORY_CHECKS, ...SLOW_REPOSITORY_CHECKS };
 
-/** @param {import('./run.mjs').Run} run */
-export const checkRepository = (run) => runEach(run, REPOSITORY_CHECKS);
+/** The titles of all checks, the longest first. */
+export const CHECKS = Object.keys(COMMANDS);
+/** Those that `npm test` runs. */
+export const QUICK_CHECKS = CHECKS.filter((title) => !(title in SLOW_REPOSITORY_CHECKS));
+
+/** @param {import('./run.mjs').Run} run @param {string[]} titles @returns {Promise<void>} */
+export const runChecks = (run, titles) =>
+  sideBySide(titles, workers('unit'), async (title) => {
+    if (run.isInterrupted) return;
+    const line = COMMANDS[title];
+    run.passed.forget([title]);
+    const hasPassed = await run.step(title, { args: line.split(' '), repeat: `npx node ${line}`, isHeld: true });
+    if (hasPassed) run.passed.remember([title]);
+  });
 
 /**
- * @param {import('./run.mjs').Run} run
- * @param {string[]} [names] These projects, with Nx's cache. Default: all, without it.
+ * The checks of the repository, and lint and types of these projects with Nx's cache.
+ * @param {import('./run.mjs').Run} run @param {string[]} names @returns {Promise<void>}
  */
-export function lintAndTypes(run, names) {
-  if (names === undefined) return runEach(run, ALL_PROJECTS);
+export async function checkProjects(run, names) {
+  await runChecks(run, Object.keys({ ...REPOSITORY_CHECKS, ...SLOW_REPOSITORY_CHECKS }));
+  run.passed.forget(Object.keys(ALL_PROJECTS));
   const args = [NX, 'run-many', '-t', 'lint', 'typecheck', '--outputStyle=static-failures-only', '-p', names.join()];
-  return run.step('lint and types', { args, repeat: 'npm run lint && npm run typecheck' });
+  await run.step('lint and types', { args, repeat: 'npm run lint && npm run typecheck' });
 }

@@ -1,9 +1,7 @@
 /** The end of a run: the slowest files, what did not run and why, how to repeat each failure, and the counts. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { RESULTS } from './jest.mjs';
+import { resultsOf } from './results.mjs';
 import { isCi } from './run.mjs';
-import { tierOf } from './tiers.mjs';
+import { QUICK_SECONDS_MAX, tierOf } from './tiers.mjs';
 
 const SKIPPED_GROUPS_SHOWN = 40;
 const SLOW_FILES_SHOWN = 5;
@@ -12,17 +10,17 @@ const SLOW_FILES_SHOWN = 5;
  * Prints the summary, whose last line is `N passed, N failed, N skipped`, and returns the exit code.
  * @param {import('./run.mjs').Run} run
  * @param {string[]} files the specs that were to run; one without a result counts as failed
- * @param {{ slowest?: number, showsSkipped?: boolean }} options
+ * @param {{ slowest?: number, showsSkipped?: boolean, closing?: string }} options `closing` precedes the counts.
  * @returns {number}
  */
-export function summarise(run, files, { slowest = SLOW_FILES_SHOWN, showsSkipped = true } = {}) {
+export function summarise(run, files, { slowest = SLOW_FILES_SHOWN, showsSkipped = true, closing } = {}) {
   if (run.isInterrupted) return 130;
-  const written = writtenResults();
-  const results = files.map((file) => written.get(file) ?? { file, runtimeMs: 0, passed: 0, failed: 1, skipped: [] });
+  const results = resultsOf(run.results, files);
   const missing = run.servers.filter((server) => !server.found);
   printSlowest(results, slowest);
   printSkipped(showsSkipped ? results : [], missing);
   printFailures(run, results);
+  if (closing !== undefined) console.log(`\n${closing}`);
   const sum = (count) => results.reduce((total, result) => total + count(result), 0);
   const failed = sum((result) => result.failed);
   console.log(`\n${process.uptime().toFixed(0)} s`);
@@ -32,14 +30,21 @@ export function summarise(run, files, { slowest = SLOW_FILES_SHOWN, showsSkipped
   return failed === 0 && run.failedSteps.length === 0 && !(isCi && missing.length > 0) ? 0 : 1;
 }
 
-function writtenResults() {
-  const names = existsSync(RESULTS) ? readdirSync(RESULTS, { recursive: true, encoding: 'utf8' }) : [];
-  const results = names
-    .filter((name) => name.endsWith('.json'))
-    .flatMap((name) => JSON.parse(readFileSync(join(RESULTS, name), 'utf8')));
-  // A spec may have a cached result and a new one; a failure wins.
-  results.sort((one, other) => one.failed - other.failed);
-  return new Map(results.map((result) => [result.file, result]));
+/** @param {number} count @param {string} noun @returns {string} */
+export const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/**
+ * What `npm test` leaves to which command.
+ * @param {{ checks: string[], specs: import('./tiers.mjs').Spec[] }} left @param {unknown[]} long @returns {string}
+ */
+export function leftByQuick({ checks, specs }, long) {
+  const countOf = (tier) => specs.filter((spec) => spec.tier === tier).length;
+  return `Left to \`npm run test:all\`:
+  ${counted(countOf('unit'), 'unit file')} with the tag @slow, which take more than ${QUICK_SECONDS_MAX} s each
+  ${countOf('io')} io and ${counted(countOf('e2e'), 'e2e file')}, on real Kafka, PostgreSQL, Redis and Chromium
+  ${counted(checks.length, 'check')}: ${checks.join('; ')}
+Left to \`npm run test:long\`:
+  ${counted(long.length, 'file')} of drills`;
 }
 
 function printSlowest(results, count) {

@@ -1,4 +1,8 @@
-/** What the page promises, on a real gateway and in a real browser: keys alone, many tabs, many members, all states. */
+/**
+ * What the page promises, on a real gateway and in a real browser: keys alone, many tabs, many members, all states.
+ *
+ * @minutes 4
+ */
 import { execFileSync } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { ROOT } from '@muster/test-cluster';

@@ -1,6 +1,8 @@
 /**
  * Replays the corpus with today's rules. `runs.jsonl` lists each known score, the misses too. After a change that is meant,
  * `npm run bench -- corpus --replay --save` shows and writes the new ones.
+ *
+ * @quick
  */
 import { globSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';

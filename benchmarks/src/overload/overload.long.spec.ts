@@ -1,3 +1,4 @@
+/** @alone It overloads the machine, and judges the time to a verdict. */
 import { overload } from './overload.js';
 
 const MISTAKES = [

@@ -1,3 +1,4 @@
+/** @minutes 20 */
 import { FAILURES } from './failures.js';
 import { incidents } from './incidents.js';
 

@@ -1,3 +1,4 @@
+/** @slow */
 import { type Change, type MemberCommand, membershipRules } from '@muster/membership';
 import { encodePieces } from '@muster/replicated-log';
 import { quiet } from '../../testing/lone-cluster.js';

@@ -1,3 +1,4 @@
+/** @slow */
 import { type Beat, BEAT_FORMAT, encodeBeat } from '@muster/contracts';
 import { beat } from '../../testing/beats.js';
 import { BeatIntake } from './beat-intake.js';

@@ -1,4 +1,8 @@
-/** When many are silent at once: whom a brake protects, and until when. */
+/**
+ * When many are silent at once: whom a brake protects, and until when.
+ *
+ * @slow
+ */
 import { settled, until } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
 

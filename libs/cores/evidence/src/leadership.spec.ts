@@ -1,4 +1,8 @@
-/** What becomes of verdicts when somebody else leads, when clocks are set, and when nothing but the log is known. */
+/**
+ * What becomes of verdicts when somebody else leads, when clocks are set, and when nothing but the log is known.
+ *
+ * @slow
+ */
 import { detectorConfig } from '@muster/failure-detector';
 import { SCORE_DEFAULTS } from '@muster/health-score';
 import {

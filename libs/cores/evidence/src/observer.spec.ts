@@ -1,4 +1,8 @@
-/** Faults that detection had, or could have, each by its name. */
+/**
+ * Faults that detection had, or could have, each by its name.
+ *
+ * @slow
+ */
 import { settled, until } from '../testing/settled.js';
 import { World } from '../testing/world.js';
 

@@ -1,4 +1,8 @@
-/** While the coordinator is behind, a verdict may come late, but it comes, and it is not false. */
+/**
+ * While the coordinator is behind, a verdict may come late, but it comes, and it is not false.
+ *
+ * @slow
+ */
 import { settled, until } from '../testing/settled.js';
 import type { World } from '../testing/world.js';
 

@@ -1,4 +1,8 @@
-/** What holds whatever happens, and in whatever order. */
+/**
+ * What holds whatever happens, and in whatever order.
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import type { Change } from '@muster/membership';
 import { type Mode, type Node, World } from '../testing/world.js';

@@ -1,4 +1,8 @@
-/** What our own pauses, and a bus that brings nothing, do to verdicts by silence. */
+/**
+ * What our own pauses, and a bus that brings nothing, do to verdicts by silence.
+ *
+ * @slow
+ */
 import { settled, until } from '../testing/settled.js';
 import { INVESTIGATIONS_BEHIND_MAX } from './policy.js';
 

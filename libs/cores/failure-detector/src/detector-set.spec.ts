@@ -1,3 +1,4 @@
+/** @slow */
 import fc from 'fast-check';
 import { detectorConfig } from './config.js';
 import { DetectorSet, type Stage } from './detector-set.js';

@@ -1,4 +1,8 @@
-/** The directory is deterministic, and never readmits a removed store. */
+/**
+ * The directory is deterministic, and never readmits a removed store.
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import {
   applyDirectory,

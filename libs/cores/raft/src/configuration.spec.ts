@@ -1,4 +1,8 @@
-/** Configuration changes (paper, section 6; thesis, chapter 4). */
+/**
+ * Configuration changes (paper, section 6; thesis, chapter 4).
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import { Group } from '../testing/group.js';
 import { quorumsMeet } from '../testing/monitors.js';

@@ -1,4 +1,8 @@
-/** What a leader may send to a follower before it answers. */
+/**
+ * What a leader may send to a follower before it answers.
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import { Progress } from './progress.js';
 

@@ -1,4 +1,8 @@
-/** Compares the log with a naive model: a list of all entries. */
+/**
+ * Compares the log with a naive model: a list of all entries.
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import { founded, type Entry } from './types.js';
 import { RaftLog } from './raft-log.js';

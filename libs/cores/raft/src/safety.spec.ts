@@ -1,4 +1,8 @@
-/** Random faults in random groups: safety always holds, and the members converge once the faults end. */
+/**
+ * Random faults in random groups: safety always holds, and the members converge once the faults end.
+ *
+ * @slow
+ */
 import { type Chaos, runChaos } from '../testing/chaos.js';
 
 /** `RAFT_SEEDS=1000` for a long run. */

@@ -1,4 +1,8 @@
-/** Routing by results in virtual time: a member that fails or is slow loses its traffic, and no other does. */
+/**
+ * Routing by results in virtual time: a member that fails or is slow loses its traffic, and no other does.
+ *
+ * @slow
+ */
 import { serviceDay } from '../testing/service-day.js';
 import { type Script, Traffic } from '../testing/traffic.js';
 

@@ -1,3 +1,4 @@
+/** @slow */
 import { createHash } from 'node:crypto';
 import { errorClassOf, harmlessCode, redact, redactedError, redactStored } from './index.js';
 

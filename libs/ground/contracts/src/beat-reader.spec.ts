@@ -1,5 +1,7 @@
 /**
  * The quick reader against the schema: on legal beats, on beats with one thing changed, on what only looks like a beat.
+ *
+ * @slow
  */
 import fc from 'fast-check';
 import { anyBeat, sampleBeat } from '../testing/samples.js';

@@ -1,4 +1,8 @@
-/** The short run of every scenario; longer ones by `npm run simulate`. */
+/**
+ * The short run of every scenario; longer ones by `npm run simulate`.
+ *
+ * @slow
+ */
 import { readFileSync } from 'node:fs';
 import { SCENARIOS } from './scenarios.js';
 import { simulate, SIMULATION_DEFAULTS, type SimulationOptions, type SimulationResult } from './simulate.js';

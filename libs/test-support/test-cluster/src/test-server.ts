@@ -6,6 +6,7 @@ import { programOf, ROOT, scratchFolder, Service } from './service.js';
 
 type Env = Readonly<Record<string, string>>;
 export const WAIT_MS = 120_000;
+const EMPTY_ANSWERS = "require('node:http').createServer((_, out) => out.end()).listen(0, '127.0.0.1');";
 
 export class TestServer {
   readonly home = scratchFolder('server');
@@ -37,9 +38,9 @@ export class TestServer {
   }
 
   /** An unchanged program, with `name` as its service and node id. */
-  async join(name: string, env: Env = {}): Promise<Service> {
+  async join(name: string, env: Env = {}, program = EMPTY_ANSWERS): Promise<Service> {
     const file = join(this.home, `${name}.cjs`);
-    writeFileSync(file, "require('node:http').createServer((_, out) => out.end()).listen(0, '127.0.0.1');");
+    writeFileSync(file, program);
     const args = ['--require', join(ROOT, 'libs/sdk/agent/dist/register.js'), file];
     const member = this.run(args, { MUSTER_URL: this.url, MUSTER_SERVICE: name, MUSTER_NODE_ID: name, ...env });
     await this.answers(`/cluster/members/${name}`, '"status":"HEALTHY"');

@@ -1,3 +1,4 @@
+/** @quick */
 import { createServer, type Server } from 'node:net';
 import { SERVER_ENV, SERVER_KINDS } from './found-server.js';
 import { findServer } from './find-server.js';

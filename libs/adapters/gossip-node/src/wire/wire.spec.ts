@@ -1,4 +1,8 @@
-/** The encoding, checked against what agents of serf 0.8.2 sent. */
+/**
+ * The encoding, checked against what agents of serf 0.8.2 sent.
+ *
+ * @slow
+ */
 import { readFileSync } from 'node:fs';
 import { decode as decodeByOthers, encode as encodeByOthers } from '@msgpack/msgpack';
 import type { Knowledge, Message } from '@muster/gossip';

@@ -1,6 +1,8 @@
 /**
  * How topics share a publisher, on a link whose producers do as they are told; the real ones are held to the bus
  * contract.
+ *
+ * @slow
  */
 import { failureOf } from '@muster/testing';
 import { busMetrics } from '../shared/bus-metrics.js';

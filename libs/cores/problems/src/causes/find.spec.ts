@@ -1,4 +1,8 @@
-/** web calls orders; orders and billing use one database. */
+/**
+ * web calls orders; orders and billing use one database.
+ *
+ * @slow
+ */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { CRASH, groupIn, World } from '../../testing/world.js';
 import { alertsBody, edited, webhookBody } from '../index.js';

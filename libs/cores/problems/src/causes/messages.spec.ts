@@ -1,4 +1,8 @@
-/** Causes that pass through messages, jobs and checks. */
+/**
+ * Causes that pass through messages, jobs and checks.
+ *
+ * @slow
+ */
 import type { Failures, Results } from '@muster/contracts';
 import { dependenciesOf } from '@muster/reports';
 import { CRASH, groupIn, World } from '../../testing/world.js';

@@ -1,4 +1,8 @@
-/** Trouble that begins with a restart: what differs from before, and whose fault an address is. */
+/**
+ * Trouble that begins with a restart: what differs from before, and whose fault an address is.
+ *
+ * @slow
+ */
 import type { CallReport, Environment, ExitReport, Failures } from '@muster/contracts';
 import { TimedWorld } from '../../testing/timed-world.js';
 import { World } from '../../testing/world.js';

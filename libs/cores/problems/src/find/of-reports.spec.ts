@@ -1,4 +1,8 @@
-/** Problems that follow from what members report of their calls, routes, limits and exits. */
+/**
+ * Problems that follow from what members report of their calls, routes, limits and exits.
+ *
+ * @slow
+ */
 import type { Beat, CallReport, Failures } from '@muster/contracts';
 import { CRASH, World } from '../../testing/world.js';
 

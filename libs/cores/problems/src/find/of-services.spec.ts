@@ -1,3 +1,4 @@
+/** @slow */
 import { CRASH, SILENCE, T0, World } from '../../testing/world.js';
 
 function fleet(tags = {}): World {

@@ -1,3 +1,4 @@
+/** @slow */
 import { CRASH, SILENCE, T0, World } from '../../testing/world.js';
 
 /** Ten services with ten members in each of three zones. Returns the members of each zone. */

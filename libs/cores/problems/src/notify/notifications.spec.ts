@@ -1,3 +1,4 @@
+/** @slow */
 import fc from 'fast-check';
 import { CRASH, T0, World } from '../../testing/world.js';
 import { edited, OPEN_MAX } from '../state/problem-state.js';

@@ -1,3 +1,4 @@
+/** @slow */
 import type { Beat } from '@muster/contracts';
 import fc from 'fast-check';
 import { CRASH, SETTINGS, World } from '../../testing/world.js';

@@ -1,4 +1,8 @@
-/** The charts of `@muster/reports`, fed by the same members from which problems are found. */
+/**
+ * The charts of `@muster/reports`, fed by the same members from which problems are found.
+ *
+ * @slow
+ */
 import { performanceSchema } from '@muster/contracts';
 import { formatTimePart, rolloutSentencesOf } from '@muster/explain';
 import {

@@ -1,3 +1,4 @@
+/** @slow */
 import { type Piece, type Program, TimedWorld } from '../../testing/timed-world.js';
 import { groupIn, World } from '../../testing/world.js';
 import { described } from '../recording/replay.js';

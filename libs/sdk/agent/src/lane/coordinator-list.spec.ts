@@ -1,3 +1,4 @@
+/** @slow */
 import { until } from '@muster/testing';
 import { CoordinatorList } from './coordinator-list.js';
 import type { CoordinatorSource } from '../options/options.js';

@@ -1,3 +1,4 @@
+/** @slow */
 import { encodeBeat } from '@muster/contracts';
 import { sampleBeat } from '../../testing/sample-beat.js';
 import { CallTable } from './call-table.js';

@@ -1,4 +1,8 @@
-/** All rows on each supported release of Node, and the libraries that the workspace does not have. */
+/**
+ * All rows on each supported release of Node, and the libraries that the workspace does not have.
+ *
+ * @minutes 4
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,8 @@
-/** A short run of the whole control plane in every test run; longer ones by `npm run simulate -- control --seeds N`. */
+/**
+ * A short run of the whole control plane in every test run; longer ones by `npm run simulate -- control --seeds N`.
+ *
+ * @slow
+ */
 import { SeededRandom } from '../seeded-random.js';
 import { CONTROL_CORPUS } from './corpus.js';
 import { drawControlSettings } from './control-settings.js';

@@ -1,3 +1,4 @@
+/** @slow */
 import { encodeTags } from '@muster/gossip-node/protocol';
 import { established, metaOf, nameOf } from './established.js';
 import type { GossipWorld } from './gossip-world.js';

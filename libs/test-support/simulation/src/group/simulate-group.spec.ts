@@ -1,4 +1,8 @@
-/** Short runs of group formation. For longer ones: `npm run simulate -- group --seeds N`. */
+/**
+ * Short runs of group formation. For longer ones: `npm run simulate -- group --seeds N`.
+ *
+ * @slow
+ */
 import { SeededRandom } from '../seeded-random.js';
 import { GROUP_CORPUS } from './corpus.js';
 import { GroupFaults } from './group-faults.js';

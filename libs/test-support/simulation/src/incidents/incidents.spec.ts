@@ -1,3 +1,4 @@
+/** @slow */
 import { firstMessageOfRollout, simulateRollout } from './rollouts.js';
 import { simulateIncident } from './simulate-incident.js';
 

@@ -1,4 +1,8 @@
-/** Short runs of leases in every test run; longer ones by `npm run simulate -- leases --seeds N`. */
+/**
+ * Short runs of leases in every test run; longer ones by `npm run simulate -- leases --seeds N`.
+ *
+ * @slow
+ */
 import type { SeedResult } from '../seeds-command.js';
 import type { LeaseSettings } from './lease-settings.js';
 import { simulateLeases } from './simulate-leases.js';

@@ -1,4 +1,8 @@
-/** A short run of many groups in every test run; longer ones by `npm run simulate -- raft --seeds N`. */
+/**
+ * A short run of many groups in every test run; longer ones by `npm run simulate -- raft --seeds N`.
+ *
+ * @slow
+ */
 import { RAFT_CORPUS } from './corpus.js';
 import type { Fault } from './raft-member.js';
 import type { RaftSettings } from './raft-settings.js';

@@ -1,4 +1,8 @@
-/** Proves that the checker finds violations: known and generated bad histories, and a brute-force oracle. */
+/**
+ * Proves that the checker finds violations: known and generated bad histories, and a brute-force oracle.
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import { checkLinearizable, HistoryCheck } from './history-check.js';
 import type { Operation } from './operation.js';
