@@ -1,5 +1,5 @@
 /** `muster-agent` as it is packed. `packages.long.spec.ts` installs it and runs it against a cluster. */
-import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -24,6 +24,11 @@ test('require and import give the same agent and the same client', async () => {
     const [{ Agent }, { connect }] = [await import('muster-agent'), await import('muster-agent/client')];
     console.log(all.Agent === Agent, all.connect === connect, Agent.name, connect('http://127.0.0.1:1').status().source);`);
   expect(printed).toBe('true true Agent null\n');
+});
+
+test('no version of a peer makes npm refuse the package', () => {
+  const manifest = JSON.parse(readFileSync(installed('muster-agent/package.json'), 'utf8')) as Record<string, object>;
+  expect(new Set(Object.values(manifest['peerDependencies'] ?? {}))).toEqual(new Set(['*']));
 });
 
 test('zod is loaded only to explain an invalid option', async () => {

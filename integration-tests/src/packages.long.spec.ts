@@ -131,6 +131,27 @@ describe('with a cluster from tarballs on Node 20', () => {
   describe.each([11, 12])('NestJS %d', (nest) => {
     withNest(nest);
   });
+  test(
+    'a project with NestJS 10 installs the agent, and joins through the preload',
+    async () => {
+      const user = await project('nest-10').install(...nestPackages(10));
+      await user.run('npm', 'install', '--prefer-offline', '--no-audit', ...agentTarball());
+      user.write(
+        'main.cjs',
+        `class App {} require('@nestjs/common').Module({})(App);
+        require('@nestjs/core').NestFactory.create(App).then((app) => app.listen(0, '127.0.0.1'));`,
+      );
+      const env = { MUSTER_URL: cluster.gatewayUrl, NODE_OPTIONS: '--require muster-agent/register' };
+      const service = user.start('node', ['main.cjs'], env);
+      try {
+        await waitFor(service, 'it to join', () => service.output().includes(' joined '));
+        expect(service.output()).toContain('(NestJS, express)');
+      } finally {
+        await service.stop('SIGKILL');
+      }
+    },
+    MS_MAX,
+  );
   describe('one line says what to change', () => {
     mistakes();
   });

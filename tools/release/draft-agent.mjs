@@ -69,8 +69,8 @@ function manifestOf(root, version) {
     import: { types: `./${name}.d.mts`, default: `./${name}.mjs` },
     require: { types: `./${name}.d.ts`, default: `./${name}.cjs` },
   });
-  // Any kafkajs, so that npm never refuses the package for one that the project uses for other things.
-  const peers = { '@nestjs/common': '^11.0.0 || ^12.0.0', '@nestjs/core': '^11.0.0 || ^12.0.0', kafkajs: '*' };
+  // Any version: npm enforces the range of an optional peer too, and the preload needs none of them.
+  const peers = { '@nestjs/common': '*', '@nestjs/core': '*', kafkajs: '*' };
   return {
     name: 'muster-agent',
     version,
