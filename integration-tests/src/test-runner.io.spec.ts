@@ -1,8 +1,4 @@
-/**
- * Which command runs a spec, and what a release counts as passed: see tools/test.
- *
- * @quick
- */
+/** Which command runs a spec, and what a release counts as passed: see tools/test. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
