@@ -1,8 +1,7 @@
-/** Finds the server's own message in the error of a database driver or of an ORM, by the error's structure. */
+/** Finds what the error of a database driver, an ORM or a validator says without its values, by the error's structure. */
 import { messageOf } from './message-of.js';
 import { afterStatement, withoutArguments } from './statements.js';
-
-type Fields = Readonly<Partial<Record<string, unknown>>>;
+import { fieldsOf, formatIssues, issuesOf } from './validation-error.js';
 
 export interface Reason {
   /** Not yet redacted. */
@@ -14,17 +13,22 @@ export interface Reason {
 const DEPTH_MAX = 5;
 const PARAMETERS_MAX = 200;
 const SEARCHED_MAX = 4000;
-const INNER = ['driverError', 'original', 'parent', 'originalError', 'nativeError', 'cause'];
+/** An exception of NestJS keeps the error that it was given as `response`. */
+const INNER = ['driverError', 'original', 'parent', 'originalError', 'nativeError', 'cause', 'response'];
 /** Fields of the errors of pg, mysql2, MongoDB and Prisma. */
 const DRIVER_FIELDS = ['routine', 'sqlState', 'errorResponse', 'clientVersion'];
 
-const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
 export function reasonOf(error: unknown, outerParameters: readonly unknown[] = [], depth = 0): Reason {
   const fields = fieldsOf(error);
   const { sql, query, sqlMessage, code, params, parameters, bindings, command } = fields;
   const statement = [sql, query].find(isText);
+  const issues = statement === undefined ? issuesOf(error) : [];
+  if (issues.length > 0) return { message: formatIssues(issues) };
+  // TypeORM adds the criteria of its search as JSON, which may be a bare id.
+  if ('criteria' in fields && 'entityClass' in fields)
+    return { message: messageOf(error).replace(JSON.stringify(fields['criteria'], null, 4), '…') };
   const own: unknown = [params, parameters, bindings, fieldsOf(command)['args']].find(Array.isArray);
   const values = (own as unknown[] | undefined) ?? outerParameters;
   const message = isText(sqlMessage) ? sqlMessage : messageOf(error);
@@ -35,6 +39,7 @@ export function reasonOf(error: unknown, outerParameters: readonly unknown[] = [
     // An application's own error, which may quote its cause.
     const quoted = messageOf(inner);
     if (message.includes(quoted)) return { ...reason, message: message.replaceAll(quoted, () => reason.message) };
+    if (issuesOf(inner).some((issue) => isText(issue.message) && message.includes(issue.message))) return reason;
   }
   const isDriver = DRIVER_FIELDS.some((name) => name in fields) || (isText(code) && code.startsWith('SQLITE_'));
   if (!isDriver && statement === undefined) return { message: withoutValues(message, values) };

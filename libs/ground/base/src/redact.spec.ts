@@ -1,6 +1,6 @@
 /** @slow */
 import { createHash } from 'node:crypto';
-import { errorClassOf, harmlessCode, redact, redactedError, redactStored } from './index.js';
+import { errorClassOf, harmlessCode, redact, redactedError, redactedMessage, redactStored } from './index.js';
 
 test.each([
   "Cannot read properties of undefined (reading 'rate')",
@@ -106,6 +106,31 @@ test.each([
   [{ message: 'Ada', query: 'x', params: ['Ada'], cause: new Error('no credit for Ada') }, 'no credit for …'],
 ])("of the driver's error %j, the server's message and code stay", (error, text) => {
   expect(redactedError(error)).toBe(`Error: ${text}`);
+});
+
+describe("of a validator's error", () => {
+  const issue = { kind: 'regexp', path: 'address', properties: {}, message: 'It is invalid (Madeup Lane).' };
+  const cause = Object.assign(new Error(`Customer: ${issue.message}`), { errors: { address: issue } });
+  const SENT = 'validation failed for address (regexp)';
+
+  test.each([
+    ['itself', cause, SENT],
+    ['a quotation', new Error(`Not saved: ${cause.message}`, { cause }), `Not saved: ${SENT}`],
+    ['a quotation of one issue', new Error(issue.message, { cause }), SENT],
+    ['an exception of NestJS', Object.assign(new Error(cause.message), { response: cause }), SENT],
+    ['one of several', new AggregateError([cause, cause]), SENT],
+  ])('only fields and rules are sent in %s', (_, error, text) => expect(redactedMessage(error)).toBe(text));
+
+  test('keys that may be data are masked', () => {
+    const issues = [{ path: ['scores', 'jane.roe@example.com', 83_749_201], code: 'too_big', message: 'no' }];
+    expect(redactedMessage({ issues })).toBe('validation failed for scores.….… (too_big)');
+  });
+
+  test('other errors with lists and paths keep their message, also if they hold themselves', () => {
+    const error = Object.assign(new Error('no such file'), { code: 'ENOENT', path: 'a', details: 'b', errors: [{}] });
+    error.errors = Array.from({ length: 100 }, () => error);
+    expect(redactedMessage(error)).toBe('no such file');
+  });
 });
 
 test.each([
