@@ -1,5 +1,6 @@
 export { listenHost, unmappedIp, urlHost } from './addresses.js';
 export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
+export { isHarmlessWord } from './harmless-words.js';
 export { jsonIn } from './json-in.js';
 export { LogThrottle } from './log-throttle.js';
 export { TickTimer, untilTickMs } from './shared-ticks.js';

@@ -5,12 +5,13 @@ import { addressOf, CallTable } from '../observe/call-table.js';
 import { originOf } from '../observe/origins.js';
 import { noteSubscription } from '../observe/subscriptions.js';
 import type { Transport } from '../observe/target.js';
-import { handlerOfQueue, type Task, Tasks } from '../observe/tasks.js';
+import { type Task, Tasks } from '../observe/tasks.js';
+import { handlerOfQueue } from '../observe/work-names.js';
 import type { Integration } from './integration.js';
 
 interface Queue {
   readonly name: string;
-  readonly opts: { readonly connection?: unknown };
+  readonly opts: { readonly connection?: unknown; readonly prefix?: string };
 }
 
 type Worker = Queue & Readonly<Record<'running' | 'closing' | 'paused' | 'processFn', unknown>>;
@@ -33,6 +34,9 @@ const AWAY_MS = 60_000;
 const retried = new WeakMap<Worker, Set<string>>();
 const losses = new WeakMap<Worker, Undo | undefined>();
 const transports = new WeakMap<Queue, Transport>();
+
+/** Queues of one name may differ in their prefix, as for each tenant. */
+const handlerOf = ({ name, opts }: Worker): string => handlerOfQueue(name, opts.prefix ?? 'bull');
 
 function isFailure(worker: Worker, job: Job, error: unknown): boolean {
   const { name, message } = fieldsOf(error);
@@ -61,7 +65,7 @@ function beginLoop(worker: Worker): Outcome | undefined {
     if (worker.running || worker.closing || worker.paused) return;
     const redis = originOf(error)?.target;
     const isAway = (nowMs: number): boolean => redis?.isFailing === true && redis.hasFailedSince(nowMs - AWAY_MS);
-    losses.set(worker, Tasks.current?.unsubscribed(handlerOfQueue(worker.name), error, isAway));
+    losses.set(worker, Tasks.current?.unsubscribed(handlerOf(worker), error, isAway));
   };
   return { succeeded: ended, failed: ended, drop: () => undefined };
 }
@@ -76,7 +80,7 @@ function patchWorker(exports: unknown): void {
     (original) =>
       function (...args) {
         const worker = this as Worker;
-        const task = safely(() => Tasks.current?.begin({ name: handlerOfQueue(worker.name) }));
+        const task = safely(() => Tasks.current?.begin({ name: handlerOf(worker) }));
         const run = (): unknown => original.apply(this, args);
         return task === undefined ? run() : task.runAwaited(run, outcomeOfJob(worker, args[0] as Job, task));
       },

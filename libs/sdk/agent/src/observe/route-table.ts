@@ -1,5 +1,5 @@
 /** The results of each route, handler and job, and how long its answers may take. */
-import { FAILING_ROUTES_MAX, type Failures, ROUTE_LENGTH_MAX, type RouteReport } from '@muster/contracts';
+import { FAILING_ROUTES_MAX, type Failures, type RouteReport } from '@muster/contracts';
 import { originOf } from '../runtime/frames.js';
 import { safely } from '../hooks/guards.js';
 import { CallTable } from './call-table.js';
@@ -8,6 +8,7 @@ import type { Failure } from './failure.js';
 import { type Histogram, Histograms } from './histograms.js';
 import { ResultWindow } from './result-window.js';
 import type { Target } from './target.js';
+import { HistogramNames, shownWork } from './work-names.js';
 import { linked, type Work } from './work.js';
 
 const ROUTES_MAX = 256;
@@ -39,6 +40,8 @@ interface Route {
   /** When the newest work began that has succeeded. */
   newestMs: number;
   stuckAtMs: number;
+  /** When a message or job of it was last seen under way. */
+  runningAtMs: number;
   /** Of its latest failure. It is reported for as long as the route is stuck. */
   target?: Target | undefined;
   readonly results: ResultWindow;
@@ -51,6 +54,8 @@ interface Route {
   quickInARow: number;
 }
 
+/** A queue that hangs has no new results, and must not be forgotten for that. */
+const usedAtMsOf = ({ results, runningAtMs }: Route): number => Math.max(results.usedAtMs, runningAtMs);
 const isJob = (name: string): boolean => name.startsWith('job ');
 const keepsFailing = (name: string, { code, streak, streakMs, lastMs }: Failures): boolean =>
   (isJob(name) || (name.startsWith('handler of queue ') && lastMs < QUIET_QUEUE_MS)) &&
@@ -60,6 +65,7 @@ const keepsFailing = (name: string, { code, streak, streakMs, lastMs }: Failures
 
 export class RouteTable {
   private readonly routes = new Map<string, Route>();
+  private readonly histogramNames = new HistogramNames();
 
   readonly durations = new Histograms({ countMax: ROUTES_MAX, others: 'other routes', everyMs: 5000 });
 
@@ -137,9 +143,11 @@ export class RouteTable {
     work: Work,
     nowMs: number,
   ): 'running' | 'hung' | 'stuck' | 'lost' {
+    const route = this.routes.get(name);
+    if (route !== undefined) route.runningAtMs = nowMs;
     const waitedMs = nowMs - work.startedMs;
     if (!this.isHung(name, waitedMs)) return 'running';
-    const { answers = 0, slowest: [longestMs = 0] = [] } = this.routes.get(name) ?? {};
+    const { answers = 0, slowest: [longestMs = 0] = [] } = route ?? {};
     if (answers === 0) return waitedMs < limitMs ? 'running' : 'stuck';
     const stuckMs = Math.max(STUCK.leastMs, STUCK.timesLongest * longestMs);
     // Later runs of a job may only have seen that this one is under way.
@@ -185,7 +193,7 @@ export class RouteTable {
     const names = namesOf(failing.map(({ route }) => route));
     const byName = new Map<string, RouteReport>();
     for (const [at, report] of failing.entries()) {
-      const route = names[at]?.slice(0, ROUTE_LENGTH_MAX) ?? '';
+      const route = shownWork(names[at] ?? '');
       const worse = byName.get(route);
       byName.set(route, { ...(worse ?? report), route, total: report.total + (worse?.total ?? 0) });
     }
@@ -201,14 +209,15 @@ export class RouteTable {
     const known = this.routes.get(name);
     if (known !== undefined) return known;
     if (this.routes.size >= ROUTES_MAX) {
-      const byAge = [...this.routes].sort(([, a], [, b]) => a.results.usedAtMs - b.results.usedAtMs);
+      const byAge = [...this.routes].sort(([, a], [, b]) => usedAtMsOf(a) - usedAtMsOf(b));
       for (const [oldest] of byAge.slice(0, ROUTES_MAX / 4)) this.routes.delete(oldest);
     }
     const route = {
       results: new ResultWindow(this.hasMessages, (error) => safely(() => originOf(error))),
-      durations: this.durations.of(this.shown(name).slice(0, ROUTE_LENGTH_MAX)),
+      durations: this.durations.of(this.histogramNames.of(this.shown(name))),
       newestMs: -Infinity,
       stuckAtMs: -Infinity,
+      runningAtMs: -Infinity,
       answers: 0,
       idleAnswers: 0,
       slowest: [],

@@ -1,17 +1,16 @@
 /**
  * The destinations from which this process takes messages: patterns and queues. Senders and consumers report a digest
- * of the name, by which coordinators match them. The name itself may hold a customer's id.
+ * of the masked name, by which coordinators match them. One of the real name would give away a phone number in it.
  */
 import { DIGEST_LENGTH, SUBSCRIPTIONS_MAX } from '@muster/contracts';
 import { safely, type Undo } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
+import { hashOf, maskedName } from './work-names.js';
 
-/** FNV-1a. `destination` begins with its library: `bullmq send-email`. */
-export const digestOf = memoized((destination) => {
-  let hash = 0x81_1c_9d_c5;
-  for (const byte of Buffer.from(destination)) hash = Math.imul(hash ^ byte, 0x01_00_01_93);
-  return (hash >>> 1).toString(36).padStart(DIGEST_LENGTH, '0');
-});
+/** `destination` begins with its library: `bullmq send-email`. */
+export const digestOf = memoized((destination) =>
+  hashOf(maskedName(destination)).toString(36).padStart(DIGEST_LENGTH, '0'),
+);
 
 const digests = new Set<string>();
 let joined = '';

@@ -1,5 +1,6 @@
 import { RouteTable } from './route-table.js';
-import { handlerOfQueue, Tasks } from './tasks.js';
+import { Tasks } from './tasks.js';
+import { handlerOfQueue } from './work-names.js';
 
 const MAILS = { name: 'handler of queue mails' };
 const REPORT = { name: 'job Reports.send' };
@@ -104,7 +105,28 @@ test('an idle stream neither waits nor hangs', () => {
   expect([after(HOUR_MS), tasks.waiting(HOUR_MS)]).toEqual([[], []]);
 });
 
-test("the name of a queue loses a customer's address or id", () => {
-  expect(handlerOfQueue('{mail}.sendWelcome')).toBe('handler of queue {mail}.sendWelcome');
-  for (const queue of ['sync-jane@example.com', 'sync-83749201']) expect(handlerOfQueue(queue)).not.toMatch(/jane|837/);
+test.each([
+  ['ordinary names', handlerOfQueue('b2b-orders'), handlerOfQueue('i18n-sync'), /^handler of queue b2b-orders$/],
+  ['masked names', handlerOfQueue('sync-83749201'), handlerOfQueue('sync-83749202'), /^handler of queue sync-…#\w{3}$/],
+  ['one name', handlerOfQueue('mails', 'jane'), handlerOfQueue('mails', 'john'), /^handler of queue mails$/],
+])('of two queues with %s, the healthy one does not hide the stuck one', (_, stuck, healthy, shown) => {
+  const { tasks, after } = setUp();
+  tasks.begin({ name: stuck }).succeeded();
+  tasks.begin({ name: stuck });
+  for (let second = 0; second < 70; second++) {
+    after(1000);
+    tasks.begin({ name: healthy }).succeeded();
+  }
+  expect(after(1000)).toMatchObject([{ route: expect.stringMatching(shown), isStuck: true }]);
+});
+
+test("a queue that hangs is not forgotten among a thousand customers' queues", () => {
+  const { tasks, after, succeed } = setUp();
+  succeed(1);
+  tasks.begin(MAILS);
+  for (let customer = 0; customer < 1000; customer++) {
+    if (customer % 20 === 0) after(1000);
+    tasks.begin({ name: handlerOfQueue(`sync-${83_749_201 + customer}`) }).succeeded();
+  }
+  expect(after(20_000)).toMatchObject([{ route: MAILS.name, isStuck: true }]);
 });

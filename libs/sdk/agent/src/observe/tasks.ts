@@ -1,7 +1,6 @@
 /** Messages and jobs under way. Nobody need be waiting for them, so only this process can tell that they hang. */
-import { errorClassOf, redact } from '@muster/base';
+import { errorClassOf } from '@muster/base';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
-import { memoized } from '../hooks/memoized.js';
 import { currentWork, hasContext, within } from './context.js';
 import { classOf, type Failure } from './failure.js';
 import type { RouteTable } from './route-table.js';
@@ -24,11 +23,6 @@ interface Loss {
   readonly isBrokerAway: ((nowMs: number) => boolean) | undefined;
   sinceMs: number;
 }
-
-/** A queue may be named after a customer. Plain words are kept, however they are joined. */
-export const handlerOfQueue = memoized(
-  (queue) => `handler of queue ${/^(?:[a-z_.:{}-]|[A-Z][a-z]{2})+$/.test(queue) ? queue : redact(queue)}`,
-);
 
 /** Further tasks are counted when they end, but not noticed if they hang. */
 const OPEN_MAX = 10_000;

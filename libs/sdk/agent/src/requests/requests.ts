@@ -1,6 +1,6 @@
 /** Counts the requests of HTTP servers as their callers experience them, whichever framework or middleware answers. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { ROUTE_LENGTH_MAX, type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
+import { type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { allowOneMoreListener, onChannel, safely, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
@@ -9,6 +9,7 @@ import { enter, hasContext } from '../observe/context.js';
 import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { lateMsAt } from '../runtime/stalls.js';
+import { shownWork } from '../observe/work-names.js';
 import { Work } from '../observe/work.js';
 import { Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
@@ -111,9 +112,9 @@ export class Requests {
       ...this.tasks.waiting(nowMs - WAITING_MS),
       ...requests.map((one) => ({ route: routeOf(one), work: one.work })),
     ];
-    const names = this.shown(all.map(({ route }) => route));
+    const names = this.shown(all.map(({ route }) => route)).map(shownWork);
     return [...new Set(names)].slice(0, WAITING_ROUTES_MAX).map((name) => ({
-      route: name.slice(0, ROUTE_LENGTH_MAX),
+      route: name,
       ...(hasContext() && { via: all[names.indexOf(name)]?.work.waitsFor(nowMs)?.url ?? '' }),
     }));
   }

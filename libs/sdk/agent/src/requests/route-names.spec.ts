@@ -3,6 +3,7 @@ import { ConstantSegments, guessedPattern } from './route-names.js';
 
 const segments = new ConstantSegments();
 segments.addDeclared('/shops/:shop/cards');
+segments.addSource("router.get('/b2b/:id')");
 segments.addSource("if (url === '/api/v2/orders') read(`/home/jane/orders.csv`, 'bob');");
 
 test.each([
@@ -15,6 +16,13 @@ test.each([
   ['/bob/shops', '/*'],
   ['http://jane.example/shops', '/*'],
 ])('without a pattern, %s is shown as %s', (url, name) => expect(segments.shown(guessedPattern(url))).toBe(name));
+
+test('paths that begin with different words are counted apart, and those that begin with an id together', () => {
+  const words = ['/b2b/7', '/i18n/7', '/oauth2/7', '/2fa/7', '/userProfiles/7'];
+  expect(new Set(words.map(guessedPattern)).size).toBe(words.length);
+  expect(['/17/a', '/83749201/a', '/a8f3c1/a', '/aB3xZq/a'].map(guessedPattern)).toEqual(['/*', '/*', '/*', '/*']);
+  expect(words.map((url) => segments.shown(guessedPattern(url)))).toEqual(['/b2b/*', '/*', '/*', '/*', '/*']);
+});
 
 test('a mount keeps its declared segments only', () => {
   expect(segments.masked('/shops/shop/cards/jane')).toBe('/shops/*/cards/*');

@@ -4,7 +4,9 @@
  */
 import { pathOf } from '@muster/base';
 
-const PATH_START = /^((?:\/(?:api|v\d{1,2})(?=\/)){0,2})(?:\/([a-z_-]{1,24})(?=\/|$))?/;
+/** Such as `orders`, `b2b`, `oauth2` and `userProfiles`. Paths that begin with an id have to count as one route. */
+const WORD = String.raw`(?=[\w-]{1,24}(?:/|$))(?=\d*[a-z_-])[a-z_-]*(?:\d{1,2}[a-z_-]*)?(?:[A-Z][a-z]{2,})*`;
+const PATH_START = new RegExp(String.raw`^((?:/(?:api|v\d{1,2})(?=/)){0,2})(?:/(${WORD})(?=/|$))?`);
 const PATH_LITERAL = /["'`](\/[\w/.-]{1,100})/g;
 /** No URL holds a line break, so one marks the segment that needs evidence. */
 const UNPROVEN = /\/\n([^/]*)(\/\*)?/;

@@ -3,7 +3,8 @@ import { types } from 'node:util';
 import { type Fields, fieldsOf, safely, type Undo } from '../../hooks/guards.js';
 import type { Failure } from '../../observe/failure.js';
 import { noteSubscription } from '../../observe/subscriptions.js';
-import { handlerOfQueue, type Task, Tasks } from '../../observe/tasks.js';
+import { type Task, Tasks } from '../../observe/tasks.js';
+import { handlerOfQueue } from '../../observe/work-names.js';
 import type { Broker } from './broker.js';
 import { type Acknowledgement, ALL, takeSettled, UNSETTLED_MAX } from './protocol.js';
 
