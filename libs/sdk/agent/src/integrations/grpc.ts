@@ -7,13 +7,20 @@ import { CallTable, TELEMETRY } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
 import type { Integration } from './integration.js';
 
+interface Channel {
+  getTarget(): string;
+  getConnectivityState(connects: boolean): number;
+}
+
 const CANCELLED = 1;
+/** The state of a channel that the program has closed. It fails the calls that have not started as `UNAVAILABLE`. */
+const SHUTDOWN = 4;
 const CLASSES: Readonly<Record<string, FailureClass>> = { DEADLINE_EXCEEDED: 'timeout', UNAVAILABLE: 'connect' };
 /** Such as `dns:billing:50051`, `dns://8.8.8.8/billing` or `muster:///billing`. */
 const TARGET = /^(\w+):(?:\/\/[^/]*\/)?([^,?]+)/;
 
 function patch(exports: unknown): void {
-  after(prototypeOf(exports, 'Channel'), 'createCall', (made: object, channel: { getTarget(): string }, [method]) => {
+  after(prototypeOf(exports, 'Channel'), 'createCall', (made: object, channel: Channel, [method]) => {
     before(made, 'start', (_, [, listener]) => {
       const call = begin(channel.getTarget(), String(method));
       if (call === undefined) return;
@@ -21,6 +28,8 @@ function patch(exports: unknown): void {
         const { code, details, metadata } = fieldsOf(status);
         const fault = GRPC_FAULTS.get(code);
         if (code === CANCELLED) call.drop();
+        else if (fault === 'UNAVAILABLE' && channel.getConnectivityState(false) === SHUTDOWN)
+          call.end({ class: 'local', code: fault, error: details }, metadata);
         else
           call.end(
             fault === undefined ? undefined : { class: CLASSES[fault] ?? 'remote', code: fault, error: details },

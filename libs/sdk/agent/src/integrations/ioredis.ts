@@ -16,6 +16,8 @@ interface Place {
 
 interface Redis {
   readonly status: string;
+  readonly retryAttempts: number;
+  readonly stream?: { readonly errored?: unknown };
   readonly options: Place & { readonly path?: string; readonly sentinels?: readonly Place[] | null };
 }
 
@@ -32,6 +34,10 @@ const seen = privateSlot<true>();
 /** The program has closed these clients while they worked. */
 const closed = new WeakSet<Redis>();
 
+/** Also one that has not failed on its way to the first connection. */
+const works = ({ status, retryAttempts, stream }: Redis): boolean =>
+  status === 'ready' || (status !== 'end' && retryAttempts === 0 && !stream?.errored);
+
 const COMMAND: CallRule = {
   failureOf(error) {
     const { name, message } = fieldsOf(error);
@@ -45,11 +51,7 @@ const BLOCKING_COMMAND: CallRule = { ...COMMAND, kind: 'open-ended' };
 function patch(exports: unknown): void {
   const prototype = prototypeOf(exports, 'default');
   before(prototype, 'connect', (redis: Redis) => closed.delete(redis));
-  before(
-    prototype,
-    'disconnect',
-    (redis: Redis, [reconnects]) => redis.status === 'ready' && !reconnects && closed.add(redis),
-  );
+  before(prototype, 'disconnect', (redis: Redis, [reconnects]) => works(redis) && !reconnects && closed.add(redis));
   before(prototype, 'sendCommand', (redis: Redis, [given]) => {
     const { options } = redis;
     const command = given as Command;
@@ -58,7 +60,7 @@ function patch(exports: unknown): void {
     seen.set(command, true);
     const { host, port } = options.sentinels?.[0] ?? options;
     const rule = closed.has(redis) ? AFTER_CLOSE : BLOCKING.test(command.name) ? BLOCKING_COMMAND : COMMAND;
-    if (command.name === 'quit' && redis.status === 'ready') closed.add(redis);
+    if (command.name === 'quit' && works(redis)) closed.add(redis);
     const call = CallTable.current.begin('redis', options.path || addressOf(host, port), rule);
     // A handler on its promise would hide an unhandled rejection.
     const { resolve, reject } = command;

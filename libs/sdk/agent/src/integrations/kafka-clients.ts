@@ -4,7 +4,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import { isOwn } from '@muster/net';
-import { countSends, followKafkaJs, followPlatformatic, type KafkaJsClient } from './kafka-sends.js';
+import { countSends, followDisconnects, followKafkaJs, followPlatformatic, type KafkaJsClient } from './kafka-sends.js';
 import type { WatchableConsumer } from '../consumers/port.js';
 import { configs } from '../consumers/watch-kafkajs.js';
 import { isEnabled } from '../hooks/disabled.js';
@@ -60,7 +60,8 @@ export function watchEveryConsumer(watch: Watcher): Undo {
 
 export const observePlatformatic = (): Undo =>
   onPlatformatic(({ type, instance }: { type: string; instance: EventEmitter }) => {
-    if (type === 'producer') countSends(instance, followPlatformatic(instance));
+    if (type === 'producer')
+      countSends(instance, followPlatformatic(instance), () => fieldsOf(instance).closed === true);
     else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
   });
 
@@ -73,7 +74,7 @@ export const kafkajs: Integration = {
       after(kafka, 'admin', followKafkaJs);
       after(kafka, 'producer', (producer: KafkaJsClient, maker: object) => {
         const broker = followKafkaJs(producer);
-        if (!isOwn(maker)) countSends(producer, broker);
+        if (!isOwn(maker)) countSends(producer, broker, followDisconnects(producer));
       });
       after(kafka, 'consumer', (consumer: KafkaJsClient & WatchableConsumer, _, [config]) => {
         configs.set(consumer, config ?? {});

@@ -1,9 +1,10 @@
 /** Sends of kafkajs and `@platformatic/kafka`. A cluster is named after the first broker that a client has reached. */
 import type { EventEmitter } from 'node:events';
-import { fieldsOf, follow, safely } from '../hooks/guards.js';
+import { before, fieldsOf, follow, safely } from '../hooks/guards.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
 import { failureOf } from '../observe/failure.js';
+import { AFTER_CLOSE } from './connections.js';
 
 export interface KafkaJsClient {
   readonly events: { readonly REQUEST: string };
@@ -35,18 +36,28 @@ export const followPlatformatic = (client: EventEmitter): FirstBroker =>
     ),
   );
 
-export function countSends(producer: unknown, broker: FirstBroker): void {
-  for (const name of ['send', 'sendBatch']) follow(producer, name, (_, [record]) => beginSend(broker(), record));
+/** kafkajs keeps the state of a producer private. One that has failed to connect again is not closed. */
+export function followDisconnects(producer: unknown): () => boolean {
+  let isClosed = false;
+  before(producer, 'connect', () => (isClosed = false));
+  before(producer, 'disconnect', () => (isClosed = true));
+  return () => isClosed;
+}
+
+export function countSends(producer: unknown, broker: FirstBroker, isClosed: () => boolean): void {
+  for (const name of ['send', 'sendBatch'])
+    follow(producer, name, (_, [record]) => beginSend(broker(), record, isClosed()));
   follow(producer, 'transaction', () => ({
-    succeeded: (transaction) => countSends(transaction, broker),
+    succeeded: (transaction) => countSends(transaction, broker, isClosed),
     failed: nothing,
     drop: nothing,
   }));
 }
 
-function beginSend(address: string | undefined, record: unknown): Call | undefined {
+function beginSend(address: string | undefined, record: unknown, isClosed: boolean): Call | undefined {
   const table = CallTable.current;
   if (table === null || address === undefined) return undefined;
+  if (isClosed) return table.begin('kafka', address, AFTER_CLOSE);
   const { topic: only, topicMessages, messages } = fieldsOf(record);
   const given = only ?? fieldsOf(fieldsOf(topicMessages ?? messages)[0]).topic;
   const topic = typeof given === 'string' ? given.slice(0, TOPIC_LENGTH_MAX) : undefined;

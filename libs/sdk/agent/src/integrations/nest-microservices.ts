@@ -1,11 +1,12 @@
 /** `send()` and `emit()` of NestJS on any transport, as calls to their pattern. Payloads are never read. */
 import { pathToFileURL } from 'node:url';
 import { isEnabled } from '../hooks/disabled.js';
-import { after, type Fields, fieldsOf, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
+import { after, type Fields, fieldsOf, oncePerClass, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classOf, failureOf } from '../observe/failure.js';
+import { originOf } from '../observe/origins.js';
 import type { Transport } from '../observe/target.js';
 import type { Integration } from './integration.js';
 
@@ -25,10 +26,31 @@ const FILE = 'client/client-proxy.js';
 const FAULTS = /^(?:Internal server error$|There is no matching message handler)/;
 const PORTS: Fields = { 'amqp:': 5672, 'amqps:': 5671, ClientNats: 4222, ClientRedis: 6379, ClientMqtt: 1883 };
 
+/** A client connects again after `close()`, but that call itself fails all messages that await a reply. */
+let isClosing = false;
+
+const followClose = oncePerClass((prototype) => {
+  wrap(
+    prototype,
+    'close',
+    (close) =>
+      function (...args) {
+        isClosing = true;
+        try {
+          return close.apply(this, args);
+        } finally {
+          isClosing = false;
+        }
+      },
+  );
+});
+
 /** Any other reply is a deliberate refusal by an `RpcException`. */
 const MESSAGE: CallRule = {
   failureOf(error) {
     const { message = error, statusCode, status, getError, getStatus } = fieldsOf(error);
+    // The program may also have closed the client of its transport, such as Kafka's producer.
+    if (isClosing || originOf(error)?.failure.class === 'local') return failureOf(error, 'local');
     // A client's `serializeError` may turn replies into exceptions of NestJS.
     if (error instanceof Error && !getError && !getStatus) return failureOf(error, classOf(error) ?? 'connect');
     const isFault = FAULTS.test(String(message)) || Number(statusCode ?? status) >= 500;
@@ -60,6 +82,7 @@ function transportOf(client: Fields): Transport {
 }
 
 function begin(client: Fields, pattern: unknown): Call | undefined {
+  followClose(client);
   if (!transports.has(client)) transports.set(client, transportOf(client));
   return CallTable.current?.send(destinationOf(pattern), transports.get(client) ?? {}, MESSAGE);
 }

@@ -14,17 +14,19 @@ export interface Failure {
   readonly topic?: string | undefined;
 }
 
-/** Of Node, undici and axios. */
+/** Of Node, undici, axios and Muster's client. */
 const CODES: readonly (readonly [RegExp, FailureClass])[] = [
   [/^(?:ETIMEDOUT|ECONNABORTED|UND_ERR_\w+_TIMEOUT)$/, 'timeout'],
   [/^(?:ECONN[A-Z]+|EPIPE|ENOTFOUND|EAI_AGAIN|E(?:HOST|NET)UNREACH|UND_ERR_SOCKET|ERR_(?:TLS|SSL)_\w+)$/, 'connect'],
   [/^(?:ENOSPC|EDQUOT)$/, 'disk'],
-  [/^(?:EMFILE|ENFILE|UND_ERR_INVALID_ARG)$/, 'local'],
+  [/^(?:EMFILE|ENFILE|UND_ERR_(?:INVALID_ARG|CLOSED|DESTROYED)|CLIENT_CLOSED)$/, 'local'],
   // The circuit breaker of opossum stands in for a call.
   [/^EOPENBREAKER$/, 'remote'],
 ];
 const TYPES: readonly (readonly [RegExp, FailureClass])[] = [
   [/Time(?:out|dOut)(?:Error|Exception)?$/, 'timeout'],
+  // TypeORM, after `destroy()`.
+  [/^(?:ConnectionIsNotSet|CannotExecuteNotConnected)Error$/, 'local'],
   [/(?:Connection|Network|ServerSelection)\w*Error$/, 'connect'],
   [/^BrokenCircuitError$/, 'remote'],
 ];

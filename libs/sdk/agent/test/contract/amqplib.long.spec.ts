@@ -134,6 +134,20 @@ test('a program behaves as it does without the agent', async () => {
   expect(await Promise.all((await startAll(DIFFERENTIAL)).map(behaviourOf))).toEqual(bare);
 });
 
+test("a channel or connection that the program has closed is not the broker's fault", async () => {
+  const programs = await startAll(`const other = await connect(url);
+    const closed = [await open(), await open(other)];
+    await closed[0].close(); await other.close();
+    const use = async (channel) => { await channel.assertQueue('late').catch(nothing); channel.sendToQueue('late', content); };
+    (await consume('uses', () => async () => void (await Promise.all(closed.map(use))), { noAck: true })).feed();
+    process.on('unhandledRejection', nothing);`);
+  for (const program of programs) {
+    const { failures } = await routeOf(program, 'handler of queue uses', (route) => route.failures.streak > 5);
+    expect(failures).toMatchObject({ class: 'other', error: expect.stringContaining('closed') });
+    expect(troubleOf(program)).toEqual(['handler of queue uses']);
+  }
+});
+
 test('a refused login is a failure of the broker', async () => {
   const programs = await startAll(`await consume('empty', idle);
     setInterval(() => connect(url.replace('//', '//guest:wrong@')).catch(nothing), 500);`);

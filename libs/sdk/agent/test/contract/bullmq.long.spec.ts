@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { digestOf } from '../../src/observe/subscriptions.js';
+import { maskedName } from '../../src/observe/work-names.js';
 import { behaviourOf, callOf, routeOf, sourceOf, troubleOf, urlOfDestination } from '../../testing/work.js';
 import { contractFixture, serverFixture } from './harness.js';
 
@@ -69,6 +70,25 @@ describe.each([
       results: { failed: 0, subscriptions: expect.stringContaining(digestOf('bullmq mails')) },
     });
     expect(JSON.stringify(program.coordinator.beats)).not.toContain('secret');
+  });
+
+  test('queues are reported apart, and without the customer in their names', async () => {
+    const queues = ['b2b-orders', 'i18n-sync', 'sync-4155550100', 'sync-4155550101', 'jane@roe.example'];
+    const program = await start(`for (const name of ${JSON.stringify(queues)}) {
+      work(name, fail); feed(queue(name)); }
+      work('slow-4155550100', () => new Promise(() => {})); queue('slow-4155550100').add('job', {});`);
+    for (const name of queues) await routeOf(program, `handler of queue ${maskedName(name)}`);
+    await program.beat(({ results }) => results?.waiting?.some(({ route }) => route.includes('slow-…')));
+    await program.beat(({ results }) => results?.durations?.some(({ of }) => of.includes('sync-…')));
+    expect(troubleOf(program)).toHaveLength(queues.length);
+    expect(JSON.stringify(program.coordinator.beats)).not.toMatch(/415555010|jane/);
+  });
+
+  test("a queue that the program has closed is the program's fault", async () => {
+    const program = await start(`const mails = queue('mails'); work('mails', async () => {});
+      await mails.add('job', {}); await mails.close(); feed(mails);`);
+    await callOf(program, redis().url, ({ local }) => local?.failures?.class === 'local');
+    expect(troubleOf(program)).toEqual([]);
   });
 
   test('a frozen or stopped Redis gets the blame alone', async () => {

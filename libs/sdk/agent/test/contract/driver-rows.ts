@@ -49,12 +49,11 @@ export const PRISMA = setOf(
 const rows = (name: string, scheme: Row['scheme'], open: string, actions: Actions, sets = [OLDEST, NEWEST]): Row[] =>
   sets.map(({ age, ...set }) => ({ title: `the ${age} ${name}`, scheme, open, actions, ...set }));
 
-const sql = (query: string, leak?: string, close?: string): Actions => ({
+const sql = (query: string, leak?: string): Actions => ({
   work: `${query}('SELECT id FROM item')`,
   ordinary: `${query}('INSERT INTO item VALUES (1)')`,
   schema: `${query}('SELECT price FROM item')`,
   leak,
-  close,
 });
 
 const prisma = (adapter: string): string =>
@@ -70,14 +69,13 @@ const OF_MONGO: Actions = {
   ordinary: 'items.insertMany([{ _id: 1 }, { _id: 1 }])',
   schema:
     "items.updateOne({ _id: 1 }, { $set: { n: 1 } }, { upsert: true }).then(() => items.findOne({ $text: { $search: 'a' } }))",
-  close: 'db.close()',
 };
 const TAIL = `db.db().createCollection('log' + process.pid, { capped: true, size: 4096 }).then(async (log) => {
   await log.insertOne({});
   const cursor = log.find({}, { tailable: true, awaitData: true, maxAwaitTimeMS: 1e6 });
   await cursor.next(); cursor.next();
 })`;
-const OF_REDIS: Actions = { work: "db.set('a', 'b')", ordinary: "db.incr('a')", close: 'db.quit()' };
+const OF_REDIS: Actions = { work: "db.set('a', 'b')", ordinary: "db.incr('a')" };
 const mail = (to: string): string =>
   `db.sendMail({ from: 'a@shop.test', to: '${to}@shop.test', text: 'a' }).then((sent) => sent.accepted)`;
 const OF_MAIL: Actions = { work: mail('ada'), ordinary: mail('nobody') };
@@ -90,7 +88,7 @@ export const ROWS: readonly Row[] = [
     'postgres',
     `const db = new (await load('pg')).Pool({ connectionString: url, max: 1 });
     db.on('error', ignore).on('connect', (one) => one.on('error', ignore));`,
-    sql('db.query', 'db.connect()', 'db.end()'),
+    sql('db.query', 'db.connect()'),
   ),
   rows(
     'Prisma',
@@ -103,13 +101,13 @@ export const ROWS: readonly Row[] = [
     'mysql2 with promises',
     'mysql',
     "const db = (await load('mysql2/promise')).createPool({ uri: url, connectionLimit: 1 });",
-    sql('db.execute', 'db.getConnection()', 'db.end()'),
+    sql('db.execute', 'db.getConnection()'),
   ),
   rows(
     'mysql2 with callbacks',
     'mysql',
     "const db = (await load('mysql2')).createConnection(url).on('error', ignore);",
-    sql("promised(db, 'query')", undefined, "promised(db, 'end')()"),
+    sql("promised(db, 'query')"),
   ),
   rows(
     'cluster of mysql2',
@@ -143,7 +141,7 @@ export const ROWS: readonly Row[] = [
     'mariadb',
     'mysql',
     `const db = (await load('mariadb')).createPool(${MARIADB});`,
-    sql('db.query', 'db.getConnection()', 'db.end()'),
+    sql('db.query', 'db.getConnection()'),
   ),
   rows('Prisma', 'mysql', prisma(`new (await load('@prisma/adapter-mariadb')).PrismaMariaDb(${MARIADB})`), OF_PRISMA, [
     PRISMA,
@@ -180,14 +178,16 @@ export const ROWS: readonly Row[] = [
     'pool of node-redis',
     'redis',
     "const db = (await load('redis')).createClientPool({ url }, { maximum: 1 }).on('error', ignore); await db.connect();",
-    { ...OF_REDIS, leak: 'void db.execute(() => new Promise(ignore))', close: 'db.close()' },
+    { ...OF_REDIS, leak: 'void db.execute(() => new Promise(ignore))' },
     [NEWEST],
   ),
   rows('nodemailer', 'smtp', "const db = (await load('nodemailer')).createTransport(url);", OF_MAIL),
-  rows('pool of nodemailer', 'smtp', "const db = (await load('nodemailer')).createTransport(url + '?pool=true');", {
-    ...OF_MAIL,
-    close: 'db.close()',
-  }),
+  rows(
+    'pool of nodemailer',
+    'smtp',
+    "const db = (await load('nodemailer')).createTransport(url + '?pool=true');",
+    OF_MAIL,
+  ),
 ].flat();
 
 /** A program in which `act(name)` runs an action. The first one opens the client. */

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, freePort, TestProcess, until } from '@muster/testing';
+import { CLOSED_ROWS } from './closed-rows.js';
 import { type Actions, filesOf, NEWEST, OLDEST, PRISMA, type Row, ROWS } from './driver-rows.js';
 import { type DriverServer, SERVERS } from './driver-servers.js';
 import { contractFixture } from './harness.js';
@@ -96,12 +97,28 @@ describe.each(Object.keys(SERVERS) as Row['scheme'][])('with each client of %s',
       const beat = await expectBeat(({ links, call }) => call?.n && links.includes('ordinary other undefined'));
       expect(beat.targets).toEqual([`${scheme}://${new URL(server.url).host}`]);
       expect(beat.call).not.toHaveProperty('failures');
-      if (!actions.close) return;
-      await ask('close');
-      void ask('work');
-      const closed = await expectBeat(({ call }) => call?.local?.failures?.class === 'local');
-      expect(closed.call).not.toHaveProperty('failures');
     }));
+
+  test("a client that the program has closed is the program's fault", () =>
+    expectOfAll(
+      CLOSED_ROWS.filter((row) => row.scheme === scheme),
+      async (row) => {
+        const { ask, expectBeat } = await serve(row, env);
+        const statuses = [...(row.isEarly ? [] : [await ask('work')]), await ask('close')];
+        const answer = ask('work');
+        if (row.outcome === 'reopens') statuses.push(await answer);
+        expect(new Set(statuses)).toEqual(new Set([200]));
+        const beat = await expectBeat(
+          ({ call, links }) =>
+            ({
+              local: call?.local?.failures?.class === 'local',
+              unseen: links.some((link) => /^work (?:local|other) (?:undefined)?$/.test(link)),
+              reopens: call?.n,
+            })[row.outcome],
+        );
+        expect(beat.call?.failures).toBeUndefined();
+      },
+    ));
 
   if (rows.some(({ actions }) => actions.leak))
     test("a leaked pool is the caller's fault", async () =>

@@ -2,7 +2,7 @@ import { freePort } from '@muster/testing';
 import { expectMessagesLinked } from '../../testing/nest-messages.js';
 import { microservice, nestProgram } from '../../testing/nest-programs.js';
 import { programFixture } from '../../testing/programs.js';
-import { behaviourOf, callOf, routeOf, troubleOf } from '../../testing/work.js';
+import { behaviourOf, callOf, routeOf, troubleOf, urlOfDestination } from '../../testing/work.js';
 import { contractFixture, serverFixture } from './harness.js';
 import { installed } from './packages.js';
 
@@ -45,6 +45,20 @@ describe.each([
 
   test('messages are calls to the patterns of their handlers', async () => {
     await expectMessagesLinked(await start(`${microservice(transportOf(transport))} setInterval(round, 300);`));
+  });
+
+  test('a client that the program has closed blames neither broker nor receiver', async () => {
+    const program = await start(`${microservice(transportOf(transport))}
+      for (let count = 0; count < 3; count++) {
+        void ask('hang', 900);
+        await ask({ cmd: 'find', role: 'orders' });
+        await client.close();
+        console.log('then', JSON.stringify(await ask({ cmd: 'find', role: 'orders' })));
+      }
+      setInterval(() => client.emit('paid', 1), 100);`);
+    await callOf(program, urlOfDestination('nest paid'), ({ n }) => n > 20);
+    expect(program.process.output.match(/then .*/g)).toEqual(Array.from({ length: 3 }, () => 'then {"id":1}'));
+    expect(troubleOf(program)).toEqual([]);
   });
 
   test('a schedule makes a worker, whose failing and waiting jobs are named', async () => {
