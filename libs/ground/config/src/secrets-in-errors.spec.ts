@@ -46,8 +46,9 @@ test('a file that holds only a secret is not quoted', () => {
 });
 
 const WORD = 'QZX';
+const SIGNS = '*&!|>@`%#{}[],:?-"\'\\ <='.split('');
 const passwords = fc
-  .array(fc.oneof(fc.constant(WORD), fc.constantFrom(...'*&!|>@`%#{}[],:?-"\'\\ <=')), { minLength: 1, maxLength: 7 })
+  .array(fc.oneof(fc.constant(WORD), fc.constantFrom(...SIGNS)), { minLength: 1, maxLength: 7 })
   .map((parts) => parts.join(''));
 
 test('no message quotes a password, whichever characters it has', () => {
