@@ -4,7 +4,7 @@
  */
 import type { Timers } from '@muster/base';
 import type { CheckReading, KnownNode } from '@muster/checks';
-import type { Beat, Logger, ProbeTarget, Why } from '@muster/contracts';
+import type { Beat, ExitReport, Logger, ProbeTarget, Why } from '@muster/contracts';
 import {
   type Backlog,
   type Lane,
@@ -130,6 +130,10 @@ export class Detection {
 
   laneChanged(nodeId: string, incarnation: number, is: 'open' | 'closed'): void {
     this.runner.give({ kind: 'lane', nodeId, incarnation, is });
+  }
+
+  exitReported({ nodeId, incarnation }: ExitReport): void {
+    this.runner.give({ kind: 'exit', nodeId, incarnation });
   }
 
   checked(nodeId: string, incarnation: number, reading: CheckReading): void {

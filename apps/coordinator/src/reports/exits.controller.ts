@@ -6,12 +6,14 @@ import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation } from '@nestjs/swagger';
 import { redactedExit } from '../beats/redacted-reports.js';
+import { Detection } from '../detection/detection.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
 
 @Controller('cluster/exits')
 export class ExitsController {
   constructor(
     private readonly inputs: ProblemInputs,
+    private readonly detection: Detection,
     private readonly access: Access,
     @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs'>,
   ) {}
@@ -28,5 +30,6 @@ export class ExitsController {
       throw new AppError('QUERY_INVALID', `the body is no exit report: ${describeIssues(error)}`, { statusCode: 400 });
     this.access.check('agent', headers.authorization, [data]);
     this.inputs.take({ kind: 'exit', nowMs: this.timers.nowMs(), exit: redactedExit(data) });
+    this.detection.exitReported(data);
   }
 }

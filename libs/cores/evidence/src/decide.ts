@@ -18,6 +18,8 @@ import type { Finding, Observation } from './observation.js';
 export type Proposal =
   | { readonly kind: 'join' | 'describe'; readonly profile: Profile; readonly reason: string }
   | { readonly kind: 'admit' | 'clear' | 'leave' | 'left'; readonly reason: string }
+  /** About the process that the observed one has replaced. */
+  | { readonly kind: 'left'; readonly incarnation: number; readonly seq: number; readonly reason: string }
   | { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED'; readonly reason: string }
   | { readonly kind: 'mark'; readonly failing: Fault | null; readonly reason: string }
   | { readonly kind: 'suspect'; readonly cause: SuspectCause; readonly silenceMs: number; readonly reason: string }
@@ -31,6 +33,8 @@ export interface Case {
   /** Whether signs of recovery are trusted: not while the node is damped, unsteady or on probation. */
   readonly isBelieved: boolean;
 }
+
+const KILLED = 'killed after it ignored a request to stop';
 
 export function decide({ member, observation, finding, isBelieved }: Case): Proposal | null {
   if (member === undefined)
@@ -60,10 +64,12 @@ export function decideMark({ member, observation, finding }: Omit<Case, 'isBelie
   return observation.joiningBeats < UNMARK_BEATS ? null : { kind: 'mark', failing: null, reason };
 }
 
-function newerIncarnation({ record }: Member, observation: Observation): Proposal | null {
+function newerIncarnation({ record, seq }: Member, observation: Observation): Proposal | null {
   // The process has already ended, and never was a member.
   if (observation.state !== 'running' && isGone(record.status)) return null;
   if (isGone(record.status)) return join(observation, `back after ${record.status}`);
+  const { incarnation } = record;
+  if (observation.killedIncarnation === incarnation) return { kind: 'left', incarnation, seq, reason: KILLED };
   return join(
     observation,
     record.status === 'LEAVING' ? 'restarted' : `restarted without a word while ${record.status}`,
@@ -85,6 +91,7 @@ function running(member: Member, observation: Observation, finding: Finding, isB
   if (record.status === 'LEFT') return null;
   // The member announced its leave before this coordinator restarted.
   if (record.status === 'LEAVING') return departed(observation, finding);
+  if (wasKilled(observation, finding)) return { kind: 'left', reason: KILLED };
   switch (finding.kind) {
     case 'crashed':
       return { kind: 'down', silenceMs: observation.silenceMs, failure: 'crashed', reason: finding.reason };
@@ -100,6 +107,14 @@ function running(member: Member, observation: Observation, finding: Finding, isB
     case 'well':
       return well(member, observation, isBelieved);
   }
+}
+
+/**
+ * A killed container takes its address with it, so that only its closed lane shows the end. Silence alone is not enough:
+ * the kill may never come, and a member that has LEFT cannot return.
+ */
+function wasKilled({ isKillExpected, hasHungUp }: Observation, { kind }: Finding): boolean {
+  return isKillExpected === true && (kind === 'crashed' || (kind === 'silent' && hasHungUp === true));
 }
 
 /** Whether the member runs and sends heartbeats again. */

@@ -17,6 +17,12 @@ export interface NodeFacts {
   /** Highest sequence number; 0 before its first heartbeat. */
   readonly seq: number;
   readonly state: Beat['state'];
+  /** A heartbeat has said that it ignores a request to stop. */
+  readonly hasIgnoredStop: boolean;
+  /** It has sent last words, so it ends by itself. */
+  readonly hasReportedExit: boolean;
+  /** The incarnation that it has replaced, if a kill of that one was expected; else null. */
+  readonly killedIncarnation: number | null;
   readonly profile: Profile;
   /** The agreed record has the same address and tags, as far as that was checked. */
   readonly isProfileAgreed: boolean;
@@ -93,6 +99,11 @@ export function isSameProfile(a: Profile, b: Profile): boolean {
     return false;
   if (a.resources.cores !== b.resources.cores || a.resources.memoryBytes !== b.resources.memoryBytes) return false;
   return a.tags === b.tags || (isWithin(a.tags, b.tags) && isWithin(b.tags, a.tags));
+}
+
+/** A supervisor kills a process that does not stop when asked. Such an end is no failure. */
+export function isKillExpected({ hasIgnoredStop, hasReportedExit }: NodeFacts): boolean {
+  return hasIgnoredStop && !hasReportedExit;
 }
 
 export function stateOf(status: MemberRecord['status']): Beat['state'] {

@@ -23,7 +23,7 @@ import { observationOfChecks, vitalsOf } from './checked.js';
 import type { Now } from './input.js';
 import { isExcusable } from './last-contact.js';
 import type { NewestBeat } from './newest-beats.js';
-import { isSameProfile, type NodeFacts, profileOf, stateOf, type WritableFacts } from './node-facts.js';
+import { isKillExpected, isSameProfile, type NodeFacts, profileOf, stateOf, type WritableFacts } from './node-facts.js';
 import {
   ANSWERS_WITHOUT_BEATS_MS,
   BEAT_UNDERWAY_MS,
@@ -129,6 +129,8 @@ export class NodeTable {
     this.noteReceived(node, beat, came, now.ms);
     node.seq = beat.seq;
     node.state = beat.state;
+    node.hasIgnoredStop ||= beat.hasIgnoredStop === true;
+    if (isNew && before !== undefined && isKillExpected(before)) node.killedIncarnation = before.incarnation;
     this.describe(node, beat);
     const wasSeen = node.vitals !== null;
     node.vitals = beat.vitals;
@@ -175,6 +177,11 @@ export class NodeTable {
     if (!wasLate) return;
     const wasSilent = before === 'overdue' || before === 'silent';
     node.answeringSinceMs = wasSilent ? requestedAtMs : Math.min(node.answeringSinceMs, requestedAtMs);
+  }
+
+  exitReported(nodeId: string, incarnation: number): void {
+    const node = this.nodes.get(nodeId);
+    if (node?.incarnation === incarnation) node.hasReportedExit = true;
   }
 
   /** A new status was agreed on. It changes nothing if it is about an older process of the node. */
@@ -267,6 +274,9 @@ export class NodeTable {
       unserved: node.unserved,
       fault: node.fault,
       isAnsweringOnly: isAnsweringOnly && reading !== null,
+      isKillExpected: isKillExpected(node),
+      hasHungUp: node.hungUpAtMs !== null,
+      killedIncarnation: node.killedIncarnation,
     };
     return node.reading === null ? observation : { ...observation, ...observationOfChecks(node, node.reading, nowMs) };
   }
@@ -377,6 +387,9 @@ export class NodeTable {
       health: new HealthTracker(this.options.score, grade),
       seq: 0,
       state,
+      hasIgnoredStop: false,
+      hasReportedExit: false,
+      killedIncarnation: null,
       profile: profileOf(about),
       isProfileAgreed: false,
       vitals: null,

@@ -30,6 +30,12 @@ export interface Observation {
   readonly fault?: Fault | null;
   /** It answers probes although its heartbeats are missing. */
   readonly isAnsweringOnly: boolean;
+  /** It has ignored a request to stop, and has sent no last words. */
+  readonly isKillExpected?: boolean;
+  /** Its lane was closed, and it has shown no life since. */
+  readonly hasHungUp?: boolean;
+  /** The incarnation that it has replaced, if a kill of that one was expected. */
+  readonly killedIncarnation?: number | null;
   /** It has no agent: coordinators check it. */
   readonly isChecked?: true;
 }

@@ -177,6 +177,9 @@ export class Observer {
       case 'lane':
         this.effects.push(...this.facts.laneChanged(input.nodeId, input.incarnation, input.is, now.ms));
         return true;
+      case 'exit':
+        this.facts.nodes.exitReported(input.nodeId, input.incarnation);
+        return false;
       case 'bus':
         this.facts.reception.setBus(input.isUp);
         return false;
@@ -402,7 +405,7 @@ export class Observer {
     const { nodeId, incarnation, seq } = node;
     const isByScore = proposal.kind === 'grade' && proposal.to === 'DEGRADED' && node.unserved === '';
     const reason = isByScore ? `${proposal.reason}${this.weaknessOf(node, now)}` : proposal.reason;
-    return { ...proposal, reason, nodeId, incarnation, seq, term: this.role.term, atUnixMs: now.unixMs };
+    return { nodeId, incarnation, seq, ...proposal, reason, term: this.role.term, atUnixMs: now.unixMs };
   }
 
   private weaknessOf({ nodeId, fault }: NodeFacts, now: Now): string {

@@ -1,6 +1,6 @@
 /** A member in a list: the label of its state, and one sentence that says why. */
 import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
-import { type Cause, causeOf } from './cause.js';
+import { type Cause, causeOf, KILLED_AFTER_STOP } from './cause.js';
 import { lastWordsIn } from './last-words.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, formatSeconds, withStop } from './format.js';
@@ -86,6 +86,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     case 'leaving':
       return 'It is shutting down: it finishes its work and gets no new requests.';
     case 'left':
+      if (KILLED_AFTER_STOP.test(member.reason)) return 'It ignored a request to stop, and was killed.';
       return member.checked === undefined ? 'It shut down by itself.' : 'It was deregistered.';
     case 'held back':
       return heldBack(member);

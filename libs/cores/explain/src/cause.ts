@@ -59,6 +59,9 @@ export function isOfFailedRequests(agreed: string): boolean {
 /** Matches the reason of an operator action. */
 export const BY_OPERATOR = /^(evicted|drained|cordoned|uncordoned|forgotten) by /;
 
+/** Matches the reason of a member that has LEFT without shutting down. */
+export const KILLED_AFTER_STOP = /^killed after it ignored a request to stop$/;
+
 /** What kind of evidence there is, in a few words: the classes of `docs/concepts/detection.md`. */
 export const EVIDENCE_LABELS: Readonly<Record<EvidenceClass, string>> = {
   alive: 'heartbeats arrive on time',
@@ -85,6 +88,7 @@ const HAPPENED: ReadonlyArray<readonly [RegExp, string]> = [
   [/^answers probes$/, 'responds again'],
   [/^announced that it leaves$/, 'is shutting down'],
   [/^(left|leaving, then (gone|silent.*))$/, 'shut down'],
+  [KILLED_AFTER_STOP, 'ignored a request to stop, and was killed'],
 ];
 
 /** A reason as a line of history: `its process has ended`, `sends heartbeats again`. */

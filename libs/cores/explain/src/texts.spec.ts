@@ -56,6 +56,7 @@ test.each([
   ['announced that it leaves', 'is shutting down'],
   ['left', 'shut down'],
   ['leaving, then silent for 3.0 s', 'shut down'],
+  ['killed after it ignored a request to stop', 'ignored a request to stop, and was killed'],
   ['something new', 'something new'],
   ['evicted by ada:\n\u001b[31m\u202Ekcis', 'evicted by ada: [31mkcis'],
 ])('%s reads: %s', (reason, text) => {

@@ -47,7 +47,7 @@ export class Deployments {
 
   /** `before`: the results in the previous heartbeat of that process. */
   take(beat: Beat, before: Results | undefined, isFirst: boolean, nowMs: number): void {
-    if (beat.state !== 'running') this.leftAtMs = nowMs;
+    if (beat.state !== 'running' || beat.hasIgnoredStop === true) this.leftAtMs = nowMs;
     const { version } = beat.tags;
     const seen = this.versions.find((one) => one.version === version);
     const isStart = isFirst && ageMsOf(beat) < VERSION_GONE_MS;

@@ -67,6 +67,17 @@ test('crashes of ever new names are bounded, and expire', () => {
   expect([3000, 400_000].map((nowMs) => reports.view(nowMs).crashes.length)).toEqual([1000, 0]);
 });
 
+test.each([
+  [null, undefined],
+  [{ cause: 'exit', code: 2 }, 'it exited with code 2'],
+])('a process that has ignored a stop, and ends with the report %j, has the last words: %s', (ending, words) => {
+  const reports = new Reports();
+  reports.takeBeat(beatWith({ hasIgnoredStop: true, vitals: { memory: 0.99 } }), 0);
+  if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
+  reports.takeBeat(beatWith({ incarnation: 2 }), 1);
+  expect(reports.view(1).earlierLastWords('a')).toBe(words);
+});
+
 test('a process that left in order near its heap limit did not run out of heap', () => {
   const reports = new Reports();
   reports.takeBeat(beatWith({ state: 'left', nearLimits: [{ resource: 'heap', used: 95, limit: 100 }] }), 0);

@@ -90,6 +90,7 @@ interface Received {
   /** Totals, the oldest first. */
   readonly samples: (Tally & { readonly atMs: number })[];
   isLeaving: boolean;
+  hasIgnoredStop: boolean;
   seq: number;
   freshUntilMs: number;
   results: Beat['results'];
@@ -142,6 +143,7 @@ export class Reports {
     received.deployments.take(beat, beat.mainLagMs > 0 ? undefined : received.results, received.seq === 0, nowMs);
     received.deployments.starts.takeBeat(received.start, beat, nowMs);
     received.isLeaving = beat.state !== 'running';
+    received.hasIgnoredStop ||= beat.hasIgnoredStop === true;
     received.seq = beat.seq;
     received.blockedAt = beat.blockedAt;
     received.memory = beat.vitals.memory;
@@ -309,6 +311,10 @@ function endedPodOf(member: ProcessStatus, received: Received | undefined): PodP
   return member.status === 'DOWN' || pod?.facts?.eviction !== undefined ? pod : undefined;
 }
 
+/** For a process that has ended. */
+const hasFailed = ({ isLeaving, hasIgnoredStop, lastWords }: Received): boolean =>
+  !isLeaving && (!hasIgnoredStop || lastWords !== undefined);
+
 const firstReceived = (
   { nodeId, service, incarnation, tags, sentUnixMs }: Beat,
   earlier: Received | undefined,
@@ -317,16 +323,17 @@ const firstReceived = (
 ): Received => ({
   incarnation,
   firstAtMs: nowMs,
-  earlierLastWords: earlier?.isLeaving === false ? lastWordsOf(earlier, true) : undefined,
+  earlierLastWords: earlier !== undefined && hasFailed(earlier) ? lastWordsOf(earlier, true) : undefined,
   pod:
     tags['namespace'] === undefined
       ? undefined
       : { nodeId, service, incarnation, tags, lastBeatUnixMs: sentUnixMs, lastBeatAtMs: nowMs },
-  earlierPod: earlier?.isLeaving === false ? earlier.pod : undefined,
+  earlierPod: earlier !== undefined && hasFailed(earlier) ? earlier.pod : undefined,
   deployments,
   start,
   samples: [],
   isLeaving: false,
+  hasIgnoredStop: false,
   seq: 0,
   freshUntilMs: nowMs,
   results: undefined,

@@ -62,6 +62,7 @@ const usual: Beat = {
     ],
   },
   blockedAt: 'rateOf (tax.js:41)',
+  hasIgnoredStop: true,
   environment: { node: '24.1.0', libraries: 'pg@8.1.0', variables: 'A B+', isTruncated: true },
   nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],
 };

@@ -38,6 +38,7 @@ export function readBeat(json: unknown): Beat | null {
     results,
     blockedAt,
     nearLimits,
+    hasIgnoredStop,
     environment,
   } = json;
   if (!(v === 1)) return null;
@@ -68,6 +69,7 @@ export function readBeat(json: unknown): Beat | null {
   if (blockedAt !== undefined && !isText(blockedAt, 0, 400)) return null;
   const nearLimitsRead = nearLimits === undefined ? undefined : readList(nearLimits, 4, readNearLimitsItem);
   if (nearLimitsRead === null) return null;
+  if (hasIgnoredStop !== undefined && !(typeof hasIgnoredStop === 'boolean')) return null;
   const environmentRead = environment === undefined ? undefined : readEnvironment(environment);
   if (environmentRead === null) return null;
   const result: Beat = {
@@ -93,6 +95,7 @@ export function readBeat(json: unknown): Beat | null {
   if (resultsRead !== undefined) result.results = resultsRead;
   if (blockedAt !== undefined) result.blockedAt = blockedAt;
   if (nearLimitsRead !== undefined) result.nearLimits = nearLimitsRead;
+  if (hasIgnoredStop !== undefined) result.hasIgnoredStop = hasIgnoredStop;
   if (environmentRead !== undefined) result.environment = environmentRead;
   return result;
 }

@@ -170,6 +170,8 @@ export const beatSchema = z.object({
   blockedAt: z.string().max(FRAMES_LENGTH_MAX).optional(),
   /** Resources whose limit the process has nearly reached. Absent: none. */
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
+  /** It was asked to stop and goes on, as a container's PID 1 without a handler does. A kill usually follows. */
+  hasIgnoredStop: z.boolean().optional(),
   /** In a few of the first heartbeats, then in one of 60 at most, and in those of a leave. */
   environment: environmentSchema.optional(),
 });

@@ -54,6 +54,7 @@ import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { type ExitingMember, reportExit, reportOwnExit } from './exits/exit-reporter.js';
 import { fixedSetup } from './heartbeats/engine-setup.js';
 import { firstBeat, requireTls, requireValid } from './heartbeats/first-beat.js';
+import { safely } from './hooks/guards.js';
 import { type HeldNodeId, heldOrGiven } from './identity/held-node-id.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './identity/incarnation.js';
 import { KafkaBeats } from './heartbeats/kafka-beats.js';
@@ -62,7 +63,7 @@ import { Listeners } from './heartbeats/listeners.js';
 import { loggerOf } from './runtime/logger.js';
 import { MainFactsSource } from './heartbeats/main-facts.js';
 import { type AgentOptions, type DrainListener, intervalMsOf, kafkaOf, SWITCHED_OFF } from './options/options.js';
-import { announceAgent, lateIdentityIn, seedsIn } from './identity/preloaded.js';
+import { announceAgent, ignoredStopIn, lateIdentityIn, seedsIn } from './identity/preloaded.js';
 import type { RequestSource } from './requests/requests.js';
 import { requireDestination, requireOptions, warningsAbout } from './options/require-options.js';
 import { SharedCounters } from './runtime/shared-counters.js';
@@ -328,6 +329,7 @@ export class Agent {
   }
 
   private instrument(): void {
+    ignoredStopIn(this.options)?.addEventListener('abort', () => safely(() => this.beatAtOnce(this.source.known())));
     this.source.instrumentation.start(this, {
       onExit: (ending) => reportOwnExit(this.exiting(), ending, this.engine),
       onHeapNear: () => this.beatAtOnce({ nearLimits: this.source.instrumentation.nearLimits() }),

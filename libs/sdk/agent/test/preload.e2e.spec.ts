@@ -1,5 +1,6 @@
 /** Unchanged programs with `muster-agent/register`. */
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { eventually, freePort, TestProcess } from '@muster/testing';
@@ -202,6 +203,30 @@ describe('a member ends as it would without the preload', () => {
       { isAtStart: true, class: 'connect', via: 'postgres://127.0.0.1:1' },
     ]);
   });
+});
+
+onLinux('as PID 1 without a handler', () => {
+  test.each(['SIGTERM', 'SIGINT'] as const)(
+    'a member goes on after %s, says so, and reports a crash',
+    async (signal) => {
+      const source = `${SERVER} server.on('request', ({ url }) => { if (url === '/crash') throw new TypeError('broken'); });`;
+      const program = await start(
+        { 'main.cjs': source },
+        { command: ['unshare', '-rpf', '--kill-child', NODE, 'main.cjs'] },
+      );
+      const [url, { pid }] = [await program.joined(), program.process];
+      const first = Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
+      expect(program.coordinator.beats.filter(({ hasIgnoredStop }) => hasIgnoredStop)).toEqual([]);
+      process.kill(first, signal);
+      const told = await program.beat(({ hasIgnoredStop }) => hasIgnoredStop);
+      process.kill(first, signal);
+      expect(await program.beat(({ seq }) => seq > told.seq)).toMatchObject({ state: 'running', hasIgnoredStop: true });
+      expect(await (await fetch(url)).text()).toBe('hello');
+      await fetch(`${url}/crash`).catch(() => undefined);
+      expect(await program.ended()).toBe(1);
+      expect(program.coordinator.exits).toMatchObject([{ error: 'TypeError: broken' }]);
+    },
+  );
 });
 
 describe('with bad input a program serves, ends by itself with its code, and one line says why', () => {

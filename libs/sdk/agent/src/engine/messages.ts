@@ -16,6 +16,7 @@ export interface MainFacts {
   readonly results?: Beat['results'];
   readonly environment?: Beat['environment'];
   readonly nearLimits?: Beat['nearLimits'];
+  readonly hasIgnoredStop?: boolean | undefined;
 }
 
 export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' | 'zone' | 'tags' | 'resources'>;
@@ -90,6 +91,7 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...(facts.results === undefined ? {} : { results: facts.results }),
   ...(facts.environment === undefined ? {} : { environment: facts.environment }),
   ...(facts.nearLimits === undefined ? {} : { nearLimits: facts.nearLimits }),
+  ...(facts.hasIgnoredStop === true && { hasIgnoredStop: true }),
   ...(facts.unreached === undefined ? {} : { unreached: facts.unreached }),
   ...(facts.faulted === undefined ? {} : { faulted: facts.faulted }),
 });

@@ -12,7 +12,7 @@ import {
 import type { MainFacts } from '../engine/messages.js';
 import { safely } from '../hooks/guards.js';
 import { ownEnvironment } from '../identity/environment.js';
-import { lateIdentityIn } from '../identity/preloaded.js';
+import { ignoredStopIn, lateIdentityIn } from '../identity/preloaded.js';
 import { Instrumentation } from '../instrumentation.js';
 import type { AgentOptions } from '../options/options.js';
 import { Checks } from '../vitals/checks.js';
@@ -69,7 +69,12 @@ export class MainFactsSource {
 
   /** What is known without measuring anything. */
   known(): Omit<MainFacts, 'vitals'> {
-    return { httpUrl: this.url(), rpcUrl: lateIdentityIn(this.options)?.rpcUrl(), token: this.tokenNow() };
+    return {
+      httpUrl: this.url(),
+      rpcUrl: lateIdentityIn(this.options)?.rpcUrl(),
+      token: this.tokenNow(),
+      hasIgnoredStop: ignoredStopIn(this.options)?.aborted,
+    };
   }
 
   close(): void {

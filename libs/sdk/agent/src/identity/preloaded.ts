@@ -31,6 +31,12 @@ export interface LateIdentity {
 export const lateIdentityIn = (options: AgentOptions & { [LATE_IDENTITY]?: LateIdentity }): LateIdentity | undefined =>
   options[LATE_IDENTITY];
 
+/** The option with a signal that is aborted once the process has ignored a request to stop. */
+export const IGNORED_STOP = Symbol('ignored stop');
+
+export const ignoredStopIn = (options: AgentOptions & { [IGNORED_STOP]?: AbortSignal }): AbortSignal | undefined =>
+  options[IGNORED_STOP];
+
 /** The option with the calls that the preload has counted before it made the agent. */
 export const EARLY_CALLS = Symbol('early calls');
 

@@ -5,7 +5,7 @@ import { Agent } from '../agent.js';
 import { type HeldNodeId, heldOrGiven, holdNodeId } from '../identity/held-node-id.js';
 import { fieldsOf, safely, type Undo } from '../hooks/guards.js';
 import { formatLine } from '../runtime/logger.js';
-import { EARLY_CALLS, LATE_IDENTITY } from '../identity/preloaded.js';
+import { EARLY_CALLS, IGNORED_STOP, LATE_IDENTITY } from '../identity/preloaded.js';
 import type { CallTable } from '../observe/call-table.js';
 import { agentOptionsOf } from './agent-options.js';
 import type { Settings } from './settings.js';
@@ -37,6 +37,7 @@ function heldOnDemand(hold: () => HeldNodeId): HeldNodeId {
 export class Member {
   readonly agent: Agent;
   private readonly probe: { host?: string; advertiseHost?: string; port: number | undefined };
+  private readonly ignoredStop = new AbortController();
   /** Null until a heartbeat has reached the cluster. Before that, no leave needs to be sent. */
   private signals: Undo[] | null = null;
   /** Undefined until the first search for coordinators has ended. */
@@ -47,13 +48,16 @@ export class Member {
 
   constructor(private readonly options: MemberOptions) {
     const { settings, httpUrl, rpcUrl } = options;
-    const late = { [LATE_IDENTITY]: { id: heldOnDemand(() => this.holdId()), rpcUrl } };
+    const ofPreload = {
+      [LATE_IDENTITY]: { id: heldOnDemand(() => this.holdId()), rpcUrl },
+      [IGNORED_STOP]: this.ignoredStop.signal,
+    };
     const log = (facts: object, message: string): void => safely(() => this.logged(facts, message));
     this.probe = { port: settings.probePort };
     this.agent = new Agent({
       ...agentOptionsOf(settings, (fault) => (this.lookupFault = fault)),
       httpUrl,
-      ...late,
+      ...ofPreload,
       ...(options.calls && { [EARLY_CALLS]: options.calls }),
       probe: this.probe,
       logger: { debug: log, info: log, warn: log, error: log },
@@ -96,7 +100,11 @@ export class Member {
     if (lane === undefined) return;
     this.isDelivering = lane !== 'none';
     if (this.isDelivering) {
-      this.signals ??= observeSignals({ onStopping: () => this.stopping(), onFatal: () => this.leave() });
+      this.signals ??= observeSignals({
+        onStopping: () => this.stopping(),
+        onIgnored: () => this.ignoredStop.abort(),
+        onFatal: () => this.leave(),
+      });
       return this.options.onJoined(this.agent.nodeId);
     }
     // The first part says why the bus was not used.

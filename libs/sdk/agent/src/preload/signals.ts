@@ -1,5 +1,5 @@
 /**
- * Learns that a signal ends the process, and then lets it end by that signal. It adds no listener, because programs
+ * Learns of a signal that asks the process to stop, and then lets it take effect. It adds no listener, because programs
  * decide by the number of listeners whether to end.
  *
  * Node catches a signal from the event `newListener` on, and passes it to the `process.emit` of that moment. It stops at
@@ -14,6 +14,8 @@ import { isEmitWrapped, onProcess, wrapProcessEmit } from '../hooks/process-even
 export interface SignalObserver {
   /** The application handles a request to stop. */
   readonly onStopping: () => void;
+  /** The process gets a request to stop, and goes on. */
+  readonly onIgnored: () => void;
   /** The process ends when this returns. */
   readonly onFatal: () => void;
 }
@@ -35,17 +37,22 @@ export function prepareSignals(): void {
   }
 }
 
-export function observeSignals({ onStopping, onFatal }: SignalObserver): Undo[] {
+export function observeSignals({ onStopping, onIgnored, onFatal }: SignalObserver): Undo[] {
   if (!isEmitWrapped()) return [];
-  return SIGNALS.flatMap((signal) => [
-    // nodemon restarts with SIGUSR2. If the application handles it, it is not a request to stop.
-    onProcess(signal, () => signal !== 'SIGUSR2' && isHandled(signal) && onStopping()),
-    // The kernel ends the first process of a container by none of these signals.
-    process.pid === 1 ? nothing : catchUnhandled(signal, onFatal),
-  ]);
+  // The kernel ends the first process of a container by none of these signals.
+  const isFirst = process.pid === 1;
+  return SIGNALS.flatMap((signal) => {
+    // nodemon restarts with SIGUSR2. Unless it ends the process, it is not a request to stop.
+    if (signal === 'SIGUSR2') return isFirst ? [] : [catchUnhandled(signal, onFatal)];
+    return [
+      onProcess(signal, () => isHandled(signal) && onStopping()),
+      catchUnhandled(signal, isFirst ? onIgnored : onFatal),
+    ];
+  });
 }
 
-function catchUnhandled(signal: NodeJS.Signals, onFatal: () => void): Undo {
+/** Calls `onUnhandled` once, and then leaves the signal to the kernel. */
+function catchUnhandled(signal: NodeJS.Signals, onUnhandled: () => void): Undo {
   const startCatching = (): void => {
     if (hooks.length > 0 && !isHandled(signal) && isEmitWrapped()) emitter.emit('newListener', signal, nothing);
   };
@@ -56,7 +63,7 @@ function catchUnhandled(signal: NodeJS.Signals, onFatal: () => void): Undo {
   // The signal is caught until the leave is sent: a terminal and npm each send it.
   const end = (): void => {
     if (hooks.length === 0) return;
-    safely(onFatal);
+    safely(onUnhandled);
     // Node's own handler, which is gone once a signal was caught, resets the terminal.
     safely(() => isatty(0) && process.stdin.isRaw && process.stdin.setRawMode(false));
     undo();
