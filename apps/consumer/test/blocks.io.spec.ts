@@ -291,6 +291,20 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     });
   });
 
+  test('a page of a common service reads few of the recent rows, and one of a rare service finds the oldest', async () => {
+    await emptyLogs(database);
+    await store(
+      database,
+      recordsOf(1500, (n) => ({ timeUnixMs: n, service: n < 3 ? 'archive' : `shop-${n % 2}` })),
+    );
+    const [common, rare] = [
+      await explained(database, { service: 'shop-1' }),
+      await explained(database, { service: 'archive' }),
+    ];
+    expect([await countOf(database, 'log_recent'), common.found, rare.found]).toEqual([1500, 5, 3]);
+    expect(rowsRead(common.nodes, /^log_recent$/)).toBeLessThan(300);
+  });
+
   describe('among 800 blocks', () => {
     const rare = { service: 'archive', level: 'fatal', message: 'zone QX of order 4711' } as const;
     const records = recordsOf(800, (n) => ({

@@ -27,6 +27,8 @@ export interface FoundBlock extends BlockPlace {
 const ITEM = 'id, time, level, service, source, producer_id, message';
 const PLACE = `block, to_char(week, 'YYYY-MM-DD') AS week, newest`;
 const NEWEST_BLOCKS = 'ORDER BY newest DESC, block DESC';
+/** So many recent rows are read backwards, without reading ahead. */
+const SAMPLED_ROWS = 256;
 
 /** The name of a table of rows, or at least one block. */
 export type Source = string | readonly BlockPlace[];
@@ -37,7 +39,7 @@ export const newestRecords = (source: Source, search: Search, limit: number): St
   statement((bind) => {
     const newest = `SELECT * FROM (
         SELECT ${ITEM}, attributes FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}
-        ${isReadForward(source, search) ? 'ORDER BY time OFFSET 0' : ''}) AS matches
+        ${isReadForward(source, search) ? `AND ${mayBeOnPage(search, limit, bind)} ORDER BY time OFFSET 0` : ''}) AS matches
       ORDER BY time DESC, id DESC LIMIT ${limit}`;
     return withinPageBytes(newest, BYTES, `${ITEM}, attributes::jsonb, bytes`);
   });
@@ -49,6 +51,14 @@ export const isByContent = ({ q, attribute, traceId, source }: Search): boolean 
 /** A filter may need all recent rows. The system reads ahead only if they are read in the order of their writing. */
 const isReadForward = (source: Source, search: Search): boolean =>
   source === 'log_recent' && (isByContent(search) || (search.service ?? search.level) !== undefined);
+
+/** If the newest rows fill the page, older ones need not be read. Content is not sampled, because it is costly to match. */
+function mayBeOnPage(search: Search, limit: number, bind: Bind): string {
+  if (limit > SAMPLED_ROWS || isByContent(search)) return 'true';
+  return `time >= coalesce((
+    SELECT time FROM (SELECT id, time, level, service FROM log_recent ORDER BY time DESC LIMIT ${SAMPLED_ROWS}) AS sampled
+    WHERE ${recordMatches(search, bind)} ORDER BY time DESC OFFSET ${limit - 1} LIMIT 1), '-infinity')`;
+}
 
 export const recordCount = (source: Source, search: Search): Statement =>
   statement((bind) => `SELECT count(*) FROM ${recordsOf(source, bind)} WHERE ${recordMatches(search, bind)}`);
