@@ -8,6 +8,7 @@ import { createMessageBus, type EmbeddedBroker, startEmbeddedBroker } from '@mus
 import { type RunningService, startService } from '@muster/service-host';
 import { until } from '@muster/testing';
 import { consumerService } from '../src/consumer-service.js';
+import { Database } from '../src/database/database.js';
 import type { ListOf, LogItem } from '../src/query/log-reader.js';
 import type { ConsumerStats } from '../src/stats/consumer-state.js';
 import { logRecord } from './batches.js';
@@ -65,8 +66,12 @@ export class ConsumerUnderTest {
     this.published.push(...records.map(({ id }) => id));
   }
 
-  ask(path: string): Promise<Response> {
-    return fetch(`http://127.0.0.1:${this.service.port}${path}`);
+  get database(): Database {
+    return this.service.app.get(Database);
+  }
+
+  ask(path: string, signal?: AbortSignal): Promise<Response> {
+    return fetch(`http://127.0.0.1:${this.service.port}${path}`, { signal });
   }
 
   async isReady(): Promise<boolean> {

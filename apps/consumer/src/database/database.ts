@@ -120,11 +120,11 @@ export class Database {
    * Runs the query of a client in its turn. It waits a while for the first opening, because gateways send queries as
    * soon as a restarted consumer has joined.
    */
-  asQuery<T>(query: () => Promise<T>): Promise<T> {
+  asQuery<T>(query: () => Promise<T>, callerGone?: AbortSignal): Promise<T> {
     return this.queries.run(async () => {
       if (this.current.state === 'opening') await withinMs(this.firstTry.promise, SHORT_MS_MAX);
       return query();
-    });
+    }, callerGone);
   }
 
   /** Runs `work` on its own connection and records failures. Fails at once while the database is not open. */

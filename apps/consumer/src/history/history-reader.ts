@@ -33,8 +33,8 @@ export class HistoryReader {
   }
 
   /** Without a subject, reads all members. */
-  read(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {
-    return this.queue.run(() => this.readNow(period, nowUnixMs, subject));
+  read(period: Period, nowUnixMs: number, subject?: Subject, callerGone?: AbortSignal): Promise<StoredHistory> {
+    return this.queue.run(() => this.readNow(period, nowUnixMs, subject), callerGone);
   }
 
   private async readNow(period: Period, nowUnixMs: number, subject?: Subject): Promise<StoredHistory> {

@@ -4,6 +4,7 @@ import { Allow, ApiParameters, ApiRefusals } from '@muster/service-host';
 import { Controller, Get, Inject, Query } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { accepted, answered } from '../query/answers.js';
+import { CallerGone } from '../query/caller-gone.js';
 import { type Parsed, parseEventPage, parseLogFilter, parseLogPage } from '../query/filters.js';
 import { type ListOf, LogReader } from '../query/log-reader.js';
 import { CONSISTENCY, EVENT_FILTERS, LOG_FILTERS, PAGE, REFUSALS } from '../query/parameters.js';
@@ -25,11 +26,15 @@ export class LogsController {
   @ApiOperation({ operationId: 'listLogs', summary: 'Stored log records, newest first, in pages.' })
   @ApiParameters(...LOG_FILTERS, ...PAGE, CONSISTENCY)
   @ApiOkResponse({ description: 'a page', standardSchema: storedLogsSchema })
-  logs(@Query() { consistency, ...query }: Record<string, string>): Promise<ListOf<object>> {
+  logs(
+    @Query() { consistency, ...query }: Record<string, string>,
+    @CallerGone() callerGone: AbortSignal,
+  ): Promise<ListOf<object>> {
     const page = accepted(parseLogPage(query));
     const wanted = accepted(parseConsistency(consistency));
     return (
-      this.shards?.query.logs(withFixedTimes(query, Date.now()), page.limit, wanted) ?? answered(this.reader.logs(page))
+      this.shards?.query.logs(withFixedTimes(query, Date.now()), page.limit, wanted, callerGone) ??
+      answered(this.reader.logs(page, callerGone))
     );
   }
 
@@ -38,12 +43,15 @@ export class LogsController {
   @ApiOperation({ operationId: 'countLogs', summary: 'How many stored log records match.' })
   @ApiParameters(...LOG_FILTERS, CONSISTENCY)
   @ApiOkResponse({ description: 'the count', standardSchema: logCountSchema })
-  async count(@Query() { consistency, ...query }: Record<string, string>): Promise<{ count: number }> {
+  async count(
+    @Query() { consistency, ...query }: Record<string, string>,
+    @CallerGone() callerGone: AbortSignal,
+  ): Promise<{ count: number }> {
     const filter = accepted(parseLogFilter(query));
     const wanted = accepted(parseConsistency(consistency));
     return (
-      this.shards?.query.count(withFixedTimes(query, Date.now()), wanted) ?? {
-        count: await answered(this.reader.count(filter)),
+      this.shards?.query.count(withFixedTimes(query, Date.now()), wanted, callerGone) ?? {
+        count: await answered(this.reader.count(filter, callerGone)),
       }
     );
   }
@@ -64,8 +72,8 @@ export class LogsController {
   })
   @ApiParameters(...EVENT_FILTERS, ...PAGE)
   @ApiOkResponse({ description: 'a page', standardSchema: storedEventsSchema })
-  events(@Query() query: unknown): Promise<ListOf<ClusterEvent>> {
-    return answered(this.reader.events(accepted(parseEventPage(query))));
+  events(@Query() query: unknown, @CallerGone() callerGone: AbortSignal): Promise<ListOf<ClusterEvent>> {
+    return answered(this.reader.events(accepted(parseEventPage(query)), callerGone));
   }
 }
 

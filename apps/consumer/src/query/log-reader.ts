@@ -10,6 +10,7 @@ import { BY_INDEX } from '../blocks/planner.js';
 import { Database, SHORT_MS_MAX } from '../database/database.js';
 import { ClusterEventEntity } from '../database/entities/cluster-event.entity.js';
 import type { Work } from '../database/open-database.js';
+import { requireCaller } from '../database/query-queue.js';
 import { queryRows } from '../database/query-rows.js';
 import { queryTimeout } from './answers.js';
 import { encodeCursor } from './cursor.js';
@@ -46,17 +47,20 @@ interface EventRow {
 export class LogReader {
   constructor(private readonly database: Database) {}
 
-  async logs({ limit, ...search }: LogFilter & Page): Promise<ListOf<LogItem>> {
-    const searching = this.search((run) => newestMatches(run, search, limit + 1, this.database.layout));
+  async logs({ limit, ...search }: LogFilter & Page, callerGone?: AbortSignal): Promise<ListOf<LogItem>> {
+    const searching = this.search((run) => newestMatches(run, search, limit + 1, this.database.layout), callerGone);
     this.database.precedence.grant(searching);
     return pageOf(await searching, limit, itemOf);
   }
 
-  count(filter: LogFilter): Promise<number> {
-    return this.search((run) => countMatches(run, filter, this.database.layout));
+  count(filter: LogFilter, callerGone?: AbortSignal): Promise<number> {
+    return this.search((run) => countMatches(run, filter, this.database.layout), callerGone);
   }
 
-  async events({ limit, cursor, ...filter }: EventFilter & Page): Promise<ListOf<ClusterEvent>> {
+  async events(
+    { limit, cursor, ...filter }: EventFilter & Page,
+    callerGone?: AbortSignal,
+  ): Promise<ListOf<ClusterEvent>> {
     const read: Work<EventRow[]> = (manager) => {
       const query = requestedEvents(manager.getRepository(ClusterEventEntity).createQueryBuilder('event'), filter);
       if (cursor !== undefined)
@@ -72,16 +76,16 @@ export class LogReader {
         .getQueryAndParameters();
       return queryRows<EventRow>(manager, withinPageBytes(newest, bytesOfJson('event')), parameters);
     };
-    const rows = await this.database.asQuery(() => this.database.use(read));
+    const rows = await this.database.asQuery(() => this.database.use(read), callerGone);
     return pageOf(rows, limit, ({ event }) => event);
   }
 
-  private search<T>(work: (run: Run) => Promise<T>): Promise<T> {
-    return this.database.asQuery(() => this.searchNow(work));
+  private search<T>(work: (run: Run) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
+    return this.database.asQuery(() => this.searchNow(work, callerGone), callerGone);
   }
 
   /** The statement timeout applies to a search as a whole. This also holds in the embedded database, which has none. */
-  private searchNow<T>(work: (run: Run) => Promise<T>): Promise<T> {
+  private searchNow<T>(work: (run: Run) => Promise<T>, callerGone: AbortSignal | undefined): Promise<T> {
     const { statementTimeoutMs } = this.database;
     const endMs = performance.now() + statementTimeoutMs;
     return this.database.use(
@@ -90,6 +94,7 @@ export class LogReader {
         return work(async ([sql, parameters]) => {
           // The embedded database answers without a turn of the event loop.
           await nextTurn();
+          requireCaller(callerGone);
           if (performance.now() > endMs) throw queryTimeout();
           return manager.query(sql, parameters);
         });

@@ -21,25 +21,29 @@ export class PartReader {
     private readonly http: PeerHttp,
   ) {}
 
-  async ownLogs(query: unknown, parts: readonly number[]): Promise<PartPage & Claim> {
+  async ownLogs(query: unknown, parts: readonly number[], callerGone: AbortSignal): Promise<PartPage & Claim> {
     const page = accepted(parseLogPage(query));
     const { complete } = await answered(this.holdings.read());
-    return { ...(await answered(this.reader.logs({ ...page, ...only(parts) }))), complete };
+    return { ...(await answered(this.reader.logs({ ...page, ...only(parts) }, callerGone))), complete };
   }
 
-  async ownCount(query: unknown, parts: readonly number[]): Promise<{ count: number } & Claim> {
+  async ownCount(
+    query: unknown,
+    parts: readonly number[],
+    callerGone: AbortSignal,
+  ): Promise<{ count: number } & Claim> {
     const filter = accepted(parseLogFilter(query));
     const { complete } = await answered(this.holdings.read());
-    return { count: await answered(this.reader.count({ ...filter, ...only(parts) })), complete };
+    return { count: await answered(this.reader.count({ ...filter, ...only(parts) }, callerGone)), complete };
   }
 
   logs(ask: PartQuery<Peer>, query: QueryParameters, signal: AbortSignal): Promise<PartPage> {
-    const own = () => this.ownLogs(query, ask.parts);
+    const own = () => this.ownLogs(query, ask.parts, signal);
     return this.read<PartPage & Claim>(ask, { path: '/parts/logs', schema: partLogsSchema, own }, query, signal);
   }
 
   async count(ask: PartQuery<Peer>, query: QueryParameters, signal: AbortSignal): Promise<number> {
-    const own = () => this.ownCount(query, ask.parts);
+    const own = () => this.ownCount(query, ask.parts, signal);
     return (await this.read(ask, { path: '/parts/count', schema: partCountSchema, own }, query, signal)).count;
   }
 

@@ -6,6 +6,7 @@ import { ApiExcludeController } from '@nestjs/swagger';
 import { Database } from '../database/database.js';
 import { saveHistory } from '../history/history-backup.js';
 import { answered } from '../query/answers.js';
+import { CallerGone } from '../query/caller-gone.js';
 import type { Report } from './peers.js';
 import { Shards } from './shards.js';
 
@@ -31,14 +32,14 @@ export class PartsController {
 
   @Get('logs')
   @Allow('reader')
-  logs(@Query() { parts, ...query }: Record<string, unknown>): Promise<object> {
-    return this.shards.reader.ownLogs(query, partsIn(parts));
+  logs(@Query() { parts, ...query }: Record<string, unknown>, @CallerGone() callerGone: AbortSignal): Promise<object> {
+    return this.shards.reader.ownLogs(query, partsIn(parts), callerGone);
   }
 
   @Get('count')
   @Allow('reader')
-  count(@Query() { parts, ...query }: Record<string, unknown>): Promise<object> {
-    return this.shards.reader.ownCount(query, partsIn(parts));
+  count(@Query() { parts, ...query }: Record<string, unknown>, @CallerGone() callerGone: AbortSignal): Promise<object> {
+    return this.shards.reader.ownCount(query, partsIn(parts), callerGone);
   }
 }
 

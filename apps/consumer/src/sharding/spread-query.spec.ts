@@ -1,4 +1,4 @@
-import { ALL_PARTS } from '@muster/log-query';
+import { ALL_PARTS, type PartQuery } from '@muster/log-query';
 import { Registry } from 'prom-client';
 import type { Peer } from './peers.js';
 import { SpreadQuery } from './spread-query.js';
@@ -42,6 +42,31 @@ test('when the healthiest holder hangs, another one answers and the first reques
         }),
     },
   });
-  expect(await query.logs({}, 10, 'one')).toEqual({ items, nextCursor: null, missing: [] });
+  expect(await query.logs({}, 10, 'one', new AbortController().signal)).toEqual({
+    items,
+    nextCursor: null,
+    missing: [],
+  });
   expect(seen).toEqual(['b', 'a', 'b is cancelled']);
+});
+
+test('when the caller goes, its request is cancelled, and no database counts as failed', async () => {
+  const [caller, registry] = [new AbortController(), new Registry()];
+  const asked: string[] = [];
+  const hang = ({ holder }: PartQuery<Peer>, _: unknown, signal: AbortSignal): Promise<never> =>
+    new Promise((_resolve, reject) => {
+      asked.push(holder.database);
+      signal.addEventListener('abort', () => reject(new Error('cancelled')));
+      caller.abort();
+    });
+  const query = new SpreadQuery({
+    databases,
+    peers: async () => [peer('a', 60), peer('b', 100)],
+    statementMsMax: 3_600_000,
+    registry,
+    reader: { count: hang, logs: hang },
+  });
+  await expect(query.logs({}, 10, 'one', caller.signal)).rejects.toMatchObject({ code: 'QUERIES_EXHAUSTED' });
+  expect(asked).toEqual(['b']);
+  expect(await registry.metrics()).not.toContain('outcome="failed"');
 });

@@ -5,7 +5,7 @@ import { ALL_PARTS, type PartQuery, mergePages, partsByHolders, Scatter } from '
 import { AppError } from '@muster/service-host';
 import { Counter, type Registry } from 'prom-client';
 import { reasonOf } from '../database/error-facts.js';
-import { QueryQueue } from '../database/query-queue.js';
+import { QueryQueue, requireCaller } from '../database/query-queue.js';
 import { decodeCursor, encodeCursor } from '../query/cursor.js';
 import type { PartPage, PartReader } from './part-reader.js';
 import type { QueryParameters } from './peer-http.js';
@@ -58,13 +58,23 @@ export class SpreadQuery {
     });
   }
 
-  logs(query: QueryParameters, limit: number, consistency: Consistency): Promise<PartPage & Missing> {
-    return this.pages.run(() => this.page(query, limit, consistency));
+  logs(
+    query: QueryParameters,
+    limit: number,
+    consistency: Consistency,
+    callerGone: AbortSignal,
+  ): Promise<PartPage & Missing> {
+    return this.pages.run(() => this.page(query, limit, consistency, callerGone), callerGone);
   }
 
-  private async page(query: QueryParameters, limit: number, consistency: Consistency): Promise<PartPage & Missing> {
+  private async page(
+    query: QueryParameters,
+    limit: number,
+    consistency: Consistency,
+    callerGone: AbortSignal,
+  ): Promise<PartPage & Missing> {
     const scatter = new Scatter(await this.parts.peers(), ALL_PARTS, this.needed(consistency));
-    const gathered = await this.gather(scatter, LATE_AFTER_MS.page, (ask, signal) =>
+    const gathered = await this.gather(scatter, LATE_AFTER_MS.page, callerGone, (ask, signal) =>
       this.parts.reader.logs(ask, query, signal),
     );
     const missing = this.missingOf([gathered]);
@@ -76,12 +86,16 @@ export class SpreadQuery {
     return { items, nextCursor: next === null ? null : encodeCursor(next), missing };
   }
 
-  async count(query: QueryParameters, consistency: Consistency): Promise<{ count: number } & Missing> {
+  async count(
+    query: QueryParameters,
+    consistency: Consistency,
+    callerGone: AbortSignal,
+  ): Promise<{ count: number } & Missing> {
     const peers = await this.parts.peers();
     const read: Read<number> = (ask, signal) => this.parts.reader.count(ask, query, signal);
     const groups = await Promise.all(
       partsByHolders(peers).map((parts) =>
-        this.gather(new Scatter(peers, parts, this.needed(consistency)), LATE_AFTER_MS.count, read),
+        this.gather(new Scatter(peers, parts, this.needed(consistency)), LATE_AFTER_MS.count, callerGone, read),
       ),
     );
     return {
@@ -109,23 +123,29 @@ export class SpreadQuery {
     return faults === '' ? missing : missing.map((parts) => ({ ...parts, detail: faults }));
   }
 
-  private async gather<T>(scatter: Scatter<Peer>, lateAfterMs: number, read: Read<T>): Promise<Gathered<T>> {
+  private async gather<T>(
+    scatter: Scatter<Peer>,
+    lateAfterMs: number,
+    callerGone: AbortSignal,
+    read: Read<T>,
+  ): Promise<Gathered<T>> {
     const answers: T[] = [];
     const faults: string[] = [];
     const over = new AbortController();
+    const signal = AbortSignal.any([over.signal, callerGone]);
     let changed = Promise.withResolvers<void>();
     const note: Scatter<Peer>['note'] = (ask, outcome) => {
-      if (over.signal.aborted) return;
+      changed.resolve();
+      if (signal.aborted) return;
       scatter.note(ask, outcome);
       this.requests.inc({ database: ask.holder.database, outcome });
-      changed.resolve();
     };
     const send = async (ask: PartQuery<Peer>): Promise<void> => {
       const late = setTimeout(() => note(ask, 'late'), lateAfterMs);
       const limitMs = ask.holder.fault === null ? this.parts.statementMsMax : LAST_RESORT_MS_MAX;
       try {
         answers.push(
-          await withinMsOrThrow(read(ask, over.signal), limitMs, () => new Error(`no answer within ${limitMs} ms`)),
+          await withinMsOrThrow(read(ask, signal), limitMs, () => new Error(`no answer within ${limitMs} ms`)),
         );
         note(ask, 'answered');
       } catch (error) {
@@ -136,6 +156,7 @@ export class SpreadQuery {
       }
     };
     for (;;) {
+      requireCaller(callerGone);
       changed = Promise.withResolvers<void>();
       for (const ask of scatter.next()) void send(ask);
       if (scatter.isDone()) break;
