@@ -14,6 +14,7 @@
 #
 # Kills a producer when there are two or more (its siblings must take over), else a bare node; else nothing is killed,
 # because stopping the only member of a service proves nothing: try `npm start -- --producers 2` or `--scale producer=3`.
+# If a promise is broken while the machine has no CPU to spare, the last line says so.
 # Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -59,10 +60,9 @@ if [ -n "$victim" ]; then
   note "kill -9 $victim"
   stopped=$victim
   kill_node "$victim" || broken "$victim could not be killed"
-  detection=$(probe follow "$BASE_URL" "$victim" --until DOWN,GONE --within $((down_ms_max + 5000)) --since "$KILLED_AT_MS") || broken "$victim was not DOWN $(((down_ms_max + 5000) / 1000)) s after it was killed"
+  detection=$(probe follow "$BASE_URL" "$victim" --until DOWN,GONE --within $((down_ms_max + 5000)) --since "$KILLED_AT_MS") || detection='{"seen":[]}'
   note "start $victim again"
-  start_node "$victim" || broken "$victim could not be started again"
-  stopped=''
+  if start_node "$victim"; then stopped=''; fi
 fi
 while kill -0 "$load_pid" 2>/dev/null; do
   sleep 5
@@ -75,5 +75,5 @@ done
 wait "$load_pid" || broken 'the load could not be made'
 load_pid=''
 
-printf '{"load":%s,"detection":%s,"downMsMax":%s,"availabilityMin":%s}' "$(cat "$work/load.json")" "$detection" "$down_ms_max" "$availability_min" | "$NODE" "$here/lib/load-report.mjs" || exit "$EXIT_BROKEN"
+printf '{"load":%s,"detection":%s,"stopped":"%s","downMsMax":%s,"availabilityMin":%s}' "$(cat "$work/load.json")" "$detection" "$stopped" "$down_ms_max" "$availability_min" | "$NODE" "$here/lib/load-report.mjs" || exit "$EXIT_BROKEN"
 title 'Every promise was kept.'

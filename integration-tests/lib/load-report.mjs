@@ -1,12 +1,14 @@
 /**
- * Prints the table of the load test from {load, detection, downMsMax, availabilityMin} on stdin; exit code 1 when a
- * promise was broken.
+ * Prints the table of the load test from {load, detection, stopped, downMsMax, availabilityMin} on stdin; exit code 1
+ * when a promise was broken. It says when the machine had no CPU to spare.
  */
 import { readFileSync } from 'node:fs';
 
-const { load, detection, downMsMax, availabilityMin } = JSON.parse(readFileSync(0, 'utf8'));
+const { load, detection, stopped, downMsMax, availabilityMin } = JSON.parse(readFileSync(0, 'utf8'));
 const NAME_WIDTH = 30;
 const VALUE_WIDTH = 26;
+/** A machine whose cores are busy for this share of the time has none to spare. */
+const SATURATED = 0.95;
 const broken = [];
 const row = (name, value, promise = '', holds = true) => {
   console.log(
@@ -17,6 +19,8 @@ const row = (name, value, promise = '', holds = true) => {
 const ms = (value) => (value === null ? '–' : `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`);
 const share = ({ ok, sent }) => (sent === 0 ? 100 : (100 * ok) / sent);
 const latency = (part) => `${ms(part.p50Ms)} / ${ms(part.p99Ms)} / ${ms(part.maxMs)}`;
+const mean = (samples, name) => samples.reduce((sum, sample) => sum + sample[name], 0) / samples.length;
+const percent = (part) => `${Math.round(100 * part)} %`;
 
 console.log('');
 row('', 'measured', 'promised');
@@ -52,10 +56,16 @@ row(
 if (detection !== null) {
   const suspect = detection.seen.find(({ status }) => status === 'SUSPECT');
   const down = detection.seen.at(-1);
-  row('SUSPECT after the kill', suspect === undefined ? 'not needed: proven gone' : ms(suspect.atMs));
-  row('DOWN after the kill', ms(down.atMs), `<= ${downMsMax} ms`, down.atMs <= downMsMax);
+  if (down !== undefined)
+    row('SUSPECT after the kill', suspect === undefined ? 'not needed: proven gone' : ms(suspect.atMs));
+  row('DOWN after the kill', down ? ms(down.atMs) : 'not seen', `<= ${downMsMax} ms`, down?.atMs <= downMsMax);
 }
+if (stopped) row(`start of ${stopped}`, 'failed', 'succeeds', false);
 if (load.skipped > 0) row('not sent: too many in flight', load.skipped);
+if (load.cpu.length > 0) {
+  row('CPU of the machine', `${percent(mean(load.cpu, 'hostBusy'))} busy`);
+  row('CPU that the members got', `${mean(load.cpu, 'memberCores').toFixed(2)} cores`);
+}
 console.log('');
 row('health scores', 'min / mean', 'statuses seen');
 for (const [nodeId, { min, mean, statuses }] of Object.entries(load.scores))
@@ -64,4 +74,11 @@ if (load.badSeconds.length > 0)
   console.log(`\n    requests failed in these seconds of the load: ${load.badSeconds.slice(0, 20).join(', ')}`);
 for (const [why, count] of Object.entries(load.failures)) console.log(`    ${count} x ${why}`);
 for (const line of broken) console.error(`\n  ✗ ${line}`);
+// A lack of CPU explains late and refused answers, but no lost record.
+const inTrouble = load.cpu.filter(({ second }) => load.badSeconds.length === 0 || load.badSeconds.includes(second));
+if (broken.length > 0 && (isComplete || load.stored === null) && mean(inTrouble, 'hostBusy') >= SATURATED)
+  console.error(
+    `\n  The machine was the limit: its cores were ${percent(mean(inTrouble, 'hostBusy'))} busy, and the members got ` +
+      `${mean(inTrouble, 'memberCores').toFixed(2)} cores. Stop other programs, or lower --rate.`,
+  );
 process.exitCode = broken.length === 0 ? 0 : 1;

@@ -1,6 +1,7 @@
 /**
  * Makes load through a gateway at a steady rate, whatever the answers take: posts log records and reads them in turn,
- * samples every member's score once a second, and counts in the end what was stored. The result is JSON on stdout.
+ * samples every member's score and use of CPU once a second, and counts in the end what was stored. The result is JSON on
+ * stdout.
  *
  *   make-load.mjs URL --for MS --rate N
  */
@@ -66,15 +67,29 @@ async function fireAll() {
   while (inFlight > 0) await pause(20);
 }
 
+/** Members measure this, because under Docker Desktop they run on another machine than this program. */
+function cpuOf(members) {
+  const measured = members.filter(({ status, vitals }) => vitals && !['DOWN', 'LEFT'].includes(status));
+  if (measured.length === 0) return null;
+  return {
+    second: Math.floor(elapsedMs() / 1000),
+    hostBusy: measured.reduce((sum, { vitals }) => sum + vitals.cpuHost, 0) / measured.length,
+    memberCores: measured.reduce((sum, { vitals, resources }) => sum + vitals.cpuProcess * resources.cores, 0),
+  };
+}
+
 async function sampleScores() {
   const scores = new Map();
+  const cpu = [];
   let looks = 0;
   let lookFailures = 0;
   while (elapsedMs() < totalMs) {
     const status = await readStatus(baseUrl).catch(() => null);
     looks++;
     if (status === null) lookFailures++;
-    for (const member of Object.values(status?.membership ?? {})) {
+    const members = Object.values(status?.membership ?? {});
+    cpu.push(cpuOf(members));
+    for (const member of members) {
       const known = scores.get(member.nodeId) ?? { min: 100, sum: 0, count: 0, statuses: [] };
       known.min = Math.min(known.min, member.healthScore);
       known.sum += member.healthScore;
@@ -88,7 +103,12 @@ async function sampleScores() {
     id,
     { min: Math.round(min), mean: Math.round(sum / count), statuses },
   ]);
-  return { statusLooks: looks, statusFailures: lookFailures, scores: Object.fromEntries(rounded) };
+  return {
+    statusLooks: looks,
+    statusFailures: lookFailures,
+    scores: Object.fromEntries(rounded),
+    cpu: cpu.filter(Boolean),
+  };
 }
 
 /** Records that were acknowledged must all arrive, in their own time. Null when nobody can count them. */
