@@ -1,13 +1,18 @@
 /** What `muster doctor` says of the receivers of notifications. Pure. */
-import type { ClusterProblems } from '@muster/contracts';
+import type { ClusterProblems, ReceiverStatus } from '@muster/contracts';
 import { plain, formatNames } from '@muster/explain';
 import type { Finding } from './finding.js';
 
 const topic = 'notify';
+const ALIVE = 'alive';
 
 /** `answer` is null if the problems could not be read. */
 export function ofReceivers(answer: ClusterProblems | null): Finding[] {
-  const receivers = answer?.receivers ?? [];
+  const receivers = answer?.receivers ?? null;
+  return receivers === null ? [] : [...ofDelivery(receivers), ...ofDeadMansSwitch(receivers)];
+}
+
+function ofDelivery(receivers: readonly ReceiverStatus[]): Finding[] {
   const failing = receivers.filter(({ fault }) => fault !== '');
   if (failing.length > 0)
     return failing.map(({ name, fault, route }) => ({
@@ -16,18 +21,23 @@ export function ofReceivers(answer: ClusterProblems | null): Finding[] {
       text: plain(`${name}: ${fault}`),
       remedy: route === undefined ? '`muster notify test`' : `\`muster notify test ${plain(name)}\``,
     }));
-  const text = plain(
-    `problems are sent to ${formatNames(
-      receivers.map(({ name }) => name),
-      8,
-    )}`,
-  );
-  return receivers.length === 0 ? [] : [{ topic, state: 'ok', text, remedy: null }];
+  const names = receivers.map(({ name }) => name).filter((name) => name !== ALIVE);
+  if (names.length > 0)
+    return [{ topic, state: 'ok', text: plain(`problems are sent to ${formatNames(names, 8)}`), remedy: null }];
+  const remedy = 'set a receiver, such as notify.emailTo or notify.slackUrl';
+  return [{ topic, state: 'unknown', text: 'problems are sent to nobody', remedy }];
+}
+
+/** Its lack is no failure, because Muster cannot know what other monitoring there is. */
+function ofDeadMansSwitch(receivers: readonly ReceiverStatus[]): Finding[] {
+  if (receivers.some(({ name }) => name === ALIVE)) return [];
+  const text = 'nothing watches Muster itself: if all coordinators stop, no message is sent';
+  return [{ topic, state: 'unknown', text, remedy: 'set notify.aliveUrl, unless your own monitoring alerts on that' }];
 }
 
 /** Gaps in the routing by team. `teams`: by service. */
 export function ofTeams(answer: ClusterProblems | null, teams: ReadonlyMap<string, string>): Finding[] {
-  const receivers = (answer?.receivers ?? []).filter(({ name }) => name !== 'alive');
+  const receivers = (answer?.receivers ?? []).filter(({ name }) => name !== ALIVE);
   const routed = new Set(receivers.flatMap(({ route }) => route?.teams ?? []));
   if (routed.size === 0) return [];
   const findings: Finding[] = [];

@@ -34,7 +34,7 @@ test('a problem is shown with reason, advice and key as plain text, and makes th
   expect(out).toContain('web-1 hangs (over after 40 s)');
   expect(out).toContain('The receiver slack fails: it answered 404 (no_team).');
   expect(code).toBe(EXIT.unhealthy);
-  expect(ofReceivers(answer)).toMatchObject([{ state: 'wrong', text: 'slack: it answered 404 (no_team)' }]);
+  expect(ofReceivers(answer)[0]).toMatchObject({ state: 'wrong', text: 'slack: it answered 404 (no_team)' });
 });
 
 test('a muted problem is listed, and is no reason to fail', async () => {
@@ -96,6 +96,20 @@ test('doctor names teams without a receiver, receivers without a service, and th
     'no receiver has the team of billing (paymnets)',
     'no service has the team payments',
   ]);
+});
+
+test('doctor says when nothing watches Muster itself, and when nobody is notified', () => {
+  const lines = (names: string[] | null): string[] =>
+    ofReceivers({ ...answer, receivers: names && names.map((name) => ({ name, fault: '' })) }).map(
+      ({ state, text }) => `${state} ${text}`,
+    );
+  expect(lines(['slack'])).toEqual([
+    'ok problems are sent to slack',
+    expect.stringMatching(/^unknown nothing watches Muster itself/),
+  ]);
+  expect(lines(['slack', 'alive'])).toEqual(['ok problems are sent to slack']);
+  expect(lines(['alive'])).toEqual(['unknown problems are sent to nobody']);
+  expect(lines(null)).toEqual([]);
 });
 
 test('a trial fails if one receiver does, or if there is none', async () => {
