@@ -28,6 +28,16 @@ const changesIn = (received: readonly Received[]): string[] =>
 const problemsAt = async (url: string): Promise<ClusterProblems> =>
   clusterProblemsSchema.parse(await (await fetch(`${url}/cluster/problems`)).json());
 
+/** The problems that PagerDuty has an alert for. */
+function openAlerts(): string[] {
+  const alerts = new Map<string, string | undefined>();
+  for (const { text } of inbox.at('/pager')) {
+    const event = JSON.parse(text) as { dedup_key: string; payload?: { custom_details: { problem: string } } };
+    alerts.set(event.dedup_key, event.payload?.custom_details.problem);
+  }
+  return [...alerts.values()].filter((key) => key !== undefined);
+}
+
 /** A member whose critical check the test can fail. */
 function member(bus: MemoryBus, service: string, tags = {}): (detail: string | null) => void {
   const checks = [{ name: 'db', ok: true, critical: true, detail: '' }];
@@ -246,7 +256,7 @@ test('a new leader repeats nothing and tells the closing; a coordinator that is 
     const ofWeb = (): string[] => changesIn(inbox.received).filter((change) => change.endsWith('/web'));
     web('refused');
     await until('it is recorded as told', () =>
-      first.cluster.problemState.told.some(({ key }) => key === 'service/web'),
+      first.cluster.problemState.told.some(({ key, receiver }) => key === 'service/web' && receiver === 'webhook'),
     );
     const leader = await trio.handOver();
     expect((await problemsAt(first.url)).problems).toContainEqual(expect.objectContaining({ key: 'service/web' }));
@@ -258,6 +268,46 @@ test('a new leader repeats nothing and tells the closing; a coordinator that is 
     expect((await problemsAt(leader.url)).problems[0]?.title).toBe(
       `${leader.nodeId} has lost the majority of the coordinators`,
     );
+  } finally {
+    await trio.close();
+  }
+});
+
+test('the default hears of a team whose channel is archived, and a pager whose answers are lost gets its resolve', async () => {
+  inbox.answer = (response, { path, text }) =>
+    text.includes('"trigger"') ? response.destroy() : response.writeHead(path === '/slack' ? 410 : 200).end();
+  const coordinator = await start(new MemoryBus(), {
+    ...QUICK,
+    MUSTER_NOTIFY_WEBHOOK_URL: inbox.url + HOOK,
+    MUSTER_NOTIFY_PAGERDUTY_URL: `${inbox.url}/pager`,
+    MUSTER_NOTIFY_RECEIVERS: `{shop: {team: shop, slackUrl: "${inbox.url}/slack"}, all: {pagerdutyKey: ${'k'.repeat(32)}}}`,
+  });
+  const web = member(coordinator.bus, 'web', { team: 'shop' });
+  await coordinator.until('web-1', 'HEALTHY');
+  web('refused');
+  const { text } = await until('the default stands in', () => inbox.at(HOOK)[0]);
+  expect(text).toContain('Sent here because shop/slack cannot be reached: it answered 410');
+  expect(openAlerts()).toEqual(['service/web']);
+  web(null);
+  await until('all is closed', () => inbox.at(HOOK)[1] && openAlerts().length === 0);
+  expect(changesIn(inbox.at(HOOK))).toEqual(['opened service/web', 'closed service/web']);
+});
+
+test('the page about a lost majority is resolved after a restart of all coordinators', async () => {
+  const env = {
+    ...QUICK,
+    MUSTER_NOTIFY_PAGERDUTY_URL: `${inbox.url}/pager`,
+    MUSTER_NOTIFY_PAGERDUTY_KEY: 'k'.repeat(32),
+  };
+  const trio = await CoordinatorTrio.start(env);
+  try {
+    const [last, nodeIds] = [await trio.leader(), [...trio.places.keys()]];
+    for (const other of trio.others(last)) await trio.end(other);
+    await until('the loss is paged', () => openAlerts().includes('cluster/majority'));
+    await trio.end(last);
+    await Promise.all(nodeIds.map((nodeId) => trio.open(nodeId, env)));
+    await until('it is resolved', () => !openAlerts().includes('cluster/majority'));
+    expect(inbox.at('/pager').filter(({ text }) => text.includes('cluster/majority'))).toHaveLength(1);
   } finally {
     await trio.close();
   }

@@ -1,6 +1,6 @@
 /**
  * Evaluates problems once a second, and runs the notifiers. The leader writes the agreed problem state. Nothing can
- * be agreed without a majority, so each coordinator tracks the loss of the majority in a local state.
+ * be agreed without a majority, so each coordinator tracks the loss of the majority in a state on its own disk.
  */
 import { LogThrottle, type Timers, withinMs } from '@muster/base';
 import type { ClusterProblems, Logger, RecordingPage, TestNotificationResult } from '@muster/contracts';
@@ -26,10 +26,13 @@ import { factsOf, type Sources, withoutMajority } from './facts.js';
 import { observeProblems } from './problem-metrics.js';
 import { receiversOf } from '../receivers/receivers.js';
 import type { NotifySettings } from '../receivers/settings.js';
-import { AgreedProblemStore, LocalProblemStore } from './problem-store.js';
+import { AgreedProblemStore } from './problem-store.js';
+import { SavedProblemStore } from './saved-problem-store.js';
 
 export interface ProblemWatchOptions extends Sources {
   readonly nodeId: string;
+  /** This coordinator's own data folder. */
+  readonly folder: string;
   readonly inputs: ProblemInputs;
   readonly notify: NotifySettings;
   readonly clock: Timers;
@@ -50,6 +53,7 @@ const LAST_MESSAGE_MS = 1500;
 export class ProblemWatch {
   readonly agreed: ProblemTracker;
   private readonly alone: ProblemTracker;
+  private readonly saved: SavedProblemStore;
   private readonly notifiers: readonly Notifier[];
   private readonly alive: readonly AliveCalls[];
   private readonly startedUnixMs: number;
@@ -71,7 +75,8 @@ export class ProblemWatch {
     const { cluster, notify, inputs, clock, logger, metrics } = options;
     const receivers = receiversOf(notify);
     this.agreed = new ProblemTracker({ logger, stepState: inputs.state, store: new AgreedProblemStore(cluster) });
-    this.alone = new ProblemTracker({ logger, stepState: this.aloneState, store: new LocalProblemStore() });
+    this.saved = new SavedProblemStore(options.folder, logger);
+    this.alone = new ProblemTracker({ logger, stepState: this.aloneState, store: this.saved });
     this.startedUnixMs = this.leadsSinceUnixMs = clock.nowUnixMs();
     const counter = observeProblems(metrics, {
       open: () => (this.leads ? [...this.view().problems, ...inputs.state.omitted] : null),
@@ -106,7 +111,8 @@ export class ProblemWatch {
     return cluster.leaderState().isLeader && cluster.status().hasQuorum;
   }
 
-  start(): void {
+  async start(): Promise<void> {
+    await this.saved.restore();
     this.timer = this.options.clock.every(TICK_MS, () => void this.tick().catch(this.onError));
   }
 
@@ -163,7 +169,7 @@ export class ProblemWatch {
 
   private async tick(): Promise<void> {
     const { clock, inputs, settings } = this.options;
-    const receivers = this.notifiers.map(({ status }) => status.name);
+    const receivers = this.notifiers.flatMap(({ logNames }) => logNames);
     const context = { nowUnixMs: clock.nowUnixMs(), closeAfterMs: settings.closeAfterMs, receivers };
     const findings = { found: this.lasting(context.nowUnixMs), unknown: new Set<string>(), covering: new Map() };
     await this.alone.take((stored) => takeFindings(this.aloneState, findings, { ...context, stored }));
@@ -196,7 +202,7 @@ export class ProblemWatch {
     const { cluster, groups, clock } = this.options;
     return (problem) => {
       this.routing ??= new Routing(
-        this.notifiers.map(({ status }) => status),
+        this.notifiers.map(({ routed }) => routed),
         this.agreed.state,
         {
           members: Array.from(cluster.membership.all(), ({ record }) => record),

@@ -1,4 +1,5 @@
 /** Problems, and notifications about them. */
+import { join } from 'node:path';
 import { TIMERS, type Timers } from '@muster/base';
 import type { MessageBus } from '@muster/contracts';
 import { MESSAGE_BUS } from '@muster/messaging';
@@ -35,7 +36,7 @@ import { ProblemsController } from './problems.controller.js';
         TIMERS,
       ],
       useFactory: (
-        { problems: settings, notify }: CoordinatorConfig,
+        { problems: settings, notify, node }: CoordinatorConfig,
         { nodeId, logger, metrics }: ServiceHost,
         cluster: Cluster,
         raft: RaftControl,
@@ -50,6 +51,7 @@ import { ProblemsController } from './problems.controller.js';
           settings,
           notify,
           nodeId,
+          folder: join(node.dataDir, nodeId),
           logger,
           metrics,
           cluster,
@@ -68,8 +70,8 @@ import { ProblemsController } from './problems.controller.js';
 export class ProblemsModule implements OnApplicationBootstrap, OnModuleDestroy {
   constructor(private readonly watch: ProblemWatch) {}
 
-  onApplicationBootstrap(): void {
-    this.watch.start();
+  onApplicationBootstrap(): Promise<void> {
+    return this.watch.start();
   }
 
   /** Runs before the coordinator hands its leadership over. */

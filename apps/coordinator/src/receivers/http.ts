@@ -3,6 +3,8 @@ import { exchange, ProxyError, proxyOf, tlsFault } from '@muster/net';
 import { pingFault, type Reply } from '@muster/problems';
 
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+/** A proxy has passed the request on, and has got no usable answer. */
+const LOST_BEHIND_PROXY = [502, 504];
 
 /** POST with a body; without one, the GET that pings a dead man's switch. Never rejects. */
 export async function call(
@@ -14,19 +16,32 @@ export async function call(
   const headers = { 'user-agent': 'muster', ...(body === '' ? {} : { 'content-type': 'application/json' }), ...more };
   // Errors mention the proxy, because it may be the proxy that fails and not the receiver.
   let through = '';
+  let isConnected = false;
   try {
     const method = body === '' ? 'GET' : 'POST';
     const proxy = proxyOf(new URL(url));
     if (proxy !== null) through = `through the proxy in ${proxy.variable}`;
-    const answer = await exchange(url, { method, headers, body, timeoutMs, proxy, bytesMax: ANSWER_BYTES_MAX });
+    const onConnected = (): void => void (isConnected = true);
+    const answer = await exchange(url, {
+      method,
+      headers,
+      body,
+      timeoutMs,
+      proxy,
+      onConnected,
+      bytesMax: ANSWER_BYTES_MAX,
+    });
     const why = method === 'GET' ? pingFault(answer.text) : null;
     if (why !== null) return { status: null, why };
     // Error pages often quote the address, so only a code such as Slack's `channel_not_found` is kept.
     const word = /^[a-z_]{1,40}$/.test(answer.text) && !url.includes(answer.text) ? answer.text : through;
-    return { status: answer.status, retryAfterMs: retryAfterMs(answer.headers['retry-after']), word };
+    const { status } = answer;
+    const mayHaveArrived = LOST_BEHIND_PROXY.includes(status);
+    return { status, retryAfterMs: retryAfterMs(answer.headers['retry-after']), word, mayHaveArrived };
   } catch (error) {
     const ofProxy = [error, (error as Error).cause].find((one) => one instanceof ProxyError);
-    return { status: null, why: ofProxy?.message ?? whyFailed(error as Error) + (through && ` (${through})`) };
+    const why = ofProxy?.message ?? whyFailed(error as Error) + (through && ` (${through})`);
+    return { status: null, why, mayHaveArrived: isConnected };
   }
 }
 

@@ -9,9 +9,13 @@ export interface Message {
   /** `omittedCount` of the last message. */
   readonly omittedBefore: number;
   readonly isTest: boolean;
+  /** Default: all of the receiver. */
+  readonly recipients?: readonly string[];
 }
 
-export interface Receiver extends Routed {
+export interface Receiver extends Pick<Routed, 'name' | 'route'> {
+  /** Ids of those who can be reached or refused one by one. They are stored, so they are no addresses. */
+  readonly recipients?: readonly string[];
   /** The receiver expires open problems unless they are resent. */
   readonly needsResend?: boolean;
   readonly hasOwnReminders?: boolean;

@@ -10,6 +10,7 @@ import { backoffAfter, NO_BACKOFF, type ProblemNotification, type Sender } from 
 import { Inbox, TestAuthority, until } from '@muster/testing';
 import { z } from 'zod';
 import { mailServer, type MailServerOptions, PASSWORD, refusal } from '../../testing/mail-server.js';
+import { greetingOf } from './email.js';
 import { receiversOf } from './receivers.js';
 import { notify } from './settings.js';
 
@@ -34,10 +35,12 @@ const SENDER: Sender = {
   formatTime: (unixMs) => new Date(unixMs).toISOString(),
 };
 
-async function send(settings: object, notifications = [OPENED], timeoutMs = 10_000, sender = SENDER) {
+function replyOf(settings: object, notifications = [OPENED], timeoutMs = 10_000, sender = SENDER) {
   const message = { notifications, active: [], omittedBefore: 0, isTest: notifications.length === 0 };
-  return backoffAfter(NO_BACKOFF, await receiversOf(notify.parse(settings))[0]!.send(message, sender, timeoutMs), 0);
+  return receiversOf(notify.parse(settings))[0]!.send(message, sender, timeoutMs);
 }
+
+const send = async (...given: Parameters<typeof replyOf>) => backoffAfter(NO_BACKOFF, await replyOf(...given), 0);
 
 const servers: { close(): unknown }[] = [];
 afterEach(async () => {
@@ -95,7 +98,7 @@ test.each<[string, string, MailServerOptions, number]>([
   ['it refused STARTTLS, without which nothing is sent (500)', 'smtp://HOST?starttls=required', NO_TLS, 10_000],
   ['TLS failed: if it expects STARTTLS, write smtp://', 'smtps://HOST', {}, 1000],
 ])('a failure reads "%s"', async (fault, url, options, notBeforeMs) => {
-  expect(await send((await smtp(url, options)).settings)).toEqual({ failures: 1, fault, notBeforeMs });
+  expect(await send((await smtp(url, options)).settings)).toEqual({ failures: 1, sinceMs: 0, fault, notBeforeMs });
 });
 
 test('the password is sent neither in the clear nor to a server with a wrong certificate', async () => {
@@ -119,6 +122,82 @@ test('a mail that some recipients get counts as delivered, and the refusal is sh
     failures: 0,
     fault: expect.stringContaining('1 of 2 recipients'),
   });
+});
+
+test('only recipients that are refused for the moment are deferred, and their retry goes to nobody else', async () => {
+  const codes = new Map([
+    ['b', 450],
+    ['c', 550],
+  ]);
+  const { settings, mails } = await smtp('smtp://HOST', {
+    ...NO_TLS,
+    onRcptTo({ address }, _, done) {
+      const code = codes.get(address.charAt(0).toLowerCase());
+      done(code === undefined ? null : refusal(code));
+    },
+  });
+  const [receiver] = receiversOf(
+    notify.parse({ ...settings, emailTo: 'a@example.com; B@Bücher.example; c@example.com' }),
+  );
+  const message = { notifications: [OPENED], active: [], omittedBefore: 0, isTest: false };
+  const deferred = receiver!.recipients!.slice(1, 2);
+  expect(await receiver!.send(message, SENDER, 10_000)).toMatchObject({ status: 250, deferred, mayHaveArrived: false });
+  codes.clear();
+  await receiver!.send({ ...message, recipients: deferred }, SENDER, 10_000);
+  expect(mails.map(({ recipients }) => recipients)).toEqual([['a@example.com'], ['B@bücher.example']]);
+});
+
+test('a name with a comma arrives whole, and the greeting is not loopback', async () => {
+  const greetings: unknown[] = [];
+  const { settings, mails } = await smtp('smtp://HOST', {
+    ...NO_TLS,
+    onMailFrom: (_, session, done) => (greetings.push(session.hostNameAppearsAs), done()),
+  });
+  await send({ ...settings, emailFrom: '"Acme, Inc." <m@example.com>', emailTo: 'Doe, Jo <jo@example.com>;' });
+  expect(mails).toMatchObject([
+    { from: { name: 'Acme, Inc.', address: 'm@example.com' }, to: [{ name: 'Doe, Jo', address: 'jo@example.com' }] },
+  ]);
+  expect(greetings).toEqual([expect.stringMatching(/^[a-z\d-]+\.[a-z\d.-]+$/)]);
+});
+
+test.each([
+  ['mx.corp.example', 'example.com', '10.0.0.7', 'mx.corp.example'],
+  ['muster-coordinator-0', 'example.com', '10.0.0.7', 'example.com'],
+  ['localhost.localdomain', 'bücher.example', '10.0.0.7', 'xn--bcher-kva.example'],
+  ['Adas-MacBook.local', 'localhost', '10.0.0.7', '[10.0.0.7]'],
+  ['10.0.0.7', 'localhost', 'fd00::7', '[IPv6:fd00::7]'],
+])('the host %s with a sender at %s and the address %s greets as %s', (host, domain, address, greeting) =>
+  expect(greetingOf([host, domain], address)).toBe(greeting),
+);
+
+test.each<[string, MailServerOptions, boolean]>([
+  ['is silent after the text', { onData: (stream) => void stream.resume() }, true],
+  ['is silent before the text', { onRcptTo: () => undefined }, false],
+  [
+    'refuses the text',
+    { onData: (stream, _, done) => void stream.resume().on('end', () => done(refusal(451))) },
+    false,
+  ],
+  ['refuses all recipients', { onRcptTo: (_a, _s, done) => done(refusal(450)) }, false],
+])('whether a mail may have arrived is known of a server that %s', async (_, options, mayHaveArrived) => {
+  const { settings } = await smtp('smtp://HOST', { ...NO_TLS, ...options });
+  expect(await replyOf(settings, [OPENED], 1500)).toMatchObject({ status: null, mayHaveArrived });
+});
+
+test.each<[string, Inbox['answer'], boolean]>([
+  ['is silent', () => undefined, true],
+  ['resets the connection', (response) => response.destroy(), true],
+  ['answers 504', (response) => response.writeHead(504).end(), true],
+  ['answers 503', (response) => response.writeHead(503).end(), false],
+  ['answers 404', (response) => response.writeHead(404).end(), false],
+])('whether a message may have arrived is known of a webhook that %s', async (_, answer, mayHaveArrived) => {
+  const inbox = await Inbox.open();
+  const settings = { webhookUrl: inbox.url };
+  inbox.answer = answer;
+  const reply = await replyOf(settings, [OPENED], 1000);
+  await inbox.close();
+  expect(reply).toMatchObject({ mayHaveArrived });
+  expect(await replyOf(settings)).toMatchObject({ why: 'it refuses connections', mayHaveArrived: false });
 });
 
 test.each<[string, (socket: Socket) => unknown, RegExp]>([
@@ -223,6 +302,6 @@ test.each([
 ])('after a %d of PagerDuty, the rest of the message waits for the retry', async (status, fault, notBeforeMs) => {
   const { inbox, settings } = await pagerDuty();
   inbox.answer = (response) => response.writeHead(status).end();
-  expect(await send(settings, [])).toEqual({ failures: 1, fault, notBeforeMs });
+  expect(await send(settings, [])).toEqual({ failures: 1, sinceMs: 0, fault, notBeforeMs });
   expect(inbox.at('/v2/enqueue')).toHaveLength(1);
 });

@@ -5,6 +5,7 @@ import {
   type ChatFormat,
   discordBody,
   googleChatBody,
+  isDelivered,
   omittedAlert,
   pagerDutyEvents,
   pagerDutyTest,
@@ -104,7 +105,8 @@ const pagerDuty = (url: string, routingKey: string): Receiver => ({
       const body = { routing_key: routingKey, dedup_key: `muster-${digestOf(alert)}`, ...event };
       reply = await call(url, timeoutMs / events.length, JSON.stringify(body));
       if (reply.status === 400) return { ...reply, word: 'check the integration key' };
-      if (reply.status === null || reply.status >= 300) break;
+      // PagerDuty drops a resolve that matches no alert, so any error of its own counts as a doubt.
+      if (!isDelivered(reply)) return (reply.status ?? 0) >= 500 ? { ...reply, mayHaveArrived: true } : reply;
     }
     return reply;
   },

@@ -1,5 +1,6 @@
 import { loadConfig } from '@muster/config';
 import { z } from 'zod';
+import { mailboxesIn } from './mailboxes.js';
 import { receiversOf } from './receivers.js';
 import { notify } from './settings.js';
 
@@ -21,6 +22,41 @@ test('named receivers are the same from a file, and from a variable in YAML or J
 
 const MAIL = { EMAIL_TO: 'a@example.com', EMAIL_FROM: 'm@example.com', SMTP_URL: 'smtp://u:T0PSECRET@mail.example' };
 
+test.each<[string, string[]]>([
+  ['"Acme, Inc." <a@example.com>', ['Acme, Inc.|a@example.com']],
+  ['a@example.com;b@example.com; ', ['|a@example.com', '|b@example.com']],
+  ['a@example.com b@example.com\nc@example.com,', ['|a@example.com', '|b@example.com', '|c@example.com']],
+  ['Doe, Jo <a@example.com>; Roe, Al <b@example.com>', ['Doe, Jo|a@example.com', 'Roe, Al|b@example.com']],
+  ['a@example.com, Ops: night <b@example.com>', ['|a@example.com', 'Ops: night|b@example.com']],
+  [
+    '"a@example.com" <a@example.com>, "Al \\"B\\"" <b@example.com>',
+    ['a@example.com|a@example.com', 'Al "B"|b@example.com'],
+  ],
+  ["mailto:o'neil@example.com (Pat), <b@example.com>", ["|o'neil@example.com", '|b@example.com']],
+  ['"Zoë <a@example.com>"', ['Zoë|a@example.com']],
+])('the recipients %j are read from a variable, a file and a named receiver', (text, expected) => {
+  const env = { MUSTER_NOTIFY_SMTP_URL: 'smtp://mail.example', MUSTER_NOTIFY_EMAIL_FROM: 'Acme, Inc. <m@example.com>' };
+  const file = load(env, JSON.stringify({ notify: { emailTo: text, receivers: { pay: { emailTo: [text] } } } }));
+  const lists = [load({ ...env, MUSTER_NOTIFY_EMAIL_TO: text }), file, file.receivers['pay']];
+  for (const list of lists)
+    expect(list?.emailTo.flatMap((one) => mailboxesIn(one)?.map(({ name, address }) => `${name}|${address}`))).toEqual(
+      expected,
+    );
+});
+
+test.each([
+  ['Critical', 'critical'],
+  ['" CRIT "', 'critical'],
+  ['Warn', 'warning'],
+])('the severity %s is %s', (given, minSeverity) => {
+  const receivers = `{pay: {minSeverity: ${given}, team: "Pay; shop;", alertmanagerUrl: "http://a/;b; http://c http://d,"}}`;
+  expect(load({ MUSTER_NOTIFY_RECEIVERS: receivers }).receivers['pay']).toMatchObject({
+    minSeverity,
+    team: ['pay', 'shop'],
+    alertmanagerUrl: ['http://a/;b', 'http://c', 'http://d'],
+  });
+});
+
 test.each<[Record<string, string>, string]>([
   [{ RECEIVERS: `{pay: {slackUrl: ${HOOK}` }, 'must be a map in YAML or JSON'],
   [{ RECEIVERS: `[{slackUrl: ${HOOK}}]` }, 'must be a map in YAML or JSON'],
@@ -40,6 +76,8 @@ test.each<[Record<string, string>, string]>([
   [{ ...MAIL, SMTP_URL: 'smtp://u@mail.example' }, 'needs a password'],
   [{ ...MAIL, SMTP_URL: 'smtp://mail.example', SMTP_PASSWORD: 'T0PSECRET' }, 'needs a user'],
   [{ ...MAIL, EMAIL_FROM: '' }, 'need a sender'],
+  [{ ...MAIL, EMAIL_TO: 'a@example.com; b.example.com' }, 'must be an e-mail address'],
+  [{ ...MAIL, EMAIL_FROM: 'a@example.com; b@example.com' }, 'must be an e-mail address'],
   [{ ...MAIL, EMAIL_TO: '' }, 'needs a recipient'],
   [{ ...MAIL, EMAIL_TO: 'a@example.com\nBcc: b@example.com' }, 'must be an e-mail address'],
 ])('%j is refused in one line without its secret', (given, advice) => {

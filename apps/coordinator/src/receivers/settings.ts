@@ -1,7 +1,8 @@
 /** The section `notify`. An address of a receiver is a secret: no message repeats it. */
 import { didYouMean } from '@muster/config';
-import { severitySchema } from '@muster/contracts';
+import { type Severity, severitySchema } from '@muster/contracts';
 import { z } from 'zod';
+import { mailboxesIn } from './mailboxes.js';
 import { parseSmtpUrl } from './smtp-url.js';
 
 const DAY_MS = 86_400_000;
@@ -19,22 +20,45 @@ const secret = z
     'must be whsec_ and 24 to 64 bytes in base64, as from: echo whsec_$(openssl rand -base64 32)',
   );
 
-const MAILBOX = /[\w.!#$%&'*+/=?^`{|}~-]+@[\p{L}\d.-]+/u.source;
 const mailbox = z
   .string()
   .trim()
   .max(320)
-  .regex(
-    new RegExp(`^(?:${MAILBOX}|[^\\p{Cc}<>,;:@]*<${MAILBOX}>)$`, 'u'),
+  .refine(
+    (text) => mailboxesIn(text)?.length === 1,
     'must be an e-mail address, such as ops@example.com or Ops <ops@example.com>',
   );
 
-/** A list may also be written as one value, with commas. */
-const listed = <T extends z.ZodType>(list: T) =>
-  z.preprocess(
-    (value) => (typeof value === 'string' || typeof value === 'number' ? String(value).split(',') : value),
-    list,
-  );
+/** A list may also be written as one value, and an entry may hold several. A separator at the end is ignored. */
+const listed = <T extends z.ZodType>(list: T, separator = /[,;]/) =>
+  z.preprocess((value) => {
+    const split = (entry: unknown): unknown =>
+      typeof entry === 'string' || typeof entry === 'number'
+        ? String(entry)
+            .replace(/[,;]\s*$/, '')
+            .split(separator)
+        : entry;
+    return Array.isArray(value) ? value.flatMap(split) : split(value);
+  }, list);
+
+/** A semicolon may be a part of an address. */
+const BETWEEN_ADDRESSES = /\s*,\s*|(?<=\S)[;\s]+(?=https?:\/\/)/i;
+
+/** The list of a variable arrives split at every comma, also at one inside a name. */
+const mailboxes = z.preprocess((value) => {
+  const entries = [value].flat();
+  if (!entries.every((entry) => typeof entry === 'string')) return value;
+  return mailboxesIn(entries.join(', '))?.map(({ written }) => written) ?? entries;
+}, z.array(mailbox).max(50));
+
+const SHORT_SEVERITIES: ReadonlyMap<string, Severity> = new Map([
+  ['crit', 'critical'],
+  ['warn', 'warning'],
+]);
+const severity = z.preprocess((value) => {
+  const word = typeof value === 'string' ? value.trim().toLowerCase() : '';
+  return SHORT_SEVERITIES.get(word) ?? (word || value);
+}, severitySchema);
 
 const destinations = z.object({
   webhookUrl: address
@@ -52,12 +76,12 @@ const destinations = z.object({
     .optional()
     .meta({ doc: 'A webhook of a channel in Discord.' }),
   googleChatUrl: address.optional().meta({ doc: 'A webhook of a space in Google Chat.' }),
-  alertmanagerUrl: listed(z.array(address).max(5)).default([]).meta({
+  alertmanagerUrl: listed(z.array(address).max(5), BETWEEN_ADDRESSES).default([]).meta({
     doc: 'Alertmanager, such as `http://alertmanager:9093`. Name every instance, separated by commas.',
     defaultDoc: 'none',
   }),
-  emailTo: listed(z.array(mailbox).max(50)).default([]).meta({
-    doc: 'Addresses that get notifications by e-mail, separated by commas. Needs `notify.smtpUrl` and `notify.emailFrom`.',
+  emailTo: mailboxes.default([]).meta({
+    doc: 'Addresses that get notifications by e-mail, separated by commas or semicolons. Needs `notify.smtpUrl` and `notify.emailFrom`.',
     defaultDoc: 'none',
   }),
   pagerdutyKey: z
@@ -76,7 +100,7 @@ const receiverFields = {
   team: listed(
     z.array(z.string().trim().toLowerCase().min(1, 'must not be empty').max(256)).min(1).max(100),
   ).optional(),
-  minSeverity: severitySchema.default('warning'),
+  minSeverity: severity.default('warning'),
   ...destinations.shape,
 };
 

@@ -1,6 +1,8 @@
 /** Reads `notify.smtpUrl`. */
 import { isHost, plainHost } from '@muster/net';
 
+export const IMPLICIT_TLS_PORT = 465;
+
 export interface SmtpServer {
   readonly host: string;
   readonly port: number;
@@ -16,12 +18,14 @@ export function parseSmtpUrl(text: string): SmtpServer | null {
   const url = URL.parse(text);
   if (url === null || !/^smtps?:$/.test(url.protocol) || url.pathname.length > 1 || url.hash !== '') return null;
   const [host, isImplicit] = [plainHost(url.hostname), url.protocol === 'smtps:'];
-  const chosen = (['required', 'off'] as const).find((one) => !isImplicit && url.search === `?starttls=${one}`);
+  const chosen = (['required', 'off'] as const).find(
+    (one) => !isImplicit && url.search.toLowerCase() === `?starttls=${one}`,
+  );
   if (!isHost(host) || (url.search !== '' && chosen === undefined)) return null;
   try {
     const [user, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
     const tls = isImplicit ? 'implicit' : (chosen ?? (user === '' ? 'if-offered' : 'required'));
-    return { host, port: Number(url.port || (isImplicit ? 465 : 587)), tls, user, password };
+    return { host, port: Number(url.port || (isImplicit ? IMPLICIT_TLS_PORT : 587)), tls, user, password };
   } catch {
     return null;
   }

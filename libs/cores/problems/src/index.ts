@@ -8,6 +8,7 @@ export {
   OPEN_MAX,
 } from './state/problem-state.js';
 export { GRACE_MS_DEFAULT, problemsOfView } from './state/of-view.js';
+export { logName } from './state/log-name.js';
 export { erasure, redacted } from './state/quoted-texts.js';
 export { listed, openKeys, review, withPresent } from './state/review.js';
 export { type Facts, type Finding, type Findings, type Outage, type Watched } from './find/facts.js';
@@ -20,14 +21,15 @@ export { pagerDutyEvents, pagerDutyTest } from './notify/pagerduty.js';
 export { type Routed, Routing, type Selection } from './notify/routing.js';
 export { type Sender, textOf } from './notify/text.js';
 export {
-  delivered,
   identityOf,
   isOmittedDue,
   type ProblemNotification,
   dueNotifications,
   activeNotifications,
 } from './notify/notifications.js';
-export { NO_BACKOFF, type Backoff, backoffAfter, type Reply } from './notify/backoff.js';
+export { NO_BACKOFF, type Backoff, backoffAfter, isDelivered, type Reply } from './notify/backoff.js';
+export { type Attempt, ReceiverLog } from './notify/receiver-log.js';
+export { Recipients } from './notify/recipients.js';
 export { type Input, step, StepState, takeFindings, type Tick } from './step/step.js';
 export { MemoryLeader, type Message } from './step/memory-leader.js';
 export { type Header, type Line, RECORDING_FORMAT } from './recording/lines.js';

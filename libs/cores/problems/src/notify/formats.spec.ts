@@ -2,6 +2,7 @@ import { notificationSchema, type Problem } from '@muster/contracts';
 import { discordBody, googleChatBody, slackBody, teamsBody } from './chats.js';
 import { alertsBody, omittedAlert, webhookBody } from './formats.js';
 import { isOmittedDue, type ProblemNotification } from './notifications.js';
+import { pagerDutyEvents } from './pagerduty.js';
 import { type Sender, textOf } from './text.js';
 import { NO_BACKOFF, backoffAfter } from './backoff.js';
 
@@ -108,6 +109,19 @@ test.each([
     expect(backoff).toMatchObject({ notBeforeMs: pauseMs, fault });
   },
 );
+
+test('every format says why the default gets the problem of a team', () => {
+  const unreached = [{ receiver: 'pay/slack', fault: 'it answered 404', subjects: [problem.key] }];
+  const standIn = { ...opened, unreached };
+  const bodies = [
+    textOf([standIn], sender),
+    textOf([{ ...standIn, problem: closed.problem }], sender),
+    alertsBody([standIn], [], sender),
+    pagerDutyEvents(standIn, sender),
+  ];
+  for (const body of bodies)
+    expect(JSON.stringify(body)).toContain('Sent here because pay/slack cannot be reached: it answered 404.');
+});
 
 test('a closed alert has ended also for an Alertmanager whose clock is a minute behind', () => {
   const [alert] = alertsBody([closed], [], sender) as [{ startsAt: string; endsAt: string }];

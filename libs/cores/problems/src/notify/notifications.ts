@@ -1,6 +1,6 @@
 /**
  * The notifications that are due: the difference between the problems and the notification log. There is no queue,
- * so a receiver that was away gets the current state, and never a closing without its opening.
+ * so a receiver that was away gets the current state, and no closing unless it may have got the opening.
  */
 import type { Affected, Problem, ProblemChange } from '@muster/contracts';
 import {
@@ -12,7 +12,7 @@ import {
 } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
 import { extentOf, isWorse } from './escalation.js';
-import type { Selection } from './routing.js';
+import type { Selection, Unreached } from './routing.js';
 
 export interface ProblemNotification {
   readonly change: ProblemChange;
@@ -23,6 +23,7 @@ export interface ProblemNotification {
   readonly audience?: readonly Affected[];
   /** What `select` has returned for it. */
   readonly subjects?: readonly string[];
+  readonly unreached?: readonly Unreached[];
 }
 
 export interface NotifyOptions {
@@ -56,17 +57,20 @@ export function dueNotifications(
   const sent = new Set(told.map(({ key }) => key));
   for (const problem of state.open.filter(({ partOf }) => partOf === undefined)) {
     const lastSent = lastSentOf(problem);
-    const subjects = select?.(problem);
+    const selected = select?.(problem);
+    const { subjects, unreached = [] } = selected ?? {};
     if (lastSent === null && subjects?.length === 0) continue;
     const audience = (problem.affected ?? []).filter(
       ({ key }) => !isMuted(key) && !sent.has(key) && subjects?.includes(key) !== false,
     );
     if (isSilenced(problem, audience, lastSent, isMuted)) continue;
     const add = (change: ProblemChange, waitedShare: number): void =>
-      void all.push({ change, problem, lastSent, audience, ...(subjects && { subjects }), waitedShare });
+      void all.push({ change, problem, lastSent, audience, ...selected, waitedShare });
     if (lastSent === null) add('opened', share(problem.openedAtUnixMs, waitMs));
     else if (problem.closedAtUnixMs !== undefined) continue;
     else if (isWorse(problem, audience, lastSent, { nowUnixMs, waitMs, isRouting })) add('worsened', 1);
+    else if (unreached.some((one) => one.subjects.some((key) => lastSent.subjects?.includes(key) === false)))
+      add('worsened', 1);
     else if (
       problem.timeline?.some(
         ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= nowUnixMs,
@@ -112,10 +116,10 @@ export const isOmittedDue = (count: number, last: { readonly count: number; read
   count > last.count && last.agoMs >= OMITTED_EVERY_MS;
 
 /** The open problems that were sent before, for a receiver that needs them resent. */
-export const activeNotifications = (state: ProblemState, receiver: string): ProblemNotification[] =>
+export const activeNotifications = (state: ProblemState, receiver: string, select?: Selection): ProblemNotification[] =>
   state.open.flatMap((problem) => {
     const lastSent = lastSentTo(state, receiver, problem);
-    return lastSent === null ? [] : [{ change: 'reminder', problem, lastSent } as const];
+    return lastSent === null ? [] : [{ change: 'reminder', problem, lastSent, ...select?.(problem) } as const];
   });
 
 const lastSentTo = (
@@ -125,24 +129,30 @@ const lastSentTo = (
 ): NotificationLogEntry | null =>
   state.told.find((entry) => entry.receiver === receiver && isSame(entry, problem)) ?? null;
 
-/** The edits that record a delivery. */
+export const logEntryOf = (
+  { problem, lastSent, audience = [], subjects }: ProblemNotification,
+  receiver: string,
+  atUnixMs: number,
+): NotificationLogEntry => ({
+  receiver,
+  key: problem.key,
+  openedAtUnixMs: problem.openedAtUnixMs,
+  severity: lastSent?.severity === 'critical' ? 'critical' : problem.severity,
+  ...(ALIVE.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
+  extent: extentOf(problem, audience, lastSent?.extent),
+  ...(subjects && { subjects }),
+  atUnixMs,
+});
+
+/** The edits that record a delivery to a receiver that takes every message at once. */
 export const delivered = (
   notifications: readonly ProblemNotification[],
   receiver: string,
   atUnixMs: number,
 ): ProblemEdit[] =>
-  notifications.map(({ change, problem, lastSent, audience = [], subjects }) => ({
-    kind: change === 'closed' ? 'settled' : 'told',
-    told: {
-      receiver,
-      key: problem.key,
-      openedAtUnixMs: problem.openedAtUnixMs,
-      severity: lastSent?.severity === 'critical' ? 'critical' : problem.severity,
-      ...(ALIVE.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
-      extent: extentOf(problem, audience, lastSent?.extent),
-      ...(subjects && { subjects }),
-      atUnixMs,
-    },
+  notifications.map((one) => ({
+    kind: one.change === 'closed' ? 'settled' : 'told',
+    told: logEntryOf(one, receiver, atUnixMs),
   }));
 
 /** The same for every attempt and every leader, and different for any other set of notifications. */

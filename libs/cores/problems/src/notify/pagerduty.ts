@@ -2,7 +2,7 @@
 import type { Severity } from '@muster/contracts';
 import { affectedSentence } from '@muster/explain';
 import type { ProblemNotification } from './notifications.js';
-import { formatOmitted, linkOf, type Sender, shown, textOf, truncated } from './text.js';
+import { formatOmitted, linkOf, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
 
 const SUMMARY_LENGTH_MAX = 1024;
 const NAME_LENGTH_MAX = 255;
@@ -21,7 +21,8 @@ export interface PagerDutyEvent {
  * becomes critical is replaced by a new alert. A closing resolves both, because a leader may have died before it
  * recorded the second; PagerDuty drops what matches no alert.
  */
-export function pagerDutyEvents({ change, problem, lastSent }: ProblemNotification, sender: Sender): PagerDutyEvent[] {
+export function pagerDutyEvents(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
+  const { change, problem, lastSent } = notification;
   const visible = shown(problem, sender);
   const { key, openedAtUnixMs, title, reason, advice, service, cause, fault, kind } = visible;
   const alertOf = (severity: Severity): string => [sender.cluster, key, openedAtUnixMs, severity].join();
@@ -46,6 +47,7 @@ export function pagerDutyEvents({ change, problem, lastSent }: ProblemNotificati
         reason: reason || undefined,
         affected: affectedSentence(visible) || undefined,
         advice,
+        routing: standInSentence(notification) || undefined,
         omitted: sender.omittedCount === 0 ? undefined : formatOmitted(sender.omittedCount),
       },
     },

@@ -1,21 +1,36 @@
 /**
  * Which receivers get a problem. Its subjects are its cause and everything that it affects. Each subject goes to the
- * receivers of its team, or else to the default receivers.
+ * receivers of its team, or else to the default receivers. These also stand in for a team that cannot be reached.
  */
 import type { Problem, ReceiverRoute } from '@muster/contracts';
 import { teamsByService } from '@muster/explain';
 import { type Facts, groupKey, nameIn, serviceKey } from '../find/facts.js';
 import { rankOf } from '../state/history.js';
+import { receiverOf } from '../state/log-name.js';
 import { isSame, muteOf, type ProblemState } from '../state/problem-state.js';
 
 export interface Routed {
   readonly name: string;
   /** Absent: a default receiver. */
   readonly route?: ReceiverRoute | undefined;
+  /** Present while it keeps failing: why, and the keys of the problems whose notifications wait for it. */
+  readonly failure?: { readonly fault: string; readonly keys: ReadonlySet<string> } | undefined;
 }
 
-/** The keys of the subjects for which a receiver gets a problem. Empty: the problem is not for it. */
-export type Selection = (problem: Problem) => readonly string[];
+/** A team's receiver for which the default stands in. */
+export interface Unreached {
+  readonly receiver: string;
+  readonly fault: string;
+  readonly subjects: readonly string[];
+}
+
+export interface Selected {
+  /** The keys of the subjects for which a receiver gets a problem. Empty: the problem is not for it. */
+  readonly subjects: readonly string[];
+  readonly unreached?: readonly Unreached[];
+}
+
+export type Selection = (problem: Problem) => Selected;
 
 type Directory = Pick<Facts, 'members' | 'groups' | 'nowUnixMs'>;
 
@@ -29,7 +44,7 @@ const SUBJECTS_MAX = 200;
 export class Routing {
   private readonly teams: ReadonlyMap<string, string>;
   private readonly services: ReadonlyMap<string, string>;
-  private readonly selections = new Map<string, ReadonlyMap<string, readonly string[]>>();
+  private readonly selections = new Map<string, ReadonlyMap<string, Selected>>();
 
   constructor(
     private readonly receivers: readonly Routed[],
@@ -40,35 +55,38 @@ export class Routing {
     this.services = new Map(directory.members.map(({ nodeId, service }) => [nodeId, service]));
   }
 
-  select(receiver: string, problem: Problem): readonly string[] {
+  select(receiver: string, problem: Problem): Selected {
     const selections = this.selections.get(problem.key) ?? this.distribute(problem);
     this.selections.set(problem.key, selections);
-    return selections.get(receiver)?.slice(0, SUBJECTS_MAX) ?? [];
+    return selections.get(receiver) ?? { subjects: [] };
   }
 
-  private distribute(problem: Problem): Map<string, readonly string[]> {
+  private distribute(problem: Problem): Map<string, Selected> {
     const known = this.subjectsOf(problem);
     // A problem without subjects goes to the default, unless a team already has it.
     const subjects = known.length === 0 ? [problem.key] : known;
     const teams = new Map(subjects.map((key) => [key, this.teamsOf(key, problem)]));
     const log = this.state.told.filter((entry) => isSame(entry, problem));
-    const selections = new Map<string, readonly string[]>();
+    const selections = new Map<string, Selected>();
     const unclaimed = new Set(subjects);
-    for (const { name, route } of this.receivers) {
-      const sent = log.find(({ receiver }) => receiver === name);
+    const failing: Unreached[] = [];
+    for (const { name, route, failure } of this.receivers) {
+      const sent = log.find((entry) => receiverOf(entry) === name);
       if (route === undefined || (sent === undefined && rankOf(problem.severity) < rankOf(route.minSeverity))) continue;
       if (route.teams.length === 0) {
-        selections.set(name, subjects);
+        selections.set(name, { subjects: subjects.slice(0, SUBJECTS_MAX) });
         continue;
       }
       // A subject stays with the team that was notified of it, also after its last member is forgotten.
       const matching = subjects.filter((key) => teams.get(key)?.some((team) => route.teams.includes(team)));
       const own = [...new Set([...matching, ...(sent?.subjects ?? [])])];
-      selections.set(name, own);
-      for (const key of own) unclaimed.delete(key);
-      if (sent !== undefined && known.length === 0) unclaimed.clear();
+      selections.set(name, { subjects: own.slice(0, SUBJECTS_MAX) });
+      const claimed = sent !== undefined && known.length === 0 ? subjects : own;
+      if (failure?.keys.has(problem.key)) failing.push({ receiver: name, fault: failure.fault, subjects: claimed });
+      else for (const key of claimed) unclaimed.delete(key);
     }
-    for (const { name, route } of this.receivers) if (route === undefined) selections.set(name, [...unclaimed]);
+    const ofDefault = standingIn([...unclaimed].slice(0, SUBJECTS_MAX), failing);
+    for (const { name, route } of this.receivers) if (route === undefined) selections.set(name, ofDefault);
     return selections;
   }
 
@@ -104,4 +122,12 @@ export class Routing {
     const named = key === problem.key ? problem.nodeIds : [];
     return [...consumers, ...named].flatMap((nodeId) => teamOf(this.services.get(nodeId)));
   }
+}
+
+/** A receiver that fails is left out if others of its team have all its subjects. */
+function standingIn(subjects: readonly string[], failing: readonly Unreached[]): Selected {
+  const unreached = failing
+    .map((one) => ({ ...one, subjects: one.subjects.filter((key) => subjects.includes(key)) }))
+    .filter((one) => one.subjects.length > 0);
+  return { subjects, ...(unreached.length > 0 && { unreached }) };
 }

@@ -26,6 +26,7 @@ export interface Paragraph {
 
 /** The most problems that one message describes in full. */
 export const FORMATTED_MAX = 8;
+const UNREACHED_MAX = 3;
 const SIGNS: Readonly<Record<Severity, string>> = { critical: '🔴 Critical', warning: '🟠 Warning' };
 
 export const linkOf = ({ key }: Problem, { pageUrl }: Sender): string | null =>
@@ -49,6 +50,16 @@ export const truncated = (text: string, lengthMax: number): string =>
 
 export const formatOmitted = (count: number): string =>
   `${formatCount(count, 'open problem')} beyond the ${OPEN_MAX} that Muster lists`;
+
+/** Why a default receiver gets the problem of a team; empty if it does not stand in. */
+export function standInSentence({ unreached = [] }: ProblemNotification): string {
+  if (unreached.length === 0) return '';
+  const named = unreached
+    .slice(0, UNREACHED_MAX)
+    .map(({ receiver, fault }) => `${receiver} cannot be reached: ${fault}`);
+  const more = unreached.length > named.length ? `; and ${unreached.length - named.length} more` : '';
+  return `Sent here because ${named.join('; ')}${more}.`;
+}
 
 /** Describes the first notifications in full, up to the given limit, and counts the rest in a last paragraph. */
 export function paragraphsOf(
@@ -86,7 +97,8 @@ function restOf(changeCount: number, omittedCount: number): string | null {
 }
 
 /** The key ties a closing to its opening, and is what a mute takes. */
-function paragraphOf({ change, problem, lastSent }: ProblemNotification, sender: Sender): Paragraph {
+function paragraphOf(notification: ProblemNotification, sender: Sender): Paragraph {
+  const { change, problem, lastSent } = notification;
   const { title, earlier, reason, advice, severity, openedAtUnixMs, closedAtUnixMs, partOf } = shown(problem, sender);
   const lasted = formatSeconds((closedAtUnixMs ?? sender.nowUnixMs) - openedAtUnixMs);
   const key = problem.zone === NO_ZONE ? '' : ` (${plain(problem.key)})`;
@@ -103,6 +115,7 @@ function paragraphOf({ change, problem, lastSent }: ProblemNotification, sender:
   if (closedAtUnixMs !== undefined)
     return linked(
       `${SIGNS[severity]}, and seems to be over already${key}. It was: ${title}`,
+      standInSentence(notification),
       reason && `At the time: ${reason}`,
       affectedSentence(problem),
     );
@@ -119,7 +132,7 @@ function paragraphOf({ change, problem, lastSent }: ProblemNotification, sender:
       : `It comes and goes: it has returned ${formatCount(problem.returns.count, 'time')}.`;
   return linked(
     `${SIGNS[severity]}${note}${key}: ${title}`,
-    `${before} ${again}`.trim(),
+    [standInSentence(notification), before, again].filter(Boolean).join(' '),
     reason,
     affectedSentence(problem),
     `What to do: ${advice}`,

@@ -6,6 +6,7 @@ import type { Mute, Problem, Severity } from '@muster/contracts';
 
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
+  /** Its forms are explained in `log-name.ts`. */
   readonly receiver: string;
   readonly key: string;
   readonly openedAtUnixMs: number;

@@ -3,6 +3,7 @@ import type { ClusterProblems, Problem } from '@muster/contracts';
 import { CALM_TIMES_MAX, RISING_MS } from '@muster/reports';
 import type { Finding, Findings } from '../find/facts.js';
 import { affectedEntries, isOtherFault, recorded, unrefined, withEntries } from './history.js';
+import { confirmedName, isUnconfirmed } from './log-name.js';
 import {
   type ProblemState,
   type ProblemEdit,
@@ -24,6 +25,7 @@ export interface Reviewing {
   readonly nowUnixMs: number;
   /** How long a problem must be over before it closes. */
   readonly closeAfterMs: number;
+  /** The names in the notification log that are still configured: those of receivers, and of their recipients. */
   readonly receivers: readonly string[];
 }
 
@@ -57,7 +59,7 @@ export function review(
     else if (findings.unknown.has(written.key)) present.push(last.find((one) => isSame(one, written)) ?? written);
     else edits.push(...ending(written, state, reviewing, findings.accepted?.has(written.key) ? ACCEPTED : OVER));
   }
-  edits.push(...state.told.flatMap((entry) => withFullFigures(entry, present, nowUnixMs)));
+  for (const entry of state.told) if (!isUnconfirmed(entry)) edits.push(...withFullFigures(entry, present, nowUnixMs));
   const fresh = [...found.values()].map((finding) => opened(finding, state, reviewing)).sort(worstFirst);
   const taken = fresh.slice(0, Math.max(0, OPEN_MAX - state.open.length));
   edits.push(...taken.map((problem) => ({ kind: 'put', problem }) as const));
@@ -70,9 +72,17 @@ const isNewFault = (written: Problem, finding: Finding, { closed }: ProblemState
   isOtherFault(written, finding) &&
   unrefined(closed.find(({ key }) => key === written.key)?.fault) !== unrefined(finding.fault);
 
+/** As many as can close at once. */
+const UNCONFIRMED_CLOSED_MAX = OPEN_MAX;
+
 function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receivers }: Reviewing): ProblemEdit[] {
   const known = [...open, ...closed];
-  const stale = told.filter((one) => !receivers.includes(one.receiver) || !known.some((it) => isSame(it, one)));
+  // A receiver that never answers may have got every opening, and would keep all closed problems for ever.
+  const recent = known.slice(0, open.length + UNCONFIRMED_CLOSED_MAX);
+  const stale = told.filter(
+    (one) =>
+      !receivers.includes(confirmedName(one)) || !(isUnconfirmed(one) ? recent : known).some((it) => isSame(it, one)),
+  );
   return [
     ...mutes.filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs).map(({ key }) => ({ kind: 'unmute', key }) as const),
     ...stale.map((one) => ({ kind: 'settled', told: one }) as const),
