@@ -333,6 +333,7 @@ services:
     ports: ['${PROMETHEUS_BIND:-127.0.0.1}:${PROMETHEUS_PORT:-9090}:9090']
     volumes:
       - ./docker/prometheus:/etc/prometheus:ro
+      - ${PROMETHEUS_TOKEN_FILE:-./docker/prometheus/token}:/etc/prometheus/token:ro
       - prometheus-data:/prometheus
     healthcheck:
       {

@@ -31,10 +31,13 @@ for (const { nodeId, service, httpUrl } of JSON.parse(readFileSync(0, 'utf8'))) 
     const ready = await get(`${httpUrl}/health/ready`);
     if (ready.status !== 200) problems.push(`${nodeId}: /health/ready answers ${ready.status} ${await ready.text()}`);
     const wanted = METRICS[service] ?? [];
-    const metrics = wanted.length === 0 ? '' : await (await get(`${httpUrl}/metrics`)).text();
-    for (const name of wanted)
-      if (!new RegExp(`^${name}(\\{| )`, 'm').test(metrics)) problems.push(`${nodeId}: /metrics lacks ${name}`);
     // Members choose the addresses that they announce, so no token is sent there.
+    const scraped = wanted.length === 0 ? null : await get(`${httpUrl}/metrics`);
+    const metrics = (await scraped?.text()) ?? '';
+    const areMetricsClosed = scraped?.status === 401;
+    if (areMetricsClosed) console.log(`    ${nodeId.padEnd(28)} its metrics are closed, and are not checked`);
+    for (const name of areMetricsClosed ? [] : wanted)
+      if (!new RegExp(`^${name}(\\{| )`, 'm').test(metrics)) problems.push(`${nodeId}: /metrics lacks ${name}`);
     const group = service === 'coordinator' ? await get(`${httpUrl}/raft/status`) : null;
     const isClosed = group?.status === 401;
     if (group !== null && !isClosed) groups.push(await group.json());

@@ -1,8 +1,10 @@
 /** Walks every route that the running services say they have, as nobody and in each role. */
 import { request } from 'node:http';
+import { Service } from '@muster/test-cluster';
 import { eventually, freePort, Inbox, until } from '@muster/testing';
 import { GuardedCluster, TOKEN_ROLES, tokenOf } from '../testing/guarded-cluster.js';
 import { bearer, type Headers, type Route, routesThatShow } from '../testing/route-answers.js';
+import { repositoryFile } from './repository.js';
 
 interface Parameter {
   readonly name: string;
@@ -33,14 +35,16 @@ const CALLER_ROLES: Readonly<Record<string, readonly string[]>> = {
   viewer: ['viewer', 'operator'],
   poster: ['writer', 'operator'],
   'agent-reader': ['agent'],
+  'reader-or-agent': ['viewer', 'operator', 'agent'],
+  scraper: ['metrics', 'viewer', 'operator'],
   agent: ['agent'],
   operator: ['operator'],
   'operator-or-gateway': ['operator'],
 };
-const OPEN_BY_DEFAULT = ['reader', 'agent-reader', 'poster'];
+const OPEN_BY_DEFAULT = ['reader', 'agent-reader', 'reader-or-agent', 'poster', 'scraper'];
 /** All that may stay open when everything is closed. A route that states a wrong rule fails here. */
 const PUBLIC =
-  /^\/($|(actuator\/)?health|metrics$|docs|ui|dashboard|log(in|out)|api\/session$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
+  /^\/($|(actuator\/)?health|docs|ui|dashboard|log(in|out)|api\/session$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
 /** Open routes whose own answer is a refusal: nobody is signed in, no sign-in was begun, or no signature came. */
 const REFUSES_ITSELF = /^\/(api\/session|login\/oidc\/callback|raft\/.*)$/;
 
@@ -109,8 +113,11 @@ const secretsFor = ({ url }: Inbox): Record<string, string> => ({
 
 describe.each([
   ['open', {}],
-  ['closed', { MUSTER_ACCESS_OPEN_READS: 'false', MUSTER_ACCESS_OPEN_POSTS: 'false' }],
-])('with reads and posts %s', (mode, settings) => {
+  [
+    'closed',
+    { MUSTER_ACCESS_OPEN_READS: 'false', MUSTER_ACCESS_OPEN_POSTS: 'false', MUSTER_ACCESS_OPEN_METRICS: 'false' },
+  ],
+])('with reads, posts and metrics %s', (mode, settings) => {
   const cluster = new GuardedCluster();
   const { urls } = cluster;
   let inbox: Inbox;
@@ -138,11 +145,13 @@ describe.each([
       for (const route of routes) {
         const roles = mode === 'open' && OPEN_BY_DEFAULT.includes(route.allow) ? undefined : CALLER_ROLES[route.allow];
         if (mode === 'closed' && roles === undefined && !PUBLIC.test(route.path)) wrong.push(`${route.path} is open`);
-        if (roles === undefined && REFUSES_ITSELF.test(route.path) && route.allow !== 'reader') continue;
+        if (roles === undefined && REFUSES_ITSELF.test(route.path) && !route.allow.startsWith('reader')) continue;
         for (const [role, headers] of callers) {
           const status = await statusOf(url, route, headers);
           const isRefused = status === 401 || status === 403;
-          const isAllowed = roles?.includes(role) ?? true;
+          // Metrics answer before anybody can sign in, so they take only tokens.
+          const isKnown = route.allow !== 'scraper' || 'authorization' in headers;
+          const isAllowed = roles === undefined || (roles.includes(role) && isKnown);
           if (isRefused === isAllowed || status === 500 || (isRefused && role === 'nobody' && status !== 401))
             wrong.push(`${route.method} ${route.path} (${route.allow}) gives ${role} ${status}`);
         }
@@ -243,6 +252,46 @@ describe.each([
       expect(await cluster.muster(tokenOf('viewer'), 'logs', '--url', url)).toContain('a closed record');
     await expect(cluster.muster('', 'logs')).rejects.toThrow(/signed in|token/);
   }, 120_000);
+
+  test('doctor reads closed metrics with passes, and says so when they are refused', async () => {
+    const doctor = (token: string): Promise<string> =>
+      cluster.muster(token, 'doctor').catch((error: { stdout: string }) => error.stdout);
+    const said = await doctor(tokenOf('viewer'));
+    expect(said).toMatch(/✓ disk/);
+    expect(said).not.toContain('/metrics');
+    const [key = ''] = /muster_[\w-]{43}/.exec(await cluster.muster('', 'user', 'add', 'robot', '--api-key')) ?? [];
+    await eventually(
+      'the refusal',
+      () => doctor(key),
+      (text) => text.includes('GET /metrics is refused'),
+      45_000,
+    );
+  }, 60_000);
+
+  test('a service joins through a gateway with only the role agent, which reads no recording', async () => {
+    const program = "require('node:http').createServer().listen(0, '127.0.0.1')";
+    const member = Service.start(
+      'billing',
+      ['--require', repositoryFile('libs/sdk/agent/dist/register.js'), '-e', program],
+      {
+        MUSTER_URL: urls.gateway,
+        MUSTER_TOKEN: tokenOf('billing'),
+        MUSTER_SERVICE: 'billing',
+        MUSTER_NODE_ID: 'billing-9',
+      },
+    );
+    try {
+      const url = `${urls.coordinator}/cluster/members/billing-9`;
+      await until('it is a member', async () => (await fetch(url, { headers: bearer('viewer') })).ok, 45_000);
+    } finally {
+      await member.stop();
+    }
+    for (const [url, status] of [
+      [urls.gateway, 401],
+      [urls.coordinator, 403],
+    ] as const)
+      expect((await fetch(`${url}/cluster/recording`, { headers: bearer('billing') })).status).toBe(status);
+  }, 60_000);
 
   test("a service's token signs off no member of another service at a gateway without coordinators", async () => {
     const send = async (role: string, beat: object): Promise<number> => {

@@ -94,6 +94,19 @@ test('every resource of Kubernetes itself fits its schema', () => {
   expect(schemaErrors(builtIn)).toEqual([]);
 });
 
+test('closed metrics get a token with no other role, which the PodMonitor sends', () => {
+  const values = { config: { access: { openMetrics: false } }, monitoring: { podMonitor: { enabled: true } } };
+  const endpointsOf = (all: Resource[]): string => JSON.stringify(find(all, 'PodMonitor', 'muster'));
+  const closed = render(values);
+  const secret = find(closed, 'Secret', 'muster');
+  expect(decoded(secret, 'roles').split('\n')).toContain(`metrics ${decoded(secret, 'metrics-token')}`);
+  expect(endpointsOf(closed)).toContain('"authorization":{"credentials":{"name":"muster","key":"metrics-token"}}');
+  expect(endpointsOf(render({ ...values, secrets: { existingSecret: 'mine' } }))).toContain('"name":"mine"');
+  // Older releases refuse a file with that role.
+  expect(decoded(find(everything, 'Secret', 'muster'), 'roles')).not.toContain('metrics');
+  expect(endpointsOf(everything)).not.toContain('authorization');
+});
+
 test.each([false, true])('only coordinators may get pods, and only where named (zoneFromNode: %s)', (zoneFromNode) => {
   const all = render({ zoneFromNode, podFacts: { namespaces: ['shop', '123'] } });
   const ofKind = (wanted: string): Resource[] => all.filter(({ kind }) => kind === wanted);

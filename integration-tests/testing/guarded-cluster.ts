@@ -7,7 +7,7 @@ import { programOf, scratchFolder, Service, until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { freeOffset } from './free-offset.js';
 
-export const TOKEN_ROLES = ['agent', 'viewer', 'writer', 'gateway', 'operator'] as const;
+export const TOKEN_ROLES = ['agent', 'viewer', 'writer', 'gateway', 'operator', 'metrics'] as const;
 export const tokenOf = (role: string): string => `the-token-of-the-${role}`;
 
 const START_MS_MAX = 120_000;

@@ -177,6 +177,7 @@ networkPolicy:
 
 monitoring:
   # These two need the Prometheus Operator. `labels` are those by which your Prometheus selects them.
+  # With `config.access.openMetrics: false`, the Secret gets the key metrics-token, and the PodMonitor sends it.
   podMonitor: { enabled: false, interval: 5s, labels: {} }
   prometheusRule: { enabled: false, labels: {} }
   # A ConfigMap for the dashboard sidecar of Grafana.

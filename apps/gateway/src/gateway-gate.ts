@@ -2,6 +2,7 @@
 import {
   type Access,
   type Admission,
+  admitsAsAgent,
   AGENT_LANE,
   AppError,
   type Entry,
@@ -40,7 +41,8 @@ export function gatewayGate({ access, callers, openness, hasSignIn, takesLanes }
       // Viewer routes stay open if the gateway has neither tokens nor sign-in, since nobody could authenticate.
       if (role === null || (allow === 'viewer' && access.isOpen && !hasSignIn())) return null;
       takeConsulToken(path, request);
-      if (role === 'agent') return { refusal: access.why(role, request.headers.authorization) };
+      if (admitsAsAgent(allow, access, request.headers.authorization)) return null;
+      if (role === 'agent' || role === 'metrics') return { refusal: access.why(role, request.headers.authorization) };
       return admitCaller(role, entry);
     },
   };

@@ -86,6 +86,12 @@ http{{ if .Values.ingress.tlsSecret }}s{{ end }}://{{ .Values.ingress.host }}
 {{- with mergeOverwrite $config (deepCopy .Values.config) }}{{ toYaml . }}{{ end }}
 {{- end }}
 
+{{/* The roles of the token with which Prometheus reads /metrics. Empty if it needs none. */}}
+{{- define "muster.metricsRoles" -}}
+{{- $isOpen := dig "access" "openMetrics" true (.Values.config | default dict) | toString | eq "true" }}
+{{- get (.Values.secrets.tokens | default dict) "metrics" | default ($isOpen | ternary "" "metrics") }}
+{{- end }}
+
 {{/* The secrets among the values, by their keys in the Secret RELEASE-values. Empty if there are none. */}}
 {{- define "muster.givenSecrets" -}}
 {{- $given := dict "redis-url" .Values.redis.url "database-url" .Values.database.url "password" .Values.kafka.sasl.password }}

@@ -17,6 +17,9 @@ spec:
   podMetricsEndpoints:
     - port: http
       path: /metrics
+      {{- if include "muster.metricsRoles" . }}
+      authorization: { credentials: { name: {{ include "muster.secretName" . }}, key: metrics-token } }
+      {{- end }}
       interval: {{ $monitoring.podMonitor.interval }}
       relabelings: [{ action: replace, targetLabel: muster_release, replacement: {{ quote $release }} }]
 {{- end }}

@@ -6,7 +6,7 @@
 {{- $_ := set $data . (get $kept . | default (randAlphaNum 32 | b64enc)) }}
 {{- end }}
 {{- $lines := list }}
-{{- range $name, $roles := .Values.secrets.tokens }}
+{{- range $name, $roles := merge (dict "metrics" (include "muster.metricsRoles" .)) (.Values.secrets.tokens | default dict) }}
 {{- if $roles }}
 {{- $key := printf "%s-token" $name }}
 {{- $_ := set $data $key (get $kept $key | default (randAlphaNum 48 | b64enc)) }}

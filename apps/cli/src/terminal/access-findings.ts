@@ -3,13 +3,17 @@ import { labelOf, samplesOf } from '../cluster-client/metric-samples.js';
 import type { Finding, SelfReport } from './finding.js';
 import { someOf } from './layout.js';
 
+const ALL = ['coordinator', 'gateway', 'producer', 'consumer'];
 const SETTINGS = [
-  { to: 'reads', name: 'openReads', verb: 'read', services: ['coordinator', 'gateway', 'producer', 'consumer'] },
+  { to: 'reads', name: 'openReads', verb: 'read', services: ALL },
+  { to: 'metrics', name: 'openMetrics', verb: 'read metrics', services: ALL },
   { to: 'posts', name: 'openPosts', verb: 'post log records', services: ['gateway', 'producer'] },
 ];
 
 export const ofOpenDoors = (reports: readonly SelfReport[]): Finding[] => [
   ...ofForgotten(reports),
+  ...ofOpenMetrics(reports),
+  ...ofRefusedMetrics(reports),
   ...ofGatewayTokens(reports),
   ...ofProxies(reports),
   ...ofRegistrations(reports),
@@ -24,6 +28,23 @@ const ofForgotten = (reports: readonly SelfReport[]): Finding[] =>
     const text = `anybody can ${verb} at ${someOf(open)}, although that is closed at ${someOf(closed)}`;
     return [{ topic: 'access', state: 'wrong', text, remedy: `set access.${name} to false at every service` }];
   });
+
+/** It is no failure, because scrapers need their token first. Where some have closed it, `ofForgotten` reports the rest. */
+function ofOpenMetrics(reports: readonly SelfReport[]): Finding[] {
+  const closed = (to: string): string[] => reporting(reports, 'access_open', 0, `to="${to}"`);
+  const open = reporting(reports, 'access_open', 1, 'to="metrics"');
+  if (open.length === 0 || closed('reads').length === 0 || closed('metrics').length > 0) return [];
+  const text = `reading is closed, but /metrics of ${someOf(open)} shows anybody the names of services, queues and hosts`;
+  const remedy = 'set access.openMetrics to false: docs/operating/security.md#close-metrics';
+  return [{ topic: 'access', state: 'unknown', text, remedy }];
+}
+
+function ofRefusedMetrics(reports: readonly SelfReport[]): Finding[] {
+  const refusing = reports.filter(({ isMetricsRefused }) => isMetricsRefused).map(({ member }) => member.nodeId);
+  if (refusing.length === 0) return [];
+  const text = `not checked: release, disk, topics and access of ${someOf(refusing)} (GET /metrics is refused)`;
+  return [{ topic: 'metrics', state: 'unknown', text, remedy: 'give a token with the role viewer or operator' }];
+}
 
 const ofGatewayTokens = (reports: readonly SelfReport[]): Finding[] =>
   ['viewer', 'writer'].flatMap((role): Finding[] => {

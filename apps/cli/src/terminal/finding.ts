@@ -22,5 +22,7 @@ export interface SelfReport {
   readonly lag: number | null;
   /** Its answer to `GET /metrics`, if it is one of Muster's own services. */
   readonly metrics: string;
+  /** That request was refused for its credential. */
+  readonly isMetricsRefused?: boolean;
   readonly ports: readonly PortProbe[];
 }

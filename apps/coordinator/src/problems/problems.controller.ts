@@ -24,6 +24,7 @@ const REMAINS = [
   "The Raft log and its snapshot keep the old texts until the next compaction, and the files' free space may keep them longer. Only new data folders are sure to be without them.",
   'The last words of crashed members stay in events, history and saved states, until these expire or are deleted.',
   'The other coordinators keep recent heartbeats and errors in memory, for a day at most or until they restart.',
+  'Names of services, queues, jobs and hosts stay in problems. /metrics keeps them and those of routes until each coordinator restarts, and Prometheus for its retention.',
   'Backups of data folders, and notifications that were sent, are unchanged. Delete them where they are.',
 ];
 

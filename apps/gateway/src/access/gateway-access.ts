@@ -1,10 +1,10 @@
 /**
- * The tokens that this gateway accepts. An unusable token file is fatal if reads or posts are closed. Otherwise it only
+ * The tokens that this gateway accepts. An unusable token file is fatal if reads, posts or metrics are closed. Otherwise it only
  * disables sign-in by token.
  */
 import { clusterSecrets, ConfigError, tokenSource } from '@muster/config';
 import type { Logger } from '@muster/contracts';
-import { Access, accessOf, type Role, type ServiceHost } from '@muster/service-host';
+import { Access, accessOf, closedBy, type Role, type ServiceHost } from '@muster/service-host';
 import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 
@@ -12,7 +12,7 @@ export function gatewayAccess(config: Pick<GatewayConfig, 'access' | 'cluster'>,
   try {
     return accessOf(config, logger);
   } catch (error) {
-    if (!(error instanceof ConfigError) || !config.access.openReads || !config.access.openPosts) throw error;
+    if (!(error instanceof ConfigError) || closedBy(config.access) !== undefined) throw error;
     logger.error({ problems: error.problems }, 'nobody can sign in at this gateway with a token');
     return new Access({ tokens: () => [], secrets: clusterSecrets(config.cluster) });
   }

@@ -15,6 +15,9 @@ export const access = z.strictObject({
   openPosts: z.boolean().default(true).meta({
     doc: 'Whether log records can be posted without a token. Set it at gateways and producers. False requires `access.rolesFile`.',
   }),
+  openMetrics: z.boolean().default(true).meta({
+    doc: 'Whether `/metrics` can be read without a token. It names services, routes, queues and hosts. Set it at every service. False requires `access.rolesFile`, and a token with the role `metrics` or `viewer`.',
+  }),
   publishedOn: z.string().min(1).optional().meta({
     doc: 'For a coordinator in a container: the address of the host on which its port is published. On a loopback address, `muster doctor` reports open access as a note instead of a problem. It changes no access rule.',
   }),

@@ -1,5 +1,5 @@
 export { Access, type AccessOptions } from './access/access.js';
-export { accessOf } from './access/access-of.js';
+export { accessOf, closedBy } from './access/access-of.js';
 export { type Admission, type Entry, type Gate } from './access/gate.js';
 export {
   AGENT_LANE,
@@ -9,7 +9,7 @@ export {
   SMALL_BODY_BYTES,
   type StatedRoute,
 } from './access/route-rule.js';
-export { dataGate, type Openness, roleFor, speaksFor, tokenGate } from './access/token-gate.js';
+export { admitsAsAgent, dataGate, type Openness, roleFor, speaksFor, tokenGate } from './access/token-gate.js';
 export {
   type MemberClaim,
   coordinatorToken,

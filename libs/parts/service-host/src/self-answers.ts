@@ -2,17 +2,23 @@
  * The liveness, readiness and metrics endpoints, which answer in every state of a service. `/health` and
  * `/actuator/health` are for tools that expect the conventions of other systems.
  */
-import type { ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { messageOf } from '@muster/base';
 import type { HealthRegistry, Readiness } from '@muster/telemetry';
 import type { Registry } from 'prom-client';
+import type { AppError } from './app-error.js';
+import { errorResponse } from './error-response.js';
 
 export interface SelfIdentity {
   readonly service: string;
   readonly nodeId: string;
   readonly health: HealthRegistry;
   readonly metrics: Registry;
+  /** Null admits a caller of `/metrics`. Default: everybody is admitted. */
+  readonly whyNotScrape?: ((request: IncomingMessage) => AppError | null) | undefined;
 }
+
+export const METRICS_PATH = '/metrics';
 
 export const SELF_PATHS: readonly string[] = [
   '/health',
@@ -21,7 +27,7 @@ export const SELF_PATHS: readonly string[] = [
   '/actuator/health',
   '/actuator/health/liveness',
   '/actuator/health/readiness',
-  '/metrics',
+  METRICS_PATH,
 ];
 
 /** Answers and returns true if the path is in `SELF_PATHS`. */
@@ -48,9 +54,12 @@ export function answerSelf(path: string, identity: SelfIdentity, response: Serve
       json(response, readiness.ready ? 200 : 503, springHealth(readiness));
       return true;
     }
-    case '/metrics':
-      void answerMetrics(metrics, response);
+    case METRICS_PATH: {
+      const refusal = identity.whyNotScrape?.(response.req) ?? null;
+      if (refusal === null) void answerMetrics(metrics, response);
+      else refuse(response, refusal);
       return true;
+    }
     default:
       return false;
   }
@@ -68,6 +77,12 @@ const springHealth = ({ ready, status, checks }: Readiness): object => ({
     ]),
   ),
 });
+
+function refuse(response: ServerResponse, refusal: AppError): void {
+  const { body } = errorResponse(refusal);
+  if (body.statusCode === 401) response.setHeader('WWW-Authenticate', 'Bearer');
+  json(response, body.statusCode, body);
+}
 
 async function answerMetrics(metrics: Registry, response: ServerResponse): Promise<void> {
   try {

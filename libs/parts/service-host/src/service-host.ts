@@ -5,6 +5,7 @@ import type { TlsSettings } from '@muster/config';
 import type { Logger } from '@muster/contracts';
 import type { HealthRegistry } from '@muster/telemetry';
 import type { Registry } from 'prom-client';
+import type { AccessConfig } from './access/access-of.js';
 
 /** The part of a service's configuration that the host reads. */
 export interface HostedConfig {
@@ -15,7 +16,8 @@ export interface HostedConfig {
     readonly idleConnectionsMax?: number | undefined;
   };
   readonly node: { readonly id?: string | undefined; readonly advertiseHost?: string | undefined };
-  readonly access?: { readonly openReads: boolean; readonly openPosts?: boolean };
+  readonly access?: AccessConfig['access'];
+  readonly cluster?: AccessConfig['cluster'];
   readonly tls?: Partial<TlsSettings> | undefined;
   readonly log: { readonly level: string; readonly format: 'json' | 'pretty' };
 }

@@ -24,7 +24,7 @@ import type { Logger as PinoLogger } from 'pino';
 import { Counter } from 'prom-client';
 import { enforce, type Gate } from './access/gate.js';
 import { StatedRoutes } from './access/stated-routes.js';
-import { exposeOpenness } from './access/token-gate.js';
+import { exposeOpenness, metricsGate } from './access/token-gate.js';
 import { AppErrorFilter, type Reply } from './app-error.filter.js';
 import { holdBodies } from './bodies/held-bodies.js';
 import { errorResponse } from './error-response.js';
@@ -151,7 +151,7 @@ async function startBehind<C extends HostedConfig>(
   const host: ServiceHost = { ...identity, httpUrl: httpUrlOf(config, port), health, tracer: tracing?.tracer };
   exposeReadiness(host.metrics, health);
   const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
-  front.identify({ ...host, ownNames: ownNamesOf(config) });
+  front.identify({ ...host, ownNames: ownNamesOf(config), whyNotScrape: metricsGate(config, host) });
   const module = await definition.build(config, host);
   const imports = [HostModule.forRoot(host, config, definition.env), module];
   const app = await createApp(front, { module: HostModule, imports }, host, timersIn(definition));

@@ -77,15 +77,18 @@ async function groupsOf(urls: readonly string[], token: Token): Promise<Consumer
   return isGroups(answer) ? answer : null;
 }
 
-/** Sends no token: health endpoints are public, and a consumer gets a pass. */
+/** Sends no token: health endpoints are public, and Muster's own services get a pass. */
 async function reportOf(context: CliContext, member: MemberStatusView, token: Token): Promise<SelfReport> {
   const { httpUrl, probeUrl } = member;
   const [readiness, metrics, ports] = await Promise.all([
     readinessOf(context, member, token),
-    httpUrl !== null && isOwn(member) ? getText(`${httpUrl}/metrics`, ANSWER_MS_MAX).catch(() => null) : null,
+    httpUrl !== null && isOwn(member)
+      ? getText(`${httpUrl}/metrics`, ANSWER_MS_MAX, readTokenAt(httpUrl, [], token)).catch(() => null)
+      : null,
     Promise.all([httpUrl, probeUrl].filter((url) => typeof url === 'string').map((url) => tryPort(url, ANSWER_MS_MAX))),
   ]);
-  return { member, ...readiness, metrics: metrics?.text ?? '', ports };
+  const isMetricsRefused = metrics?.status === 401 || metrics?.status === 403;
+  return { member, ...readiness, metrics: metrics?.text ?? '', isMetricsRefused, ports };
 }
 
 async function readinessOf(

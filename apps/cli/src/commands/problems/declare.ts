@@ -42,7 +42,7 @@ export function declareProblems(program: Command, context: CliContext, done: (co
           'for `replay`: save the minutes around the problem, or without a key the last ten',
         ).conflicts(['json', 'markdown']),
       )
-      .option('--no-texts', 'with --record: leave out the texts of errors'),
+      .option('--no-texts', 'with --record: leave out the texts of errors; names of queues, routes and hosts stay'),
   ).action(async (key: string | undefined, flags: ProblemsFlags) => {
     const options = { ...clusterOptionsOf(flags), closed: flags.closed === true, markdown: flags.markdown === true };
     const openedAtUnixMs = flags.opened === undefined ? undefined : Date.parse(flags.opened);
@@ -92,7 +92,7 @@ function declareActions(program: Command, context: CliContext, done: (code: Exit
   withClusterOptions(
     program
       .command('erase-texts')
-      .description('erase the reasons and the paths of routes from stored problems, for good')
+      .description('erase the reasons and the paths of routes from stored problems, for good; names stay')
       .argument('[key]', 'a key as `problems --closed` shows it, such as service/billing')
       .option('--all', 'of every problem, open or closed'),
   ).action(async (key: string | undefined, flags: ClusterFlags & { readonly all?: boolean }) => {

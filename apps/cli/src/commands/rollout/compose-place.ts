@@ -23,9 +23,15 @@ export interface Container {
 
 const ID_LENGTH = 12;
 const DOCKER = 'docker';
-/** Queries a service from inside its container, since its address may be unreachable from outside. Takes no proxy. */
+/**
+ * Queries a service from inside its container, since its address may be unreachable from outside. Takes no proxy, and
+ * sends the token that the container's variables name.
+ */
 const ASK = [
-  "http.get('http://127.0.0.1:' + process.env.MUSTER_HTTP_PORT + process.argv[1], { agent: false }, ",
+  'const { env } = process, file = env.MUSTER_ACCESS_TOKEN_FILE; ',
+  "const token = (file ? fs.readFileSync(file, 'utf8') : env.MUSTER_ACCESS_TOKEN || env.MUSTER_TOKEN || '').trim(); ",
+  "const headers = token ? { authorization: 'Bearer ' + token } : {}; ",
+  "http.get('http://127.0.0.1:' + env.MUSTER_HTTP_PORT + process.argv[1], { agent: false, headers }, ",
   '(answer) => { process.exitCode = answer.statusCode < 300 ? 0 : 1; answer.pipe(process.stdout); })',
   ".on('error', () => { process.exitCode = 1; })",
 ].join('');

@@ -152,7 +152,7 @@ export class ClusterController {
   }
 
   @Get('coordinators')
-  @Allow('reader')
+  @Allow('reader-or-agent')
   @ApiOperation({
     operationId: 'listCoordinators',
     summary: 'The coordinators, and how many of them may fail, as the leader sees it.',

@@ -9,16 +9,28 @@ export interface AccessConfig {
     readonly rolesFile?: string | undefined;
     readonly openReads: boolean;
     readonly openPosts?: boolean;
+    readonly openMetrics?: boolean;
   };
   readonly cluster: { readonly secret?: string | undefined; readonly secretFile?: string | undefined };
 }
 
+const CLOSABLE = [
+  { setting: 'openReads', verb: 'read' },
+  { setting: 'openPosts', verb: 'post' },
+  { setting: 'openMetrics', verb: 'read metrics' },
+] as const;
+
+/** The first setting that makes callers need a token; undefined if there is none. */
+export const closedBy = (access: AccessConfig['access']): (typeof CLOSABLE)[number] | undefined =>
+  CLOSABLE.find(({ setting }) => access[setting] === false);
+
 /** With `ownUrl`, passes for that address count too. Throws a `ConfigError` if the file is unusable. */
 export function accessOf({ access, cluster }: AccessConfig, logger: Logger, ownUrl?: string): Access {
-  const { rolesFile: path, openReads, openPosts = true } = access;
+  const { rolesFile: path } = access;
   if (path === undefined) {
-    if (openReads && openPosts) return new Access({ tokens: () => null });
-    const [setting, verb] = openReads ? ['openPosts', 'post'] : ['openReads', 'read'];
+    const closed = closedBy(access);
+    if (closed === undefined) return new Access({ tokens: () => null });
+    const { setting, verb } = closed;
     throw new ConfigError([
       `access.rolesFile (MUSTER_ACCESS_ROLES_FILE) is not set: access.${setting}=false needs it, or nobody could ${verb}`,
     ]);

@@ -33,6 +33,7 @@ const WHERE_FROM: Readonly<Record<Role, string>> = {
   viewer: 'send Authorization: Bearer and a token; muster takes it from MUSTER_TOKEN or --token-file',
   operator: 'send Authorization: Bearer and a token; muster takes it from MUSTER_TOKEN or --token-file',
   writer: 'send Authorization: Bearer and a token',
+  metrics: 'send Authorization: Bearer and a token; Prometheus takes it from authorization.credentials_file',
   gateway: 'set MUSTER_TOKEN or access.tokenFile at the gateway',
 };
 

@@ -11,6 +11,10 @@ export type Audience =
   | 'reader'
   /** Anyone while `access.openReads` is true, otherwise an agent. */
   | 'agent-reader'
+  /** Anyone while `access.openReads` is true, otherwise a viewer or an agent. */
+  | 'reader-or-agent'
+  /** Anyone while `access.openMetrics` is true, otherwise the role `metrics`. */
+  | 'scraper'
   /** Anyone while `access.openPosts` is true, otherwise a writer. */
   | 'poster'
   | 'viewer'

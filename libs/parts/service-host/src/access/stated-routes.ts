@@ -1,13 +1,18 @@
 /** Collects the rules of a service's routes as they are added, and gives each route its body limit. */
 import { NotFoundException } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { SELF_PATHS } from '../self-answers.js';
+import { METRICS_PATH, SELF_PATHS } from '../self-answers.js';
 import type { Gate } from './gate.js';
 import { isRead, ruleIn, type StatedRoute } from './route-rule.js';
 
 export class StatedRoutes {
   readonly all: StatedRoute[] = SELF_PATHS.flatMap((path) =>
-    ['GET', 'HEAD'].map((method) => ({ method, path, allow: 'anyone' as const, bodyBytesMax: 0 })),
+    ['GET', 'HEAD'].map((method): StatedRoute => ({
+      method,
+      path,
+      allow: path === METRICS_PATH ? 'scraper' : 'anyone',
+      bodyBytesMax: 0,
+    })),
   );
   private readonly unstated: string[] = [];
 
@@ -40,7 +45,9 @@ export class StatedRoutes {
     const problems =
       gate === undefined
         ? this.all.flatMap(({ method, path, allow }) =>
-            allow === 'anyone' ? [] : [`${method} ${path} is for '${allow}', and the service has no gate`],
+            allow === 'anyone' || path === METRICS_PATH
+              ? []
+              : [`${method} ${path} is for '${allow}', and the service has no gate`],
           )
         : [
             ...this.unstated,

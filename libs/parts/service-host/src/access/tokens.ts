@@ -10,8 +10,9 @@ import { serviceSchema } from '@muster/contracts';
 /**
  * `agent`: beats and direct lanes. `viewer`: protected reads. `writer`: protected posts of log records. `operator`:
  * operator actions, reads and posts. `gateway`: actions on members on behalf of a named, signed-in user.
+ * `metrics`: protected `/metrics`.
  */
-export const ROLES = ['agent', 'viewer', 'operator', 'gateway', 'writer'] as const;
+export const ROLES = ['agent', 'viewer', 'operator', 'gateway', 'writer', 'metrics'] as const;
 export type Role = (typeof ROLES)[number];
 
 /** The services of Muster itself. */
@@ -101,9 +102,14 @@ export function grantFor(tokens: readonly Token[], authorization: string): Grant
   return found;
 }
 
-export function mayAct({ roles }: Grant, role: Role): boolean {
-  return roles.includes(role) || ((role === 'viewer' || role === 'writer') && roles.includes('operator'));
-}
+const INCLUDED_IN: Readonly<Partial<Record<Role, readonly Role[]>>> = {
+  viewer: ['operator'],
+  writer: ['operator'],
+  metrics: ['viewer', 'operator'],
+};
+
+export const mayAct = ({ roles }: Grant, role: Role): boolean =>
+  roles.some((one) => one === role || INCLUDED_IN[role]?.includes(one));
 
 export const maySpeakFor = ({ nodes }: Grant, nodeId: string): boolean =>
   nodes === null || nodes.some((node) => matches(node, nodeId));

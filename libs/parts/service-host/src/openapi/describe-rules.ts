@@ -13,6 +13,8 @@ const NEEDS: Readonly<Record<Audience, string | null>> = {
   signed: null,
   reader: 'the role viewer, if access.openReads is false',
   'agent-reader': 'the role agent, if access.openReads is false',
+  'reader-or-agent': 'the role viewer or agent, if access.openReads is false',
+  scraper: 'the role metrics or viewer, if access.openMetrics is false',
   poster: 'the role writer, if access.openPosts is false',
   viewer: 'the role viewer',
   agent: 'the role agent',
