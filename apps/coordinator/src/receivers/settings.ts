@@ -100,7 +100,7 @@ const receiverFields = {
   team: listed(
     z.array(z.string().trim().toLowerCase().min(1, 'must not be empty').max(256)).min(1).max(100),
   ).optional(),
-  minSeverity: severity.default('warning'),
+  minSeverity: severity.prefault('warning'),
   ...destinations.shape,
 };
 
