@@ -63,6 +63,20 @@ test(
 );
 
 test(
+  'the last coordinator closes the loss of the majority also after it was killed',
+  async () => {
+    const cluster = await started({ ...HASTY, MUSTER_NOTIFY_WAIT_MS: '0' });
+    const [last, ...others] = cluster.group.seats;
+    for (const seat of others) await seat.stop('SIGKILL');
+    const { openedAtUnixMs } = await cluster.untilNotified('opened', 'cluster/majority');
+    await last?.stop('SIGKILL');
+    await cluster.group.startAll();
+    expect(await cluster.untilNotified('closed', 'cluster/majority')).toMatchObject({ openedAtUnixMs });
+  },
+  TEST_MS,
+);
+
+test(
   'a coordinator that was frozen blames neither the majority nor its disk',
   async () => {
     const cluster = await started(HASTY);

@@ -15,7 +15,7 @@ test('a file of tokens that is of no use leaves the secrets of the cluster good,
   writeFileSync(secretFile, `# the new one\n${SECRET}\n`);
   const cluster = { secretFile } as Parameters<typeof gatewayAccess>[0]['cluster'];
   const access = gatewayAccess(
-    { access: { rolesFile: join(folder, 'none'), openReads: true, openPosts: true }, cluster },
+    { access: { rolesFile: join(folder, 'none'), openReads: true, openPosts: true, openMetrics: true }, cluster },
     silent,
   );
   expect(access.why('agent', `Bearer ${coordinatorToken(SECRET)}`)).toBeNull();
@@ -31,7 +31,7 @@ test.each([
 ])('a closed gateway checks its own token: %j', async (more, expected) => {
   const rolesFile = join(folder, 'roles');
   writeFileSync(rolesFile, 'agent,viewer the-token-that-reads\nagent,viewer,writer the-token-that-does-both\n');
-  const settings = { rolesFile, openReads: false, openPosts: false, ...more };
+  const settings = { rolesFile, openReads: false, openPosts: false, openMetrics: true, ...more };
   const cluster = {} as Parameters<typeof gatewayAccess>[0]['cluster'];
   const metrics = new Registry();
   const warnings: unknown[] = [];
