@@ -64,10 +64,11 @@ export class SavedProblemStore extends LocalProblemStore {
   }
 
   private warning(what: string): (error: unknown) => undefined {
-    return (error) =>
-      void this.logger.warn(
+    return (error) => {
+      this.logger.warn(
         { path: this.path, reason: messageOf(error).slice(0, 200) },
         `the notifications about a lost majority ${what}, so a closing may be lost`,
       );
+    };
   }
 }
