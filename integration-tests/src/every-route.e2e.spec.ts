@@ -145,7 +145,7 @@ describe.each([
       for (const route of routes) {
         const roles = mode === 'open' && OPEN_BY_DEFAULT.includes(route.allow) ? undefined : CALLER_ROLES[route.allow];
         if (mode === 'closed' && roles === undefined && !PUBLIC.test(route.path)) wrong.push(`${route.path} is open`);
-        if (roles === undefined && REFUSES_ITSELF.test(route.path) && !route.allow.startsWith('reader')) continue;
+        if (roles === undefined && REFUSES_ITSELF.test(route.path) && route.allow !== 'reader') continue;
         for (const [role, headers] of callers) {
           const status = await statusOf(url, route, headers);
           const isRefused = status === 401 || status === 403;

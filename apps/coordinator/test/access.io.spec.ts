@@ -99,6 +99,7 @@ test('reading takes a token where that is set', async () => {
     );
   for (const path of ['/cluster/status', '/cluster/members', '/raft/status'])
     expect(await codes(path)).toEqual([401, 403, 200, 200]);
+  expect(await codes('/cluster/coordinators')).toEqual([401, 200, 200, 200]);
   expect(await codes('/health/live')).toEqual([200, 200, 200, 200]);
 });
 

@@ -50,9 +50,8 @@ export class RaftController {
     private readonly reads: Reads,
   ) {}
 
-  /** A gateway reads it with the token of an agent that looks for the coordinators. */
   @Get('status')
-  @Allow('reader-or-agent')
+  @Allow('reader')
   @ApiOperation({ summary: 'The Raft group as this coordinator knows it.' })
   @ApiRead('its state, who leads, who belongs', raftStatusSchema)
   status(@Incoming() request: ClusterRequest): Promise<RaftStatus> {

@@ -4,11 +4,13 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { SPEAKS_FOR_HEADER } from '@muster/contracts';
+import { type Access, admitsAsAgent } from '@muster/service-host';
 import type { People } from './people.js';
 
 export class Credentials {
   constructor(
     private readonly people: People,
+    private readonly access: Access,
     private readonly own: () => string | undefined,
   ) {}
 
@@ -17,6 +19,11 @@ export class Credentials {
     const { authorization } = request.headers;
     if (authorization !== undefined && this.people.program(request.headers) === null) return authorization;
     return (await this.people.caller(request)) === undefined ? undefined : this.bearer();
+  }
+
+  /** The gateway's own, if the caller is an agent: its token may list the coordinators, but not read their Raft status. */
+  toListForAgent({ headers }: IncomingMessage): string | undefined {
+    return admitsAsAgent('reader-or-agent', this.access, headers.authorization) ? this.bearer() : undefined;
   }
 
   /** The headers for an action on behalf of a user. */

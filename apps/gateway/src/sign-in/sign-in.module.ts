@@ -59,8 +59,9 @@ const STORES = Symbol('STORES');
     },
     {
       provide: Credentials,
-      inject: [SERVICE_CONFIG, People],
-      useFactory: ({ access }: GatewayConfig, people: People) => new Credentials(people, tokenSource(access)),
+      inject: [SERVICE_CONFIG, People, Access],
+      useFactory: (config: GatewayConfig, people: People, access: Access) =>
+        new Credentials(people, access, tokenSource(config.access)),
     },
     {
       provide: SignIn,

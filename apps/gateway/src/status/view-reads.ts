@@ -81,7 +81,9 @@ export class ViewReads implements ClusterReads {
   }
 
   coordinators(request: ClusterRequest): Promise<object> {
-    return this.passOn(request);
+    const own = this.credentials.toListForAgent(request.raw);
+    // The gateway's token goes to no path that a caller has written.
+    return own === undefined ? this.passOn(request) : this.ask(request, '/cluster/coordinators', own);
   }
 
   leases(request: ClusterRequest): Promise<object> {
@@ -126,8 +128,11 @@ export class ViewReads implements ClusterReads {
   }
 
   private async passOn(request: ClusterRequest): Promise<object> {
-    const authorization = await this.credentials.toRead(request.raw);
-    const { statusCode, headers, body } = await this.consistent.ask(request.url, authorization);
+    return this.ask(request, request.url, await this.credentials.toRead(request.raw));
+  }
+
+  private async ask(request: ClusterRequest, path: string, authorization: string | undefined): Promise<object> {
+    const { statusCode, headers, body } = await this.consistent.ask(path, authorization);
     request.setStatus(statusCode);
     setHeaders(request, headers);
     return body;
