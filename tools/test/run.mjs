@@ -72,16 +72,16 @@ export class Run {
   /**
    * Runs a step in its own process group, so that its children can be stopped too. Resolves with its success.
    * @param {string} title
-   * @param {Command & { repeat?: string, isHeld?: boolean }} command `repeat` is what to type to run it alone.
-   *   `isHeld` prints its output in one piece when it ends, for steps that run side by side.
+   * @param {Command & { repeat?: string, output?: 'live' | 'at-end' | 'on-failure' }} command `repeat` is what to
+   *   type to run it alone. `output` says when its output is printed: that of steps side by side must not mix.
    * @returns {Promise<boolean>}
    */
-  step(title, { args, env, repeat, isHeld = false }) {
+  step(title, { args, env, repeat, output = 'live' }) {
     if (this.isInterrupted) return Promise.resolve(false);
     this.say(title);
-    const held = isHeld ? holdOutput(join(this.results, `${++this.#heldCount}.log`)) : undefined;
-    const output = held?.descriptor ?? 'inherit';
-    const options = { cwd: root, env: { ...this.env, ...env }, stdio: ['ignore', output, output] };
+    const held = output === 'live' ? undefined : holdOutput(join(this.results, `${++this.#heldCount}.log`));
+    const to = held?.descriptor ?? 'inherit';
+    const options = { cwd: root, env: { ...this.env, ...env }, stdio: ['ignore', to, to] };
     const child = spawn(process.execPath, args, { ...options, detached: true });
     this.#groups.add(child.pid);
     const limit = setTimeout(() => {
@@ -92,8 +92,9 @@ export class Run {
       child.once('close', (code) => {
         clearTimeout(limit);
         this.#groups.delete(child.pid);
-        const text = held?.take() ?? '';
-        if (text !== '') this.say(`${code === 0 ? 'passed' : 'FAILED'}: ${title}\n${text}`);
+        const text = held?.take();
+        if (text !== undefined && (code !== 0 || output === 'at-end'))
+          this.say(`${code === 0 ? 'passed' : 'FAILED'}: ${title}\n${text}`);
         if (code !== 0) this.failedSteps.push({ title, repeat });
         done(code === 0);
       }),

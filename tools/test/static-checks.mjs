@@ -46,7 +46,11 @@ export const runChecks = (run, titles) =>
     if (run.isInterrupted) return;
     const line = COMMANDS[title];
     run.passed.forget([title]);
-    const hasPassed = await run.step(title, { args: line.split(' '), repeat: `npx node ${line}`, isHeld: true });
+    const hasPassed = await run.step(title, {
+      args: line.split(' '),
+      repeat: `npx node ${line}`,
+      output: 'on-failure',
+    });
     if (hasPassed) run.passed.remember([title]);
   });
 

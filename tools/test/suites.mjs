@@ -15,11 +15,13 @@ import { longSchedule } from './tiers.mjs';
  *   `title` runs only the tests that match it; `isBrief` prints progress instead of a line for each file.
  */
 
-/** Whole clusters run one at a time and mostly wait, so all other work runs beside them.
+/** Whole clusters run one at a time and mostly wait, so all other work runs beside them. The few quick files that are
+ * no unit tests take long each, and start at once so that no core is idle at the end.
  * @param {Run} run @param {Plan} plan @returns {Promise<void>} */
 export async function runTiers(run, { checks, specs, title, isBrief }) {
-  const groups = Object.groupBy(specs, ({ file, tier }) => {
+  const groups = Object.groupBy(specs, ({ file, tier, isQuick }) => {
     if (tier === 'unit') return 'unit';
+    if (isQuick) return 'quick';
     return tier === 'e2e' && file.startsWith(`${INTEGRATION_TESTS}/`) ? 'clusters' : 'rest';
   });
   const runGroup = async (name, label, count) => {
@@ -32,29 +34,33 @@ export async function runTiers(run, { checks, specs, title, isBrief }) {
     await runGroup('unit', 'unit tests', workers('unit'));
     await runGroup('rest', 'io and e2e tests', workers('io'));
   };
-  await Promise.all([others(), runGroup('clusters', 'e2e tests of whole clusters', 1)]);
+  const oneAtATime = async () => {
+    await runGroup('quick', 'quick io and e2e tests', 1);
+    await runGroup('clusters', 'e2e tests of whole clusters', 1);
+  };
+  await Promise.all([others(), oneAtATime()]);
 }
 
 /** @param {Run} run @param {Plan} plan @returns {Promise<void>} */
 export async function runLong(run, { specs, title }) {
   const { together, alone } = longSchedule(specs);
   let started = 0;
-  const runFile = (spec, isHeld) => {
+  const runFile = (spec, output) => {
     const label = `${spec.file} (${++started} of ${specs.length})`;
-    return runJest(run, label, [spec], { name: spec.file, workers: 1, title, isHeld });
+    return runJest(run, label, [spec], { name: spec.file, workers: 1, title, output });
   };
-  await sideBySide(together, workers('long'), (spec) => runFile(spec, together.length > 1));
-  for (const spec of alone) await runFile(spec, false);
+  await sideBySide(together, workers('long'), (spec) => runFile(spec, together.length > 1 ? 'at-end' : 'live'));
+  for (const spec of alone) await runFile(spec, 'live');
 }
 
 const needsServers = ({ tier, isQuick }) => tier !== 'unit' && !isQuick;
 
-async function runJest(run, label, specs, { name, isHeld, ...options }) {
+async function runJest(run, label, specs, { name, output, ...options }) {
   if (specs.some(needsServers)) await run.needServers();
   if (run.isInterrupted) return;
   const files = specs.map(({ file }) => file);
   run.passed.forget(files);
-  const hasSucceeded = await run.step(label, { ...jestCommand(join(run.results, name), files, options), isHeld });
+  const hasSucceeded = await run.step(label, { ...jestCommand(join(run.results, name), files, options), output });
   // Without a server, some specs define fewer tests and skip none.
   const hasServers = run.servers.every(({ found }) => found);
   const complete = specs.filter((spec) => hasServers || !needsServers(spec)).map(({ file }) => file);
