@@ -28,6 +28,8 @@ export interface Place extends FileIdentity {
 
 /** Names looked at in one folder. A folder with more is searched in part only. */
 const NAMES_MAX = 10_000;
+/** In a folder whose files come and go all the time, the last listing is used. */
+const LISTINGS_MAX = 5;
 /** What is appended to the name: `app.log.1`, `app.log-20260102`. */
 const ROTATED = /^[.-]\d[\dTZ_:.-]*$/;
 
@@ -94,20 +96,20 @@ function namesLike(name: string): (other: string) => boolean {
 
 const shapeOf = (name: string): string => name.replaceAll(/\d+/g, '0');
 
+const layoutOf = (files: readonly FileFacts[]): string => files.map(({ path, inode }) => `${inode} ${path}`).join('\0');
+
 class Folder {
   private readonly base: string;
 
   private constructor(
     /** The resolved path: some programs point a symlink at the current day's file. */
     readonly path: string,
-    private readonly names: readonly string[],
   ) {
     this.base = basename(path);
   }
 
   static async of(path: string): Promise<Folder> {
-    const target = await realpath(path).catch(() => path);
-    return new Folder(target, (await readdir(dirname(target))).slice(0, NAMES_MAX));
+    return new Folder(await realpath(path).catch(() => path));
   }
 
   isOfPath(name: string): boolean {
@@ -119,10 +121,21 @@ class Folder {
     return name.startsWith(this.base.slice(0, this.base.length - extname(this.base).length));
   }
 
+  /** A listing misses a file that is renamed meanwhile, so it is repeated until two of them agree. */
   async facts(isWanted: (name: string) => boolean): Promise<FileFacts[]> {
-    const found = await Promise.all(
-      this.names.filter((name) => isWanted(name)).map((name) => factsOf(join(dirname(this.path), name))),
-    );
+    let listed = await this.list(isWanted);
+    for (let count = 1; count < LISTINGS_MAX; count++) {
+      const before = listed;
+      listed = await this.list(isWanted);
+      if (layoutOf(listed) === layoutOf(before)) break;
+    }
+    return listed;
+  }
+
+  private async list(isWanted: (name: string) => boolean): Promise<FileFacts[]> {
+    const folder = dirname(this.path);
+    const names = (await readdir(folder)).slice(0, NAMES_MAX).filter((name) => isWanted(name));
+    const found = await Promise.all(names.map((name) => factsOf(join(folder, name))));
     return found.filter((each) => each !== null);
   }
 }
