@@ -1,4 +1,8 @@
-/** Founding promises never lead to two groups. */
+/**
+ * Founding promises never lead to two groups.
+ *
+ * @slow
+ */
 import fc from 'fast-check';
 import type { FoundingPromise, RaftIntroduction } from '@muster/contracts';
 import { compareRank, firstVersionOf, formationStep, type FormationStep, type Unformed } from './formation.js';

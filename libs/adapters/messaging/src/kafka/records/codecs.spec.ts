@@ -1,3 +1,4 @@
+/** @slow */
 import { randomBytes } from 'node:crypto';
 import zlib from 'node:zlib';
 import { type Compression, COMPRESSIONS } from '../../shared/kafka-options.js';
