@@ -1,7 +1,7 @@
 /**
  * Logs and heartbeats on three real brokers, while each is killed, frozen, cut off and restarted: `bench -- brokers`.
  *
- * @minutes 10
+ * @alone On a busy machine a broker does not start in time.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** @minutes 20 */
+/** @alone On a busy machine the shop has further problems than those that are played. */
 import { FAILURES } from './failures.js';
 import { incidents } from './incidents.js';
 
