@@ -1,7 +1,7 @@
 /**
  * All rows on each supported release of Node, and the libraries that the workspace does not have.
  *
- * @minutes 4
+ * @alone A process that fails has 2 s to send its last words.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
