@@ -1,6 +1,8 @@
 /**
  * The largest and costliest requests, fifty at once, at real processes with the heap that compose leaves them. The
  * largest restores are not among them: see "Limits of requests" in docs/reference/logs.md.
+ *
+ * @alone It fills the machine, and allows no doubt about any member.
  */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
