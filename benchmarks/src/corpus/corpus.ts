@@ -2,12 +2,13 @@
 import { readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@muster/base';
 import { programIn } from '@muster/testing';
 import { busyLoops } from '../busy-loops.js';
 import { machineConditions } from '../conditions.js';
 import { printLine } from '../progress.js';
-import type { BenchReport } from '../report.js';
+import type { BenchReport, BenchResult } from '../report.js';
 import type { Application } from './deploy/application.js';
 import { install, packAgent } from './deploy/install.js';
 import { requireServers } from './deploy/servers.js';
@@ -17,7 +18,7 @@ import { printMessage } from './play/watch.js';
 import { type PairOptions, runPair } from './run-pair.js';
 import { RECORDINGS, type Run, Runs } from './runs.js';
 import { formatWindow } from './score/harm.js';
-import { scoreOf } from './score/score.js';
+import { type Score, scoreOf } from './score/score.js';
 import { formatScore, totalRows, verdictRows } from './score/summary.js';
 
 export interface CorpusOptions {
@@ -57,7 +58,7 @@ export async function corpus(names: readonly string[], options: CorpusOptions): 
   const pairs = chosen(names, options);
   if (pairs.length === 0) throw new Error('None of these pairs is part of --quick.');
   const machine = options.replay ? {} : { ...machineConditions(), 'pairs at a time': options.jobs };
-  const runs = options.replay ? replayAll(pairs, options) : await playAll(pairs, options);
+  const { runs, totals = [] } = options.replay ? replayAll(pairs, options) : { runs: await playAll(pairs, options) };
   const scoresOf = (some: readonly Pair[]) => some.flatMap(({ name }) => runs.get(name)?.score ?? []);
   const lacking = pairs.filter(({ name }) => !runs.has(name)).map(({ name }) => name);
   if (lacking.length > 0) process.exitCode = 1;
@@ -71,32 +72,51 @@ export async function corpus(names: readonly string[], options: CorpusOptions): 
       'highest load': Math.max(0, ...pairs.map(({ name }) => runs.get(name)?.load ?? 0)),
       ...(lacking.length > 0 && { 'without a result': lacking.join(' ') }),
     },
-    results: [...ofEach.filter(({ value }) => value !== 0), ...totalRows(scoresOf(pairs))],
+    results: [...ofEach.filter(({ value }) => value !== 0), ...totalRows('all pairs', scoresOf(pairs)), ...totals],
   };
 }
 
-/** Returns the current recordings with today's scores. Those of released agents are shown only where they change. */
-function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): Map<string, Run> {
+const isMiss = ({ verdict }: Score): boolean => verdict !== 'right' && verdict !== 'no alarm';
+
+/**
+ * Returns the current recordings with today's scores, and the totals of all recordings, with the saved ones where they
+ * differ. A recording of a released agent is shown only if its score changes.
+ */
+function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map<string, Run>; totals: BenchResult[] } {
   const current = new Map<string, Run>();
+  const scores: { readonly now: Score; readonly saved: Score }[] = [];
   for (const set of readdirSync(RECORDINGS)) {
     const runs = new Runs(join(RECORDINGS, set));
     for (const [name, known] of runs.read()) {
       const pair = pairs.find((one) => one.name === name);
       if (pair === undefined) continue;
       const messages = runs.replay(name);
-      const run = { ...known, score: scoreOf(pair.fault.cause, known.truth, messages) };
+      const run = { ...known, score: scoreOf(pair.fault.cause, known, messages) };
+      scores.push({ now: run.score, saved: known.score });
       const [now, before] = [formatScore(run.score), formatScore(known.score)];
       if (set === 'current') current.set(name, run);
       else if (now === before) continue;
       if (pairs.length === 1) messages.forEach(printMessage);
       printLine(lineOf(name, now));
-      if (!['right', 'no alarm'].includes(run.score.verdict)) printLine(lineOf('  wanted', answerOf(pair)));
+      if (isMiss(run.score)) printLine(lineOf('  wanted', answerOf(pair)));
+      if (run.score.severity && run.score.severity.verdict !== 'right')
+        printLine(lineOf('  customers', formatWindow(run.during)));
       if (now !== before) printLine(lineOf(`  was, in ${set}`, before));
       printPeer(run);
       if (save) runs.save(name, run);
     }
   }
-  return current;
+  const [now = [], saved = []] = (['now', 'saved'] as const).map((when) =>
+    totalRows(
+      'all recordings',
+      scores.map((one) => one[when]),
+    ),
+  );
+  const totals = now.flatMap((row) => {
+    const old = saved.find(({ metric }) => metric === row.metric);
+    return old === undefined || isDeepStrictEqual(old, row) ? [row] : [row, { ...old, peer: 'saved' }];
+  });
+  return { runs: current, totals };
 }
 
 async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<Map<string, Run>> {

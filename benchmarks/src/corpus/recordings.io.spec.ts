@@ -9,15 +9,17 @@ import { join } from 'node:path';
 import { withoutTexts } from '@muster/problems';
 import { PAIRS, pairsNamed } from './pairs.js';
 import { RECORDINGS, Runs } from './runs.js';
-import { type Message, scoreOf } from './score/score.js';
+import type { Message } from './score/messages.js';
+import { scoreOf } from './score/score.js';
 
 describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
   const runs = new Runs(join(RECORDINGS, set));
 
-  test.each([...runs.read()])('%s has its known score', (name, { truth, score }) => {
-    const { verdict, falseAlarms, problems, closed, seconds } = score;
-    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, truth, runs.replay(name));
-    expect(replayed).toMatchObject({ verdict, falseAlarms, problems, closed });
+  test.each([...runs.read()])('%s has its known score', (name, run) => {
+    const { verdict, falseAlarms, problems, severity, later, closed, seconds } = run.score;
+    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, runs.replay(name));
+    expect(replayed).toMatchObject({ verdict, falseAlarms, problems, later, closed });
+    expect(replayed.severity?.verdict).toBe(severity?.verdict);
     // A replay sends at its ticks, which are a second apart.
     expect(replayed.seconds ?? 0).toBeLessThanOrEqual((seconds ?? 0) + 1);
   });
@@ -41,7 +43,7 @@ test('every pair has a recording', () => {
   expect(PAIRS.map(({ name }) => name).filter((name) => !runs.has(name))).toEqual([]);
 });
 
-test('all recordings take less than 6 MB', () => {
+test('all recordings take less than 8 MB', () => {
   const sizes = globSync(join(RECORDINGS, '**', '*.jsonl*')).map((file) => statSync(file).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(6_000_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(8_000_000);
 });

@@ -17,10 +17,13 @@ import { openWindow, whyNotWorking } from './play/measure.js';
 import { play, startTestbed } from './play/player.js';
 import { Watch } from './play/watch.js';
 import type { Run } from './runs.js';
+import type { Truth } from './score/cause.js';
 import { whyInvalid, type Window } from './score/harm.js';
-import { type Message, scoreOf, type Truth } from './score/score.js';
+import type { Message } from './score/messages.js';
+import { scoreOf } from './score/score.js';
 
-const WARM_UP_SECONDS = 15;
+/** Baselines judge slowdowns only after most of a minute of traffic. */
+const WARM_UP_SECONDS = 60;
 const FAULT_SECONDS = 45;
 /** If this process waits so long for a core, so does the application, and that is a second fault. */
 const STALL_MS_MAX = 2000;
@@ -43,7 +46,7 @@ export async function runPair(
   options: PairOptions,
 ): Promise<{ run: Run; recording: Uint8Array }> {
   const { folder, signal, onMessage } = options;
-  const application = { ...usual, requestsPerSecond: fault.requestsPerSecond ?? usual.requestsPerSecond };
+  const application = { ...usual, ...fault.customers };
   await using cleanup = new AsyncDisposableStack();
   const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
   const server = cleanup.adopt(await TestServer.plan(), (one) => one.close());
@@ -78,7 +81,7 @@ export async function runPair(
 
   const nodeId = fault.program && testbed.deployment.firstOf(fault.program).nodeId;
   const truth = { ...times, nodeId, keys: keysOf(testbed) };
-  const score = scoreOf(fault.cause, truth, watch.messages);
+  const score = scoreOf(fault.cause, { truth, before, during }, watch.messages);
   return { run: { score, truth, before, during, load, peer }, recording: await record(server) };
 }
 

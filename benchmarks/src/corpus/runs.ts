@@ -5,14 +5,11 @@ import { brotliCompressSync, brotliDecompressSync, gunzipSync, gzipSync } from '
 import { redactStored } from '@muster/base';
 import { described, type Header, type Line, Replay } from '@muster/problems';
 import type { PeerAlert } from './play/latency-peer.js';
-import type { Window } from './score/harm.js';
-import type { Message, Score, Truth } from './score/score.js';
+import type { Message } from './score/messages.js';
+import type { Observed, Score } from './score/score.js';
 
-export interface Run {
+export interface Run extends Observed {
   readonly score: Score;
-  readonly truth: Truth;
-  readonly before: Window;
-  readonly during: Window;
   /** The machine's highest load average, from the warm-up on. */
   readonly load: number;
   readonly peer?: readonly PeerAlert[];

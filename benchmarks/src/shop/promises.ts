@@ -5,7 +5,7 @@ import { PORTABLE_FAULTS } from '../corpus/faults/portable.js';
 import type { Testbed } from '../corpus/play/fault.js';
 import { play, startTestbed } from '../corpus/play/player.js';
 import type { Watch } from '../corpus/play/watch.js';
-import { identityOf } from '../corpus/score/score.js';
+import { identityOf } from '../corpus/score/messages.js';
 import type { Failure } from './failures.js';
 
 const MESSAGE_MS_MAX = 60_000;

@@ -5,7 +5,7 @@ import { Inbox } from '@muster/testing';
 import type { Deployment } from '../corpus/deploy/deployment.js';
 import type { Testbed } from '../corpus/play/fault.js';
 import { Watch } from '../corpus/play/watch.js';
-import type { Message } from '../corpus/score/score.js';
+import type { Message } from '../corpus/score/messages.js';
 import { FAILURES, failuresNamed } from './failures.js';
 import { KubernetesShop } from './kubernetes-shop.js';
 import { withShop } from './local-shop.js';

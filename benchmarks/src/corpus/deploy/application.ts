@@ -41,6 +41,8 @@ export interface Application {
   /** Of each program. */
   readonly instances: number;
   readonly env?: Env;
+  /** The Node of its programs, relative to its folder. Absent: the one that runs the corpus. */
+  readonly node?: string;
   /** Arguments for Node, of a script that runs before the programs. */
   readonly setup?: readonly string[];
 
@@ -68,7 +70,9 @@ export interface Application {
   readonly bugs?: Readonly<Record<string, string>>;
   /** A query with one row for each job that is done. Absent: the calls that the provider accepts count. */
   readonly jobsDone?: string;
-  /** A variant of another application plays only these faults. */
+  /** Nothing is left to do once a request is answered, or nothing that anybody waits for. */
+  readonly hasNoJobs?: boolean;
+  /** It plays only these faults, as a variant of another application does. */
   readonly only?: readonly string[];
 
   /** Creates the data through the API. Resolves with the headers for all requests. */
@@ -78,5 +82,8 @@ export interface Application {
   readonly request: (at: number) => Request;
   readonly badRequests: readonly Request[];
 }
+
+/** For a fault that fits no application but those that list it. */
+export const asksFor = ({ only }: Application, fault: string): boolean => only?.includes(fault) === true;
 
 export const inTurn = <T>(at: number, all: readonly T[]): T => all[at % all.length]!;

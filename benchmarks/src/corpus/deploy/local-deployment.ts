@@ -1,6 +1,6 @@
 /** An installed application as processes on this machine, with servers of its own. */
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { scratchFolder } from '@muster/test-cluster';
 import { Cable, freePort, smallDisk, TestProcess } from '@muster/testing';
 import type { Application } from './application.js';
@@ -16,11 +16,13 @@ const DISK_BYTES = 16_000_000;
 export interface Needs {
   /** Of each program. */
   readonly instances?: number;
-  /** A proxy before that server, which can delay its answers. */
-  readonly proxy?: 'database' | 'broker';
+  /** A proxy before that server, which can delay its answers or refuse connections. */
+  readonly proxy?: 'database' | 'broker' | 'provider' | 'statistics';
   /** The usual delay of that proxy, or without one of the API. */
   readonly delayMs?: number;
   readonly smallDisk?: boolean;
+  /** All customers come over connections that are kept alive to the first instance. */
+  readonly isPinned?: boolean;
   /** A second API, which always answers 503. */
   readonly statistics?: boolean;
 }
@@ -69,7 +71,7 @@ export class LocalDeployment implements Deployment {
       parts.proxy = cleanup.adopt(new Cable(new URL(server.url)), (one) => one.cut());
       parts.proxy.delayMs = delayMs;
       await parts.proxy.mend();
-      parts[proxy] = { ...server, url: withPort(server.url, parts.proxy.port) };
+      Object.assign(server, { url: withPort(server.url, parts.proxy.port) });
     } else if (parts.provider) parts.provider.delayMs = delayMs;
     const deployment = cleanup.adopt(new LocalDeployment(application, options, parts), (one) => one.stop());
     deployment.switchBug('');
@@ -87,7 +89,8 @@ export class LocalDeployment implements Deployment {
     const program = this.application.programs.find((one) => one.name === name);
     if (program === undefined) throw new Error(`${this.application.name} has no ${name}`);
     const before = this.options.smallDisk ? smallDisk(this.dataFolder, DISK_BYTES).before : [];
-    const [command = '', ...args] = [...before, process.execPath, ...program.args];
+    const node = resolve(this.options.folder, this.application.node ?? process.execPath);
+    const [command = '', ...args] = [...before, node, ...program.args];
     const launch = (env: Env): TestProcess =>
       new TestProcess(command, args, { cwd: this.options.folder, env: { ...this.env(), ...env } });
     const instance = new Instance(program, `http://${this.host}:${await freePort()}`, launch);
@@ -115,7 +118,7 @@ export class LocalDeployment implements Deployment {
 
   webUrls(): string[] {
     return this.of(this.application.web)
-      .filter((one) => !one.isStopped)
+      .filter((one, at) => !one.isStopped && (at === 0 || !this.options.isPinned))
       .map(({ url }) => url);
   }
 

@@ -40,7 +40,7 @@ export const PROGRAM_FAULTS: Faults = {
     prepare: ({ traffic }) => traffic.ask({ path: '/terms?waitMs=12000', timeoutMs: 20_000 }),
   }),
   // Its text has the word "timeout", and calls that no request makes have been failing all along.
-  'type-error': switched(/TypeError/, 'failures', { needs: { statistics: true }, warmUpSeconds: 40 }),
+  'type-error': switched(/TypeError/, 'failures', { needs: { statistics: true } }),
   'pool-leak': sticking(/pool/, 'failures'),
   'route-fails-after-gap': ofBug(/TypeError/, (program) => ({
     ...released(program, 'route', 'failures'),

@@ -1,7 +1,7 @@
 /** Faults of databases, brokers, third parties and disks. */
 import { PASSWORD } from '../deploy/servers.js';
 import type { Fault, Faults } from '../play/fault.js';
-import type { Cause } from '../score/score.js';
+import type { Cause } from '../score/cause.js';
 import { dialectOf } from './sql.js';
 
 const bySql = (cause: Cause, statements: readonly string[], repair: string): Fault => ({

@@ -4,9 +4,9 @@ import { CpuQuota } from '../deploy/cpu-quota.js';
 import { type Env, releaseWith, type Repair } from '../deploy/deployment.js';
 import type { Instance } from '../deploy/instance.js';
 import type { Fault, Faults, Testbed } from '../play/fault.js';
-import type { Cause } from '../score/score.js';
+import type { Cause } from '../score/cause.js';
 
-const TIMES = { warmUpSeconds: 60, seconds: 75, hasPeer: true };
+const TIMES = { seconds: 75, hasPeer: true };
 /** A database on another machine. On the loopback, many queries would mainly cost CPU. */
 const REMOTE = { proxy: 'database', delayMs: 5 } as const;
 const UNPLACED = { says: /cannot be placed/, isUnknown: true };
@@ -104,8 +104,8 @@ export const SLOWDOWNS: Faults = {
   'way-slow': slowdown(WAY, (program) => slowWay(program, 700, 1)),
   'more-queries': slowdown({ says: /more queries/ }, () => ({ needs: REMOTE })),
   'pool-held': slowdown({ says: /waiting for the pool/ }),
-  'cpu-bound': slowdown({ says: /its own code/ }, () => ({ requestsPerSecond: 3 })),
-  'gc-bound': slowdown({ says: /garbage collection/ }, () => ({ requestsPerSecond: 3 })),
+  'cpu-bound': slowdown({ says: /its own code/ }, () => ({ customers: { requestsPerSecond: 3 } })),
+  'gc-bound': slowdown({ says: /garbage collection/ }, () => ({ customers: { requestsPerSecond: 3 } })),
   'cpu-limit': slowdown(STARVED, (program) => starving(({ deployment }) => deployment.of(program))),
   'host-starved': slowdown({ ...STARVED, parties: ['host'] }, () => starving(({ deployment }) => deployment.instances)),
   crowd: slowdown({ says: /more traffic/ }, () => ({ needs: REMOTE, inject: ({ traffic }) => traffic.crowd(50) })),
@@ -117,7 +117,7 @@ export const SLOWDOWNS: Faults = {
   'consumer-flooded': slowdown({ says: /more (records|traffic)/ }, () => ({
     harms: ['lag'],
     needs: { delayMs: 800 },
-    requestsPerSecond: 2,
+    customers: { requestsPerSecond: 2 },
     watchesKafka: true,
     seconds: 160,
     inject: flood,

@@ -3,7 +3,7 @@ import type { Application } from '../deploy/application.js';
 import type { Deployment, Repair } from '../deploy/deployment.js';
 import type { LocalDeployment, Needs } from '../deploy/local-deployment.js';
 import type { Harm } from '../score/harm.js';
-import type { Cause } from '../score/score.js';
+import type { Cause } from '../score/cause.js';
 import type { Traffic } from './traffic.js';
 import type { Watch } from './watch.js';
 
@@ -19,14 +19,16 @@ export interface Testbed<On extends Deployment = LocalDeployment> {
 export interface Fault<On extends Deployment = LocalDeployment> {
   /** Null: it is harmless, and every message is a false alarm. */
   readonly cause: Cause | null;
-  /** One of these shows that it has taken hold. */
+  /** One of these shows that it has taken hold. None: the application must go on working. */
   readonly harms: readonly Harm[];
   readonly needs?: Needs;
   /** Of ordinary traffic before it, and of the fault itself, where the usual times are too short. */
   readonly warmUpSeconds?: number;
   readonly seconds?: number;
   /** In place of the application's. */
-  readonly requestsPerSecond?: number;
+  readonly customers?: Partial<Pick<Application, 'requestsPerSecond' | 'request'>>;
+  /** Something else is wrong from the start, so no message before the fault is a false alarm. */
+  readonly isNeverCalm?: boolean;
   /** Where the cause is one member, it is the first of this program. */
   readonly program?: string;
   /** Muster is given the application's Kafka, without which it knows no lag. */

@@ -1,7 +1,7 @@
 /** Starts an application with its customers, and plays a fault on it. */
 import type { Application } from '../deploy/application.js';
 import type { Deployment } from '../deploy/deployment.js';
-import type { Truth } from '../score/score.js';
+import type { Truth } from '../score/cause.js';
 import type { Fault, Testbed } from './fault.js';
 import { senderTo, Traffic } from './traffic.js';
 import type { Watch } from './watch.js';
@@ -35,7 +35,7 @@ export async function play<On extends Deployment, Held>(
   fault: Fault<On>,
   hold: () => Promise<Held>,
 ): Promise<Omit<Truth, 'keys'> & { readonly held: Held }> {
-  const calmUntilUnixMs = Date.now();
+  const calmUntilUnixMs = fault.isNeverCalm ? 0 : Date.now();
   await fault.prepare?.(testbed);
   const beganUnixMs = Date.now();
   const repair = await fault.inject(testbed);

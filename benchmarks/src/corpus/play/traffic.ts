@@ -6,6 +6,8 @@ import type { Deployment, Env, Repair } from '../deploy/deployment.js';
 const TIMEOUT_MS = 10_000;
 
 export interface Sample {
+  /** `GET /orders/:id`. */
+  readonly route: string;
   readonly tookMs: number;
   /** The instance that was asked last. */
   readonly url: string;
@@ -13,14 +15,16 @@ export interface Sample {
   readonly fault: string | null;
 }
 
+const methodOf = ({ body, method }: Request): string => method ?? (body ? 'POST' : 'GET');
+const routeOf = (request: Request): string =>
+  `${methodOf(request)} ${request.path.replace(/\?.*/, '').replaceAll(/\/\d+\b/g, '/:id')}`;
+
 /** Like a load balancer, it takes turns, and tries the next instance if one cannot be reached. */
 export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
   const turns = new Map<string, number>();
-  return async (
-    { path, body, method = body ? 'POST' : 'GET', answer = '', mayFail, timeoutMs = TIMEOUT_MS },
-    more,
-    onTry,
-  ) => {
+  return async (request, more, onTry) => {
+    const { path, body, answer = '', mayFail, timeoutMs = TIMEOUT_MS } = request;
+    const method = methodOf(request);
     const isJson = body !== undefined && !(body instanceof FormData);
     const options = {
       method,
@@ -77,6 +81,13 @@ export class Traffic {
     return () => (isOver = true);
   }
 
+  /** Adds requests at a steady rate. */
+  add(perSecond: number, request: (at: number) => Request): Repair {
+    let at = 0;
+    const timer = setInterval(() => void this.ask(request(at++)), 1000 / perSecond);
+    return () => clearInterval(timer);
+  }
+
   get longestWaitMs(): number {
     const [oldest] = this.open;
     return oldest === undefined ? 0 : performance.now() - oldest.startedMs;
@@ -88,7 +99,7 @@ export class Traffic {
     this.open.add(one);
     const fault = await this.send(request, this.headers, (url) => (one.url = url)).then(() => null, messageOf);
     this.open.delete(one);
-    this.samples.push({ tookMs: performance.now() - one.startedMs, url: one.url, fault });
+    this.samples.push({ route: routeOf(request), tookMs: performance.now() - one.startedMs, url: one.url, fault });
   }
 
   stop(): void {

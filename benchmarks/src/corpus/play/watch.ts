@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProblems, ClusterStatus, Notification, Problem } from '@muster/contracts';
 import type { Inbox } from '@muster/testing';
 import { printLine } from '../../progress.js';
-import { identityOf, type Message } from '../score/score.js';
+import { identityOf, type Message } from '../score/messages.js';
 
 const EVERY_MS = 250;
 const ANSWER_MS_MAX = 5000;

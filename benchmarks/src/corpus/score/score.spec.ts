@@ -1,19 +1,29 @@
-import { type Message, scoreOf } from './score.js';
+import type { Cause, Truth } from './cause.js';
+import type { Window } from './harm.js';
+import type { Message } from './messages.js';
+import { scoreOf as scoreOfRun } from './score.js';
 
 const KEYS = { database: ['dependency/db:1'], statistics: ['dependency/stats:1'], web: ['service/web'] };
 const TRUTH = { calmUntilUnixMs: 50_000, beganUnixMs: 100_000, repairedUnixMs: 200_000, keys: KEYS };
 const CAUSE = { parties: ['database'], says: /login/ };
+
+const WELL: Window = { requests: 400, failed: 0, slow: 0, p50Ms: 10, p90Ms: 20, jobsPerSecond: 1, crashes: 0 };
+
+const scoreOf = (cause: Cause | null, truth: Truth, messages: Message[], during: Partial<Window> = {}) =>
+  scoreOfRun(cause, { truth, before: WELL, during: { ...WELL, ...during } }, messages);
 
 const problem = (key: string, kind: string, title = 'refuses the login') => ({
   key,
   cause: { kind },
   title,
   reason: '',
+  severity: 'warning',
   change: 'opened',
   openedAtUnixMs: 1,
 });
 const [DATABASE, WEB] = [problem('dependency/db:1', 'dependency'), problem('service/web', 'service')];
 const closed = (one: object) => ({ ...one, change: 'closed' });
+const critical = (one: object) => ({ ...one, severity: 'critical' });
 const at = (seconds: number, ...problems: object[]) => ({ atUnixMs: seconds * 1000, text: '', problems }) as Message;
 const score = (...messages: Message[]) => scoreOf(CAUSE, TRUTH, messages);
 
@@ -74,4 +84,76 @@ test('the server that always fails may be reported, but not blamed for requests'
   const statistics = problem('dependency/stats:1', 'dependency');
   expect(score(at(10, statistics), at(110, DATABASE))).toMatchObject({ verdict: 'right', falseAlarms: 0 });
   expect(score(at(110, { ...statistics, affected: [{ effect: 'its requests fail' }] })).verdict).toBe('wrong');
+});
+
+describe('the severity', () => {
+  const route = (failed: number, requests: number) => ({ 'POST /checkout': { requests, failed, slow: 0, p90Ms: 20 } });
+  const severityOf = (during: Partial<Window>, ...messages: Message[]) =>
+    scoreOf(CAUSE, TRUTH, messages, during).severity;
+
+  test.each<[string | null, string, Partial<Window>]>([
+    ['critical', 'a tenth of the requests fail or are uselessly slow', { failed: 20, slow: 20 }],
+    ['critical', 'most of a small route fails', { failed: 12, routes: route(12, 20) }],
+    ['critical', 'jobs are left undone', { jobsPerSecond: 0.2 }],
+    ['critical', 'an older run has a uselessly slow tail', { slow: undefined, p90Ms: 4000 }],
+    ['warning', 'a third of a small route fails', { failed: 20, routes: route(20, 60) }],
+    ['warning', 'a handful of requests fail', { requests: 8, failed: 8, routes: route(8, 8) }],
+    ['warning', 'requests are slower, and still of use', { p50Ms: 900, p90Ms: 1500 }],
+    ['warning', 'a member crashes, and no customer notices', { crashes: 1 }],
+    [null, 'requests succeed, and jobs cannot be counted', { jobsPerSecond: null }],
+  ])('that is due is %s if %s', (expected, _, during) => {
+    expect(severityOf(during)?.expected).toBe(expected);
+  });
+
+  test.each<[string, Partial<Window>, Message[]]>([
+    ['right', { failed: 200 }, [at(110, DATABASE), at(130, critical(DATABASE))]],
+    ['right', { failed: 5 }, [at(110, DATABASE)]],
+    ['too low', { failed: 200 }, [at(110, DATABASE), at(210, critical(DATABASE))]],
+    ['too low', { failed: 5 }, []],
+    ['too high', { failed: 5 }, [at(110, DATABASE), at(210, critical(WEB))]],
+    ['page without harm', {}, [at(110, critical(DATABASE))]],
+    ['page without harm', { failed: 200 }, [at(10, critical(WEB)), at(110, critical(DATABASE))]],
+    ['page without harm', { failed: 200 }, [at(110, critical(problem('dependency/stats:1', 'dependency')))]],
+    ['harm cannot be seen', { jobsPerSecond: null }, [at(110, critical(DATABASE))]],
+  ])('is %s (%#)', (verdict, during, messages) => {
+    expect(severityOf(during, ...messages)?.verdict).toBe(verdict);
+  });
+
+  test('of a harmless event is judged only if it pages, however few jobs it leaves to do', () => {
+    const verdictOf = (one: object) => scoreOf(null, TRUTH, [at(110, one)], { jobsPerSecond: 0 }).severity?.verdict;
+    expect([WEB, critical(WEB)].map(verdictOf)).toEqual([undefined, 'page without harm']);
+  });
+});
+
+describe('a later message', () => {
+  const laterOf = (one: object, cause: Partial<Cause> = {}) =>
+    scoreOf({ ...CAUSE, ...cause }, TRUTH, [at(110, DATABASE), at(150, one)]).later;
+
+  test.each([
+    ['has another fault', { ...DATABASE, title: 'is slow', fault: 'slow-target' }, ['replaces the cause']],
+    ['blames a consequence', WEB, ['blames another party']],
+    ['closes the problem', closed(DATABASE), ['over too soon']],
+    ['only has other words', { ...DATABASE, title: 'rejects the login' }, ['no news']],
+    ['is critical', critical(DATABASE), []],
+    ['names another route', { ...DATABASE, reason: 'POST /checkout fails' }, []],
+    ['names another service', { ...DATABASE, affected: [{ key: WEB.key, effect: '' }] }, []],
+    ['has a clearly higher share', { ...DATABASE, failedShare: 0.5 }, []],
+    ['admits that the cause of another problem is not known', problem(WEB.key, 'unknown'), []],
+  ])('that %s', (_, one, mistakes) => {
+    expect(laterOf(one)).toEqual(mistakes);
+  });
+
+  test('is over too soon if only a consequence stays open', () => {
+    expect(score(at(110, DATABASE, WEB), at(150, closed(DATABASE))).later).toEqual(['over too soon']);
+  });
+
+  test('has no news where nothing more can be seen', () => {
+    expect(laterOf(critical(DATABASE), { isSteady: true })).toEqual(['no news']);
+  });
+
+  test('states a false share if every request fails, and it says less', () => {
+    const saying = (effect: string) =>
+      laterOf({ ...DATABASE, affected: [{ key: WEB.key, effect }] }, { isTotal: true });
+    expect(['90% fail', '100% fail'].map(saying)).toEqual([['false share'], []]);
+  });
 });

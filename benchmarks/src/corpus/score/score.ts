@@ -1,46 +1,29 @@
-/** Judges the messages of one pair against its stated cause. Live runs and replays use the same rules. */
-import type { Problem } from '@muster/contracts';
+/** Judges the messages of one pair against what really happened. Live runs and replays use the same rules. */
+import { type Cause, type Truth, verdictOf } from './cause.js';
+import type { Window } from './harm.js';
+import { type Mistake, mistakesOf } from './later.js';
+import { isOpen, latestOf, type Message, type Sent, wereOverEarly } from './messages.js';
+import { type SeverityScore, severityScoreOf, sufferingOf } from './severity.js';
 
 export const VERDICTS = ['right', 'symptom only', 'wrong', 'silent', 'no alarm', 'false alarm'] as const;
 export type Verdict = (typeof VERDICTS)[number];
 
-export interface Cause {
-  /** Whom a message may blame: `database`, `broker`, `provider`, `host`, or the name of a program. */
-  readonly parties: readonly string[];
-  /** What it must also say in its title or reason. */
-  readonly says?: RegExp;
-  /** No observer can see where the time goes, so it must admit that. */
-  readonly isUnknown?: boolean;
-  /** It must be about `Truth.nodeId` alone. */
-  readonly isOfOneMember?: boolean;
-}
-
-/** What happened, apart from Muster. */
-export interface Truth {
-  /** Nothing was wrong before this. */
-  readonly calmUntilUnixMs: number;
-  readonly beganUnixMs: number;
-  /** When the repair began. */
-  readonly repairedUnixMs: number;
-  /** The keys of the problems that blame each party. */
-  readonly keys: Readonly<Record<string, readonly string[]>>;
-  readonly nodeId?: string;
-}
-
-export type Notified = Problem & { readonly change: string };
-
-export interface Message {
-  readonly atUnixMs: number;
-  readonly text: string;
-  readonly problems: readonly Notified[];
+/** Muster has no say in any of this. */
+export interface Observed {
+  readonly truth: Truth;
+  readonly before: Window;
+  readonly during: Window;
 }
 
 export interface Score {
+  /** Whether the first message names the cause. */
   readonly verdict: Verdict;
   /** Problems that were sent while nothing was wrong. */
   readonly falseAlarms: number;
   /** Problems that were sent from the fault on. */
   readonly problems: number;
+  readonly severity: SeverityScore | null;
+  readonly later: readonly Mistake[];
   /** Until the first message. */
   readonly seconds: number | null;
   readonly closed: 'in time' | 'early' | 'never' | null;
@@ -48,71 +31,52 @@ export interface Score {
   readonly title: string | null;
 }
 
-export const identityOf = ({ key, openedAtUnixMs }: Problem): string => `${key} ${openedAtUnixMs}`;
-const isOpen = ({ change }: Notified): boolean => change !== 'closed';
-const latestOf = <T extends Notified>(all: readonly T[]): T[] => [
-  ...new Map(all.map((one) => [identityOf(one), one])).values(),
-];
-
-/** Programs of one package share a key, and then its members tell them apart: `worker-3001`. */
-function blames({ key, nodeIds }: Notified, party: string, keys: Truth['keys']): boolean {
-  const parties = Object.keys(keys).filter((one) => keys[one]?.includes(key));
-  return parties.includes(party) && (parties.length === 1 || nodeIds.every((one) => one.startsWith(`${party}-`)));
-}
-
-/** A slowdown of the right party still misleads if it puts the time in the wrong place. */
-const placesTime = ({ fault = '' }: Notified): boolean => fault.startsWith('slow-') && fault !== 'slow-unknown';
-
 /** `cause` is null for a harmless event. */
-export function scoreOf(cause: Cause | null, truth: Truth, messages: readonly Message[]): Score {
+export function scoreOf(cause: Cause | null, { truth, before, during }: Observed, messages: readonly Message[]): Score {
   const { calmUntilUnixMs, beganUnixMs, repairedUnixMs, keys } = truth;
-  // That server really fails all the time. It only must not be blamed for failing requests.
-  const isAside = ({ key, affected = [] }: Notified): boolean =>
+  // That server really fails all the time. It only must not be blamed for failing requests, or page anybody.
+  const isAside = ({ key, affected = [] }: Sent): boolean =>
     keys['statistics']?.includes(key) === true && affected.every(({ effect }) => effect === '');
-  const sent = messages
-    .flatMap(({ atUnixMs, problems }) => problems.map((one) => ({ ...one, atUnixMs })))
-    .filter((one) => !isAside(one));
-  const alarms = latestOf(sent.filter(({ atUnixMs }) => cause === null || atUnixMs < calmUntilUnixMs));
-  const nothing = { falseAlarms: alarms.length, problems: 0, seconds: null, closed: null, title: null };
-  if (cause === null)
+  const all = messages.flatMap(({ atUnixMs, problems }) => problems.map((one) => ({ ...one, atUnixMs })));
+  const sent = all.filter((one) => !isAside(one));
+  const since = sent.filter(({ atUnixMs }) => atUnixMs >= beganUnixMs);
+  const isFault = cause !== null;
+  const severity = severityScoreOf({
+    ...truth,
+    isFault,
+    suffering: sufferingOf(before, during, isFault),
+    since: since.filter(isOpen),
+    unrelated: all.filter((one) => isOpen(one) && (isAside(one) || one.atUnixMs < calmUntilUnixMs)),
+  });
+  const alarms = latestOf(sent.filter(({ atUnixMs }) => !isFault || atUnixMs < calmUntilUnixMs));
+  const nothing = {
+    falseAlarms: alarms.length,
+    problems: 0,
+    severity,
+    later: [],
+    seconds: null,
+    closed: null,
+    title: null,
+  };
+  if (!isFault)
     return alarms[0]
       ? { ...nothing, verdict: 'false alarm', title: alarms[0].title }
       : { ...nothing, verdict: 'no alarm' };
 
-  const since = sent.filter(({ atUnixMs }) => atUnixMs >= beganUnixMs);
-  const during = since.filter(({ atUnixMs }) => atUnixMs <= repairedUnixMs);
   const problems = latestOf(since.filter(isOpen)).length;
-  const first = during.find(isOpen);
+  const first = since.find((one) => isOpen(one) && one.atUnixMs <= repairedUnixMs);
   if (first === undefined) return { ...nothing, problems, verdict: 'silent' };
-  const isGuilty = (one: Notified): boolean =>
-    cause.parties.some((party) => blames(one, party, keys)) &&
-    (!cause.isOfOneMember || one.nodeIds.join() === truth.nodeId);
-  const named = during.filter(
-    (one) =>
-      one.atUnixMs === first.atUnixMs &&
-      isOpen(one) &&
-      (one.cause?.kind !== 'unknown' || (cause.isUnknown && isGuilty(one))),
-  );
-  // "The group is stuck" states a symptom and blames nobody, unless it goes on to say what the fault is.
-  const isOfGroup = (one: Notified): boolean => one.cause?.kind === 'group';
-  const right = named.find(
-    (one) => isGuilty(one) && (cause.says?.test(`${one.title}\n${one.reason}`) ?? !isOfGroup(one)),
-  );
-  const wrong = named.find((one) => (!isGuilty(one) || placesTime(one)) && !isOfGroup(one));
-  // A closing is sent some time after the end that it states.
-  const wasAllClear = since.some(
-    ({ atUnixMs }) =>
-      atUnixMs > first.atUnixMs &&
-      latestOf(since.filter((one) => one.atUnixMs <= atUnixMs && one.openedAtUnixMs < repairedUnixMs)).every(
-        (one) => !isOpen(one) && (one.closedAtUnixMs ?? one.atUnixMs) < repairedUnixMs,
-      ),
+  const together = since.filter((one) => isOpen(one) && one.atUnixMs === first.atUnixMs);
+  const [right, wrong] = ['right', 'wrong'].map((verdict) =>
+    together.find((one) => verdictOf(one, cause, truth) === verdict),
   );
   return {
     ...nothing,
     verdict: right ? 'right' : wrong ? 'wrong' : 'symptom only',
     problems,
+    later: mistakesOf(cause, truth, since),
     seconds: Math.round((first.atUnixMs - beganUnixMs) / 1000),
-    closed: wasAllClear ? 'early' : latestOf(since).some(isOpen) ? 'never' : 'in time',
+    closed: wereOverEarly(since, repairedUnixMs) ? 'early' : latestOf(since).some(isOpen) ? 'never' : 'in time',
     title: (right ?? wrong ?? first).title,
   };
 }

@@ -1,36 +1,67 @@
 /** Scores as lines for people, and as the rows of a report. */
 import { formatCount } from '@muster/explain';
 import { type BenchResult, spread } from '../../report.js';
+import { MISTAKES } from './later.js';
 import { type Score, VERDICTS } from './score.js';
+import { SEVERITY_VERDICTS, type SeverityScore } from './severity.js';
 
-export function formatScore({ verdict, seconds, problems, closed, falseAlarms, title }: Score): string {
-  const facts = [
-    ...(seconds === null ? [] : [`after ${seconds} s`, formatCount(problems, 'problem'), `closed ${closed}`]),
-    ...(falseAlarms > 0 && verdict !== 'false alarm' ? [`${formatCount(falseAlarms, 'false alarm')} before`] : []),
-    ...(title === null ? [] : [`"${title}"`]),
-  ];
-  return `${verdict.padEnd(13)} ${facts.join(', ')}`.trimEnd();
+function formatSeverity({ verdict, expected, pagedSeconds }: SeverityScore): string {
+  const facts = [expected && `${expected} is due`, pagedSeconds !== null && `paged after ${pagedSeconds} s`];
+  return `severity: ${verdict}${facts.some(Boolean) ? ` (${facts.filter(Boolean).join(', ')})` : ''}`;
 }
 
+export function formatScore(score: Score): string {
+  const { verdict, seconds, problems, closed, severity, later, falseAlarms, title } = score;
+  const facts = [
+    seconds !== null && `after ${seconds} s, ${formatCount(problems, 'problem')}, closed ${closed}`,
+    severity && formatSeverity(severity),
+    seconds !== null && `later: ${later.join(', ') || 'right'}`,
+    falseAlarms > 0 && verdict !== 'false alarm' && `${formatCount(falseAlarms, 'false alarm')} before`,
+    title !== null && `"${title}"`,
+  ];
+  return `${verdict.padEnd(13)} ${facts.filter(Boolean).join('; ')}`.trimEnd();
+}
+
+const isHarmless = (verdict: string): boolean => verdict === 'no alarm' || verdict === 'false alarm';
+
 export function verdictRows(name: string, scores: readonly Score[]): BenchResult[] {
-  const isHarmless = (verdict: string): boolean => verdict === 'no alarm' || verdict === 'false alarm';
   return VERDICTS.map((verdict) => {
     const alike = scores.filter((one) => isHarmless(one.verdict) === isHarmless(verdict));
-    return countRow(name, verdict, alike, (one) => one.verdict === verdict);
+    const metric = isHarmless(verdict) ? `harmless: ${verdict}` : `cause: ${verdict}`;
+    return countRow(name, metric, alike, (one) => one.verdict === verdict);
   }).filter(({ n }) => n > 0);
 }
 
-export function totalRows(scores: readonly Score[]): BenchResult[] {
-  const right = scores.filter(({ verdict }) => verdict === 'right');
+export function totalRows(name: string, scores: readonly Score[]): BenchResult[] {
+  const faults = scores.filter(({ verdict }) => !isHarmless(verdict));
+  const judged = faults.filter(({ severity }) => severity?.verdict !== 'harm cannot be seen');
   const sent = scores.filter(({ closed }) => closed !== null);
-  const seconds = right.flatMap((one) => one.seconds ?? []);
+  const timeRows = (metric: string, seconds: readonly number[]): BenchResult[] =>
+    seconds.length === 0 ? [] : [{ case: name, metric, unit: 's', ...spread(seconds) }];
+  const among = {
+    right: judged,
+    'too low': judged,
+    'too high': scores,
+    'page without harm': scores,
+    'harm cannot be seen': faults,
+  };
   return [
-    ...verdictRows('all', scores),
-    countRow('all', 'a message while nothing was wrong', scores, (one) => one.falseAlarms > 0),
-    countRow('right', 'one problem', right, (one) => one.problems === 1),
-    ...(seconds.length === 0 ? [] : [{ case: 'right', metric: 'first message', unit: 's', ...spread(seconds) }]),
-    ...['in time', 'early', 'never'].map((how) =>
-      countRow('not silent', `closed ${how}`, sent, (one) => one.closed === how),
+    ...verdictRows(name, scores),
+    countRow(name, 'a message while nothing was wrong', scores, (one) => one.falseAlarms > 0),
+    countRow(name, 'one problem', sent, (one) => one.problems === 1),
+    ...SEVERITY_VERDICTS.map((verdict) =>
+      countRow(name, `severity: ${verdict}`, among[verdict], (one) => one.severity?.verdict === verdict),
+    ),
+    countRow(name, 'later: right', sent, (one) => one.later.length === 0),
+    ...MISTAKES.map((mistake) => countRow(name, `later: ${mistake}`, sent, (one) => one.later.includes(mistake))),
+    countRow(name, 'never closed', sent, (one) => one.closed === 'never'),
+    ...timeRows(
+      'until a right cause',
+      scores.flatMap(({ verdict, seconds }) => (verdict === 'right' ? (seconds ?? []) : [])),
+    ),
+    ...timeRows(
+      'until a page that is due',
+      scores.flatMap(({ severity }) => (severity?.verdict === 'right' ? (severity.pagedSeconds ?? []) : [])),
     ),
   ].filter(({ n }) => n > 0);
 }
