@@ -114,12 +114,11 @@ test('a team gets its mail and a pager each problem, while another mail hangs; o
       MUSTER_NOTIFY_EMAIL_FROM: 'muster@example.com',
       MUSTER_NOTIFY_EMAIL_TO: 'hangs@example.com',
       MUSTER_NOTIFY_RECEIVERS: `{shop: {team: shop, emailTo: shop@example.com}, shop-2: {pagerdutyKey: ${'k'.repeat(32)}}}`,
-      MUSTER_PROBLEMS_MIN_MEMBERS: 'legacy=1',
-      MUSTER_PROBLEMS_GRACE_MS: '1000',
     });
-    const web = member(coordinator.bus, 'web', { team: 'shop' });
-    await coordinator.until('web-1', 'HEALTHY');
+    const [web, legacy] = [member(coordinator.bus, 'web', { team: 'shop' }), member(coordinator.bus, 'legacy')];
+    await Promise.all([coordinator.until('web-1', 'HEALTHY'), coordinator.until('legacy-1', 'HEALTHY')]);
     web('refused');
+    legacy('disk full');
     await until('all are notified', () => mails[0] && inbox.at(HOOK)[0] && inbox.at('/pager')[1]);
     expect(mails).toMatchObject([
       { recipients: ['shop@example.com'], subject: expect.stringContaining('web is down') },
@@ -146,12 +145,13 @@ test('429 is heeded and retried with the same id; a redirect is not followed; no
   await closed.close();
   const coordinator = await start(new MemoryBus(), {
     ...QUICK,
-    MUSTER_PROBLEMS_MIN_MEMBERS: 'web=1',
-    MUSTER_PROBLEMS_GRACE_MS: '1000',
     MUSTER_NOTIFY_WEBHOOK_URL: inbox.url + HOOK,
     MUSTER_NOTIFY_SLACK_URL: `${inbox.url}/slack/T0PSECRET`,
     MUSTER_NOTIFY_ALERTMANAGER_URL: `${deadUrl}/T0PSECRET`,
   });
+  const web = member(coordinator.bus, 'web');
+  await coordinator.until('web-1', 'HEALTHY');
+  web('refused');
   const second = await until('it is tried again', () => inbox.at(HOOK)[1]);
   const first = inbox.at(HOOK)[0]!;
   expect(second.atUnixMs - first.atUnixMs).toBeGreaterThanOrEqual(2000);
