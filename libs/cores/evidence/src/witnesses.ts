@@ -2,7 +2,7 @@
  * Chooses the members that probe another one for us: members with an open lane, in turn, preferably from another zone
  * and host. Witnesses that did not answer come last. Nothing is random: the same lanes and rounds give the same members.
  */
-import type { Profile } from '@muster/membership';
+import { fnv1a, type Profile } from '@muster/membership';
 import { WITNESS_LANES_MAX } from './policy.js';
 
 export interface Target {
@@ -49,7 +49,7 @@ export class Witnesses {
     // By rank. Witnesses of the same rank take turns.
     const found: readonly string[][] = [[], [], [], [], [], [], [], []];
     const host = this.hostOf(target.profile);
-    const start = hash(target.nodeId) + round * count;
+    const start = fnv1a(target.nodeId) + round * count;
     // Ends as soon as enough of the best rank are found, which is mostly after a few.
     for (let step = 0; step < Math.min(this.open.length, WITNESS_LANES_MAX) && found[0]?.length !== count; step++) {
       const nodeId = this.open[(start + step) % this.open.length];
@@ -73,11 +73,4 @@ export class Witnesses {
     }
     return host;
   }
-}
-
-/** FNV-1a. */
-function hash(text: string): number {
-  let value = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) value = Math.imul(value ^ text.charCodeAt(at), 0x01000193) >>> 0;
-  return value;
 }

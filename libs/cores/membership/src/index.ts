@@ -33,3 +33,4 @@ export { type MembershipRules, membershipRules, type MembershipSettings, rulesIn
 export { conditionOf, roleOf } from './service-role.js';
 export { isStopped, servicesOf } from './service-status.js';
 export { type MembershipSnapshot } from './snapshot.js';
+export { fnv1a } from './hash.js';
