@@ -24,3 +24,7 @@ export function affectedSentence({ affected = [] }: Pick<Problem, 'affected'>): 
   const rest = alike.slice(FORMATTED_MAX).flatMap(([, some]) => some);
   return plain(`Affected: ${[...formatted, ...(rest.length === 0 ? [] : [`also ${namesOf(rest)}`])].join('; ')}.`);
 }
+
+/** Empty for a problem that a release up to 1.2 has found. */
+export const impactSentence = ({ impact }: Pick<Problem, 'impact'>): string =>
+  impact ? `Impact: ${plain(impact)}` : '';

@@ -7,13 +7,14 @@ export {
   MUTES_MAX,
   OPEN_MAX,
 } from './state/problem-state.js';
-export { GRACE_MS_DEFAULT, problemsOfView } from './state/of-view.js';
+export { GRACE_MS_DEFAULT, problemsOfView } from './step/of-view.js';
 export { logName } from './state/log-name.js';
 export { erasure, redacted } from './state/quoted-texts.js';
-export { listed, openKeys, review, withPresent } from './state/review.js';
-export { type Facts, type Finding, type Findings, type Outage, type Watched } from './find/facts.js';
-export { find, type Memory } from './causes/find.js';
-export { MAJORITY_KEY, majorityLost, raftStalled } from './find/of-cluster.js';
+export { type Findings, listed, openKeys, review, withPresent } from './state/review.js';
+export { type Facts, MAJORITY_KEY, type Outage, type Watched } from './input/facts.js';
+export { type Finding } from './text/description.js';
+export { type Explanation } from './text/explanation.js';
+export { majorityLost, raftStalled } from './text/of-muster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
 export { alertsBody, omittedAlert, testAlerts, webhookBody } from './notify/formats.js';
 export { emailOf } from './notify/email.js';

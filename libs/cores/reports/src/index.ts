@@ -2,7 +2,16 @@ export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addr
 export { Baselines, type BaselinesView, type Increment, type StoredBaselines } from './baselines/baselines.js';
 export { concurrencyOf } from './baselines/load.js';
 export { type SlowWork } from './baselines/series.js';
-export { addTotals, addUse, exceededMs, noTotals, noUse, type Totals, type Use } from './baselines/totals.js';
+export {
+  addTotals,
+  addUse,
+  countAbove,
+  exceededMs,
+  noTotals,
+  noUse,
+  type Totals,
+  type Use,
+} from './baselines/totals.js';
 export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
 export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { type Rollout } from './deployments.js';
@@ -23,18 +32,10 @@ export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-l
 export * from './policy.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
 export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';
-export { type NewAddress } from './starts.js';
-export { systemOf } from './systems.js';
-export {
-  formatFailure,
-  formatWork,
-  isConnections,
-  nounsOf,
-  servicesOf,
-  summaryOf,
-  symptomOf,
-  worstOf,
-} from './target-text.js';
+export { type Change, type NewAddress } from './starts.js';
+export { isBroker, systemOf } from './systems.js';
+export { isConnections, servicesOf, stateOf, worstOf } from './target-state.js';
+export { formatFailure, formatWork, headlineOf, nounsOf, summaryOf } from './target-text.js';
 export { dependenciesOf } from './target-view.js';
 export { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';

@@ -24,13 +24,9 @@ export const LAST_FAILURE_MS = { from: 10_000, until: 600_000 };
 export const STARTED_MS = 12_000;
 /** One window after a heartbeat was due, its figures say nothing about the present. */
 export const REPORT_FRESH_MS = 10_000;
-/** Requests in 10 s. Fewer may be the retries of one customer. */
-export const REAL_TRAFFIC_MIN = 5;
-/** With fewer failures, a failure share is meaningless. */
-export const SHARE_FROM_FAILURES = 5;
-/** After this time without a call, callers have given up on a service. */
-export const CALLED_MS = 120_000;
-/** Every system has errors. Up to this share of calls or requests, they say nothing. */
+/** Fewer requests may be the retries of one customer, and a share of them means nothing. */
+export const HANDFUL = 5;
+/** Every system has errors. Below this share of calls or requests they say nothing, and from it on users suffer. */
 export const ORDINARY_SHARE = 0.1;
 /** A member or caller suffers from this share of its work on: one of a few routes or targets fails. */
 export const CLEAR_SHARE = 0.25;
@@ -43,22 +39,12 @@ export const OUTLIER_TIMES = 10;
 export const MINOR_SHARE = 0.2;
 /** A streak that has not grown for this long explains nothing. */
 export const STREAK_EXPLAINS_MS = 120_000;
-/** So many slow calls delay a service's own answers. Fewer are the tail of any latency. */
-export const WAITING = { count: 3, share: 0.1 };
-/** With so many failures a service confirms its callers, though they would open no problem alone. */
-export const SUSPECTED_FROM = 5;
-/** Good calls that are assumed of each caller, so that one failure in one call is not the highest share. */
-export const PRIOR_CALLS = 5;
-/** The mark `failing` outlasts its failures. With fewer unexplained failures than this, it counts as a leftover. */
-export const MARK_FAILURES_MIN = 3;
 /** For this long, a report may show answers from before a crash as recent. */
 export const ANSWERS_AGE_MS = 7000;
 /** Failures with one cause are noticed within this time of each other, because clients time out after 30 s. */
 export const TOGETHER_MS = 30_000;
 /** Two members that fail together are a coincidence, unless they were lost and their host has no others. */
 export const TOGETHER_MIN = 3;
-/** A host or zone is not the cause if more members than this share fail elsewhere too. */
-export const ELSEWHERE_SHARE_MAX = 0.2;
 /** Shares of a zone's members: a problem opens above the first, and stays open above the second. */
 export const LOST_SHARE = { from: 1 / 2, until: 1 / 5 };
 /** Clients reconnect within this time when a single broker restarts. */
@@ -114,8 +100,6 @@ export const SETTLING_MS = 3000;
 export const SUSPECT_MS = 8000;
 /** Symptoms may outlast their cause by twice the window of the figures. */
 export const RECOVERY_MS = 20_000;
-/** A failure this recent is of the latest heartbeat, and so no leftover. */
-export const STILL_FAILING_MS = 1500;
 /** Longer than the mark `failing` lasts after the last failure. */
 export const MARK_LASTS_MS = 60_000;
 /**
@@ -179,6 +163,8 @@ export const SLOW_IDLE_MS = 120_000;
  * A group's trend is computed every 30 s, and `lag` takes two.
  */
 export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batch: 900_000, lag: 35_000 };
+/** People give up on an answer that takes so long. */
+export const USELESS_MS = 3000;
 /** After this time a level is the new usual. */
 export const ACCEPTED_AFTER_MS = 3_600_000;
 /** In time with traffic. Durations must not follow a creeping slowdown, while the load follows the time of day. */

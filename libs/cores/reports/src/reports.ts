@@ -26,6 +26,8 @@ export interface Report {
   readonly requests: Tally & { readonly status: number | undefined };
   /** Those of them that have ended within that time. Up to 2 s at its start are left out. */
   readonly requestsWithin: (ms: number) => Tally;
+  /** It has reported a request, message or job, so its agent sees its work. */
+  readonly hasWork: boolean;
   readonly nearLimits: readonly NearLimit[];
   /** For how long it has been near a limit. */
   readonly nearForMs: number;
@@ -91,6 +93,7 @@ interface Received {
   readonly samples: (Tally & { readonly atMs: number })[];
   isLeaving: boolean;
   hasIgnoredStop: boolean;
+  hasWork: boolean;
   seq: number;
   freshUntilMs: number;
   results: Beat['results'];
@@ -160,6 +163,7 @@ export class Reports {
     received.nearLimits = beat.nearLimits;
     sample(received, beat, nowMs);
     received.results = beat.results;
+    received.hasWork ||= Boolean(beat.results?.count || beat.results?.usage?.n || beat.results?.routes?.length);
     if (beat.results?.durations) (received.durations ??= new Durations()).take(beat.results.durations);
     received.lastCalls = beat.results?.calls ?? received.lastCalls;
     if (beat.results?.routes?.length) received.lastRoutes = { routes: beat.results.routes, atMs: nowMs };
@@ -334,6 +338,7 @@ const firstReceived = (
   samples: [],
   isLeaving: false,
   hasIgnoredStop: false,
+  hasWork: earlier?.hasWork === true,
   seq: 0,
   freshUntilMs: nowMs,
   results: undefined,
@@ -373,6 +378,7 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   durations: received.durations,
   requests: requestsOf(received),
   requestsWithin: (ms) => requestsOf(received, nowMs - ms),
+  hasWork: received.hasWork,
   nearLimits: received.nearLimits ?? NONE,
   nearForMs: nowMs - received.nearSinceMs,
   blockedAt: received.blockedAt,

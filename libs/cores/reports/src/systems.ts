@@ -6,6 +6,8 @@ export interface System {
   readonly schemes?: readonly string[];
   readonly port?: number;
   readonly nouns?: readonly [string, string];
+  /** Without it, messages are neither sent nor consumed. */
+  readonly isBroker?: true;
   /** What to do if the calls of one caller hang, while others get answers. */
   readonly ifWaiting?: string;
 }
@@ -19,16 +21,17 @@ const SYSTEMS: readonly System[] = [
   { product: 'MySQL', schemes: ['mysql'], port: 3306, nouns: QUERIES, ifWaiting: lockIn('SHOW PROCESSLIST') },
   { product: 'MongoDB', schemes: ['mongodb'], port: 27_017, nouns: QUERIES, ifWaiting: lockIn('db.currentOp()') },
   { product: 'Redis', schemes: ['redis'], port: 6379, nouns: ['command', 'commands'] },
-  { product: 'Kafka', schemes: ['kafka'], port: 9092, nouns: ['send', 'sends'] },
-  { product: 'RabbitMQ', schemes: ['amqp'], port: 5672 },
+  { product: 'Kafka', schemes: ['kafka'], port: 9092, nouns: ['send', 'sends'], isBroker: true },
+  { product: 'RabbitMQ', schemes: ['amqp'], port: 5672, isBroker: true },
   { product: 'Mail server', schemes: ['smtp'], nouns: ['mail', 'mails'] },
   { product: 'HTTP server', schemes: ['http', 'https'] },
   { product: 'gRPC server', schemes: ['grpc'] },
   { product: 'SQL Server', port: 1433 },
-  { product: 'NATS', port: 4222 },
+  { product: 'NATS', port: 4222, isBroker: true },
   { product: 'Memcached', port: 11_211 },
 ];
 
 export const systemOf = (scheme: string): System | undefined =>
   SYSTEMS.find(({ schemes }) => schemes?.includes(scheme));
 export const systemAt = (port: number): System | undefined => SYSTEMS.find((one) => one.port === port);
+export const isBroker = (product: string): boolean => SYSTEMS.some((one) => one.product === product && one.isBroker);

@@ -2,10 +2,19 @@
 import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds, formatShort } from '@muster/explain';
 import { DESTINATION } from './destinations.js';
-import { commonest, failureCountOf, sumOf } from './failing.js';
+import { failureCountOf, sumOf } from './failing.js';
 import { classOf, codesOf } from './legacy.js';
-import { MINOR_SHARE, ORDINARY_SHARE } from './policy.js';
 import { systemOf } from './systems.js';
+import {
+  errorOf,
+  isAnswered,
+  isConnections,
+  memberCountOf,
+  servicesOf,
+  stateOf,
+  wellServicesOf,
+  worstOf,
+} from './target-state.js';
 import type { Calls, Target } from './targets.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
@@ -46,23 +55,10 @@ const MEANINGS = new Map([
   ['timeout', 'no answer before the caller gave up'],
 ]);
 
-export const memberCountOf = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
-export const servicesOf = (calls: readonly Calls[]): string[] =>
-  [...new Set(calls.map(({ from }) => from.service))].sort();
 export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>, calls: readonly Calls[] = []): readonly [string, string] =>
   worstOf(calls)?.code === 'silent'
     ? ['call', 'calls']
     : (systemOf(scheme)?.nouns ?? NOUNS.get(scheme) ?? ['call', 'calls']);
-
-/** The failure that most members report, so that one member's figures cannot replace it. */
-export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
-  if (calls.length <= 1) return calls[0]?.failures;
-  const all = calls.map(({ failures }) => failures).filter((one) => one !== undefined);
-  return commonest(
-    all.sort((a, b) => failureCountOf(b) - failureCountOf(a)),
-    ({ code }) => code,
-  )[0];
-}
 
 /** A route as a part of a sentence. */
 export const formatWork = (route: string): string => route.replace(/^(?=handler of |job )/, 'the ');
@@ -76,75 +72,18 @@ export function formatFailure({ code, error, at }: Failures): string {
   return plain(error.toLowerCase().includes(code.toLowerCase()) ? text : `${text} (${meaning})`);
 }
 
-/** The services whose calls all succeed now. The report of a Kafka client may only mean that it is connected. */
-function wellServicesOf({ calls, failing }: Target): string[] {
-  const troubled = servicesOf([
-    ...failing,
-    ...calls.filter(
-      ({ n, overdue, slow, failures }) =>
-        overdue || slow || failures?.streak || (failures?.failed ?? 0) > ORDINARY_SHARE * n,
-    ),
-  ]);
-  return servicesOf(calls.filter((one) => one.n > 0 && !one.old && !one.to.startsWith('kafka:'))).filter(
-    (service) => !troubled.includes(service),
-  );
-}
-
-export interface Symptom {
-  /** Contains only names, never the text of an error. */
-  readonly title: string;
-  /** Other services, or most members, get their answers, so the target as a whole is not to blame. */
-  readonly isPartial: boolean;
-  readonly isWaiting: boolean;
-}
-
-/** The error to show. Undefined if most calls only wait: the few that fail are then ordinary errors. */
-const errorOf = (failing: readonly Calls[]): Failures | undefined =>
-  worstOf(
-    failing.filter(
-      ({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= ORDINARY_SHARE * slow,
-    ),
-  );
-
-/** The other services fail much less often, and are not merely below the threshold. */
-function isRestWell({ calls, failing }: Target): boolean {
-  const services = servicesOf(failing);
-  const shareOf = (some: readonly Calls[]): number =>
-    sumOf(some, ({ failures, overdue = 0, slow = overdue }) => slow + failureCountOf(failures)) /
-    Math.max(
-      1,
-      sumOf(some, ({ n }) => n),
-    );
-  return (
-    shareOf(calls.filter(({ from }) => !services.includes(from.service))) < MINOR_SHARE * Math.min(1, shareOf(failing))
-  );
-}
-
-/** Calls still end, and no more are overdue than wait at the pool. */
-const isAnswered = ({ n, old, overdue = 0, queued = 0 }: Calls): boolean => n > 0 && overdue <= (old ? 0 : queued);
-
-export function symptomOf(target: Target): Symptom {
-  const { name, failing, calls } = target;
+/** Contains only names, never the text of an error. */
+export function headlineOf(target: Target): string {
+  const { name, failing } = target;
+  const { isPartial, isWaiting, isSlow } = stateOf(target);
   const worst = errorOf(failing);
-  const isWaiting = worst === undefined || worst.code === 'pool-timeout';
-  const isSlow = worst === undefined && failing.every(isAnswered);
-  const well = calls.filter(({ n, old, overdue, slow, failures }) => n > 0 && !old && !overdue && !slow && !failures);
-  const isShared = servicesOf(failing).length > 1;
-  const isPartial =
-    (!isShared && wellServicesOf(target).length > 0 && isRestWell(target)) || well.length > calls.length / 2;
   const [, many] = nounsOf(target);
   const known =
     worst && (SYMPTOMS.find(([pattern]) => pattern.test(codesOf(worst)))?.[1] ?? BY_CLASS.get(classOf(worst)));
-  const title = isPartial
+  return isPartial
     ? `The ${many} of ${formatNames(servicesOf(failing))} to ${name} ${isSlow ? 'are slow' : isWaiting ? 'hang' : 'fail'}`
     : `${name} ${isSlow ? 'answers slowly' : isWaiting ? 'does not answer' : (known ?? `fails its ${many}`)}`;
-  return { title, isPartial, isWaiting };
 }
-
-/** A caller with an unknown driver, or one that only consumes from Kafka. */
-export const isConnections = ({ to, overdue, slow, failures }: Calls): boolean =>
-  to.startsWith('tcp:') ||
-  (to.startsWith('kafka:') && (overdue ?? slow) === undefined && failures?.topic === undefined);
 
 /** Who suffers, how much, and with which error. */
 export function summaryOf(target: Target): string {

@@ -3,7 +3,8 @@ import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/con
 import { emptyBuckets, percentileMs } from './durations.js';
 import { sumOf } from './failing.js';
 import type { ReportsView } from './reports.js';
-import { formatFailure, memberCountOf, summaryOf, symptomOf, worstOf } from './target-text.js';
+import { memberCountOf, worstOf } from './target-state.js';
+import { formatFailure, headlineOf, summaryOf } from './target-text.js';
 import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 
 const LISTED_MAX = 500;
@@ -29,7 +30,7 @@ function viewOf(target: Target, reports: ReportsView): CallTarget {
     key,
     name,
     state: isFailing ? 'failing' : calls.some(({ n }) => n > 0) ? 'working' : 'idle',
-    reason: isFailing ? `${symptomOf(target).title}. ${summaryOf(target)}` : '',
+    reason: isFailing ? `${headlineOf(target)}. ${summaryOf(target)}` : '',
     callers: [...Map.groupBy(calls, ({ from }) => from.service)]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([service, own]) => figuresOf(service, own, reports)),

@@ -96,6 +96,15 @@ export const timelineEntrySchema = z.object({
 });
 export type TimelineEntry = z.infer<typeof timelineEntrySchema>;
 
+/** One thing that is wrong with the cause of a problem. A new one is notified, whatever else is open. */
+export const problemSymptomSchema = z.object({
+  /** Opaque. The same fault has the same id in every problem of that key. */
+  id: z.string(),
+  /** `shop fails GET /checkout`. Contains names, but no other text supplied by members. */
+  title: z.string(),
+});
+export type ProblemSymptom = z.infer<typeof problemSymptomSchema>;
+
 export const problemSchema = z.object({
   /**
    * `service/billing`, `dependency/db:5432`, `group/orders`, `job/billing/invoices`, `script/scripts/backup`,
@@ -136,6 +145,10 @@ export const problemSchema = z.object({
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */
   fault: z.string().optional(),
+  /** What users suffer, or that nobody is seen to: `40% of the requests of checkout fail.` Releases up to 1.2 send none. */
+  impact: z.string().optional(),
+  /** The most harmful first, 10 at most. Absent: none, or sent by a release up to 1.2. */
+  symptoms: z.array(problemSymptomSchema).optional(),
   /** The nearest first, 100 at most. Absent: none. */
   affected: z.array(affectedSchema).optional(),
   /** How many of the problem's members are DOWN. Absent: none. */

@@ -1,9 +1,9 @@
 /** Whether a problem has become clearly worse since a receiver was last notified of it. */
-import type { Affected, Problem } from '@muster/contracts';
+import type { Affected, Problem, Severity } from '@muster/contracts';
 import { DOWN_TIMES, MEMBER_TIMES, UNFOLDING_MS, WORSE_SHARE } from '@muster/reports';
-import { isPodFault } from '../find/trouble.js';
-import { rankOf } from '../state/history.js';
-import type { Extent, NotificationLogEntry } from '../state/problem-state.js';
+import { isPodFault } from '../text/of-members.js';
+import { rankOf } from '../severity/severity.js';
+import { type Extent, type NotificationLogEntry, withNamed } from '../state/problem-state.js';
 
 export interface EscalationContext {
   readonly nowUnixMs: number;
@@ -19,24 +19,29 @@ export function isWorse(
   last: NotificationLogEntry,
   { nowUnixMs, waitMs, isRouting }: EscalationContext,
 ): boolean {
-  const { kind, severity, downCount = 0, memberCount, failedShare = 0, cause } = problem;
-  if (severity === 'critical' && last.severity !== 'critical') return true;
-  if (last.wasAlive && (downCount > 0 || kind === 'damped' || (kind === 'back' && memberCount > 0))) return true;
+  const { kind, severity, downCount = 0, memberCount, failedShare = 0, cause, symptoms = [] } = problem;
   const { extent } = last;
+  // A release up to 1.2 has sent it. Until its entry is adopted, only a larger extent is news.
+  const isOfOlder = extent !== undefined && extent.symptoms === undefined;
+  const exceeds = (now: Severity | undefined, sent: string | undefined): boolean =>
+    rankOf(now) > rankOf(sent) && (sent === undefined || (!isOfOlder && rankOf(now) > rankOf(extent?.adoptedSeverity)));
+  if (exceeds(severity, last.severity)) return true;
+  if (last.wasAlive && (downCount > 0 || kind === 'damped' || (kind === 'back' && memberCount > 0))) return true;
   if (extent === undefined) return false;
   const agoMs = Math.abs(nowUnixMs - last.atUnixMs);
-  const isNewlyExplained = agoMs >= waitMs && hasNewCause(problem, extent);
+  const isNewlyExplained = agoMs >= waitMs && !isOfOlder && hasNewCause(problem, extent);
   // A container often runs again before the reason for its end is due.
   if (kind === 'back') return isNewlyExplained && isPodFault(problem.fault);
   if (isNewlyExplained) return true;
-  if (isRouting && audience.some((one) => rankOf(one.severity) > rankOf(extent.affected[one.key]))) return true;
+  if (isRouting && audience.some((one) => exceeds(one.severity, extent.affected[one.key]))) return true;
   if (agoMs >= waitMs && downCount > extent.memberCount && downCount >= DOWN_TIMES * extent.downCount) return true;
   if (agoMs < UNFOLDING_MS) return false;
   return (
     (memberCount >= MEMBER_TIMES * extent.memberCount && memberCount > extent.memberCount + 1) ||
     failedShare >= Math.max(WORSE_SHARE.times * extent.failedShare, extent.failedShare + WORSE_SHARE.more) ||
     audience.some((one) => one.severity !== undefined && extent.affected[one.key] === undefined) ||
-    (cause !== undefined && cause.kind !== 'unknown' && !extent.hasCause)
+    symptoms.some(({ id }) => extent.symptoms?.includes(id) === false) ||
+    (cause !== undefined && cause.kind !== 'unknown' && !extent.hasCause && !isOfOlder)
   );
 }
 
@@ -54,13 +59,7 @@ export function extentOf(problem: Problem, audience: readonly Affected[], before
   const affected = { ...before?.affected };
   for (const { key, severity } of audience)
     if (rankOf(severity) >= rankOf(affected[key])) affected[key] = severity ?? 'none';
-  const hasCause = before?.hasCause === true || problem.cause?.kind !== 'unknown';
-  return {
-    memberCount: most('memberCount'),
-    downCount: most('downCount'),
-    failedShare: most('failedShare'),
-    hasCause,
-    faults: [...new Set([...(before?.faults ?? []), ...(problem.fault ? [problem.fault] : [])])],
-    affected,
-  };
+  const counts = { memberCount: most('memberCount'), downCount: most('downCount'), failedShare: most('failedShare') };
+  const { adoptedSeverity: _, ...sent } = before ?? {};
+  return withNamed({ ...sent, ...counts, affected }, problem);
 }

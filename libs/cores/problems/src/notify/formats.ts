@@ -1,7 +1,7 @@
 /** Notifications in the formats of a webhook and of Alertmanager. */
 import type { Notification, Severity } from '@muster/contracts';
-import { affectedSentence } from '@muster/explain';
-import { nameIn } from '../find/facts.js';
+import { affectedSentence, impactSentence } from '@muster/explain';
+import { nameIn } from '../input/facts.js';
 import { extentOf } from './escalation.js';
 import type { ProblemNotification } from './notifications.js';
 import { isTest, linkOf, type Sender, shown, formatOmitted, standInSentence, textOf } from './text.js';
@@ -55,7 +55,13 @@ export function alertsBody(
       labels: { alertname: 'MusterProblem', cluster: sender.cluster, severity, ...labels },
       annotations: {
         summary: problem.title,
-        description: [standIn, problem.reason, affectedSentence(problem), `What to do: ${problem.advice}`]
+        description: [
+          standIn,
+          problem.reason,
+          affectedSentence(problem),
+          impactSentence(problem),
+          `What to do: ${problem.advice}`,
+        ]
           .filter(Boolean)
           .join(' '),
       },

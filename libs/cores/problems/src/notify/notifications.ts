@@ -10,6 +10,7 @@ import {
   muteOf,
   type NotificationLogEntry,
 } from '../state/problem-state.js';
+import { rankOf } from '../severity/severity.js';
 import { worstFirst } from '../state/review.js';
 import { extentOf, isWorse } from './escalation.js';
 import type { Selection, Unreached } from './routing.js';
@@ -137,7 +138,7 @@ export const logEntryOf = (
   receiver,
   key: problem.key,
   openedAtUnixMs: problem.openedAtUnixMs,
-  severity: lastSent?.severity === 'critical' ? 'critical' : problem.severity,
+  severity: lastSent && rankOf(lastSent.severity) > rankOf(problem.severity) ? lastSent.severity : problem.severity,
   ...(ALIVE.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
   extent: extentOf(problem, audience, lastSent?.extent),
   ...(subjects && { subjects }),

@@ -45,6 +45,7 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
       custom_details: {
         problem: key,
         reason: reason || undefined,
+        impact: visible.impact,
         affected: affectedSentence(visible) || undefined,
         advice,
         routing: standInSentence(notification) || undefined,

@@ -4,8 +4,8 @@
  */
 import type { Problem, ReceiverRoute } from '@muster/contracts';
 import { teamsByService } from '@muster/explain';
-import { type Facts, groupKey, nameIn, serviceKey } from '../find/facts.js';
-import { rankOf } from '../state/history.js';
+import { type Facts, groupKey, nameIn, serviceKey } from '../input/facts.js';
+import { rankOf } from '../severity/severity.js';
 import { receiverOf } from '../state/log-name.js';
 import { isSame, muteOf, type ProblemState } from '../state/problem-state.js';
 

@@ -1,7 +1,7 @@
 /** What a message says, before it is given the markup of a receiver. */
 import type { Problem, Severity } from '@muster/contracts';
-import { affectedSentence, isAccepted, plain, formatCount, formatSeconds } from '@muster/explain';
-import { NO_ZONE } from '../find/traits.js';
+import { affectedSentence, impactSentence, isAccepted, plain, formatCount, formatSeconds } from '@muster/explain';
+import { NO_ZONE } from '../topology/members.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import type { ProblemNotification } from './notifications.js';
 
@@ -118,6 +118,7 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
       standInSentence(notification),
       reason && `At the time: ${reason}`,
       affectedSentence(problem),
+      impactSentence(problem),
     );
   const since = problem.affected === undefined ? '' : ` since ${sender.formatTime(openedAtUnixMs).slice(11, 19)} UTC`;
   const note = {
@@ -135,6 +136,7 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     [standInSentence(notification), before, again].filter(Boolean).join(' '),
     reason,
     affectedSentence(problem),
+    impactSentence(problem),
     `What to do: ${advice}`,
   );
 }

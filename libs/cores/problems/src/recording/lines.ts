@@ -1,6 +1,6 @@
 /** The lines of a recording, each one JSON object. They hold inputs and no internal state, so later rules can replay them. */
 import type { Mute } from '@muster/contracts';
-import type { Watched } from '../find/facts.js';
+import type { Watched } from '../input/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import type { LeaderSettings } from '../step/memory-leader.js';
 import type { Input, Tick } from '../step/step.js';

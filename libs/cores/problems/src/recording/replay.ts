@@ -1,11 +1,12 @@
 /** Runs the lines of a recording through today's rules. */
 import type { Problem, ProblemChange } from '@muster/contracts';
 import { formatCount, formatSeconds } from '@muster/explain';
-import type { Watched } from '../find/facts.js';
+import type { Watched } from '../input/facts.js';
 import { type Sender, textOf } from '../notify/text.js';
 import { listed } from '../state/review.js';
 import { MemoryLeader, type Message } from '../step/memory-leader.js';
 import { StepState, type Tick } from '../step/step.js';
+import { type Explanation, explanationOf, type Stages } from '../text/explanation.js';
 import { type Header, type Line, type TickLine, verdictsOf } from './lines.js';
 
 export interface Difference {
@@ -14,12 +15,17 @@ export interface Difference {
   readonly replayed: readonly string[];
 }
 
+export interface ExplainedMessage extends Message {
+  /** If asked for: what each stage had made when it was sent. */
+  readonly explanation?: Explanation;
+}
+
 export interface ReplayResult {
   readonly fromUnixMs: number;
   readonly untilUnixMs: number;
   /** Those that were open at some time of the recording, as they are at its end. */
   readonly problems: readonly Problem[];
-  readonly messages: readonly Message[];
+  readonly messages: readonly ExplainedMessage[];
   /** The first tick that the recording coordinator judged otherwise. */
   readonly difference: Difference | null;
   /** What the recording lacks, as phrases. */
@@ -54,12 +60,17 @@ export class Replay {
   private difference: Difference | null = null;
   private droppedCount = 0;
   private gapMs = 0;
+  private stages: Stages | undefined;
+  private readonly messages: ExplainedMessage[] = [];
 
   constructor(
     private readonly header: Header,
     redact?: StepState['redact'],
+    isExplaining = false,
   ) {
-    this.leader = new MemoryLeader(header.settings, new StepState(redact));
+    const stepState = new StepState(redact);
+    if (isExplaining) stepState.onStages = (stages) => (this.stages = stages);
+    this.leader = new MemoryLeader(header.settings, stepState);
   }
 
   /** May throw for a line that no recorder has written. */
@@ -79,7 +90,7 @@ export class Replay {
     return {
       ...span,
       problems: [...problems, ...closed.filter(({ closedAtUnixMs = 0 }) => closedAtUnixMs >= span.fromUnixMs)],
-      messages: leader.messages,
+      messages: this.messages,
       difference,
       lacks: [
         ...(lateMs > 0 ? [`the first ${formatSeconds(lateMs)} of the problem`] : []),
@@ -105,6 +116,8 @@ export class Replay {
     if (recorded.length > 0) this.warmAtMs = nowMs;
     if (nowMs < this.warmAtMs) return;
     const replayed = verdictsOf(leader.tick({ nowMs, nowUnixMs, facts: { ...facts, members } as Tick['facts'] }));
+    for (const message of leader.messages.slice(this.messages.length))
+      this.messages.push({ ...message, ...(this.stages && { explanation: explanationOf(this.stages) }) });
     if (replayed.join('\n') !== recorded.join('\n')) this.difference ??= { atUnixMs: nowUnixMs, recorded, replayed };
   }
 }

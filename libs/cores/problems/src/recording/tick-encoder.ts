@@ -1,5 +1,5 @@
 /** Reduces each tick to what has changed since the one before. */
-import type { Watched } from '../find/facts.js';
+import type { Watched } from '../input/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
 import type { StepState, Tick } from '../step/step.js';

@@ -1,9 +1,11 @@
 /** The history of a problem: its worst form, everything that it has affected, and its timeline. */
-import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
-import { formatNames } from '@muster/explain';
-import { AFFECTED_MAX } from '../causes/recovery.js';
-import { type Finding, isSuspicion } from '../find/facts.js';
-import { isPodFault } from '../find/trouble.js';
+import type { Problem, TimelineEntry } from '@muster/contracts';
+import { rankOf } from '../severity/severity.js';
+import { AFFECTED_MAX } from '../text/affected.js';
+import type { Finding } from '../text/description.js';
+import { isPodFault } from '../text/of-members.js';
+import { SYMPTOMS_MAX } from '../text/symptom-list.js';
+import { affectedEntries } from '../text/timeline.js';
 
 const TIMELINE_MAX = 20;
 /** Two leaders date the same deployment a little differently. */
@@ -18,20 +20,6 @@ export function withEntries(problem: Problem, entries: readonly TimelineEntry[])
   return { ...problem, timeline };
 }
 
-export const affectedEntries = (affected: readonly Affected[], atUnixMs: number): TimelineEntry[] =>
-  affected.length === 0
-    ? []
-    : [
-        {
-          atUnixMs,
-          kind: 'affected',
-          text: `${formatNames(
-            affected.map(({ name }) => name),
-            6,
-          )} ${affected.length === 1 ? 'is' : 'are'} affected`,
-        },
-      ];
-
 /** The problem to store; `written` itself if the finding has nothing worth an entry of the log. */
 export function recorded(written: Problem, finding: Finding, nowUnixMs: number): Problem {
   const { openedAtUnixMs, timeline = [], returns } = written;
@@ -43,6 +31,10 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     const before = affected.get(key);
     return before !== undefined && evidence !== '' && rankOf(severity) - rankOf(before.severity) >= (isWorse ? 0 : 1);
   });
+  const listed = written.symptoms ?? [];
+  const news = (finding.symptoms ?? [])
+    .filter(({ id }) => listed.every((one) => one.id !== id))
+    .slice(0, SYMPTOMS_MAX - listed.length);
   const isKnown = ({ text, atUnixMs }: TimelineEntry): boolean =>
     timeline.some((one) => one.text === text && Math.abs(one.atUnixMs - atUnixMs) < SAME_DEPLOYMENT_MS);
   const hasRoom = timeline.length < TIMELINE_MAX;
@@ -58,7 +50,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     ...(isRecovering && hasRoom ? [{ atUnixMs: nowUnixMs, kind: 'recovering', text: finding.title }] : []),
     ...affectedEntries(added, nowUnixMs),
   ];
-  if (!isWorse && entries.length + worse.length === 0) return written;
+  if (!isWorse && entries.length + worse.length + news.length === 0) return written;
   // Each affected entry keeps its first path, so that the entries stay a tree.
   for (const one of [...added, ...worse]) {
     const before = affected.get(one.key) ?? one;
@@ -75,6 +67,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
+    ...(listed.length + news.length > 0 && { symptoms: [...listed, ...news] }),
     ...(affected.size > 0 && { affected: [...affected.values()] }),
   };
   return withEntries({ ...(isWorse ? finding : written), ...kept }, entries);
@@ -86,7 +79,8 @@ export const unrefined = (fault: string | undefined): string | undefined => (isP
 export const isOtherFault = ({ fault }: Problem, finding: Finding): boolean =>
   fault !== undefined && finding.fault !== undefined && unrefined(fault) !== unrefined(finding.fault);
 
-export const rankOf = (severity: string | undefined): number => ['warning', 'critical'].indexOf(severity ?? '');
+/** Whether its members are only SUSPECT. */
+const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;
 const precisionOf = ({ cause }: Finding): number => (cause?.kind === 'version' ? 2 : cause?.kind === 'unknown' ? 0 : 1);
 
 /** Above 0 if the first is worse, or says more. The state keeps the first worst form of a problem. */

@@ -27,8 +27,28 @@ export interface Extent extends Pick<Problem, 'memberCount'> {
   readonly hasCause: boolean;
   /** The faults that were named. Releases up to 1.1 neither write nor read it. */
   readonly faults?: readonly string[];
+  /** The ids of the symptoms that were listed. Releases up to 1.2 neither write nor read it. */
+  readonly symptoms?: readonly string[];
+  /** Where such a release has sent the notification: the severity that this one has found, and not sent again. */
+  readonly adoptedSeverity?: Severity;
   /** By key. `none`: it would have had no problem of its own. */
   readonly affected: Readonly<Record<string, Severity | 'none'>>;
+}
+
+/** Beyond it, the oldest are forgotten. */
+const SYMPTOMS_KEPT_MAX = 50;
+
+/** Adds the cause, the fault and the symptoms that the problem names. */
+export function withNamed<T extends Partial<Extent>>(
+  extent: T,
+  { cause, fault, symptoms = [] }: Problem,
+): T & Pick<Extent, 'hasCause'> {
+  return {
+    ...extent,
+    hasCause: extent.hasCause === true || cause?.kind !== 'unknown',
+    faults: [...new Set([...(extent.faults ?? []), ...(fault ? [fault] : [])])],
+    symptoms: [...new Set([...(extent.symptoms ?? []), ...symptoms.map(({ id }) => id)])].slice(-SYMPTOMS_KEPT_MAX),
+  };
 }
 
 export interface ProblemState {

@@ -12,7 +12,7 @@ const STAND_IN_FIRST = 0xe000;
 
 /** Only `reason` and `detail` quote errors. The other texts are Muster's own, but may name a route. */
 function rewritten<T extends Problem>(problem: T, quotation: Rewrite, path: Rewrite): T {
-  const { title, reason, advice, earlier, affected, timeline } = problem;
+  const { title, reason, advice, earlier, affected, timeline, impact, symptoms } = problem;
   const prose: Rewrite = (text) => text.replaceAll(ROUTE_PATH, (found) => path(found));
   return {
     ...problem,
@@ -20,6 +20,8 @@ function rewritten<T extends Problem>(problem: T, quotation: Rewrite, path: Rewr
     reason: quotation(reason),
     advice: prose(advice),
     ...(earlier !== undefined && { earlier: prose(earlier) }),
+    ...(impact !== undefined && { impact: prose(impact) }),
+    ...(symptoms && { symptoms: symptoms.map((one) => ({ ...one, title: prose(one.title) })) }),
     ...(timeline && { timeline: timeline.map((entry) => ({ ...entry, text: prose(entry.text) })) }),
     ...(affected && {
       affected: affected.map((one) => ({

@@ -1,8 +1,11 @@
 /** Compares the findings with the problem state: what opens, changes, is over, or closes. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { CALM_TIMES_MAX, RISING_MS } from '@muster/reports';
-import type { Finding, Findings } from '../find/facts.js';
-import { affectedEntries, isOtherFault, recorded, unrefined, withEntries } from './history.js';
+import { CALM_TIMES_MAX, RISING_MS, UNFOLDING_MS } from '@muster/reports';
+import type { Outlook } from '../incidents/recovery.js';
+import { rankOf } from '../severity/severity.js';
+import type { Finding } from '../text/description.js';
+import { ACCEPTED, affectedEntries, mergedInto, outlasting, OVER, RETURNED } from '../text/timeline.js';
+import { isOtherFault, recorded, unrefined, withEntries } from './history.js';
 import { confirmedName, isUnconfirmed } from './log-name.js';
 import {
   type ProblemState,
@@ -11,7 +14,12 @@ import {
   isSame,
   type NotificationLogEntry,
   OPEN_MAX,
+  withNamed,
 } from './problem-state.js';
+
+export interface Findings extends Pick<Outlook, 'unknown' | 'covering'>, Partial<Pick<Outlook, 'accepted'>> {
+  readonly found: readonly Finding[];
+}
 
 export interface Review {
   readonly edits: readonly ProblemEdit[];
@@ -23,6 +31,8 @@ export interface Review {
 
 export interface Reviewing {
   readonly nowUnixMs: number;
+  /** Since when the leader has evaluated. Default: it has just begun. */
+  readonly sinceUnixMs?: number;
   /** How long a problem must be over before it closes. */
   readonly closeAfterMs: number;
   /** The names in the notification log that are still configured: those of receivers, and of their recipients. */
@@ -59,7 +69,8 @@ export function review(
     else if (findings.unknown.has(written.key)) present.push(last.find((one) => isSame(one, written)) ?? written);
     else edits.push(...ending(written, state, reviewing, findings.accepted?.has(written.key) ? ACCEPTED : OVER));
   }
-  for (const entry of state.told) if (!isUnconfirmed(entry)) edits.push(...withFullFigures(entry, present, nowUnixMs));
+  for (const entry of state.told.filter((one) => !isUnconfirmed(one)))
+    edits.push(...(adoption(entry, present, reviewing) ?? withFullFigures(entry, present, nowUnixMs)));
   const fresh = [...found.values()].map((finding) => opened(finding, state, reviewing)).sort(worstFirst);
   const taken = fresh.slice(0, Math.max(0, OPEN_MAX - state.open.length));
   edits.push(...taken.map((problem) => ({ kind: 'put', problem }) as const));
@@ -87,6 +98,23 @@ function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receiv
     ...mutes.filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs).map(({ key }) => ({ kind: 'unmute', key }) as const),
     ...stale.map((one) => ({ kind: 'settled', told: one }) as const),
   ];
+}
+
+/**
+ * For a notification that a release up to 1.2 has sent: takes what this release finds beyond it as known, so that an
+ * upgrade sends nothing. It waits until the leader's figures are complete.
+ */
+function adoption(
+  entry: NotificationLogEntry,
+  present: readonly Problem[],
+  reviewing: Reviewing,
+): ProblemEdit[] | undefined {
+  const { extent } = entry;
+  const { nowUnixMs, sinceUnixMs = nowUnixMs } = reviewing;
+  if (extent === undefined || extent.symptoms !== undefined || nowUnixMs - sinceUnixMs < UNFOLDING_MS) return undefined;
+  const problem = present.find((one) => isSame(one, entry));
+  const adopted = problem && { ...withNamed(extent, problem), adoptedSeverity: problem.severity };
+  return adopted && [{ kind: 'told', told: { ...entry, extent: adopted } }];
 }
 
 function withFullFigures(entry: NotificationLogEntry, present: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
@@ -118,10 +146,8 @@ const returnsAfter = ({ returns, closedAtUnixMs = 0 }: Problem, nowUnixMs: numbe
 function resumed(written: Problem, atUnixMs: number): Problem {
   const { closedAtUnixMs: _, partOf, ...problem } = written;
   return partOf === undefined
-    ? withEntries({ ...problem, returns: returnsAfter(written, atUnixMs) }, [
-        { atUnixMs, kind: 'returned', text: 'The trouble has returned' },
-      ])
-    : withEntries(problem, [{ atUnixMs, kind: 'outlasting', text: `It lasts beyond ${partOf}` }]);
+    ? withEntries({ ...problem, returns: returnsAfter(written, atUnixMs) }, [{ atUnixMs, ...RETURNED }])
+    : withEntries(problem, [{ atUnixMs, ...outlasting(partOf) }]);
 }
 
 /** A merged problem stays in the state, so that no closing is sent while its trouble lasts. */
@@ -131,13 +157,10 @@ function merging(problem: Problem, partOf: string, atUnixMs: number): ProblemEdi
   return [
     {
       kind: 'put',
-      problem: withEntries(merged, [{ atUnixMs, kind: 'merged', text: `It became a part of ${partOf}` }]),
+      problem: withEntries(merged, [{ atUnixMs, ...mergedInto(partOf) }]),
     },
   ];
 }
-
-const OVER = { kind: 'over', text: 'It is over' };
-const ACCEPTED = { kind: 'accepted', text: 'It has lasted, and is accepted as the new usual' };
 
 function ending(
   problem: Problem,
@@ -183,7 +206,9 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
   const before = last?.closedAtUnixMs ?? 0;
   const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1);
   const isReturn =
-    last?.title === finding.title &&
+    last !== undefined &&
+    last.symptoms?.[0]?.id === finding.symptoms?.[0]?.id &&
+    (last.downCount === undefined || last.nodeIds.join() === finding.nodeIds.join()) &&
     !isOtherFault(last, finding) &&
     nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;
   return withEntries({ ...finding, openedAtUnixMs, ...(isReturn && { returns: returnsAfter(last, nowUnixMs) }) }, [
@@ -193,9 +218,7 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
 }
 
 export const worstFirst = (a: Problem, b: Problem): number =>
-  Number(b.severity === 'critical') - Number(a.severity === 'critical') ||
-  b.openedAtUnixMs - a.openedAtUnixMs ||
-  (a.key < b.key ? -1 : 1);
+  rankOf(b.severity) - rankOf(a.severity) || b.openedAtUnixMs - a.openedAtUnixMs || (a.key < b.key ? -1 : 1);
 
 /** The state with the current text of its open problems. */
 export const withPresent = (state: ProblemState, present: readonly Problem[]): ProblemState => ({

@@ -1,11 +1,12 @@
 /** The one loop from reports and facts to edits of the problem state. Coordinators, the simulation, tests and replays run it. */
 import type { Beat, ExitReport, Problem } from '@muster/contracts';
 import { type PodReport, Reports, type StoredBaselines } from '@muster/reports';
-import { findAll, NO_MEMORY } from '../causes/with-slowdowns.js';
-import type { Facts, Findings } from '../find/facts.js';
+import type { Facts } from '../input/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
-import { review, type Reviewing, withPresent } from '../state/review.js';
+import { type Findings, review, type Reviewing, withPresent } from '../state/review.js';
+import type { Stages } from '../text/explanation.js';
+import { diagnose, NOTHING_CARRIED } from './diagnose.js';
 
 /** Evaluates the problems. Only a leader does. */
 export interface Tick extends Reviewing {
@@ -30,7 +31,9 @@ export type Input =
 /** What a coordinator knows besides the stored problem state. */
 export class StepState {
   readonly reports = new Reports();
-  memory = NO_MEMORY;
+  carried = NOTHING_CARRIED;
+  /** Gets what each stage has made, at every evaluation. */
+  onStages: ((stages: Stages) => void) | undefined;
   /** The open problems with their current text. */
   present: readonly Problem[] = [];
   /** Open problems beyond the limit of the problem state. */
@@ -63,7 +66,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
       state.reports.forget(input.nodeIds);
       break;
     case 'election':
-      [state.memory, state.present, state.omitted] = [NO_MEMORY, [], []];
+      [state.carried, state.present, state.omitted] = [NOTHING_CARRIED, [], []];
   }
   return NO_EDITS;
 }
@@ -71,9 +74,10 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
 function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const { stored, nowUnixMs, nowMs } = tick;
   const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs) };
-  const findings = findAll(facts, withPresent(stored, state.present).open, state.memory);
-  state.memory = findings.memory;
-  return takeFindings(state, findings, tick);
+  const { carried, stages, ...findings } = diagnose(facts, withPresent(stored, state.present).open, state.carried);
+  state.carried = carried;
+  state.onStages?.(stages);
+  return takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs });
 }
 
 /** The second half of a tick, also for findings that need no facts, such as the loss of the majority. */

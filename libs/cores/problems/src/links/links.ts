@@ -1,0 +1,38 @@
+/** Runs the explainers. What an agent has observed comes before what figures suggest, and a service is blamed last. */
+import type { Symptom } from '../symptoms/symptom.js';
+import type { Context } from '../topology/topology.js';
+import { AddedTimeExplainer } from './by-added-time.js';
+import { byCallee, byCallers } from './by-callee.js';
+import { byCalls } from './by-calls.js';
+import { byConsequence } from './by-consequence.js';
+import { byDependency } from './by-dependency.js';
+import { byChecks, byLastWords } from './by-names.js';
+import { bySharedCheck, bySharedPlace } from './by-place.js';
+import { byReplies, byStuckGroups, byUnfedGroups } from './by-topics.js';
+import { byZone } from './by-zone.js';
+import { type Explainer, Graph } from './graph.js';
+import { byCycle, byOwnFault } from './own.js';
+
+export function linked(symptoms: readonly Symptom[], context: Context, addedTime: AddedTimeExplainer): Graph {
+  const graph = new Graph(symptoms);
+  const explainers: readonly Explainer[] = [
+    byLastWords,
+    byChecks,
+    byZone,
+    byCalls,
+    byReplies,
+    byStuckGroups,
+    byUnfedGroups,
+    bySharedPlace,
+    bySharedCheck,
+    addedTime.explain,
+    byCallee,
+    byCallers,
+    byDependency,
+    byConsequence,
+    byOwnFault,
+    byCycle,
+  ];
+  if (symptoms.length > 0 || context.past.open.size > 0) for (const explain of explainers) explain(graph, context);
+  return graph;
+}

@@ -1,0 +1,182 @@
+/** What the users of one service, group or job suffer from its symptoms in an incident. */
+import {
+  addressIn,
+  type Calls,
+  countAbove,
+  HANDFUL,
+  isBroker,
+  isConnections,
+  isHandler,
+  isInTotals,
+  isJob,
+  ORDINARY_SHARE,
+  productOf,
+  sumOf,
+  USELESS_MS,
+} from '@muster/reports';
+import { type Facts, freshReportOf, nameIn, type Watched } from '../input/facts.js';
+import { isBatch } from '../links/slow-verdict.js';
+import { failedOf, requestsOf } from '../symptoms/of-work.js';
+import { type CallsSymptom, only, type SlowSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { isPeer, isServing } from '../topology/members.js';
+import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
+
+/** The worst first. */
+export const HARMS = [
+  /** Muster itself cannot work. */
+  'blind',
+  'no-member',
+  /** A material share of a service's requests, or most of one route, fails. */
+  'requests-fail',
+  'route-fails',
+  'work-hangs',
+  'too-slow',
+  'messages-lost',
+  'consumers-stopped',
+  'job-undone',
+  'below-minimum',
+  /** Something that usually does harm has failed, and no work is observed that could tell. */
+  'unobserved',
+  'some-fail',
+  'lag',
+  'slow',
+  /** Members are lost or unwell, and the others serve. */
+  'reserve-lost',
+  /** Muster itself sees less. */
+  'less-seen',
+  'none',
+] as const;
+
+export interface Harm {
+  readonly kind: (typeof HARMS)[number];
+  /** Of those who suffer. */
+  readonly key: string;
+  readonly route?: string;
+  /** Of all requests of the service, where enough have failed to tell. */
+  readonly failedShare?: number;
+}
+
+export const worstHarmOf = (all: readonly Harm[], key: string): Harm =>
+  all.reduce((a, b) => (HARMS.indexOf(b.kind) < HARMS.indexOf(a.kind) ? b : a), { kind: 'none', key });
+
+/** `symptoms`: those that have this key. */
+export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topology }: Context): Harm {
+  const service = topology.serviceAt(key);
+  const work = only('work', symptoms);
+  const failedShare = service && failedShareOf(service, work, facts);
+  const all = [
+    ...symptoms.map((one) => ({ kind: kindOf(one, facts) })),
+    ...Array.from(
+      Map.groupBy(work, ({ route }) => route),
+      ([route, own]) => ({ kind: ofRoute(own), route }),
+    ),
+    ...((failedShare ?? 0) >= ORDINARY_SHARE ? [{ kind: 'requests-fail' } as const] : []),
+  ];
+  return {
+    ...worstHarmOf(
+      all.map((one) => ({ ...one, key })),
+      key,
+    ),
+    ...(failedShare && { failedShare }),
+  };
+}
+
+/** Agents and coordinators count in different windows, so each ratio is of one of them. */
+function failedShareOf({ expected }: Service, work: readonly WorkSymptom[], facts: Facts): number | undefined {
+  const sum = (all: readonly Pick<WorkSymptom, 'route' | 'failures'>[]): number =>
+    sumOf(all, ({ route, failures }) => (isInTotals(route) ? failures.failed : 0));
+  const own = sum(work);
+  const { count, failed } = own === 0 ? { count: 0, failed: 0 } : requestsOf(expected, facts);
+  if (Math.min(own, failed) < HANDFUL) return undefined;
+  const all = sum(expected.flatMap((one) => freshReportOf(one, facts)?.routes ?? []));
+  return Math.round((100 * failed * own) / (count * Math.max(own, all))) / 100;
+}
+
+function ofRoute(own: readonly WorkSymptom[]): Harm['kind'] {
+  const { route = '', total = 0 } = own[0] ?? {};
+  if (isHandler(route) && own.some(({ isStuck }) => isStuck)) return 'consumers-stopped';
+  // The streak of a scheduled job grows for days.
+  const failed = isJob(route) ? sumOf(own, ({ failures }) => failures.failed) : failedOf(own);
+  return failed >= HANDFUL && failed > total / 2 ? 'route-fails' : 'some-fail';
+}
+
+function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
+  switch (symptom.kind) {
+    case 'bus':
+      return 'blind';
+    case 'kafka':
+    case 'backlog':
+      return 'less-seen';
+    case 'job':
+      return 'hasFitCandidate' in symptom.job && !symptom.job.hasFitCandidate ? 'job-undone' : 'some-fail';
+    case 'group':
+      return (
+        {
+          stuck: 'consumers-stopped',
+          unowned: 'consumers-stopped',
+          overtaken: 'messages-lost',
+          lags: 'lag',
+          unfed: 'none',
+        } as const
+      )[symptom.condition];
+    case 'unconsumed':
+    case 'handler':
+      return 'consumers-stopped';
+    case 'calls':
+      return ofCalls(symptom, facts);
+    case 'client':
+      return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
+    case 'slow':
+      return ofSlowWork(symptom, facts);
+    case 'version':
+      return 'some-fail';
+    case 'limit':
+      return 'reserve-lost';
+    case 'member':
+      return (symptom.condition !== 'back' && ofMembers(symptom.service, symptom.member)) || 'reserve-lost';
+    case 'crash':
+    case 'shortage':
+      return (symptom.isMaterial && ofMembers(symptom.service)) || 'reserve-lost';
+    case 'work':
+      return symptom.member.failing?.isTotal && ofMembers(symptom.service) ? 'route-fails' : 'none';
+    case 'dependency':
+      return 'none';
+  }
+}
+
+/** `lost`: a member that does not serve. No worker stands in for a server, and no server for a worker. */
+export function ofMembers({ name, expected, needed }: Service, lost?: Watched): Harm['kind'] | undefined {
+  if (!expected.some((one) => isServing(one) && (lost === undefined || isPeer(one, [lost])))) return 'no-member';
+  // The coordinators' minimum is the number of their voters, and a leader that finds problems has a majority.
+  return needed !== null && name !== COORDINATOR ? 'below-minimum' : undefined;
+}
+
+function ofCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): Harm['kind'] {
+  if (isBlocking) return 'consumers-stopped';
+  if (isFailing && target.service === null && isBroker(productOf({ scheme: target.scheme, place: nameIn(target.key) })))
+    return calls.every(isConnections) ? 'consumers-stopped' : 'messages-lost';
+  if (isFailing && calls.some((one) => isOnlyQueue(one, facts))) return 'consumers-stopped';
+  const isAwaited = ({ from, to, queued }: Calls): boolean =>
+    Boolean(queued) || freshReportOf(from, facts)?.waiting.some(({ via = to }) => via === to) === true;
+  const hanging = calls.filter((one) => one.overdue && !one.isBackground && isAwaited(one));
+  return sumOf(hanging, ({ overdue }) => overdue) >= HANDFUL ? 'work-hangs' : 'none';
+}
+
+/** Redis is a cache or a queue. A member that consumes messages, and has no other place to take them from, shows which. */
+function isOnlyQueue({ from, to }: Calls, facts: Facts): boolean {
+  const { subscriptions = '', calls = [] } = freshReportOf(from, facts) ?? {};
+  const products = calls.map((one) => productOf(addressIn(one.to) ?? { scheme: '', place: '' }));
+  return (
+    subscriptions !== '' &&
+    to.startsWith('redis:') &&
+    products.filter((one) => one === 'Redis' || isBroker(one)).length === 1
+  );
+}
+
+function ofSlowWork({ service, work }: SlowSymptom, { reports }: Facts): Harm['kind'] {
+  if (work === undefined || isBatch(work)) return 'slow';
+  const useless = countAbove(work.now, USELESS_MS);
+  const load = reports?.baselines.get(service.name)?.load.since(work.sinceMs);
+  const share = load?.n ? useless / work.now.spanMs / (load.n / load.spanMs) : 0;
+  return useless >= HANDFUL && (useless > work.now.n / 2 || share >= ORDINARY_SHARE) ? 'too-slow' : 'slow';
+}

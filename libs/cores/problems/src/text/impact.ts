@@ -1,0 +1,29 @@
+/** What users suffer, or that nobody is seen to. */
+import { asSentence, formatSeconds, formatShare, plain } from '@muster/explain';
+import { formatWork, USELESS_MS } from '@muster/reports';
+import { nameIn } from '../input/facts.js';
+import type { Harm } from '../severity/harm.js';
+
+const IMPACTS: Readonly<Record<Harm['kind'], (name: string, harm: Harm) => string>> = {
+  blind: () => 'Muster cannot work as it should, so other harm may go unseen.',
+  'no-member': (name) => `No member of ${name} is left to do this work.`,
+  'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of the requests of ${name} fail.`,
+  'route-fails': (name, { route }) =>
+    route ? asSentence(`${formatWork(route)} of ${name} mostly fails`) : `Most work of ${name} fails.`,
+  'work-hangs': (name) => `Work of ${name} hangs.`,
+  'too-slow': (name) => `Much work of ${name} takes over ${formatSeconds(USELESS_MS)}.`,
+  'messages-lost': (name) => `Messages of ${name} do not arrive.`,
+  'consumers-stopped': (name) => `The messages for ${name} are not handled.`,
+  'job-undone': () => 'The job does not get done.',
+  'below-minimum': (name) => `There are fewer members of ${name} than it needs.`,
+  unobserved: (name) => `Not known, because no work of ${name} is observed.`,
+  'some-fail': (name) => `Some work of ${name} fails.`,
+  lag: (name) => `The messages for ${name} are handled late.`,
+  slow: (name) => `Work of ${name} is slower than usual, and gets done.`,
+  'reserve-lost': (name) => `No request is seen to fail, but ${name} has less reserve.`,
+  'less-seen': () => 'No request is seen to fail, but Muster sees less than usual.',
+  none: () => 'No request is seen to fail.',
+};
+
+export const impactOf = (harm: Harm): string =>
+  plain(IMPACTS[harm.kind](`${harm.key.startsWith('group/') ? 'the group ' : ''}${nameIn(harm.key)}`, harm));

@@ -1,0 +1,70 @@
+/** The symptoms that a problem lists. Those with one cause share an id, and a new id is news. */
+import type { ProblemSymptom } from '@muster/contracts';
+import { fnv1a } from '@muster/membership';
+import { classOf, worstOf } from '@muster/reports';
+import { isDefect } from '../input/errors.js';
+import type { Cause } from '../links/cause.js';
+import { byRoute } from '../links/own-work.js';
+import type { RatedIncident } from '../severity/severity.js';
+import { clientFaultOf } from '../symptoms/of-calls.js';
+import { only, type WorkSymptom } from '../symptoms/symptom.js';
+import { cut, type Description, TITLE_LENGTH_MAX } from './description.js';
+import { routeTitleOf } from './of-work.js';
+
+export const SYMPTOMS_MAX = 10;
+
+/** A loss passes through these forms, and a problem has its own rules for more of it. */
+const LOSSES: readonly Cause['kind'][] = [
+  'lost',
+  'damped',
+  'stalls',
+  'crash',
+  'back',
+  'shortage',
+  'unanswered',
+  'not-ready',
+];
+/** These only restate or follow from other trouble. */
+const UNLISTED: readonly Cause['kind'][] = [
+  'weak',
+  'recovery',
+  'restart',
+  'messages',
+  'callers',
+  'connection',
+  'cycle',
+  'handler',
+];
+
+/** The place in the code tells two errors apart. Without one the route does, unless the fault is that of the whole service. */
+function fingerprintOf(own: readonly WorkSymptom[], isOfAll: boolean): string {
+  const failure = worstOf(own);
+  const known = failure ? classOf(failure) : 'other';
+  if (['pool', 'local', 'starved', 'disk'].includes(known)) return known;
+  return [known, failure?.at ?? (isOfAll ? '' : own[0]?.route)].join();
+}
+
+export function symptomListOf(incident: RatedIncident, descriptions: readonly Description[]): ProblemSymptom[] {
+  const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
+  const all = incident.causes.flatMap((cause, at): (readonly [id: string, title: string])[] => {
+    const title = descriptions[at]?.title ?? '';
+    const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))
+      .filter(
+        (own, place) =>
+          (place === 0 && cause.kind === 'work') ||
+          own.some((one) => one.isEstablished && (cause.kind === 'work' || isDefect(one.failures))),
+      )
+      .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own)] as const);
+    if (cause.kind === 'work' || cause.kind === 'version') return routes;
+    if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
+    if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers') return [['server', title]];
+    return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
+  });
+  return Array.from(
+    Map.groupBy(all, ([id]) => id),
+    ([id, [first]]) => ({
+      id: fnv1a(id).toString(36),
+      title: cut(first?.[1] ?? '', TITLE_LENGTH_MAX),
+    }),
+  ).slice(0, SYMPTOMS_MAX);
+}

@@ -1,0 +1,82 @@
+import type { ConsumerGroup } from '@muster/contracts';
+import { groupIn, T0, World } from '../testing/world.js';
+
+const reason =
+  'it holds partition 3 of "orders" for group "orders" and has not moved for 7 s; offset 41 has failed 9 times: bad';
+const STUCK = groupIn('stuck', {
+  detail: `billing-2: ${reason}`,
+  members: ['billing-2'],
+  reasons: [{ nodeId: 'billing-2', reason }],
+});
+
+function stuck(): { world: World; see: (groups: ConsumerGroup[] | null, seconds: number) => void } {
+  const world = new World();
+  const see = (groups: ConsumerGroup[] | null, seconds: number): void => {
+    world.facts = { ...world.facts, groups };
+    world.run(seconds);
+  };
+  see([STUCK], 10);
+  return { world, see };
+}
+
+test('a stuck group names its member and its record, and closes when it moves', () => {
+  const { world, see } = stuck();
+  expect(world.open).toMatchObject([
+    {
+      key: 'group/orders',
+      reason: expect.stringMatching(/^billing-2: It holds partition 3 .* offset 41 has failed 9 times: bad\.$/),
+      advice: 'Fix the handler or skip that record: a restart meets it again.',
+      nodeIds: ['billing-2'],
+    },
+  ]);
+  see([groupIn('catching-up', { lagSeconds: 500 })], 31);
+  expect(world.sent).toEqual(['opened group/orders', 'closed group/orders']);
+});
+
+test.each([
+  ['not known', null],
+  ['unknown', [groupIn('unknown')]],
+  ['without consumers', [groupIn('unowned')]],
+  ['paused', [groupIn('paused')]],
+  ['called flowing while its records grow old', [groupIn('flowing', { lagSeconds: 40 })]],
+])('a group that is %s has not been seen to move', (_, groups) => {
+  const { world, see } = stuck();
+  see(groups, 600);
+  expect([world.sent, world.open.length]).toEqual([['opened group/orders'], 1]);
+});
+
+test('leaders that have not judged the group yet close nothing, however many follow each other', () => {
+  const { world, see } = stuck();
+  for (let term = 0; term < 50; term++) {
+    world.elect();
+    see([groupIn('flowing')], 6);
+  }
+  see([{ ...STUCK, kafka: null }], 60);
+  expect(world.sent).toEqual(['opened group/orders']);
+});
+
+test('a group that is no longer listed closes only while every Kafka answers', () => {
+  const { world, see } = stuck();
+  world.facts = {
+    ...world.facts,
+    kafkas: [{ name: 'main', detail: 'no broker answers', sinceUnixMs: world.nowUnixMs }],
+  };
+  see([], 120);
+  expect(world.sent).toEqual(['opened group/orders', 'opened kafka/main']);
+  world.facts = { ...world.facts, kafkas: [] };
+  see([], 40);
+  expect(world.open).toEqual([]);
+});
+
+test('a lost bus is one problem with the watched Kafkas, and a bus that has not connected yet gets the grace', () => {
+  const away = { detail: 'connection refused', sinceUnixMs: T0 };
+  for (const [wasUp, afterMs] of [
+    [true, 5000],
+    [false, 60_000],
+  ] as const) {
+    const world = new World();
+    world.facts = { ...world.facts, bus: { ...away, wasUp, isKafka: true }, kafkas: [{ ...away, name: 'main' }] };
+    world.run(300);
+    expect([world.sent, world.messages[0]?.atUnixMs]).toEqual([['opened cluster/bus'], T0 + afterMs]);
+  }
+});

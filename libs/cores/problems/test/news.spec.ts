@@ -1,0 +1,157 @@
+/** What is sent while a problem is open: a new symptom, and nothing else. */
+import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import { TimedWorld } from '../testing/timed-world.js';
+import { CRASH, World } from '../testing/world.js';
+
+const DB = 'postgres://db:5432';
+const route = (name: string, failed: number, n: number, more: Partial<Failures>): RouteReport => ({
+  route: name,
+  n,
+  failures: { failed, streak: 0, streakMs: 0, lastMs: 0, code: '500', via: '', ...more },
+});
+const bug = (at: string) => ({ class: 'bug', error: 'TypeError: undefined', at });
+const EXPORT = route('GET /export', 12, 15, bug('export.ts:7'));
+
+let world: World;
+beforeEach(() => {
+  world = new World();
+  world.add('shop', 1);
+});
+
+function report(routes: RouteReport[], seconds: number, calls: CallReport[] = []): void {
+  world.report('shop-1', { results: { count: 0, failed: 0, routes, calls } });
+  world.run(seconds);
+}
+
+test('a new bug beside an old one is sent once, with its route and its error', () => {
+  report([EXPORT], 600);
+  for (const routes of [
+    [route('GET /checkout', 6, 20, bug('cart.ts:9'))],
+    [],
+    [route('GET /checkout', 6, 20, bug('cart.ts:9'))],
+  ])
+    report([EXPORT, ...routes], 100);
+  expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+  expect(world.messages[1]?.notifications[0]?.problem).toMatchObject({
+    reason: expect.stringMatching(/GET \/checkout failed 6 of its last 20 .* cart\.ts:9/),
+    symptoms: [{ title: 'shop fails GET /export' }, { title: 'shop fails GET /checkout' }],
+  });
+});
+
+test.each([
+  ['the same bug on another route', route('GET /report', 12, 15, bug('export.ts:7')), 100],
+  ['a few errors of another route', route('GET /checkout', 4, 30, bug('cart.ts:9')), 100],
+  ['a short series of them', route('GET /checkout', 6, 20, bug('cart.ts:9')), 15],
+])('%s is no news', (_, other, seconds) => {
+  report([EXPORT], 100);
+  report([EXPORT, other], seconds);
+  report([EXPORT], 100);
+  expect(world.sent).toEqual(['opened service/shop']);
+});
+
+test('failures that are too few for one window are a problem once they have lasted', () => {
+  report([route('GET /checkout', 6, 20, bug('cart.ts:9'))], 19);
+  expect(world.open).toEqual([]);
+  world.run(3);
+  expect(world.open).toMatchObject([{ title: 'shop fails GET /checkout' }]);
+});
+
+test('a heap that fills beside a failing route is news', () => {
+  report([EXPORT], 100);
+  world.report('shop-1', {
+    results: { count: 0, failed: 0, routes: [EXPORT] },
+    nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],
+  });
+  world.run(10);
+  expect(world.messages[1]?.notifications[0]?.problem.title).toBe(
+    'shop fails GET /export, and shop-1 is running out of heap',
+  );
+});
+
+test('a host that nobody calls any more is no news, nor is the end of another failure', () => {
+  const failing = (to: string, code: string, lastMs: number): CallReport => ({
+    to,
+    n: lastMs === 0 ? 20 : 0,
+    ms: 1,
+    failures: { failed: lastMs === 0 ? 20 : 0, streak: 20, streakMs: 5000 + lastMs, lastMs, code },
+  });
+  report([], 10, [failing('http://stats:80', '503', 0), failing(DB, 'ECONNREFUSED', 0)]);
+  for (let second = 10; second < 400; second += 10) report([], 10, [failing('http://stats:80', '503', 1000 * second)]);
+  expect(world.sent.filter((one) => one.includes('worsened'))).toEqual([]);
+  expect(world.open).toMatchObject([{ key: 'dependency/stats:80' }]);
+});
+
+test('a service that its own CPU overloads stays the cause when its queries time out', () => {
+  const timed = new TimedWorld();
+  timed.start('shop', 1);
+  const calls = [{ to: DB, n: 1, ms: 2 }];
+  for (const cpuMs of [2, 300]) {
+    timed.programs['shop'] = { perSecond: 3, piece: () => ({ cpuMs, calls }) };
+    timed.run(70);
+  }
+  const timeouts = { failed: 20, streak: 20, streakMs: 6000, lastMs: 0, code: '57014', class: 'timeout' };
+  timed.programs['shop']!.results = {
+    calls: [{ to: DB, n: 20, ms: 3000, failures: timeouts }],
+    routes: [
+      route('GET /a', 20, 20, { ...timeouts, via: DB }),
+      route('GET /b', 20, 20, { class: 'other', error: 'Error: deadlock' }),
+    ],
+  };
+  timed.run(90);
+  expect(timed.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+  expect(timed.open).toMatchObject([
+    { severity: 'critical', fault: 'slow-cpu', advice: expect.stringContaining('CPU profile') },
+  ]);
+});
+
+test('routes that wait for different services share the slow database of those', () => {
+  const timed = new TimedWorld();
+  for (const service of ['web', 'orders', 'catalog']) timed.start(service, 1);
+  for (const ms of [2, 600]) {
+    for (const service of ['orders', 'catalog'])
+      timed.programs[service] = { perSecond: 3, piece: () => ({ calls: [{ to: DB, n: 1, ms }] }) };
+    timed.programs['web'] = {
+      perSecond: 9,
+      piece() {
+        const [name, to] = [
+          ['a', 'http://orders:80'],
+          ['b', 'http://catalog:80'],
+          ['c', DB],
+        ][Math.floor(3 * timed.random())]!;
+        return { route: `GET /${name}`, calls: [{ to: to!, n: 1, ms: ms + 2 }] };
+      },
+    };
+    timed.run(150);
+  }
+  expect(timed.sent).toEqual(['opened dependency/db:5432']);
+});
+
+describe('a problem that a release up to 1.2 has sent as a warning', () => {
+  beforeEach(() => {
+    report([EXPORT], 100);
+    const told = world.state.told.map(({ extent, ...entry }) => ({
+      ...entry,
+      severity: 'warning' as const,
+      extent: { ...extent!, symptoms: undefined, faults: [] },
+    }));
+    const open = world.state.open.map(({ impact: _impact, symptoms: _symptoms, ...problem }) => ({
+      ...problem,
+      severity: 'warning' as const,
+    }));
+    world.state = { ...world.state, told, open };
+    world.elect();
+  });
+
+  test('is not sent again, although it is critical now, and a later bug is', () => {
+    world.run(600);
+    expect([world.sent, world.open[0]?.severity]).toEqual([['opened service/shop'], 'critical']);
+    report([EXPORT, route('GET /checkout', 20, 20, bug('cart.ts:9'))], 5);
+    expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+  });
+
+  test('is sent at once if its member crashes', () => {
+    world.set('shop-1', 'DOWN', CRASH);
+    world.run(1);
+    expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+  });
+});

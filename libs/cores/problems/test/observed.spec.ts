@@ -1,0 +1,204 @@
+/** Causes from what agents have observed: the class of a failure, and the call on which work has failed. */
+import type { CallReport, Failures } from '@muster/contracts';
+import { CRASH, World } from '../testing/world.js';
+
+const [DB, API] = ['postgres://db:5432', 'https://api:443'];
+const failures = (more: Partial<Failures>) => ({
+  failed: 20,
+  streak: 20,
+  streakMs: 5000,
+  lastMs: 0,
+  code: '500',
+  ...more,
+});
+const call = (to: string, more: Partial<CallReport> = {}): CallReport => ({ to, n: 20, ms: 150, ...more });
+const API_FAILS = call(API, { failures: failures({ class: 'remote', code: '503' }) });
+const BUG = { class: 'bug', via: '', error: "TypeError: reading 'timeout'", at: 'tax.ts:41' };
+
+let world: World;
+beforeEach(() => {
+  world = new World();
+  world.add('orders', 1);
+});
+
+/** Returns each problem with those whose requests it fails. */
+function report(calls: CallReport[], ofRoute?: Partial<Failures>, seconds = 6): string[] {
+  const routes = ofRoute ? [{ route: 'GET /a', n: 20, failures: failures(ofRoute) }] : [];
+  world.report('orders-1', { results: { count: 0, failed: 0, calls, routes } });
+  world.run(seconds);
+  return world.open
+    .map(({ key, affected = [] }) =>
+      [key, ...affected.filter(({ effect }) => effect).map(({ name }) => name)].join(' > '),
+    )
+    .sort();
+}
+
+test('of two servers that fail, the route belongs to the one on which it has failed', () => {
+  const calls = [API_FAILS, call(DB, { failures: failures({ class: 'connect' }) })];
+  expect(report(calls, { class: 'connect', via: DB })).toEqual(['dependency/api:443', 'dependency/db:5432 > orders']);
+});
+
+test.each<[string, CallReport, Partial<Failures>]>([
+  ['a bug', API_FAILS, BUG],
+  ['a missing column', API_FAILS, { class: 'schema', via: API }],
+  ['a timeout beside calls in the background', { ...API_FAILS, isBackground: true }, { class: 'timeout', via: '' }],
+  ["a released agent's bug", call(API, { failures: failures({ streakMs: 90_000 }) }), { error: BUG.error }],
+])('a server that fails does not excuse %s', (_, calls, ofRoute) => {
+  expect(report([calls], ofRoute)).toEqual(['dependency/api:443', 'service/orders']);
+});
+
+test('requests that fail at a circuit breaker make no call, and still belong to its server', () => {
+  expect(report([API_FAILS], { class: 'remote', via: '' })).toEqual(['dependency/api:443 > orders']);
+});
+
+test.each<[RegExp, CallReport, Partial<Failures>?]>([
+  [
+    /^PostgreSQL at db:5432 refuses the login.*credentials/,
+    call(DB, { failures: failures({ class: 'auth', code: '28P01' }) }),
+  ],
+  [
+    /^HTTP server at api:443 .*rate limit.*Raise/,
+    call(API, { failures: failures({ class: 'overload', code: '429' }) }),
+  ],
+  [/^orders fails GET \/a.*migration/, call(DB), { class: 'schema', via: DB }],
+  [/^orders fails GET \/a.*disk of orders is full/, call(DB), { class: 'disk', via: '' }],
+  [
+    /^orders has exhausted its pool .* db:5432.*never releases/,
+    call(DB, { n: 0, local: { overdue: 9 } }),
+    { class: 'pool', via: DB },
+  ],
+  [
+    /^orders cannot use its client of PostgreSQL.*closed/,
+    call(DB, { n: 0, local: { failures: failures({ class: 'local' }) } }),
+  ],
+])('title and advice: %s', (...[expected, calls, ofRoute]) => {
+  report([calls], ofRoute);
+  expect(world.open.map(({ title, advice }) => `${title}. ${advice}`)).toEqual([expect.stringMatching(expected)]);
+});
+
+test('a pool whose holders wait for another server is a part of that problem', () => {
+  const calls = [call(DB, { n: 0, local: { overdue: 20 } }), call(API, { n: 0, slow: 10, overdue: 10 })];
+  expect(report(calls, { class: 'pool', code: 'hung', via: DB })).toEqual(['dependency/api:443 > orders']);
+});
+
+test.each<[string, CallReport, Partial<Failures>]>([
+  ['has waited for calls that all succeed', call(DB), { class: 'timeout', code: 'hung', via: DB }],
+  [
+    'may pass on the error of an unobserved driver',
+    call('tcp://db:3306'),
+    { class: 'other', via: '', error: 'Error: no' },
+  ],
+])('a route that %s is not blamed', (_, calls, ofRoute) => {
+  report([calls], ofRoute);
+  expect(world.open).toMatchObject([{ cause: { kind: 'unknown' } }]);
+});
+
+test('a cause that is found or changes is sent at once, and each only once', () => {
+  for (const ofRoute of [{ class: 'other' }, BUG, { class: 'disk' }, BUG, { class: 'disk' }]) report([], ofRoute, 7);
+  expect(world.messages.map(({ notifications }) => notifications[0]?.problem.fault)).toEqual([
+    undefined,
+    'bug',
+    'disk',
+  ]);
+});
+
+test('another fault soon after the end of one is a new problem', () => {
+  for (const ofRoute of [BUG, undefined, { class: 'disk' }]) report([], ofRoute, 8);
+  expect(world.sent).toEqual(['opened service/orders', 'closed service/orders', 'opened service/orders']);
+  expect(world.open[0]).not.toHaveProperty('returns');
+});
+
+test('two faults that take turns with pauses between them soon send no more', () => {
+  for (let round = 0; round < 5; round++)
+    for (const ofRoute of [BUG, undefined, { class: 'disk' }, undefined]) report([], ofRoute, 8);
+  expect(world.sent).toHaveLength(4);
+});
+
+test.each([
+  ['dependency/db:5432', { class: 'connect', via: DB, error: 'Error: Verbindung wird abgebrochen' }],
+  ['service/orders', { class: 'bug', error: 'TypeError: the database connection closed is not a function' }],
+])('crashes belong to %s by their class, whatever their text', (key, ending) => {
+  world.add('orders', 1);
+  report([call(DB)]);
+  for (const member of world.members.values())
+    world.reports.takeExit({ ...member, isAtStart: false, cause: 'exception', ...ending }, world.nowUnixMs);
+  world.set([...world.members.keys()], 'DOWN', `${CRASH}; last words: ${ending.error}`);
+  world.run(6);
+  expect(world.sent).toEqual([`opened ${key}`]);
+});
+
+describe('calls that a restart refuses', () => {
+  const STOCK = 'http://stock:80';
+  const refused = () =>
+    report([call(STOCK, { failures: failures({ class: 'connect', code: 'ECONNREFUSED' }) })], {
+      class: 'connect',
+      via: STOCK,
+    });
+  beforeEach(() => void world.add('stock', 1, { httpUrl: STOCK }));
+
+  test('are not blamed on the network', () => {
+    world.report('stock-1', {});
+    expect(refused()).toEqual(['service/stock > orders']);
+  });
+
+  test('are sent again when the new process turns out to crash at its start', () => {
+    world.set('stock-1', 'LEFT');
+    refused();
+    world.reports.takeExit(
+      { ...world.members.get('stock-1')!, incarnation: 2, isAtStart: true, cause: 'exception' },
+      world.nowUnixMs,
+    );
+    refused();
+    expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
+  });
+});
+
+describe('a member that answers 500, and then gets few requests from its callers', () => {
+  /** Each member has served 20 requests a second. The arguments are per second, for the six seconds of the fault. */
+  function causesAfterStreak(own: { good: number }, peer: { good: number; failed: number }) {
+    const peers = world.add('orders', 2);
+    for (let second = -15; second <= 6; second++) {
+      const [before, since] = [20 * (15 + Math.min(0, second)), Math.max(0, second)];
+      const streak = failures({ class: 'other', via: '', failed: since, streak: since, streakMs: 1000 * (since - 1) });
+      const routes = since === 0 ? [] : [{ route: 'GET /a', n: since + 20 * (10 - since), failures: streak }];
+      world.report('orders-1', { results: { count: before + since * (1 + own.good), failed: since, routes } });
+      world.report(peers, {
+        results: { count: before + since * (peer.good + peer.failed), failed: since * peer.failed },
+      });
+      world.run(1);
+    }
+    return world.open.map(({ cause }) => cause?.kind);
+  }
+
+  test('is blamed at once, although most of its last requests were good', () => {
+    expect(causesAfterStreak({ good: 0 }, { good: 30, failed: 0 })).toEqual(['service']);
+  });
+
+  test.each([
+    ['its peers have had no request since', { good: 0 }, { good: 0, failed: 0 }],
+    ['its peers fail too', { good: 0 }, { good: 25, failed: 5 }],
+    ['it serves other routes, and may alone be asked for this one', { good: 20 }, { good: 20, failed: 0 }],
+  ])('is not blamed for its streak if %s', (_, own, peer) => {
+    expect(causesAfterStreak(own, peer)).not.toContain('service');
+  });
+});
+
+test('failures that a server explains do not hide that one member alone fails another route', () => {
+  const peers = world.add('orders', 2);
+  const [shared, own] = [
+    { route: 'GET /a', n: 200, failures: failures({ class: 'remote', via: API, failed: 200 }) },
+    { route: 'GET /b', n: 200, failures: failures({ class: 'other', via: '', failed: 200, streak: 0, streakMs: 0 }) },
+  ];
+  // Totals are sampled every 2 s. At an odd second they cover 10 s, as the routes do.
+  for (let second = 1; second <= 31; second++) {
+    const results = { count: 40 * second, calls: [{ ...API_FAILS, n: 200 }] };
+    world.report('orders-1', { results: { ...results, failed: 40 * second, routes: [shared, own] } });
+    world.report(peers, { results: { ...results, failed: 20 * second, routes: [shared] } });
+    world.run(1);
+  }
+  expect(world.open.find(({ key }) => key === 'service/orders')).toMatchObject({
+    title: 'orders-1 fails GET /b',
+    failedShare: 0.17,
+    cause: { kind: 'service' },
+  });
+});

@@ -1,0 +1,182 @@
+/**
+ * The charts of `@muster/reports`, fed by the same members from which problems are found.
+ *
+ * @slow
+ */
+import { performanceSchema } from '@muster/contracts';
+import { formatTimePart, rolloutSentencesOf } from '@muster/explain';
+import {
+  dueForSnapshot,
+  keepSnapshot,
+  PerformanceHistory,
+  performanceOf,
+  performanceOfProblem,
+  TimeSeries,
+} from '@muster/reports';
+import { type Piece, TimedWorld } from '../testing/timed-world.js';
+
+const CODEC = { compress: (text: string) => Buffer.from(text), decompress: String };
+const queries = (ms: number, route = 'GET /a', poolMs = 0): Piece => ({
+  route,
+  calls: [{ to: 'postgres://db:5432', n: 4, ms, poolMs }],
+});
+const near = (value: number) => ({ asymmetricMatch: (other: number) => Math.abs(other / value - 1) < 0.2 });
+
+let world: TimedWorld;
+let history: PerformanceHistory;
+const does = (...pieces: Piece[]) =>
+  (world.programs['orders'] = { perSecond: 20, piece: () => pieces[Math.floor(pieces.length * world.random())]! });
+const facts = () => ({
+  history,
+  members: [...world.members.values()],
+  reports: world.reports.view(world.nowUnixMs),
+  nowUnixMs: world.nowUnixMs,
+});
+
+function begin(hasContext = true, bytesMax?: number): void {
+  [world, history] = [new TimedWorld(hasContext), new PerformanceHistory(new TimeSeries(CODEC, bytesMax))];
+  world.reports.baselines.listeners.push((one, beat) => history.take(one, beat, world.nowUnixMs));
+  world.start('orders', 2, { tags: { version: '1' } });
+  does(queries(2), queries(50, 'GET /b', 25), queries(2, 'GET /c'));
+}
+
+function run(seconds: number): void {
+  for (let second = 0; second < seconds; second++) {
+    world.run(1);
+    history.tick(world.nowUnixMs);
+    history.annotate(facts().members, facts().reports, world.nowUnixMs);
+  }
+}
+
+function finish(query: ReturnType<typeof performanceOf>) {
+  for (;;) {
+    const { done, value } = query.next();
+    if (done) return performanceSchema.parse(value);
+  }
+}
+
+const last = (minutes: number, more = {}) =>
+  finish(
+    performanceOf(
+      { key: 'service/orders', fromUnixMs: world.nowUnixMs - 60_000 * minutes, untilUnixMs: Infinity, ...more },
+      facts(),
+    ),
+  );
+const known = (line: (number | null)[]) => line.filter((one) => one !== null);
+const skip = (minutes: number) => history.series.maintain((world.nowUnixMs += 60_000 * minutes));
+
+beforeEach(() => begin());
+
+test('the slowest route comes first, with where its time goes, and a steady rate is a level line up to its end', () => {
+  run(300);
+  const { rows, total, lines, unobserved } = last(4);
+  expect(rows[0]).toMatchObject({ name: 'GET /b', p50Ms: near(300), usual: { p50Ms: near(300) }, isSlow: false });
+  expect(rows[0]?.parts.slice(0, 3).map((one) => formatTimePart(one, rows[0]!.meanMs!))).toEqual([
+    '66% on PostgreSQL at db:5432 (4 calls)',
+    '33% on the pool of PostgreSQL at db:5432',
+    '1% on its event loop',
+  ]);
+  expect([total.perSecond, ...known(lines.perSecond)]).toEqual(Array.from({ length: 16 }, () => near(40)));
+  expect(last(4, { row: 'GET /a' }).total).toMatchObject({ perSecond: near(13), p50Ms: near(10) });
+  expect(unobserved).toEqual([]);
+});
+
+test('downsampling loses no request, downtime is a gap, and after a day nothing is left', () => {
+  run(600);
+  const { count, p95Ms } = last(15).total;
+  for (const [minutes, stepMs] of [
+    [40, 60_000],
+    [100, 600_000],
+  ] as const) {
+    const before = history.series.byteCount;
+    skip(minutes);
+    const answer = last(minutes + 60);
+    expect(answer).toMatchObject({ stepMs, total: { count, p95Ms, perSecond: near(40) } });
+    expect(answer.lines.perSecond.slice(-4)).toEqual([null, null, null, null]);
+    expect(history.series.byteCount).toBeLessThan(before / 2);
+  }
+  skip(1440);
+  expect([history.series.byteCount, last(1440).rows]).toEqual([0, []]);
+});
+
+test('the latest p95 always includes the slow route, whichever route has reported last', () => {
+  run(120);
+  const latest = Array.from({ length: 30 }, () => (run(1), known(last(2).lines.p95Ms).at(-1)!));
+  expect(Math.min(...latest)).toBeGreaterThan(250);
+});
+
+test('a day of which only minutes are known has steps of a minute', () => {
+  run(300);
+  expect(last(1440)).toMatchObject({ stepMs: 60_000, total: { count: last(15).total.count } });
+});
+
+test('a member that returns after a long silence is not counted twice', () => {
+  run(100);
+  skip(5);
+  run(1);
+  expect(last(15).total.count).toEqual(near(4000));
+});
+
+test('beyond its bytes, the oldest figures go', () => {
+  begin(true, 60_000);
+  run(1500);
+  expect(history.series.byteCount).toBeLessThanOrEqual(60_000);
+  expect([last(25).lines.p50Ms[1], last(1).total.perSecond]).toEqual([null, near(40)]);
+});
+
+test.each([
+  [2, /^2 is not clearly slower than 1, and does not fail more, on 1 route.$/],
+  [20, /^2 did worse than 1. GET \/a takes \d\d ms in the median, before \d+ ms.$/],
+])('a canary whose queries take %d ms is compared by its own requests', (ms, words) => {
+  run(60);
+  world.start('orders', 1, { tags: { version: '2' } });
+  world.programs['orders'] = { perSecond: 5, piece: (nodeId) => queries(nodeId === 'orders-3' ? ms : 2) };
+  run(30);
+  const { rollouts, lastRollout } = last(15);
+  expect(rollouts).toEqual([{ version: '2', previous: '1', atUnixMs: world.nowUnixMs - 29_000 }]);
+  expect(rolloutSentencesOf(lastRollout!).join(' ')).toMatch(words);
+});
+
+test('a problem charts the route that shows it, and keeps that for longer than a day', () => {
+  const withIdle = (idleMs: number, seconds: number) => (
+    does(queries(2), queries(2, 'GET /b'), { route: 'GET /c', idleMs }),
+    run(seconds)
+  );
+  withIdle(5, 100);
+  withIdle(900, 100);
+  withIdle(5, 300);
+  const problem = dueForSnapshot(history, world.current.closed, world.nowUnixMs)!;
+  keepSnapshot(history, problem, finish(performanceOfProblem(problem, facts())));
+  skip(2000);
+  const { total, lines } = finish(performanceOfProblem(problem, facts()));
+  expect([total.name, Math.max(...known(lines.otherMs)), known(lines.otherMs).at(-1)]).toEqual([
+    'GET /c',
+    near(900),
+    near(5),
+  ]);
+  expect(dueForSnapshot(history, world.current.closed, world.nowUnixMs)).toBeUndefined();
+});
+
+test('errors of one kind share a line, whose message is neither stored nor left by an erasure', () => {
+  world.add('web', 1);
+  for (const error of ['TypeError: no rate', 'TypeError: no tax']) {
+    const failures = { failed: 1, streak: 0, streakMs: 0, lastMs: 0, code: '500', at: 'f (a.js:1)', error };
+    world.report('web-1', { results: { count: 99, failed: 1, routes: [{ route: 'GET /', n: 99, failures }] } });
+    run(2);
+  }
+  const texts = () => last(15, { key: 'service/web' }).errors.map(({ text }) => text);
+  expect(texts()).toEqual(['TypeError: no tax, at f (a.js:1)']);
+  expect(JSON.stringify(history.storedAnnotations())).not.toContain('tax');
+  history.eraseTexts();
+  expect(texts()).toEqual(['TypeError, at f (a.js:1)']);
+});
+
+test('what is not observed is said', () => {
+  begin(false);
+  world.add('orders', 1);
+  run(20);
+  expect(last(15)).toMatchObject({
+    total: { parts: [] },
+    unobserved: [expect.stringContaining('orders-3'), expect.stringContaining('Node 24')],
+  });
+});

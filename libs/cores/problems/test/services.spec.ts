@@ -1,0 +1,194 @@
+/** @slow */
+import { CRASH, SILENCE, T0, World } from '../testing/world.js';
+
+function fleet(tags = {}): World {
+  const world = new World();
+  world.add('web', 3, { tags });
+  return world;
+}
+const failing = (cause: string, detail: string, sinceUnixMs = T0) => ({
+  failing: { cause, detail, isTotal: cause !== 'slow', isOut: false, sinceUnixMs },
+});
+
+test('a crash is told once within 10 s, with its reason and what to do, and closes when the member is steady again', () => {
+  const world = fleet();
+  world.set('web-2', 'DOWN', CRASH);
+  world.run(600);
+  expect(world.messages.map(({ atUnixMs }) => atUnixMs - T0)).toEqual([5000]);
+  expect(world.open).toEqual([
+    {
+      key: 'service/web',
+      kind: 'lost',
+      severity: 'warning',
+      service: 'web',
+      title: 'web-2 has crashed',
+      reason:
+        'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal. 2 of 3 members of web serve.',
+      advice:
+        'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl. Start it if nothing restarts it. If it is gone for good: muster forget web-2',
+      nodeIds: ['web-2'],
+      memberCount: 1,
+      downCount: 1,
+      fault: 'down',
+      impact: 'No request is seen to fail, but web has less reserve.',
+      symptoms: [{ id: expect.any(String), title: 'web-2 has crashed' }],
+      cause: { kind: 'service', name: 'web' },
+      timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 has crashed' }],
+      openedAtUnixMs: T0,
+    },
+  ]);
+  world.set('web-2', 'JOINING', 'back after DOWN');
+  world.run(40);
+  expect(world.open).toMatchObject([{ kind: 'back', earlier: 'web-2 has crashed', openedAtUnixMs: T0 }]);
+  world.set('web-2', 'HEALTHY');
+  world.run(1);
+  expect(world.open).toEqual([]);
+  world.run(60);
+  expect(world.sent).toEqual(['opened service/web', 'closed service/web']);
+});
+
+test('a crash is told even if the member is back before the next look, or replaced before the message', () => {
+  const world = fleet();
+  world.add('api', 2);
+  world.set('web-1', 'JOINING', 'back after DOWN', { failedAtUnixMs: T0 - 400 });
+  world.set('api-1', 'DOWN', CRASH);
+  world.run(2);
+  world.set('api-1', 'DOWN', CRASH, { isReplaced: true });
+  world.run(5);
+  expect(world.sent).toEqual(['opened service/api, opened service/web']);
+});
+
+test('a member that returns long after it was replaced is no news', () => {
+  const world = fleet();
+  world.set('web-1', 'JOINING', 'back after DOWN', { failedAtUnixMs: T0 - 600_000 });
+  world.run(60);
+  expect(world.sent).toEqual([]);
+});
+
+test('a crash loop is one problem, and is told again only when it becomes critical', () => {
+  const world = fleet();
+  for (let round = 0; round < 10; round++) {
+    world.set('web-1', 'DOWN', CRASH, { marks: round > 1 ? ['damped'] : [] });
+    world.run(3);
+    world.set('web-1', 'JOINING', 'back after DOWN');
+    world.run(10);
+  }
+  expect(world.open[0]?.title).toBe('web-1 fails again and again');
+  world.set(['web-2', 'web-3'], 'DOWN', CRASH);
+  world.run(100);
+  expect(world.open).toMatchObject([{ kind: 'down', severity: 'critical' }]);
+  expect(world.sent).toEqual(['opened service/web', 'worsened service/web']);
+});
+
+test.each([
+  ['suspected', 'SUSPECT', SILENCE, {}],
+  ['evicted', 'DOWN', 'evicted by ada: sick', {}],
+  ['cordoned and crashed', 'DOWN', CRASH, { marks: ['cordoned' as const] }],
+  ['drained', 'HEALTHY', '', { marks: ['draining' as const] }],
+  ['gone in order', 'LEFT', 'left', {}],
+  ['degraded beside healthy ones', 'DEGRADED', 'health score 40: it uses 99% of its CPU', {}],
+  ['stuck, which is a problem of its group', 'DEGRADED', '', failing('stuck', 'a consumer is stuck')],
+] as const)('a member that is %s is no problem of its service', (_, status, reason, more) => {
+  const world = fleet();
+  world.set('web-1', status, reason, more as object);
+  world.run(300);
+  expect(world.sent).toEqual([]);
+});
+
+test('a rollout of any length says nothing, also with a minimum and checks that fail at the start', () => {
+  const world = new World();
+  for (const nodeId of world.add('web', 20, { tags: { minMembers: '20' } })) {
+    world.set(nodeId, 'LEAVING');
+    world.run(5);
+    world.set(nodeId, 'LEFT', 'left');
+    world.run(20);
+    world.set(nodeId, 'JOINING', 'back after LEFT', failing('check', 'it fails the check db', world.nowUnixMs));
+    world.run(20);
+    world.set(nodeId, 'HEALTHY', '', { failing: undefined });
+  }
+  world.run(300);
+  expect(world.sent).toEqual([]);
+});
+
+test('a service that is scaled below its minimum is told after the grace; the setting overrides the tag', () => {
+  const world = fleet({ minMembers: '2' });
+  world.set(['web-1', 'web-2'], 'LEFT', 'left');
+  world.run(59);
+  expect(world.open).toEqual([]);
+  world.run(1);
+  expect(world.open).toMatchObject([
+    { severity: 'critical', title: 'web has 1 member in service, and its minimum is 2' },
+  ]);
+  world.facts = { ...world.facts, minMembers: { web: 0, mail: 1 } };
+  world.run(1);
+  expect(world.open.map(({ title }) => title)).toEqual(['mail has no member that serves, and its minimum is 1']);
+});
+
+test('the newest process sets the minimum, a tag that is no number sets none, and cordoned members count', () => {
+  for (const [minMembers, count] of [
+    [' 5 ', 1],
+    ['4', 0],
+    ['many', 0],
+    ['-1', 0],
+  ] as const) {
+    const world = fleet({ minMembers: '9' });
+    world.add('web', 1, { tags: { minMembers }, marks: ['cordoned'] });
+    world.add('constructor', 1);
+    world.run(100);
+    expect([minMembers, world.open.length]).toEqual([minMembers, count]);
+  }
+});
+
+test('failing requests are a problem at once; slowness, a start that never ends and a degraded service after the grace', () => {
+  const world = fleet();
+  world.set('web-1', 'DEGRADED', '', failing('errors', 'it answered 40 of 40 requests with 500'));
+  world.add('slow', 2);
+  world.set('slow-1', 'DEGRADED', '', failing('slow', 'it needs 900 ms'));
+  world.add('new', 2);
+  world.set('new-1', 'JOINING', 'first beat', failing('check', 'it fails the check db: refused'));
+  world.set(world.add('busy', 2), 'DEGRADED', 'health score 40: it uses 99% of its CPU');
+  world.run(1);
+  expect(world.open).toMatchObject([
+    {
+      title: 'web-1 fails its requests',
+      reason: 'It answered 40 of 40 requests with 500. 2 of 3 members of web serve.',
+    },
+  ]);
+  world.run(60);
+  expect(world.open.map(({ title }) => title).sort()).toEqual([
+    'All members of busy run badly',
+    'new-1 does not become ready',
+    'slow-1 answers slowly',
+    'web-1 fails its requests',
+  ]);
+});
+
+test("a member's text is put on one line, without control characters, and cut", () => {
+  const world = fleet();
+  world.set('web-1', 'DEGRADED', '', failing('check', `it fails the check db: a\n\u001B[2J\u202E${'😀'.repeat(600)}`));
+  world.run(1);
+  const reason = world.open[0]?.reason ?? '';
+  expect(reason).toMatch(/^It fails the check db: a \[2J😀/);
+  expect([reason.length <= 700, reason.isWellFormed()]).toEqual([true, true]);
+});
+
+test('a lost coordinator is told with the margin that is left, and closes in the words that were told', () => {
+  const world = new World();
+  world.add('coordinator', 3);
+  world.facts = { ...world.facts, minMembers: { coordinator: 3 } };
+  world.set('coordinator-1', 'DOWN', CRASH);
+  world.run(10);
+  expect(world.open[0]).toMatchObject({
+    reason: expect.stringMatching(/The other coordinators go on, but one more loss would end their majority\.$/),
+    advice: expect.stringMatching(/muster raft peers remove coordinator-1$/),
+  });
+  world.set('coordinator-1', 'HEALTHY');
+  world.set('coordinator-2', 'DOWN', CRASH);
+  world.run(10);
+  expect(world.open[0]?.title).toBe('coordinator-2 has crashed');
+  world.set('coordinator-2', 'HEALTHY');
+  world.run(40);
+  expect(world.messages.map(({ notifications }) => notifications[0]?.problem.title)).toEqual(
+    Array(2).fill('coordinator-1 has crashed'),
+  );
+});

@@ -1,0 +1,167 @@
+/** The severity follows from what users suffer, whatever the cause. */
+import type { CallReport, Failures, Results, RouteReport } from '@muster/contracts';
+import { TimedWorld } from '../testing/timed-world.js';
+import { CRASH, World } from '../testing/world.js';
+
+const [CACHE, KAFKA] = ['redis://cache:6379', 'kafka://k:9092'];
+const BUG = { code: '500', class: 'bug', via: '', error: 'TypeError: no rate', at: 'tax.ts:41' };
+const failures = (failed: number, more: Partial<Failures>): Failures => ({
+  failed,
+  streak: 0,
+  streakMs: 0,
+  lastMs: 0,
+  code: '500',
+  ...more,
+});
+const route = (failed: number, n: number, more: Partial<Failures> = BUG): RouteReport => ({
+  route: 'GET /a',
+  n,
+  failures: failures(failed, more),
+});
+const refused = (to: string, more: Partial<Failures> = {}): CallReport => ({
+  to,
+  n: 20,
+  ms: 1,
+  failures: failures(20, { streak: 20, streakMs: 5000, code: 'ECONNREFUSED', class: 'connect', ...more }),
+});
+
+let world: World;
+let totals: Map<string, { count: number; failed: number }>;
+beforeEach(() => ([world, totals] = [new World(), new Map()]));
+
+/** For 15 s each member gets `rate` requests a second, of which those of its routes fail. */
+function serve(members: Record<string, Partial<Results> & { rate: number }>): string[] {
+  for (let second = 0; second < 15; second++) {
+    for (const [nodeId, { rate, ...results }] of Object.entries(members)) {
+      const { count = 0, failed = 0 } = totals.get(nodeId) ?? {};
+      const now = { count: count + rate, failed: failed + (results.routes?.[0]?.failures.failed ?? 0) / 10 };
+      totals.set(nodeId, now);
+      world.report(nodeId, { results: { ...now, ...results } });
+    }
+    world.run(1);
+  }
+  return world.open.map(({ severity, impact }) => `${severity}: ${impact}`);
+}
+
+test.each([
+  ['two in five requests fail', 10, route(40, 100), 'critical: 40% of the requests of shop fail.'],
+  ['a small route fails a third of its requests', 100, route(20, 60), 'warning: Some work of shop fails.'],
+  ['a small route mostly fails', 100, route(20, 30), 'critical: GET /a of shop mostly fails.'],
+])('%s', (_, rate, failing, expected) => {
+  world.add('shop', 1);
+  expect(serve({ 'shop-1': { rate, routes: [failing] } })).toEqual([expected]);
+});
+
+test.each([
+  [0, 'critical: 100% of the requests of shop fail.'],
+  [200, 'warning: Some work of shop fails.'],
+])('one member fails all its requests, and the other gets %d a second', (rate, expected) => {
+  world.add('shop', 2);
+  const failing = route(100, 100, { class: 'other', via: '', streak: 100, streakMs: 10_000 });
+  expect(serve({ 'shop-1': { rate: 10, routes: [failing] }, 'shop-2': { rate } })).toEqual([expected]);
+  expect(world.open[0]?.advice.includes('The other members answer')).toBe(rate > 0);
+});
+
+test.each<[string, Partial<Results> & { rate: number }, string]>([
+  ['whose callers stay well', { rate: 10, calls: [refused(CACHE)] }, 'warning: No request is seen to fail.'],
+  [
+    'whose callers show no work',
+    { rate: 0, calls: [refused(CACHE)] },
+    'critical: Not known, because no work of shop is observed.',
+  ],
+  [
+    'on which requests fail',
+    { rate: 10, calls: [refused(CACHE)], routes: [route(50, 100, { class: 'connect', via: CACHE })] },
+    'critical: 50% of the requests of shop fail.',
+  ],
+  [
+    'for which requests wait',
+    { rate: 10, calls: [{ to: CACHE, n: 0, ms: 0, slow: 9, overdue: 9 }], waiting: [{ route: 'GET /a', via: CACHE }] },
+    'critical: Work of shop hangs.',
+  ],
+  [
+    'that takes no messages',
+    { rate: 10, calls: [refused(KAFKA, { topic: 'paid' })] },
+    'critical: Messages of shop do not arrive.',
+  ],
+  [
+    'that holds the queue of a worker',
+    { rate: 10, subscriptions: 'abc123', calls: [refused(CACHE)] },
+    'critical: The messages for shop are not handled.',
+  ],
+  [
+    'that is the cache of a consumer',
+    { rate: 10, subscriptions: 'abc123', calls: [refused(CACHE), { to: KAFKA, n: 1, ms: 1 }] },
+    'warning: No request is seen to fail.',
+  ],
+])('a server %s', (_, results, expected) => {
+  world.add('shop', 1);
+  expect(serve({ 'shop-1': results })).toEqual([expected]);
+});
+
+test('the share of a victim is of one window, however the windows of agent and coordinator differ', () => {
+  world.add('shop', 1);
+  const routes = [route(100, 100, { class: 'connect', via: CACHE })];
+  for (let second = 1; second <= 15; second++) {
+    world.report('shop-1', { results: { count: 12 * second, failed: 12 * second, calls: [refused(CACHE)], routes } });
+    world.run(1);
+  }
+  expect(world.open).toMatchObject([{ failedShare: 1, affected: [{ effect: '100% of its requests fail' }] }]);
+});
+
+test.each([
+  ['another server', {}, 'warning'],
+  ['only a worker', { httpUrl: null }, 'critical'],
+])('a server crashes, and %s is left', (_, other, severity) => {
+  world.add('shop', 1, other);
+  world.set(world.add('shop', 1), 'DOWN', CRASH);
+  world.run(1);
+  expect(world.open).toMatchObject([{ severity }]);
+});
+
+test('one lost coordinator of three is lost reserve', () => {
+  world.facts = { ...world.facts, minMembers: { coordinator: 3 } };
+  world.set(world.add('coordinator', 3)[0]!, 'DOWN', CRASH);
+  world.run(1);
+  expect(world.open).toMatchObject([{ severity: 'warning' }]);
+});
+
+describe('the tag paging', () => {
+  test.each([
+    [' Never', 2, 'warning'],
+    ['always', 1, 'critical'],
+    ['sometimes', 1, 'warning'],
+  ])('%s, with %d of two members down', (paging, count, severity) => {
+    world.set(world.add('shop', 2, { tags: { paging } }).slice(0, count), 'DOWN', CRASH);
+    world.run(1);
+    expect(world.open).toMatchObject([{ severity }]);
+  });
+
+  test('of one service does not keep the harm of another from paging', () => {
+    world.add('lab', 1, { tags: { paging: 'never' } });
+    world.add('shop', 1);
+    const failing = { rate: 10, calls: [refused(CACHE)], routes: [route(50, 100, { class: 'connect', via: CACHE })] };
+    expect(serve({ 'lab-1': failing })).toEqual(['warning: 50% of the requests of lab fail.']);
+    expect(serve({ 'lab-1': failing, 'shop-1': failing })).toEqual(['critical: 50% of the requests of shop fail.']);
+  });
+
+  test('always also pages for a server that fails beside its work', () => {
+    world.add('shop', 1, { tags: { paging: 'always' } });
+    expect(serve({ 'shop-1': { rate: 10, calls: [refused(CACHE)] } })).toEqual([
+      'critical: No request is seen to fail.',
+    ]);
+  });
+});
+
+test.each([
+  [700, 'warning'],
+  [6000, 'critical'],
+])('work that takes %d ms is a %s', (idleMs, severity) => {
+  const timed = new TimedWorld();
+  timed.start('shop', 1);
+  for (const piece of [{}, { idleMs }]) {
+    timed.programs['shop'] = { perSecond: 3, piece: () => piece };
+    timed.run(70);
+  }
+  expect(timed.open).toMatchObject([{ kind: 'degraded', severity }]);
+});
