@@ -125,7 +125,7 @@ async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<
   if (!resume) runs.remove(pairs.map(({ name }) => name));
   const done = runs.read();
   const queue = pairs.filter(({ name }) => !done.has(name));
-  printLine(`corpus: ${queue.length} to play, two to five minutes each; recordings go to ${runs.folder}`);
+  printLine(`corpus: ${queue.length} to play, three to six minutes each; recordings go to ${runs.folder}`);
   if (queue.some(({ fault }) => fault.hasPeer) && programIn('prometheus', process.env) === null)
     throw new Error('The slowdowns need prometheus on the PATH.');
   if (queue.length > 0) await installAll(queue.map(({ application }) => application));

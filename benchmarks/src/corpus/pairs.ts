@@ -1,5 +1,7 @@
 /** Every application with every fault that applies to it. */
+import { ARCHIVE } from './applications/archive.js';
 import { DIRECTUS } from './applications/directus.js';
+import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
 import { SHOP, SHOP_OF_ONE } from './applications/shop.js';
@@ -7,6 +9,7 @@ import { UNLEASH } from './applications/unleash.js';
 import { VENDURE } from './applications/vendure.js';
 import type { Application } from './deploy/application.js';
 import { HARMLESS_EVENTS } from './faults/harmless.js';
+import { MARKET_FAULTS } from './faults/of-market.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
 import { PORTABLE_FAULTS } from './faults/portable.js';
@@ -20,8 +23,26 @@ export interface Pair {
   readonly fault: Fault;
 }
 
-export const APPLICATIONS = [UNLEASH, VENDURE, DIRECTUS, NEXT, ...NEST, SHOP_OF_ONE, SHOP];
-const FAULTS: Faults = { ...PORTABLE_FAULTS, ...SERVER_FAULTS, ...PROGRAM_FAULTS, ...SLOWDOWNS, ...HARMLESS_EVENTS };
+export const APPLICATIONS = [
+  UNLEASH,
+  VENDURE,
+  DIRECTUS,
+  NEXT,
+  ...NEST,
+  SHOP_OF_ONE,
+  SHOP,
+  MARKET,
+  MARKET_ON_NODE_22,
+  ARCHIVE,
+];
+const FAULTS: Faults = {
+  ...PORTABLE_FAULTS,
+  ...SERVER_FAULTS,
+  ...PROGRAM_FAULTS,
+  ...SLOWDOWNS,
+  ...MARKET_FAULTS,
+  ...HARMLESS_EVENTS,
+};
 
 /** By fault, so that the pairs which run side by side are of different applications. */
 export const PAIRS: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]) =>

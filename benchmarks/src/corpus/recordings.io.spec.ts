@@ -12,12 +12,22 @@ import { RECORDINGS, Runs } from './runs.js';
 import type { Message } from './score/messages.js';
 import { scoreOf } from './score/score.js';
 
+const replays = new Map<string, Message[]>();
+
+/** Two tests judge the same replay. */
+function messagesOf(runs: Runs, name: string): Message[] {
+  const key = join(runs.folder, name);
+  const messages = replays.get(key) ?? runs.replay(name);
+  replays.set(key, messages);
+  return messages;
+}
+
 describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
   const runs = new Runs(join(RECORDINGS, set));
 
   test.each([...runs.read()])('%s has its known score', (name, run) => {
     const { verdict, falseAlarms, problems, severity, later, closed, seconds } = run.score;
-    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, runs.replay(name));
+    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, messagesOf(runs, name));
     expect(replayed).toMatchObject({ verdict, falseAlarms, problems, later, closed });
     expect(replayed.severity?.verdict).toBe(severity?.verdict);
     // A replay sends at its ticks, which are a second apart.
@@ -33,7 +43,7 @@ describe('where the agent has classified the failures', () => {
   test.each([...runs.read().keys()].filter((name) => runs.recordingOf(name).includes('"class":')))(
     '%s has the same causes without the texts of errors',
     (name) => {
-      expect(causesOf(runs.replay(name, withoutTexts))).toEqual(causesOf(runs.replay(name)));
+      expect(causesOf(runs.replay(name, withoutTexts))).toEqual(causesOf(messagesOf(runs, name)));
     },
   );
 });

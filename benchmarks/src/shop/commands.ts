@@ -11,7 +11,7 @@ export function addShopBenchmarks(
 ): void {
   program
     .command('corpus')
-    .description('faults of real applications: how often the first message names the cause')
+    .description('faults of real applications: how often cause, severity and later messages are right')
     .argument('[names...]', 'pairs such as unleash/database-frozen, applications, faults, or slowdowns; by default all')
     .option('--list', 'only list the pairs, with their right answers')
     .option('--quick', 'a cross-section')

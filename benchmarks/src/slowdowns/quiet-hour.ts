@@ -3,27 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TestServer } from '@muster/test-cluster';
 import { Inbox } from '@muster/testing';
 import { machineConditions } from '../conditions.js';
-import { type Application, inTurn } from '../corpus/deploy/application.js';
+import { ARCHIVE, documentPath } from '../corpus/applications/archive.js';
+import { inTurn } from '../corpus/deploy/application.js';
 import { withInstalled } from '../corpus/deploy/install.js';
 import { LocalDeployment } from '../corpus/deploy/local-deployment.js';
 import { printMessage, Watch } from '../corpus/play/watch.js';
 import { printLine } from '../progress.js';
 import { type BenchReport, spread } from '../report.js';
 
-const ARCHIVE: Application = {
-  name: 'archive',
-  source: 'benchmarks/applications/archive',
-  programs: [{ name: 'archive', args: ['main.cjs'] }],
-  instances: 2,
-  database: 'postgres',
-  broker: 'redis',
-  web: 'archive',
-  requestsPerSecond: 4,
-  request: () => ({
-    path: `/documents/${Math.floor(Math.random() < 0.03 ? 1e9 * Math.random() : 100 ** Math.random())}`,
-  }),
-  badRequests: [],
-};
 const ANSWER_MS_MAX = 60_000;
 const POLLERS = 10;
 /** The periods, in seconds, share no factor, so the events also meet. */
@@ -65,7 +52,7 @@ class Customers {
       for (let at = Math.random(); at < count; at++) setTimeout(() => void request(), 1000 * Math.random());
     };
     const [pages, chunks] = [is('large exports') ? 200 : 20, is('slow uploads') ? 40 : 2];
-    send(ARCHIVE.requestsPerSecond, () => this.send('GET', ARCHIVE.request(second).path));
+    send(4, () => this.send('GET', documentPath()));
     send(is('burst') ? 130 : 3, () => this.send('GET', '/search'));
     send(0.2, () => this.send('GET', `/report?pages=${Math.ceil(pages * Math.random() ** 2)}`));
     send(0.5, () => this.send('PUT', '/files', upload(Math.ceil(chunks * Math.random()))));
