@@ -6,6 +6,7 @@ import { type ClusterFlags, clusterOptionsOf, withClusterOptions } from '../../o
 import { duration } from '../../options/duration-option.js';
 import { timeOf } from '../../options/time-option.js';
 import { text } from '../../options/value-parsers.js';
+import type { ReplayFlags } from './replay.js';
 
 const KEY =
   'a key as `problems` shows it, such as group/orders, or the name of a service or of a member with a problem';
@@ -63,9 +64,10 @@ export function declareProblems(program: Command, context: CliContext, done: (co
     .command('replay')
     .description('the problems and messages that a recording gives; needs no cluster')
     .argument('<file>', 'from `problems KEY --record FILE`')
+    .option('--explain', 'after each message, print what each stage of the diagnosis had made')
     .option('--json', 'print JSON')
-    .action(async (file: string, flags: { readonly json?: boolean }) =>
-      done(await (await import('./replay.js')).runReplay(context, file, flags.json === true)),
+    .action(async (file: string, flags: ReplayFlags) =>
+      done(await (await import('./replay.js')).runReplay(context, file, flags)),
     );
   declareActions(program, context, done);
 }

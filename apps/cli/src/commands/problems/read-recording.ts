@@ -12,7 +12,11 @@ const LINE_LENGTH_MAX = 64_000_000;
 const UNIX_MS_MAX = 8.64e15;
 
 /** Null if no leader has evaluated problems in it. `name` is for messages. */
-export async function replayRecording(bytes: Readable, name: string, isGzip = true): Promise<ReplayResult | null> {
+export async function replayRecording(
+  bytes: Readable,
+  name: string,
+  { isGzip = true, isExplaining = false } = {},
+): Promise<ReplayResult | null> {
   const refusal = (why: string): CliError => new CliError(EXIT.failed, `${name} ${why}`);
   let replay: Replay | undefined;
   let [number, hasEnded] = [0, false];
@@ -22,7 +26,7 @@ export async function replayRecording(bytes: Readable, name: string, isGzip = tr
       number += 1;
       if (text.trim() === '') continue;
       const line = Object(jsonIn(text)) as Line;
-      if (replay === undefined) replay = new Replay(headerIn(line, refusal), redactStored);
+      if (replay === undefined) replay = new Replay(headerIn(line, refusal), redactStored, isExplaining);
       else if (hasEnded || !isValid(line)) throw refusal(`is damaged at line ${number}${fieldFaultOf(line)}`);
       else replay.take(line);
       hasEnded = line.kind === 'end';

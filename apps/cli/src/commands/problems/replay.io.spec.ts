@@ -14,9 +14,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const SAVED = readFileSync(new URL('../../../testdata/redis-stops.jsonl.gz', import.meta.url));
 const TEXT = gunzipSync(SAVED).toString();
 
-function replay(content: string | Uint8Array) {
+function replay(content: string | Uint8Array, ...flags: string[]) {
   writeFileSync(join(folder, 'incident'), content);
-  return visit.muster(['replay', join(folder, 'incident')]);
+  return visit.muster(['replay', join(folder, 'incident'), ...flags]);
 }
 
 test.each([
@@ -28,6 +28,34 @@ test.each([
   const { out, code } = await replay(content);
   expect(out).toMatch(/Critical .*Redis at localhost:6379 [^]*Affected: [^]*✅ Over [^]*1 problem and 2 messages/);
   expect(code).toBe(EXIT.ok);
+});
+
+const STAGES = ['topology', 'symptoms', 'links', 'incidents', 'severity', 'text'];
+
+test('--explain adds the stages to each message, in their order', async () => {
+  const { out } = await replay(SAVED, '--explain');
+  expect(out.match(/(?<=^ {2}Stage )\w+$/gm)).toEqual([...STAGES, ...STAGES]);
+  expect(out).toMatch(
+    /Stage severity\n {4}dependency\/localhost:6379 is critical[^]*✅ Over [^]*Stage text\n {4}nothing/,
+  );
+  expect(out.replaceAll(/^ {2}Stage topology\n[^]*?\n\n/gm, '')).toBe((await replay(SAVED)).out);
+});
+
+test('JSON has the stages only with --explain', async () => {
+  const firstOf = async (...flags: string[]) => JSON.parse((await replay(SAVED, '--json', ...flags)).out).messages[0];
+  const { explanation, ...rest } = await firstOf('--explain');
+  expect(Object.keys(explanation)).toEqual(STAGES);
+  expect(explanation.text).toEqual([expect.stringContaining('Redis at localhost:6379')]);
+  expect(await firstOf()).toEqual(rest);
+});
+
+test('--explain prints no control character of a route', async () => {
+  const { out } = await replay(
+    TEXT.replaceAll('"route":"GET /', String.raw`"route":"GET /\u001b[2J\nodd`),
+    '--explain',
+  );
+  expect(out).toMatch(/^ {4}S\d+ work .*GET \/.*odd/m);
+  expect(out).not.toContain('\u001B');
 });
 
 test.each([
