@@ -155,3 +155,30 @@ describe('a problem that a release up to 1.2 has sent as a warning', () => {
     expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
   });
 });
+
+test('a problem stays open while the only member hangs in its shutdown', () => {
+  report([EXPORT], 10);
+  world.set('shop-1', 'LEAVING');
+  report([], 300);
+  expect(world.sent).toEqual(['opened service/shop']);
+  world.add('shop', 1);
+  world.run(70);
+  expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
+});
+
+test.each([
+  ['with', 0, ['dependency/db:5432']],
+  ['long before', 60, ['dependency/db:5432', 'service/mail']],
+])('a service that exits on purpose %s the failure of its database', (_, seconds, keys) => {
+  const failures = { failed: 20, streak: 20, streakMs: 1000, lastMs: 0, code: 'ECONNREFUSED', class: 'connect' };
+  world.report(world.add('mail', 1), { results: { count: 0, failed: 0, calls: [{ to: DB, n: 5, ms: 1 }] } });
+  world.run(2);
+  world.reports.takeExit(
+    { ...world.members.get('mail-1')!, isAtStart: false, cause: 'exit', code: 1 },
+    world.nowUnixMs,
+  );
+  world.set('mail-1', 'DOWN', `${CRASH}; last words: it exited with code 1`);
+  world.run(seconds);
+  report([], 10, [{ to: DB, n: 20, ms: 1, failures }]);
+  expect(world.open.map(({ key }) => key).sort()).toEqual(keys);
+});

@@ -50,6 +50,8 @@ export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
   /** Whether the last crash happened during startup. */
   readonly isAtStart: boolean;
   readonly lastWords: string;
+  /** The program has called `exit`, and its agent knows no reason. */
+  readonly isDeliberate?: boolean;
   readonly version: string | undefined;
   /** What the node called when it last ran. */
   readonly targets: readonly string[];
@@ -196,6 +198,7 @@ export class Reports {
       lastWords,
       version,
       start: this.deployments.get(service)?.starts.takeExit(known, report, nowMs),
+      isDeliberate: report.cause === 'exit' && (report.signal ?? report.via ?? report.stderr) === undefined,
       class: report.class,
       via: report.via,
       targets: received?.lastCalls?.map(({ to }) => to) ?? last?.targets ?? NONE,

@@ -71,13 +71,15 @@ function isUnjudged(problem: Problem, { facts, topology }: Context): boolean {
   const { key, service, openedAtUnixMs } = problem;
   if (key.startsWith('group/')) return isGroupUnjudged(key, facts);
   if (/^(?:job|script)\//.test(key)) return isJobUnjudged(key, facts);
+  const { all = [], servingCount = 0 } = service === undefined ? {} : topology.service(service);
+  // A process that hangs in its shutdown reports no more failures, and serves nobody.
+  if (servingCount === 0 && all.some(({ status }) => status === 'LEAVING')) return true;
   // All callers of a dependency may have crashed.
   if (!isSlowdown(problem))
     return key.startsWith('dependency/') && topology.targets.some((one) => one.key === key && one.calls.length === 0);
   // A coordinator that has just started has no samples yet.
   if (openedAtUnixMs < facts.sinceUnixMs && facts.nowUnixMs - facts.sinceUnixMs < SLOW_IDLE_MS) return true;
   // A service that does not run has not recovered. After a while it counts as removed.
-  const { all = [] } = service === undefined ? {} : topology.service(service);
   return (
     all.every(({ status }) => status === 'LEFT') &&
     all.some((one) => facts.nowUnixMs - one.changedAtUnixMs < SLOW_WINDOW.quietMs)

@@ -1,7 +1,8 @@
 /** The one rule of settling: how long a cause waits for better evidence before it is a problem. */
 import { FAILURES_MIN, isJob, LEVELS, RECOVERY_MS, SETTLING_MS, SLOW_LASTING_MS, SUSPECT_MS } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
-import { lastWordsOf, mentionIn, mentionOfCrash } from '../input/prose.js';
+import { lastWordsOf, mentionIn } from '../input/prose.js';
+import { mayBeOfServer } from '../links/by-names.js';
 import type { Cause, SlowCause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
 import { isBatch } from '../links/slow-verdict.js';
@@ -54,7 +55,7 @@ const isOwnError = (cause: Cause): boolean =>
 
 /** Whether it cannot be the after-effect of a failure elsewhere. */
 function isNewFault(symptom: Symptom, { facts }: Context): boolean {
-  if (symptom.kind === 'crash') return !mentionOfCrash(symptom.crash).isOfConnection;
+  if (symptom.kind === 'crash') return !mayBeOfServer(symptom.crash);
   if (symptom.kind === 'work') {
     const { failures } = symptom;
     return isDefect(failures) && failures.failed >= FAILURES_MIN && failures.lastMs < SETTLING_MS;
@@ -62,7 +63,11 @@ function isNewFault(symptom: Symptom, { facts }: Context): boolean {
   if (symptom.kind !== 'member') return ['limit', 'version', 'unconsumed'].includes(symptom.kind);
   const { member, condition } = symptom;
   const words = member.status === 'DOWN' ? lastWordsOf(member) : facts.reports?.earlierLastWords(member.nodeId);
-  return ['down', 'damped', 'back'].includes(condition) && !mentionIn(words).isOfConnection;
+  return (
+    ['down', 'damped', 'back'].includes(condition) &&
+    !mentionIn(words).isOfConnection &&
+    !(words && facts.reports?.crashes.some((one) => one.nodeId === member.nodeId && one.isDeliberate))
+  );
 }
 
 /** Bursts and cold starts show in the service itself, and pass. So do batches, and caches that fill. */

@@ -10,6 +10,7 @@ import {
   worstOf,
 } from '@muster/reports';
 import { hasWaited, isDefect } from '../input/errors.js';
+import { lossOf } from '../input/prose.js';
 import { slowSince, slowWorkOf } from '../symptoms/of-slow-work.js';
 import { type GroupSymptom, only, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -200,6 +201,7 @@ function claimFailures({ symptom, key, breakdown: { fault } }: Judged, graph: Gr
   const isPlaced = isOpen || (key === symptom.key && fault !== 'connection');
   const follows = (one: Symptom): boolean => {
     if (fault === 'unknown' || !isPlaced) return false;
+    if (one.kind === 'member') return isOverloaded && lossOf(one.member) === 'frozen';
     if (one.kind === 'client') return isOpen && one.failures?.class !== 'local';
     if (one.kind === 'work')
       return isOverloaded

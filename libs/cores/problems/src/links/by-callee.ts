@@ -25,12 +25,13 @@ const isOfMessages = ({ calls }: CallsSymptom): boolean => calls.some(({ to }) =
 const badOf = ({ failed, slow }: CallsSymptom): number => failed + slow;
 
 export const byCallee: Explainer = (graph, { topology }) => {
+  const stopped = only('group', graph.symptoms).filter(
+    ({ condition }) => condition !== 'lags' && condition !== 'unfed',
+  );
   for (const [target, callers] of Map.groupBy(notableCalls(graph), (one) => one.target)) {
     if (target.service === null) continue;
     const callee = topology.service(target.service);
-    const groups = only('group', graph.symptoms).filter(
-      ({ group, condition }) => condition !== 'lags' && condition !== 'unfed' && topology.consumerOf(group) === callee,
-    );
+    const groups = stopped.filter(({ group }) => topology.consumerOf(group) === callee);
     for (const calls of callers) {
       const passed = only('calls', graph.on(callee.key)).filter((inner) => isPassedOn(inner, calls, graph));
       const own = graph

@@ -1,5 +1,15 @@
 /** Links crashes and failing checks to the server or service that they name. */
-import { addressIn, ANSWERS_AGE_MS, CLEAR_SHARE, CRASH_RECENT_MS, RESTART_MS, type Target } from '@muster/reports';
+import {
+  addressIn,
+  ANSWERS_AGE_MS,
+  CLEAR_SHARE,
+  CRASH_RECENT_MS,
+  type Crashes,
+  RESTART_MS,
+  SETTLING_MS,
+  type Target,
+  TOGETHER_MS,
+} from '@muster/reports';
 import { type Facts, serviceKey, type Watched } from '../input/facts.js';
 import { checkOf, lastWordsOf, mentionIn, mentionOfCheck, mentionOfCrash } from '../input/prose.js';
 import { callCountOf, failedCallsOf, slowCallsOf } from '../symptoms/of-calls.js';
@@ -8,10 +18,10 @@ import { type Context, Topology } from '../topology/topology.js';
 import type { Explainer, Graph } from './graph.js';
 
 /** The text decides only where the agent could not link the error, as in a bundle, or without the preload before its start. */
-const isOfConnection = ({ crash }: CrashSymptom): boolean =>
+export const mayBeOfServer = (crash: Crashes): boolean =>
   crash.via
     ? ['connect', 'timeout', 'auth', 'overload'].includes(crash.class ?? '')
-    : crash.class !== 'bug' && mentionOfCrash(crash).isOfConnection;
+    : crash.isDeliberate === true || (crash.class !== 'bug' && mentionOfCrash(crash).isOfConnection);
 
 /** A crash counts until its member serves again, or fails in another way. */
 function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolean {
@@ -20,7 +30,7 @@ function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolea
   const words = member?.status === 'DOWN' ? lastWordsOf(member) : reports?.earlierLastWords(nodeId);
   // The exit report may come after the verdict, or before it.
   const isOfThisProcess = lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
-  return isAtStart || isOfThisProcess || (via ? Boolean(words) : mentionIn(words).isOfConnection);
+  return isAtStart || isOfThisProcess || (via || crash.isDeliberate ? Boolean(words) : mentionIn(words).isOfConnection);
 }
 
 /** `known`: the URLs that are called or checked. */
@@ -31,6 +41,29 @@ function urlNamedBy({ crash }: CrashSymptom, known: readonly string[]): string |
   return among(targets) ?? among(known) ?? (place && `tcp://${place}`);
 }
 
+/** Programs exit when a server that they need is away. Returns the only one of its servers that has failed just before. */
+function urlFailingWith(
+  { crash, sinceUnixMs }: CrashSymptom,
+  graph: Graph,
+  { past, topology }: Context,
+): string | undefined {
+  const failing = crash.targets.filter((url) => {
+    const key = topology.targetAt(url)?.key ?? '';
+    const problem = past.problems.find(
+      (one) => one.key === key && one.affected?.some((it) => it.key === serviceKey(crash.service)),
+    );
+    const [symptom] = only('dependency', graph.materialOn(key));
+    const beganUnixMs = problem?.openedAtUnixMs ?? symptom?.sinceUnixMs ?? Infinity;
+    return (
+      key.startsWith('dependency/') &&
+      !url.startsWith('http') &&
+      sinceUnixMs - beganUnixMs > -SETTLING_MS &&
+      sinceUnixMs - beganUnixMs < TOGETHER_MS
+    );
+  });
+  return failing.length === 1 ? failing[0] : undefined;
+}
+
 /** Whether the target works: a caller has had answers since these crashes began, and no caller fails. */
 export const works = (target: Target | undefined, crashes: readonly CrashSymptom[]): boolean =>
   crashes.some(({ crash }) => (crash.isAtStart ? crash.firstAgoMs : crash.lastAgoMs) >= ANSWERS_AGE_MS) &&
@@ -39,12 +72,13 @@ export const works = (target: Target | undefined, crashes: readonly CrashSymptom
 
 export const byLastWords: Explainer = (graph, context) => {
   const { facts, topology } = context;
-  const crashes = graph.unlinked('crash').filter((one) => isOfConnection(one) && isCurrent(one, facts));
+  const crashes = graph.unlinked('crash').filter((one) => mayBeOfServer(one.crash) && isCurrent(one, facts));
   if (crashes.length === 0) return;
   const keys = topology.keysByUrl();
   const known = [...new Set([...keys.keys(), ...crashes.flatMap(({ crash }) => crash.targets)])];
   const named = crashes.flatMap((symptom) => {
-    const url = urlNamedBy(symptom, known) ?? '';
+    const url =
+      (symptom.crash.isDeliberate ? urlFailingWith(symptom, graph, context) : urlNamedBy(symptom, known)) ?? '';
     const key = keys.get(url) ?? Topology.keyOfUnknown(url);
     return key === undefined || key === symptom.key ? [] : { symptom, url, key };
   });
@@ -60,7 +94,7 @@ export const byLastWords: Explainer = (graph, context) => {
     )) {
       if (key.startsWith('dependency/') && graph.on(key).length === 0)
         graph.add({ kind: 'dependency', key, target, url, isMaterial: false, sinceUnixMs: symptom.sinceUnixMs });
-      graph.link(symptom, standingFor(key, graph), 'named');
+      graph.link(symptom, standingFor(key, graph), symptom.crash.isDeliberate ? 'inferred' : 'named');
       for (const one of only('member', graph.ofMember(symptom.crash.nodeId)))
         if (!['marked', 'weak', 'not-ready'].includes(one.condition) && !graph.isUnlinked(symptom))
           graph.link(one, [symptom], 'consequence');

@@ -19,7 +19,7 @@ function isTogether(members: readonly Watched[]): boolean {
 }
 
 /** The members that are lost or marked for no known reason, or that fail to call a dependency. */
-function troubledIn(graph: Graph): Watched[] {
+function troubledIn(graph: Graph): Set<Watched> {
   const unwell = membersOf([
     ...graph.unlinked('member'),
     ...graph.unlinked('work').filter((one) => one.isMaterial),
@@ -28,31 +28,35 @@ function troubledIn(graph: Graph): Watched[] {
   const callers = failing.filter(({ nodeId }) =>
     graph.callsOf(nodeId).some(({ symptom }) => graph.isUnlinked(symptom)),
   );
-  return [...new Set([...unwell, ...callers])];
+  return new Set([...unwell, ...callers]);
 }
 
 export const bySharedPlace: Explainer = (graph, { past, topology }) => {
   for (const trait of ['host', 'zone'] as const) {
     const troubled = troubledIn(graph);
+    let places: Map<string | undefined, Watched[]> | undefined;
     for (const [value, members] of Map.groupBy(troubled, TRAITS[trait])) {
       const [key, services] = [`${trait}/${value}`, servicesOf(members)];
       const isOpen = past.open.has(key);
-      if (value === undefined || (!isOpen && services.length < 2) || graph.causes.some((one) => one.key === key))
-        continue;
+      if (value === undefined || (!isOpen && services.length < 2)) continue;
       // Lost zones have their own rule.
-      if (trait === 'zone' && members.every((one) => isLostSilently(one) || isBack(one))) continue;
-      const isHere = (one: Watched): boolean => TRAITS[trait](one) === value;
-      const memberCount = topology.services.flatMap(({ expected }) => expected.filter(isHere)).length;
-      const elsewhere = services.flatMap((name) => topology.service(name).expected).filter((one) => !isHere(one));
       if (
-        isOpen
-          ? members.length > 1 || members.some(isBack)
-          : isToBlame(members, memberCount, elsewhere, new Set(troubled))
+        trait === 'zone' &&
+        (members.every((one) => isLostSilently(one) || isBack(one)) || graph.causes.some((one) => one.key === key))
       )
-        graph.blame(
-          { kind: 'place', key, trait, value, members, memberCount, symptoms: symptomsAt(members, graph) },
-          'shared-place',
-        );
+        continue;
+      places ??= Map.groupBy(
+        topology.services.flatMap(({ expected }) => expected),
+        TRAITS[trait],
+      );
+      const here = new Set(places.get(value));
+      const elsewhere = services.flatMap((name) => topology.service(name).expected).filter((one) => !here.has(one));
+      const isBlamed = isOpen
+        ? members.length > 1 || members.some(isBack)
+        : isToBlame(members, here.size, elsewhere, troubled);
+      if (!isBlamed) continue;
+      const symptoms = symptomsAt(members, graph);
+      graph.blame({ kind: 'place', key, trait, value, members, memberCount: here.size, symptoms }, 'shared-place');
     }
   }
 };

@@ -33,6 +33,8 @@ export function linked(symptoms: readonly Symptom[], context: Context, addedTime
     byOwnFault,
     byCycle,
   ];
-  if (symptoms.length > 0 || context.past.open.size > 0) for (const explain of explainers) explain(graph, context);
+  // Every system has single errors, and they need no explanation. Suspects may be material together.
+  if (symptoms.some((one) => one.isMaterial || one.kind === 'member' || one.kind === 'crash'))
+    for (const explain of explainers) explain(graph, context);
   return graph;
 }

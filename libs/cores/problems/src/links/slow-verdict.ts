@@ -32,13 +32,17 @@ export function verdictOf(given: Breakdown, context: Context): Verdict {
     const rollout = others?.slow.length ? undefined : blamedRollout(breakdown, context);
     return { key: rollout ? service.key : key, breakdown, rollout, others };
   };
-  if (fault !== 'target' || wait === undefined) return ending(given);
+  // More traffic for a service that is already slow is no second cause.
+  const isQueued =
+    fault === 'traffic' && typeof wait?.target.service === 'string' && context.past.slow.has(wait.target.key);
+  if (wait === undefined || (fault !== 'target' && !isQueued)) return ending(given);
   const { key } = wait.target;
   const called = context.topology.serviceAt(key);
   if (called === service) return ending({ ...given, fault: 'unknown' });
   const callee = called && calleeOf(called, given, context);
   if (callee && accountsFor(callee, given, wait))
     return { key, breakdown: given, callee, rollout: undefined, others: undefined };
+  if (isQueued) return ending(given);
   const others = othersOf(given, wait);
   if (callee) return ending({ ...given, fault: 'connection' }, others.slow.length > 0 ? key : undefined, others);
   const isOwnWay = others.slow.length === 0 && sumOf(others.quick, ({ n }) => n) >= HANDFUL;

@@ -133,7 +133,10 @@ function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
     case 'limit':
       return 'reserve-lost';
     case 'member':
-      return (symptom.condition !== 'back' && ofMembers(symptom.service, symptom.member)) || 'reserve-lost';
+      return (
+        (!['back', 'suspect'].includes(symptom.condition) && ofMembers(symptom.service, symptom.member)) ||
+        'reserve-lost'
+      );
     case 'crash':
     case 'shortage':
       return (symptom.isMaterial && ofMembers(symptom.service)) || 'reserve-lost';

@@ -4,7 +4,7 @@ import { servicesOf } from '@muster/reports';
 import type { Incident } from '../incidents/incidents.js';
 import type { Cause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
-import type { Symptom } from '../symptoms/symptom.js';
+import { only, type Symptom } from '../symptoms/symptom.js';
 import { type Context, type Service, tagOf } from '../topology/topology.js';
 import { type Harm, harmOf, HARMS, ofMembers, worstHarmOf } from './harm.js';
 
@@ -94,6 +94,12 @@ function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topolog
   if (cause.kind === 'unanswered') return [{ kind: ofMembers(cause.service) ?? 'none', key: cause.key }];
   if (cause.kind === 'zone' && cause.back.length > cause.lost.length) return [];
   if (cause.kind === 'zone' && cause.zone === null) return [{ kind: 'blind', key: cause.key }];
+  const silent = cause.kind === 'zone' || cause.kind === 'place' ? only('member', cause.symptoms) : [];
+  // Suspects are no harm one by one, but they are where a whole place has fallen silent.
+  const unserved = silent.flatMap(({ key, service, member }): Harm | [] => {
+    const kind = member.status === 'SUSPECT' ? ofMembers(service, member) : undefined;
+    return kind === undefined ? [] : { kind, key };
+  });
   const server = cause.kind === 'address' ? cause.server : cause;
   // One caller of an HTTP server may do without it, and so may the few whose way to a server is cut.
   const isVital =
@@ -104,5 +110,5 @@ function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topolog
   const unobserved = [...services].filter(({ all }) => !all.some((one) => facts.reports?.of(one)?.hasWork));
   // Where some work of a lost zone is observed, it speaks for the rest.
   const isSeen = server.kind === 'zone' && unobserved.length < services.size;
-  return isSeen ? [] : unobserved.map(({ key }) => ({ kind: 'unobserved', key }));
+  return [...unserved, ...(isSeen ? [] : unobserved).map(({ key }): Harm => ({ kind: 'unobserved', key }))];
 }

@@ -35,12 +35,12 @@ const isNotable = ({ n, failures, overdue, slow = 0 }: CallReport): boolean =>
   Boolean(overdue || failures?.streak) ||
   slow + (failures?.failed ?? 0) > Math.min(FAILURES_MIN - 1, ORDINARY_SHARE * n);
 
-/** Empty while there are only single errors and no other symptom is material, which spares a large cluster the work. */
+/** Empty while there are only single errors and nothing else fails, which spares a large cluster the work. */
 export function ofCalls(context: Context, others: readonly Symptom[]): (CallsSymptom | DependencySymptom)[] {
   const { facts, past, topology } = context;
   const isNeeded =
-    past.open.size > 0 ||
-    others.some(({ isMaterial }) => isMaterial) ||
+    [...past.open].some((key) => key.startsWith('dependency/')) ||
+    others.some((one) => one.isMaterial && (one.kind !== 'member' || one.member.failing)) ||
     facts.members.some((one) => facts.reports?.of(one)?.calls.some(isNotable));
   if (!isNeeded) return [];
   const calls = topology.targets.flatMap((target) => ofCallers(target, context));

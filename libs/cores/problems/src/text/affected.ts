@@ -49,6 +49,7 @@ function evidenceOf({ from, to, basis, breakdown, topic }: Link): string {
   if (from.kind === 'group' && from.condition === 'lags')
     return from.group.state === 'catching-up' ? 'its lag shrinks' : 'its lag grows';
   if (basis === 'topic') return from.kind === 'group' ? `reads the topic ${topic}` : `no replies to ${topic}`;
+  if (from.kind === 'crash' && basis === 'inferred') return 'it exited when that failed';
   if (basis === 'named') return from.kind === 'crash' ? 'last words name it' : 'a check names it';
   return '';
 }
@@ -69,7 +70,8 @@ function effectOf(
   const counted = (count: number, one: string, many = one): string =>
     `${formatCount(count, 'member')} ${count === 1 ? one : many}`;
   const group = only('group', symptoms)[0];
-  if (link.from.kind === 'crash' && link.basis === 'named') return { effect: counted(crashes.length, 'crashed on it') };
+  if (link.from.kind === 'crash' && link.basis !== 'shared-place')
+    return { effect: counted(crashes.length, 'crashed on it') };
   if (members.some(({ member }) => member.failing?.cause === 'check'))
     return { effect: counted(members.length, 'fails a check', 'fail a check') };
   if (link.basis === 'shared-place' && members.length > 0)
