@@ -147,7 +147,7 @@ export const problemSchema = z.object({
   fault: z.string().optional(),
   /** What users suffer, or that nobody is seen to: `40% of the requests of checkout fail.` Releases up to 1.2 send none. */
   impact: z.string().optional(),
-  /** The most harmful first, 10 at most. Absent: none, or sent by a release up to 1.2. */
+  /** 10 at most. Absent: none, or sent by a release up to 1.2. */
   symptoms: z.array(problemSymptomSchema).optional(),
   /** The nearest first, 100 at most. Absent: none. */
   affected: z.array(affectedSchema).optional(),

@@ -27,7 +27,7 @@ export function isSettled(cause: Cause, material: readonly Symptom[], graph: Gra
     waitMs < RECOVERY_MS ||
     work.length === 0 ||
     work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
-  return waitMs === 0 || (past.lastedMs(`cause of ${cause.key}`) >= waitMs && isGoingOn);
+  return waitMs === 0 || (past.lastedMs(`cause/${cause.key}`) >= waitMs && isGoingOn);
 }
 
 function waitMsOf(cause: Cause, material: readonly Symptom[], graph: Graph, context: Context): number {

@@ -75,6 +75,8 @@ export function mentionIn(text = ''): Mention {
   };
 }
 
+/** Equal for members whose checks fail in the same words. */
+export const checkErrorIdOf = ({ failing }: Watched): string | undefined => failing?.detail;
 export const mentionOfCheck = ({ failing }: Watched): Mention => mentionIn(failing?.detail);
 export const mentionOfCrash = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => mentionIn(lastWords);
 

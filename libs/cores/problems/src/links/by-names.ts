@@ -11,7 +11,7 @@ import {
   TOGETHER_MS,
 } from '@muster/reports';
 import { type Facts, serviceKey, type Watched } from '../input/facts.js';
-import { checkOf, lastWordsOf, mentionIn, mentionOfCheck, mentionOfCrash } from '../input/prose.js';
+import { checkErrorIdOf, checkOf, lastWordsOf, mentionIn, mentionOfCheck, mentionOfCrash } from '../input/prose.js';
 import { callCountOf, failedCallsOf, slowCallsOf } from '../symptoms/of-calls.js';
 import { type CrashSymptom, only, type Symptom } from '../symptoms/symptom.js';
 import { type Context, Topology } from '../topology/topology.js';
@@ -133,7 +133,7 @@ export const byChecks: Explainer = (graph, { facts, topology }) => {
   const urls = [...keys.keys()];
   const isDown = (key: string): boolean =>
     graph.materialOn(key).length > 0 && !(topology.serviceAt(key)?.servingCount ?? 0);
-  for (const [, own] of Map.groupBy(failing, ({ member }) => member.failing?.detail)) {
+  for (const [, own] of Map.groupBy(failing, ({ member }) => checkErrorIdOf(member))) {
     const mentioned = own[0] && keys.get(mentionOfCheck(own[0].member).among(urls) ?? '');
     for (const symptom of own) {
       const calls = callsOfCheck(symptom.member, graph, facts);

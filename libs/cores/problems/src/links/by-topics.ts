@@ -17,7 +17,7 @@ export const byStuckGroups: Explainer = (graph, { facts }) => {
       graph.callsOf(consumer.nodeId ?? '').find((one) => holdsUp(one, consumer, graph, facts)),
     );
     const [first] = causes;
-    if (first !== undefined && !causes.includes(undefined)) graph.link(symptom, [first.symptom], 'same-work');
+    if (first !== undefined && !causes.includes(undefined)) graph.link(symptom, [first.symptom], 'call');
   }
 };
 

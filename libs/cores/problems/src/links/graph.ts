@@ -40,7 +40,7 @@ export interface MemberCalls {
   readonly calls: Calls;
 }
 
-/** Adds links for symptoms that no earlier explainer has linked. */
+/** Adds links and causes. It changes and removes none, and most take only the symptoms that have no link yet. */
 export type Explainer = (graph: Graph, context: Context) => void;
 
 export const isCause = (node: Node): node is Cause => 'symptoms' in node;

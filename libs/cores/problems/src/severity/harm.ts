@@ -15,6 +15,7 @@ import {
   USELESS_MS,
 } from '@muster/reports';
 import { type Facts, freshReportOf, nameIn, type Watched } from '../input/facts.js';
+import { meanMsOf } from '../links/added-time.js';
 import { isBatch } from '../links/slow-verdict.js';
 import { failedOf, requestsOf } from '../symptoms/of-work.js';
 import { type CallsSymptom, only, type SlowSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
@@ -68,7 +69,7 @@ export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topol
     ...symptoms.map((one) => ({ kind: kindOf(one, facts) })),
     ...Array.from(
       Map.groupBy(work, ({ route }) => route),
-      ([route, own]) => ({ kind: ofRoute(own), route }),
+      ([route, own]) => ({ kind: harmOfRoute(own), route }),
     ),
     ...((failedShare ?? 0) >= ORDINARY_SHARE ? [{ kind: 'requests-fail' } as const] : []),
   ];
@@ -92,7 +93,7 @@ function failedShareOf({ expected }: Service, work: readonly WorkSymptom[], fact
   return Math.round((100 * failed * own) / (count * Math.max(own, all))) / 100;
 }
 
-function ofRoute(own: readonly WorkSymptom[]): Harm['kind'] {
+function harmOfRoute(own: readonly WorkSymptom[]): Harm['kind'] {
   const { route = '', total = 0 } = own[0] ?? {};
   if (isHandler(route) && own.some(({ isStuck }) => isStuck)) return 'consumers-stopped';
   // The streak of a scheduled job grows for days.
@@ -123,38 +124,38 @@ function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
     case 'handler':
       return 'consumers-stopped';
     case 'calls':
-      return ofCalls(symptom, facts);
+      return harmOfCalls(symptom, facts);
     case 'client':
       return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
     case 'slow':
-      return ofSlowWork(symptom, facts);
+      return harmOfSlowWork(symptom, facts);
     case 'version':
       return 'some-fail';
     case 'limit':
       return 'reserve-lost';
     case 'member':
       return (
-        (!['back', 'suspect'].includes(symptom.condition) && ofMembers(symptom.service, symptom.member)) ||
+        (!['back', 'suspect'].includes(symptom.condition) && harmOfLoss(symptom.service, symptom.member)) ||
         'reserve-lost'
       );
     case 'crash':
     case 'shortage':
-      return (symptom.isMaterial && ofMembers(symptom.service)) || 'reserve-lost';
+      return (symptom.isMaterial && harmOfLoss(symptom.service)) || 'reserve-lost';
     case 'work':
-      return symptom.member.failing?.isTotal && ofMembers(symptom.service) ? 'route-fails' : 'none';
+      return symptom.member.failing?.isTotal && harmOfLoss(symptom.service) ? 'route-fails' : 'none';
     case 'dependency':
       return 'none';
   }
 }
 
 /** `lost`: a member that does not serve. No worker stands in for a server, and no server for a worker. */
-export function ofMembers({ name, expected, needed }: Service, lost?: Watched): Harm['kind'] | undefined {
+export function harmOfLoss({ name, expected, needed }: Service, lost?: Watched): Harm['kind'] | undefined {
   if (!expected.some((one) => isServing(one) && (lost === undefined || isPeer(one, [lost])))) return 'no-member';
   // The coordinators' minimum is the number of their voters, and a leader that finds problems has a majority.
   return needed !== null && name !== COORDINATOR ? 'below-minimum' : undefined;
 }
 
-function ofCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): Harm['kind'] {
+function harmOfCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): Harm['kind'] {
   if (isBlocking) return 'consumers-stopped';
   if (isFailing && target.service === null && isBroker(productOf({ scheme: target.scheme, place: nameIn(target.key) })))
     return calls.every(isConnections) ? 'consumers-stopped' : 'messages-lost';
@@ -176,8 +177,9 @@ function isOnlyQueue({ from, to }: Calls, facts: Facts): boolean {
   );
 }
 
-function ofSlowWork({ service, work }: SlowSymptom, { reports }: Facts): Harm['kind'] {
-  if (work === undefined || isBatch(work)) return 'slow';
+function harmOfSlowWork({ service, work }: SlowSymptom, { reports }: Facts): Harm['kind'] {
+  // Its users expect work that has always taken long.
+  if (work === undefined || isBatch(work) || meanMsOf(work.usual) >= USELESS_MS) return 'slow';
   const useless = countAbove(work.now, USELESS_MS);
   const load = reports?.baselines.get(service.name)?.load.since(work.sinceMs);
   const share = load?.n ? useless / work.now.spanMs / (load.n / load.spanMs) : 0;

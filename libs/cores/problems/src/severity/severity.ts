@@ -6,7 +6,7 @@ import type { Cause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
 import { only, type Symptom } from '../symptoms/symptom.js';
 import { type Context, type Service, tagOf } from '../topology/topology.js';
-import { type Harm, harmOf, HARMS, ofMembers, worstHarmOf } from './harm.js';
+import { type Harm, harmOf, HARMS, harmOfLoss, worstHarmOf } from './harm.js';
 
 /** The tag with which a team says that its service pages `never`, or `always`. */
 const PAGING_TAG = 'paging';
@@ -91,13 +91,13 @@ const jobOwnerOf = ([first]: readonly Symptom[], { topology }: Context): Service
 
 /** The harm that no symptom shows: nobody is left to report it, or nobody's work is observed. */
 function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topology }: Context): Harm[] {
-  if (cause.kind === 'unanswered') return [{ kind: ofMembers(cause.service) ?? 'none', key: cause.key }];
+  if (cause.kind === 'unanswered') return [{ kind: harmOfLoss(cause.service) ?? 'none', key: cause.key }];
   if (cause.kind === 'zone' && cause.back.length > cause.lost.length) return [];
   if (cause.kind === 'zone' && cause.zone === null) return [{ kind: 'blind', key: cause.key }];
   const silent = cause.kind === 'zone' || cause.kind === 'place' ? only('member', cause.symptoms) : [];
   // Suspects are no harm one by one, but they are where a whole place has fallen silent.
   const unserved = silent.flatMap(({ key, service, member }): Harm | [] => {
-    const kind = member.status === 'SUSPECT' ? ofMembers(service, member) : undefined;
+    const kind = member.status === 'SUSPECT' ? harmOfLoss(service, member) : undefined;
     return kind === undefined ? [] : { kind, key };
   });
   const server = cause.kind === 'address' ? cause.server : cause;

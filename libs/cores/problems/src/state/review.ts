@@ -207,7 +207,7 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
   const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1);
   const isReturn =
     last !== undefined &&
-    last.symptoms?.[0]?.id === finding.symptoms?.[0]?.id &&
+    (last.symptoms?.some(({ id }) => id === finding.symptoms?.[0]?.id) ?? last.kind === finding.kind) &&
     (last.downCount === undefined || last.nodeIds.join() === finding.nodeIds.join()) &&
     !isOtherFault(last, finding) &&
     nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;

@@ -23,7 +23,7 @@ export function ofGroups(context: Context): GroupSymptom[] {
     if (state === 'stuck' || state === 'overtaken' || (state === 'unowned' && past.open.has(key)))
       return { ...common, condition: state, sinceUnixMs: timeOf(NOTICED_AFTER_MS, facts) };
     if (state !== 'falling-behind' && !(state === 'catching-up' && past.slow.has(key))) return [];
-    const lastedMs = past.lastedMs(`lag of ${key}`);
+    const lastedMs = past.lastedMs(`lag/${key}`);
     const consumer = topology.consumerOf(group);
     if (consumer === undefined || isAfterFailure(consumer, context)) return [];
     return past.slow.has(key) || lastedMs >= SLOW_LASTING_MS.lag
@@ -52,7 +52,7 @@ export function ofUnconsumed({ facts, past, topology }: Context): UnconsumedSymp
       (url) => (orphans ??= orphansIn(facts)).get(url) ?? [],
     );
     const senders = [...new Set(sends.filter(({ n }) => isOpen || n > 0).map((one) => one.service))].sort();
-    if (senders.length === 0 || (past.lastedMs(`sends to ${key}`) < facts.graceMs && !isOpen)) return [];
+    if (senders.length === 0 || (past.lastedMs(`sends/${key}`) < facts.graceMs && !isOpen)) return [];
     return { kind: 'unconsumed', key, service, member, senders, isMaterial: true, sinceUnixMs: member.changedAtUnixMs };
   });
 }

@@ -1,7 +1,7 @@
 /** How each victim of an incident suffers, and what ties it to the cause. */
 import type { Affected } from '@muster/contracts';
 import { formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { commonest, formatFailure, isConnections, nounsOf, worstOf } from '@muster/reports';
+import { commonest, formatFailure, isConnections, isInTotals, nounsOf, worstOf } from '@muster/reports';
 import type { Victim } from '../incidents/incidents.js';
 import { type Facts, freshReportOf, nameIn } from '../input/facts.js';
 import { isCause, type Link } from '../links/graph.js';
@@ -86,7 +86,7 @@ function effectOf(
   if (failure !== undefined) {
     const verb = work.every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
     return {
-      effect: `${failedShare ? `${formatShare(failedShare)} of its request` : `some of its ${nounOf(route)}`}s ${verb}`,
+      effect: `${failedShare && isInTotals(route) ? formatShare(failedShare) : 'some'} of its ${nounOf(route)}s ${verb}`,
       ...(route && { detail: cut(`${route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
     };
   }
