@@ -1,6 +1,5 @@
 /** Which member or service an address belongs to, and what to call one that belongs to none. */
 import type { MemberRecord } from '@muster/contracts';
-import { isDestination } from './destinations.js';
 import { systemAt, systemOf } from './systems.js';
 
 export type Member = Omit<MemberRecord, 'v'>;
@@ -26,6 +25,11 @@ const DEFAULT_PORTS = new Map([
   ['https', ':443'],
 ]);
 
+/** The scheme of a pattern or queue. As in the contracts, with digests of six characters. */
+export const DESTINATION = 'msg-dest';
+
+export const isDestination = (url: string): boolean => url.startsWith(`${DESTINATION}://`);
+
 export function addressIn(url: string): Address | null {
   const [, scheme, host] = URL_START.exec(url.toLowerCase()) ?? [];
   if (scheme === undefined || host === undefined) return null;
@@ -43,6 +47,11 @@ export function targetNameOf(url: string): string {
   if (isDestination(url)) return 'the receiver of its messages';
   const address = addressIn(url);
   return address === null ? url : address.scheme === 'muster' ? address.place : nameOf(address);
+}
+
+export function dependencyKeyOf(url: string): string | undefined {
+  const address = addressIn(url);
+  return address === null || address.scheme === 'muster' ? undefined : `dependency/${address.place}`;
 }
 
 export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {

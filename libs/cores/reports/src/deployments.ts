@@ -1,6 +1,6 @@
 /** The deployments of one service, as its heartbeats show them, and how its newest version does. */
 import type { Beat, Results } from '@muster/contracts';
-import { isInTotals } from './destinations.js';
+import { isInTotals } from './routes.js';
 import { ORDINARY_SHARE, ROLLOUT_GAP_MS, TESTED_MS, VERSION_GONE_MS, WARM_MS } from './policy.js';
 import { ageMsOf, Starts } from './starts.js';
 import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';

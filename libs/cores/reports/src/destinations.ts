@@ -1,23 +1,10 @@
 /** Messages are sent to a pattern or queue. The members that subscribe to it show which service they are for. */
 import { isServing } from '@muster/explain';
-import type { Member } from './addresses.js';
-import type { Report, ReportsView } from './reports.js';
+import { DESTINATION, type Member } from './addresses.js';
+import type { Report, ReportsView } from './view.js';
 
-/** As in the contracts, with digests of six characters. */
-export const DESTINATION = 'msg-dest';
-
-export const isDestination = (url: string): boolean => url.startsWith(`${DESTINATION}://`);
 export const destinationsOf = (report: Report | undefined): string[] =>
   (report?.subscriptions.match(/.{6}/g) ?? []).map((digest) => `${DESTINATION}://${digest}`);
-
-export const isHandler = (route: string): boolean => route.startsWith('handler ');
-/** Nobody waits for its reply, and no consumer group judges it. */
-export const isOfQueue = (route: string): boolean => route.startsWith('handler of queue ');
-/** A sender or a consumer group may be waiting for it. */
-export const isAwaitedHandler = (route: string): boolean => isHandler(route) && !isOfQueue(route);
-export const isJob = (route: string): boolean => route.startsWith('job ');
-/** A member's totals leave out its jobs and its plain consumers, whose failures take no requests away from it. */
-export const isInTotals = (route: string): boolean => !isJob(route) && !route.startsWith('handler of ');
 
 export interface Receivers {
   /** By the URL of a destination. */

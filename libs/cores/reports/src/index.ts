@@ -1,4 +1,4 @@
-export { type Address, addressIn, nameOf, productOf, targetNameOf } from './addresses.js';
+export { type Address, addressIn, isDestination, nameOf, productOf, targetNameOf } from './addresses.js';
 export { Baselines, type BaselinesView, type Increment, type StoredBaselines } from './baselines/baselines.js';
 export { concurrencyOf } from './baselines/load.js';
 export { type SlowWork } from './baselines/series.js';
@@ -15,27 +15,21 @@ export {
 export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
 export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { type Rollout } from './deployments.js';
-export {
-  destinationsOf,
-  isAwaitedHandler,
-  isDestination,
-  isHandler,
-  isInTotals,
-  isJob,
-  isOfQueue,
-} from './destinations.js';
-export { environmentDifferences, formatVersions, replacedBy, targetDifferences } from './differences.js';
-export { formatNearLimit, formatPod } from './ending-text.js';
+export { destinationsOf } from './destinations.js';
+export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue } from './routes.js';
+export { environmentDifferences, formatVersions, targetDifferences } from './text/differences.js';
+export { formatNearLimit, formatPod } from './text/endings.js';
 export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf, WINDOW_MS } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export * from './policy.js';
-export { podSentenceOf, reportedOf, withPodLastWords } from './reported.js';
-export { type Crashes, type PodReport, type Report, Reports, type ReportsView } from './reports.js';
-export { type Change, type NewAddress } from './starts.js';
+export { podSentenceOf, reportedOf, withPodLastWords } from './text/reported.js';
+export { type PodReport, Reports } from './reports.js';
+export { type Crashes, type Report, type ReportsView } from './view.js';
+export { type Change, type NewAddress, replacedBy } from './starts.js';
 export { isBroker, systemOf } from './systems.js';
 export { isConnections, servicesOf, stateOf, worstOf } from './target-state.js';
-export { formatFailure, formatWork, headlineOf, nounsOf, summaryOf } from './target-text.js';
+export { formatFailure, formatWork, headlineOf, nounsOf, summaryOf } from './text/targets.js';
 export { dependenciesOf } from './target-view.js';
 export { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';

@@ -1,82 +1,17 @@
 /** What each member has reported to this coordinator, besides its health. The caller supplies the monotonic time. */
-import type { Beat, CallReport, ExitReport, NearLimit, RouteReport, Waiting } from '@muster/contracts';
-import { plain, formatShare, withLastWords } from '@muster/explain';
+import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
+import { withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
-import type { Member } from './addresses.js';
-import { Baselines, type BaselinesView } from './baselines/baselines.js';
-import { Deployments, type DeploymentsView } from './deployments.js';
+import { Baselines } from './baselines/baselines.js';
+import { Deployments } from './deployments.js';
 import { Durations } from './durations.js';
-import { formatEnding, formatNearLimit, lastWordsWithPod } from './ending-text.js';
+import { formatEnding, lastWordsOf, lastWordsWithPod } from './text/endings.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
-import { CRASH_SERIES_GAP_MS, MARK_LASTS_MS, MEMORY_FULL, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
-import type { Start, StartsView } from './starts.js';
+import { CRASH_SERIES_GAP_MS, MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
+import type { Start } from './starts.js';
 import type { Tally } from './version-test.js';
-
-export interface Report {
-  readonly calls: readonly CallReport[];
-  readonly routes: readonly RouteReport[];
-  /** While `routes` is empty: the last ones that it has reported, within about a minute. */
-  readonly earlierRoutes: readonly RouteReport[];
-  readonly waiting: readonly Waiting[];
-  readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
-  readonly subscriptions: string;
-  readonly durations: Pick<Durations, 'addRecent'> | undefined;
-  /** Its requests of about the last 10 s. */
-  readonly requests: Tally & { readonly status: number | undefined };
-  /** Those of them that have ended within that time. Up to 2 s at its start are left out. */
-  readonly requestsWithin: (ms: number) => Tally;
-  /** It has reported a request, message or job, so its agent sees its work. */
-  readonly hasWork: boolean;
-  readonly nearLimits: readonly NearLimit[];
-  /** For how long it has been near a limit. */
-  readonly nearForMs: number;
-  readonly blockedAt: string | undefined;
-  /** It fails its readiness probe as an outlier. */
-  readonly isEjected: boolean;
-  /** Its process has ended, is silent or is blocked, so the figures are old. */
-  readonly isStale: boolean;
-}
-
-/** A series of crashes of one node. */
-export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
-  readonly nodeId: string;
-  readonly service: string;
-  readonly count: number;
-  readonly firstAgoMs: number;
-  readonly lastAgoMs: number;
-  /** Between the last two; 0 after the first. */
-  readonly gapMs: number;
-  /** Whether the last crash happened during startup. */
-  readonly isAtStart: boolean;
-  readonly lastWords: string;
-  /** The program has called `exit`, and its agent knows no reason. */
-  readonly isDeliberate?: boolean;
-  readonly version: string | undefined;
-  /** What the node called when it last ran. */
-  readonly targets: readonly string[];
-}
-
-export interface ReportsView {
-  of(member: Process): Report | undefined;
-  /** Why the process before the present one has ended, if that is known. */
-  earlierLastWords(nodeId: string): string | undefined;
-  /** What Kubernetes knows of the end of a member that is gone, or else of the process before its present one. */
-  podOf(member: ProcessStatus): (PodFacts & { readonly agoMs: number }) | undefined;
-  /** How long ago the first heartbeat of the present process came. */
-  ageMs(nodeId: string): number;
-  deploymentsOf(service: string): DeploymentsView | undefined;
-  startsOf(service: string): StartsView | undefined;
-  /** The latest process of a node, also one that has crashed at start. */
-  startOf(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
-  readonly crashes: readonly Crashes[];
-  /** By service. Their times are on the clock of `nowMs`. */
-  readonly baselines: ReadonlyMap<string, BaselinesView>;
-  readonly nowMs: number;
-}
-
-type Process = Pick<Beat, 'nodeId' | 'incarnation'>;
-type ProcessStatus = Process & Pick<Member, 'status'>;
+import type { Crashes, Process, ProcessStatus, Report, ReportsView } from './view.js';
 
 export interface PodReport extends Process {
   readonly facts: PodFacts;
@@ -388,17 +323,3 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   isEjected: received.results?.isEjected === true,
   isStale: nowMs > received.freshUntilMs || received.lastWords !== undefined,
 });
-
-/**
- * No code runs at the heap limit or at an OOM kill, so last words are inferred from the last heartbeat, and marked as
- * such.
- */
-function lastWordsOf({ lastWords, warning, blockedAt, memory }: Received, hasEnded: boolean): string | undefined {
-  if (lastWords !== undefined) return lastWords;
-  const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
-  const heap = warning?.limits.find(({ resource }) => resource === 'heap');
-  if (heap !== undefined) return `${probably('it probably ran out of heap')}it last used ${formatNearLimit(heap)}`;
-  if (blockedAt !== undefined) return `its event loop was blocked at ${plain(blockedAt)}`;
-  if (memory < MEMORY_FULL) return warning?.limits[0] && `it last used ${formatNearLimit(warning.limits[0])}`;
-  return `${probably('the kernel may have killed it (OOM)')}its memory was last ${formatShare(memory)} full`;
-}

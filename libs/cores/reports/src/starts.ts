@@ -1,6 +1,6 @@
 /** What the processes of one service run with and call, and which process each one is compared with. */
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
-import { type Address, addressIn } from './addresses.js';
+import { type Address, addressIn, productOf } from './addresses.js';
 import { RECOVERY_MS, ROLLOUT_GAP_MS, SINCE_START_MS, STARTED_MS, TESTED_MS } from './policy.js';
 
 /** One process. */
@@ -38,8 +38,19 @@ const PLACES_MAX = 256;
 /** The age of the process, derived from its heartbeat count so that no two clocks are compared. */
 export const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
 
-export const addressesOf = ({ calls = [], crashedOn = '' }: Start): Address[] =>
+const addressesOf = ({ calls = [], crashedOn = '' }: Start): Address[] =>
   [...calls.map(({ to }) => to), crashedOn].flatMap((url) => addressIn(url) ?? []);
+
+/** The addresses that only the first has called. */
+export function onlyIn(one: Start, other: Start): Address[] {
+  const byPlace = new Map(addressesOf(one).map((address) => [address.place, address]));
+  for (const { place } of addressesOf(other)) byPlace.delete(place);
+  return [...byPlace.values()];
+}
+
+/** The servers of the same kind that are no longer called. */
+export const replacedBy = (address: Address, { before, now }: Change): Address[] =>
+  onlyIn(before, now).filter((one) => productOf(one) === productOf(address) || one.scheme === address.scheme);
 
 export class Starts {
   private readonly listed = new Set<Start>();

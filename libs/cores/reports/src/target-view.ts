@@ -2,9 +2,9 @@
 import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
 import { emptyBuckets, percentileMs } from './durations.js';
 import { sumOf } from './failing.js';
-import type { ReportsView } from './reports.js';
+import type { ReportsView } from './view.js';
 import { memberCountOf, worstOf } from './target-state.js';
-import { formatFailure, headlineOf, summaryOf } from './target-text.js';
+import { formatFailure, headlineOf, summaryOf } from './text/targets.js';
 import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 
 const LISTED_MAX = 500;

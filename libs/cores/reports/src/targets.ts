@@ -1,11 +1,11 @@
 /** Joins the calls that members report into services and dependencies, each with its callers. */
 import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
-import { addressIn, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
-import { DESTINATION, isDestination, type Receivers, receiversAmong } from './destinations.js';
+import { addressIn, DESTINATION, isDestination, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
+import { type Receivers, receiversAmong } from './destinations.js';
 import { commonest, failingAmong } from './failing.js';
 import { STARTED_MS } from './policy.js';
-import type { ReportsView } from './reports.js';
+import type { ReportsView } from './view.js';
 
 /** What one member reports of one address. */
 export interface Calls extends CallReport {

@@ -1,5 +1,5 @@
 /** Tells a long poll that does not declare itself from slow work. */
-import { isHandler, isJob } from '../destinations.js';
+import { isHandler, isJob } from '../routes.js';
 import { sumOf } from '../failing.js';
 import { SLOW_FROM } from '../policy.js';
 import { concurrencyOf } from './load.js';

@@ -1,5 +1,5 @@
 /** One route, handler, job or target of a service: its baseline, and its recent samples while some look slow. */
-import { isHandler, isJob } from '../destinations.js';
+import { isHandler, isJob } from '../routes.js';
 import {
   ACCEPTED_AFTER_MS,
   ALONE_FROM,

@@ -1,9 +1,9 @@
 /** What a coordinator keeps of how services and dependencies have done: figures, kinds of error, and rollouts. */
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
-import { addressIn, type Member, targetNameOf } from '../addresses.js';
+import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
 import type { Increment } from '../baselines/baselines.js';
-import type { ReportsView } from '../reports.js';
-import { formatFailure } from '../target-text.js';
+import type { ReportsView } from '../view.js';
+import { formatFailure } from '../text/targets.js';
 import { noSums } from './cells.js';
 import { DAY_MS, STEP_MS, type TimeSeries } from './time-series.js';
 
@@ -30,10 +30,6 @@ export const UPTIME = 'uptime';
 const KEPT_MAX = { keys: 1000, errors: 20, rollouts: 50 };
 
 export const callsTableOf = (service: string): string => `calls/${service}`;
-export function dependencyKeyOf(url: string): string | undefined {
-  const address = addressIn(url);
-  return address === null || address.scheme === 'muster' ? undefined : `dependency/${address.place}`;
-}
 
 const withoutTexts = (one: Annotations): Annotations => ({
   ...one,

@@ -2,7 +2,7 @@
 import type { Performance, PerformanceRow } from '@muster/contracts';
 import { type Member, targetNameOf } from '../addresses.js';
 import { SLOW_WINDOW } from '../policy.js';
-import type { ReportsView } from '../reports.js';
+import type { ReportsView } from '../view.js';
 import { resolver } from '../targets.js';
 import { addSums, type Cell, noSums, type Sums } from './cells.js';
 import { Chart } from './chart.js';
@@ -10,7 +10,7 @@ import { type Measured, type Named, rowOf, worstFirst } from './figures.js';
 import { callsTableOf, type PerformanceHistory, UPTIME } from './history.js';
 import { comparisonOf } from './rollout.js';
 import { DAY_MS, type Range, type TimeSeries } from './time-series.js';
-import { unobservedOfDependency, unobservedOfService } from './unobserved.js';
+import { unobservedOfDependency, unobservedOfService } from '../text/unobserved.js';
 
 export interface PerformanceQuery extends Range {
   readonly key: string;

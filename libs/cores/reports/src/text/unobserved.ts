@@ -1,9 +1,14 @@
 /** What the figures of a service or dependency lack. */
 import { formatNames, isServing } from '@muster/explain';
-import { type Member, targetNameOf } from '../addresses.js';
-import type { ReportsView } from '../reports.js';
-import type { Sums } from './cells.js';
-import { dependencyKeyOf } from './history.js';
+import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
+import type { ReportsView } from '../view.js';
+import type { Totals } from '../baselines/totals.js';
+
+interface RouteFigures {
+  readonly count: number;
+  readonly failed: number;
+  readonly totals: Totals;
+}
 
 const sentence = (names: readonly string[], text: (names: string) => string): string[] =>
   names.length === 0 ? [] : [text(formatNames([...new Set(names)]))];
@@ -21,11 +26,11 @@ export const unobservedOfDependency = (key: string, members: readonly Member[], 
 export function unobservedOfService(
   own: readonly Member[],
   reports: ReportsView,
-  routes: ReadonlyMap<string, Sums>,
+  routes: ReadonlyMap<string, RouteFigures>,
 ): string[] {
   const members = own.filter(isServing);
-  const namesOf = (test: (sums: Sums) => boolean): string[] =>
-    [...routes].flatMap(([name, sums]) => (test(sums) ? name : []));
+  const namesOf = (test: (route: RouteFigures) => boolean): string[] =>
+    [...routes].flatMap(([name, route]) => (test(route) ? name : []));
   return [
     ...sentence(
       members.flatMap((one) => (reports.of(one)?.durations === undefined ? one.nodeId : [])),

@@ -1,20 +1,10 @@
 /** What differs between a process and one before it. What is known of only one of them is no difference. */
 import type { Environment } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
-import { type Address, nameOf, productOf } from './addresses.js';
-import { addressesOf, type Change, type Start } from './starts.js';
+import { nameOf } from '../addresses.js';
+import { type Change, onlyIn, replacedBy } from '../starts.js';
 
 const NAMED_MAX = 5;
-
-function onlyIn(one: Start, other: Start): Address[] {
-  const byPlace = new Map(addressesOf(one).map((address) => [address.place, address]));
-  for (const { place } of addressesOf(other)) byPlace.delete(place);
-  return [...byPlace.values()];
-}
-
-/** The servers of the same kind that are no longer called. */
-export const replacedBy = (address: Address, { before, now }: Change): Address[] =>
-  onlyIn(before, now).filter((one) => productOf(one) === productOf(address) || one.scheme === address.scheme);
 
 /** A target that is merely missing may not have been needed yet. */
 export function targetDifferences(change: Change): string[] {

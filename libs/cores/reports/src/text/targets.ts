@@ -1,10 +1,10 @@
 /** Describes what is wrong with the calls to a target. */
 import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds, formatShort } from '@muster/explain';
-import { DESTINATION } from './destinations.js';
-import { failureCountOf, sumOf } from './failing.js';
-import { classOf, codesOf } from './legacy.js';
-import { systemOf } from './systems.js';
+import { DESTINATION } from '../addresses.js';
+import { failureCountOf, sumOf } from '../failing.js';
+import { classOf, codesOf } from '../legacy.js';
+import { systemOf } from '../systems.js';
 import {
   errorOf,
   isAnswered,
@@ -14,8 +14,8 @@ import {
   stateOf,
   wellServicesOf,
   worstOf,
-} from './target-state.js';
-import type { Calls, Target } from './targets.js';
+} from '../target-state.js';
+import type { Calls, Target } from '../targets.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'refuses connections'],

@@ -1,6 +1,6 @@
 import type { Ending } from '@muster/contracts';
 import { causeOf, remedies, withLastWords } from '@muster/explain';
-import { formatEnding } from './ending-text.js';
+import { formatEnding } from './endings.js';
 
 const SILENT = 'no heartbeat for 1.2 s (phi 3.0), its host closed its lane';
 

@@ -8,11 +8,11 @@ import {
   withLastWords,
   withoutLastWords,
 } from '@muster/explain';
-import { type Member, targetNameOf } from './addresses.js';
-import { formatNearLimit, formatPod, lastWordsWithPod } from './ending-text.js';
-import { failingAmong, type Figures } from './failing.js';
-import type { Report, ReportsView } from './reports.js';
-import { formatFailure, formatWork } from './target-text.js';
+import { type Member, targetNameOf } from '../addresses.js';
+import { formatNearLimit, formatPod, lastWordsWithPod } from './endings.js';
+import { failingAmong, type Figures } from '../failing.js';
+import type { Report, ReportsView } from '../view.js';
+import { formatFailure, formatWork } from './targets.js';
 
 const NAMED_MAX = 2;
 

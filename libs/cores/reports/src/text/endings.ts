@@ -1,8 +1,9 @@
 /** How a process has ended, as a phrase. */
 import type { Ending, NearLimit } from '@muster/contracts';
 import { plain, formatNumber, formatShare } from '@muster/explain';
-import { targetNameOf } from './addresses.js';
-import type { PodFacts } from './pod.js';
+import { targetNameOf } from '../addresses.js';
+import type { PodFacts } from '../pod.js';
+import { MEMORY_FULL } from '../policy.js';
 
 export function formatEnding(ending: Ending): string {
   const { stderr } = ending;
@@ -54,4 +55,29 @@ export function formatNearLimit({ resource, used, limit }: NearLimit): string {
   const share = formatShare(Math.min(1, used / limit));
   if (resource === 'heap') return `${share} of its heap limit of ${formatNumber(limit / 2 ** 20)} MiB`;
   return `${share} of its limit of ${formatNumber(limit)} ${resource === 'files' ? 'file descriptors' : plain(resource)}`;
+}
+
+/** What is known of a process from its exit report and its last heartbeats. */
+interface LastSeen {
+  readonly lastWords: string | undefined;
+  readonly warning: { readonly limits: readonly NearLimit[] } | undefined;
+  readonly blockedAt: string | undefined;
+  readonly memory: number;
+}
+
+/**
+ * No code runs at the heap limit or at an OOM kill, so last words are inferred from the last heartbeat, and marked as
+ * such.
+ */
+export function lastWordsOf(
+  { lastWords, warning, blockedAt, memory }: LastSeen,
+  hasEnded: boolean,
+): string | undefined {
+  if (lastWords !== undefined) return lastWords;
+  const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
+  const heap = warning?.limits.find(({ resource }) => resource === 'heap');
+  if (heap !== undefined) return `${probably('it probably ran out of heap')}it last used ${formatNearLimit(heap)}`;
+  if (blockedAt !== undefined) return `its event loop was blocked at ${plain(blockedAt)}`;
+  if (memory < MEMORY_FULL) return warning?.limits[0] && `it last used ${formatNearLimit(warning.limits[0])}`;
+  return `${probably('the kernel may have killed it (OOM)')}its memory was last ${formatShare(memory)} full`;
 }
