@@ -114,7 +114,7 @@ test('an instance that answers 500: the message leads to the log line with the e
     () => troubled.shop.signal('SIGUSR2'),
     'opened service/shop',
   );
-  expect(text).toMatch(/Warning \(service\/shop\): shop-2 fails GET \S+\n.+\nWhat to do: .+\nhttp/);
+  expect(text).toMatch(/Warning \(service\/shop\): shop-2 fails GET \S+\n.+\nImpact: .+\nWhat to do: .+\nhttp/);
   await heading(page, /^shop-2 fails GET /);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: 'The log of shop-2' }));
