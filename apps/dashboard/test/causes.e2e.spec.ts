@@ -51,6 +51,18 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     expect(await page.evaluate('kept.readText()')).toMatch(/^# PostgreSQL[^]*after 4 min[^]*shop-39/);
   });
 
+  test('the overview and a problem state the impact, and a problem lists several symptoms', async () => {
+    const { page } = await open(browser, gateway.url);
+    await page.getByRole('link', { name: 'Impact: Some work of ledger fails.' }).click();
+    const symptoms = page.locator('section', { has: page.getByRole('heading', { name: 'Symptoms' }) });
+    await symptoms.waitFor();
+    expect(await symptoms.getByRole('listitem').allInnerTexts()).toEqual([
+      'ledger answers slowly',
+      'ledger fails GET /statements/:id',
+    ]);
+    expect(await page.locator('main header').innerText()).toContain('Impact: Some work of ledger fails.');
+  });
+
   test('an unknown cause says so, and only a log with records is offered', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
     await page.getByText('Cause unknown').waitFor();

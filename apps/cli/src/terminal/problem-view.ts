@@ -4,8 +4,10 @@ import {
   affectedName,
   affectedTree,
   type Branch,
+  impactSentence,
   plain,
   rootOf,
+  symptomTitles,
   formatEnd,
   formatReturns,
   formatSeconds,
@@ -46,6 +48,8 @@ export function problemLines(screen: Screen, problem: Problem, mutes: readonly M
     ...hanging(screen, `${label}: ${title}`, '').map((line, at) => (at === 0 ? line.replace(label, paint) : line)),
     ...indented(earlier === undefined ? '' : `Before that: ${earlier}.`),
     ...indented(reason),
+    ...indented(impactSentence(problem)),
+    ...symptomLines(screen, problem),
     // The title names a known cause already, so it is repeated only as the root of a tree.
     ...indented(root === null || (root.isKnown && tree.length === 0) ? '' : `${root.label}: ${root.name}`),
     ...treeLines(screen, tree, INDENT),
@@ -54,6 +58,11 @@ export function problemLines(screen: Screen, problem: Problem, mutes: readonly M
       (line) => dim(line),
     ),
   ];
+}
+
+function symptomLines(screen: Screen, problem: Problem): string[] {
+  const lines = symptomTitles(problem).flatMap((title) => hanging(screen, title, `${INDENT}- `, `${INDENT}  `));
+  return lines.length === 0 ? [] : [`${INDENT}Symptoms:`, ...lines];
 }
 
 function treeLines(screen: Screen, branches: readonly Branch[], indent: string): string[] {

@@ -1,6 +1,6 @@
 /** Lists of problems: open ones, worst first, and closed ones. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { affectedSentence, concerns, formatCount, formatEnd } from '@muster/explain';
+import { affectedSentence, concerns, formatCount, formatEnd, impactSentence } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { changeOf } from '../data/changed-problem.js';
@@ -60,6 +60,7 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
                 {problem.affected === undefined ? null : (
                   <span className={styles.reason}>{affectedSentence(problem)}</span>
                 )}
+                {problem.impact === undefined ? null : <span className={styles.reason}>{impactSentence(problem)}</span>}
                 <BeganAs problem={problem} />
               </Link>
             </li>

@@ -1,4 +1,4 @@
-/** Who suffers from the cause of a problem, in one sentence. */
+/** Who suffers from the cause of a problem, and what they suffer. */
 import type { Affected, Problem } from '@muster/contracts';
 import { plain, formatNames } from './format.js';
 
@@ -28,3 +28,9 @@ export function affectedSentence({ affected = [] }: Pick<Problem, 'affected'>): 
 /** Empty for a problem that a release up to 1.2 has found. */
 export const impactSentence = ({ impact }: Pick<Problem, 'impact'>): string =>
   impact ? `Impact: ${plain(impact)}` : '';
+
+/** The symptoms to list. Empty for a single one, which the title states. */
+export function symptomTitles({ symptoms = [] }: Pick<Problem, 'symptoms'>): string[] {
+  const titles = new Set(symptoms.map(({ title }) => plain(title)));
+  return titles.size > 1 ? [...titles] : [];
+}

@@ -64,7 +64,7 @@ export { formatCheck } from './checked.js';
 export { formatLeaseEnding, formatLeaseHolder, STALE_LEASES } from './leases.js';
 export { formatCalls, targetStateOf } from './calls.js';
 export { lastWordsIn, NO_LAST_WORDS, withLastWords, withoutLastWords } from './last-words.js';
-export { affectedSentence, impactSentence } from './affected.js';
+export { affectedSentence, impactSentence, symptomTitles } from './affected.js';
 export { affectedIn, concerns, findProblem, type ShownService, withProblems } from './problem-lookup.js';
 export { problemMarkdown, formatReturns } from './problem-markdown.js';
 export { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';

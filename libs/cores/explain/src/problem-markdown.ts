@@ -1,5 +1,6 @@
 /** A problem as Markdown, for a post-mortem. */
 import type { Problem } from '@muster/contracts';
+import { symptomTitles } from './affected.js';
 import { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
 import { plain, formatCount, formatSeconds } from './format.js';
 
@@ -45,6 +46,7 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
     [root?.label, root?.name],
     ['Before that', problem.earlier],
     ['Severity', problem.severity],
+    ['Impact', problem.impact],
     ['Began', moment(openedAtUnixMs)],
     partOf === undefined ? ['Ended', end] : ['Merged', `into ${partOf} at ${end}`],
     ['Came back', returns && formatReturns(returns)],
@@ -56,6 +58,10 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
     '',
     ...facts.flatMap(([name, fact]) => (fact ? `- **${name}:** ${escaped(fact)}` : [])),
     ...section('Evidence', [escaped(problem.reason)]),
+    ...section(
+      'Symptoms',
+      symptomTitles(problem).map((title) => `- ${escaped(title)}`),
+    ),
     ...section('Affected', affectedTree(problem).flatMap(branchLines)),
     ...section(
       'Timeline',

@@ -75,6 +75,14 @@ test('Markdown has the end, the tree and the timeline, and no empty section', ()
   expect(markdown({ closedAtUnixMs: 50_000, partOf: 'zone/b' })).not.toContain('Ended');
 });
 
+test('Markdown has the impact, and the symptoms if there are several', () => {
+  const symptoms = ['db fails', 'web fails GET /*'].map((title) => ({ id: title, title }));
+  const text = markdown({ impact: 'GET /* of web mostly fails.', symptoms });
+  expect(text).toContain('- **Impact:** GET /\\* of web mostly fails.');
+  expect(text).toContain('## Symptoms\n\n- db fails\n- web fails GET /\\*\n');
+  expect(markdown({ symptoms: symptoms.slice(1) })).not.toMatch(/Impact|Symptoms/);
+});
+
 test.each([
   ['<b>\n# *a* [b](c)', '\\<b\\> \\# \\*a\\* \\[b\\](c)'],
   ['1. ask @all at http://a.example/`x', "1\\. ask `@all` at `http://a.example/'x`"],

@@ -12,6 +12,8 @@ const problem: Problem = {
   title: 'db fails',
   reason: 'Nobody connects.',
   advice: 'Start it.',
+  impact: 'Work of web hangs.',
+  symptoms: ['db fails', 'db is slow'].map((title) => ({ id: title, title })),
   nodeIds: [],
   memberCount: 0,
   openedAtUnixMs: 90_000,
@@ -40,6 +42,10 @@ const answer: ClusterProblems = {
 };
 const membership = { 'web-1': { nodeId: 'web-1', service: 'web', status: 'HEALTHY', marks: [] } };
 const TREE = `
+  Impact: Work of web hangs.
+  Symptoms:
+  - db fails
+  - db is slow
   Cause: db
   ├─ orders (4 of 5 queries fail): 2 members crashed
   │  └─ web (3 of 3 calls fail)
@@ -55,9 +61,12 @@ async function muster(...args: string[]): ReturnType<Visit['muster']> {
   return visit.muster([...args, '--url', url]);
 }
 
-test.each(['problems', 'problems web', 'problems db:5432', 'why web'])('`%s` shows the tree', async (words) => {
-  expect((await muster(...words.split(' '))).out).toContain(TREE);
-});
+test.each(['problems', 'problems web', 'problems db:5432', 'why web'])(
+  '`%s` shows impact, symptoms and tree',
+  async (words) => {
+    expect((await muster(...words.split(' '))).out).toContain(TREE);
+  },
+);
 
 test('an older problem of a key is found by its opening, and has a timeline and no advice', async () => {
   const [, opened = ''] = /--opened '(.+)'/.exec((await muster('problems', KEY)).out) ?? [];

@@ -23,6 +23,12 @@ test('a closed problem quotes its stored failure, and no earlier title', () => {
   expect([title, lead]).toEqual(['Over: shop-2 hangs', 'At the time: “shop-2 hangs. It does not respond.”']);
 });
 
+test('the impact follows the reason', () => {
+  const impact = 'Work of shop hangs.';
+  expect(words({ impact }).lead).toBe(`It does not respond. Impact: ${impact}`);
+  expect(words({ impact, closedAtUnixMs: 1 }).lead).toContain(`It does not respond. Impact: ${impact}”`);
+});
+
 test('a part of a larger problem is not called over', () => {
   expect(JSON.stringify(words({ closedAtUnixMs: 1, partOf: 'zone/b' }))).not.toMatch(/over/i);
 });

@@ -1,6 +1,6 @@
 /** The first lines of a problem's page. Pure. */
 import type { Problem } from '@muster/contracts';
-import { formatSeconds, isAccepted } from '@muster/explain';
+import { formatSeconds, impactSentence, isAccepted } from '@muster/explain';
 
 export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'rest' | 'lead', string>>;
 
@@ -9,16 +9,18 @@ export function headingOf({
   title,
   earlier,
   reason,
+  impact,
   openedAtUnixMs,
   closedAtUnixMs,
   partOf,
   timeline,
 }: Problem): HeadingTexts {
+  const details = `${reason} ${impactSentence({ impact })}`.trim();
   if (closedAtUnixMs === undefined) {
     const before = earlier === undefined ? '' : `Before that: ${earlier}. `;
-    return { title, headline: `${title}.`, rest: '', lead: before + reason };
+    return { title, headline: `${title}.`, rest: '', lead: before + details };
   }
-  const lead = `At the time: “${`${title}. ${reason}`.trim()}”`;
+  const lead = `At the time: “${`${title}. ${details}`.trim()}”`;
   if (partOf !== undefined) return { title, headline: 'This problem became a part of a larger one.', rest: '', lead };
   const rest = `It lasted ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}.`;
   if (isAccepted({ timeline }))

@@ -9,6 +9,7 @@ import {
   formatReturns,
   stateOf,
   stateWord,
+  symptomTitles,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
@@ -100,6 +101,7 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
     <Page {...headingOf(problem)} below={isOpen ? <StatusLine problem={problem} isMuted={isMuted} /> : undefined}>
       <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
         {children}
+        <Symptoms problem={problem} />
         {performance && <ProblemCharts of={performance} problem={problem} />}
         <div className={styles.pair}>
           {isOpen ? (
@@ -209,6 +211,20 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'reques
       )}
       <ClosedProblems title="At other times" of={all.closed.filter((one) => one.key === key && one !== problem)} />
     </>
+  );
+}
+
+function Symptoms({ problem }: { readonly problem: Problem }): ReactNode {
+  const titles = symptomTitles(problem);
+  if (titles.length === 0) return null;
+  return (
+    <Section title="Symptoms">
+      <ul className={styles.places}>
+        {titles.map((title) => (
+          <li key={title}>{title}</li>
+        ))}
+      </ul>
+    </Section>
   );
 }
 
