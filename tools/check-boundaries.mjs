@@ -1,6 +1,7 @@
 /**
- * Checks imports between projects and folders, single homes, and the purity of cores. Also fails if the graph lacks a declared dependency, which
- * means that the analysis is broken. Run by `npm run boundaries` and by `npm test`.
+ * Checks imports between projects and folders, single homes, the purity of cores, and the stages of the
+ * diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
+ * Run by `npm run boundaries` and by `npm test`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -8,6 +9,8 @@ import { isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
+import { FileImports } from './boundaries/cycles.mjs';
+import { diagnosisFaultsIn, textExportsOf } from './boundaries/diagnosis.mjs';
 import { floorOf, FLOORS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/floors.mjs';
 import { FolderImports } from './boundaries/folders.mjs';
 import { straysIn, straysInTest } from './boundaries/homes.mjs';
@@ -23,6 +26,7 @@ const KAFKA_DOOR = join('libs', 'adapters', 'messaging', 'src', 'kafka');
 const AGENT_DOOR = join('libs', 'sdk', 'agent', 'src', 'heartbeats', 'kafka-producer.ts');
 
 const folders = new FolderImports();
+const files = new FileImports();
 const problems = [];
 const problem = (text) => problems.push(text);
 
@@ -49,6 +53,15 @@ function sourceFiles(folder) {
   });
 }
 
+const parsed = (path) =>
+  ts.createSourceFile(
+    path,
+    readFileSync(path, 'utf8'),
+    ts.ScriptTarget.Latest,
+    true,
+    path.endsWith('x') ? ts.ScriptKind.TSX : ts.ScriptKind.TS,
+  );
+
 const isTestCode = (path) => /\.spec\.tsx?$|[\\/](test|testing)[\\/]/.test(path);
 /** Older Nodes do not know all the built-ins that this code uses (`node:sqlite`); the scheme says what they are. */
 const isNodeModule = (specifier) => specifier.startsWith('node:') || isBuiltin(specifier);
@@ -60,7 +73,7 @@ function checkImports(project, where, source, projects) {
   for (const stray of (isProduct ? straysIn : straysInTest)(where, source.text)) problem(`${where}: ${stray}`);
   for (const { specifier, typeOnly } of importsOf(source)) {
     if (specifier.startsWith('.')) {
-      if (isProduct) folders.add(where, specifier);
+      if (isProduct) for (const imports of [folders, files]) imports.add(where, specifier);
       continue;
     }
     if (isNodeModule(specifier)) {
@@ -104,6 +117,9 @@ const projects = Object.entries(graph.nodes)
   });
 if (projects.length < 10) problem(`the graph holds ${projects.length} projects only: analysis is broken`);
 
+const reportTexts = textExportsOf(parsed(join(root, 'libs', 'cores', 'reports', 'src', 'index.ts')));
+if (reportTexts.length === 0) problem('@muster/reports exports nothing from text/: analysis is broken');
+
 const byName = new Map(projects.map((project) => [project.name, project]));
 const versions = new Map();
 for (const project of projects) {
@@ -124,16 +140,11 @@ for (const project of projects) {
     versions.set(name, { version, root: project.root });
   }
   for (const path of sourceFiles(join(root, project.root))) {
-    const source = ts.createSourceFile(
-      path,
-      readFileSync(path, 'utf8'),
-      ts.ScriptTarget.Latest,
-      true,
-      path.endsWith('x') ? ts.ScriptKind.TSX : ts.ScriptKind.TS,
-    );
+    const source = parsed(path);
     const where = path.slice(root.length + 1);
     checkImports(project, where, source, byName);
     if (project.floor !== 'cores' || isTestCode(where)) continue;
+    for (const { line, text } of diagnosisFaultsIn(where, source, reportTexts)) problem(`${where}:${line}: ${text}`);
     for (const { name, line } of impuritiesIn(source))
       problem(
         `${where}:${line}: a core must not name '${name}': take time and randomness as parameters, return effects as data`,
@@ -141,7 +152,7 @@ for (const project of projects) {
   }
 }
 
-folders.problems().forEach(problem);
+[...folders.problems(), ...files.problems()].forEach(problem);
 if (problems.length > 0) {
   console.error(problems.join('\n'));
   console.error(`\nboundaries: ${problems.length} broken`);

@@ -14,16 +14,22 @@ export function importsOf(source) {
             ts.isNamedImports(node.importClause.namedBindings) &&
             node.importClause.namedBindings.elements.every((element) => element.isTypeOnly))
         : node.isTypeOnly;
-      found.push({ specifier: node.moduleSpecifier.text, typeOnly });
+      found.push({ node, specifier: node.moduleSpecifier.text, typeOnly, names: typeOnly ? [] : namesOf(node) });
     }
     const isCall =
       ts.isCallExpression(node) &&
       (node.expression.kind === ts.SyntaxKind.ImportKeyword ||
         (ts.isIdentifier(node.expression) && node.expression.text === 'require'));
     if (isCall && node.arguments[0] && ts.isStringLiteralLike(node.arguments[0]))
-      found.push({ specifier: node.arguments[0].text, typeOnly: false });
+      found.push({ node, specifier: node.arguments[0].text, typeOnly: false, names: ['*'] });
     ts.forEachChild(node, visit);
   };
   visit(source);
   return found;
+}
+
+/** The values that a declaration takes, by their names in the other module; `*` for all. */
+function namesOf({ importClause, exportClause }) {
+  const elements = (importClause?.namedBindings ?? exportClause)?.elements;
+  return elements?.filter((one) => !one.isTypeOnly).map((one) => (one.propertyName ?? one.name).text) ?? ['*'];
 }

@@ -1,0 +1,68 @@
+/** What `npm run boundaries` refuses in the diagnosis: see tools/boundaries. */
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { repositoryFile } from './repository.js';
+
+const ts = createRequire(import.meta.url)('typescript') as typeof import('typescript');
+const tool = async <T>(name: string): Promise<T> =>
+  (await import(pathToFileURL(repositoryFile(`tools/boundaries/${name}.mjs`)).href)) as T;
+const { diagnosisFaultsIn, textExportsOf } = await tool<{
+  diagnosisFaultsIn: (where: string, source: object, reportTexts: string[]) => { line: number; text: string }[];
+  textExportsOf: (index: object) => string[];
+}>('diagnosis');
+const { FileImports } = await tool<{
+  FileImports: new () => { add(file: string, specifier: string): void; problems(): string[] };
+}>('cycles');
+
+const parsed = (code: string): object => ts.createSourceFile('file.ts', code, ts.ScriptTarget.Latest, true);
+const REPORT_TEXTS = textExportsOf(
+  parsed("export { headlineOf } from './text/targets.js'; export { sumOf } from './failing.js';"),
+);
+const faultsIn = (file: string, code: string): object[] =>
+  diagnosisFaultsIn(`libs/cores/problems/src/${file}`, parsed(`// The code is in line 2.\n${code}`), REPORT_TEXTS);
+
+test.each([
+  ['symptoms/a.ts', "import type { Link } from '../links/graph.js';", 'the order is'],
+  ['text/a.ts', "export { review } from '../state/review.js';", 'the order is'],
+  ['input/prose.ts', "import { step } from '../index.js';", 'the order is'],
+  ['links/a.ts', "const text = 'It does not answer';", 'sentences are built'],
+  ['state/a.ts', 'const text = `${name} fails`;', 'sentences are built'],
+  ['step/a.ts', "import { formatCount as count } from '@muster/explain';", "'formatCount'"],
+  ['links/a.ts', "import { headlineOf, sumOf } from '@muster/reports';", "'headlineOf'"],
+  ['links/a.ts', "import * as reports from '@muster/reports';", "'*'"],
+  ['links/a.ts', 'member?.reason.includes(name);', "read 'reason'"],
+  ['incidents/a.ts', "one['title'] === other;", "read 'title'"],
+  ['severity/a.ts', 'const of = ({ error: text }) => text;', "read 'error'"],
+  ['text/a.ts', "const severity = 'critical';", 'chooses a severity'],
+  ['state/a.ts', 'severity === `warning`;', 'chooses a severity'],
+  ['severity/harm.ts', "const severity = 'warning';", 'chooses a severity'],
+])('%s must not hold: %s', (file, code, text) => {
+  expect(faultsIn(file, code)).toEqual([{ line: 2, text: expect.stringContaining(text) }]);
+});
+
+test.each([
+  ['links/a.ts', "import { only } from '../symptoms/symptom.js'; import { a } from './b.js';"],
+  ['state/a.ts', "import { OVER } from '../text/timeline.js'; finding.title;"],
+  ['links/a.ts', "import { isServing, type State } from '@muster/explain';"],
+  ['links/a.ts', 'const id = `service/${name} ${route}`;'],
+  ['links/a.ts', 'one.error !== undefined && !one.lastWords && lossOf(one);'],
+  ['input/prose.ts', "member.reason.startsWith('beats again');"],
+  ['text/a.ts', 'const text = `${member.reason} is why`;'],
+  ['notify/a.ts', "severity === 'critical' ? 'It is bad' : '';"],
+  ['severity/severity.ts', "const severity = 'critical';"],
+])('%s may hold: %s', (file, code) => {
+  expect(faultsIn(file, code)).toEqual([]);
+});
+
+test('a circle of files is named, and two paths to one file are none', () => {
+  const fileOf = (name: string): string => `libs/cores/reports/src/${name}.ts`;
+  const imports = new FileImports();
+  imports.add(fileOf('a'), './text/b.js');
+  imports.add(fileOf('a'), './c.js');
+  imports.add(fileOf('text/b'), '../c.js');
+  expect(imports.problems()).toEqual([]);
+  imports.add(fileOf('c'), './text/b.js');
+  expect(imports.problems()).toEqual([
+    `files import each other: ${['text/b', 'c', 'text/b'].map(fileOf).join(' -> ')}`,
+  ]);
+});

@@ -1,0 +1,106 @@
+/** The rules of the diagnosis in `libs/cores/problems`: its stages have an order, and words and severities one home each. */
+import { posix } from 'node:path';
+import ts from 'typescript';
+import { importsOf } from './imports.mjs';
+
+const ROOT = 'libs/cores/problems/src/';
+const STAGES = ['input', 'topology', 'symptoms', 'links', 'incidents', 'severity', 'text'];
+/** These folders run the stages and keep their results. */
+const DRIVERS = ['state', 'step'];
+/** Turns the prose of released agents and of the agreed state into fields. */
+const PROSE_READER = 'input/prose.ts';
+/** Redacts and erases finished texts. */
+const REWRITER = 'state/quoted-texts.ts';
+const SEVERITY_HOME = 'severity/severity.ts';
+
+const PROSE_FIELDS = ['reason', 'detail', 'title', 'advice', 'effect', 'evidence', 'impact', 'lastWords', 'error'];
+const SEVERITIES = ['critical', 'warning'];
+/** A word beside a space. Keys and ids have none. */
+const PROSE = /[a-z][.,:;]? | [a-z]/i;
+
+const folderOf = (file) => file.split('/')[0];
+const placeOf = (file) => (STAGES.includes(folderOf(file)) ? STAGES.indexOf(folderOf(file)) : STAGES.length);
+
+/** The names that an index exports from its folder `text`. */
+export const textExportsOf = (index) =>
+  importsOf(index).flatMap(({ specifier, names }) => (specifier.startsWith('./text/') ? names : []));
+
+/** What a file of the product breaks, each with its line. `reportTexts`: the text functions of `@muster/reports`. */
+export function diagnosisFaultsIn(where, source, reportTexts) {
+  if (!where.startsWith(ROOT)) return [];
+  const file = where.slice(ROOT.length);
+  const isStage = STAGES.includes(folderOf(file));
+  if (!isStage && !DRIVERS.includes(folderOf(file))) return [];
+  const hasWords = folderOf(file) === 'text' || file === PROSE_READER || file === REWRITER;
+  const nodes = nodesOf(source);
+  return [
+    ...laterImports(file, source),
+    ...(hasWords ? [] : [...textImports(source, reportTexts), ...sentences(nodes)]),
+    ...(hasWords || !isStage ? [] : proseReads(nodes)),
+    ...(file === SEVERITY_HOME ? [] : severities(nodes)),
+  ].map(([node, text]) => ({ line: source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1, text }));
+}
+
+function nodesOf(source) {
+  const nodes = [];
+  const visit = (node) => {
+    nodes.push(node);
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  return nodes;
+}
+
+const laterImports = (file, source) =>
+  importsOf(source)
+    .filter(({ specifier }) => specifier.startsWith('.'))
+    .filter(({ specifier }) => placeOf(posix.join(posix.dirname(file), specifier)) > placeOf(file))
+    .map(({ node, specifier }) => [
+      node,
+      `must not import '${specifier}': the order is ${STAGES.join(', ')}, the rest`,
+    ]);
+
+/** Of `@muster/explain`, only the predicates count as free of text. */
+const textImports = (source, reportTexts) =>
+  importsOf(source).flatMap(({ node, specifier, names }) =>
+    names
+      .filter((name) =>
+        specifier === '@muster/explain'
+          ? !/^is[A-Z]/.test(name)
+          : specifier === '@muster/reports' && (name === '*' || reportTexts.includes(name)),
+      )
+      .map((name) => [node, `must not import '${name}' of ${specifier}: sentences are built in text/`]),
+  );
+
+const sentences = (nodes) =>
+  nodes
+    .filter((node) => (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) && PROSE.test(node.text))
+    .map((node) => [node, `must not hold the words '${node.text}': sentences are built in text/`]);
+
+const severities = (nodes) =>
+  nodes
+    .filter((node) => ts.isStringLiteralLike(node) && SEVERITIES.includes(node.text))
+    .map((node) => [node, `must not name '${node.text}': only ${SEVERITY_HOME} chooses a severity`]);
+
+const proseReads = (nodes) =>
+  nodes
+    .filter((node) => PROSE_FIELDS.includes(fieldReadBy(node)) && !isPresenceTest(node))
+    .map((node) => [node, `must not read '${fieldReadBy(node)}': hand the object to ${PROSE_READER}`]);
+
+function fieldReadBy(node) {
+  if (ts.isPropertyAccessExpression(node)) return node.name.text;
+  if (ts.isElementAccessExpression(node) && ts.isStringLiteralLike(node.argumentExpression))
+    return node.argumentExpression.text;
+  if (ts.isBindingElement(node) && ts.isObjectBindingPattern(node.parent)) return (node.propertyName ?? node.name).text;
+  return undefined;
+}
+
+/** `x.error === undefined`, `x.error !== undefined` or `!x.error`. */
+function isPresenceTest({ parent }) {
+  if (ts.isPrefixUnaryExpression(parent)) return parent.operator === ts.SyntaxKind.ExclamationToken;
+  return (
+    ts.isBinaryExpression(parent) &&
+    ['===', '!=='].includes(parent.operatorToken.getText()) &&
+    parent.right.getText() === 'undefined'
+  );
+}
