@@ -89,8 +89,9 @@ export async function runPair(
 async function playMeasured(testbed: Testbed, fault: Fault): Promise<Omit<Truth, 'keys'> & { readonly held: Window }> {
   const sinceNow = await openWindow(testbed);
   return play(testbed, fault, async () => {
+    // Asking an instance that already serves would add a good request to its figures.
     if (fault.prepare)
-      for (const instance of testbed.deployment.instances) if (!instance.isStopped) await instance.ready();
+      for (const instance of testbed.deployment.instances) if (instance.isStarting) await instance.ready();
     const sinceFault = fault.prepare ? await openWindow(testbed) : sinceNow;
     await testbed.watch.wait(1000 * (fault.seconds ?? FAULT_SECONDS));
     return sinceFault();

@@ -14,6 +14,7 @@ export class Instance {
   /** Exits that nobody asked for. */
   crashCount = 0;
   private running: TestProcess | null = null;
+  private lastReady: TestProcess | null = null;
 
   constructor(
     readonly program: Program,
@@ -26,6 +27,11 @@ export class Instance {
 
   get isStopped(): boolean {
     return this.running === null;
+  }
+
+  /** It runs, and `ready` has not seen it start yet. */
+  get isStarting(): boolean {
+    return this.running !== null && this.running !== this.lastReady;
   }
 
   get pid(): number {
@@ -57,6 +63,7 @@ export class Instance {
     };
     await until(`${nodeId} to start`, START_MS_MAX, probe, 200);
     if (process.hasEnded) throw new Error(`${nodeId} ended at its start:\n${process.output.slice(-2000)}`);
+    this.lastReady = process;
   }
 
   /** Stops gracefully, and starts with these variables. */
