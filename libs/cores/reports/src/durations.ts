@@ -8,25 +8,34 @@ const KEPT_MAX = 65;
 
 export const emptyBuckets = (): Float64Array => new Float64Array(BUCKETS.count);
 
+/** The counts of the last two histograms of a target. */
+interface Stretch extends Pick<Histogram, 'from' | 'n'> {
+  earlierFrom: number;
+  earlierN: string;
+}
+
 export class Durations {
-  private readonly latest = new Map<string, readonly [now: Histogram, before: Histogram | undefined]>();
+  private readonly latest = new Map<string, Stretch>();
 
   /** Keeps those of calls. A heartbeat may repeat the histograms of the one before. */
   take(histograms: readonly Histogram[]): void {
-    for (const one of histograms) {
-      const [known] = this.latest.get(one.of) ?? [];
-      const isNew = known === undefined ? this.latest.size < KEPT_MAX && one.of.includes('://') : known.n !== one.n;
-      if (isNew) this.latest.set(one.of, [one, known]);
+    for (const { of, from, n } of histograms) {
+      const known = this.latest.get(of);
+      if (known === undefined) {
+        if (this.latest.size < KEPT_MAX && of.includes('://'))
+          this.latest.set(of, { from, n, earlierFrom: 0, earlierN: '' });
+      } else if (known.n !== n)
+        [known.earlierFrom, known.earlierN, known.from, known.n] = [known.from, known.n, from, n];
     }
   }
 
   /** Adds the counts between its last two histograms to `buckets`. */
   addRecent(name: string, buckets: Float64Array): void {
-    const [now, before] = this.latest.get(name) ?? [];
-    const earlier = before?.n.split(',') ?? [];
-    now?.n.split(',', BUCKETS.count - now.from).forEach((count, offset) => {
-      const at = now.from + offset;
-      const more = (Number(count) || 0) - (Number(earlier[at - (before?.from ?? 0)]) || 0);
+    const known = this.latest.get(name);
+    const earlier = known?.earlierN.split(',') ?? [];
+    known?.n.split(',', BUCKETS.count - known.from).forEach((count, offset) => {
+      const at = known.from + offset;
+      const more = (Number(count) || 0) - (Number(earlier[at - known.earlierFrom]) || 0);
       buckets[at] = (buckets[at] ?? 0) + Math.max(0, more);
     });
   }

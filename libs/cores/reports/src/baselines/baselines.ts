@@ -25,13 +25,18 @@ export interface Increment {
   readonly untimed: number;
 }
 
+/** The last histogram of one series of a process. There may be 200,000, so it is flat and has no copy of the name. */
+interface Latest extends Omit<Histogram, 'of'> {
+  readonly atMs: number;
+}
+
 interface Process extends Source {
   firstWorkMs: number;
   readonly incarnation: number;
   readonly baselines: ServiceBaselines;
   readonly firstSeenMs: number;
   usage: Usage | undefined;
-  readonly latest: Map<Series, { histogram: Histogram; atMs: number }>;
+  readonly latest: Map<Series, Latest>;
 }
 
 /** Further ones are not measured. A service makes room by its series that was unused for longest. */
@@ -117,14 +122,15 @@ export class Baselines {
     if (series === undefined) return undefined;
     const last = source.latest.get(series);
     if (last === undefined && ++this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return undefined;
+    const { from, n, ms, busyMs, untimed, uses } = histogram;
     // A blocked process repeats its last report.
-    if (last?.histogram.n === histogram.n && last.histogram.untimed === histogram.untimed) return undefined;
-    source.latest.set(series, { histogram, atMs: nowMs });
+    if (last?.n === n && last.untimed === untimed) return undefined;
+    source.latest.set(series, { from, n, ms, busyMs, failed: histogram.failed, untimed, uses, atMs: nowMs });
     // The first totals of an older process cover an unknown time.
     if (last === undefined && source.firstWorkMs === -Infinity) return undefined;
     const spanMs = Math.min(SLOW_WINDOW.ms, Math.max(1000, nowMs - (last?.atMs ?? source.firstSeenMs)));
-    const totals = betweenHistograms(last?.histogram, histogram, spanMs);
-    const failed = more(histogram.failed, last?.histogram.failed);
+    const totals = betweenHistograms(last, histogram, spanMs);
+    const failed = more(histogram.failed, last?.failed);
     if (totals.n > 0)
       source.baselines.take(series, { source, atMs: nowMs, totals, isPending: failed <= CLEAR_SHARE * totals.n });
     return {
@@ -132,7 +138,7 @@ export class Baselines {
       isTarget: series.isTarget,
       totals,
       failed,
-      untimed: more(histogram.untimed, last?.histogram.untimed),
+      untimed: more(untimed, last?.untimed),
     };
   }
 

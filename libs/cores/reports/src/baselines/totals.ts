@@ -75,7 +75,7 @@ export const more = (now = 0, before = 0): number => Math.min(Number.MAX_SAFE_IN
 type Reported = NonNullable<Histogram['uses']>[number];
 const waitMsOf = (use: Reported | undefined): number => use?.waitMs ?? (use?.ms ?? 0) + (use?.poolMs ?? 0);
 
-export function betweenHistograms(before: Histogram | undefined, now: Histogram, spanMs: number): Totals {
+export function betweenHistograms(before: Omit<Histogram, 'of'> | undefined, now: Histogram, spanMs: number): Totals {
   const [earlier, later] = [before?.n.split(',') ?? [], now.n.split(',', BUCKETS.count - now.from)];
   const totals = noTotals();
   totals.counts = Array.from({ length: now.from + later.length }, (_, at) =>
