@@ -182,3 +182,10 @@ test.each([
   report([], 10, [{ to: DB, n: 20, ms: 1, failures }]);
   expect(world.open.map(({ key }) => key).sort()).toEqual(keys);
 });
+
+test('a server whose failure reaches the requests a moment later is one page', () => {
+  const failures = { failed: 20, streak: 20, streakMs: 5000, lastMs: 0, code: 'ECONNREFUSED', class: 'connect' };
+  for (const failed of [2, 20])
+    report([route('GET /a', failed, 20, { class: 'connect', via: DB })], 2, [{ to: DB, n: 20, ms: 1, failures }]);
+  expect([world.sent, world.open[0]?.severity]).toEqual([['opened dependency/db:5432'], 'critical']);
+});

@@ -202,3 +202,7 @@ test('failures that a server explains do not hide that one member alone fails an
     cause: { kind: 'service' },
   });
 });
+
+test('some slow calls that fail nothing are no problem, also beside a bug', () => {
+  expect(report([call(API, { slow: 5 })], BUG)).toEqual(['service/orders']);
+});

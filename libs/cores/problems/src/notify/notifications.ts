@@ -3,6 +3,7 @@
  * so a receiver that was away gets the current state, and no closing unless it may have got the opening.
  */
 import type { Affected, Problem, ProblemChange } from '@muster/contracts';
+import { SETTLING_MS } from '@muster/reports';
 import {
   type ProblemState,
   type ProblemEdit,
@@ -10,7 +11,7 @@ import {
   muteOf,
   type NotificationLogEntry,
 } from '../state/problem-state.js';
-import { rankOf } from '../severity/severity.js';
+import { isPage, rankOf } from '../severity/severity.js';
 import { worstFirst } from '../state/review.js';
 import { extentOf, isWorse } from './escalation.js';
 import type { Selection, Unreached } from './routing.js';
@@ -67,7 +68,7 @@ export function dueNotifications(
     if (isSilenced(problem, audience, lastSent, isMuted)) continue;
     const add = (change: ProblemChange, waitedShare: number): void =>
       void all.push({ change, problem, lastSent, audience, ...selected, waitedShare });
-    if (lastSent === null) add('opened', share(problem.openedAtUnixMs, waitMs));
+    if (lastSent === null) add('opened', share(problem.openedAtUnixMs, openingWaitMsOf(problem, waitMs)));
     else if (problem.closedAtUnixMs !== undefined) continue;
     else if (isWorse(problem, audience, lastSent, { nowUnixMs, waitMs, isRouting })) add('worsened', 1);
     else if (unreached.some((one) => one.subjects.some((key) => lastSent.subjects?.includes(key) === false)))
@@ -90,6 +91,10 @@ export function dueNotifications(
     .map(({ waitedShare: _share, ...notification }) => notification)
     .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
 }
+
+/** Calls fail a little before enough work does. Such a warning waits longer, so that no page follows a second later. */
+const openingWaitMsOf = ({ kind, severity, affected }: Problem, waitMs: number): number =>
+  waitMs > 0 && kind === 'failing' && affected !== undefined && !isPage(severity) ? waitMs + SETTLING_MS : waitMs;
 
 function isSilenced(
   { key, service, cause, affected = [] }: Problem,
