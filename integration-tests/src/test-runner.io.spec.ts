@@ -58,7 +58,7 @@ test.each([
   ['unit', 2, 24, 2],
   ['io', 2, 24, 4],
   ['io', 8, 32, 16],
-  ['long', 3, 24, 4],
+  ['long', 3, 24, 3],
   ['io', 16, 6, 6],
   ['unit', 1, 0.5, 1],
 ])('%s tests on %d cores with %d GiB get %d workers', (tier, cores, gibibytes, count) => {

@@ -41,8 +41,8 @@ export function specOf(file, text) {
 
 /** A worker with the processes that its test starts. */
 const WORKER_BYTES = 1024 ** 3;
-/** Unit tests compute, and the others mostly wait. */
-const WORKERS_PER_CORE = { unit: 1, io: 2, e2e: 1, long: 1.5 };
+/** Tests of I/O mostly wait. A drill waits too, but its cluster keeps half a core busy, and more while it starts. */
+const WORKERS_PER_CORE = { unit: 1, io: 2, e2e: 1, long: 1 };
 
 /** @param {Tier} tier @param {{ cores: number, memoryBytes: number }} machine @returns {number} */
 export const workersOf = (tier, { cores, memoryBytes }) =>
