@@ -1,9 +1,10 @@
 /** Members of several services that fail together: on one host, in one zone, or at one check. */
-import { MINOR_SHARE, TOGETHER_MIN, TOGETHER_MS } from '@muster/reports';
+import { MINOR_SHARE, sumOf, TOGETHER_MIN, TOGETHER_MS } from '@muster/reports';
 import { earliest, latest, servicesOf, type Watched } from '../input/facts.js';
 import { checkOf, isBack, lastWordsOf, mentionOfCheck } from '../input/prose.js';
 import { membersOf, type Symptom } from '../symptoms/symptom.js';
 import { TRAITS } from '../topology/members.js';
+import type { Topology } from '../topology/topology.js';
 import type { Explainer, Graph } from './graph.js';
 
 export const troubledSinceOf = ({ failing, status, changedAtUnixMs }: Watched): number[] =>
@@ -34,6 +35,7 @@ function troubledIn(graph: Graph): Set<Watched> {
 export const bySharedPlace: Explainer = (graph, { past, topology }) => {
   for (const trait of ['host', 'zone'] as const) {
     const troubled = troubledIn(graph);
+    const byService = Map.groupBy(troubled, ({ service }) => service);
     let places: Map<string | undefined, Watched[]> | undefined;
     for (const [value, members] of Map.groupBy(troubled, TRAITS[trait])) {
       const [key, services] = [`${trait}/${value}`, servicesOf(members)];
@@ -49,30 +51,36 @@ export const bySharedPlace: Explainer = (graph, { past, topology }) => {
         topology.services.flatMap(({ expected }) => expected),
         TRAITS[trait],
       );
-      const here = new Set(places.get(value));
-      const elsewhere = services.flatMap((name) => topology.service(name).expected).filter((one) => !here.has(one));
+      const here = places.get(value) ?? [];
       const isBlamed = isOpen
         ? members.length > 1 || members.some(isBack)
-        : isToBlame(members, here.size, elsewhere, troubled);
+        : isToBlame(members, here, byService, topology);
       if (!isBlamed) continue;
       const symptoms = symptomsAt(members, graph);
-      graph.blame({ kind: 'place', key, trait, value, members, memberCount: here.size, symptoms }, 'shared-place');
+      graph.blame({ kind: 'place', key, trait, value, members, memberCount: here.length, symptoms }, 'shared-place');
     }
   }
 };
 
-/** Whether most members of the place fail, and the same services are well elsewhere. */
+/** Whether most members of the place fail, and the same services are well elsewhere. `troubled` is by service. */
 function isToBlame(
   members: readonly Watched[],
-  count: number,
-  elsewhere: readonly Watched[],
-  troubled: ReadonlySet<Watched>,
+  here: readonly Watched[],
+  troubled: ReadonlyMap<string, readonly Watched[]>,
+  topology: Topology,
 ): boolean {
-  const isGone = members.length === count && members.every(isLostSilently);
-  if ((members.length < TOGETHER_MIN && !isGone) || members.length <= count / 2 || !isTogether(members)) return false;
+  const isGone = members.length === here.length && members.every(isLostSilently);
+  if ((members.length < TOGETHER_MIN && !isGone) || members.length <= here.length / 2 || !isTogether(members))
+    return false;
   if (members.every((one) => one.status === 'SUSPECT' || isBack(one))) return false;
-  const failing = elsewhere.filter((one) => troubled.has(one) && (!isGone || isLostSilently(one)));
-  return elsewhere.length >= (isGone ? 1 : 2) && failing.length <= MINOR_SHARE * elsewhere.length;
+  const services = servicesOf(members);
+  const all = sumOf(services, (name) => topology.service(name).expected.length);
+  const elsewhere = all - here.filter(({ service }) => services.includes(service)).length;
+  const failing = sumOf(
+    services,
+    (name) => (isGone ? troubled.get(name)?.filter(isLostSilently) : troubled.get(name))?.length,
+  );
+  return elsewhere >= (isGone ? 1 : 2) && failing - members.length <= MINOR_SHARE * elsewhere;
 }
 
 /** Their own, and the calls that fail only there. */

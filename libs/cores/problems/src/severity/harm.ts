@@ -169,12 +169,9 @@ function harmOfCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, fac
 /** Redis is a cache or a queue. A member that consumes messages, and has no other place to take them from, shows which. */
 function isOnlyQueue({ from, to }: Calls, facts: Facts): boolean {
   const { subscriptions = '', calls = [] } = freshReportOf(from, facts) ?? {};
+  if (subscriptions === '' || !to.startsWith('redis:')) return false;
   const products = calls.map((one) => productOf(addressIn(one.to) ?? { scheme: '', place: '' }));
-  return (
-    subscriptions !== '' &&
-    to.startsWith('redis:') &&
-    products.filter((one) => one === 'Redis' || isBroker(one)).length === 1
-  );
+  return products.filter((one) => one === 'Redis' || isBroker(one)).length === 1;
 }
 
 function harmOfSlowWork({ service, work }: SlowSymptom, { reports }: Facts): Harm['kind'] {

@@ -68,17 +68,13 @@ export function rated(incident: Incident, graph: Graph, context: Context): Rated
 
 function ratingsOf(causes: readonly Cause[], symptoms: readonly Symptom[], context: Context): Map<string, Rating> {
   const { topology } = context;
-  const harms = new Map(
-    Array.from(
-      Map.groupBy(symptoms, ({ key }) => key),
-      ([key, own]) => [key, harmOf(key, own, context)],
-    ),
-  );
+  const byKey = Map.groupBy(symptoms, ({ key }) => key);
+  const harms = new Map(Array.from(byKey, ([key, own]) => [key, harmOf(key, own, context)]));
   for (const harm of causes.flatMap((cause) => presumedOf(cause, symptoms, context)))
     harms.set(harm.key, { ...harms.get(harm.key), ...worstHarmOf([harms.get(harm.key) ?? harm, harm], harm.key) });
   return new Map(
     Array.from(harms, ([key, harm]) => {
-      const own = symptoms.filter((one) => one.key === key);
+      const own = byKey.get(key) ?? [];
       const group = own.find((one) => one.kind === 'group')?.group;
       const service = group ? topology.consumerOf(group) : (topology.serviceAt(key) ?? jobOwnerOf(own, context));
       return [key, { harm, severity: severityOf(harm, service) }];
