@@ -189,3 +189,14 @@ test('a server whose failure reaches the requests a moment later is one page', (
     report([route('GET /a', failed, 20, { class: 'connect', via: DB })], 2, [{ to: DB, n: 20, ms: 1, failures }]);
   expect([world.sent, world.open[0]?.severity]).toEqual([['opened dependency/db:5432'], 'critical']);
 });
+
+test('a route of which some requests always time out hides no slowdown of another', () => {
+  const timed = new TimedWorld();
+  timed.start('shop', 1);
+  const results = { routes: [route('GET /b', 12, 40, { class: 'timeout', code: 'abandoned' })] };
+  for (const cpuMs of [2, 300]) {
+    timed.programs['shop'] = { perSecond: 3, piece: () => ({ cpuMs }), results };
+    timed.run(120);
+  }
+  expect(timed.open[0]?.title).toContain('shop is slow: its own code');
+});

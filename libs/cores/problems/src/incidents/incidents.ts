@@ -1,5 +1,6 @@
 /** Walks from each cause back along the links. All causes with one key, and all that they explain, are one incident. */
 import type { Affected } from '@muster/contracts';
+import { isHarmful } from '../links/by-calls.js';
 import type { Cause } from '../links/cause.js';
 import type { Graph, Link } from '../links/graph.js';
 import { type CallsSymptom, isSlowness, only, type Symptom } from '../symptoms/symptom.js';
@@ -10,7 +11,7 @@ import { isSettled } from './settling.js';
 export interface Victim {
   readonly key: string;
   readonly symptoms: readonly Symptom[];
-  /** Its step towards the cause. */
+  /** Its step towards the cause. One on which it fails comes before one on which only calls do. */
   readonly link: Link;
 }
 
@@ -57,12 +58,15 @@ function incidentOf(key: string, causes: readonly Cause[], graph: Graph): Incide
   const symptoms = new Set(links.map(({ from }) => from));
   const victims = [...Map.groupBy(links, ({ from }) => from.key)].flatMap(([one, own]): Victim | [] => {
     const all = [...new Set(own.map(({ from }) => from))];
-    const link = own.find(({ to }) => to.key !== one);
+    const leaving = own.filter(({ to }) => to.key !== one);
+    const link = leaving.find(({ from }) => from.kind !== 'calls' || isHarmful(from, graph)) ?? leaving[0];
     const isShown = all.some((it) => it.kind !== 'crash' || it.isMaterial);
     return one === key || !/^(?:service|group)\//.test(one) || link === undefined || !isShown
       ? []
       : { key: one, symptoms: all, link };
   });
+  const order = new Map(links.map((link, at) => [link, at]));
+  victims.sort((a, b) => (order.get(a.link) ?? 0) - (order.get(b.link) ?? 0));
   const beside = only('calls', graph.on(key)).filter((one) => one.isFailing && !symptoms.has(one));
   return { key, causes, symptoms: [...symptoms], victims, beside, recovering: [] };
 }

@@ -1,6 +1,6 @@
 /** The one rule of recovery: what becomes of an open problem whose cause is no longer seen, and of those it has harmed. */
 import type { Problem } from '@muster/contracts';
-import { isHandler, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { FAILURES_MIN, isHandler, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
 import { nameIn } from '../input/facts.js';
 import { isSlowdown, keysOf, type Memory } from '../input/past.js';
@@ -91,9 +91,14 @@ function wasAccepted(key: string, { facts: { reports } }: Context): boolean {
   return baselines !== undefined && (reports?.nowMs ?? 0) - baselines.acceptedAtMs < SLOW_WINDOW.ms;
 }
 
-/** Work that hangs is slow too. A member that stays down, or a request that fails at once, delays nothing. */
+/** Work that hangs is slow too. A member that stays down, a request that fails at once, or one of many, delays nothing. */
 function holdsUpWork(symptom: Symptom): boolean {
-  if (symptom.kind === 'work') return symptom.isMaterial && (hasWaited(symptom.failures) || isHandler(symptom.route));
+  if (symptom.kind === 'work')
+    return (
+      symptom.isMaterial &&
+      symptom.failures.streak >= FAILURES_MIN &&
+      (hasWaited(symptom.failures) || isHandler(symptom.route))
+    );
   if (symptom.kind === 'calls') return symptom.isWaiting && symptom.calls.some(({ isBackground }) => !isBackground);
   if (symptom.kind === 'member')
     return symptom.condition === 'stalls' || (symptom.isMaterial && symptom.service.servingCount === 0);

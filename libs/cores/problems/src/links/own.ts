@@ -9,8 +9,7 @@ import { workCauseOf } from './own-work.js';
 
 /** These say where to look, and are never a cause themselves. */
 const isPointer = (one: Symptom): boolean =>
-  ['calls', 'dependency', 'slow'].includes(one.kind) ||
-  (one.kind === 'group' && ['lags', 'unfed'].includes(one.condition));
+  ['calls', 'dependency', 'slow'].includes(one.kind) || (one.kind === 'group' && one.condition === 'lags');
 
 const kindOf = (one: Symptom): string =>
   one.kind !== 'member' ? one.kind : one.condition === 'down' || one.condition === 'suspect' ? 'lost' : one.condition;
@@ -20,10 +19,7 @@ export const byOwnFault: Explainer = (graph, context) => {
     (one) => !isPointer(one) && (one.isMaterial || (graph.isUnlinked(one) && graph.into(one).length > 0)),
   );
   const explained = graph.symptomsOf([...graph.causes, ...candidates]);
-  // What remains of a failure is no new one.
-  const isLeftOver = (one: Symptom): boolean =>
-    context.past.harmed.has(one.key) && (one.isLeftOver === true || (one.kind !== 'work' && !graph.isUnlinked(one)));
-  const rest = candidates.filter((one) => !explained.has(one) && !isLeftOver(one));
+  const rest = candidates.filter((one) => !explained.has(one) && !isLeftOver(one, graph, context));
   // A route that fails for a known cause also has its ordinary errors.
   const routeOf = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
   const known = new Set(
@@ -41,6 +37,15 @@ export const byOwnFault: Explainer = (graph, context) => {
     for (const cause of causesOf(key, own, graph, context)) graph.blame(cause, 'own');
 };
 
+/** What remains of a failure is no new one. A member that is still down when the others recover is. */
+function isLeftOver(symptom: Symptom, graph: Graph, { past }: Context): boolean {
+  const { by } = past.harmed.get(symptom.key) ?? {};
+  if (by === undefined) return false;
+  if (symptom.kind === 'work' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
+  const isDown = symptom.kind === 'member' && symptom.member.status === 'DOWN';
+  return !isDown || past.problems.some(({ key, kind }) => key === by && kind !== 'back');
+}
+
 function causesOf(key: string, own: readonly Symptom[], graph: Graph, context: Context): Cause[] {
   const [version] = only('version', own);
   const ofVersion = only('work', own).filter(({ member }) => version?.members.includes(member));
@@ -57,15 +62,27 @@ function causesOf(key: string, own: readonly Symptom[], graph: Graph, context: C
   });
 }
 
-/** Services that fail to call each other have no end to their chain. Their problem keeps the key that it has. */
-export const byCycle: Explainer = (graph, { past }) => {
+/** Services that blame each other have no end to their chain. Their problem keeps the key that it has. */
+export const byCycle: Explainer = (graph, context) => {
   let explained = graph.symptomsOf(graph.causes);
   for (const start of graph.symptoms.filter((one) => one.isMaterial && one.kind !== 'slow')) {
-    const symptoms = explained.has(start) ? [] : only('calls', cycleFrom(start, graph));
-    const keys = symptoms.map(({ key }) => key).sort();
-    const key = keys.find((one) => past.open.has(one)) ?? keys[0];
+    const cycle = explained.has(start) ? [] : cycleFrom(start, graph);
+    const own = only('calls', cycle).length > 1 ? cycle : cycle.filter((one) => !isPointer(one));
+    const keys = own.map(({ key }) => key).sort();
+    const key = keys.find((one) => context.past.open.has(one)) ?? keys[0];
     if (key === undefined) continue;
-    graph.blame({ kind: 'cycle', key, symptoms, isUnknown: true }, 'call');
+    const symptoms = only('calls', cycle);
+    // Checks and last words may name each other too. Then one of the services stands for all.
+    const causes: Cause[] =
+      symptoms.length > 1
+        ? [{ kind: 'cycle', key, symptoms, isUnknown: true }]
+        : causesOf(
+            key,
+            own.filter((one) => one.key === key),
+            graph,
+            context,
+          );
+    for (const cause of causes) graph.blame(cause, 'own');
     explained = graph.symptomsOf(graph.causes);
   }
 };

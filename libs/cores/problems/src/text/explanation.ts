@@ -29,6 +29,9 @@ export function explanationOf({ topology, graph, incidents, found }: Stages): Ex
   const numbers = new Map(graph.symptoms.map((one, at) => [one, `S${at + 1}`]));
   const nameOf = (node: Symptom | Cause): string => (isCause(node) ? formatCause(node) : (numbers.get(node) ?? ''));
   const counted = new Set(incidents.flatMap(({ causes }) => causes));
+  const explained = new Set(incidents.flatMap(({ symptoms }) => symptoms));
+  const isNeeded = (cause: Cause): boolean =>
+    [...graph.symptomsOf([cause])].some((one) => one.isMaterial && !explained.has(one));
   const lines = (all: readonly string[]): string[] => [
     ...all.slice(0, LINES_MAX).map(plain),
     ...(all.length > LINES_MAX ? [`and ${all.length - LINES_MAX} more`] : []),
@@ -66,7 +69,8 @@ export function explanationOf({ topology, graph, incidents, found }: Stages): Ex
       ...graph.causes
         .filter((one) => !counted.has(one))
         .map(
-          (one) => `${formatCause(one)} is no incident: it has not settled, or explains nothing material of its own`,
+          (one) =>
+            `${formatCause(one)} is no incident: ${isNeeded(one) ? 'it has not settled' : 'it explains nothing material that is left'}`,
         ),
     ]),
     severity: lines(
@@ -116,7 +120,7 @@ function formatSymptom(symptom: Symptom): string {
         ? `${symptom.work.name} takes ${formatMs(meanMsOf(symptom.work.now))}, usually ${formatMs(meanMsOf(symptom.work.usual))}`
         : 'all its work';
     case 'member':
-      return `${symptom.member.nodeId} is ${symptom.condition}`;
+      return `${symptom.member.nodeId}, ${symptom.condition}`;
     case 'crash':
       return `${symptom.crash.nodeId}, ${formatCount(symptom.crash.count, 'crash', 'crashes')}${symptom.crash.isAtStart ? ' at start' : ''}`;
     case 'client':
