@@ -1,4 +1,8 @@
-/** The projects in `examples`, installed as their README says, and the steps of `docs/start.md`. */
+/**
+ * The projects in `examples`, installed as their README says, and the steps of `docs/start.md`.
+ *
+ * @minutes 4
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

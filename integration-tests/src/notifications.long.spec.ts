@@ -1,7 +1,7 @@
 /**
  * Real coordinators tell of a lost zone once, of a rollout never, and go on telling while their leaders are killed.
  *
- * @minutes 4
+ * @minutes 7
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,8 @@
-/** The consumer runs without the agent's hooks, and reports the failures of its database itself. */
+/**
+ * The consumer runs without the agent's hooks, and reports the failures of its database itself.
+ *
+ * @minutes 4
+ */
 import { rmSync } from 'node:fs';
 import { notificationSchema } from '@muster/contracts';
 import { CoordinatorGroup, programOf, scratchFolder, SECRET, Service } from '@muster/test-cluster';

@@ -1,4 +1,8 @@
-/** Somebody gets the message about a real incident, opens its link, and finds the cause within three clicks. */
+/**
+ * Somebody gets the message about a real incident, opens its link, and finds the cause within three clicks.
+ *
+ * @minutes 3
+ */
 import { fileURLToPath } from 'node:url';
 import type { ClusterProblems, ConsumerGroups, Notification } from '@muster/contracts';
 import { Service, WholeCluster } from '@muster/test-cluster';
