@@ -281,28 +281,11 @@ describe('one cause', () => {
     expect([world.sent, paths()]).toEqual([['opened service/billing'], ['web < service/billing']]);
   });
 
-  test('services whose checks name each other are one problem', () => {
-    failCheck(of('orders'), 'billing: not ready');
-    failCheck(of('billing'), 'orders: not there');
-    world.run(10);
-    expect(world.open).toMatchObject([
-      { key: 'service/billing', severity: 'critical', affected: [{ name: 'orders' }] },
-    ]);
-  });
-
   test('members that stay down after their crash on the database are told, although its other callers are idle', () => {
     report(of('orders'), [{ ...call(DB), n: 0 }]);
     crash(of('billing'), REFUSED.error);
     world.run(120);
     expect(titles()).toContain('billing is down: 2 members of billing have crashed');
-  });
-
-  test('a service is affected through the calls on which it fails, not through those beside them', () => {
-    databaseStops();
-    const routes = [route('GET /', { class: 'remote', via: 'http://orders:80' })];
-    report(of('web'), [call(DB, REFUSED), call('http://orders:80', {})], routes);
-    world.run(10);
-    expect(paths()).toContain('web < service/orders');
   });
 
   test('services that fail in a cycle are one problem without a cause', () => {

@@ -1,4 +1,8 @@
-/** What is sent while a problem is open: a new symptom, and nothing else. */
+/**
+ * What is sent while a problem is open: a new symptom, and nothing else.
+ *
+ * @slow
+ */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { TimedWorld } from '../testing/timed-world.js';
 import { CRASH, World } from '../testing/world.js';

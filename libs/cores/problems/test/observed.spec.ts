@@ -206,3 +206,12 @@ test('failures that a server explains do not hide that one member alone fails an
 test('some slow calls that fail nothing are no problem, also beside a bug', () => {
   expect(report([call(API, { slow: 5 })], BUG)).toEqual(['service/orders']);
 });
+
+test('a service is affected through the calls on which it fails, not through those beside them', () => {
+  const [ORDERS, refused] = ['http://orders:80', call(DB, { failures: failures({ class: 'connect' }) })];
+  const routes = [{ route: 'GET /', n: 20, failures: failures({ class: 'remote', via: ORDERS }) }];
+  const calls = [refused, call(ORDERS, { failures: failures({ class: 'remote' }) })];
+  world.report(world.add('web', 1), { results: { count: 0, failed: 0, calls, routes } });
+  report([refused], { class: 'connect', via: DB });
+  expect(world.open[0]?.affected?.at(-1)).toMatchObject({ name: 'web', through: 'service/orders' });
+});

@@ -192,3 +192,11 @@ test('a lost coordinator is told with the margin that is left, and closes in the
     Array(2).fill('coordinator-1 has crashed'),
   );
 });
+
+test('services whose checks name each other are one problem', () => {
+  const world = new World();
+  world.set(world.add('orders', 2), 'DEGRADED', '', failing('check', 'it fails the check billing: not ready'));
+  world.set(world.add('billing', 2), 'DEGRADED', '', failing('check', 'it fails the check orders: not there'));
+  world.run(10);
+  expect(world.open).toMatchObject([{ key: 'service/billing', severity: 'critical', affected: [{ name: 'orders' }] }]);
+});
