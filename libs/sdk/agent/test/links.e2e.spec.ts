@@ -50,12 +50,14 @@ test.each([
 );
 
 test('a body that arrives late keeps its request as the context', async () => {
+  // The program is also its own caller. If the handler ended that call, it would count as one of the request's.
   const program = await run(`${KIT} const broken = await api(() => 500);
     app.post('/a', (request, response) => {
       request.resume().on('end', () => fetch(broken).then(() => response.sendStatus(500)));
-      sent.end('b');
+      app.emit('begun');
     });
-    const sent = require('node:http').request(url + '/a', { method: 'POST' }); sent.write('a');`);
+    const sent = require('node:http').request(url + '/a', { method: 'POST' }); sent.write('a');
+    await once(app, 'begun'); sent.end('b');`);
   expect(linksOf(await program.beat(linksOf))).toEqual(['POST /a remote http']);
 });
 
