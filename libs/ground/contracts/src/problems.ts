@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { operatorRequestSchema } from './coordinator-api.js';
 import { nameFault } from './identity.js';
 import { LEASE_NAME_LENGTH_MAX } from './leases.js';
+import { silenceNoteSchema, silenceSchema } from './silences.js';
 
 export const PROBLEM_KINDS = [
   'down',
@@ -159,6 +160,10 @@ export const problemSchema = z.object({
   returns: z.object({ count: z.int().min(1), pauseMs: z.int().min(0) }).optional(),
   /** Oldest first, 20 at most. */
   timeline: z.array(timelineEntrySchema).optional(),
+  /** Who has it. No reminders are sent. */
+  acknowledged: silenceNoteSchema.optional(),
+  /** Why it is not sent: it is expected, caused by maintenance, or a recurring warning. Mutes are listed in `mutes`. */
+  silenced: silenceNoteSchema.optional(),
 });
 export type Problem = z.infer<typeof problemSchema>;
 
@@ -201,6 +206,8 @@ export const clusterProblemsSchema = z.object({
   /** The latest closed ones, newest first. */
   closed: z.array(problemSchema),
   mutes: z.array(muteSchema),
+  /** All silences but the mutes, newest first. Absent where a gateway or a release up to 1.2 answers. */
+  silences: z.array(silenceSchema).optional(),
   /** Null where a gateway answers from its own view: it notifies nobody, and knows no mutes. */
   receivers: z.array(receiverStatusSchema).nullable(),
 });
@@ -254,7 +261,7 @@ export const trialResultSchema = testNotificationResultSchema;
 /** @deprecated Use `TestNotificationResult`. */
 export type TrialResult = TestNotificationResult;
 
-/** `worsened`: it has become critical, or clearly larger. `reminder`: it is still open. */
+/** `worsened`: it has become critical, or clearly larger. `reminder`: it is still open, or was just acknowledged. */
 export const problemChangeSchema = z.enum(['opened', 'worsened', 'reminder', 'closed']);
 export type ProblemChange = z.infer<typeof problemChangeSchema>;
 
