@@ -125,11 +125,28 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
 
 export function readResults(json: unknown): NonNullable<Beat['results']> | null {
   if (!isFields(json)) return null;
-  const { count, failed, status, routes, waiting, failedChecks, durations, usage, subscriptions, calls, isEjected } =
-    json;
+  const {
+    count,
+    failed,
+    status,
+    redirected,
+    refused,
+    unmatched,
+    routes,
+    waiting,
+    failedChecks,
+    durations,
+    usage,
+    subscriptions,
+    calls,
+    isEjected,
+  } = json;
   if (!isWhole(count, 0, Infinity)) return null;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (status !== undefined && !isWhole(status, 100, 999)) return null;
+  if (redirected !== undefined && !isWhole(redirected, 0, Infinity)) return null;
+  if (refused !== undefined && !isWhole(refused, 0, Infinity)) return null;
+  if (unmatched !== undefined && !isWhole(unmatched, 0, Infinity)) return null;
   const routesRead = routes === undefined ? undefined : readList(routes, 8, readRoutesItem);
   if (routesRead === null) return null;
   const waitingRead = waiting === undefined ? undefined : readList(waiting, 3, readWaitingItem);
@@ -146,6 +163,9 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
   const result: NonNullable<Beat['results']> = { count, failed };
   if (status !== undefined) result.status = status;
+  if (redirected !== undefined) result.redirected = redirected;
+  if (refused !== undefined) result.refused = refused;
+  if (unmatched !== undefined) result.unmatched = unmatched;
   if (routesRead !== undefined) result.routes = routesRead;
   if (waitingRead !== undefined) result.waiting = waitingRead;
   if (failedChecksRead !== undefined) result.failedChecks = failedChecksRead;
@@ -217,18 +237,24 @@ function readUsage(json: unknown): NonNullable<NonNullable<Beat['results']>['usa
 
 function readDurationsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['durations']>[number] | null {
   if (!isFields(json)) return null;
-  const { of, ms, from, n, failed, untimed, busyMs, uses } = json;
+  const { of, ms, from, n, failed, redirected, refused, status, untimed, busyMs, uses } = json;
   if (!isText(of, 1, 280)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (!isWhole(from, 0, 47)) return null;
   if (!isText(n, 0, 576)) return null;
   if (failed !== undefined && !isWhole(failed, 0, Infinity)) return null;
+  if (redirected !== undefined && !isWhole(redirected, 0, Infinity)) return null;
+  if (refused !== undefined && !isWhole(refused, 0, Infinity)) return null;
+  if (status !== undefined && !isWhole(status, 300, 499)) return null;
   if (untimed !== undefined && !isWhole(untimed, 0, Infinity)) return null;
   if (busyMs !== undefined && !isNumber(busyMs, 0, Infinity)) return null;
   const usesRead = uses === undefined ? undefined : readList(uses, 8, readUsesItem);
   if (usesRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['durations']>[number] = { of, ms, from, n };
   if (failed !== undefined) result.failed = failed;
+  if (redirected !== undefined) result.redirected = redirected;
+  if (refused !== undefined) result.refused = refused;
+  if (status !== undefined) result.status = status;
   if (untimed !== undefined) result.untimed = untimed;
   if (busyMs !== undefined) result.busyMs = busyMs;
   if (usesRead !== undefined) result.uses = usesRead;
@@ -266,11 +292,15 @@ function readFailedChecksItem(json: unknown): NonNullable<NonNullable<Beat['resu
 
 function readWaitingItem(json: unknown): NonNullable<NonNullable<Beat['results']>['waiting']>[number] | null {
   if (!isFields(json)) return null;
-  const { route, via } = json;
+  const { route, via, n, ms } = json;
   if (!isText(route, 1, 200)) return null;
   if (via !== undefined && !isText(via, 0, 280)) return null;
+  if (n !== undefined && !isWhole(n, 0, Infinity)) return null;
+  if (ms !== undefined && !isNumber(ms, 0, Infinity)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['waiting']>[number] = { route };
   if (via !== undefined) result.via = via;
+  if (n !== undefined) result.n = n;
+  if (ms !== undefined) result.ms = ms;
   return result;
 }
 

@@ -91,6 +91,12 @@ export const resultsSchema = z.object({
   failed: count,
   /** The most common HTTP status of recent failures. Absent if they were not HTTP responses. */
   status: httpStatus.optional(),
+  /** The part of `count` that was answered with 3xx other than 304. Absent: none, or an agent up to 1.2. */
+  redirected: count.optional(),
+  /** The same for 4xx. */
+  refused: count.optional(),
+  /** The part of `refused` that is in no histogram: 404 on a path that this process has never served. */
+  unmatched: count.optional(),
   /** The routes that have failed recently. Absent: none. */
   routes: z.array(routeReportSchema).max(FAILING_ROUTES_MAX).optional(),
   /** Routes and handlers whose work has been under way for over 3 s. Absent: none. */

@@ -30,6 +30,8 @@ export const callTargetSchema = z.object({
   /** Empty unless it is failing. */
   reason: z.string(),
   callers: z.array(callerFiguresSchema),
+  /** Set for one of many hosts that this service calls, such as its customers' webhooks. They count only together. */
+  externalOf: z.string().optional(),
 });
 export type CallTarget = z.infer<typeof callTargetSchema>;
 

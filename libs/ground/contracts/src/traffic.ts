@@ -126,7 +126,13 @@ export const routeReportSchema = z.object({
 });
 export type RouteReport = z.infer<typeof routeReportSchema>;
 
-export const waitingSchema = z.object({ route: routeReportSchema.shape.route, via: failuresSchema.shape.via });
+export const waitingSchema = z.object({
+  route: routeReportSchema.shape.route,
+  via: failuresSchema.shape.via,
+  /** How many wait, and the age of the oldest. Agents up to 1.2 send neither. */
+  n: count.optional(),
+  ms: durationMs.optional(),
+});
 export type Waiting = z.infer<typeof waitingSchema>;
 
 /** The calls that the timed work of one route has made to one target. */
@@ -153,6 +159,12 @@ export const histogramSchema = z.object({
   n: z.string().max(12 * BUCKETS.count),
   /** Those that failed. Absent: none. */
   failed: count.optional(),
+  /** Requests that were answered with 3xx other than 304. Absent: none, or an agent up to 1.2. */
+  redirected: count.optional(),
+  /** The same for 4xx. */
+  refused: count.optional(),
+  /** The status of most recent redirects and refusals. */
+  status: z.int().min(300).max(499).optional(),
   /** Work that is in no bucket: failures other than timeouts, long polls, and transfers that a client paces. */
   untimed: count.optional(),
   /** Only for work: the part of `ms` in which the event loop was busy, with this or any other work. Absent: 0. */

@@ -98,8 +98,15 @@ export class Instrumentation {
     }).filter(([, { length }]) => length > 0);
     const isEjected = this.readiness?.isEjected;
     const usage = safely(() => this.usage.take(nowMs(), requests.routes.durations, this.limits?.gcMs ?? 0));
-    if (parts.length === 0 && (isEjected ?? usage) === undefined) return null;
-    return { ...Object.fromEntries(parts), ...(usage && { usage }), ...(isEjected !== undefined && { isEjected }) };
+    const statuses = requests.statusTotals();
+    if (parts.length === 0 && (isEjected ?? usage ?? statuses.redirected ?? statuses.refused) === undefined)
+      return null;
+    return {
+      ...statuses,
+      ...Object.fromEntries(parts),
+      ...(usage && { usage }),
+      ...(isEjected !== undefined && { isEjected }),
+    };
   }
 
   nearLimits(): NearLimit[] | undefined {

@@ -22,6 +22,8 @@ export interface Increment {
   readonly isTarget: boolean;
   readonly totals: Totals;
   readonly failed: number;
+  readonly redirected: number;
+  readonly refused: number;
   readonly untimed: number;
 }
 
@@ -122,10 +124,21 @@ export class Baselines {
     if (series === undefined) return undefined;
     const last = source.latest.get(series);
     if (last === undefined && ++this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return undefined;
-    const { from, n, ms, busyMs, untimed, uses } = histogram;
+    const { from, n, ms, busyMs, redirected, refused, untimed, uses } = histogram;
     // A blocked process repeats its last report.
     if (last?.n === n && last.untimed === untimed) return undefined;
-    source.latest.set(series, { from, n, ms, busyMs, failed: histogram.failed, untimed, uses, atMs: nowMs });
+    source.latest.set(series, {
+      from,
+      n,
+      ms,
+      busyMs,
+      failed: histogram.failed,
+      redirected,
+      refused,
+      untimed,
+      uses,
+      atMs: nowMs,
+    });
     // The first totals of an older process cover an unknown time.
     if (last === undefined && source.firstWorkMs === -Infinity) return undefined;
     const spanMs = Math.min(SLOW_WINDOW.ms, Math.max(1000, nowMs - (last?.atMs ?? source.firstSeenMs)));
@@ -138,6 +151,8 @@ export class Baselines {
       isTarget: series.isTarget,
       totals,
       failed,
+      redirected: more(redirected, last?.redirected),
+      refused: more(refused, last?.refused),
       untimed: more(untimed, last?.untimed),
     };
   }

@@ -1,12 +1,15 @@
 /** The durations of work and calls since the start. Heartbeats carry them in turn. */
 import { BUCKETS, type Histogram as Encoded, HISTOGRAMS_MAX, type Usage, USES_MAX } from '@muster/contracts';
 import { hasContext } from './context.js';
+import { Statuses } from './statuses.js';
 import type { Use, Work } from './work.js';
 
 /** So many are sent each second, or this share of all if that is more. */
 const PER_SECOND = { least: 1.25, share: 1 / 40 };
 /** Every third turn goes to the one that has taken the most time, so that a slowdown shows within seconds. */
 const URGENT_EVERY = 3;
+/** A redirect or refusal takes no time, and may be an outage all the same. It counts as this much. */
+const STATUS_MS = 100;
 /** After this time without a call, a target makes room for another. */
 const USE_KEPT_MS = 60_000;
 
@@ -23,7 +26,8 @@ export class Histogram {
   count = 0;
   sumMs = 0;
   busyMs = 0;
-  sent = { atMs: -Infinity, sumMs: 0 };
+  sent = { atMs: -Infinity, sumMs: 0, statusCount: 0 };
+  readonly statuses = new Statuses();
   private readonly counts: number[] = Array.from({ length: BUCKETS.count }, () => 0);
   private failed = 0;
   private untimed = 0;
@@ -70,7 +74,7 @@ export class Histogram {
   }
 
   encode(of: string): Encoded {
-    const { counts, failed, untimed, busyMs, uses } = this;
+    const { counts, failed, untimed, busyMs, uses, statuses } = this;
     const from = Math.max(0, counts.findIndex(Boolean));
     this.isChanged = false;
     return {
@@ -79,6 +83,7 @@ export class Histogram {
       from,
       n: counts.slice(from, counts.findLastIndex(Boolean) + 1).join(),
       ...(failed > 0 && { failed }),
+      ...(statuses.count > 0 && { ...statuses.totals(), status: statuses.leading }),
       ...(untimed > 0 && { untimed }),
       ...(busyMs >= 1 && { busyMs: Math.round(busyMs) }),
       ...(uses && { uses: uses.map(encodeUse) }),
@@ -154,7 +159,8 @@ export class Histograms {
 
   private takeNext(nowMs: number): Encoded | undefined {
     const isUrgent = ++this.turn % URGENT_EVERY === 0;
-    const rankOf = ({ sumMs, sent }: Histogram): number => (isUrgent ? sumMs - sent.sumMs : nowMs - sent.atMs);
+    const rankOf = ({ sumMs, statuses, sent }: Histogram): number =>
+      isUrgent ? sumMs - sent.sumMs + STATUS_MS * (statuses.count - sent.statusCount) : nowMs - sent.atMs;
     let next: readonly [string, Histogram] | undefined;
     for (const entry of this.byName) {
       const [, one] = entry;
@@ -163,7 +169,7 @@ export class Histograms {
     }
     if (next === undefined) return undefined;
     const [name, histogram] = next;
-    histogram.sent = { atMs: nowMs, sumMs: histogram.sumMs };
+    histogram.sent = { atMs: nowMs, sumMs: histogram.sumMs, statusCount: histogram.statuses.count };
     return histogram.encode(name);
   }
 }

@@ -79,11 +79,12 @@ export class RouteTable {
     return this.routes.has(name);
   }
 
-  succeeded(name: string, nowMs: number, work?: Work): void {
+  succeeded(name: string, nowMs: number, work?: Work, status = 200): void {
     const route = this.route(name);
     route.results.add(nowMs, nowMs - (work?.startedMs ?? nowMs));
     if (work === undefined) return;
     route.durations.addWork(work, nowMs, false);
+    route.durations.statuses.add(status);
     route.newestMs = Math.max(route.newestMs, work.startedMs);
     for (const { target, failure, hasRecovered } of work.uses)
       if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);

@@ -1,12 +1,13 @@
 /** Counts the requests of HTTP servers as their callers experience them, whichever framework or middleware answers. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
+import { type Results, type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { allowOneMoreListener, onChannel, safely, type Undo } from '../hooks/guards.js';
 import type { Operations } from '../vitals/operations.js';
 import { Call } from '../observe/call.js';
 import { enter, hasContext } from '../observe/context.js';
 import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
+import { Statuses } from '../observe/statuses.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { lateMsAt } from '../runtime/stalls.js';
 import { shownWork } from '../observe/work-names.js';
@@ -35,6 +36,8 @@ export class Requests {
   private readonly uncounted: Exchange[] = [];
   private readonly sourceSegments = new ConstantSegments();
   private readonly readsGraphql = isEnabled('graphql');
+  private readonly statuses = new Statuses();
+  private unmatched = 0;
   private servers: WeakSet<RequestSource> | null = null;
   /** When a request has last failed before it reached a route. */
   private unroutedAtMs = -Infinity;
@@ -104,6 +107,12 @@ export class Requests {
     return this.operations.isCountedByHand ? [] : this.routes.report(nowMs, (routes) => this.shown(routes));
   }
 
+  /** Since the start. They are a part of the totals, unless the application counts those itself. */
+  statusTotals(): Pick<Results, 'redirected' | 'refused' | 'unmatched'> {
+    const { statuses, unmatched, operations } = this;
+    return operations.isCountedByHand ? {} : { ...statuses.totals(), ...(unmatched > 0 && { unmatched }) };
+  }
+
   /** The work that waits, and has not failed yet. */
   waiting(): Waiting[] {
     const nowMs = this.nowMs();
@@ -113,10 +122,15 @@ export class Requests {
       ...requests.map((one) => ({ route: routeOf(one), work: one.work })),
     ];
     const names = this.shown(all.map(({ route }) => route)).map(shownWork);
-    return [...new Set(names)].slice(0, WAITING_ROUTES_MAX).map((name) => ({
-      route: name,
-      ...(hasContext() && { via: all[names.indexOf(name)]?.work.waitsFor(nowMs)?.url ?? '' }),
-    }));
+    return [...new Set(names)].slice(0, WAITING_ROUTES_MAX).map((name) => {
+      const own = all.filter((_, at) => names[at] === name);
+      return {
+        route: name,
+        ...(hasContext() && { via: own[0]?.work.waitsFor(nowMs)?.url ?? '' }),
+        n: own.length,
+        ms: Math.round(own.reduce((most, { work }) => Math.max(most, nowMs - work.startedMs), 0)),
+      };
+    });
   }
 
   /** The names under which routes may leave the process. Source files are read only while a name lacks evidence. */
@@ -164,8 +178,10 @@ export class Requests {
     this.operations.observe(failure === undefined, isFault(statusCode) ? statusCode : undefined);
     if (failure !== undefined) return this.failed(exchange, nowMs, failure);
     if (LOGIN_REFUSED.has(statusCode)) excuseRefusals(exchange.work);
+    this.statuses.add(statusCode);
     // Scanners ask for paths that do not exist.
-    if (statusCode !== 404 || this.routes.has(route)) this.routes.succeeded(route, nowMs, exchange.work);
+    if (statusCode !== 404 || this.routes.has(route)) this.routes.succeeded(route, nowMs, exchange.work, statusCode);
+    else this.unmatched += 1;
     if (nowMs - this.unroutedAtMs > KEPT_MS) return;
     // This request has passed the middleware in which others have failed, under another name.
     const unrouted = unroutedNameOf(exchange);
