@@ -17,6 +17,7 @@ import type { RestOptions } from './rest.js';
 import type { ScaleOptions } from './scale/scale.js';
 import { addEmbeddedBenchmarks } from './embedded/commands.js';
 import { addOverloadBenchmark } from './overload/commands.js';
+import { addPagingBenchmarks } from './paging/commands.js';
 import { addShopBenchmarks } from './shop/commands.js';
 import { runInsideWithKafka } from './with-kafka.js';
 
@@ -269,6 +270,7 @@ program
 addConsumerBenchmarks(program, count, print);
 addEmbeddedBenchmarks(program, count, print);
 addShopBenchmarks(program, count, print);
+addPagingBenchmarks(program, count, print);
 addOverloadBenchmark(program, count, print);
 
 program

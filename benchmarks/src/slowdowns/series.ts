@@ -1,7 +1,8 @@
 /** Plays hourly series of latencies through the coordinator's rules, with a plain rule beside them. */
-import { globSync, readFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { step, StepState } from '@muster/problems';
+import { readLabelled } from '../labelled-series.js';
 import { type BenchReport, type BenchResult, spread } from '../report.js';
 import { memberOf, tickOf } from '../shop/generated-inputs.js';
 import { TimedMember } from './timed-member.js';
@@ -67,14 +68,7 @@ function score(name: string, rule: Rule, all: readonly Hour[][]): BenchResult[] 
   ];
 }
 
-function read(path: string): Hour[] {
-  const [, ...lines] = readFileSync(path, 'utf8').trim().split('\n');
-  return lines.map((line) => {
-    const [, ms = NaN, label = NaN] = line.split(',').map(Number);
-    if (Number.isNaN(ms + label)) throw new Error(`${path}: expected TimeStamp,Value,Label, found ${line}`);
-    return { ms, isLabelled: label === 1 };
-  });
-}
+const read = (path: string): Hour[] => readLabelled(path).map(({ value, isLabelled }) => ({ ms: value, isLabelled }));
 
 export function series(folder: string): BenchReport {
   const all = globSync('*.csv', { cwd: folder }).map((name) => read(join(folder, name)));

@@ -6,3 +6,7 @@ export { crashKnownMs, pairedRuns, settingsOf } from './gossip/with-coordinator.
 export { SeededRandom } from './seeded-random.js';
 export { simulateRollout } from './incidents/rollouts.js';
 export { type IncidentOutcome, largeIncident, simulateIncident } from './incidents/simulate-incident.js';
+export { formatWeekTime, parseWeekTime } from './week/calendar.js';
+export { type MeasuredRates } from './week/rates.js';
+export { type Alert, type Score, scoreOf } from './week/score.js';
+export { simulateWeek, type Week, type WeekOptions } from './week/simulate-week.js';

@@ -4,6 +4,9 @@
  */
 import { StateHash } from './state-hash.js';
 
+/** Counts with a larger mean are drawn from the normal distribution. */
+const NORMAL_FROM = 30;
+
 export class SeededRandom {
   // Four fields instead of an array: they are read and written for every message.
   private a: number;
@@ -63,6 +66,31 @@ export class SeededRandom {
 
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.next());
+  }
+
+  /** With mean 0 and variance 1. */
+  normal(): number {
+    return Math.sqrt(this.exponential(2)) * Math.cos(2 * Math.PI * this.next());
+  }
+
+  poisson(mean: number): number {
+    if (mean > NORMAL_FROM) return Math.max(0, Math.round(mean + Math.sqrt(mean) * this.normal()));
+    let count = 0;
+    for (let left = Math.exp(mean) * this.next(); left > 1; left *= this.next()) count += 1;
+    return count;
+  }
+
+  binomial(trials: number, probability: number): number {
+    if (probability > 0.5) return trials - this.binomial(trials, 1 - probability);
+    const mean = trials * probability;
+    if (mean <= 0) return 0;
+    if (mean > NORMAL_FROM)
+      return Math.max(0, Math.min(trials, Math.round(mean + Math.sqrt(mean * (1 - probability)) * this.normal())));
+    let count = 0;
+    let mass = (1 - probability) ** trials;
+    for (let left = this.next() - mass; left > 0 && count < trials; left -= mass)
+      mass *= ((trials - count) / ++count) * (probability / (1 - probability));
+    return count;
   }
 
   /** Samples without replacement, in random order. */

@@ -1,0 +1,54 @@
+/** Something that happens in the week: what it does to traffic and members. */
+import type { Period } from './calendar.js';
+import type { Fleet } from './fleet.js';
+import type { Member } from './member.js';
+import { type Answer, SERVICES } from './services.js';
+
+/** With `to` it changes calls, and otherwise work. An absent field matches all. */
+export interface Effect {
+  readonly service?: string;
+  readonly route?: string;
+  readonly version?: string;
+  readonly isOneMember?: boolean;
+  readonly to?: string;
+  /** The share that gets `answer`, or takes `moreMs` longer. Default: all. */
+  readonly share?: number;
+  readonly answer?: Answer;
+  readonly moreMs?: number;
+  /** Multiplies the traffic from outside. */
+  readonly times?: number;
+  /** Further work. Only that gets `answer`. */
+  readonly perSecond?: number;
+}
+
+/** With its time, in seconds from the start of the event. */
+export type Action = readonly [number, (fleet: Fleet) => void];
+
+export interface Script {
+  readonly effects?: readonly Effect[];
+  readonly actions?: readonly Action[];
+}
+
+export interface WeekEvent extends Period, Script {
+  readonly name: string;
+  /** Only incidents have it. In an `outage`, nearly all requests of some route are lost. */
+  readonly harm?: 'outage' | 'partial';
+}
+
+/** Replaces a member every 10 s. One that ignores the signal is killed after 30 s. */
+export function rollout(service: string, version: string, from = 0, ignoresStop = false): Action[] {
+  // The autoscaler may have added one.
+  return Array.from({ length: SERVICES[service]!.size + 1 }, (_, at): Action[] => {
+    let old: Member | undefined;
+    const replace = (fleet: Fleet): void => {
+      old = fleet.serving(service).find((one) => one.version !== version);
+      if (old === undefined) return;
+      fleet.start(service, version);
+      [old.isServing, old.hasIgnoredStop] = [false, ignoresStop];
+    };
+    return [
+      [from + 10 * at, replace],
+      [from + 10 * at + (ignoresStop ? 30 : 5), (fleet) => old && fleet.stop(old)],
+    ];
+  }).flat();
+}

@@ -1,0 +1,47 @@
+import { type Beat, beatSchema } from '@muster/contracts';
+import { SeededRandom } from '../seeded-random.js';
+import { BurnRate } from './burn-rate.js';
+import { DAY, HOUR } from './calendar.js';
+import { type Alert, type Incident, scoreOf } from './score.js';
+import { REFUSED } from './services.js';
+import { simulateWeek } from './simulate-week.js';
+import { Window } from './window.js';
+
+function firstBeats(seed: number): Beat[] {
+  const beats: Beat[] = [];
+  simulateWeek({ seed, days: 120 / DAY, hasIncidents: true, stepSeconds: 30, onBeat: (beat) => beats.push(beat) });
+  return beats;
+}
+
+describe('the simulated week', () => {
+  it('has valid heartbeats of 20 services, the same for the same seed', () => {
+    const beats = firstBeats(1);
+    expect(new Set(beats.map((beat) => beatSchema.parse(beat).service)).size).toBe(20);
+    expect(JSON.stringify(firstBeats(1))).toBe(JSON.stringify(beats));
+  });
+
+  it('reports the last 10 s of a longer step, and the whole streak', () => {
+    const window = new Window(new SeededRandom(1), 0);
+    window.add(3000, 3000, REFUSED);
+    const { n, failures } = window.close({ from: 0, until: 30 });
+    expect(Math.abs(n - 1000)).toBeLessThan(100);
+    expect(failures).toMatchObject({ failed: n, streak: 3000 });
+  });
+
+  it('pages by the burn rate after 52 s of a total outage, at 99.9 %', () => {
+    const rule = new BurnRate(['web']);
+    for (let second = 1; second < 3 * HOUR + 100; second++) {
+      rule.add('web', 10, second > 3 * HOUR);
+      rule.sample(second);
+    }
+    expect(rule.alerts(0.999).flatMap(({ isPage, at }) => (isPage ? at - 3 * HOUR : []))).toEqual([52]);
+  });
+
+  it('credits an incident only with alerts about what it has reached', () => {
+    const incident: Incident = { name: 'bug', from: 0, until: 100, keys: new Set(['service/web']), harmedCount: 1 };
+    const page = (at: number, id: string): Alert => ({ at, id, keys: [id], isPage: true, change: 'opened', title: '' });
+    const { outcomes, noise } = scoreOf([incident], [page(5, 'service/blog'), page(9, 'service/web')]);
+    expect(outcomes).toMatchObject([{ pagedAfter: 9, problemCount: 1 }]);
+    expect(noise).toMatchObject([{ at: 5 }]);
+  });
+});
