@@ -39,7 +39,11 @@ function addWork(history: PerformanceHistory, at: number, spanMs: number, nowUni
       counts,
       uses: isTarget ? undefined : uses,
     };
-    history.take({ name, isTarget, totals, failed: 0, untimed: 0 }, memberOf(at, SERVICES), nowUnixMs);
+    history.take(
+      { name, isTarget, totals, failed: 0, untimed: 0, redirected: 0, refused: 0 },
+      memberOf(at, SERVICES),
+      nowUnixMs,
+    );
   }
 }
 
