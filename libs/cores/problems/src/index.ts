@@ -6,6 +6,7 @@ export {
   muteOf,
   MUTES_MAX,
   OPEN_MAX,
+  plainMutes,
 } from './state/problem-state.js';
 export { GRACE_MS_DEFAULT, problemsOfView } from './step/of-view.js';
 export { logName } from './state/log-name.js';
@@ -38,3 +39,6 @@ export { Recorder } from './recording/recorder.js';
 export { described, Replay, type ReplayResult } from './recording/replay.js';
 export { withoutTexts } from './recording/without-texts.js';
 export { pingFault } from './notify/ping.js';
+export { withSilences } from './silences/matching.js';
+export { beginSilence, endSilence, listedSilences, type Silencing } from './silences/requests.js';
+export { problemHistory } from './state/past-problems.js';

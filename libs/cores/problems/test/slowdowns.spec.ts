@@ -294,8 +294,9 @@ test('nothing is learned from an incident or from idleness, and a new leader goe
   does({}, 0);
   world.run(1800);
   does(queries(130));
-  expect(after(60)).toEqual([SLOW_DB, 'closed', SLOW_DB]);
-  expect(lastText()).toContain('usually 2 ms');
+  // The second time, it is a recurring warning.
+  expect(after(60)).toEqual([SLOW_DB, 'closed']);
+  expect(world.open).toMatchObject([{ title: SLOW_DB, reason: expect.stringContaining('usually 2 ms') }]);
 });
 
 test('a restarted coordinator needs no time to learn', () => {

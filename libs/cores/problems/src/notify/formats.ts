@@ -4,7 +4,16 @@ import { affectedSentence, impactSentence } from '@muster/explain';
 import { nameIn } from '../input/facts.js';
 import { extentOf } from './escalation.js';
 import type { ProblemNotification } from './notifications.js';
-import { isTest, linkOf, type Sender, shown, formatOmitted, standInSentence, textOf } from './text.js';
+import {
+  acknowledgedSentence,
+  isTest,
+  linkOf,
+  type Sender,
+  shown,
+  formatOmitted,
+  standInSentence,
+  textOf,
+} from './text.js';
 
 /** Alertmanager ends an alert that is not repeated within this time. It is longer than most losses of the majority. */
 const ALERT_LASTS_MS = 15 * 60_000;
@@ -39,7 +48,8 @@ export function alertsBody(
   );
   const alerts = [...notifications, ...repeated].flatMap((notification) =>
     subjectsOf(notification).flatMap(({ labels, before, now }) => {
-      const alert = { problem: shown(notification.problem, sender), standIn: standInSentence(notification), labels };
+      const remarks = [standInSentence(notification), acknowledgedSentence(notification)];
+      const alert = { problem: shown(notification.problem, sender), remarks, labels };
       return [
         ...(before !== undefined && before !== now
           ? [{ ...alert, severity: before, endsAtUnixMs: endedAtUnixMs }]
@@ -51,12 +61,12 @@ export function alertsBody(
   // Of two alerts with the same labels, the later one counts.
   return alerts
     .sort((a, b) => a.endsAtUnixMs - b.endsAtUnixMs)
-    .map(({ problem, standIn, labels, severity, endsAtUnixMs }) => ({
+    .map(({ problem, remarks, labels, severity, endsAtUnixMs }) => ({
       labels: { alertname: 'MusterProblem', cluster: sender.cluster, severity, ...labels },
       annotations: {
         summary: problem.title,
         description: [
-          standIn,
+          ...remarks,
           problem.reason,
           affectedSentence(problem),
           impactSentence(problem),

@@ -1,7 +1,7 @@
 /** @slow */
 import fc from 'fast-check';
 import { CRASH, T0, World } from '../../testing/world.js';
-import { edited, OPEN_MAX } from '../state/problem-state.js';
+import { edited, OPEN_MAX, plainMutes } from '../state/problem-state.js';
 import { identityOf } from './notifications.js';
 
 function fleet(): World {
@@ -44,7 +44,7 @@ test('a muted problem is listed and not told until the mute ends; the closing of
   world.set(['a-1', 'a-2'], 'HEALTHY');
   world.run(200);
   expect(world.sent).toEqual(['opened service/a', 'closed service/a', 'opened service/b']);
-  expect(world.state.mutes).toEqual([]);
+  expect(plainMutes(world.state)).toEqual([]);
 });
 
 test('open problems share one reminder every four hours, each with an identity of its own', () => {

@@ -65,14 +65,18 @@ export function dueNotifications(
     const audience = (problem.affected ?? []).filter(
       ({ key }) => !isMuted(key) && !sent.has(key) && subjects?.includes(key) !== false,
     );
-    if (isSilenced(problem, audience, lastSent, isMuted)) continue;
+    const isHeld = problem.silenced !== undefined || isMutedFor(problem, audience, lastSent, isMuted);
+    if (isHeld && !isAcknowledgement({ change: 'reminder', problem, lastSent })) continue;
     const add = (change: ProblemChange, waitedShare: number): void =>
-      void all.push({ change, problem, lastSent, audience, ...selected, waitedShare });
+      void all.push({ change, problem, lastSent, audience: isHeld ? [] : audience, ...selected, waitedShare });
     if (lastSent === null) add('opened', share(problem.openedAtUnixMs, openingWaitMsOf(problem, waitMs)));
     else if (problem.closedAtUnixMs !== undefined) continue;
+    else if (isHeld) add('reminder', 1);
     else if (isWorse(problem, audience, lastSent, { nowUnixMs, waitMs, isRouting })) add('worsened', 1);
     else if (unreached.some((one) => one.subjects.some((key) => lastSent.subjects?.includes(key) === false)))
       add('worsened', 1);
+    else if (problem.acknowledged?.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs) add('reminder', 1);
+    else if (problem.acknowledged !== undefined) continue;
     else if (
       problem.timeline?.some(
         ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= nowUnixMs,
@@ -92,11 +96,22 @@ export function dueNotifications(
     .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
 }
 
+/** Whether it only says who has the problem. Its `change` is `reminder`, because released receivers know no other. */
+export const isAcknowledgement = ({ change, problem: { acknowledged }, lastSent }: ProblemNotification): boolean =>
+  change === 'reminder' &&
+  lastSent !== null &&
+  acknowledged !== undefined &&
+  acknowledged.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs;
+
+/** Whether the receiver knows of an acknowledgement that has ended. */
+export const isUnacknowledged = ({ problem, lastSent }: ProblemNotification): boolean =>
+  problem.acknowledged === undefined && lastSent?.acknowledgedAtUnixMs !== undefined;
+
 /** Calls fail a little before enough work does. Such a warning waits longer, so that no page follows a second later. */
 const openingWaitMsOf = ({ kind, severity, affected }: Problem, waitMs: number): number =>
   waitMs > 0 && kind === 'failing' && affected !== undefined && !isPage(severity) ? waitMs + SETTLING_MS : waitMs;
 
-function isSilenced(
+function isMutedFor(
   { key, service, cause, affected = [] }: Problem,
   audience: readonly Affected[],
   lastSent: NotificationLogEntry | null,
@@ -135,7 +150,20 @@ const lastSentTo = (
 ): NotificationLogEntry | null =>
   state.told.find((entry) => entry.receiver === receiver && isSame(entry, problem)) ?? null;
 
-export const logEntryOf = (
+/** An acknowledgement describes no problem, so it leaves the extent that was sent as it is. */
+export function logEntryOf(
+  notification: ProblemNotification,
+  receiver: string,
+  atUnixMs: number,
+): NotificationLogEntry {
+  const { lastSent, problem } = notification;
+  return {
+    ...(lastSent && isAcknowledgement(notification) ? lastSent : describedIn(notification, receiver, atUnixMs)),
+    ...(problem.acknowledged && { acknowledgedAtUnixMs: problem.acknowledged.createdAtUnixMs }),
+  };
+}
+
+const describedIn = (
   { problem, lastSent, audience = [], subjects }: ProblemNotification,
   receiver: string,
   atUnixMs: number,
@@ -165,6 +193,10 @@ export const delivered = (
 export const identityOf = (notifications: readonly ProblemNotification[]): string =>
   JSON.stringify(
     notifications
-      .map(({ change, problem, lastSent }) => [change, problem.key, problem.openedAtUnixMs, lastSent?.atUnixMs].join())
+      .map(({ change, problem, lastSent }) =>
+        [change, problem.key, problem.openedAtUnixMs, lastSent?.atUnixMs]
+          .concat(problem.acknowledged?.createdAtUnixMs ?? [])
+          .join(),
+      )
       .sort(),
   );

@@ -1,7 +1,7 @@
 /** Notifications as events of PagerDuty's Events API v2. */
 import type { Severity } from '@muster/contracts';
 import { affectedSentence } from '@muster/explain';
-import type { ProblemNotification } from './notifications.js';
+import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notifications.js';
 import { formatOmitted, linkOf, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
 
 const SUMMARY_LENGTH_MAX = 1024;
@@ -10,7 +10,7 @@ const NAME_LENGTH_MAX = 255;
 export interface PagerDutyEvent {
   /** Identifies the alert. It may be longer than a `dedup_key`, so the sender hashes it. */
   readonly alert: string;
-  readonly event_action: 'trigger' | 'resolve';
+  readonly event_action: 'trigger' | 'acknowledge' | 'resolve';
   readonly payload?: object;
   readonly client?: string;
   readonly client_url?: string | undefined;
@@ -19,7 +19,8 @@ export interface PagerDutyEvent {
 /**
  * A second trigger only adds to the log of an alert, and notifies nobody once that is acknowledged. So a warning that
  * becomes critical is replaced by a new alert. A closing resolves both, because a leader may have died before it
- * recorded the second; PagerDuty drops what matches no alert.
+ * recorded the second; PagerDuty drops what matches no alert. No event takes an acknowledgement back, so then the alert
+ * is resolved and triggered anew.
  */
 export function pagerDutyEvents(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
   const { change, problem, lastSent } = notification;
@@ -28,6 +29,11 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
   const alertOf = (severity: Severity): string => [sender.cluster, key, openedAtUnixMs, severity].join();
   const resolve = (severity: Severity): PagerDutyEvent => ({ alert: alertOf(severity), event_action: 'resolve' });
   if (change === 'closed') return [resolve('critical'), resolve('warning')];
+  const acknowledge = (severity: Severity): PagerDutyEvent => ({
+    alert: alertOf(severity),
+    event_action: 'acknowledge',
+  });
+  if (lastSent && isAcknowledgement(notification)) return [acknowledge(lastSent.severity)];
   const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
   const trigger: PagerDutyEvent = {
     alert: alertOf(severity),
@@ -53,7 +59,9 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
       },
     },
   };
-  return lastSent === null || lastSent.severity === severity ? [trigger] : [trigger, resolve(lastSent.severity)];
+  const events = problem.acknowledged ? [trigger, acknowledge(severity)] : [trigger];
+  if (lastSent !== null && lastSent.severity !== severity) return [...events, resolve(lastSent.severity)];
+  return isUnacknowledged(notification) ? [resolve(severity), trigger] : events;
 }
 
 /** The test alert is resolved at once, so that it does not escalate. */

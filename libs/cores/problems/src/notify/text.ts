@@ -1,9 +1,17 @@
 /** What a message says, before it is given the markup of a receiver. */
 import type { Problem, Severity } from '@muster/contracts';
-import { affectedSentence, impactSentence, isAccepted, plain, formatCount, formatSeconds } from '@muster/explain';
+import {
+  affectedSentence,
+  asSentence,
+  impactSentence,
+  isAccepted,
+  plain,
+  formatCount,
+  formatSeconds,
+} from '@muster/explain';
 import { NO_ZONE } from '../topology/members.js';
 import { OPEN_MAX } from '../state/problem-state.js';
-import type { ProblemNotification } from './notifications.js';
+import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notifications.js';
 
 export interface Sender {
   readonly cluster: string;
@@ -26,6 +34,7 @@ export interface Paragraph {
 
 /** The most problems that one message describes in full. */
 export const FORMATTED_MAX = 8;
+export const AFTER_MAINTENANCE = 'It is still open after the maintenance';
 const UNREACHED_MAX = 3;
 const SIGNS: Readonly<Record<Severity, string>> = { critical: '🔴 Critical', warning: '🟠 Warning' };
 
@@ -59,6 +68,13 @@ export function standInSentence({ unreached = [] }: ProblemNotification): string
     .map(({ receiver, fault }) => `${receiver} cannot be reached: ${fault}`);
   const more = unreached.length > named.length ? `; and ${unreached.length - named.length} more` : '';
   return `Sent here because ${named.join('; ')}${more}.`;
+}
+
+/** Who has the problem, or that nobody has it any more; else empty. */
+export function acknowledgedSentence(notification: ProblemNotification): string {
+  const { by, reason } = notification.problem.acknowledged ?? {};
+  if (by === undefined) return isUnacknowledged(notification) ? 'It is no longer acknowledged.' : '';
+  return asSentence(`Acknowledged by ${by}${reason ? `: ${reason}` : ''}`);
 }
 
 /** Describes the first notifications in full, up to the given limit, and counts the rest in a last paragraph. */
@@ -112,6 +128,9 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     return partOf === undefined
       ? linked(`✅ Over after ${lasted}${key}. It was: ${title}`)
       : { lines: [`✅ Over${key}, as a part of ${plain(partOf)}. It was: ${title}`], link: null };
+  const { by, reason: comment = '' } = problem.acknowledged ?? {};
+  if (isAcknowledgement(notification))
+    return linked(`👀 Acknowledged by ${by}${key}: ${title}`, comment && `Note: ${comment}`);
   if (closedAtUnixMs !== undefined)
     return linked(
       `${SIGNS[severity]}, and seems to be over already${key}. It was: ${title}`,
@@ -127,13 +146,16 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     reminder: `, for ${lasted} now`,
   }[change];
   const before = earlier === undefined ? '' : `Before that: ${earlier}.`;
+  const outlasts = problem.timeline?.some(({ text }) => text === AFTER_MAINTENANCE) ? `${AFTER_MAINTENANCE}.` : '';
   const again =
     problem.returns === undefined
       ? ''
       : `It comes and goes: it has returned ${formatCount(problem.returns.count, 'time')}.`;
   return linked(
     `${SIGNS[severity]}${note}${key}: ${title}`,
-    [standInSentence(notification), before, again].filter(Boolean).join(' '),
+    [standInSentence(notification), acknowledgedSentence(notification), outlasts, before, again]
+      .filter(Boolean)
+      .join(' '),
     reason,
     affectedSentence(problem),
     impactSentence(problem),

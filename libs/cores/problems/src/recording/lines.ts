@@ -1,5 +1,4 @@
 /** The lines of a recording, each one JSON object. They hold inputs and no internal state, so later rules can replay them. */
-import type { Mute } from '@muster/contracts';
 import type { Watched } from '../input/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import type { LeaderSettings } from '../step/memory-leader.js';
@@ -19,7 +18,7 @@ export interface Header {
 
 /** Holds what has changed since the tick before. A checkpoint holds everything, and `stored`. */
 export interface TickLine extends Pick<Tick, 'kind' | 'nowMs' | 'nowUnixMs'> {
-  readonly facts: Partial<Omit<Tick['facts'], 'members'>> & { readonly mutes?: readonly Mute[] };
+  readonly facts: Partial<Omit<Tick['facts'], 'members'>> & Partial<Pick<ProblemState, 'mutes'>>;
   readonly memberCount: number;
   /** Each with its index in the list. */
   readonly members: readonly (readonly [number, Watched])[];

@@ -16,7 +16,9 @@ export class TickEncoder {
     const { members, ...rest } = facts;
     const before = this.members;
     this.members = members;
-    const changed = Object.entries({ ...rest, mutes: stored.mutes }).filter(([name, value]) => {
+    // No verdict depends on the history.
+    const mutes = stored.mutes.filter((entry) => !('past' in entry));
+    const changed = Object.entries({ ...rest, mutes }).filter(([name, value]) => {
       const [last, text] = [this.texts.get(name), JSON.stringify(value)];
       this.texts.set(name, text);
       return text !== last;
@@ -30,7 +32,7 @@ export class TickEncoder {
       members: members.flatMap((member, at) =>
         isSame(member, before?.[at]) ? [] : [[at, { ...member, reason: this.redact(member.reason) }] as const],
       ),
-      ...(before === undefined && { stored: this.cleaned(stored) }),
+      ...(before === undefined && { stored: this.cleaned({ ...stored, mutes }) }),
       verdicts: verdictsOf(edits),
     };
   }

@@ -11,6 +11,7 @@ const ownWordsOf = (text: string): string => OWN_WORDS.exec(text)?.[0].trim() ??
 function replacer(this: object, name: string, value: unknown): unknown {
   if (name === 'variables' && 'libraries' in this) return undefined;
   if (typeof value !== 'string' || value === '') return value;
+  if (name === 'by' && 'createdAtUnixMs' in this) return REMOVED;
   if (name === 'error') return `${ERROR_CLASS.exec(value)?.[0] ?? 'Error'}: ${REMOVED}`;
   if (name !== 'reason' && name !== 'detail' && name !== 'stderr') return value;
   const isOfStatus = 'incarnation' in this ? name === 'reason' : 'isTotal' in this;

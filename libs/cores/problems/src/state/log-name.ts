@@ -8,7 +8,8 @@
  * | `email#ID` | this recipient, while another one is behind |
  * | `email?`, `email#ID?` | perhaps: an opening was sent, and no answer is recorded |
  */
-import type { NotificationLogEntry } from './problem-state.js';
+import type { Problem } from '@muster/contracts';
+import { isSame, type NotificationLogEntry, type ProblemState } from './problem-state.js';
 
 type Named = Pick<NotificationLogEntry, 'receiver'>;
 
@@ -24,3 +25,7 @@ export const confirmedName = (entry: Named): string =>
   isUnconfirmed(entry) ? entry.receiver.slice(0, -UNCONFIRMED.length) : entry.receiver;
 
 export const receiverOf = (entry: Named): string => confirmedName(entry).split('#', 1)[0] ?? '';
+
+/** The latest notification about the problem that has reached any receiver. */
+export const sentAbout = ({ told }: ProblemState, problem: Problem): NotificationLogEntry | undefined =>
+  told.findLast((entry) => isSame(entry, problem) && !isUnconfirmed(entry));

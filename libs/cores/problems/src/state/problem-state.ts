@@ -1,8 +1,8 @@
 /**
- * The problem state, a part of the agreed state: open problems, mutes, and the log of notifications sent.
+ * The problem state, a part of the agreed state: problems, silences, and the log of notifications sent.
  * A new leader continues from it, so it neither repeats nor forgets a message. Edits are deterministic.
  */
-import type { Mute, Problem, Severity } from '@muster/contracts';
+import type { Mute, PastProblem, Problem, Severity, Silence } from '@muster/contracts';
 
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
@@ -18,6 +18,8 @@ export interface NotificationLogEntry {
   readonly extent?: Extent;
   /** The services and groups for which the receiver was chosen, by key. Only where there are named receivers. */
   readonly subjects?: readonly string[];
+  /** The time of the acknowledgement that was sent. Releases up to 1.2 neither write nor read it. */
+  readonly acknowledgedAtUnixMs?: number;
   readonly atUnixMs: number;
 }
 
@@ -51,12 +53,30 @@ export function withNamed<T extends Partial<Extent>>(
   };
 }
 
+export interface StoredSilence extends Silence {
+  /** Its problem when it began, as if that had been sent to a receiver without a name. */
+  readonly baseline?: NotificationLogEntry;
+  /** Of a recurring warning: the longest that it has lasted when it was sent. */
+  readonly lastedMs?: number;
+  /** Of a pattern: the hosts that had a problem when it began. */
+  readonly hostCount?: number;
+}
+
+export interface HistoryPage {
+  readonly key: string;
+  readonly page: number;
+  readonly past: readonly PastProblem[];
+}
+
+/** Releases up to 1.2 store all three forms, and act only on the first: see `stored-silences.ts`. */
+export type MuteEntry = Mute | { readonly key: string; readonly silence: StoredSilence } | HistoryPage;
+
 export interface ProblemState {
   /** Each in its worst form. One with `closedAtUnixMs` is over or merged, and reopens silently if its cause returns soon. */
   readonly open: readonly Problem[];
   /** Newest first. */
   readonly closed: readonly Problem[];
-  readonly mutes: readonly Mute[];
+  readonly mutes: readonly MuteEntry[];
   /** The notification log. Snapshots and entries of the Raft log store it under this key. */
   readonly told: readonly NotificationLogEntry[];
 }
@@ -64,7 +84,7 @@ export interface ProblemState {
 export type ProblemEdit =
   | { readonly kind: 'put'; readonly problem: Problem }
   | { readonly kind: 'close'; readonly problem: Problem }
-  | { readonly kind: 'mute'; readonly mute: Mute }
+  | { readonly kind: 'mute'; readonly mute: MuteEntry }
   | { readonly kind: 'unmute'; readonly key: string }
   | { readonly kind: 'told'; readonly told: NotificationLogEntry }
   /** Removes an entry: the receiver got the closing, or is no longer configured. */
@@ -79,8 +99,11 @@ export const CLOSED_MAX = 50;
 type Opening = Pick<Problem, 'key' | 'openedAtUnixMs'>;
 export const isSame = (a: Opening, b: Opening): boolean => a.key === b.key && a.openedAtUnixMs === b.openedAtUnixMs;
 
+export const plainMutes = ({ mutes }: Pick<ProblemState, 'mutes'>): Mute[] =>
+  mutes.filter((entry) => 'untilUnixMs' in entry);
+
 export const muteOf = ({ mutes }: Pick<ProblemState, 'mutes'>, key: string, nowUnixMs: number): Mute | undefined =>
-  mutes.find((mute) => mute.key === key && mute.untilUnixMs > nowUnixMs);
+  mutes.find((mute): mute is Mute => mute.key === key && 'untilUnixMs' in mute && mute.untilUnixMs > nowUnixMs);
 
 export function edited(before: ProblemState, edits: readonly ProblemEdit[]): ProblemState {
   const state = edits.reduce(withEdit, before);

@@ -1,10 +1,14 @@
 /** Redacts or erases what a problem quotes of applications: their errors, and the paths of their routes. */
 import type { Problem } from '@muster/contracts';
+import { pagesIn } from './past-problems.js';
 import type { ProblemEdit, ProblemState } from './problem-state.js';
+import { putSilence, silencesIn } from './stored-silences.js';
 
+type Keyed = { readonly key?: string | undefined };
 type Rewrite = (text: string) => string;
 
 const ERASED = 'An operator has erased this text.';
+const ERASED_PATH = '/…';
 /** Without the punctuation that follows it in a sentence. */
 const ROUTE_PATH = /(?<=\b[A-Z]{3,11} )\/\S*[^\s,.:]/g;
 /** Private-use characters, which stand in for names while a text is redacted. */
@@ -54,24 +58,43 @@ export interface Erasure {
 
 /** Uses only edits that release 1.1.0 applies too. A `key` of null means every problem. */
 export function erasure(state: ProblemState, key: string | null): Erasure {
-  const isMeant = (problem: Problem): boolean => key === null || problem.key === key;
+  const isMeant = (problem: Keyed): boolean => key === null || problem.key === key;
   const erased = (problem: Problem): Problem =>
     isMeant(problem)
       ? rewritten(
           problem,
           () => ERASED,
-          () => '/…',
+          () => ERASED_PATH,
         )
       : problem;
   // `close` moves a problem to the front and removes the open one of its key. So all newer ones are closed again, and
   // the open ones are put back.
   const closed = state.closed.slice(0, state.closed.findLastIndex(isMeant) + 1).toReversed();
   const open = state.open.filter((one) => isMeant(one) || closed.some((other) => other.key === one.key));
+  const all = [...closed, ...open, ...pagesIn(state).flatMap(({ past }) => past)];
   return {
     edits: [
       ...closed.map((one) => ({ kind: 'close', problem: erased(one) }) as const),
       ...open.map((one) => ({ kind: 'put', problem: erased(one) }) as const),
+      ...erasedTitles(state, isMeant),
     ],
-    erasedCount: [...closed, ...open].filter(isMeant).length,
+    erasedCount: new Set(all.filter(isMeant).map((one) => [one.key, one.openedAtUnixMs].join())).size,
   };
+}
+
+/** The history and the silences keep only titles. */
+function erasedTitles(state: ProblemState, isMeant: (one: Keyed) => boolean): ProblemEdit[] {
+  const erased = <T extends { readonly title: string }>(one: T): T => ({
+    ...one,
+    title: one.title.replaceAll(ROUTE_PATH, ERASED_PATH),
+  });
+  return [
+    ...pagesIn(state)
+      .filter(({ past }) => past.some(isMeant))
+      .map((page) => ({ ...page, past: page.past.map((one) => (isMeant(one) ? erased(one) : one)) }))
+      .map((mute) => ({ kind: 'mute', mute }) as const),
+    ...silencesIn(state).flatMap((one) =>
+      one.symptom && isMeant(one) ? putSilence({ ...one, symptom: erased(one.symptom) }) : [],
+    ),
+  ];
 }

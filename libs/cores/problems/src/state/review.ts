@@ -14,6 +14,7 @@ import {
   isSame,
   type NotificationLogEntry,
   OPEN_MAX,
+  plainMutes,
   withNamed,
 } from './problem-state.js';
 
@@ -95,7 +96,9 @@ function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receiv
       !receivers.includes(confirmedName(one)) || !(isUnconfirmed(one) ? recent : known).some((it) => isSame(it, one)),
   );
   return [
-    ...mutes.filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs).map(({ key }) => ({ kind: 'unmute', key }) as const),
+    ...plainMutes({ mutes })
+      .filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs)
+      .map(({ key }) => ({ kind: 'unmute', key }) as const),
     ...stale.map((one) => ({ kind: 'settled', told: one }) as const),
   ];
 }
@@ -223,9 +226,12 @@ export const worstFirst = (a: Problem, b: Problem): number =>
 /** The state with the current text of its open problems. */
 export const withPresent = (state: ProblemState, present: readonly Problem[]): ProblemState => ({
   ...state,
-  open: state.open.map((written) =>
-    written.closedAtUnixMs === undefined ? (present.find((one) => isSame(one, written)) ?? written) : written,
-  ),
+  open: state.open.map((written) => {
+    const { closedAtUnixMs, timeline } = written;
+    const problem = closedAtUnixMs === undefined ? (present.find((one) => isSame(one, written)) ?? written) : written;
+    // The end of a maintenance adds to the timeline after the review.
+    return (timeline?.length ?? 0) > (problem.timeline?.length ?? 0) ? { ...problem, timeline } : problem;
+  }),
 });
 
 /** To a reader, a problem is closed as soon as it is over. */
@@ -237,6 +243,6 @@ export function listed(state: ProblemState, nowUnixMs: number): Pick<ClusterProb
       .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)
       .sort((a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0))
       .slice(0, CLOSED_MAX),
-    mutes: state.mutes.filter(({ untilUnixMs }) => untilUnixMs > nowUnixMs),
+    mutes: plainMutes(state).filter(({ untilUnixMs }) => untilUnixMs > nowUnixMs),
   };
 }

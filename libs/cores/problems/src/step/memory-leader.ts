@@ -1,5 +1,8 @@
 /** A leader without I/O: its edits apply at once, and its one receiver takes every message. */
+import type { SilenceRequest, SilenceResult } from '@muster/contracts';
 import { delivered, dueNotifications, type NotifyOptions, type ProblemNotification } from '../notify/notifications.js';
+import { withSilences } from '../silences/matching.js';
+import { beginSilence } from '../silences/requests.js';
 import { edited, EMPTY_PROBLEM_STATE, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { withPresent } from '../state/review.js';
 import { type Input, step, StepState, type Tick } from './step.js';
@@ -32,12 +35,23 @@ export class MemoryLeader {
     step(this.stepState, input);
   }
 
+  /** Acknowledges, expects, or announces maintenance. Throws if the request is refused. */
+  silence(request: SilenceRequest, nowUnixMs: number): SilenceResult {
+    const outcome = beginSilence(this.current, request, nowUnixMs);
+    if ('refused' in outcome) throw new Error(outcome.message);
+    this.state = edited(this.state, outcome.edits);
+    return outcome.result;
+  }
+
   tick({ nowMs, nowUnixMs, facts }: Pick<Tick, 'nowMs' | 'nowUnixMs' | 'facts'>): readonly ProblemEdit[] {
     const { receiver, closeAfterMs } = this.settings;
     const context = { nowMs, nowUnixMs, closeAfterMs, receivers: [receiver], stored: this.state };
     const edits = step(this.stepState, { kind: 'tick', facts, ...context });
     this.state = edited(this.state, edits);
-    const notifications = dueNotifications(this.current, receiver, { ...this.settings, nowUnixMs });
+    const notifications = dueNotifications(withSilences(this.current, nowUnixMs), receiver, {
+      ...this.settings,
+      nowUnixMs,
+    });
     if (notifications.length > 0 && this.isReceiverUp) {
       this.messages.push({ atUnixMs: nowUnixMs, notifications });
       this.state = edited(this.state, delivered(notifications, receiver, nowUnixMs));

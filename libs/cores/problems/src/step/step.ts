@@ -2,7 +2,10 @@
 import type { Beat, ExitReport, Problem } from '@muster/contracts';
 import { type PodReport, Reports, type StoredBaselines } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
-import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
+import { recurringEdits } from '../silences/recurring.js';
+import { upkeep, withLastNotes } from '../silences/upkeep.js';
+import { historyEdits } from '../state/past-problems.js';
+import { edited, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
 import { type Findings, review, type Reviewing, withPresent } from '../state/review.js';
 import type { Stages } from '../text/explanation.js';
@@ -77,7 +80,15 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const { carried, stages, ...findings } = diagnose(facts, withPresent(stored, state.present).open, state.carried);
   state.carried = carried;
   state.onStages?.(stages);
-  return takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs });
+  const before = { state: stored, present: state.present, nowUnixMs };
+  const edits = withLastNotes(takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs }), before);
+  const closing = edits.flatMap((edit) => (edit.kind === 'close' ? redacted(edit.problem, state.redact) : []));
+  return [
+    ...edits,
+    ...upkeep({ state: edited(stored, edits), present: state.present, nowUnixMs }),
+    ...recurringEdits(stored, closing),
+    ...historyEdits(stored, closing, nowUnixMs),
+  ];
 }
 
 /** The second half of a tick, also for findings that need no facts, such as the loss of the majority. */

@@ -1,0 +1,29 @@
+/** What a silence remembers of its problem. Growth is measured against that, by the rules for sending a problem again. */
+import type { Problem, ProblemSymptom } from '@muster/contracts';
+import { fnv1a } from '@muster/membership';
+import { isWorse } from '../notify/escalation.js';
+import { logEntryOf } from '../notify/notifications.js';
+import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
+
+/** The same for the same kind and subject, so that a repeated request replaces its silence. */
+export const idOf = (...parts: readonly unknown[]): string =>
+  fnv1a(JSON.stringify(parts)).toString(16).padStart(8, '0');
+
+/** A problem that lists no symptom counts as one. */
+export const symptomsOf = ({ symptoms = [], kind, fault, cause, title }: Problem): readonly ProblemSymptom[] =>
+  symptoms.length > 0 ? symptoms : [{ id: idOf(kind, fault, cause?.name), title }];
+
+/** The problem as it is now, and at least as large as it was `sent`. */
+export function baselineOf(problem: Problem, sent?: NotificationLogEntry): NotificationLogEntry {
+  const notification = { change: 'opened', problem, lastSent: sent ?? null, audience: problem.affected ?? [] } as const;
+  return logEntryOf(notification, '', sent?.atUnixMs ?? 0);
+}
+
+/** Other symptoms are no growth of a silence that is about one symptom. */
+export function hasGrown(problem: Problem, { baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {
+  const compared = symptom === undefined ? problem : { ...problem, symptoms: [] };
+  return (
+    baseline === undefined ||
+    isWorse(compared, problem.affected ?? [], baseline, { nowUnixMs, waitMs: 0, isRouting: false })
+  );
+}

@@ -1,0 +1,84 @@
+/** What a tick changes about silences: it ends those that are outgrown or over, and moves a schedule to its next period. */
+import type { Problem } from '@muster/contracts';
+import { RISING_MS } from '@muster/reports';
+import { AFTER_MAINTENANCE } from '../notify/text.js';
+import { withEntries } from '../state/history.js';
+import { isSame, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
+import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
+import { hasGrown } from './baseline.js';
+import { matchesHosts } from './host-pattern.js';
+import { coveringAll, hasExpired, isCausedBy, MAINTENANCE_GRACE_MS, noted, notesOn } from './matching.js';
+import { nextWindow } from './schedule.js';
+
+/** A pattern has grown when so many of its hosts fail at once. A few more are chance. */
+const MORE_HOSTS = { times: 2, more: 5 };
+
+export interface Moment {
+  readonly state: ProblemState;
+  /** The open problems with their current text. */
+  readonly present: readonly Problem[];
+  readonly nowUnixMs: number;
+}
+
+/** Stores the notes of a problem that ends, so that it is not sent when its silence ends too. `before`: the tick before. */
+export const withLastNotes = (edits: readonly ProblemEdit[], before: Moment): ProblemEdit[] =>
+  edits.map((edit) => {
+    if (edit.kind !== 'put') return edit;
+    const { problem } = edit;
+    const last = before.present.find((one) => isSame(one, problem)) ?? problem;
+    const notes = problem.closedAtUnixMs === undefined ? {} : notesOn(last, before.state, before.nowUnixMs);
+    return { kind: 'put', problem: noted(problem, notes) };
+  });
+
+export const upkeep = (moment: Moment): ProblemEdit[] =>
+  silencesIn(moment.state).flatMap((silence) => {
+    if (silence.kind === 'maintenance') return afterPeriod(silence, moment);
+    const risen = withFullFigures(silence, moment);
+    if (hasEnded(risen, moment)) return [removeSilence(silence)];
+    return risen === silence ? [] : [putSilence(risen)];
+  });
+
+function afterPeriod(silence: StoredSilence, { state, nowUnixMs }: Moment): ProblemEdit[] {
+  const { window, schedule } = silence;
+  if (window === undefined || nowUnixMs < window.untilUnixMs + MAINTENANCE_GRACE_MS) return [];
+  const next = schedule && nextWindow(schedule, window.untilUnixMs - window.fromUnixMs, nowUnixMs);
+  // This entry makes a reminder due for a problem that was sent before the maintenance.
+  const entry = { atUnixMs: nowUnixMs, kind: 'outlasting', text: AFTER_MAINTENANCE };
+  return [
+    next ? putSilence({ ...silence, window: next }) : removeSilence(silence),
+    ...state.open
+      .filter((one) => one.closedAtUnixMs === undefined && isCausedBy(one, silence))
+      .map((one) => ({ kind: 'put', problem: withEntries(one, [entry]) }) as const),
+  ];
+}
+
+/** The figures of a new problem go on rising though nothing gets worse. */
+function withFullFigures(silence: StoredSilence, { present, nowUnixMs }: Moment): StoredSilence {
+  const { baseline } = silence;
+  if (baseline?.extent === undefined || nowUnixMs - baseline.openedAtUnixMs > RISING_MS.until) return silence;
+  const { extent } = baseline;
+  const problem = present.find((one) => isSame(one, baseline));
+  const failedShare = Math.max(problem?.failedShare ?? 0, extent.failedShare);
+  const memberCount = Math.max(problem && !problem.downCount ? problem.memberCount : 0, extent.memberCount);
+  if (failedShare === extent.failedShare && memberCount === extent.memberCount) return silence;
+  return { ...silence, baseline: { ...baseline, extent: { ...extent, failedShare, memberCount } } };
+}
+
+function hasEnded(silence: StoredSilence, { state, present, nowUnixMs }: Moment): boolean {
+  const { kind, key, baseline, hosts, hostCount = 0 } = silence;
+  if (hasExpired(silence, nowUnixMs)) return true;
+  if (hosts !== undefined) {
+    const count = present.filter((one) => matchesHosts(hosts, one.key)).length;
+    return count >= Math.max(MORE_HOSTS.times * hostCount, hostCount + MORE_HOSTS.more);
+  }
+  const [written, problem] = [state.open, present].map((all) => all.find((one) => one.key === key));
+  if (kind === 'acknowledged' && !(written && baseline && isSame(written, baseline))) return true;
+  if (written === undefined || problem === undefined || !hasGrown(problem, silence, nowUnixMs)) return false;
+  if (kind !== 'expected') return kind === 'acknowledged';
+  // The stored problem lists every symptom that it has had. With an unexpected one, the growth may be due to that.
+  const covering = coveringAll(
+    written,
+    silencesIn(state).filter((one) => one.kind === kind && one.key === key),
+  );
+  return covering.some(({ id }) => id === silence.id) && covering.every((one) => hasGrown(problem, one, nowUnixMs));
+}
