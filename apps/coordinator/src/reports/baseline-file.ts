@@ -19,11 +19,24 @@ const totalsSchema = z
     uses: z.array(z.object({ to: name, n: sum, ms: sum, poolMs: sum, waitMs: sum })).optional(),
   })
   .transform(({ uses, ...rest }) => ({ ...rest, uses }));
+const periodSchema = z.object({ count: sum, failed: sum, ms: sum });
+const failuresSchema = z.object({
+  usual: periodSchema,
+  held: z.array(periodSchema),
+  risenMs: sum,
+  errors: z.array(z.int()),
+});
+const outcomesSchema = z.object({
+  failures: failuresSchema,
+  answers: z.object({ ms: sum, succeeded: sum, redirected: sum, refused: sum, failed: sum, stray: sum }).optional(),
+});
+const trafficSchema = z.object({ floors: z.array(sum), slotMs: sum });
 const lineSchema = z.object({
   service: serviceSchema,
   learnedMs: sum,
   load: totalsSchema,
-  series: z.array(z.object({ name, idleMs: sum, usual: totalsSchema })),
+  series: z.array(z.object({ name, idleMs: sum, usual: totalsSchema, outcomes: outcomesSchema.optional() })),
+  outcomes: z.object({ all: outcomesSchema, hosts: failuresSchema, traffic: trafficSchema }).optional(),
 });
 
 const rounded = (_: string, value: unknown): unknown =>

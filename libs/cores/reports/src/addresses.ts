@@ -20,6 +20,7 @@ const URL_START = /^([a-z]+):\/\/([\w.:[\]-]+|\/[\w.:/-]+)/;
 const LOOPBACK = /^(?:127\.0\.0\.1|\[::1\])(?=:|$)/;
 /** `billing`, as in compose, or a name that only a private DNS knows. `billing.shop` might be anybody's domain. */
 const SERVICE_HOST = /^([a-z\d-]+)(?:(?:\.[\w-]+)*\.(?:svc|local|internal|consul)\.?)?:\d+$/;
+const PRIVATE_IP = /^(?:(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+|localhost|\[f[cd].*):\d+$/;
 const DEFAULT_PORTS = new Map([
   ['http', ':80'],
   ['https', ':443'],
@@ -36,6 +37,10 @@ export function addressIn(url: string): Address | null {
   const port = /:\d+$/.test(host) ? '' : (DEFAULT_PORTS.get(scheme) ?? '');
   return { scheme, place: host.replace(LOOPBACK, 'localhost') + port };
 }
+
+export const isPrivateName = ({ place }: Address): boolean =>
+  !place.startsWith('localhost:') && SERVICE_HOST.test(place);
+export const isPrivateIp = (url: string): boolean => PRIVATE_IP.test(addressIn(url)?.place ?? '');
 
 export const productOf = ({ scheme, place }: Address): string =>
   (systemOf(scheme) ?? systemAt(Number(place.slice(place.lastIndexOf(':') + 1))))?.product ?? 'Server';

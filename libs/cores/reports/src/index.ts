@@ -1,4 +1,4 @@
-export { type Address, addressIn, isDestination, nameOf, productOf, targetNameOf } from './addresses.js';
+export { type Address, addressIn, isDestination, nameOf, ownersAmong, productOf, targetNameOf } from './addresses.js';
 export { Baselines, type BaselinesView, type Increment, type StoredBaselines } from './baselines/baselines.js';
 export { concurrencyOf } from './baselines/load.js';
 export { type SlowWork } from './baselines/series.js';
@@ -16,11 +16,16 @@ export { type Labels, type LabelTable, type Row } from './counters/label-table.j
 export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { type Rollout } from './deployments.js';
 export { destinationsOf } from './destinations.js';
-export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue } from './routes.js';
+export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue, isRequest, isTarget } from './routes.js';
 export { environmentDifferences, formatVersions, targetDifferences } from './text/differences.js';
 export { formatNearLimit, formatPod } from './text/endings.js';
 export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf, WINDOW_MS } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
+export { type Rejection } from './outcomes/answers.js';
+export { grownShareOf } from './outcomes/chance.js';
+export { failedShareOf, type Rise } from './outcomes/failure-share.js';
+export { type Outcomes } from './outcomes/outcomes.js';
+export { type Absence } from './outcomes/traffic.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export * from './policy.js';
 export { podSentenceOf, reportedOf, withPodLastWords } from './text/reported.js';

@@ -33,6 +33,31 @@ export const CLEAR_SHARE = 0.25;
 /** A member is an outlier if, at its rate, its peers would have had so many times their failures. */
 export const OUTLIER_TIMES = 10;
 
+// The usual outcome
+
+/** The log-likelihood ratio from which a count is no chance. Each route is judged every second, so it is high. */
+export const UNLIKELY = { from: 16, until: 8 };
+/** A share of failures is measured over at least this much time and work. One client's retries fill one or two. */
+export const PERIOD = { ms: 30_000, count: 50 };
+/** A period is high at so many times the usual share, and so much more. A rise takes so many high periods of the last. */
+export const RISE = { times: 2, more: 0.02, from: 8, until: 3, of: 10 };
+/** So many failures are an outage, and never become the usual. */
+export const OUTAGE_SHARE = 0.9;
+/** Failures from which users suffer are the usual only after a day. Fewer are after `ACCEPTED_AFTER_MS`. */
+export const HARM_ACCEPTED_AFTER_MS = 86_400_000;
+/**
+ * Successes have vanished below this share of their rate. A token is renewed, and a proxy reloads, sooner than
+ * `successesMs` and `trafficMs`. Refusals that begin more than `replacedWithinMs` later have not replaced them.
+ */
+export const VANISHED = { share: 0.25, successesMs: 15_000, trafficMs: 20_000, replacedWithinMs: 120_000 };
+/**
+ * Traffic is steady once it has lasted longer than a load test, and its daily end varies by `nearMs`.
+ * Monitors inside the cluster still make up to `share` of it when nothing comes from outside.
+ */
+export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 };
+/** No code names so many hosts for one purpose. It is also the most that an agent reports for one route. */
+export const EXTERNAL_HOSTS_MIN = 8;
+
 // What explains what
 
 /** Ordinary errors also propagate along calls. Failures below this share of the largest neither explain nor join them. */

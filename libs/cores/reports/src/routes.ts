@@ -8,3 +8,6 @@ export const isAwaitedHandler = (route: string): boolean => isHandler(route) && 
 export const isJob = (route: string): boolean => route.startsWith('job ');
 /** A member's totals leave out its jobs and its plain consumers, whose failures take no requests away from it. */
 export const isInTotals = (route: string): boolean => !isJob(route) && !route.startsWith('handler of ');
+/** Histograms name calls by their target. */
+export const isTarget = (name: string): boolean => /^[a-z-]+:\/\/|^other targets$/.test(name);
+export const isRequest = (name: string): boolean => !isHandler(name) && !isJob(name) && !isTarget(name);

@@ -3,7 +3,7 @@ import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/con
 import { emptyBuckets, percentileMs } from './durations.js';
 import { sumOf } from './failing.js';
 import type { ReportsView } from './view.js';
-import { memberCountOf, worstOf } from './target-state.js';
+import { memberCountOf, servicesOf, worstOf } from './target-state.js';
 import { formatFailure, headlineOf, summaryOf } from './text/targets.js';
 import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
 
@@ -13,7 +13,10 @@ export function dependenciesOf(facts: TargetFacts): ClusterDependencies {
   const all = targetsOf(facts).filter(({ calls }) => calls.length > 0);
   const isFailing = ({ failing }: Target): number => Number(failing.length > 0);
   const listed = all
-    .sort((a, b) => isFailing(b) - isFailing(a) || b.calls.length - a.calls.length)
+    .sort(
+      (a, b) =>
+        Number(a.isExternal) - Number(b.isExternal) || isFailing(b) - isFailing(a) || b.calls.length - a.calls.length,
+    )
     .slice(0, LISTED_MAX)
     .sort((a, b) => isFailing(b) - isFailing(a) || (a.name < b.name ? -1 : 1));
   return {
@@ -34,6 +37,7 @@ function viewOf(target: Target, reports: ReportsView): CallTarget {
     callers: [...Map.groupBy(calls, ({ from }) => from.service)]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([service, own]) => figuresOf(service, own, reports)),
+    ...(target.isExternal && { externalOf: servicesOf(calls)[0] }),
   };
 }
 

@@ -24,6 +24,8 @@ export interface Target {
   /** Failed calls to a member that is away or has just started, while others of its service serve. */
   readonly excused: Calls[];
   failing: Calls[];
+  /** One of many hosts that its callers take from their data. It has no problem of its own. */
+  isExternal?: boolean;
 }
 
 export interface TargetFacts {
@@ -52,7 +54,11 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
   }
   for (const target of targets.values()) {
     nameByMajority(target);
-    target.failing = failingOf(target, open.has(target.key));
+    target.failing = beyondUsual(failingOf(target, open.has(target.key)), target, reports, open.has(target.key));
+    target.isExternal =
+      target.service === null &&
+      target.calls.length > 0 &&
+      target.calls.every(({ from, to }) => reports.baselines.get(from.service)?.isExternal?.(to));
   }
   return [...targets.values()];
 }
@@ -90,6 +96,21 @@ function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[]
   // So do callers whose driver queues its calls while its connections fail.
   const queueing = failing.length > 0 ? calls.filter(({ slow, failures }) => slow && failures?.failed === 0) : [];
   return [...new Set([...failing, ...waiting, ...queueing])];
+}
+
+/** Empty if the calls of every service fail as they usually do. */
+function beyondUsual(failing: Calls[], { calls }: Target, { baselines }: ReportsView, isOpen: boolean): Calls[] {
+  const urls = new Map(failing.map(({ from, to }) => [from.service, to]));
+  const isUsual = [...urls].every(([service, to]) =>
+    baselines
+      .get(service)
+      ?.series.get(to)
+      ?.outcomes.failures.isUsual(
+        calls.filter(({ from }) => from.service === service),
+        isOpen,
+      ),
+  );
+  return isUsual ? [] : failing;
 }
 
 type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;

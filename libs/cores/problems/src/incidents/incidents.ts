@@ -67,7 +67,9 @@ function incidentOf(key: string, causes: readonly Cause[], graph: Graph): Incide
   });
   const order = new Map(links.map((link, at) => [link, at]));
   victims.sort((a, b) => (order.get(a.link) ?? 0) - (order.get(b.link) ?? 0));
-  const beside = only('calls', graph.on(key)).filter((one) => one.isFailing && !symptoms.has(one));
+  const beside = only('calls', graph.on(key)).filter(
+    (one) => one.isFailing && !one.target.isExternal && !symptoms.has(one),
+  );
   return { key, causes, symptoms: [...symptoms], victims, beside, recovering: [] };
 }
 

@@ -19,7 +19,7 @@ export interface Outlook {
   readonly unknown: ReadonlySet<string>;
   /** For each key whose trouble belongs to another problem: the key of that one. */
   readonly covering: ReadonlyMap<string, string>;
-  /** Slowdowns that end because their level has become the usual one. */
+  /** Problems that end because their level has become the usual one. */
   readonly accepted: ReadonlySet<string>;
 }
 
@@ -51,7 +51,7 @@ export function outlookOf(found: readonly Incident[], graph: Graph, context: Con
     if (incident !== undefined) incidents.set(key, { ...incident, recovering });
     else if (covering.has(key) || left.has(key)) continue;
     else if (whole !== undefined) covering.set(key, whole);
-    else if (isSlowdown(problem) && keysOf(problem).some((one) => wasAccepted(one, context))) accepted.add(key);
+    else if (keysOf(problem).some((one) => wasAccepted(one, problem, context))) accepted.add(key);
     else if (isUnjudged(problem, context)) unknown.add(key);
     else if (recovering.length > 0)
       incidents.set(key, {
@@ -86,9 +86,10 @@ function isUnjudged(problem: Problem, { facts, topology }: Context): boolean {
   );
 }
 
-function wasAccepted(key: string, { facts: { reports } }: Context): boolean {
+function wasAccepted(key: string, problem: Problem, { facts: { reports } }: Context): boolean {
   const baselines = key.startsWith('service/') ? reports?.baselines.get(nameIn(key)) : undefined;
-  return baselines !== undefined && (reports?.nowMs ?? 0) - baselines.acceptedAtMs < SLOW_WINDOW.ms;
+  const learned = isSlowdown(problem) ? baselines : problem.kind === 'failing' ? baselines?.outcomes : undefined;
+  return learned !== undefined && (reports?.nowMs ?? 0) - learned.acceptedAtMs < SLOW_WINDOW.ms;
 }
 
 /** Work that hangs is slow too. A member that stays down, a request that fails at once, or one of many, delays nothing. */

@@ -22,6 +22,7 @@ export const NO_MEMORY: Memory = { seenSince: new Map(), openAt: new Map(), harm
 
 export const SLOW_FAULT = 'slow-';
 export const ADDRESS_FAULT = 'address';
+export const ABSENT_FAULT = 'no-traffic';
 
 export const isSlowdown = ({ fault }: Problem): boolean => fault?.startsWith(SLOW_FAULT) === true;
 export const keysOf = ({ key, affected = [] }: Problem): string[] => [key, ...affected.map((one) => one.key)];

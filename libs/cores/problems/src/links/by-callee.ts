@@ -55,7 +55,8 @@ function isPassedOn(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): boo
 
 function accountsFor(symptom: Symptom, { isUnconnected, calls, target }: CallsSymptom, isExplained: boolean): boolean {
   // A service that only fails requests still accepts connections.
-  if (['work', 'client', 'version'].includes(symptom.kind)) return !isUnconnected || target.excused.length > 0;
+  if (['work', 'client', 'version', 'rejected'].includes(symptom.kind))
+    return !isUnconnected || target.excused.length > 0;
   if (
     symptom.kind === 'member'
       ? symptom.condition === 'weak'
@@ -80,6 +81,8 @@ function confirming(
     (one) => one.kind === 'shortage' || (one.kind === 'member' && ['suspect', 'back'].includes(one.condition)),
   );
   if ((away.length > 0 && !isExplained) || calls.isUnconnected) return away;
+  const rejected = only('rejected', all).filter(({ status }) => String(status) === worstOf(calls.calls)?.code);
+  if (rejected.length > 0) return rejected;
   const work = only('work', all).filter(graph.isUnlinked);
   const theirs = sumOf(callers, (one) => one.slow + sumOf(one.calls, (it) => it.failures?.failed || failedCallsOf(it)));
   const isOfHandler =

@@ -43,6 +43,10 @@ function causeOf(symptom: Symptom, all: readonly Symptom[], graph: Graph): Sympt
   if (isLoss(symptom)) return crash ?? (has(symptom, 'stalls') ? limit : undefined);
   return (
     crash ??
-    all.find((one) => (isVague(symptom) ? !isVague(one) && !['calls', 'shortage'].includes(one.kind) : isLoss(one)))
+    all.find((one) =>
+      isVague(symptom)
+        ? !isVague(one) && !['calls', 'shortage', 'rise', 'external', 'absent'].includes(one.kind)
+        : isLoss(one),
+    )
   );
 }

@@ -6,6 +6,7 @@ import type {
   CallsSymptom,
   CrashSymptom,
   MemberSymptom,
+  RiseSymptom,
   SlowSymptom,
   Symptom,
   SymptomOf,
@@ -100,6 +101,11 @@ export interface WorkCause extends Own<'work', WorkSymptom> {
   readonly blame: Blame;
 }
 
+/** More fails than usual: on the calls to `target`, or else in the service itself. */
+export interface RiseCause extends Of<'rise', RiseSymptom> {
+  readonly target: Target | undefined;
+}
+
 export interface SlowCause extends Of<'slow', SlowSymptom> {
   /** Of the service in which, or at whose calls, the time is added. */
   readonly breakdown: Breakdown;
@@ -119,7 +125,16 @@ export interface RecoveryCause extends Of<'recovery'> {
 
 export type MemberKind = 'damped' | 'stalls' | 'lost' | 'marked' | 'back' | 'not-ready' | 'weak';
 /** A symptom of these kinds that nothing explains is its own cause. */
-export type PlainKind = 'crash' | 'client' | 'handler' | 'limit' | 'shortage' | 'unconsumed';
+export type PlainKind =
+  | 'crash'
+  | 'client'
+  | 'handler'
+  | 'limit'
+  | 'shortage'
+  | 'unconsumed'
+  | 'rejected'
+  | 'absent'
+  | 'external';
 export type LoneKind = 'group' | 'job' | 'bus' | 'kafka' | 'backlog';
 
 export type Cause =
@@ -133,6 +148,7 @@ export type Cause =
   | Of<'cycle', CallsSymptom>
   | WorkCause
   | (Own<'version', VersionSymptom | WorkSymptom> & { readonly version: VersionSymptom })
+  | RiseCause
   | SlowCause
   | RecoveryCause
   | { [K in MemberKind]: Own<K, MemberSymptom> }[MemberKind]

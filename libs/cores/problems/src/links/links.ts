@@ -6,7 +6,9 @@ import { byCallee, byCallers } from './by-callee.js';
 import { byCalls } from './by-calls.js';
 import { byConsequence } from './by-consequence.js';
 import { byDependency } from './by-dependency.js';
+import { byExternalHosts } from './by-external-hosts.js';
 import { byChecks, byLastWords } from './by-names.js';
+import { byEntry, byRejections, byRises } from './by-outcomes.js';
 import { bySharedCheck, bySharedPlace } from './by-place.js';
 import { byReplies, byStuckGroups, byUnfedGroups } from './by-topics.js';
 import { byZone } from './by-zone.js';
@@ -20,6 +22,9 @@ export function linked(symptoms: readonly Symptom[], context: Context, addedTime
     byChecks,
     byZone,
     byCalls,
+    byRejections,
+    byRises,
+    byEntry,
     byReplies,
     byStuckGroups,
     byUnfedGroups,
@@ -28,6 +33,7 @@ export function linked(symptoms: readonly Symptom[], context: Context, addedTime
     addedTime.explain,
     byCallee,
     byCallers,
+    byExternalHosts,
     byDependency,
     byConsequence,
     byOwnFault,

@@ -3,6 +3,7 @@ import {
   addressIn,
   type Calls,
   countAbove,
+  FAILURES_MIN,
   HANDFUL,
   isBroker,
   isConnections,
@@ -13,12 +14,21 @@ import {
   productOf,
   sumOf,
   USELESS_MS,
+  WINDOW_MS,
 } from '@muster/reports';
 import { type Facts, freshReportOf, nameIn, type Watched } from '../input/facts.js';
 import { meanMsOf } from '../links/added-time.js';
 import { isBatch } from '../links/slow-verdict.js';
 import { failedOf, requestsOf } from '../symptoms/of-work.js';
-import { type CallsSymptom, only, type SlowSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import {
+  ANY_ROUTE,
+  type CallsSymptom,
+  only,
+  type RejectedSymptom,
+  type SlowSymptom,
+  type Symptom,
+  type WorkSymptom,
+} from '../symptoms/symptom.js';
 import { isPeer, isServing } from '../topology/members.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
 
@@ -30,6 +40,9 @@ export const HARMS = [
   /** A material share of a service's requests, or most of one route, fails. */
   'requests-fail',
   'route-fails',
+  /** Redirects or refusals have replaced the successes. */
+  'requests-rejected',
+  'no-traffic',
   'work-hangs',
   'too-slow',
   'messages-lost',
@@ -66,7 +79,7 @@ export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topol
   const work = only('work', symptoms);
   const failedShare = service && failedShareOf(service, work, facts);
   const all = [
-    ...symptoms.map((one) => ({ kind: kindOf(one, facts) })),
+    ...symptoms.map((one) => ({ kind: kindOf(one, facts), ...(one.kind === 'rejected' && { route: one.route }) })),
     ...Array.from(
       Map.groupBy(work, ({ route }) => route),
       ([route, own]) => ({ kind: harmOfRoute(own), route }),
@@ -129,6 +142,11 @@ function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
       return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
     case 'slow':
       return harmOfSlowWork(symptom, facts);
+    case 'rejected':
+      return harmOfRejection(symptom);
+    case 'absent':
+      return symptom.isMaterial ? 'no-traffic' : 'none';
+    case 'rise':
     case 'version':
       return 'some-fail';
     case 'limit':
@@ -143,6 +161,7 @@ function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
       return (symptom.isMaterial && harmOfLoss(symptom.service)) || 'reserve-lost';
     case 'work':
       return symptom.member.failing?.isTotal && harmOfLoss(symptom.service) ? 'route-fails' : 'none';
+    case 'external':
     case 'dependency':
       return 'none';
   }
@@ -153,6 +172,12 @@ export function harmOfLoss({ name, expected, needed }: Service, lost?: Watched):
   if (!expected.some((one) => isServing(one) && (lost === undefined || isPeer(one, [lost])))) return 'no-member';
   // The coordinators' minimum is the number of their voters, and a leader that finds problems has a majority.
   return needed !== null && name !== COORDINATOR ? 'below-minimum' : undefined;
+}
+
+/** The few requests of one open tab are refused when its session ends. A route that has moved for good still serves. */
+function harmOfRejection({ route, status, rejection: { expected, sinceMs } }: RejectedSymptom): Harm['kind'] {
+  const hasMoved = route !== ANY_ROUTE && (status === 301 || status === 308);
+  return hasMoved || expected / sinceMs < FAILURES_MIN / WINDOW_MS ? 'some-fail' : 'requests-rejected';
 }
 
 function harmOfCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): Harm['kind'] {

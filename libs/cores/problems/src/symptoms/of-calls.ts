@@ -22,7 +22,7 @@ import { type Facts, freshReportOf, timeOf } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CallsSymptom, ClientSymptom, DependencySymptom, Symptom } from './symptom.js';
 
-/** A service that calls its customers' servers must not crowd other problems out. */
+/** Agents up to 1.1 report too little to tell external hosts apart, and those must not crowd other problems out. */
 const DEPENDENCIES_MAX = 20;
 const UNCONNECTED = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH)$|CERT/;
 
@@ -34,6 +34,8 @@ export const callCountOf = (calls: Calls): number => Math.max(calls.n, failedCal
 const isNotable = ({ n, failures, overdue, slow = 0 }: CallReport): boolean =>
   Boolean(overdue || failures?.streak) ||
   slow + (failures?.failed ?? 0) > Math.min(FAILURES_MIN - 1, ORDINARY_SHARE * n);
+
+const isFailingAlone = ({ failing, isExternal }: Target): boolean => failing.length > 0 && !isExternal;
 
 /** Empty while there are only single errors and nothing else fails, which spares a large cluster the work. */
 export function ofCalls(context: Context, others: readonly Symptom[]): (CallsSymptom | DependencySymptom)[] {
@@ -48,10 +50,10 @@ export function ofCalls(context: Context, others: readonly Symptom[]): (CallsSym
     Number(past.open.has(key)) - 2 * Number(scheme.startsWith('http'));
   const dependencies = [...new Set(calls.map(({ target }) => target))]
     .filter(({ service }) => service === null)
-    .sort((a, b) => Number(b.failing.length > 0) - Number(a.failing.length > 0) || rankOf(b) - rankOf(a))
+    .sort((a, b) => Number(isFailingAlone(b)) - Number(isFailingAlone(a)) || rankOf(b) - rankOf(a))
     .map((target, at): DependencySymptom => {
       const { key, failing } = target;
-      const isMaterial = failing.length > 0 && (at < DEPENDENCIES_MAX || past.open.has(key));
+      const isMaterial = isFailingAlone(target) && (at < DEPENDENCIES_MAX || past.open.has(key));
       return { kind: 'dependency', key, target, isMaterial, sinceUnixMs: timeOf(sinceMsOf(failing), facts) };
     });
   return [...calls, ...dependencies];

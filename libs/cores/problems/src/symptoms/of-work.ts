@@ -13,6 +13,7 @@ import {
   MANY_FAILURES,
   MINOR_SHARE,
   ORDINARY_SHARE,
+  type Outcomes,
   QUIET_STREAK,
   sinceMsOf,
   sumOf,
@@ -59,7 +60,9 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
   return [...Map.groupBy(byMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
     const elsewhere = idleAndWell(reports, serving, facts);
     const total = sumOf(reports, countOf) * (1 + sumOf(elsewhere, (times) => times) / reports.length);
-    const failing = (isOpen: boolean): Reported[] => (route === ANY_ROUTE ? [] : failingOf(reports, elsewhere, isOpen));
+    const usual = facts.reports?.baselines.get(service.name)?.series.get(route)?.outcomes;
+    const failing = (isOpen: boolean): Reported[] =>
+      route === ANY_ROUTE ? [] : failingOf(reports, elsewhere, usual, isOpen);
     const some = failing(true);
     // Too few for one window may be many over several.
     const isLasting =
@@ -148,7 +151,12 @@ function idleAndWell(reports: readonly Reported[], serving: readonly Watched[], 
     .map((one) => (each === 0 ? 1 : (freshReportOf(one, facts)?.requests.count ?? 0) / each));
 }
 
-function failingOf(reports: readonly Reported[], elsewhere: readonly number[], isOpen: boolean): Reported[] {
+function failingOf(
+  reports: readonly Reported[],
+  elsewhere: readonly number[],
+  usual: Outcomes | undefined,
+  isOpen: boolean,
+): Reported[] {
   if (failedOf(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
   // Nobody waits for the jobs of a queue, and some take long.
   if (reports.every(({ route, isStuck, failures }) => isOfQueue(route) && !isStuck && failures.code === 'hung'))
@@ -158,6 +166,10 @@ function failingOf(reports: readonly Reported[], elsewhere: readonly number[], i
   // Kafka clients repeat a failed record at once.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
   const failing = new Set(failingAmong([...reports, ...others], { isOpen, only }));
+  const standsStill = reports.some(
+    ({ isStuck, failures }) => isStuck && ['hung', 'unsubscribed'].includes(failures.code),
+  );
+  if (!standsStill && usual?.failures.isUsual([...reports, ...others], isOpen)) return [];
   const highest = highestShareOf(reports);
   // Leave out members that have only ordinary errors.
   return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));

@@ -1,6 +1,6 @@
 /** A symptom is something that is worse than usual. It says nothing about why. */
 import type { ConsumerGroup, Failures, NearLimit } from '@muster/contracts';
-import type { Calls, Crashes, Rollout, SlowWork, Target } from '@muster/reports';
+import type { Absence, Calls, Crashes, Rejection, Rise, Rollout, SlowWork, Target } from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
 import type { Service } from '../topology/topology.js';
 
@@ -37,6 +37,38 @@ export interface WorkSymptom extends OfMember {
 
 /** Stands for all requests of a member that names no route. */
 export const ANY_ROUTE = '';
+
+/** One route, handler or job has failed more often than usual for minutes. */
+export interface RiseSymptom extends OfService {
+  readonly kind: 'rise';
+  readonly route: string;
+  readonly rise: Rise;
+  /** Its latest error. */
+  readonly failures: Failures;
+}
+
+/** Redirects or refusals have taken the place of the successes of one route, or of all (`ANY_ROUTE`). */
+export interface RejectedSymptom extends OfService {
+  readonly kind: 'rejected';
+  readonly route: string;
+  readonly status: number;
+  readonly rejection: Rejection;
+}
+
+/** The steady requests of a service have stopped. */
+export interface AbsentSymptom extends OfService {
+  readonly kind: 'absent';
+  readonly absence: Absence;
+  /** Most of them come from no member. */
+  readonly isEntry: boolean;
+}
+
+/** Calls to some external hosts of a service fail or wait. Material if their share has jumped. */
+export interface ExternalSymptom extends OfService {
+  readonly kind: 'external';
+  readonly calls: readonly CallsSymptom[];
+  readonly rise: Rise | undefined;
+}
 
 /** A handler has been under way for long, and is not seen to wait for a call. */
 export interface HandlerSymptom extends OfMember {
@@ -150,6 +182,10 @@ export type OwnSymptom = Base &
 
 export type Symptom =
   | WorkSymptom
+  | RiseSymptom
+  | RejectedSymptom
+  | AbsentSymptom
+  | ExternalSymptom
   | HandlerSymptom
   | ClientSymptom
   | CallsSymptom

@@ -81,10 +81,13 @@ function effectOf(
       effect: `${formatCount(group.group.lagRecords ?? 0, 'record')} and ${formatSeconds(1000 * (group.group.lagSeconds ?? 0))} behind`,
     };
   if (group) return { effect: group.condition === 'unfed' ? 'it misses records' : 'it is stuck' };
-  const worst = commonest(work, ({ route }) => route);
+  const [rejected] = only('rejected', symptoms);
+  if (rejected) return { effect: plain(`it answers ${rejected.route || 'its requests'} with ${rejected.status}`) };
+  if (link.from.kind === 'absent') return { effect: 'its requests have stopped' };
+  const worst = commonest([...work, ...only('rise', symptoms)], ({ route }) => route);
   const [route = '', failure] = [worst[0]?.route, worstOf(worst)];
   if (failure !== undefined) {
-    const verb = work.every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
+    const verb = [...work, ...worst].every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
     return {
       effect: `${failedShare && isInTotals(route) ? formatShare(failedShare) : 'some'} of its ${nounOf(route)}s ${verb}`,
       ...(route && { detail: cut(`${route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),

@@ -6,7 +6,7 @@ import type { Cause } from '../links/cause.js';
 import { type Graph, isCause, type Link } from '../links/graph.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { countOf } from '../symptoms/of-work.js';
-import type { Symptom } from '../symptoms/symptom.js';
+import type { Symptom, SymptomOf } from '../symptoms/symptom.js';
 import type { Topology } from '../topology/topology.js';
 import type { Finding } from './description.js';
 
@@ -99,6 +99,23 @@ const formatCause = (cause: Cause): string =>
 const formatBasis = ({ basis, breakdown }: Link): string =>
   breakdown ? `${basis}: ${breakdown.fault}${breakdown.wait ? ` at ${breakdown.wait.target.key}` : ''}` : basis;
 
+function formatOutcome(symptom: SymptomOf<'rise' | 'rejected' | 'absent' | 'external'>): string {
+  switch (symptom.kind) {
+    case 'rise': {
+      const { route, rise, failures } = symptom;
+      return `${route}, ${rise.failed} of ${rise.count} fail, usually ${formatShare(rise.usualShare)}, via ${failures.via || 'no call'}`;
+    }
+    case 'rejected': {
+      const { route, rejection, status } = symptom;
+      return `${route || 'any route'}, ${rejection.succeeded} of the usual ${Math.round(rejection.expected)} succeed, ${rejection.rejected} get ${status}`;
+    }
+    case 'absent':
+      return `${symptom.absence.count} of at least ${Math.round(symptom.absence.expected)} requests arrive${symptom.isEntry ? ', an entry' : ''}`;
+    case 'external':
+      return `calls to ${formatCount(symptom.calls.length, 'host')} fail or wait`;
+  }
+}
+
 function formatSymptom(symptom: Symptom): string {
   switch (symptom.kind) {
     case 'work': {
@@ -113,6 +130,11 @@ function formatSymptom(symptom: Symptom): string {
       );
       return [`to ${target.key}`, `${failed} of ${count} fail`, `${slow} slow`, ...states].join(', ');
     }
+    case 'rise':
+    case 'rejected':
+    case 'absent':
+    case 'external':
+      return formatOutcome(symptom);
     case 'dependency':
       return `fails for ${symptom.target?.failing.length ?? 0} of ${formatCount(symptom.target?.calls.length ?? 0, 'calling member')}`;
     case 'slow':

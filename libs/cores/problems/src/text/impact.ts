@@ -10,6 +10,9 @@ const IMPACTS: Readonly<Record<Harm['kind'], (name: string, harm: Harm) => strin
   'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of the requests of ${name} fail.`,
   'route-fails': (name, { route }) =>
     route ? asSentence(`${formatWork(route)} of ${name} mostly fails`) : `Most work of ${name} fails.`,
+  'requests-rejected': (name, { route }) =>
+    `Requests to ${route ? `${route} of ` : ''}${name} that used to succeed no longer do.`,
+  'no-traffic': (name) => `The users of ${name} do not reach it.`,
   'work-hangs': (name) => `Work of ${name} hangs.`,
   'too-slow': (name) => `Much work of ${name} takes over ${formatSeconds(USELESS_MS)}.`,
   'messages-lost': (name) => `Messages of ${name} do not arrive.`,

@@ -7,8 +7,9 @@ import type { Cause } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { clientFaultOf } from '../symptoms/of-calls.js';
-import { only, type WorkSymptom } from '../symptoms/symptom.js';
+import { ANY_ROUTE, only, type WorkSymptom } from '../symptoms/symptom.js';
 import { cut, type Description, TITLE_LENGTH_MAX } from './description.js';
+import { rejectedTitleOf, riseTitleOf } from './of-outcomes.js';
 import { routeTitleOf } from './of-work.js';
 
 export const SYMPTOMS_MAX = 10;
@@ -37,7 +38,7 @@ const UNLISTED: readonly Cause['kind'][] = [
 ];
 
 /** The place in the code tells two errors apart. Without one the route does, unless the fault is that of the whole service. */
-function fingerprintOf(own: readonly WorkSymptom[], isOfAll: boolean): string {
+function fingerprintOf(own: readonly Pick<WorkSymptom, 'route' | 'failures'>[], isOfAll: boolean): string {
   const failure = worstOf(own);
   const known = failure ? classOf(failure) : 'other';
   if (['pool', 'local', 'starved', 'disk'].includes(known)) return known;
@@ -56,6 +57,15 @@ export function symptomListOf(incident: RatedIncident, descriptions: readonly De
       )
       .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own)] as const);
     if (cause.kind === 'work' || cause.kind === 'version') return routes;
+    if (cause.kind === 'rise')
+      return cause.target
+        ? [['server', title]]
+        : cause.symptoms.slice(0, 1).map((one) => [fingerprintOf([one], false), riseTitleOf(one)]);
+    // Quiet routes are noticed minutes after the whole service, and are no news.
+    if (cause.kind === 'rejected')
+      return cause.symptoms
+        .filter((one, _, own) => one.route === ANY_ROUTE || own.every(({ route }) => route !== ANY_ROUTE))
+        .map((one) => [[cause.kind, one.route].join(), rejectedTitleOf(one)]);
     if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
     if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers') return [['server', title]];
     return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];

@@ -5,6 +5,7 @@ import type { Row } from './description.js';
 import { group, job, unconsumed } from './of-consumers.js';
 import { back, crash, damped, limit, lost, marked, notReady, shortage, stalls, weak } from './of-members.js';
 import { backlog, bus, kafka } from './of-muster.js';
+import { absent, external, rejected, rise } from './of-outcomes.js';
 import { check, place, zone } from './of-places.js';
 import { slowdown } from './of-slowdowns.js';
 import {
@@ -53,6 +54,10 @@ export const TABLE: { readonly [K in Cause['kind']]: Row<CauseOf<K>> } = {
   place,
   check,
   work,
+  rise,
+  rejected,
+  absent,
+  external,
   version,
   handler,
   client,

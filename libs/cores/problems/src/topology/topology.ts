@@ -1,6 +1,6 @@
 /** Who is there: services with their members, the targets that they call, and the services behind consumer groups. */
 import type { ConsumerGroup } from '@muster/contracts';
-import { addressIn, RECENT_DEPLOYMENT_MS, type Rollout, type Target, targetsOf } from '@muster/reports';
+import { addressIn, ownersAmong, RECENT_DEPLOYMENT_MS, type Rollout, type Target, targetsOf } from '@muster/reports';
 import { type Facts, groupKey, nameIn, serviceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
 import { isCounted, isExcused, isServing } from './members.js';
@@ -37,10 +37,25 @@ export function tagOf(members: readonly Watched[], tag: string): string {
   return newest?.tags[tag]?.trim() ?? '';
 }
 
+function usualCallers({ members, reports }: Facts): Map<string, Map<string, number>> {
+  const all = new Map<string, Map<string, number>>();
+  const ownerOf = ownersAmong(members);
+  for (const [caller, { series }] of reports?.baselines ?? [])
+    for (const { name, outcomes } of series.values()) {
+      const address = addressIn(name);
+      const callee = address && ownerOf(address)?.service;
+      if (!callee || callee === caller) continue;
+      const [own, key] = [all.get(callee) ?? new Map<string, number>(), serviceKey(caller)];
+      all.set(callee, own.set(key, (own.get(key) ?? 0) + outcomes.failures.state.usual.count));
+    }
+  return all;
+}
+
 export class Topology {
   /** By the key of a group. One whose consumers have died no longer names them, so this is handed on. */
   readonly consumers = new Map<string, string>();
   private readonly byName = new Map<string, Service>();
+  private callers: Map<string, Map<string, number>> | undefined;
   private known: { readonly all: readonly Target[]; readonly byUrl: ReadonlyMap<string, Target> } | undefined;
 
   constructor(
@@ -83,6 +98,11 @@ export class Topology {
 
   targetAt(url: string): Target | undefined {
     return this.resolved.byUrl.get(url);
+  }
+
+  /** By the key of each service that has called it in the last days: about a day's calls. */
+  usualCallersOf({ name }: Service): ReadonlyMap<string, number> {
+    return (this.callers ??= usualCallers(this.facts)).get(name) ?? new Map();
   }
 
   /** The key of each address that is called or checked. */

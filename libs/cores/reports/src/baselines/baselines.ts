@@ -1,6 +1,9 @@
 /** Turns the totals in heartbeats into samples for the baselines of their service, in bounded memory. */
-import type { Beat, Histogram, Usage } from '@muster/contracts';
+import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
 import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
+import { Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
+import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
+import { isRequest } from '../routes.js';
 import { Series } from './series.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
 import type { Source } from './slow-periods.js';
@@ -11,10 +14,20 @@ export interface StoredBaselines {
   readonly service: string;
   readonly learnedMs: number;
   readonly load: Totals;
-  readonly series: readonly { readonly name: string; readonly idleMs: number; readonly usual: Totals }[];
+  readonly series: readonly {
+    readonly name: string;
+    readonly idleMs: number;
+    readonly usual: Totals;
+    readonly outcomes?: StoredOutcomes | undefined;
+  }[];
+  /** Releases up to 1.2 neither write nor read outcomes. */
+  readonly outcomes?: StoredServiceOutcomes | undefined;
 }
 
-export type BaselinesView = Pick<ServiceBaselines, 'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series'>;
+export type BaselinesView = Pick<
+  ServiceBaselines,
+  'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'isExternal'
+>;
 
 /** What a process has added to one of its histograms. */
 export interface Increment {
@@ -38,6 +51,8 @@ interface Process extends Source {
   readonly baselines: ServiceBaselines;
   readonly firstSeenMs: number;
   usage: Usage | undefined;
+  /** Of its last heartbeat. */
+  results: Results | undefined;
   readonly latest: Map<Series, Latest>;
 }
 
@@ -78,6 +93,8 @@ export class Baselines {
       const increment = this.takeHistogram(source, histogram, nowMs);
       if (increment !== undefined) for (const listener of this.listeners) listener(increment, beat);
     }
+    takeOutcomes(source, beat, nowMs);
+    baselines.reviewHosts(nowMs);
     baselines.review(nowMs, beat.intervalMs);
   }
 
@@ -97,25 +114,28 @@ export class Baselines {
   }
 
   *stored(nowMs: number): Generator<StoredBaselines> {
-    for (const [service, { learnedMs, load, series }] of this.services)
+    for (const [service, { learnedMs, load, series, outcomes }] of this.services)
       yield {
         service,
         learnedMs,
         load: load.before(nowMs),
-        series: Array.from(series.values(), ({ name, usedAtMs, usual }) => ({
+        series: Array.from(series.values(), ({ name, usedAtMs, usual, outcomes: own }) => ({
           name,
           idleMs: Math.max(0, nowMs - usedAtMs),
           usual,
+          outcomes: own.stored,
         })),
+        outcomes: outcomes.stored,
       };
   }
 
-  restore({ service, learnedMs, load, series }: StoredBaselines, nowMs: number): void {
+  restore({ service, learnedMs, load, series, outcomes }: StoredBaselines, nowMs: number): void {
     const baselines = this.serviceOf(service);
     [baselines.learnedMs, baselines.load.usual] = [learnedMs, totalOf([load])];
-    for (const { name, idleMs, usual } of series) {
+    baselines.outcomes = new ServiceOutcomes(baselines.series, outcomes);
+    for (const { name, idleMs, usual, outcomes: own } of series) {
       const one = this.seriesOf(baselines, name, nowMs - idleMs);
-      if (one !== undefined) one.usual = totalOf([usual]);
+      if (one !== undefined) [one.usual, one.outcomes] = [totalOf([usual]), new Outcomes(isRequest(name), own)];
     }
   }
 
@@ -146,7 +166,7 @@ export class Baselines {
     const failed = more(histogram.failed, last?.failed);
     if (totals.n > 0)
       source.baselines.take(series, { source, atMs: nowMs, totals, isPending: failed <= CLEAR_SHARE * totals.n });
-    return {
+    const increment = {
       name: series.name,
       isTarget: series.isTarget,
       totals,
@@ -155,6 +175,18 @@ export class Baselines {
       refused: more(refused, last?.refused),
       untimed: more(untimed, last?.untimed),
     };
+    const { outcomes, isExternal } = source.baselines;
+    const ended = {
+      count: totals.n + increment.untimed,
+      failed,
+      redirected: increment.redirected,
+      refused: increment.refused,
+    };
+    series.usedAtMs = nowMs;
+    outcomes.takeHistogram(series, ended, histogram.status);
+    if (isExternal && (series.name === OTHER_TARGETS || isExternal(series.name)))
+      outcomes.takeExternal(series.name, ended);
+    return increment;
   }
 
   /** Undefined until it reports work or calls. */
@@ -176,6 +208,7 @@ export class Baselines {
       firstSeenMs: nowMs,
       lastSeenMs: nowMs,
       usage: undefined,
+      results: undefined,
       latest: new Map(),
     };
     source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);
@@ -221,4 +254,21 @@ export class Baselines {
     }
     [this.counts, this.sweptAtMs] = [counts, nowMs];
   }
+}
+
+function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }: Beat, nowMs: number): void {
+  // A blocked process repeats old figures, or sends none.
+  if (results === undefined || mainLagMs > 0) return;
+  const { outcomes } = source.baselines;
+  const last = source.results ?? results;
+  source.results = results;
+  const ended = {
+    count: more(results.count, last.count),
+    failed: more(results.failed, last.failed),
+    redirected: more(results.redirected, last.redirected),
+    refused: more(results.refused, last.refused),
+  };
+  outcomes.takeTotals(ended, more(results.unmatched, last.unmatched));
+  outcomes.takeErrors(results);
+  if (state === 'running') outcomes.advance(nowMs, intervalMs);
 }

@@ -1,5 +1,6 @@
 /** One route, handler, job or target of a service: its baseline, and its recent samples while some look slow. */
-import { isHandler, isJob } from '../routes.js';
+import { Outcomes } from '../outcomes/outcomes.js';
+import { isJob, isRequest, isTarget } from '../routes.js';
 import {
   ACCEPTED_AFTER_MS,
   ALONE_FROM,
@@ -72,6 +73,7 @@ export class Series {
   /** The oldest first. */
   samples: Sample[] = [];
   slow: SlowWork | null = null;
+  outcomes: Outcomes;
   private suspectAtMs = -Infinity;
   private levelSinceMs = 0;
   private learnedAtMs = -Infinity;
@@ -82,10 +84,12 @@ export class Series {
     readonly name: string,
     public usedAtMs: number,
     public usual = noTotals(),
-  ) {}
+  ) {
+    this.outcomes = new Outcomes(isRequest(name));
+  }
 
   get isTarget(): boolean {
-    return /^[a-z-]+:\/\/|^other targets$/.test(this.name);
+    return isTarget(this.name);
   }
 
   /** Returns whether it counts as ordinary traffic. */
@@ -205,7 +209,7 @@ export class Series {
 
   /** A load balancer gives all members the same requests. Partitions and jobs may differ. */
   private get isComparable(): boolean {
-    return !isHandler(this.name) && !isJob(this.name) && !this.isTarget;
+    return isRequest(this.name);
   }
 
   private quickerHalf(): Totals {

@@ -10,6 +10,8 @@ import {
   SLOW_INTERVALS,
   SLOW_WINDOW,
 } from '../policy.js';
+import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
+import { externalHostsOf, type IsExternal } from './external-hosts.js';
 import { Load } from './load.js';
 import { waitsForEvents } from './long-polls.js';
 import { bySource, type Detection, type Series, type SlowWork } from './series.js';
@@ -35,6 +37,9 @@ const [MEDIAN] = LEVELS;
 export class ServiceBaselines {
   readonly series = new Map<string, Series>();
   readonly load = new Load();
+  outcomes = new ServiceOutcomes(this.series);
+  /** Undefined for a service without external hosts. */
+  isExternal: IsExternal | undefined;
   /** For how long it has had traffic that was learned. */
   learnedMs = 0;
   slow: readonly SlowWork[] = [];
@@ -44,6 +49,7 @@ export class ServiceBaselines {
   private readonly suspects = new Set<Series>();
   private learnedAtMs = Infinity;
   private reviewedAtMs = -Infinity;
+  private hostsReview = { atMs: -Infinity, seriesCount: 0 };
   private lastSource: Source | undefined;
   private hasPeers = false;
 
@@ -64,6 +70,13 @@ export class ServiceBaselines {
       this.learnedAtMs = sample.atMs;
     }
     if (series.samples.length > 0) this.suspects.add(series);
+  }
+
+  reviewHosts(nowMs: number): void {
+    const { series, hostsReview: last } = this;
+    if (nowMs - last.atMs < (series.size === last.seriesCount ? SLOW_WINDOW.ms : REVIEW_EVERY_MS)) return;
+    this.hostsReview = { atMs: nowMs, seriesCount: series.size };
+    this.isExternal = externalHostsOf([...series.values()], nowMs);
   }
 
   review(nowMs: number, intervalMs: number): void {

@@ -1,0 +1,101 @@
+/** Explains what only the usual outcomes show. Their figures cover more than the last seconds, so they follow the usual calls. */
+import { MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
+import { isOwnFault } from '../input/errors.js';
+import { ABSENT_FAULT } from '../input/past.js';
+import { type AbsentSymptom, only, type RiseSymptom, type Symptom } from '../symptoms/symptom.js';
+import type { Context } from '../topology/topology.js';
+import type { Explainer, Graph } from './graph.js';
+
+const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
+const rateOf = ({ rise }: RiseSymptom): number => rise.failed / rise.ms;
+
+/** Those to which a link closes no cycle. */
+function beyond<T extends Symptom>(from: Symptom, all: readonly T[], graph: Graph): T[] {
+  const upstream = graph.symptomsOf([from]).add(from);
+  return all.filter((one) => !upstream.has(one));
+}
+
+/** A service may pass on the refusals of another, or refuse everybody because it cannot look up who they are. */
+export const byRejections: Explainer = (graph, { past, topology }) => {
+  const all = graph.unlinked('rejected');
+  for (const one of all) {
+    const isAffectedBy = (key: string): boolean => past.harmed.get(one.key)?.by === key;
+    const callees = all.filter(
+      (other) =>
+        other.key !== one.key && beganTogether(one, other) && topology.usualCallersOf(other.service).has(one.key),
+    );
+    const calls = only('calls', graph.on(one.key)).filter(
+      (it) =>
+        it.isFailing &&
+        !it.target.isExternal &&
+        it.calls.some(({ isBackground }) => !isBackground) &&
+        (beganTogether(one, it) || isAffectedBy(it.target.key)),
+    );
+    if (one.isMaterial || callees.length > 0) graph.link(one, beyond(one, [...callees, ...calls], graph), 'inferred');
+  }
+};
+
+/** Follows the call on which the work has last failed. The service or server at which the rises end is blamed. */
+export const byRises: Explainer = (graph, { topology }) => {
+  const targetOf = ({ failures }: RiseSymptom): Target | undefined =>
+    failures.via && !isOwnFault(failures) && failures.class !== 'pool' ? topology.targetAt(failures.via) : undefined;
+  const rises = new Set(graph.unlinked('rise').filter(({ isMaterial }) => isMaterial));
+  for (const one of rises) {
+    const target = targetOf(one);
+    const isSame = (it: Symptom): boolean =>
+      it.kind === 'work'
+        ? it.route === one.route
+        : it.kind === 'version' || (it.kind === 'client' && it.to === one.failures.via);
+    graph.link(one, graph.materialOn(one.key).filter(isSame), 'consequence');
+    if (target === undefined || !graph.isUnlinked(one)) continue;
+    const there = graph
+      .on(target.key)
+      .filter((it) =>
+        it.kind === 'rise'
+          ? rateOf(it) >= MINOR_SHARE * rateOf(one)
+          : it.isMaterial && ['dependency', 'work', 'version', 'rejected'].includes(it.kind),
+      );
+    const next = target.isExternal ? only('external', graph.on(one.key)) : beyond(one, there, graph);
+    graph.link(one, next, 'same-work');
+    for (const further of only('rise', next)) rises.add(further);
+  }
+  const blamedOf = (one: RiseSymptom): Target | undefined => [targetOf(one)].find((target) => !target?.isExternal);
+  for (const [key, symptoms] of Map.groupBy([...rises].filter(graph.isUnlinked), (one) => (blamedOf(one) ?? one).key)) {
+    const target = symptoms.some((one) => one.key === key) ? undefined : symptoms.map(blamedOf)[0];
+    // A service that reports nothing of the kind may not be the one that fails these calls.
+    graph.blame(
+      { kind: 'rise', key, symptoms, target, isUnknown: Boolean(target?.service) },
+      target ? 'same-work' : 'own',
+    );
+  }
+};
+
+/** Entries that lose their requests together have one cause in front of them, and so have all services that they call. */
+export const byEntry: Explainer = (graph, context) => {
+  const all = graph.unlinked('absent');
+  for (const one of all) {
+    const callers = all.filter(({ key }) => context.topology.usualCallersOf(one.service).has(key));
+    if (one.isEntry) graph.link(one, outagesBefore(one, graph, context).slice(0, 1), 'inferred');
+    else graph.link(one, beyond(one, callers, graph), 'call');
+  }
+  const rankOf = ({ key, absence }: AbsentSymptom): number =>
+    context.past.problems.some((one) => one.key === key && one.fault === ABSENT_FAULT)
+      ? Number.MAX_VALUE
+      : absence.expected / absence.sinceMs;
+  const entries = all.filter((one) => one.isEntry && graph.isUnlinked(one)).sort((a, b) => rankOf(b) - rankOf(a));
+  for (const lead of entries) {
+    if (!lead.isMaterial || !graph.isUnlinked(lead)) continue;
+    const others = entries.filter((one) => one !== lead && graph.isUnlinked(one) && beganTogether(lead, one));
+    graph.blame({ kind: 'absent', key: lead.key, service: lead.service, symptoms: [lead, ...others] }, 'inferred');
+  }
+};
+
+/** Users get no further than a service that is down, also where no call leads from there to this one. */
+function outagesBefore(absent: AbsentSymptom, graph: Graph, { past }: Context): Symptom[] {
+  if (past.problems.some(({ key, fault }) => key === absent.key && fault === ABSENT_FAULT)) return [];
+  const isOutage = (one: Symptom): boolean =>
+    one.kind === 'rejected' ||
+    (one.kind === 'work' && one.failures.failed > one.n / 2 && one.failures.failed >= MANY_FAILURES.from.count) ||
+    ((one.kind === 'member' || one.kind === 'crash') && one.service.servingCount === 0);
+  return graph.symptoms.filter((one) => one.isMaterial && isOutage(one) && beganTogether(absent, one));
+}

@@ -1,0 +1,72 @@
+/** What only the usual outcomes show: a small lasting rise of failures, successes that vanish, and traffic that does. */
+import {
+  failedShareOf,
+  FAILURES_MIN,
+  isInTotals,
+  isRequest,
+  isTarget,
+  type Outcomes,
+  type Rise,
+  sumOf,
+} from '@muster/reports';
+import { freshReportOf, timeOf } from '../input/facts.js';
+import type { Context, Service } from '../topology/topology.js';
+import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type RiseSymptom } from './symptom.js';
+
+/** A few routes show the cause. */
+const ROUTES_MAX = 8;
+
+export function ofRises(service: Service, { facts }: Context): RiseSymptom[] {
+  const baselines = facts.reports?.baselines.get(service.name);
+  if (baselines === undefined || service.servingCount === 0) return [];
+  const ofAll = baselines.outcomes.all.failures.rise;
+  // Requests that are spread over many routes are too few on each.
+  const riseOf = (name: string, { failures }: Outcomes): Rise | undefined => {
+    const { rise, recent, usualShare } = failures;
+    if (rise?.isLasting || ofAll === undefined || !isInTotals(name)) return rise;
+    const isPart = recent.failed >= FAILURES_MIN && failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
+    return isPart ? { ...recent, usualShare, isLasting: ofAll.isLasting } : rise;
+  };
+  const { key } = service;
+  return (ofAll === undefined ? baselines.outcomes.unusual : [...baselines.series.values()])
+    .flatMap(({ name: route, outcomes }): RiseSymptom | [] => {
+      const [rise, failures] = [isTarget(route) ? undefined : riseOf(route, outcomes), outcomes.failures.latest];
+      // Where most fails, the last seconds show it, and they show its end sooner.
+      if (rise === undefined || failures === undefined || failedShareOf(rise) > 1 / 2) return [];
+      const sinceUnixMs = timeOf(Math.min(rise.ms, ofAll?.ms ?? Infinity), facts);
+      return { kind: 'rise', key, service, route, rise, failures, isMaterial: rise.isLasting, sinceUnixMs };
+    })
+    .sort((a, b) => b.rise.failed - a.rise.failed)
+    .slice(0, ROUTES_MAX);
+}
+
+export function ofRejections(service: Service, { facts }: Context): RejectedSymptom[] {
+  const ofService = facts.reports?.baselines.get(service.name)?.outcomes;
+  if (ofService === undefined || service.servingCount === 0) return [];
+  return [{ name: ANY_ROUTE, outcomes: ofService.all }, ...ofService.unusual]
+    .flatMap(({ name: route, outcomes }): RejectedSymptom | [] => {
+      const rejection = outcomes.answers?.rejection;
+      const status = rejection && ((!rejection.isStray && outcomes.status) || ofService.status);
+      if (rejection === undefined || status === undefined) return [];
+      const [isMaterial, sinceUnixMs] = [rejection.isLasting, timeOf(rejection.sinceMs, facts)];
+      return { kind: 'rejected', key: service.key, service, route, status, rejection, isMaterial, sinceUnixMs };
+    })
+    .sort((a, b) => b.rejection.expected / b.rejection.sinceMs - a.rejection.expected / a.rejection.sinceMs)
+    .slice(0, ROUTES_MAX);
+}
+
+/** Material only at an entry. The members that call another service would notice if they could not reach it. */
+export function ofAbsence(service: Service, { facts, topology }: Context): AbsentSymptom[] {
+  const baselines = facts.reports?.baselines.get(service.name);
+  const absence = baselines?.outcomes.traffic.absence;
+  if (baselines === undefined || absence === undefined || service.servingCount === 0) return [];
+  // A request counts when it ends.
+  if (service.expected.some((one) => freshReportOf(one, facts)?.waiting.some(({ route }) => isRequest(route))))
+    return [];
+  const countOf = ({ failures }: Outcomes): number => failures.state.usual.count;
+  const requests = sumOf([...baselines.series.values()], (one) => (isRequest(one.name) ? countOf(one.outcomes) : 0));
+  const fromOutside = requests - sumOf([...topology.usualCallersOf(service).values()], (count) => count);
+  const isEntry = fromOutside > countOf(baselines.outcomes.all) / 2;
+  const [isMaterial, sinceUnixMs] = [isEntry && absence.isLasting, timeOf(absence.sinceMs, facts)];
+  return [{ kind: 'absent', key: service.key, service, absence, isEntry, isMaterial, sinceUnixMs }];
+}

@@ -1,0 +1,176 @@
+/** How often some work or some calls usually fail, with which errors, and whether that has risen for minutes. */
+import type { Failures } from '@muster/contracts';
+import { fnv1a } from '@muster/membership';
+import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
+import {
+  ACCEPTED_AFTER_MS,
+  CLEAR_SHARE,
+  HALF_LIFE_MS,
+  HARM_ACCEPTED_AFTER_MS,
+  LAST_FAILURE_MS,
+  MANY_FAILURES,
+  ORDINARY_SHARE,
+  OUTAGE_SHARE,
+  PERIOD,
+  RISE,
+  STOPPED,
+} from '../policy.js';
+import { exceedsShare, grownShareOf } from './chance.js';
+
+export type Period = Record<'count' | 'failed' | 'ms', number>;
+
+/** What outlives a restart. */
+export interface FailureState {
+  usual: Period;
+  /** From the first high period on, the oldest first. They are learned only once no rise has followed. */
+  held: Period[];
+  /** For how long the rise has lasted. */
+  risenMs: number;
+  /** The fingerprints of the errors in `usual`, the newest last. */
+  errors: number[];
+}
+
+/** The high periods together. */
+export interface Rise extends Readonly<Period> {
+  readonly usualShare: number;
+  readonly isLasting: boolean;
+}
+
+const ERRORS_MAX = 8;
+/** A share that was measured on little work may be too low by so many failures. */
+const UNSEEN_FAILURES = 2;
+
+export const noPeriod = (): Period => ({ count: 0, failed: 0, ms: 0 });
+export const failedShareOf = ({ count, failed }: Omit<Period, 'ms'>): number => (count === 0 ? 0 : failed / count);
+const totalOf = (all: readonly Period[]): Period => ({
+  count: sumOf(all, ({ count }) => count),
+  failed: sumOf(all, ({ failed }) => failed),
+  ms: sumOf(all, ({ ms }) => ms),
+});
+/** Without the line, which the next version moves. */
+const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
+  fnv1a([known, code, at.replace(/:\d+/, '')].join());
+
+export class FailureShare {
+  /** Its latest error, as a member has described it. */
+  latest: Failures | undefined;
+  private current = noPeriod();
+  /** During a rise: what has passed since its failures last kept their pace. */
+  private lull = noPeriod();
+  private sinceFailureMs = 0;
+
+  /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
+  constructor(
+    readonly state: FailureState = { usual: noPeriod(), held: [], risenMs: 0, errors: [] },
+    private readonly firstShareMax = MANY_FAILURES.from.share,
+  ) {}
+
+  get usualShare(): number {
+    return failedShareOf(this.state.usual);
+  }
+
+  /** The work that is not learned yet. */
+  get recent(): Period {
+    return totalOf([...this.state.held, this.current]);
+  }
+
+  get rise(): Rise | undefined {
+    const { held, risenMs } = this.state;
+    if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
+    const high = held.filter((one) => this.isHigh(one));
+    const { usualShare } = this;
+    return high.length < RISE.until ? undefined : { ...totalOf(held), usualShare, isLasting: risenMs > 0 };
+  }
+
+  /** Whether the members' last seconds show only known errors, and no more of them than chance brings about. */
+  isUsual(all: readonly Figures[], isOpen: boolean): boolean {
+    const exceeds = (failed: number, count: number): boolean =>
+      exceedsShare({ failed, count }, this.usualShare, isOpen);
+    const isKnown = (failures: Failures, n: number): boolean =>
+      this.state.errors.includes(fingerprintOf(failures)) &&
+      !exceeds(failures.failed, n) &&
+      !exceeds(failures.streak, failures.streak);
+    const streak = all.every(({ n, failures }) => n === (failures?.failed ?? 0))
+      ? sumOf(all, ({ failures }) => failures?.streak)
+      : 0;
+    return (
+      all.every(({ n, overdue, failures }) => !overdue && (failures === undefined || isKnown(failures, n))) &&
+      !exceeds(
+        sumOf(all, ({ failures }) => failures?.failed),
+        sumOf(all, ({ n }) => n),
+      ) &&
+      !exceeds(streak, streak)
+    );
+  }
+
+  isHigh(period: Period): boolean {
+    const { count, failed } = this.state.usual;
+    const inDoubt = Math.min(this.firstShareMax, grownShareOf((failed + UNSEEN_FAILURES) / count));
+    return failedShareOf(period) >= Math.min(OUTAGE_SHARE, Math.max(grownShareOf(this.usualShare), inDoubt));
+  }
+
+  /** Adds the work of the last `ms`. Returns whether a rise has become the usual. */
+  advance(count: number, failed: number, ms: number): boolean {
+    const { current, state } = this;
+    current.count += count;
+    current.failed += failed;
+    current.ms += ms;
+    this.sinceFailureMs = failed > 0 ? 0 : this.sinceFailureMs + ms;
+    if (state.risenMs > 0 && this.hasStopped({ count, failed, ms })) this.endRise();
+    if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
+    this.current = noPeriod();
+    state.held.push(current);
+    if (state.risenMs > 0) return this.followRise(current);
+    for (
+      let [first] = state.held;
+      first && (state.held.length > RISE.of || !this.isHigh(first));
+      [first] = state.held
+    ) {
+      state.held.shift();
+      // Not even a short outage is learned.
+      if (!this.isHigh(first) || failedShareOf(first) < MANY_FAILURES.from.share) this.learn(first);
+    }
+    if (state.held.filter((one) => this.isHigh(one)).length >= RISE.from) state.risenMs = totalOf(state.held).ms;
+    return false;
+  }
+
+  private followRise({ ms }: Period): boolean {
+    const { state } = this;
+    state.held = state.held.slice(-RISE.of);
+    state.risenMs += ms;
+    const total = totalOf(state.held);
+    const isHarm = failedShareOf(total) >= ORDINARY_SHARE && state.usual.count > 0;
+    const isAccepted =
+      state.risenMs >= (isHarm ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS) &&
+      state.held.every((one) => failedShareOf(one) < OUTAGE_SHARE);
+    if (!isAccepted && state.held.filter((one) => this.isHigh(one)).length >= RISE.until) return false;
+    if (isAccepted) {
+      state.usual = noPeriod();
+      this.learn(total);
+    }
+    this.endRise();
+    return isAccepted;
+  }
+
+  /** Periods are too long to show the end of a large rise in time. */
+  private hasStopped(step: Period): boolean {
+    const lull = totalOf([this.lull, step]);
+    const missing = CLEAR_SHARE * failedShareOf(totalOf(this.state.held)) * lull.count - lull.failed;
+    this.lull = missing > 0 ? lull : noPeriod();
+    return missing >= STOPPED.missing && lull.ms >= WINDOW_MS;
+  }
+
+  private endRise(): void {
+    [this.state.held, this.state.risenMs, this.current, this.lull] = [[], 0, noPeriod(), noPeriod()];
+  }
+
+  private learn({ count, failed, ms }: Period): void {
+    const { state, latest } = this;
+    const { usual } = state;
+    const kept = 0.5 ** (ms / HALF_LIFE_MS.durations);
+    state.usual = { count: kept * usual.count + count, failed: kept * usual.failed + failed, ms: kept * usual.ms + ms };
+    if (failed === 0 || latest === undefined) return;
+    const fingerprint = fingerprintOf(latest);
+    state.errors = [...state.errors.filter((one) => one !== fingerprint), fingerprint].slice(-ERRORS_MAX);
+  }
+}

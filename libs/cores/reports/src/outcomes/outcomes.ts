@@ -1,0 +1,51 @@
+/** How one route, handler, job or target ends, or all requests of a service. */
+import { Answers, type Counts, noCounts } from './answers.js';
+import { FailureShare, type FailureState } from './failure-share.js';
+
+export interface StoredOutcomes {
+  readonly failures: FailureState;
+  readonly answers?: Counts | undefined;
+}
+
+/** `count` includes the others. */
+export type Ended = Readonly<Record<'count' | 'failed' | 'redirected' | 'refused', number>>;
+
+/** The rules change their state in place, and a stored one may also lie in a recording. */
+export const copyOf = (state: FailureState): FailureState => ({ ...state, held: [...state.held] });
+
+export class Outcomes {
+  readonly failures: FailureShare;
+  /** Only for requests. */
+  readonly answers: Answers | undefined;
+  /** That of its recent redirects and refusals. */
+  status: number | undefined;
+  private step = noCounts();
+
+  constructor(isRequest: boolean, stored?: StoredOutcomes) {
+    this.failures = new FailureShare(stored && copyOf(stored.failures));
+    this.answers = isRequest ? new Answers(stored?.answers && { ...stored.answers }) : undefined;
+  }
+
+  get stored(): StoredOutcomes {
+    return { failures: copyOf(this.failures.state), answers: this.answers && { ...this.answers.usual } };
+  }
+
+  take({ count, failed, redirected, refused }: Ended): void {
+    const { step } = this;
+    step.succeeded += Math.max(0, count - failed - redirected - refused);
+    step.failed += failed;
+    step.redirected += redirected;
+    step.refused += refused;
+  }
+
+  /** Judges what it has taken in the last `ms`. Returns whether a rise of failures has become the usual. */
+  advance(ms: number, stray: number): boolean {
+    const { step } = this;
+    this.step = noCounts();
+    step.ms = ms;
+    step.stray = stray;
+    this.answers?.advance(step);
+    // A scanner's refusals would thin out the failures.
+    return this.failures.advance(step.succeeded + step.redirected + step.failed, step.failed, ms);
+  }
+}
