@@ -28,7 +28,7 @@ Exit codes:
   3  there is no cluster, or nothing answers
   4  the cluster is not well: no quorum, nobody HEALTHY, or a member DEGRADED, SUSPECT or DOWN (status);
      nobody leads, or a coordinator is away or behind (raft status); it was not well in time (wait);
-     something is wrong (doctor); a problem is open and not muted (problems);
+     something is wrong (doctor); a problem is open and no operator has silenced it (problems);
      no quorum, or a service has a faulty member (services); a database is not current (databases)
   5  a local cluster runs here already (up, server)
   75  the lease was taken by another holder, or was lost (lease)

@@ -1,5 +1,5 @@
 /** Reads the problems of a cluster. */
-import type { ClusterProblems } from '@muster/contracts';
+import type { ClusterProblems, ProblemHistory } from '@muster/contracts';
 import { CliError, EXIT } from '../exit-codes.js';
 import { askFirst } from './cluster-client.js';
 import { getJson, type Token } from './http-json.js';
@@ -18,4 +18,16 @@ export async function readProblems(
   const { problems, closed, mutes } = (answer ?? {}) as Partial<ClusterProblems>;
   if ([problems, closed, mutes].every((list) => Array.isArray(list))) return answer as ClusterProblems;
   throw new CliError(EXIT.failed, 'the answer is no list of problems: check --url');
+}
+
+export async function readProblemHistory(
+  urls: readonly string[],
+  token: Token,
+  query: Record<string, string>,
+): Promise<ProblemHistory> {
+  const path = `/cluster/problems/history?${new URLSearchParams(query).toString()}`;
+  const answer = await askFirst(urls, (url, given) => getJson(url + path, ANSWER_MS_MAX, { token: given }), { token });
+  const { problems, noisiest } = (answer ?? {}) as Partial<ProblemHistory>;
+  if (Array.isArray(problems) && Array.isArray(noisiest)) return answer as ProblemHistory;
+  throw new CliError(EXIT.failed, 'the answer is no history of problems: check --url');
 }

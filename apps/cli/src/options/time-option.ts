@@ -27,6 +27,23 @@ export function timeOf(given: string, nowUnixMs: number): string {
   );
 }
 
+/** A date with or without a time, or a time of day, which stands for its next occurrence. In Unix milliseconds; null for other text. */
+export function comingTimeOf(given: string, nowUnixMs: number): number | null {
+  const [, hours, minutes, seconds = '0'] = CLOCK.exec(given.trim()) ?? [];
+  if (hours === undefined) {
+    try {
+      return given.includes('-') ? Date.parse(timeOf(given, nowUnixMs)) : null;
+    } catch {
+      return null;
+    }
+  }
+  const now = new Date(nowUnixMs);
+  const on = (day: number): number =>
+    new Date(now.getFullYear(), now.getMonth(), day, Number(hours), Number(minutes), Number(seconds)).getTime();
+  // The current minute is still today.
+  return on(now.getDate()) > nowUnixMs - 60_000 ? on(now.getDate()) : on(now.getDate() + 1);
+}
+
 /** The start of a month and of the next one. */
 export function monthOf(given: string, nowUnixMs: number): { from: string; to: string } {
   const now = new Date(nowUnixMs);

@@ -13,6 +13,7 @@ import {
   formatSeconds,
 } from '@muster/explain';
 import { formatMoment, wrap } from './layout.js';
+import { noteSentences } from './silence-view.js';
 import type { Terminal } from './terminal.js';
 
 const INDENT = '  ';
@@ -21,7 +22,7 @@ const TEXT_COLUMNS_MIN = 24;
 
 type Screen = Pick<Terminal, 'colours' | 'columns'>;
 
-const hanging = ({ columns }: Screen, text: string, first: string, others = first): string[] =>
+export const hanging = ({ columns }: Screen, text: string, first: string, others = first): string[] =>
   wrap(plain(text), Math.max(TEXT_COLUMNS_MIN, (columns ?? Infinity) - others.length)).map(
     (line, at) => (at === 0 ? first : others) + line,
   );
@@ -46,6 +47,7 @@ export function problemLines(screen: Screen, problem: Problem, mutes: readonly M
   const [root, tree] = [rootOf(problem), affectedTree(problem)];
   return [
     ...hanging(screen, `${label}: ${title}`, '').map((line, at) => (at === 0 ? line.replace(label, paint) : line)),
+    ...noteSentences(problem).flatMap(indented),
     ...indented(earlier === undefined ? '' : `Before that: ${earlier}.`),
     ...indented(reason),
     ...indented(impactSentence(problem)),

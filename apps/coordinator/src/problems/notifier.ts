@@ -15,6 +15,7 @@ import {
   type Selection,
   type Sender,
   activeNotifications,
+  withSilences,
 } from '@muster/problems';
 import type { ProblemTracker } from './problem-tracker.js';
 import type { Message, Receiver } from '../receivers/receiver.js';
@@ -139,7 +140,7 @@ export class Notifier {
   }
 
   private findDue(tracker: ProblemTracker): readonly Due[] {
-    const log = this.logOf(tracker);
+    const log = this.logOf({ state: withSilences(tracker.state, this.options.clock.nowUnixMs()) });
     const shared = log.isSplit ? undefined : this.messageOf(tracker, log.stateFor(''));
     const all = this.recipients.all.flatMap((recipient) => {
       const message = shared === undefined ? this.messageOf(tracker, log.stateFor(recipient)) : shared;
@@ -178,7 +179,7 @@ export class Notifier {
     return edits === undefined || ((await tracker.write(edits)) && this.unrecorded.delete(tracker));
   }
 
-  private logOf({ state }: ProblemTracker): ReceiverLog {
+  private logOf({ state }: Pick<ProblemTracker, 'state'>): ReceiverLog {
     return new ReceiverLog(state, this.options.receiver.name, this.recipients.all);
   }
 

@@ -47,13 +47,23 @@ export class ProblemTracker {
     this.isWriting = false;
   }
 
+  /** Like `write`, but fails while `take` writes, because that changes silences too. Logs `note` on success. */
+  async writeSilence(edits: readonly ProblemEdit[], note: object): Promise<boolean> {
+    if (this.isWriting) return false;
+    this.isWriting = true;
+    const isWritten = await this.write(edits);
+    this.isWriting = false;
+    if (isWritten) this.options.logger.info(note, 'an operator has changed a silence');
+    return isWritten;
+  }
+
   /** Resolves with the number of problems, or with null if it must be tried again. A `key` of null means all. */
   async eraseTexts(key: string | null, reason: string): Promise<number | null> {
     // Both this and `take` write whole problems, so one would undo the other.
     if (this.isWriting) return null;
     const { store, logger, stepState } = this.options;
     const { edits, erasedCount } = erasure(store.state, key);
-    if (erasedCount === 0) return 0;
+    if (edits.length === 0) return 0;
     this.isWriting = true;
     const isWritten = await store.write(edits);
     this.isWriting = false;

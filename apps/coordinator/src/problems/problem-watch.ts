@@ -8,6 +8,7 @@ import { isServing } from '@muster/explain';
 import {
   type Finding,
   listed,
+  listedSilences,
   MAJORITY_KEY,
   muteOf,
   openKeys,
@@ -16,6 +17,7 @@ import {
   type Sender,
   StepState,
   takeFindings,
+  withSilences,
 } from '@muster/problems';
 import type { Registry } from 'prom-client';
 import type { PageQuery, ProblemInputs } from '../recording/problem-inputs.js';
@@ -125,7 +127,8 @@ export class ProblemWatch {
   /** A follower lacks the current figures, and shows each problem as it was at its worst. */
   view(): ClusterProblems {
     const nowUnixMs = this.options.clock.nowUnixMs();
-    const { problems, closed, mutes } = listed(this.agreed.state, nowUnixMs);
+    const state = withSilences(this.agreed.state, nowUnixMs);
+    const { problems, closed, mutes } = listed(state, nowUnixMs);
     const alone = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
     return {
       hasQuorum: alone === null,
@@ -135,6 +138,7 @@ export class ProblemWatch {
         (a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0),
       ),
       mutes,
+      silences: listedSilences(state, nowUnixMs),
       receivers: [...this.notifiers, ...this.alive].map(({ status }) => status),
     };
   }

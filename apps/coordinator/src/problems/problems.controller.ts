@@ -1,18 +1,33 @@
-/** Operator routes that mute a problem, erase its texts or send a test notification. Any coordinator accepts them. */
+/** Operator routes that silence a problem, erase its texts or send a test notification. Any coordinator accepts them. */
 import { TIMERS, type Timers } from '@muster/base';
 import {
+  type ActionAuthor,
   ApiEraseTexts,
   ApiMute,
+  ApiSilence,
+  ApiUnsilence,
+  authorName,
   ApiTestNotification,
   type ClusterRequest,
   Incoming,
   parseEraseTextsRequest,
   parseMuteRequest,
+  parseSilenceRequest,
+  parseUnsilenceRequest,
   parseTestNotificationRequest,
   actionReason,
 } from '@muster/cluster-api';
-import type { EraseTextsResult, MuteResult, TestNotificationResult } from '@muster/contracts';
-import { type ProblemEdit, MUTES_MAX, openKeys } from '@muster/problems';
+import type { EraseTextsResult, MuteResult, SilenceResult, TestNotificationResult } from '@muster/contracts';
+import {
+  beginSilence,
+  endSilence,
+  type ProblemEdit,
+  type ProblemState,
+  MUTES_MAX,
+  openKeys,
+  plainMutes,
+  type Silencing,
+} from '@muster/problems';
 import { Access, Allow, AppError, SMALL_BODY_BYTES, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
@@ -27,6 +42,11 @@ const REMAINS = [
   'Names of services, queues, jobs and hosts stay in problems. /metrics keeps them and those of routes until each coordinator restarts, and Prometheus for its retention.',
   'Backups of data folders, and notifications that were sent, are unchanged. Delete them where they are.',
 ];
+
+const REFUSALS = {
+  invalid: { code: 'ORDER_INVALID', statusCode: 400 },
+  conflict: { code: 'CONFLICT', statusCode: 409 },
+};
 
 @Controller('cluster')
 export class ProblemsController {
@@ -44,8 +64,30 @@ export class ProblemsController {
   @ApiMute()
   mute(@Incoming() request: ClusterRequest): Promise<MuteResult> {
     const { key, forMs, ...given } = parseMuteRequest(request.body);
-    const reason = this.reasonOf('mute', given, request);
+    const reason = actionReason('mute', given, this.authorOf(request));
     return this.atLeader.perform(request, () => this.setMute(key, forMs, reason));
+  }
+
+  @Post('problems/silence')
+  @Allow('operator-or-gateway', SMALL_BODY_BYTES)
+  @HttpCode(200)
+  @ApiSilence()
+  silence(@Incoming() request: ClusterRequest): Promise<SilenceResult> {
+    const given = parseSilenceRequest(request.body);
+    const by = authorName(given.by ?? '', this.authorOf(request));
+    const begin = (state: ProblemState): Silencing => beginSilence(state, { ...given, by }, this.clock.nowUnixMs());
+    return this.atLeader.perform(request, () => this.setSilence(begin, { action: 'begin', by, reason: given.reason }));
+  }
+
+  @Post('problems/unsilence')
+  @Allow('operator-or-gateway', SMALL_BODY_BYTES)
+  @HttpCode(200)
+  @ApiUnsilence()
+  unsilence(@Incoming() request: ClusterRequest): Promise<SilenceResult> {
+    const { id, reason, by: claimed = '' } = parseUnsilenceRequest(request.body);
+    const by = authorName(claimed, this.authorOf(request));
+    const end = (state: ProblemState): Silencing => endSilence(state, id, this.clock.nowUnixMs());
+    return this.atLeader.perform(request, () => this.setSilence(end, { action: 'end', by, reason }));
   }
 
   @Post('problems/erase-texts')
@@ -54,7 +96,7 @@ export class ProblemsController {
   @ApiEraseTexts()
   eraseTexts(@Incoming() request: ClusterRequest): Promise<EraseTextsResult> {
     const { key, ...given } = parseEraseTextsRequest(request.body);
-    const reason = this.reasonOf('erase', given, request);
+    const reason = actionReason('erase', given, this.authorOf(request));
     return this.atLeader.perform(request, async () => {
       if (!this.watch.leads) throw new NotNow('this coordinator has not caught up with the log yet');
       const erasedCount = await this.watch.eraseTexts(key, reason);
@@ -81,19 +123,36 @@ export class ProblemsController {
     });
   }
 
-  private reasonOf(action: 'mute' | 'erase', given: object, { headers }: ClusterRequest): string {
+  private authorOf({ headers }: ClusterRequest): ActionAuthor {
     const token = this.access.grant(headers.authorization) ?? undefined;
-    return actionReason(action, given, { person: speaksFor(headers), token });
+    return { person: speaksFor(headers), token };
+  }
+
+  private requireProblemState(what: 'mutes' | 'silences'): void {
+    if (!this.watch.leads) throw new NotNow('this coordinator has not caught up with the log yet');
+    if (!this.cluster.hasProblemState) {
+      this.atLeader.requireFounded();
+      throw refused(`${what} need version 3 of the agreed state: run \`muster raft upgrade\``);
+    }
+  }
+
+  private async setSilence(decide: (state: ProblemState) => Silencing, note: object): Promise<SilenceResult> {
+    const { agreed } = this.watch;
+    this.requireProblemState('silences');
+    const outcome = decide(agreed.state);
+    if ('refused' in outcome) {
+      const { code, statusCode } = REFUSALS[outcome.refused];
+      throw new AppError(code, outcome.message, { statusCode });
+    }
+    const { id, kind, key, hosts } = outcome.result.silence;
+    if (await agreed.writeSilence(outcome.edits, { ...note, id, kind, problem: key, hosts })) return outcome.result;
+    throw new NotNow('the silence was not agreed on');
   }
 
   private async setMute(key: string, forMs: number, reason: string): Promise<MuteResult> {
-    const { agreed, leads } = this.watch;
-    if (!leads) throw new NotNow('this coordinator has not caught up with the log yet');
-    if (!this.cluster.hasProblemState) {
-      this.atLeader.requireFounded();
-      throw refused('mutes need version 3 of the agreed state: run `muster raft upgrade`');
-    }
-    if (forMs > 0 && agreed.state.mutes.filter((one) => one.key !== key).length >= MUTES_MAX)
+    const { agreed } = this.watch;
+    this.requireProblemState('mutes');
+    if (forMs > 0 && plainMutes(agreed.state).filter((one) => one.key !== key).length >= MUTES_MAX)
       throw refused(`${MUTES_MAX} keys are muted already: end one of these mutes first`);
     const mute = forMs === 0 ? null : { key, untilUnixMs: this.clock.nowUnixMs() + forMs, reason };
     const edit: ProblemEdit = mute === null ? { kind: 'unmute', key } : { kind: 'mute', mute };

@@ -93,7 +93,7 @@ function alertmanager(name: string, given: string): Receiver {
   };
 }
 
-/** A message has two events at most, and follows the last one after a second. A key takes 120 events a minute. */
+/** A message has two events at most unless it is acknowledged, and follows the last one after a second. A key takes 120 events a minute. */
 const pagerDuty = (url: string, routingKey: string): Receiver => ({
   name: 'pagerduty',
   hasOwnReminders: true,

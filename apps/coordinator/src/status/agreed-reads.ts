@@ -15,6 +15,7 @@ import {
   pastQuery,
   type PastQuery,
   type PerformanceRequest,
+  problemHistoryQuery,
   queryOf,
   refuseForeign,
   sinceOf,
@@ -26,6 +27,7 @@ import {
 } from '@muster/cluster-api';
 import type { ClusterServices, CoordinatorsView, PastEvents } from '@muster/contracts';
 import { type Change, servicesOf } from '@muster/membership';
+import { problemHistory } from '@muster/problems';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
 import { GroupWatch } from '../consumer-groups/group-watch.js';
@@ -105,6 +107,13 @@ export class AgreedReads implements ClusterReads {
   /** Only the leader has the present figures, and the answers of the receivers. */
   problems(request: ClusterRequest): Promise<object> {
     return this.ratherAtLeader(request, () => this.problemWatch.view());
+  }
+
+  problemHistory(request: ClusterRequest): Promise<object> {
+    const query = problemHistoryQuery(request.url);
+    return this.ratherAtLeader(request, () =>
+      problemHistory(this.problemWatch.agreed.state, query, this.timers.nowUnixMs()),
+    );
   }
 
   /** Only the leader evaluates problems. */

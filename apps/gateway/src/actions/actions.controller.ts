@@ -1,6 +1,14 @@
-/** Operator actions, mutes and test notifications at the gateway: forwarded on behalf of the signed-in user. */
+/** Operator actions, silences and test notifications at the gateway: forwarded on behalf of the signed-in user. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { ApiEraseTexts, ApiMute, ApiAction, ApiTestNotification, holderOf } from '@muster/cluster-api';
+import {
+  ApiEraseTexts,
+  ApiMute,
+  ApiSilence,
+  ApiUnsilence,
+  ApiAction,
+  ApiTestNotification,
+  holderOf,
+} from '@muster/cluster-api';
 import { Allow, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, Inject, Post, Req, Res } from '@nestjs/common';
 import { whyNotAllowed } from '../access/may-call.js';
@@ -69,6 +77,20 @@ export class ActionsController {
   @Allow('operator', SMALL_BODY_BYTES)
   @ApiMute()
   mute(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('problems/silence')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiSilence()
+  silence(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('problems/unsilence')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiUnsilence()
+  unsilence(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.forward(request, reply);
   }
 

@@ -72,6 +72,10 @@ export class ViewReads implements ClusterReads {
     return this.passOn(request);
   }
 
+  problemHistory(request: ClusterRequest): Promise<object> {
+    return this.passOn(request);
+  }
+
   recording(request: ClusterRequest): Promise<object> {
     return this.passOn(request);
   }

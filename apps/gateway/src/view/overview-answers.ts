@@ -57,6 +57,10 @@ export function overviewWithoutCoordinators(path: string, status: ClusterStatus,
       return servicesFrom(status);
     case '/cluster/problems':
       return problemsFrom(status, null);
+    case '/cluster/problems/history':
+      throw new AppError('CONFLICT', 'the history of problems needs coordinators, and this cluster has none', {
+        statusCode: 409,
+      });
     case '/cluster/recording':
       throw new AppError('CONFLICT', 'recordings need coordinators, and this cluster has none', { statusCode: 409 });
     case '/cluster/performance':

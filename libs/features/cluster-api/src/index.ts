@@ -6,6 +6,10 @@ export {
   parseEraseTextsRequest,
   parseTestNotificationRequest,
   parseMuteRequest,
+  parseSilenceRequest,
+  parseUnsilenceRequest,
+  authorName,
+  type ActionAuthor,
   PAST_TENSE,
   actionReason,
   stillBeats,
@@ -18,6 +22,8 @@ export { ClusterController } from './http/cluster.controller.js';
 export {
   ApiEraseTexts,
   ApiMute,
+  ApiSilence,
+  ApiUnsilence,
   ApiAction,
   ApiRead,
   ApiTestNotification,
@@ -49,3 +55,4 @@ export {
   RegistrationsController,
 } from './http/registrations.controller.js';
 export { type PerformanceRequest } from './queries/performance-query.js';
+export { problemHistoryQuery } from './queries/problem-history-query.js';

@@ -6,6 +6,7 @@ import { type ClusterFlags, clusterOptionsOf, withClusterOptions } from '../../o
 import { duration } from '../../options/duration-option.js';
 import { timeOf } from '../../options/time-option.js';
 import { text } from '../../options/value-parsers.js';
+import { declareSilences } from './declare-silences.js';
 import type { ReplayFlags } from './replay.js';
 
 const KEY =
@@ -13,6 +14,7 @@ const KEY =
 
 interface ProblemsFlags extends ClusterFlags {
   readonly closed?: boolean;
+  readonly history?: boolean;
   readonly markdown?: boolean;
   readonly opened?: string;
   readonly record?: string;
@@ -30,9 +32,19 @@ export function declareProblems(program: Command, context: CliContext, done: (co
   withClusterOptions(
     program
       .command('problems')
-      .description('what needs a person, why, and what to do; exit code 4 if a problem is open and not muted')
+      .description(
+        'what needs a person, why, and what to do; exit code 4 if a problem is open and no operator has silenced it',
+      )
       .argument('[key]', `show one problem, open or closed, with its timeline: ${KEY}`)
       .option('--closed', 'also list those that have closed lately; with a key, show its latest closed one')
+      .addOption(
+        new Option('--history', 'list those of the last 30 days, and their noisiest sources').conflicts([
+          'closed',
+          'opened',
+          'markdown',
+          'record',
+        ]),
+      )
       .option('--opened <time>', 'with a key: the problem that opened in this second', (given) =>
         timeOf(given, context.nowUnixMs()),
       )
@@ -50,6 +62,8 @@ export function declareProblems(program: Command, context: CliContext, done: (co
     const record = flags.record === undefined ? undefined : { file: flags.record, hasTexts: flags.texts };
     if (record === undefined && !flags.texts)
       throw new CliError(EXIT.usage, 'to save a recording, write `muster problems [KEY] --record FILE [--no-texts]`');
+    if (flags.history)
+      return done(await (await import('./problem-history.js')).runProblemHistory(context, options, key));
     if (key !== undefined)
       return done(
         await (await import('./one-problem.js')).runProblem(context, { ...options, key, openedAtUnixMs, record }),
@@ -69,6 +83,7 @@ export function declareProblems(program: Command, context: CliContext, done: (co
     .action(async (file: string, flags: ReplayFlags) =>
       done(await (await import('./replay.js')).runReplay(context, file, flags)),
     );
+  declareSilences(program, context, done);
   declareActions(program, context, done);
 }
 

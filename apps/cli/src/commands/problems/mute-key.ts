@@ -4,7 +4,7 @@ import { plain, formatNames } from '@muster/explain';
 import { CliError, EXIT } from '../../exit-codes.js';
 
 const KINDS = ['service', 'dependency', 'group', 'job', 'script', 'check', 'host', 'zone', 'kafka', 'cluster'];
-const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
+export const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
 const listOf = (keys: readonly string[]): string => plain(formatNames(keys, 10));
 
 /** Refuses a key that no problem can have, since muting it would silence nothing. */

@@ -7,6 +7,7 @@ import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster
 import { tokenFor } from '../../options/credentials.js';
 import { formatMoment } from '../../terminal/layout.js';
 import { problemLines, timelineLines } from '../../terminal/problem-view.js';
+import { needsPerson } from '../../terminal/silence-view.js';
 import { keyToShow } from './mute-key.js';
 
 interface ProblemOptions extends ClusterOptions {
@@ -47,5 +48,5 @@ export async function runProblem(context: CliContext, options: ProblemOptions): 
       ...(others.length === 0 ? [] : ['', `Other problems of ${plain(key)}`]),
       ...others.map((one) => `  --opened '${formatMoment(one.openedAtUnixMs)}'  ${plain(formatEnd(one))}`),
     );
-  return isOpen && !answer.mutes.some((mute) => mute.key === problem.key) ? EXIT.unhealthy : EXIT.ok;
+  return isOpen && needsPerson(problem, answer.mutes) ? EXIT.unhealthy : EXIT.ok;
 }

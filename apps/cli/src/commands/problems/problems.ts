@@ -1,13 +1,14 @@
 /** `muster problems`: what needs a person, why, and what to do. */
-import type { ClusterProblems, Mute, Problem } from '@muster/contracts';
+import type { ClusterProblems, Problem } from '@muster/contracts';
 import { plain, formatCount, formatEnd } from '@muster/explain';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
-import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
 import { formatMoment, wrap } from '../../terminal/layout.js';
 import { problemLines, formatMute } from '../../terminal/problem-view.js';
+import { needsPerson } from '../../terminal/silence-view.js';
 
 export async function runProblems(
   context: CliContext,
@@ -16,7 +17,6 @@ export async function runProblems(
   const { terminal } = context;
   const answer = await readProblems(urlsFor(context, options), tokenFor(context, options));
   const { problems, mutes } = answer;
-  const muteOf = ({ key }: Problem): Mute | undefined => mutes.find((mute) => mute.key === key);
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   else {
     const blocks = [
@@ -24,11 +24,13 @@ export async function runProblems(
         ? [['No problem is open.']]
         : problems.map((one) => problemLines(terminal, one, mutes, context.nowUnixMs()))),
       options.closed ? closedLines(context, answer.closed) : [],
-      notesOf(answer).flatMap((note) => wrap(plain(note), terminal.columns ?? Infinity)),
+      notesOf(answer, sameCluster(terminal.command, 'silences', options)).flatMap((note) =>
+        wrap(plain(note), terminal.columns ?? Infinity),
+      ),
     ].filter((lines) => lines.length > 0);
     terminal.print(...blocks.flatMap((lines, at) => (at === 0 ? lines : ['', ...lines])));
   }
-  return problems.some((one) => muteOf(one) === undefined) ? EXIT.unhealthy : EXIT.ok;
+  return problems.some((one) => needsPerson(one, mutes)) ? EXIT.unhealthy : EXIT.ok;
 }
 
 function closedLines({ terminal }: CliContext, closed: readonly Problem[]): string[] {
@@ -40,11 +42,12 @@ function closedLines({ terminal }: CliContext, closed: readonly Problem[]): stri
   );
 }
 
-function notesOf({ problems, omittedCount, mutes, receivers }: ClusterProblems): string[] {
+function notesOf({ problems, omittedCount, mutes, silences = [], receivers }: ClusterProblems, list: string): string[] {
   const ahead = mutes.filter(({ key }) => !problems.some((problem) => problem.key === key));
   return [
     ...(omittedCount === 0 ? [] : [`And ${formatCount(omittedCount, 'more problem')}.`]),
     ...ahead.map((mute) => `${mute.key} is ${formatMute(mute)}`),
+    ...(silences.some(({ kind }) => kind !== 'recurring') ? [`\`${list}\` lists what is silenced.`] : []),
     ...(receivers ?? []).flatMap(({ name, fault }) => (fault === '' ? [] : [`The receiver ${name} fails: ${fault}.`])),
     ...(receivers?.length === 0 && problems.length > 0
       ? ['Nobody is told of problems. Set a receiver, such as notify.slackUrl or notify.emailTo, at the coordinators.']

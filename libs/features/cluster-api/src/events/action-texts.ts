@@ -8,8 +8,12 @@ import {
   type OperatorAction,
   operatorRequestSchema,
   problemKeyFault,
+  type SilenceRequest,
+  silenceRequestSchema,
   type TestNotificationRequest,
   testNotificationRequestSchema,
+  type UnsilenceRequest,
+  unsilenceRequestSchema,
 } from '@muster/contracts';
 import { describeRejection, type Rejection, type SingleOutcome } from '@muster/membership';
 import { AppError } from '@muster/service-host';
@@ -51,6 +55,10 @@ export function holderOf(tokenName: string | undefined, claimed: string): string
   return `${claim}${UNVERIFIED}${token === '' ? '' : ` with ${token}`}`;
 }
 
+/** `claimed`: the `by` of the body. Empty if nobody is named. */
+export const authorName = (claimed: string, { person, token }: ActionAuthor): string =>
+  person?.slice(0, 128) ?? (token === undefined ? claimed : holderOf(token.name, claimed));
+
 /**
  * The reason to store with the change. Throws an `AppError` for an invalid body. A JSON body is always required,
  * because any web page can make a browser send a request without one.
@@ -58,7 +66,7 @@ export function holderOf(tokenName: string | undefined, claimed: string): string
 export function actionReason(
   action: OperatorAction | 'mute' | 'erase',
   body: unknown,
-  { person, token }: ActionAuthor = {},
+  author: ActionAuthor = {},
 ): string {
   if (typeof body !== 'object' || body === null)
     throw new AppError(
@@ -74,15 +82,16 @@ export function actionReason(
       { statusCode: 400 },
     );
   const { reason } = parsed.data;
-  const by = person?.slice(0, 128) ?? (token === undefined ? parsed.data.by : holderOf(token.name, parsed.data.by));
+  const by = authorName(parsed.data.by, author);
   const done = { ...PAST_TENSE, mute: 'muted', erase: 'erased' }[action];
   return `${done} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
 }
 
+const invalid = (message: string): AppError => new AppError('ORDER_INVALID', message, { statusCode: 400 });
+
 /** Throws an `AppError` for an invalid body. */
 export function parseMuteRequest(body: unknown): Required<MuteRequest> {
   const parsed = muteRequestSchema.safeParse(body);
-  const invalid = (message: string): AppError => new AppError('ORDER_INVALID', message, { statusCode: 400 });
   if (!parsed.success)
     throw invalid(
       `${describeIssues(parsed.error)}: the body is JSON such as {"key":"service/billing","forMs":3600000,"reason":"migration"}`,
@@ -91,6 +100,24 @@ export function parseMuteRequest(body: unknown): Required<MuteRequest> {
   const fault = parsed.data.forMs === 0 ? null : problemKeyFault(parsed.data.key);
   if (fault !== null) throw invalid(fault);
   return parsed.data;
+}
+
+export function parseSilenceRequest(body: unknown): SilenceRequest {
+  const parsed = silenceRequestSchema.safeParse(body);
+  if (!parsed.success)
+    throw invalid(
+      `${describeIssues(parsed.error)}: the body is JSON such as {"kind":"maintenance","key":"service/billing","forMs":3600000}`,
+    );
+  // The other kinds need a problem with that key.
+  const fault = parsed.data.kind === 'maintenance' ? problemKeyFault(parsed.data.key) : null;
+  if (fault !== null) throw invalid(fault);
+  return parsed.data;
+}
+
+export function parseUnsilenceRequest(body: unknown): UnsilenceRequest {
+  const parsed = unsilenceRequestSchema.safeParse(body);
+  if (parsed.success) return parsed.data;
+  throw invalid(`${describeIssues(parsed.error)}: the body is JSON such as {"id":"5f3a9c01"}`);
 }
 
 export function parseEraseTextsRequest(body: unknown): Required<EraseTextsRequest> {

@@ -18,6 +18,7 @@ export abstract class ClusterReads {
   abstract performance(request: ClusterRequest, query: PerformanceRequest): Promise<object>;
   abstract dependencies(request: ClusterRequest): Promise<object>;
   abstract problems(request: ClusterRequest): Promise<object>;
+  abstract problemHistory(request: ClusterRequest): Promise<object>;
   abstract history(request: ClusterRequest): Promise<object>;
   abstract coordinators(request: ClusterRequest): Promise<object>;
   abstract groups(request: ClusterRequest): Promise<object>;

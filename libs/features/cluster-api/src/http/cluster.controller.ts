@@ -10,6 +10,7 @@ import {
   memberStatusViewSchema,
   PARAMETER_SCHEMAS,
   performanceSchema,
+  problemHistorySchema,
   recordingPageSchema,
   statusAnswer,
   whySchema,
@@ -21,6 +22,7 @@ import { z } from 'zod';
 import { type ClusterRequest, Incoming, optionalParameter } from '../queries/cluster-request.js';
 import { MEMBER_FILTERS, memberQuery } from '../queries/member-query.js';
 import { PERFORMANCE_PARAMETERS, performanceQuery } from '../queries/performance-query.js';
+import { PROBLEM_HISTORY_PARAMETERS } from '../queries/problem-history-query.js';
 import { STATUS_PARAMETERS, statusQuery } from '../queries/status-query.js';
 import { ClusterReads } from './cluster-reads.js';
 import { ApiRead, NODE_ID, UNKNOWN_MEMBER } from './descriptions.js';
@@ -120,9 +122,25 @@ export class ClusterController {
     operationId: 'listProblems',
     summary: 'What a person should know of: one problem for each cause, with its reason and what to do.',
   })
-  @ApiRead('open and lately closed problems, mutes, and the receivers of notifications', clusterProblemsSchema)
+  @ApiRead(
+    'open and lately closed problems, mutes, silences, and the receivers of notifications',
+    clusterProblemsSchema,
+  )
   problems(@Incoming() request: ClusterRequest): Promise<object> {
     return this.reads.problems(request);
+  }
+
+  @Get('problems/history')
+  @Allow('reader')
+  @ApiOperation({
+    operationId: 'listPastProblems',
+    summary: 'The problems of the last 30 days, and their noisiest sources.',
+  })
+  @ApiParameters(...PROBLEM_HISTORY_PARAMETERS)
+  @ApiRead('a short record of each problem that is over', problemHistorySchema)
+  @ApiRefusals({ 409: 'The cluster has no coordinators.' })
+  problemHistory(@Incoming() request: ClusterRequest): Promise<object> {
+    return this.reads.problemHistory(request);
   }
 
   @Get('recording')

@@ -4,6 +4,9 @@ import {
   CONSISTENCIES,
   muteRequestSchema,
   muteResultSchema,
+  silenceRequestSchema,
+  silenceResultSchema,
+  unsilenceRequestSchema,
   eraseTextsRequestSchema,
   eraseTextsResultSchema,
   type OperatorAction,
@@ -92,6 +95,39 @@ export const ApiMute = (): MethodDecorator =>
     ApiRefusals({
       400: 'The body is invalid, or no problem can have this key; the message says which can.',
       409: 'There are too many mutes, or the cluster lacks coordinators or state version 3.',
+      503: 'No leader answers.',
+    }),
+  );
+
+export const ApiSilence = (): MethodDecorator =>
+  applyDecorators(
+    ApiOperation({
+      operationId: 'beginSilence',
+      summary: 'Acknowledges a problem, marks a symptom or a pattern of hosts as expected, or announces maintenance.',
+    }),
+    ApiJsonBody(silenceRequestSchema),
+    ApiOkResponse({
+      description: 'the silence, and the open problems to which it applies',
+      standardSchema: silenceResultSchema,
+    }),
+    ApiRefusals({
+      400: 'The body is invalid; the message names the pattern, time or key that cannot be read.',
+      409: 'The problem or symptom is not known, there are too many silences, or the cluster lacks coordinators or state version 3.',
+      503: 'No leader answers.',
+    }),
+  );
+
+export const ApiUnsilence = (): MethodDecorator =>
+  applyDecorators(
+    ApiOperation({ operationId: 'endSilence', summary: 'Ends a silence.' }),
+    ApiJsonBody(unsilenceRequestSchema),
+    ApiOkResponse({
+      description: 'the silence, and the open problems to which it applied',
+      standardSchema: silenceResultSchema,
+    }),
+    ApiRefusals({
+      400: 'The body is invalid.',
+      409: 'No silence has this id, or the cluster lacks coordinators or state version 3.',
       503: 'No leader answers.',
     }),
   );

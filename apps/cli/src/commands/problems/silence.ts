@@ -1,0 +1,75 @@
+/** `muster ack`, `expect`, `maintenance` and `unsilence`. */
+import type { ClusterProblems, SilenceResult } from '@muster/contracts';
+import { capital, formatNames, plain } from '@muster/explain';
+import { postAction } from '../../cluster-client/post-action.js';
+import { readProblems } from '../../cluster-client/problems-client.js';
+import type { CliContext } from '../../context.js';
+import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
+import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
+import { tokenFor, userOf } from '../../options/credentials.js';
+import { wrap } from '../../terminal/layout.js';
+import { formatSubject, formatTerm } from '../../terminal/silence-view.js';
+import { nameIn } from './mute-key.js';
+import { requestOf, type Typed } from './silence-request.js';
+
+export async function runSilence(context: CliContext, options: ClusterOptions, typed: Typed): Promise<ExitCode> {
+  const known = await readKnown(context, options);
+  const result = await post(context, options, 'silence', requestOf(typed, known, context.nowUnixMs()));
+  const { silence } = result;
+  return print(context, options, result, [
+    `${capital(silence.kind)}: ${formatSubject(silence)}, ${formatTerm(silence, context.nowUnixMs())}.`,
+    effectOf(result, known),
+    `\`${sameCluster(context.terminal.command, `unsilence ${silence.id}`, options)}\` ends it.`,
+  ]);
+}
+
+export async function runUnsilence(context: CliContext, options: ClusterOptions, given: string): Promise<ExitCode> {
+  const { silences, mutes } = await readKnown(context, options);
+  const isNamed = (key: string | undefined): boolean => key !== undefined && [key, nameIn(key)].includes(given);
+  const named = silences?.filter(({ id, key, hosts }) => id === given || hosts === given || isNamed(key));
+  if (named?.length === 0 && mutes.some(({ key }) => isNamed(key)))
+    return (await import('./mute.js')).runMute(context, { ...options, key: given, forMs: 0, reason: '' });
+  if (named !== undefined && named.length !== 1) {
+    const list = sameCluster(context.terminal.command, 'silences', options);
+    throw new CliError(
+      EXIT.usage,
+      `'${plain(given)}' names ${named.length || 'no'} silences: \`${list}\` shows their ids`,
+    );
+  }
+  const result = await post(context, options, 'unsilence', { id: named?.[0]?.id ?? given });
+  const { silence, keys } = result;
+  return print(context, options, result, [
+    `Ended the silence (${silence.kind}) of ${formatSubject(silence)}.`,
+    ...(keys.length === 0 ? [] : [`Still open: ${formatNames(keys)}.`]),
+  ]);
+}
+
+function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }: ClusterProblems): string {
+  if (kind === 'acknowledged') return 'Its receivers learn that you have it, and get no more reminders.';
+  if (kind === 'maintenance') return 'What it causes is sent only if it is still broken afterwards.';
+  if (keys.length > 0) return `This silences ${formatNames(keys)}.`;
+  if (key === undefined) return 'No open warning matches it now. Critical problems of these hosts are still sent.';
+  return problems.some((one) => one.key === key)
+    ? `${key} is still sent, for its other symptoms.`
+    : 'It is not open now.';
+}
+
+async function readKnown(context: CliContext, options: ClusterOptions): Promise<ClusterProblems> {
+  const known = await readProblems(urlsFor(context, options).toReversed(), tokenFor(context, options));
+  if (known.silences === undefined && known.receivers !== null)
+    throw new CliError(EXIT.failed, 'the leader runs an older release, which has only mutes: upgrade the coordinators');
+  return known;
+}
+
+async function post(context: CliContext, options: ClusterOptions, route: string, body: object): Promise<SilenceResult> {
+  const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
+  const answer = await postAction(urls, `/cluster/problems/${route}`, { ...body, by: userOf(context) }, { token });
+  if ((answer as Partial<SilenceResult> | null)?.silence !== undefined) return answer as SilenceResult;
+  throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
+}
+
+function print({ terminal }: CliContext, { json }: ClusterOptions, result: SilenceResult, lines: string[]): ExitCode {
+  if (json) terminal.print(JSON.stringify(result, null, 2));
+  else terminal.print(...lines.flatMap((line) => wrap(plain(line), terminal.columns ?? Infinity)));
+  return EXIT.ok;
+}

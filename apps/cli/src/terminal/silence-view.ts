@@ -1,0 +1,41 @@
+/** Silences in words. Moments are in the zone of this machine, and a schedule in its own. */
+import type { Mute, Problem, Silence, SilenceNote } from '@muster/contracts';
+import { asSentence, capital, formatNames, formatSeconds } from '@muster/explain';
+import { formatMoment } from './layout.js';
+
+export const formatAuthor = ({ by, reason }: SilenceNote): string => `by ${by}${reason && `: ${reason}`}`;
+
+/** An acknowledged or recurring problem still needs a person. */
+export const needsPerson = ({ key, silenced }: Problem, mutes: readonly Mute[]): boolean =>
+  (silenced === undefined || silenced.kind === 'recurring') && !mutes.some((mute) => mute.key === key);
+
+/** Who has the problem, and why it is not sent. */
+export function noteSentences({ acknowledged, silenced }: Problem): string[] {
+  return [
+    ...(acknowledged
+      ? [`Acknowledged at ${formatMoment(acknowledged.createdAtUnixMs)} ${formatAuthor(acknowledged)}`]
+      : []),
+    ...(silenced ? [whySilenced(silenced)] : []),
+  ].map((text) => asSentence(text));
+}
+
+function whySilenced(note: SilenceNote): string {
+  if (note.kind === 'recurring')
+    return `Not sent again: the same warning was sent at ${formatMoment(note.createdAtUnixMs)}. It is sent if it grows or lasts clearly longer`;
+  return `Silenced ${note.kind === 'maintenance' ? 'for' : 'as'} ${note.kind} ${formatAuthor(note)}`;
+}
+
+export const formatSubject = ({ key = '', hosts, symptom }: Silence): string =>
+  hosts ?? (symptom ? `${symptom.title} (${key})` : key);
+
+/** When it applies. */
+export function formatTerm({ kind, schedule, window, untilUnixMs }: Silence, nowUnixMs: number): string {
+  if (kind === 'acknowledged') return 'until it closes or worsens';
+  if (window === undefined) return `until it grows${untilUnixMs ? `, or until ${formatMoment(untilUnixMs)}` : ''}`;
+  const [from, until] = [formatMoment(window.fromUnixMs), formatMoment(window.untilUnixMs)];
+  if (schedule === undefined) return `from ${from} until ${until}`;
+  const { days, time, timeZone } = schedule;
+  const every = days === undefined ? 'day' : formatNames(days.map(capital), days.length);
+  const next = window.fromUnixMs > nowUnixMs ? `next in ${formatSeconds(window.fromUnixMs - nowUnixMs)}` : 'under way';
+  return `every ${every} at ${time} (${timeZone}) for ${formatSeconds(window.untilUnixMs - window.fromUnixMs)}, ${next}`;
+}
