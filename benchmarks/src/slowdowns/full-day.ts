@@ -39,8 +39,10 @@ function addWork(history: PerformanceHistory, at: number, spanMs: number, nowUni
       counts,
       uses: isTarget ? undefined : uses,
     };
+    // One report in five has refusals.
+    const refused = isTarget || upTo(5) > 1 ? 0 : upTo(n / 10);
     history.take(
-      { name, isTarget, totals, failed: 0, untimed: 0, redirected: 0, refused: 0 },
+      { name, isTarget, totals, failed: 0, redirected: 0, refused, untimed: 0 },
       memberOf(at, SERVICES),
       nowUnixMs,
     );

@@ -42,12 +42,14 @@ export class TimedMember {
     this.usage.ms += SPREAD.length * meanMs;
     const from = counts.findIndex(Boolean);
     const n = counts.subarray(from, counts.findLastIndex(Boolean) + 1).join();
+    const count = counts.reduce((a, b) => a + b);
     return {
       of: `GET /route-${route}/:id`,
       from,
       n,
       ms,
-      uses: [{ to: this.database, n: counts.reduce((a, b) => a + b), ms }],
+      ...(route % 5 === 4 && { refused: Math.floor(count / 10), status: 404 }),
+      uses: [{ to: this.database, n: count, ms }],
     };
   }
 }

@@ -4,6 +4,7 @@ import {
   formatFailedShare,
   formatMs,
   formatSeconds,
+  formatStatuses,
   formatTimeParts,
   formatWorkRate,
   rolloutSentencesOf,
@@ -55,7 +56,9 @@ function tableLines(terminal: Terminal, heading: string, all: readonly Performan
     dim(titles),
     ...rows.flatMap((row, at) => [
       lines[at] ?? '',
-      ...indented(terminal, formatTimeParts(row)).map((line) => dim(line)),
+      ...[formatTimeParts(row), formatStatuses(row)]
+        .flatMap((text) => indented(terminal, text))
+        .map((line) => dim(line)),
     ]),
     ...(all.length > rows.length ? [dim(`and ${all.length - rows.length} more; --json has all`)] : []),
   ];

@@ -3,6 +3,7 @@ import { messageOf, type Timer, TIMERS, type Timers } from '@muster/base';
 import type { PerformanceRequest } from '@muster/cluster-api';
 import type { Performance } from '@muster/contracts';
 import {
+  attributed,
   dueForSnapshot,
   keepSnapshot,
   type PerformanceFacts,
@@ -35,7 +36,9 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
 
   onModuleInit(): void {
     const [{ history, state }, { timers }] = [this.inputs, this];
-    state.reports.baselines.listeners.push((increment, beat) => history.take(increment, beat, timers.nowUnixMs()));
+    state.reports.baselines.listeners.push((increment, beat) =>
+      history.take(attributed(increment, beat), beat, timers.nowUnixMs()),
+    );
     this.timersInUse = [
       timers.every(TICK_MS, () => history.tick(timers.nowUnixMs())),
       timers.every(ANNOTATE_EVERY_MS, () => this.annotate()),
@@ -90,6 +93,7 @@ export class PerformanceViews implements OnModuleInit, OnModuleDestroy {
 
   private annotate(): void {
     const { history, members, reports, nowUnixMs } = this.facts();
+    history.sample(members, reports, nowUnixMs);
     history.annotate(members, reports, nowUnixMs);
     const due = dueForSnapshot(history, this.cluster.problemState.closed, nowUnixMs);
     if (due === undefined || this.waiting.size > 0) return;

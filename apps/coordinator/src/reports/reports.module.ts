@@ -1,6 +1,6 @@
 /** What members report of their calls, routes, limits and exits. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
-import { WorkCounters } from '@muster/reports';
+import { attributed, WorkCounters } from '@muster/reports';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';
@@ -35,7 +35,9 @@ export class ReportsModule implements OnModuleInit, OnModuleDestroy {
     observeCalls(this.host.metrics, () => this.views.dependencies());
     const { baselines } = this.inputs.state.reports;
     const counters = new WorkCounters(() => this.views.facts());
-    baselines.listeners.push((increment, { service }) => counters.take(increment, service, this.timers.nowMs()));
+    baselines.listeners.push((increment, beat) =>
+      counters.take(attributed(increment, beat), beat.service, this.timers.nowMs()),
+    );
     observeWork(this.host.metrics, counters, baselines);
     observeLimits(this.host.metrics, counters, baselines, this.inputs.history.series);
     this.timer = this.timers.every(FORGET_EVERY_MS, () => {

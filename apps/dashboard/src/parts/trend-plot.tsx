@@ -62,7 +62,12 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
           {level && <small> · {level.text}</small>}
         </span>
         <span>
-          {cursor !== null ? formatTime(timeOf(step)) : value === null ? '' : 'latest'} <b>{reading}</b>
+          {cursor === null && value === null
+            ? ''
+            : cursor === null && step >= last - 1
+              ? 'latest'
+              : formatTime(timeOf(step))}{' '}
+          <b>{reading}</b>
         </span>
       </figcaption>
       <div
@@ -201,7 +206,8 @@ function summaryOf({ kind, format }: Plot, values: Values, timeAt: (at: number) 
 function readingOf({ values, format, detail, kind }: Plot, step: number): string {
   const value = values[step] ?? null;
   if (value === null) return kind === 'failed' ? 'no requests' : 'no reading';
-  return detail === undefined ? format(value) : `${format(value)} (${detail(step)})`;
+  const more = detail?.(step);
+  return more ? `${format(value)} (${more})` : format(value);
 }
 
 /** The worst mark of each column stands for all of them. */

@@ -3,7 +3,19 @@ import type { ConsumptionState, Trends } from '@muster/contracts';
 import { happened, formatCount, formatNumber, formatSeconds, formatShort, type State, stateOf } from '@muster/explain';
 
 export type Values = readonly (number | null)[];
-export type PlotKind = 'failed' | 'errors' | 'latency' | 'score' | 'lag' | 'wait' | 'tail' | 'rate' | 'parts';
+export type PlotKind =
+  | 'failed'
+  | 'errors'
+  | 'latency'
+  | 'score'
+  | 'lag'
+  | 'wait'
+  | 'tail'
+  | 'rate'
+  | 'parts'
+  | 'mean'
+  | 'waiting'
+  | 'statuses';
 
 export interface Plot {
   readonly kind: PlotKind;

@@ -31,6 +31,12 @@ export function formatWorkRate(perSecond: number): string {
 export const formatFailedShare = ({ count, failed }: Pick<WorkFigures, 'count' | 'failed'>): string =>
   failed === 0 ? '0%' : failed < count / 1000 ? '<0.1%' : `${rounded((100 * failed) / count)}%`;
 
+/** `96% refused (4xx)`. Empty if all was answered with a success or has failed. */
+export const formatStatuses = ({ count, refused, redirected }: WorkFigures): string =>
+  Object.entries({ 'refused (4xx)': refused, 'redirected (3xx)': redirected })
+    .flatMap(([name, part]) => (part ? `${formatFailedShare({ count, failed: part })} ${name}` : []))
+    .join(', ');
+
 function timePartNameOf({ kind, name = '' }: TimePart): string {
   if (kind === 'calls') return name;
   return kind === 'pool' ? `the pool of ${name}` : kind === 'event-loop' ? 'its event loop' : 'something unobserved';

@@ -6,6 +6,7 @@
 import { performanceSchema } from '@muster/contracts';
 import { formatTimePart, rolloutSentencesOf } from '@muster/explain';
 import {
+  attributed,
   dueForSnapshot,
   keepSnapshot,
   PerformanceHistory,
@@ -35,7 +36,7 @@ const facts = () => ({
 
 function begin(hasContext = true, bytesMax?: number): void {
   [world, history] = [new TimedWorld(hasContext), new PerformanceHistory(new TimeSeries(CODEC, bytesMax))];
-  world.reports.baselines.listeners.push((one, beat) => history.take(one, beat, world.nowUnixMs));
+  world.reports.baselines.listeners.push((one, beat) => history.take(attributed(one, beat), beat, world.nowUnixMs));
   world.start('orders', 2, { tags: { version: '1' } });
   does(queries(2), queries(50, 'GET /b', 25), queries(2, 'GET /c'));
 }
@@ -44,6 +45,7 @@ function run(seconds: number): void {
   for (let second = 0; second < seconds; second++) {
     world.run(1);
     history.tick(world.nowUnixMs);
+    history.sample(facts().members, facts().reports, world.nowUnixMs);
     history.annotate(facts().members, facts().reports, world.nowUnixMs);
   }
 }
@@ -179,4 +181,49 @@ test('what is not observed is said', () => {
     total: { parts: [] },
     unobserved: [expect.stringContaining('orders-3'), expect.stringContaining('Node 24')],
   });
+});
+
+test('statuses, unknown paths and the most that waited at once outlast downsampling', () => {
+  world.add('web', 2);
+  for (let seq = 1; seq <= 60; seq++) {
+    const durations = [{ of: 'GET /', from: 9, n: `${10 * seq}`, ms: 50 * seq, refused: 6 * seq, redirected: seq }];
+    const waiting = [{ route: 'GET /', n: seq === 30 ? 7 : 1, ms: 4000 }];
+    for (const nodeId of ['web-1', 'web-2'])
+      world.report(nodeId, { seq, results: { count: 11 * seq, failed: 0, unmatched: seq, durations, waiting } });
+    run(1);
+  }
+  for (const minutes of [0, 200]) {
+    skip(minutes);
+    const { rows, lines, unobserved } = last(minutes + 15, { key: 'service/web' });
+    expect(rows).toMatchObject([
+      { name: 'GET /', count: 1200, refused: 720, redirected: 120 },
+      { name: 'unknown paths', count: 118, refused: 118 },
+    ]);
+    const peaks = [lines.waiting, lines.waitingMs, lines.refusedShare].map((line) => Math.max(...known(line!)));
+    expect(peaks).toEqual([14, 4000, near(0.64)]);
+    expect(unobserved.join()).not.toContain('unknown paths');
+  }
+  expect(Object.keys(last(300).lines).join()).not.toMatch(/waiting|refused|redirected/);
+});
+
+test('a slot that 1.2 has stored opens whole', () => {
+  const bytes = Buffer.from('[["GET /a","1",[0,15,2,1,400,40,10],[6,4],[["postgres://db:5432",10,100,300]]]]');
+  history.series.restore({ table: 'service/orders', atUnixMs: world.nowUnixMs - 60_000, stepMs: 15_000, bytes });
+  const { total } = last(15);
+  expect(total).toMatchObject({ count: 12, failed: 1, meanMs: 40 });
+  expect(total.parts.map(({ kind, ms }) => `${kind} ${ms}`)).toEqual([
+    'calls 20',
+    'pool 10',
+    'other 6',
+    'event-loop 4',
+  ]);
+});
+
+test.each([
+  [20, 100],
+  [900, 900],
+])('beside an event loop that is busy and 10 ms late, calls of %d ms keep %d ms of 900', (eachMs, waitMs) => {
+  const uses = [{ to: 'postgres://db:5432', n: 900 / eachMs, ms: 900, poolMs: 0, waitMs: 900 }];
+  const given = [{ totals: { n: 1, ms: 1000, busyMs: 900, uses } }, { vitals: { eventLoopDelayMs: 10 }, mainLagMs: 0 }];
+  expect(attributed(...(given as Parameters<typeof attributed>)).totals.uses).toMatchObject([{ waitMs }]);
 });

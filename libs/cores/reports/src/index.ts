@@ -41,4 +41,5 @@ export { ALL_ROUTES, type Tally } from './version-test.js';
 export { type Annotations, PerformanceHistory, type Snapshot } from './performance/history.js';
 export { dueForSnapshot, keepSnapshot, performanceOfProblem } from './performance/of-problems.js';
 export { type PerformanceFacts, performanceOf, type PerformanceQuery } from './performance/query.js';
+export { attributed } from './performance/time-split.js';
 export { type Codec, type Slot, TimeSeries } from './performance/time-series.js';

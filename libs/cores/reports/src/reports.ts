@@ -311,6 +311,7 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   routes: received.results?.routes ?? NONE,
   earlierRoutes: received.results?.routes?.length ? NONE : (received.lastRoutes?.routes ?? NONE),
   waiting: received.results?.waiting ?? NONE,
+  unmatched: received.results?.unmatched ?? 0,
   failedChecks: received.results?.failedChecks ?? NONE,
   subscriptions: received.results?.subscriptions ?? '',
   durations: received.durations,

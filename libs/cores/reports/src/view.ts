@@ -14,6 +14,8 @@ export interface Report {
   /** While `routes` is empty: the last ones that it has reported, within about a minute. */
   readonly earlierRoutes: readonly RouteReport[];
   readonly waiting: readonly Waiting[];
+  /** Its 404s on paths that it has never served, since its start. */
+  readonly unmatched: number;
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
   readonly durations: Pick<Durations, 'addRecent'> | undefined;

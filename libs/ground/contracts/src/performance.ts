@@ -9,6 +9,10 @@ const durationMs = amount.nullable();
 export const workFiguresSchema = z.object({
   count: amount,
   failed: amount,
+  /** Answered with 3xx other than 304. Absent: none, or a release up to 1.2. */
+  redirected: amount.optional(),
+  /** The same for 4xx. */
+  refused: amount.optional(),
   meanMs: durationMs,
   p50Ms: durationMs,
   p95Ms: durationMs,
@@ -82,7 +86,7 @@ export const performanceSchema = z.object({
   fromUnixMs: unixMs,
   untilUnixMs: unixMs,
   stepMs: amount,
-  /** Like `total`, of the row that was asked for, or else of all. The last four add up to `meanMs`. */
+  /** Like `total`, of the row that was asked for, or else of all. `callsMs` to `otherMs` add up to `meanMs`. */
   lines: z.object({
     perSecond: line,
     failedShare: line,
@@ -93,6 +97,12 @@ export const performanceSchema = z.object({
     poolMs: line,
     eventLoopMs: line,
     otherMs: line,
+    /** These four are absent if they would be 0 throughout. */
+    redirectedShare: line.optional(),
+    refusedShare: line.optional(),
+    /** The most work or calls that had been under way for over 3 s at one time, and the age of the oldest. */
+    waiting: line.optional(),
+    waitingMs: line.optional(),
   }),
   total: performanceRowSchema,
   /** The routes, handlers and jobs of a service, or the callers of a dependency. Failing ones first, then slow ones, then by p95. */

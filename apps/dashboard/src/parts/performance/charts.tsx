@@ -9,7 +9,7 @@ import { formatClock, formatDayAndMinute, formatMinute } from '../time.js';
 import { TrendPlot } from '../trend-plot.js';
 import { firstStepOf, type Plot } from '../trend-plots.js';
 import styles from '../trends.module.css';
-import { leadPlotsOf, performanceMarksOf } from './plots.js';
+import { hasFigures, leadPlotsOf, performanceMarksOf } from './plots.js';
 
 const EVERY_MS = 10_000;
 
@@ -51,7 +51,7 @@ export function useProblemPerformance({ key, openedAtUnixMs }: Problem): Perform
     `/cluster/performance?${new URLSearchParams({ key, opened: String(openedAtUnixMs) })}`,
     EVERY_MS,
   );
-  return value?.total.count ? value : undefined;
+  return value && hasFigures(value) ? value : undefined;
 }
 
 export function ProblemCharts({ of, problem }: { readonly of: Performance; readonly problem: Problem }): ReactNode {

@@ -18,7 +18,7 @@ import { Shape } from '../shape.js';
 import { formatDayAndMinute, Moment } from '../time.js';
 import { Charts } from './charts.js';
 import styles from './performance.module.css';
-import { performancePlotsOf } from './plots.js';
+import { hasFigures, performancePlotsOf } from './plots.js';
 import { Rows } from './rows.js';
 
 const RANGES = [
@@ -51,7 +51,10 @@ export function usePerformance(key: string | null, ownMinutes?: number): Answer<
 export function PerformanceSections({
   answer,
   problems,
+  foldedKeys = [],
 }: {
+  /** Targets that the page sums up elsewhere. */
+  readonly foldedKeys?: readonly string[];
   readonly answer: Answer<Performance>;
   readonly problems: readonly Problem[];
 }): ReactNode {
@@ -94,10 +97,10 @@ export function PerformanceSections({
             Only <b>{row}</b>. <Link href={withRow('')}>Show all</Link>
           </p>
         )}
-        {value.total.count === 0 ? <p className={styles.quiet}>No work was reported in this time.</p> : null}
+        {!hasFigures(value) ? <p className={styles.quiet}>No work was reported in this time.</p> : null}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>
-      <Tables of={value} problems={problems} withRow={withRow} />
+      <Tables of={value} problems={problems} withRow={withRow} foldedKeys={foldedKeys} />
     </>
   );
 }
@@ -107,7 +110,9 @@ function Tables({
   of,
   problems,
   withRow,
+  foldedKeys,
 }: {
+  readonly foldedKeys: readonly string[];
   readonly of: Performance;
   readonly problems: readonly Problem[];
   readonly withRow: (name: string) => string;
@@ -125,7 +130,11 @@ function Tables({
         hrefOf={({ name }) => withRow(name)}
         chosen={params.get('row')}
       />
-      <Rows title={`Its calls${span}`} rows={calls} hrefOf={({ key }) => key && subjectLink(key, String(range))} />
+      <Rows
+        title={`Its calls${span}`}
+        rows={calls.filter(({ key = '' }) => !foldedKeys.includes(key))}
+        hrefOf={({ key }) => key && subjectLink(key, String(range))}
+      />
     </>
   );
 }

@@ -1,6 +1,6 @@
 import type { Performance, Problem } from '@muster/contracts';
 import { heightOf } from '../trend-plots.js';
-import { performanceMarksOf, performancePlotsOf } from './plots.js';
+import { leadPlotsOf, performanceMarksOf, performancePlotsOf } from './plots.js';
 
 test.each([
   [
@@ -26,8 +26,25 @@ test.each([
   [300, 0.01],
 ])('with a peak of %d ms, 100 ms is drawn at %d of 10 s in both plots', (peakMs, height) => {
   const plots = performancePlotsOf({
+    key: 'service/orders',
     lines: { p50Ms: [10, 200], p95Ms: [20, peakMs, 100], perSecond: [], failedShare: [] },
     total: { count: 9, failed: 0, perSecond: 1, parts: [], usual: { p50Ms: 10, p95Ms: 20 } },
   } as unknown as Performance);
   expect(plots.map((plot) => heightOf(plot, 100, 10_000))).toEqual([expect.closeTo(height), expect.closeTo(height)]);
+});
+
+test.each([
+  ['dependency/db', 'unavailable', { waiting: [0, 0, 0, 70] }, ['waiting', 'rate']],
+  ['dependency/db', 'unavailable', { waiting: [0, 0, 0, 70], meanMs: [9, 9, 9, 400] }, ['waiting', 'mean']],
+  ['dependency/db', 'unavailable', { waiting: [3, 0, 0, 0], failedShare: [0, 0, 0, 1] }, ['failed', 'rate']],
+  ['dependency/db', 'slow-target', {}, ['mean', 'rate']],
+  ['service/web', 'pool', { waiting: [0, 0, 0, 7], meanMs: [9, 9, 9, 9000] }, ['waiting', 'parts']],
+  ['service/web', '', { refusedShare: [0.1, 0.1, 0.1, 0.9] }, ['statuses', 'rate']],
+  ['service/web', '', { refusedShare: [0.1, 0.1, 0.1, 0.1] }, ['rate']],
+])('a problem of %s (%s) with %j leads with %j', (key, fault, more, kinds) => {
+  const level = [9, 9, 9, 9];
+  const lines = { p50Ms: level, p95Ms: level, meanMs: level, perSecond: level, failedShare: [0, 0, 0, 0], ...more };
+  const total = { count: 9, failed: 0, perSecond: 1, parts: [{}] };
+  const answer = { key, fromUnixMs: 0, stepMs: 15_000, lines, total } as unknown as Performance;
+  expect(leadPlotsOf(answer, { fault, openedAtUnixMs: 50_000 }).map(({ kind }) => kind)).toEqual(kinds);
 });

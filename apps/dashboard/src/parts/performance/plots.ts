@@ -1,14 +1,21 @@
 /** Turns an answer of `/cluster/performance` into plots and marks. Pure. */
 import type { Performance, Problem } from '@muster/contracts';
-import { formatFailedShare, formatMs, formatWorkRate } from '@muster/explain';
+import { formatFailedShare, formatMs, formatNumber, formatWorkRate } from '@muster/explain';
 import { changeOf } from '../../data/changed-problem.js';
 import { formatLatency, formatPercent, type Mark, type Plot, type PlotKind } from '../trend-plots.js';
 
 /** A peak of so many times the usual would flatten everything else on a linear scale. */
 const LOG_FROM_TIMES = 100;
+const NOISE_MS = 50;
+
+const isOfCalls = ({ key }: Performance): boolean => key.startsWith('dependency/');
+
+export const hasFigures = ({ total, lines }: Performance): boolean =>
+  total.count > 0 || lines.waiting !== undefined || lines.meanMs.some((ms) => ms !== null);
 
 /** Those that have readings. */
-export function performancePlotsOf({ lines, total }: Performance): Plot[] {
+export function performancePlotsOf(answer: Performance): Plot[] {
+  const { lines, total } = answer;
   const { usual, perSecond } = total;
   const time = { format: formatMs, formatTop: formatLatency, topMin: 2 };
   const layers = [
@@ -27,7 +34,11 @@ export function performancePlotsOf({ lines, total }: Performance): Plot[] {
     ...(usual && { level: { value: usual[field], text: `usually ${formatMs(usual[field])}` } }),
   });
   const plots: Plot[] = [
-    duration('latency', 'Response time, median', 'p50Ms'),
+    ...waitingPlotsOf(answer),
+    // The percentiles of calls arrive up to a minute late, and their mean at once.
+    isOfCalls(answer)
+      ? { kind: 'mean', title: 'Response time, mean', values: lines.meanMs, isLog, ...time }
+      : duration('latency', 'Response time, median', 'p50Ms'),
     duration('tail', 'Response time, p95', 'p95Ms'),
     {
       kind: 'rate',
@@ -35,7 +46,7 @@ export function performancePlotsOf({ lines, total }: Performance): Plot[] {
       values: lines.perSecond,
       format: formatWorkRate,
       topMin: 0.1,
-      level: { value: perSecond, text: `on average ${formatWorkRate(perSecond)}` },
+      ...(total.count > 0 && { level: { value: perSecond, text: `on average ${formatWorkRate(perSecond)}` } }),
     },
     {
       kind: 'failed',
@@ -43,8 +54,12 @@ export function performancePlotsOf({ lines, total }: Performance): Plot[] {
       values: lines.failedShare,
       format: formatPercent,
       topMin: 0.05,
-      level: { value: total.failed / total.count, text: `on average ${formatFailedShare(total)}` },
+      // The totals of calls may not have the latest failures yet.
+      ...(!isOfCalls(answer) && {
+        level: { value: total.failed / total.count, text: `on average ${formatFailedShare(total)}` },
+      }),
     },
+    ...statusPlotsOf(answer),
     {
       kind: 'parts',
       title: 'Where the mean time goes',
@@ -53,21 +68,65 @@ export function performancePlotsOf({ lines, total }: Performance): Plot[] {
       layers,
     },
   ];
-  return plots.filter(({ values }) => total.count > 0 && values.some((value) => value !== null));
+  return plots.filter(({ values }) => hasFigures(answer) && values.some((value) => value !== null));
 }
 
-/** The two plots that show the cause best. A server that hangs or a process that is gone shows only in the rate. */
-export function leadPlotsOf(answer: Performance, { fault = '' }: Pick<Problem, 'fault'>): Plot[] {
+function waitingPlotsOf(answer: Performance): Plot[] {
+  const { waiting: values, waitingMs = [] } = answer.lines;
+  const title = `${isOfCalls(answer) ? 'Calls' : 'Work'} still waiting`;
+  const detail = (step: number): string => (waitingMs[step] ? `oldest ${formatMs(waitingMs[step])}` : '');
+  return values === undefined ? [] : [{ kind: 'waiting', title, values, format: formatNumber, topMin: 5, detail }];
+}
+
+function statusPlotsOf({ lines }: Performance): Plot[] {
+  if ((lines.refusedShare ?? lines.redirectedShare) === undefined) return [];
+  const none = lines.failedShare.map((share) => share && 0);
+  const { refusedShare = none, redirectedShare = none } = lines;
+  const values = refusedShare.map((share, step) =>
+    share === null ? null : Math.min(1, share + (redirectedShare[step] ?? 0)),
+  );
+  const layers = [
+    { name: 'redirected (3xx)', values: redirectedShare },
+    { name: 'refused (4xx)', values: refusedShare },
+  ];
+  return [{ kind: 'statuses', title: 'Refusals and redirects', values, format: formatPercent, topMin: 0.05, layers }];
+}
+
+/** Up to two plots that show the problem. A line that looks healthy would contradict it, so most must have risen. */
+export function leadPlotsOf(
+  answer: Performance,
+  { fault = '', openedAtUnixMs }: Pick<Problem, 'fault' | 'openedAtUnixMs'>,
+): Plot[] {
   const plots = performancePlotsOf(answer);
-  const kinds: PlotKind[] =
+  // A problem opens some seconds after its first signs.
+  const step = Math.max(0, Math.floor((openedAtUnixMs - answer.fromUnixMs) / answer.stepMs) - 1);
+  const all = (...kinds: PlotKind[]): Plot[] => kinds.flatMap((kind) => plots.filter((one) => one.kind === kind));
+  const risen = (...kinds: PlotKind[]): Plot[] => all(...kinds).filter((one) => hasRisen(one, step));
+  const chosen =
     fault === 'slow-traffic'
-      ? ['rate', 'tail']
+      ? all('rate', 'tail')
       : fault.startsWith('slow')
-        ? ['parts', 'tail', 'latency']
-        : answer.total.failed > 0
-          ? ['failed', 'rate']
-          : ['tail', 'rate'];
-  return kinds.flatMap((kind) => plots.filter((one) => one.kind === kind)).slice(0, 2);
+        ? isOfCalls(answer)
+          ? all('mean', 'rate')
+          : all('parts', 'tail', 'latency')
+        : [
+            ...risen('waiting'),
+            ...(fault === 'pool' ? risen('parts') : []),
+            ...risen('failed', 'statuses', 'mean'),
+            ...all('failed').filter(({ values }) => values.slice(step).some(Boolean)),
+            ...all('rate'),
+          ];
+  return [...new Set(chosen)].slice(0, 2);
+}
+
+/** From that step on, it reaches twice its earlier median, and more than noise. */
+function hasRisen({ kind, values, topMin }: Plot, step: number): boolean {
+  const before = values
+    .slice(0, step)
+    .filter((one) => one !== null)
+    .sort((a, b) => a - b);
+  const noise = kind === 'waiting' ? 0 : kind === 'mean' || kind === 'parts' ? NOISE_MS : topMin;
+  return values.slice(step).some((one) => (one ?? 0) > noise + 2 * (before[Math.floor((before.length - 1) / 2)] ?? 0));
 }
 
 export function performanceMarksOf(

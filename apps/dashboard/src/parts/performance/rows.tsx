@@ -1,6 +1,6 @@
 /** Routes, callers or targets as a table, the worst first. */
 import type { PerformanceRow } from '@muster/contracts';
-import { formatFailedShare, formatMs, formatTimeParts, formatWorkRate } from '@muster/explain';
+import { formatFailedShare, formatMs, formatStatuses, formatTimeParts, formatWorkRate } from '@muster/explain';
 import { Fragment, type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { Button } from '../button.js';
@@ -74,6 +74,7 @@ function Row({
           </Link>
         )}
         <small>{formatTimeParts(row)}</small>
+        <small>{formatStatuses(row)}</small>
       </th>
       <td>{formatWorkRate(row.perSecond)}</td>
       <td className={failed > 0 ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>

@@ -23,9 +23,11 @@ const percentilesOf = (totals: Totals): Record<'p50Ms' | 'p95Ms', number> => ({
   p95Ms: rounded(exceededMs(totals, 0.05)),
 });
 
-export const figuresOf = ({ count, failed, totals }: Sums): WorkFigures => ({
+export const figuresOf = ({ count, failed, redirected, refused, totals }: Sums): WorkFigures => ({
   count,
   failed,
+  ...(redirected > 0 && { redirected }),
+  ...(refused > 0 && { refused }),
   ...(totals.n > 0
     ? { meanMs: rounded(totals.ms / totals.n), ...percentilesOf(totals) }
     : { meanMs: null, p50Ms: null, p95Ms: null }),

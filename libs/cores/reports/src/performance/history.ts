@@ -2,9 +2,10 @@
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
 import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
 import type { Increment } from '../baselines/baselines.js';
-import type { ReportsView } from '../view.js';
+import type { Report, ReportsView } from '../view.js';
 import { formatFailure } from '../text/targets.js';
 import { noSums } from './cells.js';
+import { samplesOf } from './samples.js';
 import { DAY_MS, STEP_MS, type TimeSeries } from './time-series.js';
 
 interface KnownError extends ErrorKind {
@@ -27,6 +28,8 @@ export interface Snapshot {
 
 /** Counts the milliseconds in which this coordinator ran, so that its downtime does not look like idle services. */
 export const UPTIME = 'uptime';
+/** The row of the 404s that are on no route. */
+export const UNKNOWN_PATHS = 'unknown paths';
 const KEPT_MAX = { keys: 1000, errors: 20, rollouts: 50 };
 
 export const callsTableOf = (service: string): string => `calls/${service}`;
@@ -42,11 +45,13 @@ export class PerformanceHistory {
   readonly snapshots = new Map<string, Snapshot>();
   private blindMs: number | undefined;
   private tickedAtUnixMs = Infinity;
+  /** The totals of the present members at the last sample. */
+  private unmatched = new Map<string, number>();
 
   constructor(readonly series: TimeSeries) {}
 
   take(
-    { name, isTarget, totals, failed, untimed }: Increment,
+    { name, isTarget, totals, failed, redirected, refused, untimed }: Increment,
     { service, tags }: Pick<Beat, 'service' | 'tags'>,
     nowUnixMs: number,
   ): void {
@@ -59,6 +64,8 @@ export class PerformanceHistory {
       untilUnixMs: nowUnixMs,
       count,
       failed: Math.min(count, failed),
+      redirected: Math.min(count, redirected),
+      refused: Math.min(count, refused),
       totals,
     };
     this.series.add(isTarget ? callsTableOf(service) : `service/${service}`, cell);
@@ -82,6 +89,26 @@ export class PerformanceHistory {
         count,
       });
     this.series.maintain(nowUnixMs);
+  }
+
+  /** Every few seconds. Adds what is in no histogram, or not yet. */
+  sample(members: readonly Member[], reports: ReportsView, nowUnixMs: number): void {
+    const before = this.unmatched;
+    const empty = { version: '', fromUnixMs: nowUnixMs - 1000, untilUnixMs: nowUnixMs, ...noSums() };
+    this.unmatched = new Map();
+    for (const [service, own] of Map.groupBy(members, (one) => one.service)) {
+      const fresh: Report[] = [];
+      for (const member of own) {
+        const report = reports.of(member);
+        if (report === undefined || report.isStale) continue;
+        fresh.push(report);
+        const count = report.unmatched - (before.get(member.nodeId) ?? Infinity);
+        this.unmatched.set(member.nodeId, report.unmatched);
+        if (count > 0) this.series.add(`service/${service}`, { ...empty, name: UNKNOWN_PATHS, count, refused: count });
+      }
+      for (const { table, name, sample } of samplesOf(service, fresh))
+        this.series.add(table, { ...empty, name, sample });
+    }
   }
 
   /** Every few seconds, because a heartbeat repeats a failure for ten. */

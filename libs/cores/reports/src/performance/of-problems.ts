@@ -30,7 +30,12 @@ export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts)
   const mostly = during.rows.filter((one) => isSlowdown && isMostlySlow(one));
   const harmed =
     mostly.length > 0 ? mostly : during.rows.filter(({ isSlow, failed }) => (isSlowdown ? isSlow : failed > 0));
-  const row = harmed.length < during.rows.length / 2 && problem.fault !== 'slow-traffic' ? harmed[0]?.name : undefined;
+  const { failed: failedCount, refused = 0, redirected = 0 } = during.total;
+  // A stray failure must not pick the route while others wait or refuse.
+  const isOfAll = isSlowdown
+    ? problem.fault === 'slow-traffic'
+    : during.lines.waiting !== undefined || refused + redirected > failedCount;
+  const row = harmed.length < during.rows.length / 2 && !isOfAll ? harmed[0]?.name : undefined;
   return yield* performanceOf({ key, row, ...range }, facts);
 }
 

@@ -7,7 +7,7 @@ import { resolver } from '../targets.js';
 import { addSums, type Cell, noSums, type Sums } from './cells.js';
 import { Chart } from './chart.js';
 import { type Measured, type Named, rowOf, worstFirst } from './figures.js';
-import { callsTableOf, type PerformanceHistory, UPTIME } from './history.js';
+import { callsTableOf, type PerformanceHistory, UNKNOWN_PATHS, UPTIME } from './history.js';
 import { comparisonOf } from './rollout.js';
 import { DAY_MS, type Range, type TimeSeries } from './time-series.js';
 import { unobservedOfDependency, unobservedOfService } from '../text/unobserved.js';
@@ -51,7 +51,8 @@ function* sumsOf(
   for (const slot of series.slots(table, { fromUnixMs, untilUnixMs: untilUnixMs + SLOW_WINDOW.ms })) {
     for (const cell of series.cellsOf(slot)) {
       onCell?.(cell, slot.atUnixMs);
-      if (slot.atUnixMs < untilUnixMs) sums.set(cell.name, addSums(sums.get(cell.name) ?? noSums(), cell));
+      if (slot.atUnixMs < untilUnixMs && cell.sample === undefined)
+        sums.set(cell.name, addSums(sums.get(cell.name) ?? noSums(), cell));
     }
     yield;
   }
@@ -68,10 +69,11 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     range,
     Math.max(0, ...[UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs)),
   );
-  const seen = { fromUnixMs: Infinity };
+  const seen = { fromUnixMs: Infinity, name: '' };
   yield* sumsOf(series, UPTIME, chart, (cell, atUnixMs) => chart.addUptime(cell, atUnixMs));
   const own = yield* sumsOf(series, key, chart, (cell, atUnixMs) => {
-    seen.fromUnixMs = Math.min(seen.fromUnixMs, cell.fromUnixMs);
+    seen.name ||= cell.name;
+    if (cell.sample === undefined) seen.fromUnixMs = Math.min(seen.fromUnixMs, cell.fromUnixMs);
     if (row === undefined || (isService ? cell.name : cell.name.split(' ')[0]) === row) chart.add(cell, atUnixMs);
   });
   const calls = isService ? yield* sumsOf(series, callsTableOf(subject), chart) : [];
@@ -98,14 +100,14 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     )
       .sort(worstFirst)
       .slice(0, ROWS_MAX);
-  const name = isService ? subject : targetNameOf([...own.keys()][0]?.split(' ')[1] ?? `tcp://${subject}`);
+  const name = isService ? subject : targetNameOf(seen.name.split(' ')[1] ?? `tcp://${subject}`);
   return {
     key,
     name,
     fromUnixMs: chart.fromUnixMs,
     untilUnixMs,
     stepMs: chart.stepMs,
-    lines: chart.lines(nowUnixMs),
+    lines: chart.lines(nowUnixMs, !isService),
     total: rowOf(
       { name: row ?? name },
       parts.filter(({ named }) => named.name === (row ?? named.name)),
@@ -124,7 +126,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
       ? unobservedOfService(
           members.filter(({ service }) => service === subject),
           reports,
-          own,
+          new Map([...own].filter(([route]) => route !== UNKNOWN_PATHS)),
         )
       : unobservedOfDependency(key, members, reports),
   };
