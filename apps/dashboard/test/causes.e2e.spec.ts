@@ -63,6 +63,16 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     expect(await page.locator('main header').innerText()).toContain('Impact: Some work of ledger fails.');
   });
 
+  test('the external hosts of a service are one calm box, which leads to each of them', async () => {
+    const { page } = await open(browser, `${gateway.url}/ui/topology`, { viewport: { width: 1600, height: 900 } });
+    await page.getByText('40 external hosts, 6 failing').waitFor();
+    expect(await page.getByRole('link', { name: 'customer-' }).count()).toBe(0);
+    const box = page.getByRole('link', { name: '40 external hosts' });
+    expect(await box.locator('i').count()).toBe(0);
+    await box.click();
+    expect(await page.getByRole('link', { name: 'customer-0.' }).getAttribute('href')).toContain('/dependency?');
+  });
+
   test('an unknown cause says so, and only a log with records is offered', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
     await page.getByText('Cause unknown').waitFor();

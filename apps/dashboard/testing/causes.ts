@@ -1,5 +1,5 @@
 /** The problems and calls of the scene `cause`. */
-import type { Affected, CallerFigures, ClusterDependencies, Problem } from '@muster/contracts';
+import type { Affected, CallerFigures, CallTarget, ClusterDependencies, Problem } from '@muster/contracts';
 
 const [KEY, NAME] = ['dependency/db:5432', 'PostgreSQL at db:5432'];
 const HOUR_MS = 3_600_000;
@@ -102,6 +102,14 @@ export const CALLS: ClusterDependencies = {
       reason: '',
       callers: [caller('orders', 48, 50), caller('billing', 12, 12)],
     },
+    ...Array.from({ length: 40 }, (_, at): CallTarget => ({
+      key: `dependency/hooks.customer-${at}.example:443`,
+      name: `HTTP server at hooks.customer-${at}.example:443`,
+      state: at < 6 ? 'failing' : 'working',
+      reason: '',
+      callers: [caller('search', at < 6 ? 2 : 0, 2)],
+      externalOf: 'search',
+    })),
   ],
   services: [
     {

@@ -1,4 +1,5 @@
 /** The addresses of pages that other pages link to. */
+import type { CallTarget } from '@muster/contracts';
 
 export const memberLink = (nodeId: string): string => `/members/${encodeURIComponent(nodeId)}`;
 export const serviceLink = (name: string): string => `/services/${encodeURIComponent(name)}`;
@@ -33,5 +34,5 @@ export function subjectLink(key: string, query = ''): string {
     : `/dependency${queryOf({ address: name, ...rest })}`;
 }
 
-export const targetLink = ({ key, state }: Readonly<Record<'key' | 'state', string>>): string =>
-  state === 'failing' && !key.startsWith('service/') ? problemLink(key) : subjectLink(key);
+export const targetLink = ({ key, state, externalOf }: CallTarget): string =>
+  state === 'failing' && externalOf === undefined && !key.startsWith('service/') ? problemLink(key) : subjectLink(key);

@@ -2,7 +2,8 @@
 import type { CallerFigures, CallTarget, ClusterDependencies, Topology } from '@muster/contracts';
 import { formatCalls } from '@muster/explain';
 import type { ReactNode } from 'react';
-import { Link } from 'wouter';
+import { Link, useSearchParams } from 'wouter';
+import { externalHostsOf, summaryOfHosts } from '../../data/external-hosts.js';
 import { useAnswer } from '../../data/hooks.js';
 import { serviceLink, targetLink } from '../../data/links.js';
 import { Section } from '../../parts/page.js';
@@ -33,16 +34,37 @@ export const callerRows = (target: CallTarget | undefined): ReactNode[] =>
 export const calledByRows = ({ observed }: Topology, service: string): ReactNode[] =>
   callerRows(observed?.services.find(({ name }) => name === service));
 
-export const callsRows = (
-  { observed }: Topology,
-  caller: string,
-  shown: readonly { readonly key?: string | undefined }[] = [],
-): ReactNode[] =>
-  [...(observed?.services ?? []), ...(observed?.dependencies ?? [])].flatMap((target) =>
+const targetRows = (targets: readonly CallTarget[], caller: string): ReactNode[] =>
+  targets.flatMap((target) =>
     target.callers
-      .filter(({ service }) => service === caller && !shown.some(({ key }) => key === target.key))
+      .filter(({ service }) => service === caller)
       .map((of) => <Row key={target.key} name={target.name} href={targetLink(target)} of={of} />),
   );
+
+export function callsRows(
+  topology: Topology,
+  caller: string,
+  shown: readonly { readonly key?: string | undefined }[] = [],
+): ReactNode[] {
+  const { services = [], dependencies = [] } = topology.observed ?? {};
+  const own = [...services, ...dependencies].filter(
+    (one) => one.externalOf !== caller && !shown.some(({ key }) => key === one.key),
+  );
+  const hosts = externalHostsOf(topology).get(caller);
+  return [...targetRows(own, caller), ...(hosts ? [<ExternalHosts key="hosts" of={hosts} caller={caller} />] : [])];
+}
+
+function ExternalHosts({ of, caller }: { readonly of: readonly CallTarget[]; readonly caller: string }): ReactNode {
+  const [params] = useSearchParams();
+  return (
+    <li>
+      <details className={styles.hosts} open={params.has('hosts')}>
+        <summary>{summaryOfHosts(of).join(', ')}</summary>
+        <ul className={styles.ties}>{targetRows(of, caller)}</ul>
+      </details>
+    </li>
+  );
+}
 
 export function Callers({ targetKey }: { readonly targetKey: string }): ReactNode {
   const { value } = useAnswer<ClusterDependencies>('/cluster/dependencies', EVERY_MS);

@@ -1,6 +1,7 @@
 /** The boxes and lines of the topology, with their labels. Pure. */
 import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
 import { affectedIn, type ShownService, type State, targetStateOf } from '@muster/explain';
+import { externalHostsOf, ownDependenciesOf, summaryOfHosts } from '../../data/external-hosts.js';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 import { isOwn, serviceStatusOf } from '../service/status.js';
@@ -78,7 +79,7 @@ export function graphOf(
   for (const { from, to, requestCount } of topology.calls) addCall(from, to, requestCount > 0 ? 'call' : 'possible');
   for (const target of topology.observed?.services ?? [])
     for (const caller of target.callers) addCall(caller.service, target.name, kindOf(target, caller, problems));
-  for (const dependency of topology.observed?.dependencies ?? [])
+  for (const dependency of ownDependenciesOf(topology))
     for (const caller of dependency.callers.filter(({ service }) => isShown(service))) {
       const from = caller.service;
       addService(from);
@@ -89,6 +90,13 @@ export function graphOf(
         kind: kindOf(dependency, caller, problems),
       });
     }
+  for (const [from, hosts] of externalHostsOf(topology)) {
+    if (!isShown(from)) continue;
+    const [to, [name, note]] = [`hosts of ${from}`, summaryOfHosts(hosts)];
+    addService(from);
+    boxes.set(to, { kind: 'dependency', name, href: `${serviceLink(from)}?hosts=1`, shape: null, note });
+    lines.set(`${from}>${to}`, { from, to, kind: 'call' });
+  }
   // Groups come worst first, so a topic shows the worst of its groups.
   for (const read of topology.reads) {
     if (read.service === null || !isShown(read.service)) continue;

@@ -1,8 +1,9 @@
 /** Services, calls and topics: as a picture where it stays legible, and always as a list. */
-import type { Topology } from '@muster/contracts';
+import type { CallTarget, Topology } from '@muster/contracts';
 import { formatCount, withProblems } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
 import { type ReactNode, useMemo, useState } from 'react';
+import { ownDependenciesOf } from '../../data/external-hosts.js';
 import { useAnswer, useHasQuorum, useIsKnown, useMembers } from '../../data/hooks.js';
 import { useProblems } from '../../data/problems.js';
 import { Button } from '../../parts/button.js';
@@ -73,7 +74,7 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
           </CallsNote>
           <ReadsNote of={topology} />
         </div>
-        <Dependencies of={topology} />
+        <Dependencies of={ownDependenciesOf(topology)} />
         <Section title="By service">
           <ul className={styles.list}>
             {services.map((box) => (
@@ -95,11 +96,11 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
   );
 }
 
-const Dependencies = ({ of: { observed } }: { readonly of: Topology }): ReactNode =>
-  observed === undefined || observed.dependencies.length === 0 ? null : (
+const Dependencies = ({ of }: { readonly of: readonly CallTarget[] }): ReactNode =>
+  of.length === 0 ? null : (
     <Section title="Dependencies" id="dependencies">
       <ul className={styles.list}>
-        {observed.dependencies.map((dependency) => (
+        {of.map((dependency) => (
           <li key={dependency.key}>
             <BoxLink {...dependencyBox(dependency)} />
             <div className={styles.callers}>

@@ -1,0 +1,19 @@
+/** Other people's servers, such as customers' webhooks. They count only together. Pure. */
+import type { CallTarget, Topology } from '@muster/contracts';
+import { formatCount } from '@muster/explain';
+
+export const ownDependenciesOf = ({ observed }: Topology): CallTarget[] =>
+  observed?.dependencies.filter(({ externalOf }) => externalOf === undefined) ?? [];
+
+/** By the service that calls them. */
+export const externalHostsOf = (topology: Topology | undefined): Map<string, CallTarget[]> =>
+  Map.groupBy(
+    topology?.observed?.dependencies.filter(({ externalOf }) => externalOf !== undefined) ?? [],
+    ({ externalOf = '' }) => externalOf,
+  );
+
+/** `40 external hosts` and `6 failing`. */
+export const summaryOfHosts = (hosts: readonly CallTarget[]): [name: string, note: string] => [
+  formatCount(hosts.length, 'external host'),
+  `${hosts.filter(({ state }) => state === 'failing').length || 'none'} failing`,
+];
