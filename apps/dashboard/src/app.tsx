@@ -16,6 +16,7 @@ import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
 import { ProblemPage } from './pages/problem/page.js';
+import { ProblemsPage } from './pages/problems/page.js';
 import { ServicePage } from './pages/service/page.js';
 import { TopologyPage } from './pages/topology/page.js';
 import { WithStorage } from './parts/storage.js';
@@ -26,6 +27,7 @@ export const App = (): ReactNode => (
     <Frame>
       <Switch>
         <Route path="/" component={OverviewPage} />
+        <Route path="/problems" component={ProblemsPage} />
         <Route path="/problem" component={ProblemPage} />
         <Route path="/services/:name">{({ name }) => <ServicePage key={name} name={name} />}</Route>
         <Route path="/dependency" component={DependencyPage} />

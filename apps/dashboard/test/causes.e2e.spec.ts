@@ -73,6 +73,15 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     expect(await page.getByRole('link', { name: 'customer-0.' }).getAttribute('href')).toContain('/dependency?');
   });
 
+  test('a coordinator without silences gets its problems listed, and only the mute offered', async () => {
+    const { page, complaints } = await open(browser, `${gateway.url}/ui/problems`);
+    await page.getByRole('heading', { name: '2 problems are open. 1 critical.' }).waitFor();
+    expect(await page.getByRole('link', { name: 'over after 4 min' }).count()).toBe(2);
+    await page.getByRole('link', { name: 'ledger answers slowly' }).click();
+    await page.getByRole('button', { name: 'Mute for 1 hour' }).waitFor();
+    expect([await page.getByRole('button', { name: '…' }).count(), complaints]).toEqual([0, []]);
+  });
+
   test('an unknown cause says so, and only a log with records is offered', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
     await page.getByText('Cause unknown').waitFor();

@@ -1,7 +1,7 @@
 /** Fake members for the situations that the page has to show. Pure. */
 import type { Brake, ClusterStatus, MemberStatusView } from '@muster/contracts';
 
-export const SCENES = ['failures', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd', 'cause'] as const;
+export const SCENES = ['failures', 'well', 'brake', 'noquorum', 'lost', 'empty', 'odd', 'cause', 'oncall'] as const;
 export type Scene = (typeof SCENES)[number];
 
 export interface Fleet {
@@ -28,7 +28,7 @@ const addressOf = (zone: string, at: number, port: number): string =>
 
 /** `count` members in three zones. */
 export function fleetOf(count: number, scene: Scene, nowUnixMs: number): Fleet {
-  const services = scene === 'cause' ? SHOP : count <= 16 ? FEW : MANY;
+  const services = scene === 'cause' || scene === 'oncall' ? SHOP : count <= 16 ? FEW : MANY;
   const members = new Map<string, MemberStatusView>();
   for (let at = 0; at < (scene === 'empty' ? 0 : count); at += 1) {
     const service = services[at % services.length] ?? '';
@@ -107,6 +107,7 @@ export function termsOf(score: number): MemberStatusView['healthTerms'] {
 }
 
 const SET_UP: Readonly<Record<Scene, (fleet: Parts, nowUnixMs: number) => Fleet | undefined>> = {
+  oncall: () => undefined,
   cause: (fleet, now) => {
     for (const nodeId of ['orders-1', 'orders-2'])
       set(fleet, nodeId, { status: 'DOWN', healthScore: 0, reason: CRASHED, ageS: 92 }, now);

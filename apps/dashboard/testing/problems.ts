@@ -3,9 +3,11 @@ import type { ClusterProblems } from '@muster/contracts';
 import { problemsOfView } from '@muster/problems';
 import { CAUSES } from './causes.ts';
 import { type Fleet, statusOf } from './fleet.ts';
+import { ON_CALL } from './on-call.ts';
 
 export const problemsOf = (fleet: Fleet): ClusterProblems => ({
   ...problemsOfView({ status: statusOf(fleet, 1), groups: [], nowUnixMs: Date.now(), seenBy: 'coordinator-2' }),
   ...(fleet.scene === 'cause' ? CAUSES : {}),
+  ...(fleet.scene === 'oncall' ? ON_CALL : {}),
   receivers: [{ name: 'slack', fault: '' }],
 });

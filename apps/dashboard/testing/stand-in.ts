@@ -11,6 +11,7 @@ import { type Fleet, statusOf, termsOf } from './fleet.ts';
 import { historyAnswer } from './history.ts';
 import { leasesAnswer } from './leases.ts';
 import { Logs } from './logs.ts';
+import { problemHistoryOf } from './on-call.ts';
 import { groupOf, historyOf, pastOf } from './past.ts';
 import { problemsOf } from './problems.ts';
 import { whyOf } from './why.ts';
@@ -131,7 +132,8 @@ export class StandIn {
     if (path === '/cluster/history') return historyOf(members, Date.now());
     if (path.startsWith('/history/')) return historyAnswer(members, path, query);
     if (path === '/cluster/problems') return problemsOf(this.fleet);
-    if (path === '/cluster/dependencies' && this.fleet.scene === 'cause') return CALLS;
+    if (path === '/cluster/dependencies' && ['cause', 'oncall'].includes(this.fleet.scene)) return CALLS;
+    if (path === '/cluster/problems/history') return problemHistoryOf(query.get('key'));
     if (path === '/cluster/groups') return groupsAnswer(query.get('group'));
     if (path === '/cluster/leases') return leasesAnswer(this.fleet.hasQuorum, Date.now());
     if (path === '/logs') return this.logs.page(query);

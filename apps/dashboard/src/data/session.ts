@@ -1,5 +1,5 @@
 /** The current user's session and role. */
-import type { MuteResult, OperatorAction, OperatorResult } from '@muster/contracts';
+import type { MuteResult, OperatorAction, OperatorResult, SilenceRequest, SilenceResult } from '@muster/contracts';
 import { useSyncExternalStore } from 'react';
 import { ask, type Answer, post } from './requests.js';
 import { store } from './store.js';
@@ -59,6 +59,10 @@ export const sendAction = (nodeId: string, action: OperatorAction, reason: strin
 /** `forMs` 0 ends the mute. */
 export const mute = (key: string, forMs: number, reason: string): Promise<Answer<MuteResult>> =>
   give('/cluster/problems/mute', { key, forMs, reason });
+
+export const silence = (request: SilenceRequest): Promise<Answer<SilenceResult>> =>
+  give('/cluster/problems/silence', request);
+export const unsilence = (id: string): Promise<Answer<SilenceResult>> => give('/cluster/problems/unsilence', { id });
 
 async function give<T>(path: string, body: object): Promise<Answer<T>> {
   const answer = await post<T>(path, body, session?.csrfToken);

@@ -5,6 +5,6 @@ test('each tab has a key of its own, which means nothing else', () => {
   expect(new Set(keys).size).toBe(keys.length);
 });
 
-test('the page of a member or a group belongs to the tab of its list', () => {
-  expect(['/', '/members/a', '/group'].map(tabOf)).toEqual(['/', '/members', '/groups']);
+test('the page of a member, group or problem belongs to the tab of its list', () => {
+  expect(['/', '/members/a', '/group', '/problem'].map(tabOf)).toEqual(['/', '/members', '/groups', '/problems']);
 });

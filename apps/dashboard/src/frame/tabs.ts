@@ -3,6 +3,7 @@
 /** `key` follows `g` to open the page. */
 export const TABS = [
   { path: '/', name: 'Overview', key: 'o' },
+  { path: '/problems', name: 'Problems', key: 'p' },
   { path: '/topology', name: 'Topology', key: 't' },
   { path: '/members', name: 'Members', key: 'm' },
   { path: '/groups', name: 'Consumer groups', key: 'n' },
@@ -17,5 +18,5 @@ export const TABS = [
 /** The path of the entry that an address belongs to. */
 export function tabOf(location: string): string {
   const path = `/${location.split('/')[1] ?? ''}`;
-  return path === '/group' ? '/groups' : path;
+  return path === '/group' || path === '/problem' ? `${path}s` : path;
 }

@@ -21,3 +21,22 @@ export const Field = ({ label, ...rest }: ComponentProps<'input'> & { readonly l
     <input {...rest} />
   </label>
 );
+
+interface SelectProps extends ComponentProps<'select'> {
+  readonly label: string;
+  readonly options: readonly (readonly [value: string | number, text: string])[];
+}
+
+/** A drop-down with its label above. */
+export const Select = ({ label, options, ...rest }: SelectProps): ReactNode => (
+  <label className={styles.field}>
+    <span>{label}</span>
+    <select {...rest}>
+      {options.map(([value, text]) => (
+        <option key={value} value={value}>
+          {text}
+        </option>
+      ))}
+    </select>
+  </label>
+);

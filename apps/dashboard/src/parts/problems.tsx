@@ -12,6 +12,7 @@ import { Button } from './button.js';
 import { Section } from './page.js';
 import styles from './problems.module.css';
 import { Shape } from './shape.js';
+import { noteOf } from './silences/texts.js';
 import { Ago, formatDayAndMinute, formatMinute } from './time.js';
 
 const ROWS_MAX = 6;
@@ -33,7 +34,13 @@ export function Problems({
   return <ProblemList of={{ ...answer, problems, omittedCount: 0 }} />;
 }
 
-export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }): ReactNode {
+export function ProblemList({
+  of,
+  title = 'Problems',
+}: {
+  readonly of: ClusterProblems | undefined;
+  readonly title?: string;
+}): ReactNode {
   const [isWhole, setIsWhole] = useState(false);
   if (of === undefined) return null;
   const { problems, omittedCount, mutes, receivers } = of;
@@ -41,7 +48,7 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
   if (problems.length + failing.length === 0) return null;
   const shown = isWhole ? problems : problems.slice(0, ROWS_MAX);
   return (
-    <Section title="Problems">
+    <Section title={title}>
       <ul className={styles.rows}>
         {shown.map((problem) => {
           const mute = mutes.find(({ key }) => key === problem.key);
@@ -62,6 +69,7 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
                 )}
                 {problem.impact === undefined ? null : <span className={styles.reason}>{impactSentence(problem)}</span>}
                 <BeganAs problem={problem} />
+                <Notes problem={problem} />
               </Link>
             </li>
           );
@@ -85,6 +93,16 @@ export function ProblemList({ of }: { readonly of: ClusterProblems | undefined }
     </Section>
   );
 }
+
+const Notes = ({ problem }: { readonly problem: Problem }): ReactNode =>
+  [problem.acknowledged, problem.silenced].map(
+    (note) =>
+      note && (
+        <span key={note.id} className={`${styles.reason} ${styles.quiet}`}>
+          {noteOf(note)}
+        </span>
+      ),
+  );
 
 function BeganAs({ problem }: { readonly problem: Problem }): ReactNode {
   const change = changeOf(problem);

@@ -30,6 +30,20 @@ test.each<[string, Partial<Situation>, string]>([
     { members: someMembers(2, { isUnknown: true }) },
     'The state of 2 members is not known. Requests go on.|The coordinator is behind with their heartbeats.',
   ],
+  [
+    'a silenced problem beside another',
+    {
+      problems: [
+        {
+          ...kafka,
+          title: 'Redis fails',
+          silenced: { id: 'a', kind: 'maintenance', by: 'ada', reason: '', createdAtUnixMs: 0 },
+        },
+        kafka,
+      ],
+    },
+    'Kafka fails.|',
+  ],
   ['well members with a failing dependency', { problems: [kafka] }, 'Kafka fails.|'],
   [
     'members that are down by a cause',

@@ -14,6 +14,7 @@ import {
 import { servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 import type { Link } from '../../live/link.js';
+import { noteOf } from '../../parts/silences/texts.js';
 
 export interface Situation {
   readonly members: readonly Member[];
@@ -115,7 +116,10 @@ function leadingProblem({ problems = [], brakes }: Situation, hasOutage: boolean
   const [worst] = problems
     .filter(({ kind }) => kind !== 'back')
     .toSorted(
-      (a, b) => Number(isCritical(b)) - Number(isCritical(a)) || (b.affected?.length ?? 0) - (a.affected?.length ?? 0),
+      (a, b) =>
+        Number(!b.silenced) - Number(!a.silenced) ||
+        Number(isCritical(b)) - Number(isCritical(a)) ||
+        (b.affected?.length ?? 0) - (a.affected?.length ?? 0),
     );
   if (worst === undefined) return undefined;
   if (!isCritical(worst)) return hasOutage || brakes.length > 0 ? undefined : worst;
@@ -130,6 +134,7 @@ function ofProblem(problem: Problem, present: readonly Member[], { problems = []
   const who = `${formatNames(affected.map(affectedName), 4)} ${are} ${kind === 'back' ? 'recovering' : 'affected'}.`;
   const calm = severity === 'warning' && incident !== '' ? 'Every service still answers.' : '';
   const lead = [
+    ...[problem.acknowledged, problem.silenced].map((note) => note && `${noteOf(note)}.`),
     cause?.kind === 'unknown' && 'The cause is unknown.',
     silent.length > 0 && `Nobody answers for ${formatNames(silent)}.`,
     incident,

@@ -40,7 +40,11 @@ export function Muting({ problemKey, mute, onChange }: MutingProps): ReactNode {
   return (
     <div className={styles.muting}>
       <p role="status" className={styles.text}>
-        {mute === undefined ? '' : `${asSentence(mute.reason)} That ends on ${formatDayAndMinute(mute.untilUnixMs)}.`}
+        {mute === undefined
+          ? mayMute
+            ? 'A mute hides every problem with this key, even an outage.'
+            : ''
+          : `${asSentence(mute.reason)} That ends on ${formatDayAndMinute(mute.untilUnixMs)}.`}
       </p>
       {mayMute && mute === undefined ? (
         <Field

@@ -34,6 +34,7 @@ import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
 import { headingOf } from './heading.js';
 import { scopeOf } from './receiver-scope.js';
+import { ProblemActions, ProblemSilences } from './silencing.js';
 
 export function ProblemPage(): ReactNode {
   const [params] = useSearchParams();
@@ -98,9 +99,18 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   const performance = useProblemPerformance(problem);
   const isMuted = all.mutes.some((one) => one.key === key);
   return (
-    <Page {...headingOf(problem)} below={isOpen ? <StatusLine problem={problem} isMuted={isMuted} /> : undefined}>
+    <Page
+      {...headingOf(problem)}
+      below={
+        <>
+          {isOpen && <StatusLine problem={problem} isMuted={isMuted} />}
+          <ProblemActions problem={problem} all={all} onChange={onChange} />
+        </>
+      }
+    >
       <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
         {children}
+        <ProblemSilences problem={problem} all={all} onChange={onChange} />
         <Symptoms problem={problem} />
         {performance && <ProblemCharts of={performance} problem={problem} />}
         <div className={styles.pair}>
@@ -169,6 +179,8 @@ const StatusLine = ({ problem, isMuted }: { readonly problem: Problem; readonly 
       <b>{problem.severity === 'critical' ? 'Critical' : 'Warning'}</b>, open for{' '}
       <Ago unixMs={problem.openedAtUnixMs} />
       {isMuted ? ', muted' : ''}
+      {problem.acknowledged && `, acknowledged by ${problem.acknowledged.by}`}
+      {problem.silenced && ', silenced'}
     </span>
   </p>
 );

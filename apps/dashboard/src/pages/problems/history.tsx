@@ -1,0 +1,101 @@
+/** The problems of the last 30 days, and their noisiest sources. The address may name one source. */
+import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
+import { formatCount } from '@muster/explain';
+import { type ReactNode, useState } from 'react';
+import { Link, useSearchParams } from 'wouter';
+import { type Answer, useAnswer } from '../../data/hooks.js';
+import { problemLink } from '../../data/links.js';
+import { Button } from '../../parts/button.js';
+import { FaultLine } from '../../parts/fault.js';
+import { Section } from '../../parts/page.js';
+import rows from '../../parts/problems.module.css';
+import { Shape } from '../../parts/shape.js';
+import { subjectOf } from '../../parts/silences/texts.js';
+import { formatDay, formatDayAndMinute } from '../../parts/time.js';
+import { noiseOf, outcomeOf } from './texts.js';
+
+export const HISTORY = '/cluster/problems/history?days=30&limit=1000';
+export const HISTORY_EVERY_MS = 10_000;
+const ROWS = { first: 10, more: 50 };
+
+/** `kept`: the closed problems that still have a page. */
+export function PastProblems({
+  all,
+  kept,
+}: {
+  readonly all: Answer<ProblemHistory>;
+  readonly kept: readonly Problem[];
+}): ReactNode {
+  const key = useSearchParams()[0].get('key') || null;
+  const ofKey = useAnswer<ProblemHistory>(key && `${HISTORY}&key=${encodeURIComponent(key)}`, HISTORY_EVERY_MS);
+  const [shownCount, setShownCount] = useState(ROWS.first);
+  const { value, fault } = key === null ? all : ofKey;
+  const { problems = [], omittedCount = 0 } = value ?? {};
+  const title = `Closed${value ? ` since ${formatDay(value.sinceUnixMs)}` : ''}${key === null ? '' : `: only ${subjectOf(key)}`}`;
+  return (
+    <Section id="closed" title={title} more={key && <Link href="/problems">Show all sources</Link>}>
+      <FaultLine fault={fault} what="The history could not be read" />
+      <ul className={rows.rows}>
+        {problems.slice(0, shownCount).map((past) => (
+          <Row key={`${past.key} ${past.openedAtUnixMs}`} past={past} kept={kept} />
+        ))}
+      </ul>
+      {value?.problems.length === 0 && <p className={rows.quiet}>No problem has closed in this time.</p>}
+      {shownCount < problems.length ? (
+        <p className={rows.note}>
+          <Button kind="plain" onClick={() => setShownCount(shownCount + ROWS.more)}>
+            Show more
+          </Button>{' '}
+          of {problems.length + omittedCount}
+        </p>
+      ) : (
+        omittedCount > 0 && <p className={rows.note}>And {formatCount(omittedCount, 'earlier problem')}.</p>
+      )}
+    </Section>
+  );
+}
+
+function Row({ past, kept }: { readonly past: PastProblem; readonly kept: readonly Problem[] }): ReactNode {
+  const { key, title, openedAtUnixMs } = past;
+  const hasPage = kept.some((one) => one.key === key && one.openedAtUnixMs === openedAtUnixMs);
+  const content = (
+    <>
+      <Shape state="left" />
+      <span className={hasPage ? rows.linked : undefined}>{title}</span>
+      <span className={rows.quiet}>{formatDayAndMinute(openedAtUnixMs)}</span>
+      <span className={`${rows.reason} ${rows.quiet}`}>{outcomeOf(past)}</span>
+    </>
+  );
+  return (
+    <li>
+      {hasPage ? (
+        <Link href={problemLink(key, openedAtUnixMs)}>{content}</Link>
+      ) : (
+        <div className={rows.plain}>{content}</div>
+      )}
+    </li>
+  );
+}
+
+export const Noisiest = ({ of }: { readonly of: readonly ProblemSource[] }): ReactNode =>
+  of.length === 0 ? null : (
+    <Section title="Noisiest sources">
+      <ol className={rows.rows}>
+        {of.map((source, at) => (
+          <li key={source.key}>
+            <Link
+              href={`/problems?key=${encodeURIComponent(source.key)}`}
+              onClick={() => document.querySelector('#closed')?.scrollIntoView()}
+            >
+              <span className={rows.rank}>{at + 1}</span>
+              <b>{subjectOf(source.key)}</b>
+              <span>{source.sentCount} sent</span>
+              <span className={`${rows.reason} ${rows.quiet}`}>
+                {noiseOf(source)}. Latest: {source.title}
+              </span>
+            </Link>
+          </li>
+        ))}
+      </ol>
+    </Section>
+  );

@@ -1,0 +1,36 @@
+/** Silences in words. Pure. */
+import type { Silence, SilenceNote } from '@muster/contracts';
+import { formatSeconds } from '@muster/explain';
+
+const LABELS: Readonly<Record<string, string>> = {
+  acknowledged: 'Acknowledged',
+  expected: 'Expected',
+  maintenance: 'Maintenance',
+  recurring: 'Recurring warning',
+  muted: 'Muted',
+};
+
+export const labelOf = (kind: string): string => LABELS[kind] ?? 'Silenced';
+export const subjectOf = (key: string): string => key.replace(/^(?:service|dependency)\//, '').replace('/', ' ');
+
+export function noteOf({ kind, by, reason }: SilenceNote): string {
+  if (kind === 'recurring') return 'Not sent again, because it recurs';
+  return `${kind === 'expected' ? 'Marked as expected' : labelOf(kind)} by ${by}${reason && `: “${reason}”`}`;
+}
+
+/** When it applies. */
+export function periodOf(
+  { kind, schedule, window, untilUnixMs }: Silence,
+  nowUnixMs: number,
+  formatTime: (unixMs: number) => string,
+): string {
+  if (window === undefined) {
+    const end = kind === 'acknowledged' ? 'Until it closes or worsens' : 'Until it grows';
+    return untilUnixMs === undefined ? `${end}.` : `${end}, and at most until ${formatTime(untilUnixMs)}.`;
+  }
+  const length = formatSeconds(window.untilUnixMs - window.fromUnixMs);
+  const now = window.fromUnixMs <= nowUnixMs ? `Under way until ${formatTime(window.untilUnixMs)}.` : undefined;
+  if (schedule === undefined) return now ?? `On ${formatTime(window.fromUnixMs)}, for ${length}.`;
+  const days = schedule.days?.map((day) => day.charAt(0).toUpperCase() + day.slice(1)).join(', ') ?? 'day';
+  return `Every ${days} at ${schedule.time} (${schedule.timeZone}), for ${length}. ${now ?? `Next on ${formatTime(window.fromUnixMs)}.`}`;
+}
