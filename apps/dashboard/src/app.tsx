@@ -3,15 +3,14 @@ import type { ReactNode } from 'react';
 import { Redirect, Route, Router, Switch } from 'wouter';
 import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
+import { onDemand } from './frame/on-demand.js';
 import { ConsumersPage } from './pages/consumers/page.js';
 import { CoordinatorsPage } from './pages/coordinators/page.js';
 import { DependencyPage } from './pages/dependency/page.js';
 import { EventsPage } from './pages/events/page.js';
 import { GroupPage } from './pages/group/page.js';
 import { HealthPage } from './pages/health/page.js';
-import { HistoryPage } from './pages/history/page.js';
 import { LeasesPage } from './pages/leases/page.js';
-import { LogsPage } from './pages/logs/page.js';
 import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
@@ -21,6 +20,10 @@ import { ServicePage } from './pages/service/page.js';
 import { TopologyPage } from './pages/topology/page.js';
 import { WithStorage } from './parts/storage.js';
 import { PAGE } from './paths.js';
+
+// Only clusters with a database have these two, and they show nothing without the gateway.
+const LogsPage = onDemand('Logs', async () => (await import('./pages/logs/page.js')).LogsPage);
+const HistoryPage = onDemand('History', async () => (await import('./pages/history/page.js')).HistoryPage);
 
 export const App = (): ReactNode => (
   <Router base={PAGE}>

@@ -10,6 +10,15 @@ const messages = (page: Page): Promise<string[]> => page.locator('summary code')
 const isTooWide = (page: Page): Promise<boolean> => page.evaluate('document.documentElement.scrollWidth > innerWidth');
 
 describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: true }, () => {
+  test('a page whose code the gateway lacks says so, and a reload brings it', async () => {
+    const { page } = await open(browser, gateway.url);
+    await page.route('**/assets/page-*.js', (route) => route.fulfill({ status: 404 }), { times: 1 });
+    await page.getByRole('link', { name: 'Logs', exact: true }).click();
+    await page.getByRole('button', { name: 'Reload' }).click();
+    await page.getByText('Follow live').waitFor();
+    expect(await page.title()).toContain('Logs');
+  });
+
   test('a moment is marked between its neighbours, and pages in both directions leave no gap', async () => {
     const startUnixMs = Date.parse('2020-01-01T00:00:00Z');
     for (let at = 0; at < 240; at += 1)

@@ -132,7 +132,7 @@ export class StandIn {
     if (path === '/cluster/history') return historyOf(members, Date.now());
     if (path.startsWith('/history/')) return historyAnswer(members, path, query);
     if (path === '/cluster/problems') return problemsOf(this.fleet);
-    if (path === '/cluster/dependencies' && ['cause', 'oncall'].includes(this.fleet.scene)) return CALLS;
+    if (path === '/cluster/dependencies' && ['cause', 'oncall'].includes(this.fleet.scene ?? '')) return CALLS;
     if (path === '/cluster/problems/history') return problemHistoryOf(query.get('key'));
     if (path === '/cluster/groups') return groupsAnswer(query.get('group'));
     if (path === '/cluster/leases') return leasesAnswer(this.fleet.hasQuorum, Date.now());

@@ -1,6 +1,6 @@
 /**
- * Builds the page into dist/web: minified files with their digest in the name, each also compressed. Fails when their
- * total gzipped size exceeds the budget.
+ * Builds the page into dist/web: minified files with their digest in the name, each also compressed. Fails when the
+ * gzipped size of the first load exceeds the budget.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build, minify, transformWithOxc } from 'vite';
 import { BASE, projectFolder, viteOptions } from './vite-options.mjs';
 
-/** Limit for all files together, gzipped. Bytes. */
+/** Limit for all files of the first load together, gzipped. Bytes. */
 const BUDGET_BYTES = 150 * 1024;
 const COMPRESSIBLE = /\.(?:js|css|html|svg)$/;
 
@@ -37,7 +37,7 @@ const loadsAgain = {
   transformIndexHtml: { order: 'post', handler: () => [{ tag: 'script', attrs: again, injectTo: 'head-prepend' }] },
 };
 
-await build({ ...viteOptions, logLevel: 'warn', plugins: [paintsOnce, loadsAgain] });
+const { output } = await build({ ...viteOptions, logLevel: 'warn', plugins: [paintsOnce, loadsAgain] });
 
 const folder = join(projectFolder, 'dist', 'web');
 const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => COMPRESSIBLE.test(name));
@@ -54,7 +54,8 @@ const sizes = files.map((name) => {
   return { name, bytes: gzipped.length };
 });
 
-const total = sizes.reduce((sum, { bytes }) => sum + bytes, 0);
+const onDemand = output.filter((file) => file.isDynamicEntry).map(({ fileName }) => join(fileName));
+const total = sizes.filter(({ name }) => !onDemand.includes(name)).reduce((sum, { bytes }) => sum + bytes, 0);
 const inKb = (bytes) => `${(bytes / 1024).toFixed(1)} KB`;
 console.log(`${inKb(total)} gzipped, of ${inKb(BUDGET_BYTES)}`);
 if (total > BUDGET_BYTES) {

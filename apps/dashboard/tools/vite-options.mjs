@@ -30,6 +30,7 @@ export const viteOptions = {
     emptyOutDir: true,
     target: 'es2022',
     cssTarget: CSS_TARGET,
+    cssCodeSplit: false,
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,

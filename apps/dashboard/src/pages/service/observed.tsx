@@ -38,7 +38,14 @@ const targetRows = (targets: readonly CallTarget[], caller: string): ReactNode[]
   targets.flatMap((target) =>
     target.callers
       .filter(({ service }) => service === caller)
-      .map((of) => <Row key={target.key} name={target.name} href={targetLink(target)} of={of} />),
+      .map((of) => (
+        <Row
+          key={target.key}
+          name={target.externalOf ? target.key.replace('dependency/', '') : target.name}
+          href={targetLink(target)}
+          of={of}
+        />
+      )),
   );
 
 export function callsRows(

@@ -73,7 +73,7 @@ export function performancePlotsOf(answer: Performance): Plot[] {
 
 function waitingPlotsOf(answer: Performance): Plot[] {
   const { waiting: values, waitingMs = [] } = answer.lines;
-  const title = `${isOfCalls(answer) ? 'Calls' : 'Work'} still waiting`;
+  const title = isOfCalls(answer) ? 'Calls still waiting' : 'Work waiting, not yet failed';
   const detail = (step: number): string => (waitingMs[step] ? `oldest ${formatMs(waitingMs[step])}` : '');
   return values === undefined ? [] : [{ kind: 'waiting', title, values, format: formatNumber, topMin: 5, detail }];
 }

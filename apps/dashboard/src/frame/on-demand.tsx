@@ -1,0 +1,21 @@
+/** A page whose code is loaded when it is first opened. */
+import { type ComponentType, lazy, type ReactNode, Suspense } from 'react';
+import { Button } from '../parts/button.js';
+import { Page } from '../parts/page.js';
+
+export function onDemand(title: string, load: () => Promise<ComponentType>): () => ReactNode {
+  const Missing = (): ReactNode => (
+    <Page
+      title={title}
+      headline="This page could not be loaded."
+      lead="The gateway does not answer, or it has been upgraded."
+      below={<Button onClick={() => location.reload()}>Reload</Button>}
+    />
+  );
+  const Loaded = lazy(async () => ({ default: await load().catch(() => Missing) }));
+  return () => (
+    <Suspense fallback={<Page title={title} headline={title} />}>
+      <Loaded />
+    </Suspense>
+  );
+}
