@@ -36,11 +36,13 @@ export const OUTLIER_TIMES = 10;
 // The usual outcome
 
 /** The log-likelihood ratio from which a count is no chance. Each route is judged every second, so it is high. */
-export const UNLIKELY = { from: 16, until: 8 };
+export const UNLIKELY = 16;
 /** A share of failures is measured over at least this much time and work. One client's retries fill one or two. */
 export const PERIOD = { ms: 30_000, count: 50 };
 /** A period is high at so many times the usual share, and so much more. A rise takes so many high periods of the last. */
 export const RISE = { times: 2, more: 0.02, from: 8, until: 3, of: 10 };
+/** One client that retries makes no more failures than this in a window. */
+export const RETRIES_MAX = 20;
 /** So many failures are an outage, and never become the usual. */
 export const OUTAGE_SHARE = 0.9;
 /** Failures from which users suffer are the usual only after a day. Fewer are after `ACCEPTED_AFTER_MS`. */

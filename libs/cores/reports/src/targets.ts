@@ -54,7 +54,7 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
   }
   for (const target of targets.values()) {
     nameByMajority(target);
-    target.failing = beyondUsual(failingOf(target, open.has(target.key)), target, reports, open.has(target.key));
+    target.failing = beyondUsual(failingOf(target, open.has(target.key)), target, reports);
     target.isExternal =
       target.service === null &&
       target.calls.length > 0 &&
@@ -99,16 +99,13 @@ function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[]
 }
 
 /** Empty if the calls of every service fail as they usually do. */
-function beyondUsual(failing: Calls[], { calls }: Target, { baselines }: ReportsView, isOpen: boolean): Calls[] {
+function beyondUsual(failing: Calls[], { calls }: Target, { baselines }: ReportsView): Calls[] {
   const urls = new Map(failing.map(({ from, to }) => [from.service, to]));
   const isUsual = [...urls].every(([service, to]) =>
     baselines
       .get(service)
       ?.series.get(to)
-      ?.outcomes.failures.isUsual(
-        calls.filter(({ from }) => from.service === service),
-        isOpen,
-      ),
+      ?.outcomes.failures.isUsual(calls.filter(({ from }) => from.service === service)),
   );
   return isUsual ? [] : failing;
 }

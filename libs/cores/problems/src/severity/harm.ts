@@ -2,6 +2,7 @@
 import {
   addressIn,
   type Calls,
+  CLEAR_SHARE,
   countAbove,
   FAILURES_MIN,
   HANDFUL,
@@ -25,6 +26,7 @@ import {
   type CallsSymptom,
   only,
   type RejectedSymptom,
+  type RiseSymptom,
   type SlowSymptom,
   type Symptom,
   type WorkSymptom,
@@ -52,6 +54,8 @@ export const HARMS = [
   /** Something that usually does harm has failed, and no work is observed that could tell. */
   'unobserved',
   'some-fail',
+  /** One small entry gets no requests. It may have been retired. */
+  'less-traffic',
   'lag',
   'slow',
   /** Members are lost or unwell, and the others serve. */
@@ -77,7 +81,14 @@ export const worstHarmOf = (all: readonly Harm[], key: string): Harm =>
 export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topology }: Context): Harm {
   const service = topology.serviceAt(key);
   const work = only('work', symptoms);
-  const failedShare = service && failedShareOf(service, work, facts);
+  const failedShare =
+    service &&
+    (failedShareOf(
+      service,
+      work.filter(({ isOnTop }) => !isOnTop),
+      facts,
+    ) ??
+      risenShareOf(only('rise', symptoms), facts));
   const all = [
     ...symptoms.map((one) => ({ kind: kindOf(one, facts), ...(one.kind === 'rejected' && { route: one.route }) })),
     ...Array.from(
@@ -106,8 +117,18 @@ function failedShareOf({ expected }: Service, work: readonly WorkSymptom[], fact
   return Math.round((100 * failed * own) / (count * Math.max(own, all))) / 100;
 }
 
+/** For failures that are too close to the usual to show in a window. */
+function risenShareOf([first]: readonly RiseSymptom[], { reports }: Facts): number | undefined {
+  const rise =
+    first && isInTotals(first.route)
+      ? reports?.baselines.get(first.service.name)?.outcomes.all.failures.rise
+      : undefined;
+  return rise?.isLasting ? Math.round((100 * rise.failed) / rise.count) / 100 : undefined;
+}
+
 function harmOfRoute(own: readonly WorkSymptom[]): Harm['kind'] {
-  const { route = '', total = 0 } = own[0] ?? {};
+  const { route = '', total = 0, isOnTop } = own[0] ?? {};
+  if (isOnTop) return 'some-fail';
   if (isHandler(route) && own.some(({ isStuck }) => isStuck)) return 'consumers-stopped';
   // The streak of a scheduled job grows for days.
   const failed = isJob(route) ? sumOf(own, ({ failures }) => failures.failed) : failedOf(own);
@@ -145,7 +166,7 @@ function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
     case 'rejected':
       return harmOfRejection(symptom);
     case 'absent':
-      return symptom.isMaterial ? 'no-traffic' : 'none';
+      return !symptom.isMaterial ? 'none' : symptom.share >= CLEAR_SHARE ? 'no-traffic' : 'less-traffic';
     case 'rise':
     case 'version':
       return 'some-fail';

@@ -88,6 +88,8 @@ const jobOwnerOf = ([first]: readonly Symptom[], { topology }: Context): Service
 /** The harm that no symptom shows: nobody is left to report it, or nobody's work is observed. */
 function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topology }: Context): Harm[] {
   if (cause.kind === 'unanswered') return [{ kind: harmOfLoss(cause.service) ?? 'none', key: cause.key }];
+  // Nobody retires two entries in the same minute.
+  if (cause.kind === 'absent' && cause.symptoms.length > 1) return [{ kind: 'no-traffic', key: cause.key }];
   if (cause.kind === 'zone' && cause.back.length > cause.lost.length) return [];
   if (cause.kind === 'zone' && cause.zone === null) return [{ kind: 'blind', key: cause.key }];
   const silent = cause.kind === 'zone' || cause.kind === 'place' ? only('member', cause.symptoms) : [];

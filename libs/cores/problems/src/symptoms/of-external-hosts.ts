@@ -1,5 +1,5 @@
 /** The many hosts that a service takes from its data. Some of them always fail, so they count only together. */
-import { failedShareOf, grownShareOf, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
+import { grownShareOf, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
 import { timeOf } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { CallsSymptom, ExternalSymptom } from './symptom.js';
@@ -14,7 +14,7 @@ export function ofExternalHosts(all: readonly CallsSymptom[], { facts }: Context
       const isMaterial =
         rise !== undefined &&
         failing.length >= TOGETHER_MIN &&
-        failedShareOf(rise) >= Math.max(grownShareOf(rise.usualShare), rise.usualShare + WORSE_SHARE.more);
+        rise.latestShare >= Math.max(grownShareOf(rise.usualShare), rise.usualShare + WORSE_SHARE.more);
       const sinceUnixMs = timeOf(isMaterial ? rise.ms : 0, facts);
       return { kind: 'external', key: service.key, service, calls, rise, isMaterial, sinceUnixMs };
     },

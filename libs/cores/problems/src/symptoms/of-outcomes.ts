@@ -25,7 +25,7 @@ export function ofRises(service: Service, { facts }: Context): RiseSymptom[] {
     const { rise, recent, usualShare } = failures;
     if (rise?.isLasting || ofAll === undefined || !isInTotals(name)) return rise;
     const isPart = recent.failed >= FAILURES_MIN && failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
-    return isPart ? { ...recent, usualShare, isLasting: ofAll.isLasting } : rise;
+    return isPart ? { ...ofAll, ...recent, usualShare } : rise;
   };
   const { key } = service;
   return (ofAll === undefined ? baselines.outcomes.unusual : [...baselines.series.values()])
@@ -56,17 +56,26 @@ export function ofRejections(service: Service, { facts }: Context): RejectedSymp
 }
 
 /** Material only at an entry. The members that call another service would notice if they could not reach it. */
-export function ofAbsence(service: Service, { facts, topology }: Context): AbsentSymptom[] {
+export function ofAbsence(service: Service, context: Context): AbsentSymptom[] {
+  const { facts, topology } = context;
   const baselines = facts.reports?.baselines.get(service.name);
   const absence = baselines?.outcomes.traffic.absence;
   if (baselines === undefined || absence === undefined || service.servingCount === 0) return [];
   // A request counts when it ends.
   if (service.expected.some((one) => freshReportOf(one, facts)?.waiting.some(({ route }) => isRequest(route))))
     return [];
-  const countOf = ({ failures }: Outcomes): number => failures.state.usual.count;
-  const requests = sumOf([...baselines.series.values()], (one) => (isRequest(one.name) ? countOf(one.outcomes) : 0));
-  const fromOutside = requests - sumOf([...topology.usualCallersOf(service).values()], (count) => count);
-  const isEntry = fromOutside > countOf(baselines.outcomes.all) / 2;
+  const own = fromOutsideOf(service, context);
+  const isEntry = own > usualCountOf(baselines.outcomes.all) / 2;
+  const share = isEntry ? own / sumOf(topology.services, (one) => fromOutsideOf(one, context)) : 0;
   const [isMaterial, sinceUnixMs] = [isEntry && absence.isLasting, timeOf(absence.sinceMs, facts)];
-  return [{ kind: 'absent', key: service.key, service, absence, isEntry, isMaterial, sinceUnixMs }];
+  return [{ kind: 'absent', key: service.key, service, absence, isEntry, share, isMaterial, sinceUnixMs }];
+}
+
+const usualCountOf = ({ failures }: Outcomes): number => failures.state.usual.count;
+
+/** About a day's requests, without those of members. */
+function fromOutsideOf(service: Service, { facts, topology }: Context): number {
+  const series = [...(facts.reports?.baselines.get(service.name)?.series.values() ?? [])];
+  const requests = sumOf(series, ({ name, outcomes }) => (isRequest(name) ? usualCountOf(outcomes) : 0));
+  return Math.max(0, requests - sumOf([...topology.usualCallersOf(service).values()], (count) => count));
 }

@@ -5,6 +5,7 @@ import {
   failingAmong,
   failureCountOf,
   FAILURES_MIN,
+  type Figures,
   isAwaitedHandler,
   isHandler,
   isInTotals,
@@ -14,6 +15,7 @@ import {
   MINOR_SHARE,
   ORDINARY_SHARE,
   type Outcomes,
+  PERIOD,
   QUIET_STREAK,
   sinceMsOf,
   sumOf,
@@ -33,6 +35,9 @@ export const failedOf = (all: readonly Pick<Reported, 'failures'>[]): number =>
 export const countOf = ({ n, failures }: Pick<Reported, 'n' | 'failures'>): number => Math.max(n, failures.streak);
 const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, countOf(one));
 const highestShareOf = (all: readonly Reported[]): number => all.reduce((most, one) => Math.max(most, shareOf(one)), 0);
+/** One client's input may cause such a failure. It does not make work hang or a server fail. */
+const isThrown = ({ failures }: Reported): boolean =>
+  isBug(failures) || (failures.class === 'other' && !failures.via && failures.code !== 'unsubscribed');
 const isMarked = ({ failing, status }: Watched): boolean => failing?.cause === 'errors' && status !== 'JOINING';
 
 /** The members' requests of about the last 10 s, or of a shorter time. */
@@ -61,8 +66,19 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
     const elsewhere = idleAndWell(reports, serving, facts);
     const total = sumOf(reports, countOf) * (1 + sumOf(elsewhere, (times) => times) / reports.length);
     const usual = facts.reports?.baselines.get(service.name)?.series.get(route)?.outcomes;
+    const figures = [
+      ...reports,
+      ...elsewhere.map((times) => ({ n: Math.floor((times * sumOf(reports, ({ n }) => n)) / reports.length) })),
+    ];
+    const isOnTop = reports.every(isThrown) && usual?.isOnTop(figures) === true;
+    // Retries end soon. A new error that outlasts them is told.
+    const mayPass =
+      isOnTop &&
+      (reports.every(({ failures }) => usual?.failures.isKnown(failures)) ||
+        past.lastedMs(`retries ${key} ${route}`) - Math.min(...reports.map(({ failures }) => failures.lastMs)) <
+          PERIOD.ms);
     const failing = (isOpen: boolean): Reported[] =>
-      route === ANY_ROUTE ? [] : failingOf(reports, elsewhere, usual, isOpen);
+      route === ANY_ROUTE || mayPass ? [] : failingOf(reports, figures, usual, isOpen);
     const some = failing(true);
     // Too few for one window may be many over several.
     const isLasting =
@@ -88,6 +104,7 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
         total,
         isStuck: one.isStuck === true,
         isMaterial: material.has(one) && isOwn(one),
+        isOnTop,
         isEstablished: established.has(one),
         isLeftOver:
           !judged.has(one) && Math.min(failed, one.failures.failed) < Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
@@ -122,9 +139,15 @@ export function ofHandlers(service: Service, { facts }: Context): HandlerSymptom
 }
 
 function routesOf(member: Watched, facts: Facts): readonly RouteReport[] {
-  const { routes = [], requests } = freshReportOf(member, facts) ?? {};
+  const { routes = [], calls = [], requests } = freshReportOf(member, facts) ?? {};
   const { count = 0, failed = 0, status = '' } = requests ?? {};
-  if (routes.length > 0 || (failed === 0 && !isMarked(member))) return routes;
+  // A quiet route keeps its streak until its next request, long after the server on which it failed is back.
+  const isOver = ({ isStuck, failures }: RouteReport): boolean =>
+    !isStuck &&
+    failures.failed === 0 &&
+    failures.class === 'connect' &&
+    calls.some((one) => one.to === failures.via && one.n > 0 && !one.failures?.streak);
+  if (routes.length > 0 || (failed === 0 && !isMarked(member))) return routes.filter((one) => !isOver(one));
   return [
     { route: ANY_ROUTE, n: count, failures: { failed, streak: 0, streakMs: 0, lastMs: 0, code: String(status) } },
   ];
@@ -153,7 +176,7 @@ function idleAndWell(reports: readonly Reported[], serving: readonly Watched[], 
 
 function failingOf(
   reports: readonly Reported[],
-  elsewhere: readonly number[],
+  figures: readonly Figures[],
   usual: Outcomes | undefined,
   isOpen: boolean,
 ): Reported[] {
@@ -161,15 +184,13 @@ function failingOf(
   // Nobody waits for the jobs of a queue, and some take long.
   if (reports.every(({ route, isStuck, failures }) => isOfQueue(route) && !isStuck && failures.code === 'hung'))
     return [];
-  const n = sumOf(reports, (one) => one.n) / reports.length;
-  const others = elsewhere.map((times) => ({ n: Math.floor(times * n) }));
   // Kafka clients repeat a failed record at once.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
-  const failing = new Set(failingAmong([...reports, ...others], { isOpen, only }));
+  const failing = new Set(failingAmong(figures, { isOpen, only }));
   const standsStill = reports.some(
     ({ isStuck, failures }) => isStuck && ['hung', 'unsubscribed'].includes(failures.code),
   );
-  if (!standsStill && usual?.failures.isUsual([...reports, ...others], isOpen)) return [];
+  if (!standsStill && usual?.failures.isUsual(figures)) return [];
   const highest = highestShareOf(reports);
   // Leave out members that have only ordinary errors.
   return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));

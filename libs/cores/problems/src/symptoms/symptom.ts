@@ -33,6 +33,8 @@ export interface WorkSymptom extends OfMember {
   readonly total: number;
   /** It would open a problem, and does not merely keep one open. */
   readonly isEstablished: boolean;
+  /** The usual successes of the route go on, so it is extra work that fails. */
+  readonly isOnTop: boolean;
 }
 
 /** Stands for all requests of a member that names no route. */
@@ -61,6 +63,8 @@ export interface AbsentSymptom extends OfService {
   readonly absence: Absence;
   /** Most of them come from no member. */
   readonly isEntry: boolean;
+  /** Its part of all requests that come from no member. */
+  readonly share: number;
 }
 
 /** Calls to some external hosts of a service fail or wait. Material if their share has jumped. */

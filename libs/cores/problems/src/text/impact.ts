@@ -21,6 +21,7 @@ const IMPACTS: Readonly<Record<Harm['kind'], (name: string, harm: Harm) => strin
   'below-minimum': (name) => `There are fewer members of ${name} than it needs.`,
   unobserved: (name) => `Not known, because no work of ${name} is observed.`,
   'some-fail': (name, { key }) => (key.startsWith('service/') ? `Some work of ${name} fails.` : 'Its runs fail.'),
+  'less-traffic': (name) => `Unless ${name} was retired, its users do not reach it.`,
   lag: (name) => `The messages for ${name} are handled late.`,
   slow: (name) => `Work of ${name} is slower than usual, and gets done.`,
   'reserve-lost': (name) => `No request is seen to fail, but ${name} has less reserve.`,

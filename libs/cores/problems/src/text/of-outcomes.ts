@@ -117,9 +117,7 @@ export const external: Row<CauseOf<'external'>> = ({ key, service, symptoms }, _
       ? `Many more calls of ${service.name} to external hosts fail`
       : `Work of ${service.name} fails on external hosts`,
     reason: [
-      jump && isMaterial
-        ? `In the last ${formatSeconds(jump.ms)}, about ${formatShare(failedShareOf(jump))} of them failed, ${formatUsual(jump)}.`
-        : '',
+      jump && isMaterial ? `About ${formatShare(jump.latestShare)} of them fail, ${formatUsual(jump)}.` : '',
       `Calls to ${formatCount(calls.length, 'host')} are seen to fail or wait${worst ? `, most with ${formatFailure({ ...worst, error: undefined })}` : ''}.`,
       routeSentences(byRoute(only('work', own))).trim() || riseSentences(only('rise', own)),
     ].join(' '),

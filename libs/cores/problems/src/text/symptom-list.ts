@@ -60,7 +60,7 @@ export function symptomListOf(incident: RatedIncident, descriptions: readonly De
     if (cause.kind === 'rise')
       return cause.target
         ? [['server', title]]
-        : cause.symptoms.slice(0, 1).map((one) => [fingerprintOf([one], false), riseTitleOf(one)]);
+        : cause.symptoms.slice(0, 1).map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one)]);
     // Quiet routes are noticed minutes after the whole service, and are no news.
     if (cause.kind === 'rejected')
       return cause.symptoms

@@ -3,7 +3,6 @@ import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
 import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
 import { Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
 import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
-import { isRequest } from '../routes.js';
 import { Series } from './series.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
 import type { Source } from './slow-periods.js';
@@ -135,7 +134,7 @@ export class Baselines {
     baselines.outcomes = new ServiceOutcomes(baselines.series, outcomes);
     for (const { name, idleMs, usual, outcomes: own } of series) {
       const one = this.seriesOf(baselines, name, nowMs - idleMs);
-      if (one !== undefined) [one.usual, one.outcomes] = [totalOf([usual]), new Outcomes(isRequest(name), own)];
+      if (one !== undefined) [one.usual, one.outcomes] = [totalOf([usual]), new Outcomes(name, own)];
     }
   }
 

@@ -85,7 +85,7 @@ export class Series {
     public usedAtMs: number,
     public usual = noTotals(),
   ) {
-    this.outcomes = new Outcomes(isRequest(name));
+    this.outcomes = new Outcomes(name);
   }
 
   get isTarget(): boolean {

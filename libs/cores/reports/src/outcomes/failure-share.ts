@@ -30,9 +30,11 @@ export interface FailureState {
   errors: number[];
 }
 
-/** The high periods together. */
+/** The periods since the first high one, together. */
 export interface Rise extends Readonly<Period> {
   readonly usualShare: number;
+  /** The lowest share of the last few periods. */
+  readonly latestShare: number;
   readonly isLasting: boolean;
 }
 
@@ -62,7 +64,7 @@ export class FailureShare {
   /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
   constructor(
     readonly state: FailureState = { usual: noPeriod(), held: [], risenMs: 0, errors: [] },
-    private readonly firstShareMax = MANY_FAILURES.from.share,
+    private readonly firstShareMax = ORDINARY_SHARE,
   ) {}
 
   get usualShare(): number {
@@ -79,22 +81,30 @@ export class FailureShare {
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
     const high = held.filter((one) => this.isHigh(one));
     const { usualShare } = this;
-    return high.length < RISE.until ? undefined : { ...totalOf(held), usualShare, isLasting: risenMs > 0 };
+    const latestShare = Math.min(...held.slice(-RISE.until).map(failedShareOf));
+    return high.length < RISE.until ? undefined : { ...totalOf(held), usualShare, latestShare, isLasting: risenMs > 0 };
+  }
+
+  isKnown(failure: Failures): boolean {
+    return this.state.errors.includes(fingerprintOf(failure));
   }
 
   /** Whether the members' last seconds show only known errors, and no more of them than chance brings about. */
-  isUsual(all: readonly Figures[], isOpen: boolean): boolean {
+  isUsual(all: readonly Figures[]): boolean {
+    const { rise } = this;
+    // A small rise is told as such, and must not page for its worst ten seconds.
+    const risenShare = rise?.isLasting && failedShareOf(rise) < ORDINARY_SHARE ? failedShareOf(rise) : 0;
     const exceeds = (failed: number, count: number): boolean =>
-      exceedsShare({ failed, count }, this.usualShare, isOpen);
-    const isKnown = (failures: Failures, n: number): boolean =>
-      this.state.errors.includes(fingerprintOf(failures)) &&
+      exceedsShare({ failed, count }, risenShare || this.usualShare);
+    const isChance = (failures: Failures, n: number): boolean =>
+      (risenShare > 0 || this.isKnown(failures)) &&
       !exceeds(failures.failed, n) &&
       !exceeds(failures.streak, failures.streak);
     const streak = all.every(({ n, failures }) => n === (failures?.failed ?? 0))
       ? sumOf(all, ({ failures }) => failures?.streak)
       : 0;
     return (
-      all.every(({ n, overdue, failures }) => !overdue && (failures === undefined || isKnown(failures, n))) &&
+      all.every(({ n, overdue, failures }) => !overdue && (failures === undefined || isChance(failures, n))) &&
       !exceeds(
         sumOf(all, ({ failures }) => failures?.failed),
         sumOf(all, ({ n }) => n),

@@ -1,4 +1,8 @@
 /** How one route, handler, job or target ends, or all requests of a service. */
+import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
+import { HALF_LIFE_MS, RETRIES_MAX } from '../policy.js';
+import { isJob, isTarget } from '../routes.js';
+import { fallsShort } from './chance.js';
 import { Answers, type Counts, noCounts } from './answers.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 
@@ -15,19 +19,35 @@ export const copyOf = (state: FailureState): FailureState => ({ ...state, held: 
 
 export class Outcomes {
   readonly failures: FailureShare;
-  /** Only for requests. */
+  /** Only for requests and messages. */
   readonly answers: Answers | undefined;
   /** That of its recent redirects and refusals. */
   status: number | undefined;
   private step = noCounts();
 
-  constructor(isRequest: boolean, stored?: StoredOutcomes) {
+  constructor(name: string, stored?: StoredOutcomes) {
     this.failures = new FailureShare(stored && copyOf(stored.failures));
-    this.answers = isRequest ? new Answers(stored?.answers && { ...stored.answers }) : undefined;
+    this.answers = isJob(name) || isTarget(name) ? undefined : new Answers(stored?.answers && { ...stored.answers });
   }
 
   get stored(): StoredOutcomes {
     return { failures: copyOf(this.failures.state), answers: this.answers && { ...this.answers.usual } };
+  }
+
+  /** Whether the few failures of the members' last seconds come on top of the usual successes, as one client's retries do. */
+  isOnTop(all: readonly Figures[]): boolean {
+    const {
+      answers,
+      failures: { rise },
+    } = this;
+    const [count, failed] = [sumOf(all, ({ n }) => n), sumOf(all, ({ failures }) => failures?.failed)];
+    if (answers === undefined || answers.usual.ms < HALF_LIFE_MS.load || failed > RETRIES_MAX) return false;
+    const streakMs = Math.min(...all.map(({ failures }) => failures?.streakMs ?? Infinity));
+    return (
+      !fallsShort(count - failed, answers.expectedIn(WINDOW_MS)) &&
+      !fallsShort(0, count > failed ? 0 : answers.expectedIn(streakMs)) &&
+      !(rise && fallsShort(rise.count - rise.failed, answers.expectedIn(rise.ms)))
+    );
   }
 
   take({ count, failed, redirected, refused }: Ended): void {

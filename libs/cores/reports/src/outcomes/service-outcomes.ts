@@ -5,6 +5,7 @@
 import type { Results } from '@muster/contracts';
 import { WINDOW_MS } from '../failing.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
+import { ALL_ROUTES } from '../version-test.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 import { copyOf, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
 import { Traffic, type TrafficState } from './traffic.js';
@@ -44,7 +45,7 @@ export class ServiceOutcomes {
     private readonly series: ReadonlyMap<string, Named>,
     stored?: StoredServiceOutcomes,
   ) {
-    this.all = new Outcomes(true, stored?.all);
+    this.all = new Outcomes(ALL_ROUTES, stored?.all);
     this.traffic = new Traffic(stored && { ...stored.traffic, floors: [...stored.traffic.floors] });
     this.hosts = new FailureShare(stored && copyOf(stored.hosts), OUTAGE_SHARE);
   }

@@ -98,9 +98,19 @@ test('unnamed paths are counted apart, and reported once', async () => {
   expect(requests.take()).toMatchObject([{ route: 'GET /*', n: 2, total: 3, failures: { streak: 2 } }]);
 });
 
+test('redirects and refusals are counted for their route, and a path that does not exist for none', async () => {
+  for (const status of [200, 304, 302, 403, 403, 403, 404, 500])
+    await ask('/api/ada', 0, (response) => response.writeHead(status).end());
+  await ask('/wp-admin', 0, (response) => response.writeHead(404).end());
+  expect(requests.statusTotals()).toEqual({ redirected: 1, refused: 5, unmatched: 1 });
+  expect([0, 5000].flatMap((atMs) => requests.routes.durations.take(atMs))).toMatchObject([
+    { of: 'GET /api/*', redirected: 1, refused: 4, failed: 1, status: 403 },
+  ]);
+});
+
 test('a request that waits does not show its path either', async () => {
   await ask('/api/ada', 4000, (response) => {
-    expect(requests.waiting()).toEqual([{ route: 'GET /api/*' }]);
+    expect(requests.waiting()).toEqual([{ route: 'GET /api/*', n: 1, ms: 4000 }]);
     response.end();
   });
 });

@@ -1,0 +1,162 @@
+import { AnsweringWorld, NO_ROUTE, type Rates } from '../testing/answering-world.js';
+
+const HOUR = 3600;
+const DB = 'postgres://db:5432';
+const bug = (at: string) => ({ class: 'bug', error: 'TypeError: x', at, via: '' });
+const titles = ({ open }: AnsweringWorld) => open.map(({ severity, title }) => `${severity}: ${title}`);
+
+function shop(rates: Record<string, Rates>, seconds = 60): AnsweringWorld {
+  const world = new AnsweringWorld({ shop: rates });
+  world.run(seconds, seconds > 60 ? 10 : 1);
+  return world;
+}
+
+describe('successes that vanish', () => {
+  test.each([301, 400, 403, 404, 429])('page within 30 s if %i replaces them, until they return', (status) => {
+    const world = shop({ 'GET /a': { 200: 5 } });
+    world.change('shop', { 'GET /a': { 200: 0.1, [status]: 5 } });
+    world.run(25);
+    expect(world.sent).toEqual(['opened service/shop']);
+    expect(titles(world)).toEqual([`critical: shop answers its requests with ${status}`]);
+    world.change('shop', { 'GET /a': { 200: 5 } });
+    world.run(70);
+    expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
+  });
+
+  test.each<[string, Rates, Record<string, Rates>, string]>([
+    ['is removed', { 200: 3 }, { 'POST /b': {}, [NO_ROUTE]: { 404: 3 } }, 'critical: shop answers POST /b with 404'],
+    [
+      'is refused by a middleware',
+      { 200: 3 },
+      { 'POST /b': {}, 'POST /*': { 401: 3 } },
+      'critical: shop answers POST /b with 401',
+    ],
+    ['used to redirect', { 303: 3 }, { 'POST /b': { 401: 3 } }, 'critical: shop answers POST /b with 401'],
+    ['has moved for good', { 200: 3 }, { 'POST /b': { 308: 3 } }, 'warning: shop answers POST /b with 308'],
+  ])('are found on one route that %s', (_, before, after, title) => {
+    const world = shop({ 'GET /a': { 200: 20 }, 'POST /b': before });
+    world.change('shop', after);
+    world.run(30);
+    expect(titles(world)).toEqual([title]);
+  });
+
+  test.each<[string, Record<string, Rates>]>([
+    ['a scanner', { [NO_ROUTE]: { 404: 100 } }],
+    ['guessed passwords', { 'GET /a': { 200: 5, 401: 100 } }],
+    ['the usual refusals that outlast a load test', { 'GET /a': { 401: 5 } }],
+  ])('are not seen in %s', (_, after) => {
+    const world = shop({ 'GET /a': { 200: 5, 401: 5 } });
+    world.change('shop', after);
+    world.run(200);
+    expect(world.sent).toEqual([]);
+  });
+
+  test('are not seen in the ten seconds in which a token is renewed', () => {
+    const world = shop({ 'GET /a': { 200: 20 } });
+    world.change('shop', { 'GET /a': { 401: 20 } });
+    world.run(10);
+    world.change('shop', { 'GET /a': { 200: 20 } });
+    world.run(60);
+    expect(world.sent).toEqual([]);
+  });
+
+  test('are one problem with the callers that pass the status on', () => {
+    const world = new AnsweringWorld({
+      web: { 'GET /a': { 200: 5 }, 'http://auth:80': { 200: 5 } },
+      auth: { 'GET /session': { 200: 5 } },
+    });
+    world.run(90);
+    world.change('web', { 'GET /a': { 401: 5 } });
+    world.change('auth', { 'GET /session': { 401: 5 } });
+    world.run(90);
+    expect(world.sent).toEqual(['opened service/auth']);
+    expect(world.open[0]?.affected).toMatchObject([{ name: 'web', severity: 'critical' }]);
+  });
+
+  test('are found by a coordinator that has restarted meanwhile', () => {
+    const before = shop({ 'GET /a': { 200: 5 } });
+    const world = new AnsweringWorld({ shop: { 'GET /a': { 403: 5 } } });
+    for (const stored of before.reports.baselines.stored(before.nowUnixMs))
+      world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored: JSON.parse(JSON.stringify(stored)) });
+    world.run(25);
+    expect(titles(world)).toEqual(['critical: shop answers its requests with 403']);
+  });
+
+  test.each([403, 500])('to %i never become the usual', (status) => {
+    const world = shop({ 'GET /a': { 200: 1 } });
+    world.change('shop', { 'GET /a': { [status]: 1 } });
+    world.run(26 * HOUR, 100);
+    expect(world.open).toMatchObject([{ severity: 'critical' }]);
+    expect(world.sent).not.toContain('closed service/shop');
+  });
+});
+
+describe('the share of failures', () => {
+  const failing = (share: number, perSecond = 5, failure: Rates['failure'] = bug('a (a.js:1)')): Rates => ({
+    200: (1 - share) * perSecond,
+    500: share * perSecond,
+    failure,
+  });
+
+  test('is told once when it rises to 5%, and again when it grows', () => {
+    const world = shop({ 'GET /a': failing(0) }, 600);
+    world.change('shop', { 'GET /a': failing(0.05) });
+    world.run(360, 5);
+    expect(titles(world)).toEqual(['warning: shop fails GET /a more often than usual']);
+    world.run(1.2 * HOUR, 30);
+    expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
+    expect(world.state.closed[0]?.timeline?.at(-1)?.kind).toBe('accepted');
+    world.change('shop', { 'GET /a': failing(0.15) });
+    world.run(360, 30);
+    expect(world.sent.at(2)).toBe('opened service/shop');
+    expect(world.open).toMatchObject([{ severity: 'critical' }]);
+  });
+
+  test('is found to rise where each route has too few requests', () => {
+    const routes = (share: number) =>
+      Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`GET /${at}`, failing(share, 0.25)]));
+    const world = shop(routes(0), 600);
+    world.change('shop', routes(0.06));
+    world.run(420, 10);
+    expect(world.sent).toEqual(['opened service/shop']);
+  });
+
+  test('is one problem where it rises along calls', () => {
+    const orders = (share: number) => ({ 'GET /b': failing(share, 10, { via: DB }), [DB]: failing(share, 10, {}) });
+    const web = (share: number) => ({
+      'GET /a': failing(share, 10, { via: 'http://orders:80' }),
+      'http://orders:80': failing(share, 10, {}),
+    });
+    const world = new AnsweringWorld({ web: web(0), orders: orders(0) });
+    world.run(300, 10);
+    Object.assign(world.rates, { web: web(0.05), orders: orders(0.05) });
+    world.run(600, 10);
+    expect(titles(world)).toEqual(['warning: More queries to PostgreSQL at db:5432 fail than usual']);
+    Object.assign(world.rates, { web: web(0), orders: orders(0) });
+    world.run(180, 10);
+    expect(world.sent).toEqual(['opened dependency/db:5432', 'closed dependency/db:5432']);
+  });
+
+  test.each([
+    ['a known error on another line', 'a (a.js:7)', 4, []],
+    ['a known error beyond chance', 'a (a.js:1)', 12, ['opened service/shop']],
+    ['a new error', 'b (b.js:1)', 4, ['opened service/shop']],
+  ])('judges a streak of %s', (_, at, streak, sent) => {
+    const world = shop({ 'GET /a': failing(0.08) }, 300);
+    delete world.rates['shop'];
+    const failures = { ...bug(at), code: '500', failed: 1, streak, streakMs: 30_000, lastMs: 0 };
+    world.report('shop-1', { results: { count: 0, failed: 0, routes: [{ route: 'GET /a', n: 1, failures }] } });
+    world.run(10);
+    expect(world.sent).toEqual(sent);
+  });
+
+  test('pages for a quiet route when its successes are missed, and not for the retries of one client', () => {
+    const world = shop({ 'GET /a': { 200: 20 }, 'GET /old': { 200: 0.05 } }, HOUR);
+    world.change('shop', { 'GET /old': { 200: 0.05, 500: 1, failure: bug('old') } });
+    world.run(60);
+    expect(titles(world)).toEqual(['warning: shop fails GET /old']);
+    world.change('shop', { 'GET /old': { 500: 1, failure: bug('old') } });
+    world.run(240, 5);
+    expect(titles(world)).toEqual(['critical: shop fails GET /old']);
+  });
+});

@@ -1,0 +1,103 @@
+/** Services of one member each, whose routes answer at given rates, and report that as agents do. */
+import type { Failures, Histogram, Results } from '@muster/contracts';
+import { World } from './world.js';
+
+/** By status: how many a second. */
+export type Rates = Record<number, number> & { failure?: Partial<Failures> };
+
+/** The name for requests that reach no route. */
+export const NO_ROUTE = '';
+
+class Counter {
+  readonly totals = { count: 0, failed: 0, redirected: 0, refused: 0 };
+  private status: number | undefined;
+  private recent: { second: number; hasFailed: boolean }[] = [];
+  private streak = { count: 0, from: 0 };
+  private failedAt = 0;
+
+  add(status: number, second: number): void {
+    const hasFailed = status >= 500;
+    this.totals.count += 1;
+    if (status >= 300) this.totals[hasFailed ? 'failed' : status >= 400 ? 'refused' : 'redirected'] += 1;
+    if (status >= 300 && !hasFailed) this.status = status;
+    this.recent.push({ second, hasFailed });
+    if (this.streak.count === 0) this.streak.from = second;
+    this.streak.count = hasFailed ? this.streak.count + 1 : 0;
+    if (hasFailed) this.failedAt = second;
+  }
+
+  window(now: number, failure: Rates['failure']): { n: number; failures?: Failures } {
+    this.recent = this.recent.filter(({ second }) => second > now - 10);
+    const [n, failed] = [this.recent.length, this.recent.filter(({ hasFailed }) => hasFailed).length];
+    const { count: streak, from } = this.streak;
+    const ages = { streakMs: streak && 1000 * (now - from), lastMs: 1000 * (now - this.failedAt) };
+    return failed + streak === 0
+      ? { n }
+      : { n, failures: { failed, streak, ...ages, class: 'remote', code: '500', ...failure } };
+  }
+
+  histogram(of: string): Histogram {
+    const { count, ...rest } = this.totals;
+    return { of, from: 4, n: String(count), ms: count, ...rest, status: this.status };
+  }
+}
+
+export class AnsweringWorld extends World {
+  /** By service, and by route or target. */
+  readonly rates: Record<string, Record<string, Rates>> = {};
+  private readonly counters = new Map<string, Counter>();
+  private second = 0;
+  private seed = 1;
+
+  constructor(services: Record<string, Record<string, Rates>>) {
+    super();
+    for (const [service, rates] of Object.entries(services)) {
+      this.add(service, 1, { httpUrl: `http://${service}:80` });
+      this.rates[service] = { ...rates };
+    }
+  }
+
+  change(service: string, rates: Record<string, Rates>): void {
+    Object.assign(this.rates[service]!, rates);
+  }
+
+  /** Heartbeats come once in a step. */
+  override run(seconds: number, stepSeconds = 1): void {
+    for (let passed = 0; passed < seconds; passed += stepSeconds) {
+      this.second += stepSeconds;
+      for (const service of Object.keys(this.rates))
+        this.report(`${service}-1`, { intervalMs: 1000 * stepSeconds, results: this.resultsOf(service, stepSeconds) });
+      super.run(stepSeconds, stepSeconds);
+    }
+  }
+
+  private resultsOf(service: string, seconds: number): Results {
+    const totals = { count: 0, failed: 0, redirected: 0, refused: 0, unmatched: 0 };
+    const lists: Required<Pick<Results, 'routes' | 'calls' | 'durations'>> = { routes: [], calls: [], durations: [] };
+    for (const [name, { failure, ...rates }] of Object.entries(this.rates[service]!)) {
+      const counter = this.counters.get(service + name) ?? new Counter();
+      this.counters.set(service + name, counter);
+      this.arrive(counter, Object.entries(rates), seconds);
+      const { n, failures } = counter.window(this.second, failure);
+      if (name === NO_ROUTE) totals.unmatched = counter.totals.count;
+      else if (this.second % 5 < seconds) lists.durations.push(counter.histogram(name));
+      if (name.includes('://')) lists.calls.push({ to: name, n, ms: 1, failures });
+      else {
+        for (const field of ['count', 'failed', 'redirected', 'refused'] as const)
+          totals[field] += counter.totals[field];
+        if (failures) lists.routes.push({ route: name, n, failures });
+      }
+    }
+    return { ...totals, ...lists };
+  }
+
+  /** As a Poisson process, by the generator of Park and Miller. */
+  private arrive(counter: Counter, rates: [string, number][], seconds: number): void {
+    const random = (): number => (this.seed = (this.seed * 48_271) % 2_147_483_647) / 2_147_483_647;
+    const all = rates.reduce((sum, [, rate]) => sum + rate, 0);
+    for (let at = -Math.log(random()) / all; at < seconds; at -= Math.log(random()) / all) {
+      let rest = all * random();
+      counter.add(Number(rates.find(([, rate]) => (rest -= rate) <= 0)?.[0]), this.second - seconds + at);
+    }
+  }
+}
