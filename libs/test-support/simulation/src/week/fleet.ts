@@ -1,6 +1,6 @@
 /** The members of the week and their leader, from the real cores. The verdicts on leaves and crashes are given. */
 import type { Beat } from '@muster/contracts';
-import { edited, MemoryLeader, StepState } from '@muster/problems';
+import { MemoryLeader, StepState } from '@muster/problems';
 import { Marks } from '../incidents/marks.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { DAY, MINUTE, type Period, unixMsOf } from './calendar.js';
@@ -68,8 +68,7 @@ export class Fleet {
 
   /** Planned work, from now on. */
   announce(key: string, seconds: number): void {
-    const mute = { key, untilUnixMs: unixMsOf(this.now + seconds), reason: 'planned work' };
-    this.leader.state = edited(this.leader.state, [{ kind: 'mute', mute }]);
+    this.leader.silence({ kind: 'maintenance', key, forMs: 1000 * seconds }, unixMsOf(this.now));
   }
 
   /** Every member sends a heartbeat, and the leader evaluates. */
