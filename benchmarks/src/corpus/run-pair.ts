@@ -125,7 +125,8 @@ function keysOf({ application, deployment }: Testbed): Truth['keys'] {
   return keys;
 }
 
-async function record({ url, home }: TestServer): Promise<Uint8Array> {
+/** The last ten minutes. */
+export async function record({ url, home }: TestServer): Promise<Uint8Array> {
   const file = join(home, 'recording');
   const command = Service.start('muster', [programOf('cli'), 'problems', '--url', url, '--record', file], {});
   if (!(await command.succeeds(SERVER_WAIT_MS))) throw new Error(`no recording: ${command.report()}`);

@@ -1,6 +1,7 @@
 /** The benchmarks on what wakes a person. */
 import { type Command, Option } from 'commander';
 import type { BenchReport } from '../report.js';
+import type { OrdinaryOptions } from './ordinary.js';
 import type { WeekBenchOptions } from './week.js';
 
 export function addPagingBenchmarks(
@@ -8,6 +9,20 @@ export function addPagingBenchmarks(
   count: (text: string) => number,
   print: (report: BenchReport, json: boolean | undefined) => void,
 ): void {
+  program
+    .command('ordinary')
+    .description('pages and warnings in ordinary situations, played together with real processes')
+    .addOption(
+      new Option('--play <what>', 'or outages without a 5xx, or traffic that stops')
+        .choices(['situations', 'outages', 'ingress'])
+        .default('situations'),
+    )
+    .option('--steady <seconds>', 'plain traffic at first (default: 90, 180 for outages, 1920 for ingress)', count)
+    .option('--record <file>', 'keeps the last ten minutes for `muster replay`')
+    .option('--json', 'machine-readable')
+    .action(async (options: OrdinaryOptions & { json?: boolean }) =>
+      print(await (await import('./ordinary.js')).ordinary(options), options.json),
+    );
   program
     .command('week')
     .description(

@@ -9,6 +9,8 @@ export interface Program {
   readonly name: string;
   /** Its name in Muster, if that differs. */
   readonly service?: string;
+  /** A command that runs Node. */
+  readonly before?: readonly string[];
   /** Arguments for Node. */
   readonly args: readonly string[];
   readonly env?: Env;

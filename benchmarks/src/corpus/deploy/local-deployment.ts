@@ -90,7 +90,7 @@ export class LocalDeployment implements Deployment {
     if (program === undefined) throw new Error(`${this.application.name} has no ${name}`);
     const before = this.options.smallDisk ? smallDisk(this.dataFolder, DISK_BYTES).before : [];
     const node = resolve(this.options.folder, this.application.node ?? process.execPath);
-    const [command = '', ...args] = [...before, node, ...program.args];
+    const [command = '', ...args] = [...before, ...(program.before ?? []), node, ...program.args];
     const launch = (env: Env): TestProcess =>
       new TestProcess(command, args, { cwd: this.options.folder, env: { ...this.env(), ...env } });
     const instance = new Instance(program, `http://${this.host}:${await freePort()}`, launch);
