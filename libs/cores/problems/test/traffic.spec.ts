@@ -34,7 +34,7 @@ test('a broken ingress is one page for all services behind it, until requests re
 });
 
 test('a small entry that alone gets no more requests may be retired, and pages nobody', () => {
-  const world = fleet();
+  const world = fleet(25);
   world.change('api', at(0));
   world.run(60);
   expect(world.open).toMatchObject([{ severity: 'warning', key: 'service/api' }]);
@@ -42,6 +42,7 @@ test('a small entry that alone gets no more requests may be retired, and pages n
 
 test.each<[string, number, (world: AnsweringWorld) => void]>([
   ['a load test of two hours ends', 2, (world) => Object.assign(world.rates, fleetAt(0))],
+  ['a small entry has its first evening', 3.5, (world) => world.change('api', at(0))],
   ['its callers no longer use a service', 3.5, (world) => world.change('orders', at(0))],
   [
     'the members of a service leave',

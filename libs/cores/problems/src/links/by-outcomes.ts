@@ -1,10 +1,19 @@
 /** Explains what only the usual outcomes show. Their figures cover more than the last seconds, so they follow the usual calls. */
 import { MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
-import { isOwnFault } from '../input/errors.js';
+import { hasWaited, isOwnFault } from '../input/errors.js';
 import { ABSENT_FAULT } from '../input/past.js';
-import { type AbsentSymptom, only, type RiseSymptom, type Symptom } from '../symptoms/symptom.js';
+import {
+  type AbsentSymptom,
+  ANY_ROUTE,
+  only,
+  type RiseSymptom,
+  type Symptom,
+  type WorkSymptom,
+} from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
-import type { Explainer, Graph } from './graph.js';
+import type { Basis, Explainer, Graph } from './graph.js';
+
+const FAILURES: readonly Symptom['kind'][] = ['dependency', 'work', 'version', 'rejected', 'crash'];
 
 const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
 const rateOf = ({ rise }: RiseSymptom): number => rise.failed / rise.ms;
@@ -41,22 +50,13 @@ export const byRises: Explainer = (graph, { topology }) => {
     failures.via && !isOwnFault(failures) && failures.class !== 'pool' ? topology.targetAt(failures.via) : undefined;
   const rises = new Set(graph.unlinked('rise').filter(({ isMaterial }) => isMaterial));
   for (const one of rises) {
-    const target = targetOf(one);
-    const isSame = (it: Symptom): boolean =>
-      it.kind === 'work'
-        ? it.route === one.route
-        : it.kind === 'version' || (it.kind === 'client' && it.to === one.failures.via);
-    graph.link(one, graph.materialOn(one.key).filter(isSame), 'consequence');
-    if (target === undefined || !graph.isUnlinked(one)) continue;
-    const there = graph
-      .on(target.key)
-      .filter((it) =>
-        it.kind === 'rise'
-          ? rateOf(it) >= MINOR_SHARE * rateOf(one)
-          : it.isMaterial && ['dependency', 'work', 'version', 'rejected'].includes(it.kind),
-      );
-    const next = target.isExternal ? only('external', graph.on(one.key)) : beyond(one, there, graph);
-    graph.link(one, next, 'same-work');
+    const [basis, next] = behind(one, targetOf(one), graph);
+    graph.link(one, next, basis);
+    // With little traffic, the last seconds often show the failing work and too few of its calls.
+    const isPart = ({ route, failures, isLeftOver }: WorkSymptom): boolean =>
+      route === ANY_ROUTE ? isLeftOver === true : route === one.route && failures.via === one.failures.via;
+    if (basis !== 'consequence')
+      for (const work of only('work', graph.materialOn(one.key)).filter(isPart)) graph.link(work, [one], 'same-work');
     for (const further of only('rise', next)) rises.add(further);
   }
   const blamedOf = (one: RiseSymptom): Target | undefined => [targetOf(one)].find((target) => !target?.isExternal);
@@ -70,6 +70,25 @@ export const byRises: Explainer = (graph, { topology }) => {
   }
 };
 
+/** What the last seconds show of the same trouble comes first, because they say more about it. */
+function behind(rise: RiseSymptom, target: Target | undefined, graph: Graph): [Basis, Symptom[]] {
+  const { key, route, failures } = rise;
+  const same = graph.on(key).filter((one) => {
+    if (one.kind === 'calls') return one.isFailing && one.target === target;
+    if (one.kind === 'work')
+      return one.isMaterial && one.route === route && (target === undefined || hasWaited(failures));
+    return one.kind === 'client' ? one.to === failures.via : one.kind === 'version';
+  });
+  if (same.length > 0) return ['consequence', same];
+  if (target?.isExternal) return ['same-work', only('external', graph.on(key))];
+  const there = graph
+    .on(target?.key ?? '')
+    .filter((one) =>
+      one.kind === 'rise' ? rateOf(one) >= MINOR_SHARE * rateOf(rise) : one.isMaterial && FAILURES.includes(one.kind),
+    );
+  return ['same-work', beyond(rise, there, graph)];
+}
+
 /** Entries that lose their requests together have one cause in front of them, and so have all services that they call. */
 export const byEntry: Explainer = (graph, context) => {
   const all = graph.unlinked('absent');
@@ -78,21 +97,22 @@ export const byEntry: Explainer = (graph, context) => {
     if (one.isEntry) graph.link(one, outagesBefore(one, graph, context).slice(0, 1), 'inferred');
     else graph.link(one, beyond(one, callers, graph), 'call');
   }
-  const rankOf = ({ key, absence }: AbsentSymptom): number =>
-    context.past.problems.some((one) => one.key === key && one.fault === ABSENT_FAULT)
-      ? Number.MAX_VALUE
-      : absence.expected / absence.sinceMs;
-  const entries = all.filter((one) => one.isEntry && graph.isUnlinked(one)).sort((a, b) => rankOf(b) - rankOf(a));
-  for (const lead of entries) {
-    if (!lead.isMaterial || !graph.isUnlinked(lead)) continue;
-    const others = entries.filter((one) => one !== lead && graph.isUnlinked(one) && beganTogether(lead, one));
-    graph.blame({ kind: 'absent', key: lead.key, service: lead.service, symptoms: [lead, ...others] }, 'inferred');
+  const rankOf = ({ key, share }: AbsentSymptom): number => share + Number(isToldAbsent(key, context));
+  const entries = all.filter(({ isEntry }) => isEntry).sort((a, b) => rankOf(b) - rankOf(a));
+  for (const first of entries) {
+    if (!first.isMaterial || !graph.isUnlinked(first)) continue;
+    const symptoms = entries.filter((one) => graph.isUnlinked(one) && beganTogether(first, one));
+    const { key, service } = symptoms[0] ?? first;
+    graph.blame({ kind: 'absent', key, service, symptoms }, 'inferred');
   }
 };
 
+const isToldAbsent = (key: string, { past }: Context): boolean =>
+  past.problems.some((one) => one.key === key && one.fault === ABSENT_FAULT);
+
 /** Users get no further than a service that is down, also where no call leads from there to this one. */
-function outagesBefore(absent: AbsentSymptom, graph: Graph, { past }: Context): Symptom[] {
-  if (past.problems.some(({ key, fault }) => key === absent.key && fault === ABSENT_FAULT)) return [];
+function outagesBefore(absent: AbsentSymptom, graph: Graph, context: Context): Symptom[] {
+  if (isToldAbsent(absent.key, context)) return [];
   const isOutage = (one: Symptom): boolean =>
     one.kind === 'rejected' ||
     (one.kind === 'work' && one.failures.failed > one.n / 2 && one.failures.failed >= MANY_FAILURES.from.count) ||

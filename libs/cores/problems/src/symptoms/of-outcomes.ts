@@ -1,5 +1,6 @@
 /** What only the usual outcomes show: a small lasting rise of failures, successes that vanish, and traffic that does. */
 import {
+  CLEAR_SHARE,
   failedShareOf,
   FAILURES_MIN,
   isInTotals,
@@ -46,7 +47,7 @@ export function ofRejections(service: Service, { facts }: Context): RejectedSymp
   return [{ name: ANY_ROUTE, outcomes: ofService.all }, ...ofService.unusual]
     .flatMap(({ name: route, outcomes }): RejectedSymptom | [] => {
       const rejection = outcomes.answers?.rejection;
-      const status = rejection && ((!rejection.isStray && outcomes.status) || ofService.status);
+      const status = rejection && ofService.statusOf(outcomes, rejection);
       if (rejection === undefined || status === undefined) return [];
       const [isMaterial, sinceUnixMs] = [rejection.isLasting, timeOf(rejection.sinceMs, facts)];
       return { kind: 'rejected', key: service.key, service, route, status, rejection, isMaterial, sinceUnixMs };
@@ -67,7 +68,10 @@ export function ofAbsence(service: Service, context: Context): AbsentSymptom[] {
   const own = fromOutsideOf(service, context);
   const isEntry = own > usualCountOf(baselines.outcomes.all) / 2;
   const share = isEntry ? own / sumOf(topology.services, (one) => fromOutsideOf(one, context)) : 0;
-  const [isMaterial, sinceUnixMs] = [isEntry && absence.isLasting, timeOf(absence.sinceMs, facts)];
+  const [isMaterial, sinceUnixMs] = [
+    isEntry && absence.isLasting && (absence.isDayKnown || share >= CLEAR_SHARE),
+    timeOf(absence.sinceMs, facts),
+  ];
   return [{ kind: 'absent', key: service.key, service, absence, isEntry, share, isMaterial, sinceUnixMs }];
 }
 

@@ -14,8 +14,6 @@ import {
   MANY_FAILURES,
   MINOR_SHARE,
   ORDINARY_SHARE,
-  type Outcomes,
-  PERIOD,
   QUIET_STREAK,
   sinceMsOf,
   sumOf,
@@ -27,6 +25,7 @@ import { type Facts, freshReportOf, groupKey, timeOf, type Watched } from '../in
 import { isAnswering, isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, type HandlerSymptom, type WorkSymptom } from './symptom.js';
+import { comparedWithUsual } from './usual-failures.js';
 
 type Reported = Pick<RouteReport, 'route' | 'n' | 'failures' | 'isStuck'> & { readonly member: Watched };
 
@@ -35,9 +34,6 @@ export const failedOf = (all: readonly Pick<Reported, 'failures'>[]): number =>
 export const countOf = ({ n, failures }: Pick<Reported, 'n' | 'failures'>): number => Math.max(n, failures.streak);
 const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, countOf(one));
 const highestShareOf = (all: readonly Reported[]): number => all.reduce((most, one) => Math.max(most, shareOf(one)), 0);
-/** One client's input may cause such a failure. It does not make work hang or a server fail. */
-const isThrown = ({ failures }: Reported): boolean =>
-  isBug(failures) || (failures.class === 'other' && !failures.via && failures.code !== 'unsubscribed');
 const isMarked = ({ failing, status }: Watched): boolean => failing?.cause === 'errors' && status !== 'JOINING';
 
 /** The members' requests of about the last 10 s, or of a shorter time. */
@@ -65,20 +61,13 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
   return [...Map.groupBy(byMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
     const elsewhere = idleAndWell(reports, serving, facts);
     const total = sumOf(reports, countOf) * (1 + sumOf(elsewhere, (times) => times) / reports.length);
-    const usual = facts.reports?.baselines.get(service.name)?.series.get(route)?.outcomes;
     const figures = [
       ...reports,
       ...elsewhere.map((times) => ({ n: Math.floor((times * sumOf(reports, ({ n }) => n)) / reports.length) })),
     ];
-    const isOnTop = reports.every(isThrown) && usual?.isOnTop(figures) === true;
-    // Retries end soon. A new error that outlasts them is told.
-    const mayPass =
-      isOnTop &&
-      (reports.every(({ failures }) => usual?.failures.isKnown(failures)) ||
-        past.lastedMs(`retries ${key} ${route}`) - Math.min(...reports.map(({ failures }) => failures.lastMs)) <
-          PERIOD.ms);
+    const { isUsual, isOnTop } = comparedWithUsual(service, reports, figures, context);
     const failing = (isOpen: boolean): Reported[] =>
-      route === ANY_ROUTE || mayPass ? [] : failingOf(reports, figures, usual, isOpen);
+      route === ANY_ROUTE || isUsual ? [] : failingOf(reports, figures, isOpen);
     const some = failing(true);
     // Too few for one window may be many over several.
     const isLasting =
@@ -174,12 +163,7 @@ function idleAndWell(reports: readonly Reported[], serving: readonly Watched[], 
     .map((one) => (each === 0 ? 1 : (freshReportOf(one, facts)?.requests.count ?? 0) / each));
 }
 
-function failingOf(
-  reports: readonly Reported[],
-  figures: readonly Figures[],
-  usual: Outcomes | undefined,
-  isOpen: boolean,
-): Reported[] {
+function failingOf(reports: readonly Reported[], figures: readonly Figures[], isOpen: boolean): Reported[] {
   if (failedOf(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
   // Nobody waits for the jobs of a queue, and some take long.
   if (reports.every(({ route, isStuck, failures }) => isOfQueue(route) && !isStuck && failures.code === 'hung'))
@@ -187,10 +171,6 @@ function failingOf(
   // Kafka clients repeat a failed record at once.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
   const failing = new Set(failingAmong(figures, { isOpen, only }));
-  const standsStill = reports.some(
-    ({ isStuck, failures }) => isStuck && ['hung', 'unsubscribed'].includes(failures.code),
-  );
-  if (!standsStill && usual?.failures.isUsual(figures)) return [];
   const highest = highestShareOf(reports);
   // Leave out members that have only ordinary errors.
   return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));

@@ -64,7 +64,9 @@ export function symptomListOf(incident: RatedIncident, descriptions: readonly De
     // Quiet routes are noticed minutes after the whole service, and are no news.
     if (cause.kind === 'rejected')
       return cause.symptoms
-        .filter((one, _, own) => one.route === ANY_ROUTE || own.every(({ route }) => route !== ANY_ROUTE))
+        .filter(
+          (one, place, own) => place < 2 || one.route === ANY_ROUTE || own.every(({ route }) => route !== ANY_ROUTE),
+        )
         .map((one) => [[cause.kind, one.route].join(), rejectedTitleOf(one)]);
     if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
     if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers') return [['server', title]];

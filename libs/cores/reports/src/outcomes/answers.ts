@@ -26,6 +26,7 @@ export interface Rejection {
   readonly rejected: number;
   /** They are counted under no route, or under another. */
   readonly isStray: boolean;
+  readonly isRedirect: boolean;
   readonly isLasting: boolean;
 }
 
@@ -54,12 +55,14 @@ export class Answers {
     const { gap, outage } = this;
     if (outage === undefined ? !this.isMissing || !this.isReplaced(false) : !outage.isGoingOn) return undefined;
     const isStray = outage?.isStray === true;
+    const excessOf = (field: keyof Counts): number => gap[field] / gap.ms - this.usual[field] / this.usual.ms;
     return {
       sinceMs: gap.ms,
       succeeded: this.goodOf(gap),
       expected: this.expectedIn(gap.ms),
       rejected: this.rejectedOf(gap, isStray),
       isStray,
+      isRedirect: excessOf('redirected') > excessOf('refused'),
       isLasting: outage !== undefined,
     };
   }

@@ -21,8 +21,9 @@ export class Outcomes {
   readonly failures: FailureShare;
   /** Only for requests and messages. */
   readonly answers: Answers | undefined;
-  /** That of its recent redirects and refusals. */
-  status: number | undefined;
+  /** The statuses that its members have last reported. */
+  redirect: number | undefined;
+  refusal: number | undefined;
   private step = noCounts();
 
   constructor(name: string, stored?: StoredOutcomes) {

@@ -6,6 +6,7 @@ import type { Results } from '@muster/contracts';
 import { WINDOW_MS } from '../failing.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
 import { ALL_ROUTES } from '../version-test.js';
+import type { Rejection } from './answers.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 import { copyOf, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
 import { Traffic, type TrafficState } from './traffic.js';
@@ -25,6 +26,8 @@ interface Named {
 export const OTHER_TARGETS = 'other targets';
 const STEP_MS = 1900;
 const NOT_FOUND = 404;
+
+const isRedirection = (status: number): boolean => status < 400;
 
 export class ServiceOutcomes {
   /** By the totals, which every heartbeat has. */
@@ -55,9 +58,12 @@ export class ServiceOutcomes {
     return { all: this.all.stored, hosts: copyOf(this.hosts.state), traffic: { floors: [...floors], slotMs } };
   }
 
-  /** That of most recent redirects and refusals. */
-  get status(): number | undefined {
-    return [...this.statuses].sort(([, a], [, b]) => b - a)[0]?.[0];
+  /** The status that has replaced the successes. Undefined until a histogram has named it. */
+  statusOf(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
+    if (!isStray && outcomes !== this.all) return isRedirect ? outcomes.redirect : outcomes.refusal;
+    return [...this.statuses]
+      .filter(([status]) => isStray || isRedirection(status) === isRedirect)
+      .sort(([, a], [, b]) => b - a)[0]?.[0];
   }
 
   takeTotals(ended: Ended, unmatched: number): void {
@@ -70,7 +76,7 @@ export class ServiceOutcomes {
   takeHistogram({ outcomes }: Named, ended: Ended, status: number | undefined): void {
     outcomes.take(ended);
     if (status === undefined) return;
-    outcomes.status = status;
+    outcomes[isRedirection(status) ? 'redirect' : 'refusal'] = status;
     const rejected = ended.redirected + ended.refused;
     if (rejected === ended.count && outcomes.answers?.usual.succeeded === 0) this.step.stray += rejected;
     this.noteStatus(status, rejected);

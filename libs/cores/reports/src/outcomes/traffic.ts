@@ -18,6 +18,8 @@ export interface Absence {
   /** The requests since then, and the fewest that would have been usual. */
   readonly count: number;
   readonly expected: number;
+  /** The service had been watched for a day, so this is not how its evenings are. */
+  readonly isDayKnown: boolean;
   readonly isLasting: boolean;
 }
 
@@ -32,15 +34,16 @@ export class Traffic {
   /** For a window. It stands still during a gap. */
   private floor: number;
   private isAbsent = false;
+  private isDayKnown = false;
 
   constructor(readonly state: TrafficState = { floors: [], slotMs: 0 }) {
     this.floor = this.usualFloor;
   }
 
   get absence(): Absence | undefined {
-    const { gap, expected, isAbsent } = this;
+    const { gap, expected, isAbsent, isDayKnown } = this;
     const isSeen = isAbsent || (gap.ms >= WINDOW_MS / 2 && expected >= HANDFUL);
-    return isSeen ? { sinceMs: gap.ms, count: gap.count, expected, isLasting: isAbsent } : undefined;
+    return isSeen ? { sinceMs: gap.ms, count: gap.count, expected, isDayKnown, isLasting: isAbsent } : undefined;
   }
 
   /** `seenMs`: the part of `elapsedMs` in which members have reported. */
@@ -53,6 +56,7 @@ export class Traffic {
     state.slotMs += elapsedMs;
     if (window.ms >= WINDOW_MS) this.endWindow();
     if (this.isAbsent) return;
+    this.isDayKnown = state.floors.length === SLOTS_MAX;
     if (gap.count >= STEADY.share * this.expected) this.gap = { count: 0, ms: 0 };
     if (this.gap.ms < WINDOW_MS || !hasVanished(gap.count, this.expected)) return;
     [this.isAbsent, this.window] = [true, { count: 0, ms: 0 }];
@@ -84,6 +88,8 @@ export class Traffic {
       state.floors = [...state.floors, ...Array.from({ length: passed - 1 }, () => 0), count].slice(-SLOTS_MAX);
     else if (state.floors.length > 0) state.floors.push(Math.min(count, state.floors.pop() ?? count));
     state.slotMs %= SLOT_MS;
+    // What lasts for hours may be the night, and is not reported again tomorrow.
+    if (isAbsent && this.gap.ms >= STEADY.historyMs) state.floors.fill(0, -Math.ceil(this.gap.ms / SLOT_MS));
     this.window = { count: 0, ms: 0 };
     if (isAbsent && seen >= HANDFUL && !isFarBelow(seen, count))
       [this.isAbsent, this.gap] = [false, { count: 0, ms: 0 }];
