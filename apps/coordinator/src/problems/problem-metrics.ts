@@ -1,10 +1,11 @@
 /** Metrics of problems and of their delivery. */
-import type { Problem } from '@muster/contracts';
+import type { Problem, Silence } from '@muster/contracts';
 import { Counter, Gauge, type Registry } from 'prom-client';
 
 interface Observed {
   /** Null unless this coordinator leads. */
   readonly open: () => readonly Problem[] | null;
+  readonly silences: () => readonly Silence[];
   readonly waiting: () => readonly (readonly [receiver: string, count: number])[];
 }
 
@@ -14,7 +15,7 @@ const NAMED_MAX = 200;
 /** Returns a factory that creates the counter of each receiver. */
 export function observeProblems(
   registry: Registry,
-  { open, waiting }: Observed,
+  { open, silences, waiting }: Observed,
 ): (receiver: string) => (outcome: 'delivered' | 'failed') => void {
   const registers = [registry];
   observeEach(registry, () => open()?.slice(0, NAMED_MAX) ?? []);
@@ -29,6 +30,16 @@ export function observeProblems(
       if (problems === null) return;
       for (const severity of ['critical', 'warning'])
         this.set({ severity }, problems.filter((one) => one.severity === severity).length);
+    },
+  });
+  new Gauge({
+    name: 'cluster_silences',
+    help: 'Silences other than mutes. Only the leader has them.',
+    labelNames: ['kind'],
+    registers,
+    collect() {
+      this.reset();
+      for (const { kind } of silences()) this.inc({ kind });
     },
   });
   new Gauge({

@@ -82,6 +82,7 @@ export class ProblemWatch {
     this.startedUnixMs = this.leadsSinceUnixMs = clock.nowUnixMs();
     const counter = observeProblems(metrics, {
       open: () => (this.leads ? [...this.view().problems, ...inputs.state.omitted] : null),
+      silences: () => (this.leads ? listedSilences(this.agreed.state, clock.nowUnixMs()) : []),
       waiting: () => this.notifiers.map(({ status, waitingCount }) => [status.name, waitingCount]),
     });
     const { onError } = this;

@@ -2,7 +2,7 @@
 import type { ClusterProblems, SilenceResult } from '@muster/contracts';
 import { capital, formatNames, plain } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';
-import { readProblems } from '../../cluster-client/problems-client.js';
+import { readProblemsWithSilences } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
@@ -54,12 +54,8 @@ function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }:
     : 'It is not open now.';
 }
 
-async function readKnown(context: CliContext, options: ClusterOptions): Promise<ClusterProblems> {
-  const known = await readProblems(urlsFor(context, options).toReversed(), tokenFor(context, options));
-  if (known.silences === undefined && known.receivers !== null)
-    throw new CliError(EXIT.failed, 'the leader runs an older release, which has only mutes: upgrade the coordinators');
-  return known;
-}
+const readKnown = (context: CliContext, options: ClusterOptions): Promise<ClusterProblems> =>
+  readProblemsWithSilences(urlsFor(context, options).toReversed(), tokenFor(context, options));
 
 async function post(context: CliContext, options: ClusterOptions, route: string, body: object): Promise<SilenceResult> {
   const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];

@@ -35,6 +35,7 @@ export interface Paragraph {
 /** The most problems that one message describes in full. */
 export const FORMATTED_MAX = 8;
 export const AFTER_MAINTENANCE = 'It is still open after the maintenance';
+export const AFTER_EXPECTED = 'It has grown or lasted beyond what was expected';
 const UNREACHED_MAX = 3;
 const SIGNS: Readonly<Record<Severity, string>> = { critical: '🔴 Critical', warning: '🟠 Warning' };
 
@@ -146,14 +147,14 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     reminder: `, for ${lasted} now`,
   }[change];
   const before = earlier === undefined ? '' : `Before that: ${earlier}.`;
-  const outlasts = problem.timeline?.some(({ text }) => text === AFTER_MAINTENANCE) ? `${AFTER_MAINTENANCE}.` : '';
+  const outlasts = problem.timeline?.findLast(({ text }) => text === AFTER_MAINTENANCE || text === AFTER_EXPECTED);
   const again =
     problem.returns === undefined
       ? ''
       : `It comes and goes: it has returned ${formatCount(problem.returns.count, 'time')}.`;
   return linked(
     `${SIGNS[severity]}${note}${key}: ${title}`,
-    [standInSentence(notification), acknowledgedSentence(notification), outlasts, before, again]
+    [standInSentence(notification), acknowledgedSentence(notification), outlasts && `${outlasts.text}.`, before, again]
       .filter(Boolean)
       .join(' '),
     reason,

@@ -1,6 +1,7 @@
 /** What a silence remembers of its problem. Growth is measured against that, by the rules for sending a problem again. */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
+import { WORSE_SHARE } from '@muster/reports';
 import { isWorse } from '../notify/escalation.js';
 import { logEntryOf } from '../notify/notifications.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
@@ -21,6 +22,8 @@ export function baselineOf(problem: Problem, sent?: NotificationLogEntry): Notif
 
 /** Other symptoms are no growth of a silence that is about one symptom. */
 export function hasGrown(problem: Problem, { baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {
+  // A share above one half cannot double, and must not hide a total outage for good.
+  if (symptom && (problem.failedShare ?? 0) >= (baseline?.extent?.failedShare ?? 0) + WORSE_SHARE.more) return true;
   const compared = symptom === undefined ? problem : { ...problem, symptoms: [] };
   return (
     baseline === undefined ||

@@ -1,7 +1,7 @@
 /** What a tick changes about silences: it ends those that are outgrown or over, and moves a schedule to its next period. */
 import type { Problem } from '@muster/contracts';
 import { RISING_MS } from '@muster/reports';
-import { AFTER_MAINTENANCE } from '../notify/text.js';
+import { AFTER_EXPECTED, AFTER_MAINTENANCE } from '../notify/text.js';
 import { withEntries } from '../state/history.js';
 import { isSame, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
@@ -34,23 +34,28 @@ export const upkeep = (moment: Moment): ProblemEdit[] =>
   silencesIn(moment.state).flatMap((silence) => {
     if (silence.kind === 'maintenance') return afterPeriod(silence, moment);
     const risen = withFullFigures(silence, moment);
-    if (hasEnded(risen, moment)) return [removeSilence(silence)];
-    return risen === silence ? [] : [putSilence(risen)];
+    if (!hasEnded(risen, moment)) return risen === silence ? [] : [putSilence(risen)];
+    const { kind, key, hosts } = silence;
+    const freed = moment.state.open.filter((one) => (hosts ? matchesHosts(hosts, one.key) : one.key === key));
+    return [removeSilence(silence), ...outlasting(kind === 'expected' ? freed : [], AFTER_EXPECTED, moment.nowUnixMs)];
   });
 
 function afterPeriod(silence: StoredSilence, { state, nowUnixMs }: Moment): ProblemEdit[] {
   const { window, schedule } = silence;
   if (window === undefined || nowUnixMs < window.untilUnixMs + MAINTENANCE_GRACE_MS) return [];
   const next = schedule && nextWindow(schedule, window.untilUnixMs - window.fromUnixMs, nowUnixMs);
-  // This entry makes a reminder due for a problem that was sent before the maintenance.
-  const entry = { atUnixMs: nowUnixMs, kind: 'outlasting', text: AFTER_MAINTENANCE };
+  const caused = state.open.filter((one) => isCausedBy(one, silence));
   return [
     next ? putSilence({ ...silence, window: next }) : removeSilence(silence),
-    ...state.open
-      .filter((one) => one.closedAtUnixMs === undefined && isCausedBy(one, silence))
-      .map((one) => ({ kind: 'put', problem: withEntries(one, [entry]) }) as const),
+    ...outlasting(caused, AFTER_MAINTENANCE, nowUnixMs),
   ];
 }
+
+/** This entry of the timeline makes a reminder due for a problem that was sent before its silence. */
+const outlasting = (problems: readonly Problem[], text: string, atUnixMs: number): ProblemEdit[] =>
+  problems
+    .filter((one) => one.closedAtUnixMs === undefined)
+    .map((one) => ({ kind: 'put', problem: withEntries(one, [{ atUnixMs, kind: 'outlasting', text }]) }));
 
 /** The figures of a new problem go on rising though nothing gets worse. */
 function withFullFigures(silence: StoredSilence, { present, nowUnixMs }: Moment): StoredSilence {
