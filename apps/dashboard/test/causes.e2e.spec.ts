@@ -75,7 +75,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('a coordinator without silences gets its problems listed, and only the mute offered', async () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/problems`);
-    await page.getByRole('heading', { name: '2 problems are open. 1 critical.' }).waitFor();
+    await page.getByRole('heading', { name: '2 problems are open.' }).waitFor();
     expect(await page.getByRole('link', { name: 'over after 4 min' }).count()).toBe(2);
     await page.getByRole('link', { name: 'ledger answers slowly' }).click();
     await page.getByRole('button', { name: 'Mute for 1 hour' }).waitFor();

@@ -74,10 +74,10 @@ async function openPage(browser: Browser, url: string): Promise<Page> {
   return page;
 }
 
-/** The gzipped size of all files: an upper bound for the first load. */
+/** The gzipped size of all files but the pages that are loaded on demand: an upper bound for the first load. */
 const firstLoadKb = (): number =>
   readdirSync(FILES, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.gz'))
+    .filter((name) => name.endsWith('.gz') && !name.includes('page-'))
     .reduce((sum, name) => sum + statSync(join(FILES, name)).size / 1024, 0);
 
 async function verdicts(browser: Browser, url: string): Promise<number[]> {

@@ -205,7 +205,7 @@ function summaryOf({ kind, format }: Plot, values: Values, timeAt: (at: number) 
 
 function readingOf({ values, format, detail, kind }: Plot, step: number): string {
   const value = values[step] ?? null;
-  if (value === null) return kind === 'failed' ? 'no requests' : 'no reading';
+  if (value === null) return kind === 'failed' ? 'none finished' : 'no reading';
   const more = detail?.(step);
   return more ? `${format(value)} (${more})` : format(value);
 }

@@ -196,7 +196,7 @@ test('statuses, unknown paths and the most that waited at once outlast downsampl
     skip(minutes);
     const { rows, lines, unobserved } = last(minutes + 15, { key: 'service/web' });
     expect(rows).toMatchObject([
-      { name: 'GET /', count: 1200, refused: 720, redirected: 120 },
+      { name: 'GET /', count: 1200, refused: 720, redirected: 120, waiting: 14 },
       { name: 'unknown paths', count: 118, refused: 118 },
     ]);
     const peaks = [lines.waiting, lines.waitingMs, lines.refusedShare].map((line) => Math.max(...known(line!)));
@@ -226,4 +226,24 @@ test.each([
   const uses = [{ to: 'postgres://db:5432', n: 900 / eachMs, ms: 900, poolMs: 0, waitMs: 900 }];
   const given = [{ totals: { n: 1, ms: 1000, busyMs: 900, uses } }, { vitals: { eventLoopDelayMs: 10 }, mainLagMs: 0 }];
   expect(attributed(...(given as Parameters<typeof attributed>)).totals.uses).toMatchObject([{ waitMs }]);
+});
+
+test('the calls to external hosts are one row, which comes last however many fail', () => {
+  world.add('web', 1);
+  const hosts = Array.from({ length: 12 }, (_, at) => `https://hooks.customer-${at}.com:443`);
+  for (let seq = 1; seq <= 70; seq++) {
+    const durations = ['postgres://db:5432', ...hosts].map((of, at) => ({
+      of,
+      from: 9,
+      n: `${seq}`,
+      ms: 5 * seq,
+      failed: at > 9 ? seq : 0,
+    }));
+    world.report('web-1', { seq, results: { count: 0, failed: 0, durations } });
+    run(1);
+  }
+  expect(last(15, { key: 'service/web' }).calls).toMatchObject([
+    { name: 'PostgreSQL at db:5432' },
+    { name: 'external hosts', isExternal: true, count: 840, failed: 210 },
+  ]);
 });

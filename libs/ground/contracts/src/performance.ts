@@ -36,6 +36,10 @@ export const performanceRowSchema = workFiguresSchema.extend({
   name: z.string(),
   /** Of a caller or target: `service/web`, `dependency/db:5432`. */
   key: z.string().optional(),
+  /** It sums up the calls to other people's servers, of which some always fail. Absent: false. */
+  isExternal: z.boolean().optional(),
+  /** The most that waited at one time, as in `lines`. Absent: none, or it is a row of `calls`. */
+  waiting: amount.optional(),
   perSecond: amount,
   /** Today's baseline, for the same mix of work. Null: none has been learned. */
   usual: z.object({ p50Ms: amount, p95Ms: amount }).nullable(),

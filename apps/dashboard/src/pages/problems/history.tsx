@@ -14,8 +14,8 @@ import { subjectOf } from '../../parts/silences/texts.js';
 import { formatDay, formatDayAndMinute } from '../../parts/time.js';
 import { noiseOf, outcomeOf } from './texts.js';
 
-export const HISTORY = '/cluster/problems/history?days=30&limit=1000';
-export const HISTORY_EVERY_MS = 10_000;
+export const HISTORY = '/cluster/problems/history?days=30&limit=2000';
+export const HISTORY_EVERY_MS = 15_000;
 const ROWS = { first: 10, more: 50 };
 
 /** `kept`: the closed problems that still have a page. */
@@ -46,7 +46,7 @@ export function PastProblems({
           <Button kind="plain" onClick={() => setShownCount(shownCount + ROWS.more)}>
             Show more
           </Button>{' '}
-          of {problems.length + omittedCount}
+          ({shownCount} of {problems.length + omittedCount} shown)
         </p>
       ) : (
         omittedCount > 0 && <p className={rows.note}>And {formatCount(omittedCount, 'earlier problem')}.</p>

@@ -1,6 +1,6 @@
 /** For the person on call: what is open, what is silenced, what has happened, and what sends the most messages. */
 import type { ClusterProblems, ProblemHistory } from '@muster/contracts';
-import type { ReactNode } from 'react';
+import { type ReactNode, useEffect } from 'react';
 import { useAnswer, useHasQuorum } from '../../data/hooks.js';
 import { useProblems } from '../../data/problems.js';
 import { FaultLine } from '../../parts/fault.js';
@@ -24,6 +24,9 @@ export function ProblemsPage(): ReactNode {
   // Older coordinators, and a cluster without any, have neither silences nor a history.
   const hasHistory = value?.silences !== undefined;
   const history = useAnswer<ProblemHistory>(hasHistory ? HISTORY : null, HISTORY_EVERY_MS);
+  // A problem that leaves the open ones shows up among the closed ones at once.
+  const [readHistory, openCount] = [history.again, value?.problems.length];
+  useEffect(() => readHistory(), [readHistory, openCount]);
   const faultLine = <FaultLine fault={fault} what="The problems could not be read" />;
   if (value === undefined)
     return (

@@ -6,17 +6,15 @@ import { labelOf } from '../../parts/silences/texts.js';
 export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): Record<'headline' | 'rest', string> {
   const count = problems.length + omittedCount;
   if (count === 0) return { headline: 'No problem is open.', rest: '' };
-  const quiet = problems.filter(({ key, silenced }) => silenced ?? mutes.some((one) => one.key === key));
-  const others = problems.filter((one) => !quiet.includes(one));
-  const parts = Object.entries({
-    critical: others.filter(({ severity }) => severity === 'critical'),
-    acknowledged: others.filter(({ acknowledged }) => acknowledged),
-    silenced: quiet,
-  }).flatMap(([word, { length }]) => (length === 0 ? [] : count === 1 ? word : `${length} ${word}`));
-  return {
-    headline: `${formatCount(count, 'problem is', 'problems are')} open.`,
-    rest: parts.length === 0 ? '' : count === 1 ? `It is ${parts.join(' and ')}.` : `${parts.join(', ')}.`,
-  };
+  const headline = `${formatCount(count, 'problem is', 'problems are')} open.`;
+  const handled = problems.filter(
+    ({ key, silenced, acknowledged }) => silenced ?? acknowledged ?? mutes.some((one) => one.key === key),
+  );
+  if (handled.length === 0) return { headline, rest: '' };
+  if (handled.length < count)
+    return { headline, rest: `${formatCount(count - handled.length, 'needs', 'need')} attention.` };
+  const words = new Set(handled.map(({ acknowledged }) => (acknowledged ? 'acknowledged' : 'silenced')));
+  return { headline, rest: `${count === 1 ? 'It' : 'Each'} is ${[...words].join(' or ')}.` };
 }
 
 export const outcomeOf = (past: PastProblem): string =>

@@ -15,9 +15,8 @@ import {
 import { servicesOf } from '@muster/membership';
 import { type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
-import { externalHostsOf } from '../../data/external-hosts.js';
 import { queryFor } from '../../data/filter.js';
-import { type Answer, useAnswer, useHasQuorum, useIsKnown, useMembers, useNow } from '../../data/hooks.js';
+import { useAnswer, useHasQuorum, useIsKnown, useMembers, useNow } from '../../data/hooks.js';
 import { memberLink } from '../../data/links.js';
 import { useProblems } from '../../data/problems.js';
 import type { Member } from '../../live/brief-message.js';
@@ -51,8 +50,6 @@ export function ServicePage({ name }: Named): ReactNode {
   const [service] = useMemo(() => withProblems(servicesOf(members), answer?.problems ?? []), [members, answer]);
   const hasStorage = useHasStorage() && all.length > 0;
   const performance = usePerformance(`service/${name}`);
-  const topology = useAnswer<Topology>(...TOPOLOGY);
-  const hosts = externalHostsOf(topology.value).get(name) ?? [];
   const [open = [], closed = []] = [answer?.problems, answer?.closed].map((some) =>
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
   );
@@ -80,17 +77,13 @@ export function ServicePage({ name }: Named): ReactNode {
             <PerformanceNotes of={performance.value}>
               <ClosedProblems title="Earlier problems" of={closed} />
             </PerformanceNotes>
-            <Ties name={name} topology={topology} charted={performance.value?.calls} />
+            <Ties name={name} charted={performance.value?.calls} />
             {hasStorage ? <Availability name={name} /> : null}
           </>
         }
       >
         <Problems answer={answer} service={name} />
-        <PerformanceSections
-          answer={performance}
-          foldedKeys={hosts.map(({ key }) => key)}
-          problems={[...open, ...closed]}
-        />
+        <PerformanceSections answer={performance} problems={[...open, ...closed]} />
         {service === undefined ? null : (
           <>
             <Members name={name} members={members} />
@@ -139,15 +132,8 @@ function Members({ name, members }: Named & { readonly members: readonly Member[
   );
 }
 
-function Ties({
-  name,
-  topology,
-  charted,
-}: Named & {
-  readonly topology: Answer<Topology>;
-  readonly charted: readonly PerformanceRow[] | undefined;
-}): ReactNode {
-  const { value, fault } = topology;
+function Ties({ name, charted }: Named & { readonly charted: readonly PerformanceRow[] | undefined }): ReactNode {
+  const { value, fault } = useAnswer<Topology>(...TOPOLOGY);
   if (value === undefined) return <FaultLine fault={fault} what="Routes, callers and topics could not be read" />;
   const calls = [
     ...callsRows(value, name, charted),

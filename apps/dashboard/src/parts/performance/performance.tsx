@@ -51,10 +51,7 @@ export function usePerformance(key: string | null, ownMinutes?: number): Answer<
 export function PerformanceSections({
   answer,
   problems,
-  foldedKeys = [],
 }: {
-  /** Targets that the page sums up elsewhere. */
-  readonly foldedKeys?: readonly string[];
   readonly answer: Answer<Performance>;
   readonly problems: readonly Problem[];
 }): ReactNode {
@@ -100,7 +97,7 @@ export function PerformanceSections({
         {!hasFigures(value) ? <p className={styles.quiet}>No work was reported in this time.</p> : null}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>
-      <Tables of={value} problems={problems} withRow={withRow} foldedKeys={foldedKeys} />
+      <Tables of={value} problems={problems} withRow={withRow} />
     </>
   );
 }
@@ -110,9 +107,7 @@ function Tables({
   of,
   problems,
   withRow,
-  foldedKeys,
 }: {
-  readonly foldedKeys: readonly string[];
   readonly of: Performance;
   readonly problems: readonly Problem[];
   readonly withRow: (name: string) => string;
@@ -130,11 +125,7 @@ function Tables({
         hrefOf={({ name }) => withRow(name)}
         chosen={params.get('row')}
       />
-      <Rows
-        title={`Its calls${span}`}
-        rows={calls.filter(({ key = '' }) => !foldedKeys.includes(key))}
-        hrefOf={({ key }) => key && subjectLink(key, String(range))}
-      />
+      <Rows title={`Its calls${span}`} rows={calls} hrefOf={({ key }) => key && subjectLink(key, String(range))} />
     </>
   );
 }

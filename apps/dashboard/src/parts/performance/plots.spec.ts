@@ -39,6 +39,8 @@ test.each([
   ['dependency/db', 'unavailable', { waiting: [3, 0, 0, 0], failedShare: [0, 0, 0, 1] }, ['failed', 'rate']],
   ['dependency/db', 'slow-target', {}, ['mean', 'rate']],
   ['service/web', 'pool', { waiting: [0, 0, 0, 7], meanMs: [9, 9, 9, 9000] }, ['waiting', 'parts']],
+  ['service/web', 'no-traffic', { failedShare: [0, 0, 0, 1] }, ['rate']],
+  ['service/web', 'rejected', { refusedShare: [0.5, 0.5, 0.5, 1] }, ['statuses', 'rate']],
   ['service/web', '', { refusedShare: [0.1, 0.1, 0.1, 0.9] }, ['statuses', 'rate']],
   ['service/web', '', { refusedShare: [0.1, 0.1, 0.1, 0.1] }, ['rate']],
 ])('a problem of %s (%s) with %j leads with %j', (key, fault, more, kinds) => {

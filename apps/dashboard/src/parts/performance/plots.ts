@@ -102,20 +102,18 @@ export function leadPlotsOf(
   const step = Math.max(0, Math.floor((openedAtUnixMs - answer.fromUnixMs) / answer.stepMs) - 1);
   const all = (...kinds: PlotKind[]): Plot[] => kinds.flatMap((kind) => plots.filter((one) => one.kind === kind));
   const risen = (...kinds: PlotKind[]): Plot[] => all(...kinds).filter((one) => hasRisen(one, step));
-  const chosen =
-    fault === 'slow-traffic'
-      ? all('rate', 'tail')
-      : fault.startsWith('slow')
-        ? isOfCalls(answer)
-          ? all('mean', 'rate')
-          : all('parts', 'tail', 'latency')
-        : [
-            ...risen('waiting'),
-            ...(fault === 'pool' ? risen('parts') : []),
-            ...risen('failed', 'statuses', 'mean'),
-            ...all('failed').filter(({ values }) => values.slice(step).some(Boolean)),
-            ...all('rate'),
-          ];
+  if (fault === 'no-traffic') return all('rate');
+  if (fault === 'rejected') return all('statuses', 'rate');
+  if (fault === 'slow-traffic') return all('rate', 'tail');
+  if (fault.startsWith('slow'))
+    return isOfCalls(answer) ? all('mean', 'rate') : all('parts', 'tail', 'latency').slice(0, 2);
+  const chosen = [
+    ...risen('waiting'),
+    ...(fault === 'pool' ? risen('parts') : []),
+    ...risen('failed', 'statuses', 'mean'),
+    ...all('failed').filter(({ values }) => values.slice(step).some(Boolean)),
+    ...all('rate'),
+  ];
   return [...new Set(chosen)].slice(0, 2);
 }
 

@@ -57,7 +57,7 @@ function Row({
   readonly href: string | undefined;
   readonly isChosen: boolean;
 }): ReactNode {
-  const { name, usual, isSlow, failed } = row;
+  const { name, usual, isSlow, failed, isExternal, waiting } = row;
   return (
     <tr aria-current={isChosen || undefined}>
       <th scope="row">
@@ -75,9 +75,10 @@ function Row({
         )}
         <small>{formatTimeParts(row)}</small>
         <small>{formatStatuses(row)}</small>
+        {waiting && <small>up to {waiting} waiting at once</small>}
       </th>
       <td>{formatWorkRate(row.perSecond)}</td>
-      <td className={failed > 0 ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>
+      <td className={failed > 0 && !isExternal ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>
       {(['p50Ms', 'p95Ms'] as const).map((field) => {
         const [ms, usualMs = Infinity] = [row[field], usual?.[field]];
         const isLonger = isSlow && (ms ?? 0) >= 2 * usualMs;

@@ -23,7 +23,7 @@ const TEXTS: Readonly<Record<Action['kind'], readonly [effect: string, submit: s
   ],
   expected: ['No message is sent about this until it grows. Any other trouble is sent as before.', 'Mark as expected'],
   maintenance: [
-    'No message is sent about it, or about anything that it causes. What is still broken afterwards is sent.',
+    'During maintenance, no message is sent about the service or dependency, or the trouble that it causes. What is still broken afterwards is sent.',
     'Save the maintenance',
   ],
 };

@@ -1,6 +1,5 @@
 /** Silences in words. Pure. */
 import type { Silence, SilenceNote } from '@muster/contracts';
-import { formatSeconds } from '@muster/explain';
 
 const LABELS: Readonly<Record<string, string>> = {
   acknowledged: 'Acknowledged',
@@ -25,10 +24,11 @@ export function periodOf(
   formatTime: (unixMs: number) => string,
 ): string {
   if (window === undefined) {
-    const end = kind === 'acknowledged' ? 'Until it closes or worsens' : 'Until it grows';
+    const end = kind === 'acknowledged' ? 'Until it worsens, or shortly after it closes' : 'Until it grows';
     return untilUnixMs === undefined ? `${end}.` : `${end}, and at most until ${formatTime(untilUnixMs)}.`;
   }
-  const length = formatSeconds(window.untilUnixMs - window.fromUnixMs);
+  const minutes = Math.ceil((window.untilUnixMs - window.fromUnixMs) / 60_000);
+  const length = minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
   const now = window.fromUnixMs <= nowUnixMs ? `Under way until ${formatTime(window.untilUnixMs)}.` : undefined;
   if (schedule === undefined) return now ?? `On ${formatTime(window.fromUnixMs)}, for ${length}.`;
   const days = schedule.days?.map((day) => day.charAt(0).toUpperCase() + day.slice(1)).join(', ') ?? 'day';

@@ -10,6 +10,7 @@ import { splitTime } from './time-split.js';
 export interface Named {
   readonly key?: string;
   readonly name: string;
+  readonly isExternal?: boolean;
 }
 
 export interface Measured {
@@ -39,7 +40,7 @@ export function partsOf(totals: Totals, nameOf: (url: string) => Named): TimePar
   if (uses === undefined || n === 0 || ms === 0) return [];
   const { targets, eventLoopMs, otherMs } = splitTime(totals);
   const ofTargets = [...Map.groupBy(targets, ({ to }) => nameOf(to).name).values()].flatMap((own): TimePart[] => {
-    const target = nameOf(own[0]?.to ?? '');
+    const { isExternal: _, ...target } = nameOf(own[0]?.to ?? '');
     return [
       {
         kind: 'calls',
@@ -89,6 +90,7 @@ export const isMostlySlow = ({ p50Ms, usual }: PerformanceRow): boolean =>
   (p50Ms ?? 0) >= beyond(usual?.p50Ms ?? Infinity, SLOW_FROM.strict);
 
 export const worstFirst = (a: PerformanceRow, b: PerformanceRow): number =>
+  Number(a.isExternal ?? 0) - Number(b.isExternal ?? 0) ||
   failedShareOf(b) - failedShareOf(a) ||
   Number(isMostlySlow(b)) - Number(isMostlySlow(a)) ||
   Number(b.isSlow) - Number(a.isSlow) ||

@@ -126,7 +126,9 @@ export class PerformanceHistory {
         for (const { route, failures } of report.routes) this.addError(key, route, failures, nowUnixMs);
         for (const { to, failures } of report.calls) {
           if (failures === undefined) continue;
-          this.addError(key, `calls to ${targetNameOf(to)}`, failures, nowUnixMs);
+          // Dead external hosts would push out the service's own errors.
+          if (!reports.baselines.get(service)?.isExternal?.(to))
+            this.addError(key, `calls to ${targetNameOf(to)}`, failures, nowUnixMs);
           this.addError(dependencyKeyOf(to), service, failures, nowUnixMs);
         }
       }

@@ -1,5 +1,5 @@
 /** The figures that go with a problem. */
-import type { Performance, Problem } from '@muster/contracts';
+import type { Performance, PerformanceRow, Problem } from '@muster/contracts';
 import { isMostlySlow } from './figures.js';
 import type { PerformanceHistory } from './history.js';
 import { type PerformanceFacts, performanceOf } from './query.js';
@@ -26,17 +26,25 @@ export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts)
       (one) => series.slots(one, range).length > 0,
     ) ?? own;
   const during = yield* performanceOf({ key, fromUnixMs: openedAtUnixMs, untilUnixMs: closedAtUnixMs }, facts);
-  const isSlowdown = problem.fault?.startsWith('slow-') === true;
-  const mostly = during.rows.filter((one) => isSlowdown && isMostlySlow(one));
-  const harmed =
-    mostly.length > 0 ? mostly : during.rows.filter(({ isSlow, failed }) => (isSlowdown ? isSlow : failed > 0));
-  const { failed: failedCount, refused = 0, redirected = 0 } = during.total;
-  // A stray failure must not pick the route while others wait or refuse.
-  const isOfAll = isSlowdown
-    ? problem.fault === 'slow-traffic'
-    : during.lines.waiting !== undefined || refused + redirected > failedCount;
-  const row = harmed.length < during.rows.length / 2 && !isOfAll ? harmed[0]?.name : undefined;
+  const harmed = harmedOf(during, problem);
+  const row = harmed.length < during.rows.length / 2 ? harmed[0]?.name : undefined;
   return yield* performanceOf({ key, row, ...range }, facts);
+}
+
+/** The rows that show the problem, the worst first. */
+function harmedOf({ rows }: Performance, { fault = '' }: Problem): PerformanceRow[] {
+  if (fault === 'slow-traffic' || fault === 'no-traffic') return rows;
+  if (fault.startsWith('slow-')) return rows.filter(rows.some(isMostlySlow) ? isMostlySlow : ({ isSlow }) => isSlow);
+  if (fault === 'rejected') {
+    // Some routes always redirect, so only a single one is certain.
+    const rejecting = rows.filter(({ count, refused = 0, redirected = 0 }) => refused + redirected > count / 2);
+    return rejecting.length === 1 ? rejecting : rows;
+  }
+  // A stray failure must not pick the route while others wait.
+  const [first] = rows;
+  return rows.some(({ waiting }) => waiting) && !first?.waiting
+    ? rows
+    : rows.filter(({ failed, waiting }) => failed > 0 || waiting);
 }
 
 /** Forgets the snapshots of other problems than these, and returns one that is due for its own. */

@@ -1,6 +1,7 @@
 /** Answers `GET /cluster/performance`. It yields after each slot, so that its shell can let other work run. */
-import type { Performance, PerformanceRow } from '@muster/contracts';
+import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
 import { type Member, targetNameOf } from '../addresses.js';
+import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
 import { SLOW_WINDOW } from '../policy.js';
 import type { ReportsView } from '../view.js';
 import { resolver } from '../targets.js';
@@ -69,18 +70,21 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     range,
     Math.max(0, ...[UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs)),
   );
-  const seen = { fromUnixMs: Infinity, name: '' };
+  const seen = { fromUnixMs: Infinity, name: '', waiting: new Map<string, number>() };
   yield* sumsOf(series, UPTIME, chart, (cell, atUnixMs) => chart.addUptime(cell, atUnixMs));
   const own = yield* sumsOf(series, key, chart, (cell, atUnixMs) => {
     seen.name ||= cell.name;
     if (cell.sample === undefined) seen.fromUnixMs = Math.min(seen.fromUnixMs, cell.fromUnixMs);
-    if (row === undefined || (isService ? cell.name : cell.name.split(' ')[0]) === row) chart.add(cell, atUnixMs);
+    const rowName = isService ? cell.name : (cell.name.split(' ')[0] ?? '');
+    if (cell.sample && cell.sample.waiting > (seen.waiting.get(rowName) ?? 0) && atUnixMs < untilUnixMs)
+      seen.waiting.set(rowName, cell.sample.waiting);
+    if (rowName === (row ?? rowName)) chart.add(cell, atUnixMs);
   });
   const calls = isService ? yield* sumsOf(series, callsTableOf(subject), chart) : [];
   const { errors = [], rollouts = [] } = history.annotations.get(key) ?? {};
   const last = rollouts.findLast(({ atUnixMs }) => atUnixMs < untilUnixMs);
 
-  const nameOf = namesAmong(facts);
+  const nameOf = namesAmong(facts, subject);
   const partOf = (named: Named, service: string, name: string, sums: Sums): Part => ({
     named,
     sums,
@@ -114,12 +118,9 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
       seconds,
       nameOf,
     ),
-    rows: rowsOf(parts),
+    rows: rowsOf(parts).map((one) => ({ ...one, waiting: seen.waiting.get(one.name) })),
     calls: rowsOf(Array.from(calls, ([url, sums]) => partOf(nameOf(url), subject, url, sums))),
-    errors: errors
-      .filter((one) => one.lastUnixMs >= chart.fromUnixMs && one.firstUnixMs <= untilUnixMs)
-      .map((one) => ({ name: one.name, text: one.text, firstUnixMs: one.firstUnixMs, lastUnixMs: one.lastUnixMs }))
-      .sort((a, b) => b.lastUnixMs - a.lastUnixMs),
+    errors: errorsIn(errors, chart),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
     lastRollout: last === undefined ? null : yield* comparisonOf(series, key, last),
     unobserved: isService
@@ -132,10 +133,19 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
   };
 }
 
-function namesAmong({ members, reports }: PerformanceFacts): (url: string) => Named {
+const errorsIn = (errors: readonly ErrorKind[], { fromUnixMs, untilUnixMs }: Range): ErrorKind[] =>
+  errors
+    .filter((one) => one.lastUnixMs >= fromUnixMs && one.firstUnixMs <= untilUnixMs)
+    .map((one) => ({ name: one.name, text: one.text, firstUnixMs: one.firstUnixMs, lastUnixMs: one.lastUnixMs }))
+    .sort((a, b) => b.lastUnixMs - a.lastUnixMs);
+
+function namesAmong({ members, reports }: PerformanceFacts, caller: string): (url: string) => Named {
   const resolve = resolver(members, reports, new Map());
   return (url) => {
     const target = resolve(url)?.target;
+    const { isExternal } = reports.baselines.get(caller) ?? {};
+    if (!target?.service && isExternal && (url === OTHER_TARGETS || isExternal(url)))
+      return { name: 'external hosts', isExternal: true };
     return target === undefined ? { name: targetNameOf(url) } : { key: target.key, name: target.name };
   };
 }

@@ -39,7 +39,7 @@ const ofCalls = (service: string, report: Report): PlacedSample[] =>
       sumOf(work, (one) => one.n ?? 1),
     );
     // The window still holds the quick calls from before the server stopped.
-    const count = old && waiting > 0 ? 0 : n;
+    const count = old && waiting > 0 && !failures?.failed ? 0 : n;
     const table = count + waiting === 0 || to.startsWith('tcp:') ? undefined : dependencyKeyOf(to);
     if (table === undefined) return [];
     const failed = Math.min(count, failures?.failed ?? 0);
