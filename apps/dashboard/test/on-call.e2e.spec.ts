@@ -47,8 +47,9 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
 
       await click('Acknowledge…');
       await page.getByLabel('Note').fill('on it');
+      await page.getByLabel('Your name').fill('ada');
       await page.keyboard.press('Enter');
-      await page.getByText(/open for .*, acknowledged by/).waitFor();
+      await page.getByText(/open for .*, acknowledged by ada/).waitFor();
       await expectAndEnd({ kind: 'acknowledged', reason: 'on it' });
 
       await click('This is expected…');

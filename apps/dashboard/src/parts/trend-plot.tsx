@@ -203,9 +203,9 @@ function summaryOf({ kind, format }: Plot, values: Values, timeAt: (at: number) 
   return `${label} ${format(worst)} at ${timeAt(values.lastIndexOf(worst))}`;
 }
 
-function readingOf({ values, format, detail, kind }: Plot, step: number): string {
+function readingOf({ values, format, detail, kind, emptyText }: Plot, step: number): string {
   const value = values[step] ?? null;
-  if (value === null) return kind === 'failed' ? 'none finished' : 'no reading';
+  if (value === null) return emptyText ?? (kind === 'failed' ? 'no requests' : 'no reading');
   const more = detail?.(step);
   return more ? `${format(value)} (${more})` : format(value);
 }

@@ -32,6 +32,8 @@ export interface Plot {
   readonly level?: { readonly value: number; readonly text: string };
   /** Parts that add up to the values, the lowest first. */
   readonly layers?: readonly { readonly name: string; readonly values: Values }[];
+  /** For a step without a value. */
+  readonly emptyText?: string;
   /** What stands behind the value of a step. */
   readonly detail?: (step: number) => string;
 }

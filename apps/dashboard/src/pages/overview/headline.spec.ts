@@ -42,7 +42,7 @@ test.each<[string, Partial<Situation>, string]>([
         kafka,
       ],
     },
-    'Kafka fails.|',
+    'Kafka fails.|1 other problem is open.',
   ],
   ['well members with a failing dependency', { problems: [kafka] }, 'Kafka fails.|'],
   [

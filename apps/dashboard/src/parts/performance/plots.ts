@@ -51,6 +51,7 @@ export function performancePlotsOf(answer: Performance): Plot[] {
     {
       kind: 'failed',
       title: 'Failures',
+      emptyText: 'none finished',
       values: lines.failedShare,
       format: formatPercent,
       topMin: 0.05,

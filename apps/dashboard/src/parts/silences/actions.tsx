@@ -81,6 +81,7 @@ function Form({
 }): ReactNode {
   const [fault, setFault] = useState<Fault | null>(null);
   const [isSending, setIsSending] = useState(false);
+  const isAnonymous = useSession()?.csrfToken === '';
   const form = useRef<HTMLFormElement>(null);
   useEffect(() => form.current?.querySelector<HTMLElement>('label > :is(input, select)')?.focus(), []);
   async function send(data: FormData): Promise<void> {
@@ -110,6 +111,7 @@ function Form({
         maxLength={256}
         required={kind !== 'acknowledged'}
       />
+      {isAnonymous && <Field label="Your name (optional)" name="by" autoComplete="name" maxLength={64} />}
       <FaultLine fault={fault} what="Nothing was done" />
       <div className={styles.buttons}>
         <Button kind="main" type="submit" disabled={isSending}>

@@ -3,19 +3,20 @@ import type { SilenceRequest, Weekday } from '@muster/contracts';
 
 export function requestOf(kind: SilenceRequest['kind'], form: FormData): SilenceRequest {
   const textOf = (name: string): string | undefined => (form.get(name) as string | null)?.trim() || undefined;
-  const [key, reason, when] = [textOf('key'), textOf('reason'), textOf('when')];
+  const [key, by, reason, when] = [textOf('key'), textOf('by'), textOf('reason'), textOf('when')];
   const forMs = 60_000 * Number(textOf('minutes') ?? 0);
-  if (kind === 'acknowledged') return { kind, key: key ?? '', reason };
+  if (kind === 'acknowledged') return { kind, key: key ?? '', by, reason };
   if (kind === 'expected') {
     const hosts = textOf('hosts');
     return {
       kind,
+      by,
       reason,
       ...(hosts === undefined ? { key, symptom: textOf('symptom') } : { hosts }),
       ...(forMs > 0 && { forMs }),
     };
   }
-  const maintenance = { kind, key: key ?? '', reason, forMs };
+  const maintenance = { kind, key: key ?? '', by, reason, forMs };
   if (when === 'now') return maintenance;
   if (when === 'later') return { ...maintenance, fromUnixMs: new Date(textOf('from') ?? '').getTime() };
   const schedule = { time: textOf('time') ?? '', timeZone: textOf('timeZone') ?? '' };

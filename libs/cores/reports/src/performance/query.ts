@@ -66,10 +66,8 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
   const [isService, subject] = [key.startsWith('service/'), key.slice(key.indexOf('/') + 1)];
   const untilUnixMs = Math.min(nowUnixMs, query.untilUnixMs);
   const range = rangeOf(series, { fromUnixMs: query.fromUnixMs, untilUnixMs });
-  const chart = new Chart(
-    range,
-    Math.max(0, ...[UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs)),
-  );
+  const stepsMs = [UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs);
+  const chart = new Chart(range, Math.max(0, ...stepsMs));
   const seen = { fromUnixMs: Infinity, name: '', waiting: new Map<string, number>() };
   yield* sumsOf(series, UPTIME, chart, (cell, atUnixMs) => chart.addUptime(cell, atUnixMs));
   const own = yield* sumsOf(series, key, chart, (cell, atUnixMs) => {
