@@ -1,6 +1,7 @@
 /** Plays situations together, with real processes and `muster server`, and counts the messages about each. */
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { TestServer } from '@muster/test-cluster';
 import { Inbox } from '@muster/testing';
 import { machineConditions } from '../conditions.js';
@@ -58,14 +59,12 @@ function resultsOf(scenes: readonly Scene[], messages: readonly Message[], fromU
       ...(scene ? [{ ...row, metric: 'good answers', n: scene.answers.count, value: scene.answers.good }] : []),
       { ...row, metric: 'pages', value: critical.length },
       { ...row, metric: 'warnings', value: warning.length },
-      ...critical
-        .slice(0, 1)
-        .map(({ atUnixMs }) => ({
-          ...row,
-          metric: 'first page after',
-          unit: 's',
-          value: (atUnixMs - fromUnixMs) / 1000,
-        })),
+      ...critical.slice(0, 1).map(({ atUnixMs }) => ({
+        ...row,
+        metric: 'first page after',
+        unit: 's',
+        value: (atUnixMs - fromUnixMs) / 1000,
+      })),
     ];
   });
 }
@@ -99,14 +98,27 @@ export function ordinary({ play, steady = PLAYS[play].steady, record: file }: Or
     cleanup.defer(() => end.abort());
     cleanup.use(setInterval(() => scenes.forEach((one) => one.visit()), 1000));
     printLine(`ordinary: ${steady} s of steady traffic, then ${seconds} s of ${play}; the page is at ${server.url}`);
+    // Other people's servers run in this process, so its stalls are real outages.
+    const stalls = monitorEventLoopDelay({ resolution: 100 });
+    stalls.enable();
     await watch.wait(1000 * steady);
     const fromUnixMs = Date.now();
     await Promise.all([
       watch.wait(1000 * seconds),
       ...scenes.map(async (one) => one.situation.play?.(one) ?? (one.isOn = true)),
     ]);
+    stalls.disable();
     const results = resultsOf(scenes, watch.messages, fromUnixMs);
     if (file !== undefined) writeFileSync(file, await record(server));
-    return { bench: 'ordinary', conditions: { ...machineConditions(), play, steady: `${steady} s` }, results };
+    return {
+      bench: 'ordinary',
+      conditions: {
+        ...machineConditions(),
+        play,
+        steady: `${steady} s`,
+        'longest stall': `${(stalls.max / 1e9).toFixed(1)} s`,
+      },
+      results,
+    };
   });
 }
