@@ -24,6 +24,7 @@ const failuresSchema = z.object({
   usual: periodSchema,
   held: z.array(periodSchema),
   risenMs: sum,
+  toldShare: sum,
   errors: z.array(z.int()),
 });
 const outcomesSchema = z.object({

@@ -1,6 +1,5 @@
 /** Other people's servers, such as customers' webhooks. They count only together. Pure. */
 import type { CallTarget, Topology } from '@muster/contracts';
-import { formatCount } from '@muster/explain';
 
 export const ownDependenciesOf = ({ observed }: Topology): CallTarget[] =>
   observed?.dependencies.filter(({ externalOf }) => externalOf === undefined) ?? [];
@@ -11,9 +10,3 @@ export const externalHostsOf = (topology: Topology | undefined): Map<string, Cal
     topology?.observed?.dependencies.filter(({ externalOf }) => externalOf !== undefined) ?? [],
     ({ externalOf = '' }) => externalOf,
   );
-
-/** `40 external hosts` and `6 failing`. */
-export const summaryOfHosts = (hosts: readonly CallTarget[]): [name: string, note: string] => [
-  formatCount(hosts.length, 'external host'),
-  `${hosts.filter(({ state }) => state === 'failing').length || 'none'} failing`,
-];

@@ -28,3 +28,9 @@ export const formatCalls = ({
   ]
     .filter(Boolean)
     .join(', ');
+
+/** `40 external hosts` and `6 failing`. */
+export const summaryOfHosts = (hosts: readonly CallTarget[]): [name: string, note: string] => [
+  formatCount(hosts.length, 'external host'),
+  `${hosts.filter(({ state }) => state === 'failing').length || 'none'} failing`,
+];

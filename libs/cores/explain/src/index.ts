@@ -62,7 +62,7 @@ export {
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { formatCheck } from './checked.js';
 export { formatLeaseEnding, formatLeaseHolder, STALE_LEASES } from './leases.js';
-export { formatCalls, targetStateOf } from './calls.js';
+export { formatCalls, summaryOfHosts, targetStateOf } from './calls.js';
 export { lastWordsIn, NO_LAST_WORDS, withLastWords, withoutLastWords } from './last-words.js';
 export { affectedSentence, impactSentence, symptomTitles } from './affected.js';
 export { affectedIn, concerns, findProblem, type ShownService, withProblems } from './problem-lookup.js';

@@ -41,8 +41,8 @@ export const UNLIKELY = 16;
 export const PERIOD = { ms: 30_000, count: 50 };
 /** A period is high at so many times the usual share, and so much more. A rise takes so many high periods of the last. */
 export const RISE = { times: 2, more: 0.02, from: 8, until: 3, of: 10 };
-/** One client that retries makes no more failures than this in a window. */
-export const RETRIES_MAX = 20;
+/** One client that retries makes no more failures than this in a window. A quiet route's rate takes time to show. */
+export const RETRIES = { countMax: 20, historyMs: 60_000 };
 /** So many failures are an outage, and never become the usual. */
 export const OUTAGE_SHARE = 0.9;
 /** Failures from which users suffer are the usual only after a day. Fewer are after `ACCEPTED_AFTER_MS`. */
@@ -194,8 +194,11 @@ export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batc
 export const USELESS_MS = 3000;
 /** After this time a level is the new usual. */
 export const ACCEPTED_AFTER_MS = 3_600_000;
-/** In time with traffic. Durations must not follow a creeping slowdown, while the load follows the time of day. */
-export const HALF_LIFE_MS = { durations: 24 * 3_600_000, load: 600_000 };
+/**
+ * In time with traffic. Durations must not follow a creeping slowdown, while the load follows the time of day.
+ * A rise of failures may return each week.
+ */
+export const HALF_LIFE_MS = { durations: 24 * 3_600_000, load: 600_000, rises: 7 * 24 * 3_600_000 };
 /** A consumer may fall behind with no slow message. So a load far above the usual is learned with this weight. */
 export const PEAK_WEIGHT = 0.01;
 /** If the event loop is busy for this share of the added time, every call only looks slow. */

@@ -56,7 +56,7 @@ export function problemKeyFault(key: string): string | null {
 
 export const problemCauseSchema = z.object({
   /**
-   * `dependency`, `service`, `version`, `connection`, `group`, `check`, `host` or `zone`; more may be added.
+   * `dependency`, `service`, `version`, `connection`, `group`, `check`, `host`, `zone`, `entry` or `external`; more may be added.
    * `unknown`: the evidence ends here, and names no cause.
    */
   kind: z.string(),
@@ -141,7 +141,8 @@ export const problemSchema = z.object({
   cause: problemCauseSchema.optional(),
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `address`, `auth`, `overload`, `timeout`,
-   * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed` or `other`.
+   * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed`, `rejected`,
+   * `no-traffic` or `other`.
    * Where Kubernetes reports it, `down` becomes `oom-killed` or `pod-evicted`.
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */

@@ -1,6 +1,6 @@
 /** The dependencies that `muster services` lists below the services. */
 import type { CallTarget, ClusterDependencies } from '@muster/contracts';
-import { formatCalls, targetStateOf } from '@muster/explain';
+import { formatCalls, summaryOfHosts, targetStateOf } from '@muster/explain';
 import { getJson, type Token } from '../../cluster-client/http-json.js';
 import { layOutTable, wrap } from '../../terminal/layout.js';
 import { printable } from '../../terminal/printable.js';
@@ -15,10 +15,17 @@ export async function readDependencies(url: string, token: Token): Promise<CallT
   return Array.isArray(dependencies) ? dependencies : [];
 }
 
-export function printDependencies(terminal: Terminal, dependencies: readonly CallTarget[]): void {
-  if (dependencies.length === 0) return;
+export function printDependencies(terminal: Terminal, all: readonly CallTarget[]): void {
+  if (all.length === 0) return;
+  const { dependencies = [], external = [] } = Object.groupBy(all, (one) =>
+    one.externalOf ? 'external' : 'dependencies',
+  );
   const { colours, columns } = terminal;
   const paint = { failing: colours.red, working: colours.green, idle: colours.dim, unobserved: colours.dim };
+  const sums = Array.from(
+    Map.groupBy(external, ({ externalOf = '' }) => externalOf),
+    ([service, hosts]) => [...summaryOfHosts(hosts), printable(service), colours.dim('--json lists them')],
+  );
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'DEPENDENCY' }, { title: 'STATE' }, { title: 'CALLER' }, { title: 'CALLS' }],
     dependencies
@@ -29,7 +36,8 @@ export function printDependencies(terminal: Terminal, dependencies: readonly Cal
           one.service,
           formatCalls(one),
         ]),
-      ),
+      )
+      .concat(sums),
   );
   terminal.print('', colours.dim(titles), ...lines);
   for (const { reason } of dependencies)

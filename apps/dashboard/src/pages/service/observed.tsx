@@ -1,9 +1,9 @@
 /** Rows for the calls that agents count in their processes. */
 import type { CallerFigures, CallTarget, ClusterDependencies, Topology } from '@muster/contracts';
-import { formatCalls } from '@muster/explain';
+import { formatCalls, summaryOfHosts } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
-import { externalHostsOf, summaryOfHosts } from '../../data/external-hosts.js';
+import { externalHostsOf } from '../../data/external-hosts.js';
 import { useAnswer } from '../../data/hooks.js';
 import { serviceLink, targetLink } from '../../data/links.js';
 import { Section } from '../../parts/page.js';

@@ -1,7 +1,7 @@
 /** The boxes and lines of the topology, with their labels. Pure. */
 import type { CallerFigures, CallTarget, Problem, ServiceRead, Topology } from '@muster/contracts';
-import { affectedIn, type ShownService, type State, targetStateOf } from '@muster/explain';
-import { externalHostsOf, ownDependenciesOf, summaryOfHosts } from '../../data/external-hosts.js';
+import { affectedIn, type ShownService, type State, targetStateOf, summaryOfHosts } from '@muster/explain';
+import { externalHostsOf, ownDependenciesOf } from '../../data/external-hosts.js';
 import { groupLink, serviceLink, targetLink } from '../../data/links.js';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 import { isOwn, serviceStatusOf } from '../service/status.js';

@@ -44,7 +44,7 @@ export const byRejections: Explainer = (graph, { past, topology }) => {
   }
 };
 
-/** Follows the call on which the work has last failed. The service or server at which the rises end is blamed. */
+/** Follows the call on which the work mostly fails. The service or server at which the rises end is blamed. */
 export const byRises: Explainer = (graph, { topology }) => {
   const targetOf = ({ failures }: RiseSymptom): Target | undefined =>
     failures.via && !isOwnFault(failures) && failures.class !== 'pool' ? topology.targetAt(failures.via) : undefined;
@@ -54,11 +54,19 @@ export const byRises: Explainer = (graph, { topology }) => {
     graph.link(one, next, basis);
     // With little traffic, the last seconds often show the failing work and too few of its calls.
     const isPart = ({ route, failures, isLeftOver }: WorkSymptom): boolean =>
-      route === ANY_ROUTE ? isLeftOver === true : route === one.route && failures.via === one.failures.via;
-    if (basis !== 'consequence')
-      for (const work of only('work', graph.materialOn(one.key)).filter(isPart)) graph.link(work, [one], 'same-work');
+      route === ANY_ROUTE
+        ? isLeftOver === true
+        : basis !== 'consequence' && route === one.route && failures.via === one.failures.via;
+    for (const work of only('work', graph.materialOn(one.key)).filter(isPart)) graph.link(work, [one], 'same-work');
     for (const further of only('rise', next)) rises.add(further);
   }
+  // A caller's rise may count minutes later. Listed from the start, it is no news then.
+  for (const one of graph.unlinked('rise').filter((it) => !rises.has(it)))
+    graph.link(
+      one,
+      [...rises].filter(({ key }) => key === targetOf(one)?.key),
+      'same-work',
+    );
   const blamedOf = (one: RiseSymptom): Target | undefined => [targetOf(one)].find((target) => !target?.isExternal);
   for (const [key, symptoms] of Map.groupBy([...rises].filter(graph.isUnlinked), (one) => (blamedOf(one) ?? one).key)) {
     const target = symptoms.some((one) => one.key === key) ? undefined : symptoms.map(blamedOf)[0];

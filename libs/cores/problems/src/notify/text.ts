@@ -124,7 +124,9 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     link: linkOf(problem, sender),
   });
   if (change === 'closed' && isAccepted(problem))
-    return linked(`☑️ Accepted as the new usual after ${lasted}, and still slow${key}: ${title}`);
+    return linked(
+      `☑️ Accepted as the new usual after ${lasted}, and still ${problem.kind === 'degraded' ? 'slow' : 'failing as often'}${key}: ${title}`,
+    );
   if (change === 'closed')
     return partOf === undefined
       ? linked(`✅ Over after ${lasted}${key}. It was: ${title}`)

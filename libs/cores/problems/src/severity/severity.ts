@@ -1,6 +1,6 @@
 /** The one place that chooses a severity. It follows from the harm, whatever the cause. */
 import type { Severity } from '@muster/contracts';
-import { servicesOf } from '@muster/reports';
+import { HANDFUL, servicesOf } from '@muster/reports';
 import type { Incident } from '../incidents/incidents.js';
 import type { Cause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
@@ -89,7 +89,8 @@ const jobOwnerOf = ([first]: readonly Symptom[], { topology }: Context): Service
 function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topology }: Context): Harm[] {
   if (cause.kind === 'unanswered') return [{ kind: harmOfLoss(cause.service) ?? 'none', key: cause.key }];
   // Nobody retires two entries in the same minute.
-  if (cause.kind === 'absent' && cause.symptoms.length > 1) return [{ kind: 'no-traffic', key: cause.key }];
+  if (cause.kind === 'absent' && cause.symptoms.filter(({ absence }) => absence.expected >= HANDFUL).length > 1)
+    return [{ kind: 'no-traffic', key: cause.key }];
   if (cause.kind === 'zone' && cause.back.length > cause.lost.length) return [];
   if (cause.kind === 'zone' && cause.zone === null) return [{ kind: 'blind', key: cause.key }];
   const silent = cause.kind === 'zone' || cause.kind === 'place' ? only('member', cause.symptoms) : [];

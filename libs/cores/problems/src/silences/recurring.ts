@@ -1,6 +1,7 @@
 /** A warning that was sent leaves a silence for each of its symptoms, so that the same warning is not sent again. */
 import type { Problem } from '@muster/contracts';
 import { isAccepted } from '@muster/explain';
+import { ABSENT_FAULT } from '../input/past.js';
 import { isPage } from '../severity/severity.js';
 import { unrefined } from '../state/history.js';
 import { sentAbout } from '../state/log-name.js';
@@ -67,11 +68,11 @@ function silencesAfter(problem: Problem, before: readonly StoredSilence[], state
   });
 }
 
-/** A crash is news each time, and so is a bad release. */
+/** A crash is news each time, and so are a bad release, a job that stays undone, and an entry that nobody reaches. */
 const isRoutine = ({ severity, kind, downCount, fault, cause, affected = [] }: Problem): boolean =>
   !isPage(severity) &&
   KINDS.includes(kind) &&
   downCount === undefined &&
-  !['down', 'start'].includes(unrefined(fault) ?? '') &&
+  !['down', 'start', 'job', ABSENT_FAULT].includes(unrefined(fault) ?? '') &&
   cause?.kind !== 'version' &&
   !affected.some(({ effect }) => effect.includes('crashed'));

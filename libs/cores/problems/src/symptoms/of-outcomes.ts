@@ -31,7 +31,7 @@ export function ofRises(service: Service, { facts }: Context): RiseSymptom[] {
   const { key } = service;
   return (ofAll === undefined ? baselines.outcomes.unusual : [...baselines.series.values()])
     .flatMap(({ name: route, outcomes }): RiseSymptom | [] => {
-      const [rise, failures] = [isTarget(route) ? undefined : riseOf(route, outcomes), outcomes.failures.latest];
+      const [rise, failures] = [isTarget(route) ? undefined : riseOf(route, outcomes), outcomes.failures.leading];
       // Where most fails, the last seconds show it, and they show its end sooner.
       if (rise === undefined || failures === undefined || failedShareOf(rise) > 1 / 2) return [];
       const sinceUnixMs = timeOf(Math.min(rise.ms, ofAll?.ms ?? Infinity), facts);

@@ -1,5 +1,5 @@
 /** Routes, handlers and jobs that take much longer than their baselines say. */
-import { RECOVERY_MS, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
+import { LEVELS, RECOVERY_MS, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
 import { type Facts, timeOf } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { SlowSymptom } from './symptom.js';
@@ -15,10 +15,15 @@ const agoMsOf = (atMs: number, { reports }: Facts): number => (reports?.nowMs ??
 export function ofSlowWork(service: Service, context: Context): SlowSymptom[] {
   const all = slowWorkOf(service, context.facts);
   if (all.length === 0 || isAfterFailure(service, context)) return [];
-  return all
-    .toSorted((a, b) => b.now.ms - a.now.ms)
-    .slice(0, ROUTES_MAX)
-    .map((work) => ({ ...slowSince(service, work.sinceMs, context), work, isMaterial: true }));
+  const isExternal = context.facts.reports?.baselines.get(service.name)?.isExternal;
+  return (
+    all
+      // Some external hosts are always slow.
+      .filter(({ level, usual }) => level === LEVELS[0] || !usual.uses?.some(({ to }) => isExternal?.(to)))
+      .toSorted((a, b) => b.now.ms - a.now.ms)
+      .slice(0, ROUTES_MAX)
+      .map((work) => ({ ...slowSince(service, work.sinceMs, context), work, isMaterial: true }))
+  );
 }
 
 /** For all work of the service. A slowdown that follows a failure is dated from the recovery. */

@@ -76,7 +76,7 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
     const judged = new Set([...established, ...(past.open.has(key) ? some : [])]);
     const material = new Set(
       withSameVersion(
-        reports.filter((one) => judged.has(one) || marked.has(one)),
+        reports.filter((one) => judged.has(one) || (marked.has(one) && (!isUsual || one.member.failing?.isTotal))),
         reports,
         service,
         context,

@@ -45,7 +45,7 @@ export interface RiseSymptom extends OfService {
   readonly kind: 'rise';
   readonly route: string;
   readonly rise: Rise;
-  /** Its latest error. */
+  /** Its commonest error. */
   readonly failures: Failures;
 }
 

@@ -49,7 +49,10 @@ export function findingOf(incident: RatedIncident, context: Context): Finding {
     ...services.flatMap((one) => deploymentsOf(one, context)).slice(0, DEPLOYMENTS_MAX),
     ...told.flatMap((one) => one.timeline ?? []),
   ];
-  const [affected, symptoms] = [affectedOf(incident, context.facts), symptomListOf(incident, descriptions)];
+  const [affected, symptoms] = [
+    affectedOf(incident, context.facts),
+    symptomListOf(incident, descriptions, context.past),
+  ];
   const failedShare = Math.max(0, ...Array.from(ratings.values(), (one) => one.harm.failedShare ?? 0));
   return {
     key,

@@ -24,7 +24,7 @@ function riseSentences([first, ...others]: readonly RiseSymptom[]): string {
     asSentence(
       `${formatWork(route)} of ${service.name} failed ${figures}: ${formatShare(failedShareOf(own))}, ${formatUsual(own)}`,
     ),
-    asSentence(`the latest error: ${formatFailure(failures)}`),
+    asSentence(`the commonest error: ${formatFailure(failures)}`),
     rest.length === 0 ? '' : `Failing too: ${formatNames(rest)}.`,
   ].join(' ');
 }

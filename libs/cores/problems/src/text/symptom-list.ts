@@ -3,7 +3,8 @@ import type { ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { classOf, worstOf } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
-import type { Cause } from '../links/cause.js';
+import type { Past } from '../input/past.js';
+import type { Cause, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { clientFaultOf } from '../symptoms/of-calls.js';
@@ -45,7 +46,21 @@ function fingerprintOf(own: readonly Pick<WorkSymptom, 'route' | 'failures'>[], 
   return [known, failure?.at ?? (isOfAll ? '' : own[0]?.route)].join();
 }
 
-export function symptomListOf(incident: RatedIncident, descriptions: readonly Description[]): ProblemSymptom[] {
+const idOf = (fingerprint: string): string => fnv1a(fingerprint).toString(36);
+
+/** Once the whole service was named, its routes are no news. The quiet ones are noticed minutes later. */
+function rejectionsOf({ key, kind, symptoms }: CauseOf<'rejected'>, title: string, past: Past): [string, string][] {
+  const listed = past.problems.find((one) => one.key === key)?.symptoms ?? [];
+  return symptoms.some(({ route }) => route === ANY_ROUTE) || listed.some(({ id }) => id === idOf(kind))
+    ? [[kind, title]]
+    : symptoms.map((one) => [[kind, one.route].join(), rejectedTitleOf(one)]);
+}
+
+export function symptomListOf(
+  incident: RatedIncident,
+  descriptions: readonly Description[],
+  past: Past,
+): ProblemSymptom[] {
   const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
   const all = incident.causes.flatMap((cause, at): (readonly [id: string, title: string])[] => {
     const title = descriptions[at]?.title ?? '';
@@ -57,17 +72,12 @@ export function symptomListOf(incident: RatedIncident, descriptions: readonly De
       )
       .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own)] as const);
     if (cause.kind === 'work' || cause.kind === 'version') return routes;
+    if (cause.kind === 'rise' && cause.isUnknown) return [];
     if (cause.kind === 'rise')
       return cause.target
         ? [['server', title]]
         : cause.symptoms.slice(0, 1).map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one)]);
-    // Quiet routes are noticed minutes after the whole service, and are no news.
-    if (cause.kind === 'rejected')
-      return cause.symptoms
-        .filter(
-          (one, place, own) => place < 2 || one.route === ANY_ROUTE || own.every(({ route }) => route !== ANY_ROUTE),
-        )
-        .map((one) => [[cause.kind, one.route].join(), rejectedTitleOf(one)]);
+    if (cause.kind === 'rejected') return rejectionsOf(cause, title, past);
     if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
     if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers') return [['server', title]];
     return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
@@ -75,7 +85,7 @@ export function symptomListOf(incident: RatedIncident, descriptions: readonly De
   return Array.from(
     Map.groupBy(all, ([id]) => id),
     ([id, [first]]) => ({
-      id: fnv1a(id).toString(36),
+      id: idOf(id),
       title: cut(first?.[1] ?? '', TITLE_LENGTH_MAX),
     }),
   ).slice(0, SYMPTOMS_MAX);

@@ -42,10 +42,13 @@ function add(sum: Counts, one: Counts, kept = 1): void {
 }
 
 export class Answers {
+  /** Since a success was last reported. */
+  quietMs = 0;
   /** Since the successes last kept their pace. Nothing is learned meanwhile. */
   private gap = noCounts();
+  /** As `usual`, of a shorter time, so that a scanner that has left hides nothing. */
+  private readonly lately = noCounts();
   private outage: { readonly isStray: boolean; latest: Counts; isGoingOn: boolean } | undefined;
-  private quietMs = 0;
   /** The longest recent time without a reported success. */
   private pauseMs = 0;
 
@@ -62,7 +65,7 @@ export class Answers {
       expected: this.expectedIn(gap.ms),
       rejected: this.rejectedOf(gap, isStray),
       isStray,
-      isRedirect: excessOf('redirected') > excessOf('refused'),
+      isRedirect: excessOf('redirected') > Math.max(0, excessOf('refused')),
       isLasting: outage !== undefined,
     };
   }
@@ -78,6 +81,7 @@ export class Answers {
     if (this.outage !== undefined) return this.follow(this.outage, step);
     this.notePause(step);
     if (!isFarBelow(this.goodOf(gap), this.expectedIn(gap.ms))) {
+      add(this.lately, gap, 0.5 ** (gap.ms / VANISHED.replacedWithinMs));
       add(usual, gap, 0.5 ** (gap.ms / HALF_LIFE_MS.load));
       this.gap = noCounts();
     }
@@ -108,7 +112,9 @@ export class Answers {
 
   /** The redirects and refusals beyond the usual; 0 unless there are clearly more. */
   private excessOf(counts: Counts, isStray: boolean): number {
-    const usual = (this.rejectedOf(this.usual, isStray) * counts.ms) / this.usual.ms;
+    const rateOf = (before: Counts): number =>
+      before.ms === 0 ? Infinity : this.rejectedOf(before, isStray) / before.ms;
+    const usual = Math.min(rateOf(this.usual), rateOf(this.lately)) * counts.ms;
     const rejected = this.rejectedOf(counts, isStray);
     return rejected >= GROWN_TIMES * usual ? rejected - usual : 0;
   }
@@ -122,7 +128,7 @@ export class Answers {
   private notePause(step: Counts): void {
     this.quietMs += step.ms;
     if (this.goodOf(step) === 0) return;
-    this.pauseMs = Math.max(this.quietMs, this.pauseMs * 0.5 ** (step.ms / HALF_LIFE_MS.load));
+    this.pauseMs = Math.max(this.quietMs - step.ms, this.pauseMs * 0.5 ** (step.ms / HALF_LIFE_MS.load));
     this.quietMs = 0;
   }
 

@@ -28,6 +28,8 @@ export interface FailureState {
   risenMs: number;
   /** The fingerprints of the errors in `usual`, the newest last. */
   errors: number[];
+  /** The highest share of a rise that was told. It fades within weeks. */
+  toldShare: number;
 }
 
 /** The periods since the first high one, together. */
@@ -54,8 +56,10 @@ const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
   fnv1a([known, code, at.replace(/:\d+/, '')].join());
 
 export class FailureShare {
-  /** Its latest error, as a member has described it. */
-  latest: Failures | undefined;
+  /** The error of most failures that are not learned yet, by the majority vote of Boyer and Moore. */
+  leading: Failures | undefined;
+  private votes = 0;
+  private latest: Failures | undefined;
   private current = noPeriod();
   /** During a rise: what has passed since its failures last kept their pace. */
   private lull = noPeriod();
@@ -63,7 +67,7 @@ export class FailureShare {
 
   /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
   constructor(
-    readonly state: FailureState = { usual: noPeriod(), held: [], risenMs: 0, errors: [] },
+    readonly state: FailureState = { usual: noPeriod(), held: [], risenMs: 0, errors: [], toldShare: 0 },
     private readonly firstShareMax = ORDINARY_SHARE,
   ) {}
 
@@ -85,6 +89,15 @@ export class FailureShare {
     return high.length < RISE.until ? undefined : { ...totalOf(held), usualShare, latestShare, isLasting: risenMs > 0 };
   }
 
+  /** Takes the commonest error of a member's last seconds. */
+  note(failures: Failures): void {
+    const { leading } = this;
+    const isSame = leading?.code === failures.code && leading.at === failures.at && leading.via === failures.via;
+    const votes = this.votes + (isSame ? failures.failed : -failures.failed);
+    if (isSame || votes < 0) this.leading = failures;
+    [this.votes, this.latest] = [Math.abs(votes), failures];
+  }
+
   isKnown(failure: Failures): boolean {
     return this.state.errors.includes(fingerprintOf(failure));
   }
@@ -95,7 +108,7 @@ export class FailureShare {
     // A small rise is told as such, and must not page for its worst ten seconds.
     const risenShare = rise?.isLasting && failedShareOf(rise) < ORDINARY_SHARE ? failedShareOf(rise) : 0;
     const exceeds = (failed: number, count: number): boolean =>
-      exceedsShare({ failed, count }, risenShare || this.usualShare);
+      exceedsShare({ failed, count }, risenShare || this.level);
     const isChance = (failures: Failures, n: number): boolean =>
       (risenShare > 0 || this.isKnown(failures)) &&
       !exceeds(failures.failed, n) &&
@@ -113,10 +126,10 @@ export class FailureShare {
     );
   }
 
-  isHigh(period: Period): boolean {
+  private isHigh(period: Period): boolean {
     const { count, failed } = this.state.usual;
     const inDoubt = Math.min(this.firstShareMax, grownShareOf((failed + UNSEEN_FAILURES) / count));
-    return failedShareOf(period) >= Math.min(OUTAGE_SHARE, Math.max(grownShareOf(this.usualShare), inDoubt));
+    return failedShareOf(period) >= Math.min(OUTAGE_SHARE, Math.max(grownShareOf(this.level), inDoubt));
   }
 
   /** Adds the work of the last `ms`. Returns whether a rise has become the usual. */
@@ -129,6 +142,7 @@ export class FailureShare {
     if (state.risenMs > 0 && this.hasStopped({ count, failed, ms })) this.endRise();
     if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
     this.current = noPeriod();
+    this.votes *= state.held.length === 0 ? 0 : 1 - 1 / RISE.of;
     state.held.push(current);
     if (state.risenMs > 0) return this.followRise(current);
     for (
@@ -144,6 +158,13 @@ export class FailureShare {
     return false;
   }
 
+  /** A chronic error comes and goes. It is news again only beyond what was told, unless it has been mended meanwhile. */
+  private get level(): number {
+    const { usualShare, leading, state } = this;
+    if (state.toldShare <= usualShare || leading === undefined || !this.isKnown(leading)) return usualShare;
+    return Math.min(state.toldShare, RISE.times * usualShare);
+  }
+
   private followRise({ ms }: Period): boolean {
     const { state } = this;
     state.held = state.held.slice(-RISE.of);
@@ -156,7 +177,8 @@ export class FailureShare {
     if (!isAccepted && state.held.filter((one) => this.isHigh(one)).length >= RISE.until) return false;
     if (isAccepted) {
       state.usual = noPeriod();
-      this.learn(total);
+      const times = state.risenMs / total.ms;
+      this.learn({ count: times * total.count, failed: times * total.failed, ms: state.risenMs });
     }
     this.endRise();
     return isAccepted;
@@ -171,6 +193,7 @@ export class FailureShare {
   }
 
   private endRise(): void {
+    this.state.toldShare = Math.max(this.state.toldShare, failedShareOf(totalOf(this.state.held)));
     [this.state.held, this.state.risenMs, this.current, this.lull] = [[], 0, noPeriod(), noPeriod()];
   }
 
@@ -179,6 +202,7 @@ export class FailureShare {
     const { usual } = state;
     const kept = 0.5 ** (ms / HALF_LIFE_MS.durations);
     state.usual = { count: kept * usual.count + count, failed: kept * usual.failed + failed, ms: kept * usual.ms + ms };
+    state.toldShare *= 0.5 ** (ms / HALF_LIFE_MS.rises);
     if (failed === 0 || latest === undefined) return;
     const fingerprint = fingerprintOf(latest);
     state.errors = [...state.errors.filter((one) => one !== fingerprint), fingerprint].slice(-ERRORS_MAX);

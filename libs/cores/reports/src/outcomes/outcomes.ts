@@ -1,6 +1,6 @@
 /** How one route, handler, job or target ends, or all requests of a service. */
 import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
-import { HALF_LIFE_MS, RETRIES_MAX } from '../policy.js';
+import { HALF_LIFE_MS, OUTAGE_SHARE, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
 import { fallsShort } from './chance.js';
 import { Answers, type Counts, noCounts } from './answers.js';
@@ -42,12 +42,24 @@ export class Outcomes {
       failures: { rise },
     } = this;
     const [count, failed] = [sumOf(all, ({ n }) => n), sumOf(all, ({ failures }) => failures?.failed)];
-    if (answers === undefined || answers.usual.ms < HALF_LIFE_MS.load || failed > RETRIES_MAX) return false;
-    const streakMs = Math.min(...all.map(({ failures }) => failures?.streakMs ?? Infinity));
+    if (
+      answers === undefined ||
+      answers.expectedIn(WINDOW_MS) === 0 ||
+      answers.usual.ms < RETRIES.historyMs ||
+      failed > RETRIES.countMax
+    )
+      return false;
+    // Nothing is expected of a route that was idle, so only a long series of failures shows its outage.
+    if (rise !== undefined && rise.latestShare >= OUTAGE_SHARE) return false;
+    const streakMs = Math.min(
+      ...all.map(({ failures }) =>
+        failures ? Math.min(failures.streakMs, answers.quietMs) - failures.lastMs : Infinity,
+      ),
+    );
     return (
       !fallsShort(count - failed, answers.expectedIn(WINDOW_MS)) &&
       !fallsShort(0, count > failed ? 0 : answers.expectedIn(streakMs)) &&
-      !(rise && fallsShort(rise.count - rise.failed, answers.expectedIn(rise.ms)))
+      !(rise && rise.ms < HALF_LIFE_MS.load && fallsShort(rise.count - rise.failed, answers.expectedIn(rise.ms)))
     );
   }
 

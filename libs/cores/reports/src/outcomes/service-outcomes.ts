@@ -92,7 +92,7 @@ export class ServiceOutcomes {
   takeErrors({ routes = [], calls = [] }: Results): void {
     for (const one of [...routes, ...calls]) {
       const series = one.failures?.failed ? this.series.get('to' in one ? one.to : one.route) : undefined;
-      if (series !== undefined) series.outcomes.failures.latest = one.failures;
+      if (one.failures) series?.outcomes.failures.note(one.failures);
     }
   }
 

@@ -42,7 +42,7 @@ export class Traffic {
 
   get absence(): Absence | undefined {
     const { gap, expected, isAbsent, isDayKnown } = this;
-    const isSeen = isAbsent || (gap.ms >= WINDOW_MS / 2 && expected >= HANDFUL);
+    const isSeen = isAbsent || (gap.ms >= WINDOW_MS / 2 && expected >= 1);
     return isSeen ? { sinceMs: gap.ms, count: gap.count, expected, isDayKnown, isLasting: isAbsent } : undefined;
   }
 
