@@ -20,7 +20,11 @@ function coordinator() {
     values: async (name: string, part = '') =>
       (await lines(name)).filter((line) => line.includes(part)).map((line) => Number(line.split(' ').at(-1))),
     take: (name: string, { service = 'web', nowMs = 0, totals = TWO } = {}) =>
-      counters.take({ name, isTarget: name.includes('://'), totals, failed: 1, untimed: 1 }, service, nowMs),
+      counters.take(
+        { name, isTarget: name.includes('://'), totals, failed: 1, redirected: 0, refused: 0, untimed: 1 },
+        service,
+        nowMs,
+      ),
   };
 }
 

@@ -60,6 +60,15 @@ describe('successes that vanish', () => {
     expect(world.sent).toEqual([]);
   });
 
+  test('are found a quarter of an hour after passwords were guessed', () => {
+    const world = shop({ 'POST /login': { 200: 1, 401: 15 } }, 600);
+    world.change('shop', { 'POST /login': { 200: 1 } });
+    world.run(900, 30);
+    world.change('shop', { 'POST /login': { 401: 1 } });
+    world.run(40);
+    expect(world.sent).toEqual(['opened service/shop']);
+  });
+
   test('are one problem with the callers that pass the status on', () => {
     const world = new AnsweringWorld({
       web: { 'GET /a': { 200: 5 }, 'http://auth:80': { 200: 5 } },
@@ -148,6 +157,13 @@ describe('the share of failures', () => {
     world.report('shop-1', { results: { count: 0, failed: 0, routes: [{ route: 'GET /a', n: 1, failures }] } });
     world.run(10);
     expect(world.sent).toEqual(sent);
+  });
+
+  test('is not taken for retries once the successes that are left have become the usual', () => {
+    const world = shop({ 'GET /a': { 200: 20 }, 'GET /b': failing(0.7, 1.5) });
+    world.run(600, 5);
+    expect(world.sent).not.toContain('closed service/shop');
+    expect(world.open).toHaveLength(1);
   });
 
   test('pages for a quiet route when its successes are missed, and not for the retries of one client', () => {

@@ -34,6 +34,15 @@ const another = (service: string, piece: Piece): void => {
 
 beforeEach(() => begin());
 
+test('work that waits for a slow database both directly and through a service has that one cause', () => {
+  const both = (ms: number, idleMs: number): Piece => ({ idleMs, calls: [DB, ORDERS].map((to) => ({ to, n: 1, ms })) });
+  another('web', both(8, 0));
+  world.run(60);
+  does(queries(130));
+  does(both(520, 100), 3, 'web');
+  expect(after(90)).toEqual([SLOW_DB]);
+});
+
 describe.each([true, false])('where calls are followed: %s', (hasContext) => {
   test.each<[string, Piece, number?]>([
     [SLOW_DB, queries(130)],

@@ -39,8 +39,11 @@ export const OUTLIER_TIMES = 10;
 export const UNLIKELY = 16;
 /** A share of failures is measured over at least this much time and work. One client's retries fill one or two. */
 export const PERIOD = { ms: 30_000, count: 50 };
-/** A period is high at so many times the usual share, and so much more. A rise takes so many high periods of the last. */
-export const RISE = { times: 2, more: 0.02, from: 8, until: 3, of: 10 };
+/**
+ * A period is high at so many times the usual share, and so much more. Chronic failures drift by the hour, so it takes
+ * `harmlessTimes` below `ORDINARY_SHARE`. A rise takes so many high periods of the last.
+ */
+export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, from: 8, until: 3, of: 10 };
 /** One client that retries makes no more failures than this in a window. A quiet route's rate takes time to show. */
 export const RETRIES = { countMax: 20, historyMs: 60_000 };
 /** So many failures are an outage, and never become the usual. */

@@ -85,7 +85,9 @@ export function addedTimeOf(
   const waits = waitsOf(slow.every(({ now, usual }) => now.uses && usual.uses) ? work : all, targetAt);
   const [wait] = waits;
   if (ofLoop?.fault === 'starved' && threadShareOf(load.now) > 1 / 2) return ofLoop;
-  if (wait === undefined || wait.addedMs < addedMs / 2)
+  // One slow database may delay the work both directly and through a service that it calls.
+  const waitedMs = sumOf(waits, (one) => (one.addedMs >= CLEAR_SHARE * addedMs ? one.addedMs : 0));
+  if (wait === undefined || waitedMs < addedMs / 2)
     return { fault: traffic >= SURGE_TIMES ? 'traffic' : 'unknown', addedMs };
   const { now, usual } = wait;
   const calls = usual.n > 0 ? now.n / usual.n : Infinity;

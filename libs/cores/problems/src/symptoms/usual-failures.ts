@@ -21,13 +21,12 @@ export function comparedWithUsual(
   const baselines = facts.reports?.baselines.get(name);
   const own = baselines?.series.get(route)?.outcomes;
   if (own === undefined || reports.some(standsStill)) return { isUsual: false, isOnTop: false };
-  const isOnTop = reports.every(isThrown) && own.isOnTop(figures);
   const lastMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
-  // Retries end soon. A new error that outlasts them is told.
+  const isBrief = past.lastedMs(`failing/${key}/${route}`) - lastMs < PERIOD.ms;
+  const isOnTop = reports.every(isThrown) && own.isOnTop(figures, isBrief);
+  // Retries end soon. A new error that outlasts them is told, and so is one beside other trouble.
   const mayPass =
-    isOnTop &&
-    (reports.every(({ failures }) => own.failures.isKnown(failures)) ||
-      past.lastedMs(`retries ${key} ${route}`) - lastMs < PERIOD.ms);
+    isOnTop && !past.open.has(key) && (isBrief || reports.every(({ failures }) => own.failures.isKnown(failures)));
   const isOfRise = isInTotals(route) && baselines?.outcomes.all.failures.isUsual(figures) === true;
   return { isUsual: mayPass || isOfRise || own.failures.isUsual(figures), isOnTop };
 }

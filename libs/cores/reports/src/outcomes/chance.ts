@@ -1,5 +1,5 @@
 /** Whether a count differs from the usual by more than chance. Each ratio is a log-likelihood ratio. */
-import { HANDFUL, RISE, UNLIKELY, VANISHED } from '../policy.js';
+import { HANDFUL, ORDINARY_SHARE, RISE, UNLIKELY, VANISHED } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 const term = (count: number, expected: number): number => (count <= 0 ? 0 : count * Math.log(count / expected));
@@ -7,7 +7,10 @@ const shortfallOf = (count: number, expected: number): number => expected - coun
 
 /** The share of failures from which it has clearly grown. */
 export const grownShareOf = (usual: number): number =>
-  Math.min(Math.max(RISE.times * usual, usual + RISE.more), (1 + usual) / 2);
+  Math.min(
+    Math.max(RISE.times * usual, usual + RISE.more, Math.min(RISE.harmlessTimes * usual, ORDINARY_SHARE)),
+    (1 + usual) / 2,
+  );
 
 /** By the binomial distribution. */
 export function exceedsShare({ count, failed }: Tally, usual: number): boolean {

@@ -1,8 +1,8 @@
 /** How one route, handler, job or target ends, or all requests of a service. */
 import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
-import { HALF_LIFE_MS, OUTAGE_SHARE, RETRIES } from '../policy.js';
+import { HANDFUL, MANY_FAILURES, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
-import { fallsShort } from './chance.js';
+import { fallsShort, isFarBelow } from './chance.js';
 import { Answers, type Counts, noCounts } from './answers.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 
@@ -35,31 +35,25 @@ export class Outcomes {
     return { failures: copyOf(this.failures.state), answers: this.answers && { ...this.answers.usual } };
   }
 
-  /** Whether the few failures of the members' last seconds come on top of the usual successes, as one client's retries do. */
-  isOnTop(all: readonly Figures[]): boolean {
-    const {
-      answers,
-      failures: { rise },
-    } = this;
+  /**
+   * Whether the few failures of the members' last seconds come on top of the usual successes, as one client's retries do.
+   * Unless they are brief, they must be far more than the route usually gets.
+   */
+  isOnTop(all: readonly Figures[], isBrief: boolean): boolean {
+    const { answers } = this;
+    if (answers === undefined || answers.usual.ms < RETRIES.historyMs) return false;
     const [count, failed] = [sumOf(all, ({ n }) => n), sumOf(all, ({ failures }) => failures?.failed)];
-    if (
-      answers === undefined ||
-      answers.expectedIn(WINDOW_MS) === 0 ||
-      answers.usual.ms < RETRIES.historyMs ||
-      failed > RETRIES.countMax
-    )
-      return false;
-    // Nothing is expected of a route that was idle, so only a long series of failures shows its outage.
-    if (rise !== undefined && rise.latestShare >= OUTAGE_SHARE) return false;
-    const streakMs = Math.min(
-      ...all.map(({ failures }) =>
-        failures ? Math.min(failures.streakMs, answers.quietMs) - failures.lastMs : Infinity,
-      ),
+    const expected = answers.expectedIn(WINDOW_MS);
+    // Failures that last lower the successes that are expected.
+    const isLasting = (this.failures.rise?.latestShare ?? 0) >= MANY_FAILURES.from.share;
+    if (expected === 0 || failed > RETRIES.countMax || isLasting) return false;
+    const streaksMs = all.flatMap(({ failures }) =>
+      failures ? Math.min(failures.streakMs, answers.quietMs) - failures.lastMs : [],
     );
     return (
-      !fallsShort(count - failed, answers.expectedIn(WINDOW_MS)) &&
-      !fallsShort(0, count > failed ? 0 : answers.expectedIn(streakMs)) &&
-      !(rise && rise.ms < HALF_LIFE_MS.load && fallsShort(rise.count - rise.failed, answers.expectedIn(rise.ms)))
+      (isBrief || isFarBelow(expected, Math.max(HANDFUL, count))) &&
+      !fallsShort(count - failed, expected) &&
+      !fallsShort(0, count > failed ? 0 : answers.expectedIn(Math.min(...streaksMs)))
     );
   }
 
