@@ -69,6 +69,17 @@ describe('successes that vanish', () => {
     expect(world.sent).toEqual(['opened service/shop']);
   });
 
+  test('are found on a removed route soon after an hour without requests', () => {
+    const world = shop({ 'GET /a': { 200: 5 }, 'POST /b': { 200: 2 } });
+    world.change('shop', { 'POST /b': {} });
+    world.run(HOUR, 100);
+    world.change('shop', { 'POST /b': { 200: 2 } });
+    world.run(900, 30);
+    world.change('shop', { 'POST /b': {}, [NO_ROUTE]: { 404: 2 } });
+    world.run(60, 5);
+    expect(titles(world)).toEqual(['critical: shop answers POST /b with 404']);
+  });
+
   test('are one problem with the callers that pass the status on', () => {
     const world = new AnsweringWorld({
       web: { 'GET /a': { 200: 5 }, 'http://auth:80': { 200: 5 } },

@@ -25,7 +25,10 @@ export function ofRises(service: Service, { facts }: Context): RiseSymptom[] {
   const riseOf = (name: string, { failures }: Outcomes): Rise | undefined => {
     const { rise, recent, usualShare } = failures;
     if (rise?.isLasting || ofAll === undefined || !isInTotals(name)) return rise;
-    const isPart = recent.failed >= FAILURES_MIN && failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
+    const isPart =
+      failures.sinceFailureMs < ofAll.ms &&
+      recent.failed >= FAILURES_MIN &&
+      failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
     return isPart ? { ...ofAll, ...recent, usualShare } : rise;
   };
   const { key } = service;

@@ -128,7 +128,9 @@ export class Answers {
   private notePause(step: Counts): void {
     this.quietMs += step.ms;
     if (this.goodOf(step) === 0) return;
-    this.pauseMs = Math.max(this.quietMs - step.ms, this.pauseMs * 0.5 ** (step.ms / HALF_LIFE_MS.load));
+    // A longer pause was an outage or a night, and must not hide what follows it.
+    const pauseMs = Math.min(this.quietMs - step.ms, VANISHED.replacedWithinMs / 2);
+    this.pauseMs = Math.max(pauseMs, this.pauseMs * 0.5 ** (step.ms / HALF_LIFE_MS.load));
     this.quietMs = 0;
   }
 

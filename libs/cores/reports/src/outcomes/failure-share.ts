@@ -58,12 +58,12 @@ const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
 export class FailureShare {
   /** The error of most failures that are not learned yet, by the majority vote of Boyer and Moore. */
   leading: Failures | undefined;
+  sinceFailureMs = 0;
   private votes = 0;
   private latest: Failures | undefined;
   private current = noPeriod();
   /** During a rise: what has passed since its failures last kept their pace. */
   private lull = noPeriod();
-  private sinceFailureMs = 0;
 
   /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
   constructor(
