@@ -42,7 +42,7 @@ export function declareSilences(program: Command, context: CliContext, done: (co
       .argument('<key>', 'a service, the address of a dependency such as db:5432, or another key')
       .option('--for <time>', 'how long, such as 30m or 2h (default: 1h)', duration)
       .option('--at <time>', 'when it begins, such as 02:30 or "2027-03-01 02:30" (default: now)')
-      .option('--every <days>', 'repeat it: day, or days of the week such as sun or mon,thu')
+      .option('--every <days>', 'repeat it: day, or days of the week such as sun, mon-fri or mon,thu')
       .option('--time-zone <zone>', 'with --every: such as Europe/Berlin (default: that of this machine)'),
   );
   withClusterOptions(

@@ -61,8 +61,8 @@ function symptomOf(key: string, given: string | undefined, { problems, closed }:
 
 function startOf({ at, every, timeZone }: Typed, nowUnixMs: number): { fromUnixMs?: number; schedule?: Schedule } {
   if (every !== undefined) {
+    const days = /^(?:day|daily)$/i.test(every) ? undefined : [...new Set(every.split(',').flatMap(daysOf))];
     if (at === undefined) throw usage('--every needs a time of day, such as --at 02:30');
-    const days = every.toLowerCase() === 'day' ? undefined : [...new Set(every.split(',').map(dayOf))];
     return { schedule: { days, time: at, timeZone: timeZone ?? Intl.DateTimeFormat().resolvedOptions().timeZone } };
   }
   if (timeZone !== undefined)
@@ -71,6 +71,13 @@ function startOf({ at, every, timeZone }: Typed, nowUnixMs: number): { fromUnixM
   const fromUnixMs = comingTimeOf(at, nowUnixMs);
   if (fromUnixMs === null) throw usage(`--at '${at}' is not a time: write it like 02:30 or "2027-03-01 02:30"`);
   return { fromUnixMs };
+}
+
+/** One day, or a range such as `mon-fri` or `fri-mon`. */
+function daysOf(given: string): Weekday[] {
+  const [, first = given, last = given] = /^([^-]+)-([^-]+)$/.exec(given) ?? [];
+  const onwards = [...WEEKDAYS, ...WEEKDAYS].slice(WEEKDAYS.indexOf(dayOf(first)));
+  return onwards.slice(0, onwards.indexOf(dayOf(last)) + 1);
 }
 
 function dayOf(given: string): Weekday {

@@ -1,6 +1,7 @@
 /** `muster ack`, `expect`, `maintenance` and `unsilence`. */
 import type { ClusterProblems, SilenceResult } from '@muster/contracts';
 import { capital, formatNames, plain } from '@muster/explain';
+import { readStatus } from '../../cluster-client/cluster-client.js';
 import { postAction } from '../../cluster-client/post-action.js';
 import { readProblemsWithSilences } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
@@ -19,6 +20,7 @@ export async function runSilence(context: CliContext, options: ClusterOptions, t
   return print(context, options, result, [
     `${capital(silence.kind)}: ${formatSubject(silence)}, ${formatTerm(silence, context.nowUnixMs())}.`,
     effectOf(result, known),
+    ...(silence.kind === 'maintenance' ? await doubtsAbout(context, options, silence.key) : []),
     `\`${sameCluster(context.terminal.command, `unsilence ${silence.id}`, options)}\` ends it.`,
   ]);
 }
@@ -52,6 +54,14 @@ function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }:
   return problems.some((one) => one.key === key)
     ? `${key} is still sent, for its other symptoms.`
     : 'It is not open now.';
+}
+
+/** A mistyped name would silence nothing. It is not refused, because the service may join later. */
+async function doubtsAbout(context: CliContext, options: ClusterOptions, key = ''): Promise<string[]> {
+  if (!key.startsWith('service/')) return [];
+  const read = await readStatus(urlsFor(context, options), tokenFor(context, options)).catch(() => null);
+  if (read === null || Object.values(read.status.membership).some(({ service }) => service === nameIn(key))) return [];
+  return [`But no service is called '${nameIn(key)}' now: check the name. A dependency needs its port, as in db:5432.`];
 }
 
 const readKnown = (context: CliContext, options: ClusterOptions): Promise<ClusterProblems> =>

@@ -22,7 +22,7 @@ async function run(line: string, more: object = {}): Promise<{ code: number; tex
   const posted: unknown[] = [];
   const url = await visit.serve(({ method, body }) => {
     if (method === 'POST') posted.push(body);
-    return [200, { ...known, ...more, silence, keys: [] }];
+    return [200, { ...known, silence, keys: [], ...more }];
   });
   const { code, out, err } = await visit.muster([...line.split(' '), '--url', url]);
   return { code, text: out + err, posted };
@@ -33,6 +33,8 @@ test.each([
   ['expect --hosts *.example.com', { hosts: '*.example.com' }],
   ['maintenance db:5432 --at 2030-01-01T01:00+01:00', { key: 'dependency/db:5432', fromUnixMs: Date.UTC(2030, 0) }],
   ['maintenance web --every Monday,thu --at 2:30', { schedule: { days: ['mon', 'thu'], time: '2:30' } }],
+  ['maintenance web --every sat-mon,wed --at 2:30', { schedule: { days: ['sat', 'sun', 'mon', 'wed'] } }],
+  ['maintenance web --every daily --at 2:30', { schedule: { time: '2:30' } }],
   ['unsilence web', { id: silence.id }],
 ])('%s posts its request', async (line, body) => {
   expect(await run(line)).toMatchObject({ code: EXIT.ok, posted: [body] });
@@ -43,7 +45,7 @@ test.each([
   ['expect *.example.com', '--hosts'],
   ['maintenance web --at 2h', "'2h' is not a time"],
   ['maintenance web --at 2030-02-30', "'2030-02-30' is not a time"],
-  ['maintenance web --every month --at 2:30', "'month' is not a day"],
+  ['maintenance web --every month', "'month' is not a day"],
   ['maintenance web --at 2:30 --time-zone UTC', '--time-zone needs --every'],
   ['maintenance web --for 0s', 'from 1s to 30d'],
   ['unsilence mail', "'mail' names no"],
@@ -70,4 +72,13 @@ test('a time of day that has passed is tomorrow', () => {
   const at = (day: number, hour: number): number => new Date(2027, 0, day, hour).getTime();
   const times = ['11:00', '12:00', '13:00'].map((time) => comingTimeOf(time, at(31, 12) + 30_000));
   expect(times).toEqual([at(32, 11), at(31, 12), at(31, 13)]);
+});
+
+test.each([
+  ['web', false],
+  ['mail', true],
+])('maintenance of web, where only %s runs, doubts the name: %s', async (service, isDoubted) => {
+  const status = { totalNodes: 1, healthyNodes: 1, hasQuorum: true, membership: { one: { nodeId: 'one', service } } };
+  const { code, text } = await run('maintenance web', { ...status, silence: { ...silence, kind: 'maintenance' } });
+  expect([code, text.includes("no service is called 'web'")]).toEqual([EXIT.ok, isDoubted]);
 });
