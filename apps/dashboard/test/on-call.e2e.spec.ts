@@ -50,7 +50,12 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
       await page.getByLabel('Your name').fill('ada');
       await page.keyboard.press('Enter');
       await page.getByText(/open for .*, acknowledged by ada/).waitFor();
-      await expectAndEnd({ kind: 'acknowledged', reason: 'on it' });
+      expect(await silences()).toMatchObject([{ reason: 'on it' }]);
+      await click('Take over…');
+      await page.getByLabel('Your name').fill('bob');
+      await page.keyboard.press('Enter');
+      await page.getByText(/open for .*, acknowledged by bob/).waitFor();
+      await expectAndEnd({ kind: 'acknowledged', by: 'bob' });
 
       await click('This is expected…');
       await page.getByLabel('Reason', { exact: true }).fill('retired');
@@ -58,6 +63,7 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
       await expectAndEnd({ kind: 'expected', key: 'service/orders', reason: 'retired' });
 
       await click('Maintenance…');
+      expect(await page.getByLabel('Length in minutes').getAttribute('max')).toBe('43200');
       await page.getByLabel('When').selectOption('Every week');
       await page.getByLabel('Sun', { exact: true }).check();
       await page.getByLabel('Begins at').fill('02:30');

@@ -19,8 +19,12 @@ export function ProblemActions({ problem, all, onChange }: SilencingProps): Reac
     { kind: 'expected', label: 'This is expected', fields: <ExpectedFields of={problem} /> },
     { kind: 'maintenance', label: 'Maintenance', fields: <MaintenanceFields subjectKey={subjectKey} /> },
   ];
-  if ((acknowledged ?? closedAtUnixMs) === undefined)
-    actions.unshift({ kind: 'acknowledged', label: 'Acknowledge', fields: <KeyField of={problem} /> });
+  if (closedAtUnixMs === undefined)
+    actions.unshift({
+      kind: 'acknowledged',
+      label: acknowledged ? 'Take over' : 'Acknowledge',
+      fields: <KeyField of={problem} />,
+    });
   return <SilenceActions of={actions} all={all} onChange={onChange} />;
 }
 

@@ -14,6 +14,7 @@ const EXPECTED_MINUTES = Object.entries({
   10_080: 'At most 1 week',
   43_200: 'At most 30 days',
 });
+const MAINTENANCE_MINUTES_MAX = 30 * 24 * 60;
 const HOSTS = 'a pattern of hosts';
 
 export const KeyField = ({ of }: { readonly of: Problem }): ReactNode => (
@@ -62,7 +63,15 @@ export function MaintenanceFields({ subjectKey = '' }: { readonly subjectKey?: s
       <Select label="Service or dependency" name="key" options={[...subjects]} required />
       <div className={styles.pair}>
         <Select label="When" name="when" options={WHEN} onChange={({ target }) => setWhen(target.value)} />
-        <Field label="Length in minutes" name="minutes" type="number" min={1} defaultValue={60} required />
+        <Field
+          label="Length in minutes"
+          name="minutes"
+          type="number"
+          min={1}
+          max={MAINTENANCE_MINUTES_MAX}
+          defaultValue={60}
+          required
+        />
       </div>
       {when === 'later' && <Field label={`Begins (${timeZone})`} name="from" type="datetime-local" required />}
       {when === 'weekly' && <Days />}
