@@ -142,6 +142,13 @@ describe('an acknowledgement', () => {
   });
 });
 
+test('an update under the title of an expected symptom says what is new', () => {
+  report([bug('export', 900)]);
+  silence({ kind: 'expected', key: SHOP });
+  report([bug('export', 900), bug('cart', 600)], 120);
+  expect(textOf(last(), sender)).toContain('shop fails GET /export\nNew: shop fails GET /cart.');
+});
+
 describe('an expected symptom', () => {
   beforeEach(() => {
     report([bug('export')]);

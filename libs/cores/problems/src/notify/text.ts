@@ -113,6 +113,12 @@ function restOf(changeCount: number, omittedCount: number): string | null {
   return `And ${changeCount + omittedCount} more: ${formatCount(changeCount, 'change')}, and ${formatOmitted(omittedCount)}.`;
 }
 
+/** The title names the worst symptom, which the reader may know already. */
+function newsSentence({ problem: { title, symptoms = [] }, lastSent }: ProblemNotification): string {
+  const news = symptoms.find(({ id }) => lastSent?.extent?.symptoms?.includes(id) === false);
+  return news === undefined || title.startsWith(news.title) ? '' : `New: ${plain(news.title)}.`;
+}
+
 /** The key ties a closing to its opening, and is what a mute takes. */
 function paragraphOf(notification: ProblemNotification, sender: Sender): Paragraph {
   const { change, problem, lastSent } = notification;
@@ -156,7 +162,14 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
       : `It comes and goes: it has returned ${formatCount(problem.returns.count, 'time')}.`;
   return linked(
     `${SIGNS[severity]}${note}${key}: ${title}`,
-    [standInSentence(notification), acknowledgedSentence(notification), outlasts && `${outlasts.text}.`, before, again]
+    [
+      sender.hasReasons && newsSentence(notification),
+      standInSentence(notification),
+      acknowledgedSentence(notification),
+      outlasts && `${outlasts.text}.`,
+      before,
+      again,
+    ]
       .filter(Boolean)
       .join(' '),
     reason,
