@@ -17,7 +17,7 @@ export function addPagingBenchmarks(
         .choices(['situations', 'outages', 'ingress'])
         .default('situations'),
     )
-    .option('--steady <seconds>', 'plain traffic at first (default: 90, 180 for outages, 1920 for ingress)', count)
+    .option('--steady <seconds>', 'plain traffic at first (default: 90, 180 for outages, 12600 for ingress)', count)
     .option('--record <file>', 'keeps the last ten minutes for `muster replay`')
     .option('--json', 'machine-readable')
     .action(async (options: OrdinaryOptions & { json?: boolean }) =>

@@ -23,7 +23,7 @@ import { SITUATIONS } from './situations.js';
 const PLAYS = {
   situations: { situations: SITUATIONS, steady: 90, seconds: 490 },
   outages: { situations: OUTAGES, steady: 180, seconds: 90 },
-  ingress: { situations: [INGRESS], steady: 1920, seconds: 180 },
+  ingress: { situations: [INGRESS], steady: 12_600, seconds: 180 },
 };
 
 export interface OrdinaryOptions {

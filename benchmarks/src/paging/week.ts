@@ -1,5 +1,5 @@
 /** Scores a simulated week: Muster's messages, and burn-rate alerts on the same traffic. */
-import type { Explanation } from '@muster/problems';
+import { explanationOf } from '@muster/problems';
 import {
   type Alert,
   formatWeekTime,
@@ -27,10 +27,6 @@ export interface WeekBenchOptions {
 const OBJECTIVES = [99.9, 99];
 const BUSY_PER_SECOND = 5;
 const PAGE_SECONDS = 30;
-
-const { explanationOf } = (await import(
-  new URL('text/explanation.js', import.meta.resolve('@muster/problems')).href
-)) as { explanationOf: (stages: unknown) => Explanation };
 
 function rowsOf(name: string, { outcomes, noise }: Score): BenchResult[] {
   const count = <T>(metric: string, all: readonly T[], test: (one: T) => boolean): BenchResult => ({

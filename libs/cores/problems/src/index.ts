@@ -14,7 +14,7 @@ export { erasure, redacted } from './state/quoted-texts.js';
 export { type Findings, listed, openKeys, review, withPresent } from './state/review.js';
 export { type Facts, MAJORITY_KEY, type Outage, type Watched } from './input/facts.js';
 export { type Finding } from './text/description.js';
-export { type Explanation } from './text/explanation.js';
+export { type Explanation, explanationOf } from './text/explanation.js';
 export { majorityLost, raftStalled } from './text/of-muster.js';
 export { type ChatFormat, discordBody, googleChatBody, slackBody, teamsBody } from './notify/chats.js';
 export { alertsBody, omittedAlert, testAlerts, webhookBody } from './notify/formats.js';

@@ -1,3 +1,4 @@
+/** @slow */
 import { AnsweringWorld, NO_ROUTE, type Rates } from '../testing/answering-world.js';
 
 const HOUR = 3600;
@@ -175,6 +176,16 @@ describe('the share of failures', () => {
     world.run(600, 5);
     expect(world.sent).not.toContain('closed service/shop');
     expect(world.open).toHaveLength(1);
+  });
+
+  test('does not learn the first seconds of an incident as a known error', () => {
+    const { failures } = shop({ 'GET /a': {} }, 10).reports.baselines.services.get('shop')!.outcomes.all;
+    const error = { ...bug('a'), code: '500', failed: 7, streak: 1, streakMs: 0, lastMs: 0 };
+    failures.advance(60, 0, 30_000);
+    failures.note(error);
+    for (const failed of [5, 20]) failures.advance(60, failed, 30_000);
+    expect(failures.usualShare).toBeGreaterThan(0.04);
+    expect(failures.isUsual([{ n: 20, failures: error }])).toBe(false);
   });
 
   test('pages for a quiet route when its successes are missed, and not for the retries of one client', () => {

@@ -26,8 +26,11 @@ const usual: Beat = {
     count: 9,
     failed: 2,
     status: 500,
+    redirected: 1,
+    refused: 3,
+    unmatched: 1,
     routes: [{ route: 'GET /', n: 9, total: 3, isStuck: true, failures }],
-    waiting: [{ route: 'GET /', via: '' }],
+    waiting: [{ route: 'GET /', via: '', n: 2, ms: 4000 }],
     failedChecks: [{ name: 'bus', via: 'kafka://bus:9092' }],
     durations: [
       {
@@ -36,6 +39,9 @@ const usual: Beat = {
         from: 3,
         n: '8,0,1',
         failed: 1,
+        redirected: 1,
+        refused: 2,
+        status: 403,
         untimed: 1,
         busyMs: 2,
         uses: [{ to: 'redis://a:1', n: 2, ms: 3, poolMs: 1, waitMs: 2 }],

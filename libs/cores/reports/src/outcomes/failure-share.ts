@@ -61,6 +61,8 @@ export class FailureShare {
   sinceFailureMs = 0;
   private votes = 0;
   private latest: Failures | undefined;
+  /** The error of the last learned period. It may be the start of an incident, until another period is learned. */
+  private unconfirmed: number | undefined;
   private current = noPeriod();
   /** During a rise: what has passed since its failures last kept their pace. */
   private lull = noPeriod();
@@ -179,6 +181,7 @@ export class FailureShare {
       state.usual = noPeriod();
       const times = state.risenMs / total.ms;
       this.learn({ count: times * total.count, failed: times * total.failed, ms: state.risenMs });
+      this.confirmError();
     }
     this.endRise();
     return isAccepted;
@@ -203,8 +206,13 @@ export class FailureShare {
     const kept = 0.5 ** (ms / HALF_LIFE_MS.durations);
     state.usual = { count: kept * usual.count + count, failed: kept * usual.failed + failed, ms: kept * usual.ms + ms };
     state.toldShare *= 0.5 ** (ms / HALF_LIFE_MS.rises);
-    if (failed === 0 || latest === undefined) return;
-    const fingerprint = fingerprintOf(latest);
-    state.errors = [...state.errors.filter((one) => one !== fingerprint), fingerprint].slice(-ERRORS_MAX);
+    this.confirmError();
+    this.unconfirmed = failed === 0 || latest === undefined ? undefined : fingerprintOf(latest);
+  }
+
+  private confirmError(): void {
+    const { state, unconfirmed } = this;
+    if (unconfirmed !== undefined)
+      state.errors = [...state.errors.filter((one) => one !== unconfirmed), unconfirmed].slice(-ERRORS_MAX);
   }
 }

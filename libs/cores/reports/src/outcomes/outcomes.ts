@@ -46,7 +46,7 @@ export class Outcomes {
     const expected = answers.expectedIn(WINDOW_MS);
     // Failures that last lower the successes that are expected.
     const isLasting = (this.failures.rise?.latestShare ?? 0) >= MANY_FAILURES.from.share;
-    if (expected === 0 || failed > RETRIES.countMax || isLasting) return false;
+    if (expected === 0 || Math.max(expected, failed) > RETRIES.countMax || isLasting) return false;
     const streaksMs = all.flatMap(({ failures }) =>
       failures ? Math.min(failures.streakMs, answers.quietMs) - failures.lastMs : [],
     );
