@@ -188,6 +188,12 @@ describe('the share of failures', () => {
     expect(failures.isUsual([{ n: 20, failures: error }])).toBe(false);
   });
 
+  test('is compared with nothing if it has been high from the start', () => {
+    const world = shop({ 'handler of queue mails': failing(0.17, 10) }, 400);
+    expect(titles(world)).toEqual(['warning: shop fails the handler of queue mails often']);
+    expect(world.open[0]?.reason).toContain('as since it was first seen');
+  });
+
   test('pages for a quiet route when its successes are missed, and not for the retries of one client', () => {
     const world = shop({ 'GET /a': { 200: 20 }, 'GET /old': { 200: 0.05 } }, HOUR);
     world.change('shop', { 'GET /old': { 200: 0.05, 500: 1, failure: bug('old') } });

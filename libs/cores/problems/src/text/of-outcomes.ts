@@ -9,11 +9,13 @@ import { type AbsentSymptom, ANY_ROUTE, only, type RejectedSymptom, type RiseSym
 import { dependency, nounOf, rolloutWordsOf, type Row } from './description.js';
 import { routeSentences } from './of-work.js';
 
-const formatUsual = ({ usualShare }: Rise): string =>
-  `usually ${usualShare === 0 ? 'none' : usualShare < 0.01 ? 'under 1%' : formatShare(usualShare)}`;
+const formatUsual = ({ usualShare, isFromStart }: Rise): string =>
+  isFromStart
+    ? 'as since it was first seen'
+    : `usually ${usualShare === 0 ? 'none' : usualShare < 0.01 ? 'under 1%' : formatShare(usualShare)}`;
 
-export const riseTitleOf = ({ service, route }: RiseSymptom): string =>
-  `${service.name} fails ${formatWork(route)} more often than usual`;
+export const riseTitleOf = ({ service, route, rise: { isFromStart } }: RiseSymptom): string =>
+  `${service.name} fails ${formatWork(route)} ${isFromStart ? 'often' : 'more often than usual'}`;
 
 function riseSentences([first, ...others]: readonly RiseSymptom[]): string {
   if (first === undefined) return '';
@@ -22,7 +24,7 @@ function riseSentences([first, ...others]: readonly RiseSymptom[]): string {
   const rest = others.filter(({ key }) => key === first.key).map((one) => plain(one.route));
   return [
     asSentence(
-      `${formatWork(route)} of ${service.name} failed ${figures}: ${formatShare(failedShareOf(own))}, ${formatUsual(own)}`,
+      `in ${service.name}, ${formatWork(route)} failed ${figures}: ${formatShare(failedShareOf(own))}, ${formatUsual(own)}`,
     ),
     asSentence(`the commonest error: ${formatFailure(failures)}`),
     rest.length === 0 ? '' : `Failing too: ${formatNames(rest)}.`,

@@ -37,6 +37,8 @@ export interface Rise extends Readonly<Period> {
   readonly usualShare: number;
   /** The lowest share of the last few periods. */
   readonly latestShare: number;
+  /** It has never been seen to fail less. */
+  readonly isFromStart: boolean;
   readonly isLasting: boolean;
 }
 
@@ -83,12 +85,14 @@ export class FailureShare {
   }
 
   get rise(): Rise | undefined {
-    const { held, risenMs } = this.state;
+    const { held, risenMs, usual } = this.state;
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
     const high = held.filter((one) => this.isHigh(one));
     const { usualShare } = this;
     const latestShare = Math.min(...held.slice(-RISE.until).map(failedShareOf));
-    return high.length < RISE.until ? undefined : { ...totalOf(held), usualShare, latestShare, isLasting: risenMs > 0 };
+    return high.length < RISE.until
+      ? undefined
+      : { ...totalOf(held), usualShare, latestShare, isFromStart: usual.count === 0, isLasting: risenMs > 0 };
   }
 
   /** Takes the commonest error of a member's last seconds. */
