@@ -61,10 +61,8 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
   return [...Map.groupBy(byMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
     const elsewhere = idleAndWell(reports, serving, facts);
     const total = sumOf(reports, countOf) * (1 + sumOf(elsewhere, (times) => times) / reports.length);
-    const figures = [
-      ...reports,
-      ...elsewhere.map((times) => ({ n: Math.floor((times * sumOf(reports, ({ n }) => n)) / reports.length) })),
-    ];
+    const reported = sumOf(reports, ({ n }) => n);
+    const figures = [...reports, ...elsewhere.map((times) => ({ n: Math.floor((times * reported) / reports.length) }))];
     const { isUsual, isOnTop } = comparedWithUsual(service, reports, figures, context);
     const failing = (isOpen: boolean): Reported[] =>
       route === ANY_ROUTE || isUsual ? [] : failingOf(reports, figures, isOpen);
