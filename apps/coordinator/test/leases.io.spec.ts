@@ -187,7 +187,9 @@ describe('with three coordinators', () => {
       const [store, other] = stores;
       expect(await store.acquire(key, owner, 1000)).toEqual({ acquired: false });
       expect([await store.renew(key, 'x', 1000), await store.release(key, 'x')]).toEqual([false, false]);
-      expect(await other.renew(key, owner, 1)).toBe(true);
+      expect(await other.renew(key, owner, LONG.ttlMs)).toBe(true);
+      // If a slow answer makes the store repeat this, the lock has expired by then. `lease-client.spec.ts` has both results.
+      await other.renew(key, owner, 1);
       await until('the shortened lock has expired', async () => (await viewAt(trio.urls()[0]!, key))?.holder === null);
       expect([await store.renew(key, owner, 1000), await store.release(key, owner)]).toEqual([false, false]);
       expect(await store.acquire(key, owner, 30 * 86_400_000)).toMatchObject({ acquired: true });

@@ -1,5 +1,5 @@
 import { Rig } from '../../testing/rig.js';
-import { runCoordinatorOf } from './adapters.js';
+import { lockStoreOf, runCoordinatorOf } from './adapters.js';
 import { type Lease, LeaseError } from './lease.js';
 
 const down = (): never => {
@@ -7,6 +7,17 @@ const down = (): never => {
 };
 let rig: Rig;
 beforeEach(() => (rig = new Rig()));
+
+test.each([
+  [0, true],
+  [1, false],
+])('a lock that is shortened to 1 ms, with %i lost answers, counts as renewed: %s', async (lostCount, isRenewed) => {
+  const store = lockStoreOf(rig.holder('a'));
+  await rig.result(store.acquire('x', 'me', 600_000));
+  let count = 0;
+  rig.onAnswer = () => count++ < lostCount && rig.timers.sleep(1000).then(down);
+  expect(await rig.result(store.renew('x', 'me', 1))).toBe(isRenewed);
+});
 
 describe('a holder', () => {
   test('that is cut off stops by its own clock before another one begins', async () => {
