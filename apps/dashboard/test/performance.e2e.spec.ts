@@ -19,7 +19,7 @@ afterAll(async () => {
   test('the page says which route is slow and why, and what a rollout did, also after a restart', async () => {
     const [server, api, browser] = await Promise.all([TestServer.plan(), Inbox.open(), launch()]);
     opened.push(() => Promise.all([server.close(), api.close(), browser.close()]));
-    api.answer = (response) => void setTimeout(() => response.end(), 30);
+    api.answer = (response) => void setTimeout(() => response.end(), 250);
     const running = await server.start({});
     const start = (version: number): Service => {
       const env = {
