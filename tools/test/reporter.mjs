@@ -1,5 +1,5 @@
 /**
- * A jest reporter that writes each spec's counts, skipped tests and time to `MUSTER_TEST_RESULT`, for `results.mjs`.
+ * A jest reporter that writes each spec's counts, failed and skipped tests and time to `MUSTER_TEST_RESULT`, for `results.mjs`.
  * With `MUSTER_TEST_PROGRESS` it stands in for jest's own: it prints failures, and now and then how far the run is.
  */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
@@ -33,6 +33,9 @@ export default class ResultReporter {
       passed: spec.numPassingTests,
       // An error outside the tests counts as one failure.
       failed: spec.numFailingTests + (spec.testExecError ? 1 : 0),
+      failures: spec.testResults
+        .filter(({ status }) => status === 'failed')
+        .map(({ fullName, failureMessages: [message = ''] }) => `${fullName}: ${message.split(/\n\s+at /)[0]}`),
       skipped: spec.testResults
         .filter(({ status }) => status !== 'passed' && status !== 'failed')
         .map((test) => test.ancestorTitles.join(' › ') || test.title),

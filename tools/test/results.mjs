@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** @typedef {{ file: string, runtimeMs: number, passed: number, failed: number, skipped: string[] }} Result */
+/** @typedef {{ file: string, runtimeMs: number, passed: number, failed: number, failures?: string[], skipped: string[] }} Result */
 
 /**
  * @param {string} folder

@@ -19,7 +19,8 @@ import { longSchedule } from './tiers.mjs';
  * no unit tests take long each, and start at once so that no core is idle at the end.
  * @param {Run} run @param {Plan} plan @returns {Promise<void>} */
 export async function runTiers(run, { checks, specs, title, isBrief }) {
-  const groups = Object.groupBy(specs, ({ file, tier, isQuick }) => {
+  const groups = Object.groupBy(specs, ({ file, tier, isQuick, isAlone }) => {
+    if (isAlone) return 'alone';
     if (tier === 'unit') return 'unit';
     if (isQuick) return 'quick';
     return tier === 'e2e' && file.startsWith(`${INTEGRATION_TESTS}/`) ? 'clusters' : 'rest';
@@ -39,6 +40,7 @@ export async function runTiers(run, { checks, specs, title, isBrief }) {
     await runGroup('clusters', 'e2e tests of whole clusters', 1);
   };
   await Promise.all([others(), oneAtATime()]);
+  await runGroup('alone', 'e2e tests that need the machine', 1);
 }
 
 /** @param {Run} run @param {Plan} plan @returns {Promise<void>} */

@@ -1,10 +1,13 @@
 /** The end of a run: the slowest files, what did not run and why, how to repeat each failure, and the counts. */
+import { stripVTControlCharacters } from 'node:util';
 import { resultsOf } from './results.mjs';
 import { isCi } from './run.mjs';
 import { QUICK_SECONDS_MAX, tierOf } from './tiers.mjs';
 
 const SKIPPED_GROUPS_SHOWN = 40;
 const SLOW_FILES_SHOWN = 5;
+/** The end of a log may be all that is kept of it, so it repeats the start of each failure. */
+const FAILURES_SHOWN = { count: 10, length: 400 };
 
 /**
  * Prints the summary, whose last line is `N passed, N failed, N skipped`, and returns the exit code.
@@ -72,6 +75,8 @@ function printSkipped(results, missing) {
 function printFailures({ failedSteps, seed }, results) {
   const files = results.filter(({ failed }) => failed > 0).map(({ file }) => file);
   if (failedSteps.length > 0) console.log(`\nFailed: ${failedSteps.map(({ title }) => title).join('; ')}`);
+  for (const failure of results.flatMap(({ failures = [] }) => failures).slice(0, FAILURES_SHOWN.count))
+    console.log(`  ● ${stripVTControlCharacters(failure).replaceAll(/\s+/g, ' ').slice(0, FAILURES_SHOWN.length)}`);
   const script = files.some((file) => tierOf(file) === 'long') ? 'npm run test:long' : 'npm test';
   const commands = failedSteps.flatMap(({ repeat }) => repeat ?? []);
   if (files.length > 0) commands.push(`MUSTER_PROPERTY_SEED=${seed} ${script} -- ${files.join(' ')}`);

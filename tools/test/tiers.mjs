@@ -6,7 +6,7 @@
  * @property {string} file relative to the checkout
  * @property {Tier} tier
  * @property {boolean} isQuick whether `npm test` runs it
- * @property {boolean} isAlone whether a long test needs the machine for itself
+ * @property {boolean} isAlone whether it needs the machine for itself
  * @property {number} minutes about how long a long test takes
  */
 
@@ -20,7 +20,7 @@ export const TARGETS = { unit: 'test', io: 'test-io', e2e: 'test-e2e' };
 /** A unit spec that takes longer gets the tag `@slow`. */
 export const QUICK_SECONDS_MAX = 3;
 
-const TAGS = { unit: ['slow'], io: ['quick'], e2e: ['quick'], long: ['alone', 'minutes'] };
+const TAGS = { unit: ['slow'], io: ['quick'], e2e: ['quick', 'alone'], long: ['alone', 'minutes'] };
 
 /** Reads the tags in the comment that a spec begins with. @param {string} file @param {string} text @returns {Spec} */
 export function specOf(file, text) {

@@ -1,4 +1,8 @@
-/** How real processes end, are blocked and near their limits, and what their agents say of it. */
+/**
+ * How real processes end, are blocked and near their limits, and what their agents say of it.
+ *
+ * @alone A process that fails has 2 s to start a thread and send its last words.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@muster/testing';

@@ -1,4 +1,8 @@
-/** Unchanged programs with `muster-agent/register`. */
+/**
+ * Unchanged programs with `muster-agent/register`.
+ *
+ * @alone A process that ends has 2 s to start a thread and send its last words, and 0.5 s to leave.
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
