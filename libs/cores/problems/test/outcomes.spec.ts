@@ -178,6 +178,25 @@ describe('the share of failures', () => {
     expect(world.open).toHaveLength(1);
   });
 
+  test('excuses no second total outage where half of the work usually fails', () => {
+    const world = shop({ 'GET /a': failing(0.55), 'GET /b': { 200: 20 } }, 10);
+    world.run(1.5 * HOUR, 50);
+    expect(world.open).toEqual([]);
+    world.reports.baselines.services.get('shop')!.series.get('GET /a')!.outcomes.failures.state.toldShare = 1;
+    world.change('shop', { 'GET /a': failing(1) });
+    world.run(30);
+    expect(world.open).toMatchObject([{ severity: 'critical' }]);
+  });
+
+  test('is told if a known error fails every request after an idle night', () => {
+    const world = shop({ 'GET /a': { 200: 5 }, 'GET /b': failing(0.04, 0.2) }, HOUR);
+    world.change('shop', { 'GET /b': { 200: 0.001 } });
+    world.run(3 * HOUR, 100);
+    world.change('shop', { 'GET /b': failing(1, 0.2) });
+    world.run(240, 5);
+    expect(world.sent).toEqual(['opened service/shop']);
+  });
+
   test('does not learn the first seconds of an incident as a known error', () => {
     const { failures } = shop({ 'GET /a': {} }, 10).reports.baselines.services.get('shop')!.outcomes.all;
     const error = { ...bug('a'), code: '500', failed: 7, streak: 1, streakMs: 0, lastMs: 0 };

@@ -46,9 +46,9 @@ export const PERIOD = { ms: 30_000, count: 50 };
 export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, from: 8, until: 3, of: 10 };
 /**
  * One client that retries makes no more failures than this in a window, and is no large part of a route with more
- * successes. A quiet route's rate takes time to show.
+ * successes. A quiet route's rate takes time to show. Clients give up within `lastingMs`.
  */
-export const RETRIES = { countMax: 20, historyMs: 60_000 };
+export const RETRIES = { countMax: 20, historyMs: 60_000, lastingMs: 180_000 };
 /** So many failures are an outage, and never become the usual. */
 export const OUTAGE_SHARE = 0.9;
 /** Failures from which users suffer are the usual only after a day. Fewer are after `ACCEPTED_AFTER_MS`. */

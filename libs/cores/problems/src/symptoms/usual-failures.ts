@@ -1,6 +1,6 @@
 /** Whether the failures of a route in the last seconds are no news: chance, or the retries of one client. */
 import type { RouteReport } from '@muster/contracts';
-import { type Figures, isInTotals, PERIOD } from '@muster/reports';
+import { type Figures, isInTotals, PERIOD, RETRIES } from '@muster/reports';
 import { isBug } from '../input/errors.js';
 import type { Context, Service } from '../topology/topology.js';
 
@@ -22,11 +22,12 @@ export function comparedWithUsual(
   const own = baselines?.series.get(route)?.outcomes;
   if (own === undefined || reports.some(standsStill)) return { isUsual: false, isOnTop: false };
   const lastMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
-  const isBrief = past.lastedMs(`failing/${key}/${route}`) - lastMs < PERIOD.ms;
+  const lastedMs = past.lastedMs(`failing/${key}/${route}`) - lastMs;
+  const isBrief = lastedMs < PERIOD.ms;
   const isOnTop = reports.every(isThrown) && own.isOnTop(figures, isBrief);
-  // Retries end soon. A new error that outlasts them is told, and so is one beside other trouble.
-  const mayPass =
-    isOnTop && !past.open.has(key) && (isBrief || reports.every(({ failures }) => own.failures.isKnown(failures)));
+  const isKnown = reports.every(({ failures }) => own.failures.isKnown(failures));
+  // Retries end soon. What outlasts them is told, a new error sooner, and so is any beside other trouble.
+  const mayPass = isOnTop && !past.open.has(key) && (isKnown ? lastedMs < RETRIES.lastingMs : isBrief);
   const isOfRise = isInTotals(route) && baselines?.outcomes.all.failures.isUsual(figures) === true;
   return { isUsual: mayPass || isOfRise || own.failures.isUsual(figures), isOnTop };
 }

@@ -19,13 +19,13 @@ export function externalHostsOf(all: readonly Series[], nowMs: number): IsExtern
   const hosts = all.filter((one) => mayBeExternal(one.name) && isCalled(one));
   if (hosts.length < EXTERNAL_HOSTS_MIN) return undefined;
   const work = all.filter(({ usual }) => usual.uses !== undefined);
-  // Where calls are not followed, only its share of them shows a dependency.
+  // Where calls are not followed, or belong to no work, only its share of them shows a dependency.
   const leastCount = Math.max(ALONE_FROM, CLEAR_SHARE * sumOf(hosts, ({ usual }) => usual.n));
-  const lone = new Set(
-    work.length > 0
-      ? work.flatMap(dependenciesOf)
-      : hosts.flatMap(({ name, usual }) => (usual.n >= leastCount ? name : [])),
-  );
+  const isOfWork = (url: string): boolean => work.some(({ usual }) => usual.uses?.some(({ to }) => to === url));
+  const lone = new Set([
+    ...work.flatMap(dependenciesOf),
+    ...hosts.flatMap(({ name, usual }) => (usual.n >= leastCount && !isOfWork(name) ? name : [])),
+  ]);
   const isExternal: IsExternal = (url) => !lone.has(url) && mayBeExternal(url);
   return hosts.filter(({ name }) => isExternal(name)).length < EXTERNAL_HOSTS_MIN ? undefined : isExternal;
 }

@@ -168,7 +168,8 @@ export class FailureShare {
   private get level(): number {
     const { usualShare, leading, state } = this;
     if (state.toldShare <= usualShare || leading === undefined || !this.isKnown(leading)) return usualShare;
-    return Math.min(state.toldShare, RISE.times * usualShare);
+    // What was told may have been an outage, and excuses no such loss of successes.
+    return Math.min(state.toldShare, RISE.times * usualShare, usualShare + ORDINARY_SHARE * (1 - usualShare));
   }
 
   private followRise({ ms }: Period): boolean {
