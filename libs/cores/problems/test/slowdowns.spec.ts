@@ -43,6 +43,25 @@ test('work that waits for a slow database both directly and through a service ha
   expect(after(90)).toEqual([SLOW_DB]);
 });
 
+test('a slowdown keeps its cause while it ends, though the service between has other work by then', () => {
+  for (const seed of SEEDS) {
+    begin({ seed });
+    const play = (ms: number): void => {
+      does({ idleMs: 200, calls: [{ to: DB, n: 1, ms }] }, 3);
+      does({ calls: [{ to: ORDERS, n: 1, ms: 2 * ms }] }, 0.5, 'web');
+    };
+    world.start('web', 1);
+    play(5);
+    world.run(180);
+    play(200);
+    expect(after(120)).toEqual([SLOW_DB]);
+    does({ calls: [{ to: API, n: 5, ms: 100 }] }, 20);
+    world.run(15);
+    play(5);
+    expect(after(150)).toEqual([SLOW_DB, 'closed']);
+  }
+});
+
 describe.each([true, false])('where calls are followed: %s', (hasContext) => {
   test.each<[string, Piece, number?]>([
     [SLOW_DB, queries(130)],

@@ -26,6 +26,8 @@ export type Verdicts = ReadonlyMap<string, Verdict & { readonly confirmedAtUnixM
 interface Judged extends Verdict {
   readonly symptom: SlowSymptom;
   readonly alone?: Breakdown;
+  /** Set for a service that is judged only because this work of a caller is slow. */
+  readonly origin?: Breakdown;
   readonly isOfLag?: boolean;
 }
 
@@ -52,15 +54,22 @@ export class AddedTimeExplainer {
     for (const one of all) claimFailures(one, graph, context);
   };
 
-  /** As a slowdown ends its figures mislead, so another cause of an open one must hold for a while. */
-  private settled(id: string, breakdown: Breakdown, context: Context, keptMs = OTHER_CAUSE_MS): Verdict {
+  /** As a slowdown ends its figures mislead, so another cause of an open one must hold for a while of slow work. */
+  private settled(
+    id: string,
+    breakdown: Breakdown,
+    context: Context,
+    { keptMs = OTHER_CAUSE_MS, origin = breakdown } = {},
+  ): Verdict {
     const { past, facts } = context;
     const [last, verdict] = [this.before.get(id), verdictOf(breakdown, context)];
+    const { nowMs = 0 } = facts.reports ?? {};
+    const quietMs = origin.slow.length === 0 ? 0 : nowMs - Math.max(...origin.slow.map(({ lastMs }) => lastMs));
     const isDoubted =
       last !== undefined &&
-      past.slow.has(breakdown.service.key) &&
+      [breakdown, origin].some(({ service }) => past.slow.has(service.key)) &&
       causeOf(last) !== causeOf(verdict) &&
-      (verdict.breakdown.fault === 'unknown' || past.agoMs(last.confirmedAtUnixMs) < keptMs);
+      (verdict.breakdown.fault === 'unknown' || past.agoMs(last.confirmedAtUnixMs) - quietMs < keptMs);
     this.verdicts.set(id, isDoubted ? last : { ...verdict, confirmedAtUnixMs: facts.nowUnixMs });
     return isDoubted ? last : verdict;
   }
@@ -110,7 +119,7 @@ export class AddedTimeExplainer {
     graph.link(lag, [symptom], 'added-time');
     // Working off a backlog looks like more traffic, so the first verdict stays.
     const breakdown: Breakdown = isSlower ? found : { ...found, fault, wait: undefined, isBlocked: false };
-    return { symptom, isOfLag: true, ...this.settled(lag.key, breakdown, context, Infinity) };
+    return { symptom, isOfLag: true, ...this.settled(lag.key, breakdown, context, { keptMs: Infinity }) };
   }
 
   /** Callers may give up before any route has been slow for long enough. Then all work must be drastically slow. */
@@ -136,14 +145,14 @@ export class AddedTimeExplainer {
   private follow(all: Judged[], graph: Graph, context: Context): Judged[] {
     const ends: Judged[] = [];
     for (const one of all) {
-      const { symptom, callee, key, breakdown, alone } = one;
+      const { symptom, callee, key, breakdown, alone, origin = alone } = one;
       let next: Symptom | undefined = only('dependency', graph.materialOn(key))[0];
       if (callee !== undefined) {
         const own = all.filter((it) => it.symptom.key === key && !it.isOfLag);
         next = own.find((it) => it.symptom.work?.name === callee.slow[0]?.name)?.symptom;
         if (next === undefined) {
           const derived = graph.add(slowSince(context.topology.service(callee.service.name), callee.sinceMs, context));
-          all.push({ symptom: derived, ...this.settled(key, callee, context) });
+          all.push({ symptom: derived, origin, ...this.settled(key, callee, context, { origin }) });
           next = derived;
         }
       }
