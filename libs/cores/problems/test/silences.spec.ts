@@ -171,6 +171,17 @@ describe('an expected symptom', () => {
     expect(() => silence({ kind: 'expected', key: SHOP })).toThrow(/several symptoms: .*GET \/cart/);
   });
 
+  test('hides no other route that throws at the same line, unless that is expected too', () => {
+    const cart = { ...bug('export'), route: 'GET /cart' };
+    report([bug('export'), cart]);
+    expect([changes(), kinds()]).toEqual([[OPENED], ['recurring']]);
+    expect(textOf(last(), sender)).toContain('GET /cart');
+    report([bug('export')]);
+    silence({ kind: 'expected', key: SHOP });
+    report([cart]);
+    expect([changes(), kinds()]).toEqual([[OPENED], ['expected', 'recurring']]);
+  });
+
   test('hides no crash', () => {
     world.set(world.add('shop', 1), 'DOWN', CRASH);
     report([bug('export')]);

@@ -103,6 +103,8 @@ export const problemSymptomSchema = z.object({
   id: z.string(),
   /** `shop fails GET /checkout`. Contains names, but no other text supplied by members. */
   title: z.string(),
+  /** Opaque. The routes, handlers and jobs that have failed with this error; 20 at most. */
+  routeIds: z.array(z.string()).optional(),
 });
 export type ProblemSymptom = z.infer<typeof problemSymptomSchema>;
 

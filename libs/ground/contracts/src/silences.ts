@@ -33,7 +33,7 @@ export const silenceSchema = silenceNoteSchema.extend({
   /** Absent for a pattern of hosts. */
   key: z.string().optional(),
   /** The one symptom that is expected, or recurs. */
-  symptom: z.object({ id: z.string(), title: z.string() }).optional(),
+  symptom: z.object({ id: z.string(), title: z.string(), routeIds: z.array(z.string()).optional() }).optional(),
   hosts: z.string().optional(),
   schedule: scheduleSchema.optional(),
   /** The current or next period of a maintenance. */

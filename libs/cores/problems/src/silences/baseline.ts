@@ -5,6 +5,7 @@ import { WORSE_SHARE } from '@muster/reports';
 import { isWorse } from '../notify/escalation.js';
 import { logEntryOf } from '../notify/notifications.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
+import { withRoutesOf } from '../text/symptom-list.js';
 
 /** The same for the same kind and subject, so that a repeated request replaces its silence. */
 export const idOf = (...parts: readonly unknown[]): string =>
@@ -19,6 +20,10 @@ export function baselineOf(problem: Problem, sent?: NotificationLogEntry): Notif
   const notification = { change: 'opened', problem, lastSent: sent ?? null, audience: problem.affected ?? [] } as const;
   return logEntryOf(notification, '', sent?.atUnixMs ?? 0);
 }
+
+/** An expected error has reached another route, as one in a shared function does. */
+export const hasSpread = ({ symptoms = [] }: Problem, { kind, symptom }: StoredSilence): boolean =>
+  kind === 'expected' && symptom !== undefined && withRoutesOf(symptom, symptoms) !== symptom;
 
 /** Other symptoms are no growth of a silence that is about one symptom. */
 export function hasGrown(problem: Problem, { baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {

@@ -5,6 +5,7 @@ import { MAJORITY_KEY } from '../input/facts.js';
 import { sentAbout } from '../state/log-name.js';
 import { edited, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
+import { withRoutesOf } from '../text/symptom-list.js';
 import { baselineOf, idOf, symptomsOf } from './baseline.js';
 import { hostPatternFault, matchesHosts } from './host-pattern.js';
 import { acknowledgementOf, hasExpired, silencesOf } from './matching.js';
@@ -108,7 +109,12 @@ function expected({ kind, key, symptom: wanted, hosts }: Request<'expected'>, st
   const known = new Set(silencesIn(state).map(({ id }) => id));
   const isWhole = all.every((one) => one === symptom || known.has(idOf(kind, key, one.id)));
   const baseline = baselineOf(isWhole ? problem : { ...problem, severity: 'warning' });
-  return { id: idOf(kind, key, symptom.id), key, symptom, baseline };
+  return {
+    id: idOf(kind, key, symptom.id),
+    key,
+    symptom: withRoutesOf(symptom, problems.flatMap(symptomsOf)),
+    baseline,
+  };
 }
 
 function expectedHosts(pattern: string, { open }: ProblemState): Subject | Refusal {

@@ -5,7 +5,7 @@ import { AFTER_EXPECTED, AFTER_MAINTENANCE } from '../notify/text.js';
 import { withEntries } from '../state/history.js';
 import { isSame, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
-import { hasGrown } from './baseline.js';
+import { hasGrown, hasSpread } from './baseline.js';
 import { matchesHosts } from './host-pattern.js';
 import { coveringAll, hasExpired, isCausedBy, MAINTENANCE_GRACE_MS, noted, notesOn } from './matching.js';
 import { nextWindow } from './schedule.js';
@@ -78,6 +78,7 @@ function hasEnded(silence: StoredSilence, { state, present, nowUnixMs }: Moment)
   }
   const [written, problem] = [state.open, present].map((all) => all.find((one) => one.key === key));
   if (kind === 'acknowledged' && !(written && baseline && isSame(written, baseline))) return true;
+  if (problem !== undefined && hasSpread(problem, silence)) return true;
   if (written === undefined || problem === undefined || !hasGrown(problem, silence, nowUnixMs)) return false;
   if (kind !== 'expected') return kind === 'acknowledged';
   // The stored problem lists every symptom that it has had. With an unexpected one, the growth may be due to that.

@@ -4,7 +4,7 @@ import { rankOf } from '../severity/severity.js';
 import { AFFECTED_MAX } from '../text/affected.js';
 import type { Finding } from '../text/description.js';
 import { isPodFault } from '../text/of-members.js';
-import { SYMPTOMS_MAX } from '../text/symptom-list.js';
+import { SYMPTOMS_MAX, withRoutesOf } from '../text/symptom-list.js';
 import { affectedEntries } from '../text/timeline.js';
 
 const TIMELINE_MAX = 20;
@@ -31,7 +31,8 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     const before = affected.get(key);
     return before !== undefined && evidence !== '' && rankOf(severity) - rankOf(before.severity) >= (isWorse ? 0 : 1);
   });
-  const listed = written.symptoms ?? [];
+  const listed = (written.symptoms ?? []).map((one) => withRoutesOf(one, finding.symptoms ?? []));
+  const hasSpread = listed.some((one, at) => one !== written.symptoms?.[at]);
   const news = (finding.symptoms ?? [])
     .filter(({ id }) => listed.every((one) => one.id !== id))
     .slice(0, SYMPTOMS_MAX - listed.length);
@@ -50,7 +51,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     ...(isRecovering && hasRoom ? [{ atUnixMs: nowUnixMs, kind: 'recovering', text: finding.title }] : []),
     ...affectedEntries(added, nowUnixMs),
   ];
-  if (!isWorse && entries.length + worse.length + news.length === 0) return written;
+  if (!isWorse && !hasSpread && entries.length + worse.length + news.length === 0) return written;
   // Each affected entry keeps its first path, so that the entries stay a tree.
   for (const one of [...added, ...worse]) {
     const before = affected.get(one.key) ?? one;

@@ -4,6 +4,7 @@ import { CALM_TIMES_MAX, RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import type { Outlook } from '../incidents/recovery.js';
 import { rankOf } from '../severity/severity.js';
 import type { Finding } from '../text/description.js';
+import { withRoutesOf } from '../text/symptom-list.js';
 import { ACCEPTED, affectedEntries, mergedInto, outlasting, OVER, RETURNED } from '../text/timeline.js';
 import { isOtherFault, recorded, unrefined, withEntries } from './history.js';
 import { confirmedName, isUnconfirmed } from './log-name.js';
@@ -133,8 +134,12 @@ function withFullFigures(entry: NotificationLogEntry, present: readonly Problem[
   return [{ kind: 'told', told: { ...entry, extent: { ...extent, ...full } } }];
 }
 
-const continued = ({ kind, title, openedAtUnixMs, timeline, returns }: Problem, finding: Finding): Problem => ({
+const continued = (
+  { kind, title, openedAtUnixMs, timeline, returns, symptoms = [] }: Problem,
+  finding: Finding,
+): Problem => ({
   ...finding,
+  ...(finding.symptoms && { symptoms: finding.symptoms.map((one) => withRoutesOf(one, symptoms)) }),
   openedAtUnixMs,
   ...(timeline && { timeline }),
   ...(returns && { returns }),

@@ -14,6 +14,14 @@ import { rejectedTitleOf, riseTitleOf } from './of-outcomes.js';
 import { routeTitleOf } from './of-work.js';
 
 export const SYMPTOMS_MAX = 10;
+const ROUTES_MAX = 20;
+
+/** Adds the routes of those that are the same symptom. Returns `symptom` itself if it gains none. */
+export function withRoutesOf(symptom: ProblemSymptom, others: readonly ProblemSymptom[]): ProblemSymptom {
+  const all = [symptom, ...others].flatMap(({ id, routeIds = [] }) => (id === symptom.id ? routeIds : []));
+  const routeIds = [...new Set(all)].slice(0, ROUTES_MAX);
+  return routeIds.length === (symptom.routeIds?.length ?? 0) ? symptom : { ...symptom, routeIds };
+}
 
 /** A loss passes through these forms, and a problem has its own rules for more of it. */
 const LOSSES: readonly Cause['kind'][] = [
@@ -62,31 +70,38 @@ export function symptomListOf(
   past: Past,
 ): ProblemSymptom[] {
   const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
-  const all = incident.causes.flatMap((cause, at): (readonly [id: string, title: string])[] => {
-    const title = descriptions[at]?.title ?? '';
-    const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))
-      .filter(
-        (own, place) =>
-          (place === 0 && cause.kind === 'work') ||
-          own.some((one) => one.isEstablished && (cause.kind === 'work' || isDefect(one.failures))),
-      )
-      .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own)] as const);
-    if (cause.kind === 'work' || cause.kind === 'version') return routes;
-    if (cause.kind === 'rise' && cause.isUnknown) return [];
-    if (cause.kind === 'rise')
-      return cause.target
-        ? [['server', title]]
-        : cause.symptoms.slice(0, 1).map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one)]);
-    if (cause.kind === 'rejected') return rejectionsOf(cause, title, past);
-    if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
-    if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers') return [['server', title]];
-    return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
-  });
+  const all = incident.causes.flatMap(
+    (cause, at): (readonly [id: string, title: string, work?: readonly { route: string }[]])[] => {
+      const title = descriptions[at]?.title ?? '';
+      const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))
+        .filter(
+          (own, place) =>
+            (place === 0 && cause.kind === 'work') ||
+            own.some((one) => one.isEstablished && (cause.kind === 'work' || isDefect(one.failures))),
+        )
+        .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own), own] as const);
+      if (cause.kind === 'work' || cause.kind === 'version') return routes;
+      if (cause.kind === 'rise' && cause.isUnknown) return [];
+      if (cause.kind === 'rise')
+        return cause.target
+          ? [['server', title]]
+          : cause.symptoms
+              .slice(0, 1)
+              .map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one), cause.symptoms]);
+      if (cause.kind === 'rejected') return rejectionsOf(cause, title, past);
+      if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
+      if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers')
+        return [['server', title]];
+      return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
+    },
+  );
+  const each = all.map(([id, title, work = []]) => ({
+    id: idOf(id),
+    title,
+    routeIds: work.flatMap(({ route }) => (route === ANY_ROUTE ? [] : idOf(route))),
+  }));
   return Array.from(
-    Map.groupBy(all, ([id]) => id),
-    ([id, [first]]) => ({
-      id: idOf(id),
-      title: cut(first?.[1] ?? '', TITLE_LENGTH_MAX),
-    }),
+    Map.groupBy(each, ({ id }) => id),
+    ([id, same]) => withRoutesOf({ id, title: cut(same[0]?.title ?? '', TITLE_LENGTH_MAX) }, same),
   ).slice(0, SYMPTOMS_MAX);
 }
