@@ -1,12 +1,16 @@
-/** Times as they are typed: `90s`, `30m`, `2h`, `1d`, `1w`. */
+/** Times as they are typed: `90s`, `30m`, `2h`, `1d`, `1w`, `1h30m`. */
 import { InvalidArgumentError } from 'commander';
 
 const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+const PART = /(\d+(?:\.\d+)?)\s*([smhdw])\s*/gy;
 
 /** Parses a duration into milliseconds. */
 export function duration(given: string): number {
-  const [, number = '', unit = ''] = /^\s*(\d+(?:\.\d+)?)\s*([smhdw])\s*$/i.exec(given) ?? [];
-  const unitMs = UNIT_MS[unit.toLowerCase()];
-  if (unitMs !== undefined) return Number(number) * unitMs;
+  const text = given.trim().toLowerCase();
+  if (text !== '' && text.replaceAll(PART, '') === '')
+    return [...text.matchAll(PART)].reduce(
+      (ms, [, number, unit = '']) => ms + Number(number) * (UNIT_MS[unit] ?? 0),
+      0,
+    );
   throw new InvalidArgumentError('Give it a number and a unit: 90s, 30m, 2h or 1d.');
 }
