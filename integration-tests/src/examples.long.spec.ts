@@ -1,7 +1,7 @@
 /**
  * The projects in `examples`, installed as their README says, and the steps of `docs/start.md`.
  *
- * @minutes 4
+ * @minutes 3
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';

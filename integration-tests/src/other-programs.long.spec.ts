@@ -1,7 +1,7 @@
 /**
  * Consul's Java and Python clients, checked members through failures, process 1, and `examples/other-programs`.
  *
- * @minutes 4
+ * @minutes 3
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';

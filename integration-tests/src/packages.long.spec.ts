@@ -2,7 +2,7 @@
  * Both packages, installed into empty folders from tarballs and from a git URL. The programs that use them are the
  * examples of the agent's guide and of the package's own README.
  *
- * @minutes 19
+ * @minutes 11
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';

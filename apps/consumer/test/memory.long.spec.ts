@@ -1,4 +1,8 @@
-/** Fifty of the largest requests at once, to a consumer with the heap that it gets in compose. */
+/**
+ * Fifty of the largest requests at once, to a consumer with the heap that it gets in compose.
+ *
+ * @minutes 3
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';

@@ -1,7 +1,7 @@
 /**
  * What the page promises, on a real gateway and in a real browser: keys alone, many tabs, many members, all states.
  *
- * @minutes 4
+ * @minutes 13
  */
 import { execFileSync } from 'node:child_process';
 import { networkInterfaces } from 'node:os';

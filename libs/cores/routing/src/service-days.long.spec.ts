@@ -1,3 +1,4 @@
+/** @minutes 9 */
 import { serviceDay } from '../testing/service-day.js';
 
 const DAYS = 50;

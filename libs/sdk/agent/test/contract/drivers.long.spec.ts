@@ -1,4 +1,8 @@
-/** What holds for every driver, against its real server. All clients of a server go through each fault together. */
+/**
+ * What holds for every driver, against its real server. All clients of a server go through each fault together.
+ *
+ * @minutes 7
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
