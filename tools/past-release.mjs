@@ -22,6 +22,8 @@ export const FIRST_RELEASE = 'bef4165';
 export const SECOND_RELEASE = '831d973a';
 export const THIRD_RELEASE = '28d27d14';
 export const FOURTH_RELEASE = '41f285a8';
+/** Release 1.2. */
+export const FIFTH_RELEASE = 'd11fb2c7';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
 export async function pastRelease(commit = FIRST_RELEASE) {

@@ -11,6 +11,8 @@ const EMPTY_ANSWERS = "require('node:http').createServer((_, out) => out.end()).
 export class TestServer {
   readonly home = scratchFolder('server');
   readonly url: string;
+  /** The checkout whose `muster` is run from now on. */
+  build = ROOT;
   private readonly started: Service[] = [];
 
   private constructor(readonly port: number) {
@@ -26,7 +28,7 @@ export class TestServer {
   }
 
   muster(args: readonly string[], env: Env = {}): Service {
-    return this.run([programOf('cli'), ...args, '--data', this.home], env);
+    return this.run([programOf('cli', this.build), ...args, '--data', this.home], env);
   }
 
   async start(env: Env, ...args: string[]): Promise<Service> {
