@@ -197,6 +197,17 @@ describe('the share of failures', () => {
     expect(world.sent).toEqual(['opened service/shop']);
   });
 
+  test('that has risen does not keep the problem of a short outage open', () => {
+    const world = shop({ 'GET /a': { 200: 5 }, 'GET /b': failing(0, 0.2), [DB]: { 200: 5 } }, HOUR);
+    world.change('shop', { 'GET /b': failing(0.06, 0.2) });
+    world.run(2400, 10);
+    world.change('shop', { 'GET /b': failing(1, 0.2, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
+    world.run(240, 5);
+    world.change('shop', { 'GET /b': failing(0.06, 0.2), [DB]: { 200: 5 } });
+    world.run(120, 5);
+    expect(world.sent).toContain('closed dependency/db:5432');
+  });
+
   test('does not learn the first seconds of an incident as a known error', () => {
     const { failures } = shop({ 'GET /a': {} }, 10).reports.baselines.services.get('shop')!.outcomes.all;
     const error = { ...bug('a'), code: '500', failed: 7, streak: 1, streakMs: 0, lastMs: 0 };

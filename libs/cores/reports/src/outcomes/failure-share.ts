@@ -16,6 +16,7 @@ import {
   STOPPED,
 } from '../policy.js';
 import { exceedsShare, grownShareOf } from './chance.js';
+import { LeadingError } from './leading-error.js';
 
 export type Period = Record<'count' | 'failed' | 'ms', number>;
 
@@ -58,10 +59,9 @@ const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
   fnv1a([known, code, at.replace(/:\d+/, '')].join());
 
 export class FailureShare {
-  /** The error of most failures that are not learned yet, by the majority vote of Boyer and Moore. */
-  leading: Failures | undefined;
   sinceFailureMs = 0;
-  private votes = 0;
+  private readonly ofCurrent = new LeadingError();
+  private readonly ofHeld = new LeadingError();
   private latest: Failures | undefined;
   /** The error of the last learned period. It may be the start of an incident, until another period is learned. */
   private unconfirmed: number | undefined;
@@ -77,6 +77,11 @@ export class FailureShare {
 
   get usualShare(): number {
     return failedShareOf(this.state.usual);
+  }
+
+  /** The commonest error of late. In a rise each period has one vote, so that a short outage is not taken for its cause. */
+  get leading(): Failures | undefined {
+    return (this.state.held.length >= RISE.until ? this.ofHeld.error : undefined) ?? this.ofCurrent.error;
   }
 
   /** The work that is not learned yet. */
@@ -97,11 +102,8 @@ export class FailureShare {
 
   /** Takes the commonest error of a member's last seconds. */
   note(failures: Failures): void {
-    const { leading } = this;
-    const isSame = leading?.code === failures.code && leading.at === failures.at && leading.via === failures.via;
-    const votes = this.votes + (isSame ? failures.failed : -failures.failed);
-    if (isSame || votes < 0) this.leading = failures;
-    [this.votes, this.latest] = [Math.abs(votes), failures];
+    this.ofCurrent.vote(failures, failures.failed);
+    this.latest = failures;
   }
 
   isKnown(failure: Failures): boolean {
@@ -148,7 +150,9 @@ export class FailureShare {
     if (state.risenMs > 0 && this.hasStopped({ count, failed, ms })) this.endRise();
     if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
     this.current = noPeriod();
-    this.votes *= state.held.length === 0 ? 0 : 1 - 1 / RISE.of;
+    this.ofHeld.decay(state.held.length === 0 ? 0 : 1 - 1 / RISE.of);
+    if (current.failed > 0 && this.ofCurrent.error) this.ofHeld.vote(this.ofCurrent.error, 1);
+    this.ofCurrent.decay(0);
     state.held.push(current);
     if (state.risenMs > 0) return this.followRise(current);
     for (
