@@ -62,6 +62,24 @@ test('a slowdown keeps its cause while it ends, though the service between has o
   }
 });
 
+test('a cause that shows briefly does not replace one that has long been unconfirmed', () => {
+  const calling = (to: string, ms: number): Piece => ({ calls: [{ to, n: 1, ms }] });
+  world.start('web', 1);
+  does({ ...calling(DB, 5), idleMs: 200 }, 3);
+  does(calling(ORDERS, 10), 3, 'web');
+  world.run(180);
+  does({ ...calling(DB, 200), idleMs: 200 }, 3);
+  does(calling(ORDERS, 400), 3, 'web');
+  expect(after(120)).toEqual([SLOW_DB]);
+  does({ ...calling(DB, 5), idleMs: 400 }, 3);
+  world.run(70);
+  does(calling(API, 500), 60);
+  world.run(6);
+  does({ ...calling(DB, 5), idleMs: 200 }, 3);
+  does(calling(ORDERS, 10), 3, 'web');
+  expect(after(150)).toEqual([SLOW_DB, 'closed']);
+});
+
 describe.each([true, false])('where calls are followed: %s', (hasContext) => {
   test.each<[string, Piece, number?]>([
     [SLOW_DB, queries(130)],

@@ -6,6 +6,7 @@ import {
   LEVELS,
   ORDINARY_SHARE,
   OTHER_CAUSE_MS,
+  SLOW_INTERVALS,
   SLOW_WINDOW,
   worstOf,
 } from '@muster/reports';
@@ -65,11 +66,15 @@ export class AddedTimeExplainer {
     const [last, verdict] = [this.before.get(id), verdictOf(breakdown, context)];
     const { nowMs = 0 } = facts.reports ?? {};
     const quietMs = origin.slow.length === 0 ? 0 : nowMs - Math.max(...origin.slow.map(({ lastMs }) => lastMs));
+    // Chance decides between two paths to one cause, so the last verdict may long be unconfirmed, and still right.
+    const heldMs = past.lastedMs(`cause/${id}/${causeOf(verdict)}`) - quietMs;
     const isDoubted =
       last !== undefined &&
       [breakdown, origin].some(({ service }) => past.slow.has(service.key)) &&
       causeOf(last) !== causeOf(verdict) &&
-      (verdict.breakdown.fault === 'unknown' || past.agoMs(last.confirmedAtUnixMs) - quietMs < keptMs);
+      (verdict.breakdown.fault === 'unknown' ||
+        heldMs < SLOW_INTERVALS.ms ||
+        past.agoMs(last.confirmedAtUnixMs) - quietMs < keptMs);
     this.verdicts.set(id, isDoubted ? last : { ...verdict, confirmedAtUnixMs: facts.nowUnixMs });
     return isDoubted ? last : verdict;
   }
