@@ -13,8 +13,12 @@ export const NODE_ARGS = [
 ];
 /** The gateway serves outside requests, which a small young generation would slow down. */
 export const GATEWAY_NODE_ARGS = ['--max-semi-space-size=8'];
-/** With less, what a day's chart decodes is promoted, and fills the old generation with garbage. */
-export const SERVER_COORDINATOR_NODE_ARGS = ['--max-semi-space-size=4'];
+export const SERVER_COORDINATOR_NODE_ARGS = [
+  // With less, what a day's chart decodes is promoted, and fills the old generation with garbage.
+  '--max-semi-space-size=4',
+  // On a machine with much memory, V8 lets garbage grow to several times the live heap. This costs Node's bytecode.
+  '--heap-growing-percent=50',
+];
 export const MEMORY_SETTINGS = {
   MALLOC_ARENA_MAX: '2',
   // This is glibc's initial value. Unless it is set, it grows, and large buffers are then not returned to the system.
