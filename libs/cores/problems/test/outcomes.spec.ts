@@ -1,5 +1,6 @@
 /** @slow */
 import { AnsweringWorld, NO_ROUTE, type Rates } from '../testing/answering-world.js';
+import { World } from '../testing/world.js';
 
 const HOUR = 3600;
 const DB = 'postgres://db:5432';
@@ -206,6 +207,24 @@ describe('the share of failures', () => {
     world.change('shop', { 'GET /b': failing(0.06, 0.2), [DB]: { 200: 5 } });
     world.run(120, 5);
     expect(world.sent).toContain('closed dependency/db:5432');
+  });
+
+  test('of a blamed version becomes the usual too', () => {
+    const world = new World();
+    const versions = ['1', '2'].map((version) => world.add('shop', 2, { tags: { version } }));
+    for (let seq = 1; seq <= (2.2 * HOUR) / 20; seq++) {
+      for (const [at, nodeIds] of versions.entries())
+        for (const nodeId of nodeIds)
+          world.report(nodeId, {
+            seq: at ? seq : seq + 500,
+            intervalMs: 20_000,
+            results: { count: 200 * seq, failed: 6 * at * seq },
+          });
+      world.run(20, 20);
+    }
+    expect(world.open).toEqual([]);
+    expect(world.state.closed).toMatchObject([{ title: 'Version 2 of shop fails more requests' }]);
+    expect(world.state.closed[0]?.timeline?.at(-1)?.kind).toBe('accepted');
   });
 
   test('does not learn the first seconds of an incident as a known error', () => {

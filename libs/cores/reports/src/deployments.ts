@@ -1,7 +1,15 @@
 /** The deployments of one service, as its heartbeats show them, and how its newest version does. */
 import type { Beat, Results } from '@muster/contracts';
 import { isInTotals } from './routes.js';
-import { ORDINARY_SHARE, ROLLOUT_GAP_MS, TESTED_MS, VERSION_GONE_MS, WARM_MS } from './policy.js';
+import {
+  ACCEPTED_AFTER_MS,
+  HARM_ACCEPTED_AFTER_MS,
+  ORDINARY_SHARE,
+  ROLLOUT_GAP_MS,
+  TESTED_MS,
+  VERSION_GONE_MS,
+  WARM_MS,
+} from './policy.js';
 import { ageMsOf, Starts } from './starts.js';
 import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';
 
@@ -10,6 +18,8 @@ export interface Rollout {
   readonly previous: string;
   readonly agoMs: number;
   readonly blame: Blame | null;
+  /** Set once its failures have lasted, and count as usual. It then has no blame. */
+  readonly acceptedAtMs?: number;
 }
 
 export interface DeploymentsView {
@@ -71,7 +81,7 @@ export class Deployments {
         version: rollout.of.version,
         previous: rollout.previous,
         agoMs: nowMs - rollout.of.startedMs,
-        blame: rollout.test.blame,
+        ...blameAt(nowMs, rollout.test.blame, rollout.of.startedMs + TESTED_MS),
       },
       restartAgoMs: nowMs - this.restarts.firstMs,
     };
@@ -121,6 +131,14 @@ export class Deployments {
     );
     rollout.test.take(members, old.n > 0 ? old : isOldGone ? rollout.history.pop() : undefined);
   }
+}
+
+/** A blame ends as a rise of failures does. An outage stays a problem by the rules for routes. */
+function blameAt(nowMs: number, blame: Blame | null, testedUntilMs: number): Pick<Rollout, 'blame' | 'acceptedAtMs'> {
+  if (blame === null) return { blame };
+  const isHarm = blame.own.failed >= ORDINARY_SHARE * blame.own.count;
+  const acceptedAtMs = testedUntilMs + (isHarm ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
+  return nowMs < acceptedAtMs ? { blame } : { blame: null, acceptedAtMs };
 }
 
 interface Interval {

@@ -89,7 +89,8 @@ function isUnjudged(problem: Problem, { facts, topology }: Context): boolean {
 function wasAccepted(key: string, problem: Problem, { facts: { reports } }: Context): boolean {
   const baselines = key.startsWith('service/') ? reports?.baselines.get(nameIn(key)) : undefined;
   const learned = isSlowdown(problem) ? baselines : problem.kind === 'failing' ? baselines?.outcomes : undefined;
-  return learned !== undefined && (reports?.nowMs ?? 0) - learned.acceptedAtMs < SLOW_WINDOW.ms;
+  const rollout = problem.cause?.kind === 'version' ? reports?.deploymentsOf(nameIn(key))?.rollout : undefined;
+  return [learned, rollout].some((one) => (reports?.nowMs ?? 0) - (one?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms);
 }
 
 /** Work that hangs is slow too. A member that stays down, a request that fails at once, or one of many, delays nothing. */
