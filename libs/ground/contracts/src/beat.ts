@@ -18,6 +18,7 @@ import {
   urlSchema,
   zoneSchema,
 } from './identity.js';
+import { peersSchema } from './peers.js';
 import {
   CALL_TARGETS_MAX,
   callReportSchema,
@@ -117,6 +118,8 @@ export const resultsSchema = z.object({
     .optional(),
   /** Outgoing calls, which are not included in `count` and `failed`. Absent if none are made or counted. */
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
+  /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */
+  peers: peersSchema.optional(),
   /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */
   isEjected: z.boolean().optional(),
 });

@@ -319,4 +319,5 @@ export * from './silences.js';
 export * from './silence-requests.js';
 export * from './recording.js';
 export * from './leases.js';
+export * from './peers.js';
 export * from './performance.js';

@@ -79,6 +79,9 @@ export const failuresSchema = z.object({
 });
 export type Failures = z.infer<typeof failuresSchema>;
 
+/** The steps of a call before it waits for its answer. The wait for a free socket counts as that for a pool. */
+export type CallStep = 'lookup' | 'proxy' | 'connect' | 'tls';
+
 export const callReportSchema = z.object({
   /**
    * `SCHEME://HOST:PORT`, with the scheme `http`, `https`, `grpc`, `postgres`, `redis`, `kafka` or `tcp`; more may be
@@ -103,6 +106,8 @@ export const callReportSchema = z.object({
   queued: count.optional(),
   /** Absent if the window has no failure and the latest call succeeded. */
   failures: failuresSchema.optional(),
+  /** The `CallStep` at which most of those fail or wait; more may be added. Absent: at the answer, or not known. */
+  step: z.string().min(1).max(32).optional(),
   /** While some fail or are slow: no request, message or job has made such a call. Absent: false, or not known. */
   isBackground: z.boolean().optional(),
   /**
