@@ -1,9 +1,10 @@
 /** The chart, the service `hello` and the witness in one namespace, and what they report. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import type { ClusterStatus, EventPage, RaftStatus } from '@muster/contracts';
 import type { Deployment } from 'kubernetes-types/apps/v1.js';
-import type { Secret } from 'kubernetes-types/core/v1.js';
+import type { Secret, Service } from 'kubernetes-types/core/v1.js';
 import { parseAllDocuments } from 'yaml';
 import { repositoryFile } from '../repository.js';
 import type { Change } from './judge.js';
@@ -13,6 +14,7 @@ import type { Seen } from './witness.js';
 export const COORDINATORS = ['muster-coordinator-0', 'muster-coordinator-1', 'muster-coordinator-2'] as const;
 /** One for each drill, because a service has one problem, which sends each fault once. */
 export const PLAIN = { outlier: 'plain', oomKill: 'hungry', oomKillFailing: 'failing' } as const;
+export const SHOP = ['catalog', 'orders', 'mailer', 'web'];
 const MEMBERS = [
   'muster-coordinator',
   'muster-gateway',
@@ -20,8 +22,10 @@ const MEMBERS = [
   'muster-consumer',
   'hello',
   ...Object.values(PLAIN),
+  ...SHOP,
 ];
 const COORDINATOR_PORT = 8081;
+const WITNESS = { name: 'witness', labels: { 'app.kubernetes.io/name': 'witness' } };
 const WITNESS_PORT = 9000;
 /** So that 30 pods fit on two cores. */
 const HELLO_CPU = '20m';
@@ -50,14 +54,30 @@ export class Installation {
     await this.namespace.rolledOut('deployment/hello');
   }
 
-  async startWitness(image: string): Promise<void> {
+  /** The URL of a Service that needs no DNS. */
+  async urlOf(service: string): Promise<string> {
+    const { spec } = JSON.parse(await this.namespace.kubectl(['get', 'service', service, '-o', 'json'])) as Service;
+    const ip = spec?.clusterIP ?? '';
+    return `http://${isIPv6(ip) ? `[${ip}]` : ip}:${spec?.ports?.[0]?.port}/`;
+  }
+
+  async exposeWitness(): Promise<string> {
+    const spec = { selector: WITNESS.labels, ports: [{ port: WITNESS_PORT }] };
+    await this.namespace.apply([{ apiVersion: 'v1', kind: 'Service', metadata: WITNESS, spec }]);
+    return this.urlOf(WITNESS.name);
+  }
+
+  async startWitness(image: string, shopUrl = ''): Promise<void> {
     const source = readFileSync(new URL('witness.js', import.meta.url), 'utf8');
-    const metadata = { name: 'witness', labels: { 'app.kubernetes.io/name': 'witness' } };
+    await this.exposeWitness();
     const container = {
       name: 'witness',
       image,
       args: ['/witness/witness.mjs'],
-      env: [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'muster', key: 'operator-token' } } }],
+      env: [
+        { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'muster', key: 'operator-token' } } },
+        { name: 'SHOP_URL', value: shopUrl },
+      ],
       resources: { requests: { cpu: '100m', memory: '96Mi' } },
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
       volumeMounts: [{ name: 'source', mountPath: '/witness' }],
@@ -71,19 +91,17 @@ export class Installation {
     };
     await this.namespace.apply([
       configMap('witness', { 'witness.mjs': source }),
-      { apiVersion: 'v1', kind: 'Pod', metadata, spec },
-      {
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata,
-        spec: { selector: metadata.labels, ports: [{ port: WITNESS_PORT }] },
-      },
+      { apiVersion: 'v1', kind: 'Pod', metadata: WITNESS, spec },
     ]);
     await this.namespace.until('the witness sends requests', async () => assert((await this.seen()).requests > 0));
   }
 
   seen(): Promise<Seen> {
     return this.namespace.read('witness', WITNESS_PORT, '/');
+  }
+
+  pauseWitness(durationMs: number): Promise<Seen> {
+    return this.namespace.read('witness', WITNESS_PORT, `/pause/${durationMs}`);
   }
 
   raft(coordinator: string = COORDINATORS[0]): Promise<RaftStatus> {

@@ -38,3 +38,13 @@ test('only coordinators that stopped before the first new gateway count as upgra
   expect(coordinatorsBeforeGateways(changes)).toEqual(['coordinator-2']);
   expect(coordinatorsBeforeGateways(early)).toEqual([]);
 });
+
+test.each([
+  [[opened, { ...opened, change: 'closed' }], []],
+  [[], ['0 messages were sent instead of one']],
+  [[opened, { ...opened, change: 'worse' }], ['2 messages were sent instead of one']],
+  [[{ ...opened, title: 'hello is slow' }], ["the message does not say 'crashed'"]],
+])('a fault of the shop needs exactly one message, with the right words (%#)', (sent, faults) => {
+  const observed = { before, after: { ...after, failed: 9, notifications: [opened, ...sent] }, changes: [] };
+  expect(faultsOf(observed, { failsRequests: true, problems: [opened.key], message: ['crashed'] })).toEqual(faults);
+});

@@ -4,7 +4,8 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DRILLS, installNew, installOld, OLD_RELEASE } from './drills.js';
 import { Installation } from './installation.js';
-import { faultsOf } from './judge.js';
+import { faultsOf, textOf } from './judge.js';
+import { installShop, SHOP_DRILLS } from './shop.js';
 import { Namespace, output } from '@muster/test-cluster';
 import type { Seen } from './witness.js';
 
@@ -13,9 +14,14 @@ const HELP = `npm run drill:kubernetes -- --image NAME:TAG [--old-image NAME:TAG
 Installs the chart in new namespaces (muster-drill-…), harms it under load, and deletes them again. Needs kubectl and helm.
 
   DRILL        ${Object.keys(DRILLS).join(', ')}; default: all
+               with --shop-image also ${Object.keys(SHOP_DRILLS).join(', ')}; shop names these four
   --image      Muster's image, where the cluster can pull it
   --old-image  the image of commit ${OLD_RELEASE}, for the upgrade:
                git archive ${OLD_RELEASE} | docker build -f docker/Dockerfile -t NAME:TAG -
+  --shop-image the image of examples/shop
+  --stop-dns, --start-dns
+               shell commands for shop-dns, which stops the DNS of the WHOLE cluster. For example:
+               'kubectl -n kube-system scale deployment/coredns --replicas=0'
   --values     a file with further values for the chart; may be repeated
   --context    a context of your kubeconfig; default: the current one
   --keep       leave the namespace of a failed drill
@@ -25,6 +31,9 @@ Exit code 0: all passed. 1: one failed, or could not be run. 2: wrong usage.`;
 const OPTIONS = {
   image: { type: 'string', default: '' },
   'old-image': { type: 'string', default: '' },
+  'shop-image': { type: 'string', default: '' },
+  'stop-dns': { type: 'string', default: '' },
+  'start-dns': { type: 'string', default: '' },
   values: { type: 'string', multiple: true },
   context: { type: 'string' },
   keep: { type: 'boolean', default: false },
@@ -50,10 +59,17 @@ if (flags.help) {
   console.log(HELP);
   process.exit(0);
 }
-const chosen = Object.keys(DRILLS).filter((name) => positionals.length === 0 || positionals.includes(name));
-for (const name of positionals) if (!chosen.includes(name)) refuse(`there is no drill ${name}`);
+const isOfShop = (name: string): boolean => name in SHOP_DRILLS;
+const named = positionals.flatMap((name) => (name === 'shop' ? Object.keys(SHOP_DRILLS) : name));
+const chosen = Object.keys({ ...DRILLS, ...SHOP_DRILLS }).filter((name) =>
+  named.length === 0 ? !isOfShop(name) || flags['shop-image'] !== '' : named.includes(name),
+);
+const dns = { stop: flags['stop-dns'], start: flags['start-dns'] };
+for (const name of named) if (!chosen.includes(name)) refuse(`there is no drill ${name}`);
 if (!TAGGED.test(flags.image)) refuse('give --image NAME:TAG');
 if (chosen.includes('upgrade') && !TAGGED.test(flags['old-image'])) refuse('the upgrade needs --old-image NAME:TAG');
+if (chosen.some(isOfShop) && !TAGGED.test(flags['shop-image'])) refuse('the shop needs --shop-image NAME:TAG');
+if (chosen.includes('shop-dns') && !(dns.stop && dns.start)) refuse('shop-dns needs --stop-dns and --start-dns');
 
 const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interrupt.abort());
@@ -69,7 +85,7 @@ interface Judged {
 async function passes(name: string, installation: Installation, judged: Judged): Promise<boolean> {
   const startMs = performance.now();
   const before = judged.seen;
-  const harm = (await DRILLS[name]?.(installation, flags.image)) ?? {};
+  const harm = (await (SHOP_DRILLS[name]?.(installation, dns) ?? DRILLS[name]?.(installation, flags.image))) ?? {};
   await installation.settled();
   await installation.namespace.until('no problem is open', async () =>
     assert.deepEqual(await installation.openProblems(), []),
@@ -83,6 +99,8 @@ async function passes(name: string, installation: Installation, judged: Judged):
   const states = ['DEGRADED', 'SUSPECT', 'DOWN'].map(count).join(', ');
   const figures = `${secondsSince(startMs)}; ${requests}; ${states}; ${after.notifications.length - before.notifications.length} told`;
   console.log(`${faults.length === 0 ? 'passed' : 'FAILED'}  ${name.padEnd(17)} ${figures}`);
+  for (const one of isOfShop(name) ? after.notifications.slice(before.notifications.length) : [])
+    if (one.change !== 'closed') console.log(`        ${one.change} ${one.key}: ${textOf(one)}`);
   for (const fault of faults) console.log(`        ${fault}`);
   return faults.length === 0;
 }
@@ -98,9 +116,12 @@ async function allPass(context: string, names: readonly string[]): Promise<boole
   await namespace.create();
   let isPassed = true;
   try {
-    await install(installation, image);
-    await installation.settled();
-    await installation.startWitness(flags.image);
+    if (names.some(isOfShop)) await installShop(installation, image, flags['shop-image']);
+    else {
+      await install(installation, image);
+      await installation.settled();
+      await installation.startWitness(flags.image);
+    }
     console.log(`installed in ${secondsSince(startMs)}`);
     const judged: Judged = { seen: { requests: 0, failed: 0, failures: [], notifications: [], answers: {} }, index: 0 };
     for (const name of names) isPassed = (await passes(name, installation, judged)) && isPassed;
@@ -116,7 +137,11 @@ async function allPass(context: string, names: readonly string[]): Promise<boole
 
 try {
   const context = flags.context ?? (await output('kubectl', ['config', 'current-context'])).trim();
-  const groups = [chosen.filter((name) => name !== 'upgrade'), chosen.filter((name) => name === 'upgrade')];
+  const groups = [
+    chosen.filter((name) => name !== 'upgrade' && !isOfShop(name)),
+    chosen.filter(isOfShop),
+    chosen.filter((name) => name === 'upgrade'),
+  ];
   for (const names of groups.filter((group) => group.length > 0))
     if (interrupt.signal.aborted || !(await allPass(context, names))) process.exitCode = 1;
 } catch (error) {

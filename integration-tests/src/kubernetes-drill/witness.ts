@@ -1,6 +1,7 @@
 /**
- * Runs in a pod of the drill. It calls `hello` through the Service of the gateways, never repeats a request, and
- * receives the notifications. `GET /` reports what it saw. Imports only Node's own modules: it travels in a ConfigMap.
+ * Runs in a pod of the drill. It calls `hello` through the Service of the gateways, or buys at `SHOP_URL`.
+ * It never repeats a request, and receives the notifications. `GET /` reports what it saw.
+ * Imports only Node's own modules: it travels in a ConfigMap.
  */
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
@@ -11,6 +12,7 @@ export interface NotifiedProblem {
   readonly key: string;
   readonly title: string;
   readonly reason?: string;
+  readonly advice?: string;
 }
 
 export interface Seen {
@@ -27,9 +29,25 @@ const TARGET = 'http://muster-gateway:8080/svc/hello/';
 const PORT = 9000;
 const CALLERS = 4;
 const PAUSE_MS = 80;
+const SHOP_PAUSE_MS = 250;
 const ANSWER_MS_MAX = 5000;
 const FAILURES_KEPT = 20;
 const seen: Seen = { requests: 0, failed: 0, failures: [], notifications: [], answers: {} };
+
+const { SHOP_URL } = process.env;
+/** Set by `GET /pause/MS`. */
+let pausedUntilMs = 0;
+
+async function buyOnce(): Promise<void> {
+  const body = JSON.stringify({ productId: 1, email: 'a@example.com' });
+  const isOrder = Math.random() < 0.5;
+  const response = await fetch(`${SHOP_URL}${isOrder ? 'orders' : 'products/1'}`, {
+    ...(isOrder && { method: 'POST', headers: { 'content-type': 'application/json' }, body }),
+    signal: AbortSignal.timeout(ANSWER_MS_MAX),
+  });
+  const answer = await response.text();
+  if (!response.ok) throw new Error(`status ${response.status}: ${answer.slice(0, 200)}`);
+}
 
 async function callOnce(): Promise<void> {
   const headers = { authorization: `Bearer ${process.env['TOKEN']}` };
@@ -42,17 +60,18 @@ async function callOnce(): Promise<void> {
 
 async function call(): Promise<never> {
   for (;;) {
-    await callOnce().catch((error: Error) => {
+    await (SHOP_URL ? buyOnce() : callOnce()).catch((error: Error) => {
       seen.failed += 1;
       seen.failures.push(`${new Date().toISOString()} ${error.message} ${(error.cause as Error)?.message ?? ''}`);
       if (seen.failures.length > FAILURES_KEPT) seen.failures.shift();
     });
     seen.requests += 1;
-    await pause(PAUSE_MS);
+    await pause(Math.max(SHOP_URL ? SHOP_PAUSE_MS : PAUSE_MS, pausedUntilMs - performance.now()));
   }
 }
 
 createServer((request, response) => {
+  if (request.url?.startsWith('/pause/')) pausedUntilMs = performance.now() + parseInt(request.url.slice(7));
   if (request.method !== 'POST') return void response.end(JSON.stringify(seen));
   json(request)
     .then((message) => seen.notifications.push(...(message as { data: { problems: NotifiedProblem[] } }).data.problems))

@@ -112,6 +112,10 @@ export class Namespace {
     await this.kubectl(['rollout', 'status', workload, `--timeout=${WAIT_SECONDS_MAX}s`]);
   }
 
+  pause(durationMs: number): Promise<void> {
+    return pause(durationMs, undefined, { signal: this.interrupted });
+  }
+
   /** Repeats `poll` until it does not throw. Pods come and go, so any error may pass. */
   async until<T>(claim: string, poll: () => Promise<T>): Promise<T> {
     const endMs = performance.now() + WAIT_SECONDS_MAX * 1000;
@@ -122,7 +126,7 @@ export class Namespace {
         if (performance.now() > endMs)
           throw new Error(`not within ${WAIT_SECONDS_MAX} s: ${claim}: ${(error as Error).message}`, { cause: error });
       }
-      await pause(POLL_MS, undefined, { signal: this.interrupted });
+      await this.pause(POLL_MS);
     }
   }
 }
