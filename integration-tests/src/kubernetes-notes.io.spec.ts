@@ -21,6 +21,11 @@ test('the printed patch is a valid pod, which finds the image, token and coordin
     initContainers: [{ image: 'acme/muster:v7' }],
     containers: [{ name: 'billing' }],
   });
+  for (const label of ['pod-template-hash', 'controller-revision-hash'])
+    expect(template.spec.containers[0].env).toContainEqual({
+      name: label.toUpperCase().replaceAll('-', '_'),
+      valueFrom: { fieldRef: { fieldPath: `metadata.labels['${label}']` } },
+    });
   expect(patch).toContain('name: watch, key: agent-token');
   expect(patch).toContain('http://watch-coordinator-2.watch-coordinator.ops:8081');
 });

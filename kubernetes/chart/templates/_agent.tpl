@@ -1,4 +1,4 @@
-{{/* A strategic merge patch that makes the Node program of a Deployment a member. */}}
+{{/* A strategic merge patch that makes the Node program of a Deployment or StatefulSet a member. */}}
 {{- define "muster.agentPatch" -}}
 spec:
   template:
@@ -25,6 +25,8 @@ spec:
             - { name: MUSTER_NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: NODE_NAME, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
+            - { name: POD_TEMPLATE_HASH, valueFrom: { fieldRef: { fieldPath: "metadata.labels['pod-template-hash']" } } }
+            - { name: CONTROLLER_REVISION_HASH, valueFrom: { fieldRef: { fieldPath: "metadata.labels['controller-revision-hash']" } } }
             - { name: MUSTER_NODE_TAGS, value: 'pod=$(MUSTER_NODE_ID),namespace=$(POD_NAMESPACE),host=$(NODE_NAME)' }
             {{- with .Values.probePort }}
             - { name: MUSTER_NODE_PROBE_PORT, value: {{ squote . }} }

@@ -34,3 +34,4 @@ export { conditionOf, roleOf } from './service-role.js';
 export { isStopped, servicesOf } from './service-status.js';
 export { type MembershipSnapshot } from './snapshot.js';
 export { fnv1a } from './hash.js';
+export { environmentIn, namespaceIn, programIn, releaseIn } from './origin.js';

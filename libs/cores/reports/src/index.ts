@@ -14,10 +14,11 @@ export {
 } from './baselines/totals.js';
 export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
 export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
-export { type Rollout } from './deployments.js';
+export { isOtherRelease, trackOf } from './releases.js';
+export { isOfRollout, type Rollout } from './rollouts.js';
 export { destinationsOf } from './destinations.js';
 export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue, isRequest, isTarget } from './routes.js';
-export { environmentDifferences, formatVersions, targetDifferences } from './text/differences.js';
+export { environmentDifferences, formatVersions, rollbackOf, targetDifferences } from './text/differences.js';
 export { formatNearLimit, formatPod } from './text/endings.js';
 export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf, WINDOW_MS } from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';

@@ -9,7 +9,7 @@ import { formatEnding, lastWordsOf, lastWordsWithPod } from './text/endings.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
 import { CRASH_SERIES_GAP_MS, MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
-import type { Start } from './starts.js';
+import { type Start, tagsOfExit } from './starts.js';
 import type { Tally } from './version-test.js';
 import type { Crashes, Process, ProcessStatus, Report, ReportsView } from './view.js';
 
@@ -132,6 +132,7 @@ export class Reports {
       isAtStart,
       lastWords,
       version,
+      tags: tagsOfExit(report),
       start: this.deployments.get(service)?.starts.takeExit(known, report, nowMs),
       isDeliberate: report.cause === 'exit' && (report.signal ?? report.via ?? report.stderr) === undefined,
       class: report.class,

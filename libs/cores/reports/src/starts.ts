@@ -2,11 +2,13 @@
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
 import { type Address, addressIn, productOf } from './addresses.js';
 import { RECOVERY_MS, ROLLOUT_GAP_MS, SINCE_START_MS, STARTED_MS, TESTED_MS } from './policy.js';
+import { workloadOf } from './releases.js';
 
 /** One process. */
 export interface Start {
   readonly nodeId: string;
   readonly version: string | undefined;
+  readonly tags: Beat['tags'];
   readonly startedMs: number;
   lastSeenMs: number;
   /** `crashed`: it has ended before its first heartbeat. */
@@ -38,6 +40,11 @@ const PLACES_MAX = 256;
 /** The age of the process, derived from its heartbeat count so that no two clocks are compared. */
 export const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
 
+export const tagsOfExit = ({ tags, version }: ExitReport): Beat['tags'] => ({
+  ...tags,
+  ...(version !== undefined && { version }),
+});
+
 const addressesOf = ({ calls = [], crashedOn = '' }: Start): Address[] =>
   [...calls.map(({ to }) => to), crashedOn].flatMap((url) => addressIn(url) ?? []);
 
@@ -63,7 +70,7 @@ export class Starts {
 
   /** For the first heartbeat of a process. */
   begin(beat: Beat, nowMs: number): Start {
-    const start = startOf(beat.nodeId, beat.tags['version'], nowMs - ageMsOf(beat));
+    const start = startOf(beat.nodeId, beat.tags, nowMs - ageMsOf(beat));
     this.listed.add(start);
     return start;
   }
@@ -82,8 +89,9 @@ export class Starts {
   }
 
   /** `known` is undefined for a process that has sent no heartbeat. */
-  takeExit(known: Start | undefined, { nodeId, version, environment, via }: ExitReport, nowMs: number): Start {
-    const start = known ?? startOf(nodeId, version, nowMs);
+  takeExit(known: Start | undefined, report: ExitReport, nowMs: number): Start {
+    const { nodeId, environment, via } = report;
+    const start = known ?? startOf(nodeId, tagsOfExit(report), nowMs);
     if (environment !== undefined) start.environment = this.shared(environment);
     start.crashedOn = via;
     if (via) this.noteCall(start, via, false, nowMs);
@@ -99,12 +107,14 @@ export class Starts {
   }
 
   /** The oldest of the processes that ran last before `atMs`. Younger ones may be of the same rollout. */
-  before({ nodeId, role }: Start, atMs: number): Start | undefined {
+  before({ nodeId, role, tags }: Start, atMs: number): Start | undefined {
     const earlier = [...this.listed, ...this.ended].filter(
       (one) => atMs - one.startedMs >= STARTED_MS && (role === 'crashed' || one.role === role),
     );
     const lastMs = earlier.reduce((most, { lastSeenMs }) => Math.max(most, lastSeenMs), -Infinity);
-    const rankOf = (one: Start): number => 2 * Number(one.nodeId === nodeId) + Number(one.role === 'server');
+    const workload = workloadOf(tags);
+    const rankOf = (one: Start): number =>
+      4 * Number(one.nodeId === nodeId) + 2 * Number(workloadOf(one.tags) === workload) + Number(one.role === 'server');
     return earlier
       .filter(({ lastSeenMs }) => Math.min(atMs, lastMs) - lastSeenMs < ROLLOUT_GAP_MS)
       .sort((a, b) => rankOf(b) - rankOf(a) || a.startedMs - b.startedMs)[0];
@@ -140,9 +150,10 @@ export class Starts {
   }
 }
 
-const startOf = (nodeId: string, version: string | undefined, startedMs: number): Start => ({
+const startOf = (nodeId: string, tags: Beat['tags'], startedMs: number): Start => ({
   nodeId,
-  version,
+  version: tags['version'],
+  tags,
   startedMs,
   lastSeenMs: startedMs,
   role: 'crashed',

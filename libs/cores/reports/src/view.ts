@@ -50,6 +50,8 @@ export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
   /** The program has called `exit`, and its agent knows no reason. */
   readonly isDeliberate?: boolean;
   readonly version: string | undefined;
+  /** Those that say what it ran, and where. */
+  readonly tags?: Readonly<Record<string, string>>;
   /** What the node called when it last ran. */
   readonly targets: readonly string[];
 }

@@ -1,7 +1,7 @@
 /** The body of `POST /cluster/exits`: how a process has ended. See `docs/guides/crashes.md`. */
 import { z } from 'zod';
 import { environmentSchema } from './environment.js';
-import { incarnationSchema, nodeIdSchema, serviceSchema } from './identity.js';
+import { incarnationSchema, nodeIdSchema, serviceSchema, tagsSchema } from './identity.js';
 import { failuresSchema } from './traffic.js';
 
 export const FRAMES_LENGTH_MAX = 400;
@@ -30,6 +30,8 @@ export const exitReportSchema = endingSchema.extend({
   incarnation: incarnationSchema,
   /** The member's tag `version`. */
   version: z.string().max(256).optional(),
+  /** Those of its tags that say which release it ran, and where. */
+  tags: tagsSchema.optional(),
   /** The process ended before its first heartbeat. */
   isAtStart: z.boolean(),
   environment: environmentSchema.optional(),

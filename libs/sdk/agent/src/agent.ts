@@ -338,8 +338,8 @@ export class Agent {
 
   private exiting(): ExitingMember {
     const { nodeId, incarnation, state, coordinators, options } = this;
-    const { version } = this.latest.tags;
-    return { nodeId, incarnation, version, state, coordinators, options, token: this.source.known().token };
+    const { tags } = this.latest;
+    return { nodeId, incarnation, tags, state, coordinators, options, token: this.source.known().token };
   }
 
   private close(): void {

@@ -11,6 +11,7 @@ import { isAfterFailure, slowWorkOf } from '../symptoms/of-slow-work.js';
 import { isSlowness, only, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { effectOf, type Incident } from './incidents.js';
+import { rolloutsOf } from '../topology/rollouts.js';
 
 export interface Outlook {
   /** Also those of which only the recovery is left. */
@@ -89,8 +90,10 @@ function isUnjudged(problem: Problem, { facts, topology }: Context): boolean {
 function wasAccepted(key: string, problem: Problem, { facts: { reports } }: Context): boolean {
   const baselines = key.startsWith('service/') ? reports?.baselines.get(nameIn(key)) : undefined;
   const learned = isSlowdown(problem) ? baselines : problem.kind === 'failing' ? baselines?.outcomes : undefined;
-  const rollout = problem.cause?.kind === 'version' ? reports?.deploymentsOf(nameIn(key))?.rollout : undefined;
-  return [learned, rollout].some((one) => (reports?.nowMs ?? 0) - (one?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms);
+  const rollouts = problem.cause?.kind === 'version' ? rolloutsOf(nameIn(key), reports) : [];
+  return [learned, ...rollouts].some(
+    (one) => (reports?.nowMs ?? 0) - (one?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms,
+  );
 }
 
 /** Work that hangs is slow too. A member that stays down, a request that fails at once, or one of many, delays nothing. */

@@ -7,16 +7,18 @@ import {
   HANDFUL,
   isJob,
   isOfQueue,
+  isOfRollout,
   type SlowWork,
   sumOf,
+  trackOf,
 } from '@muster/reports';
-import type { Watched } from '../input/facts.js';
 import { slowWorkOf } from '../symptoms/of-slow-work.js';
 import { TRAITS } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import { growthOf, meanMsOf, threadShareOf, type Wait } from './added-time.js';
 import { type Breakdown, breakdownOf, isLongPoll } from './breakdown.js';
 import type { SlowCause } from './cause.js';
+import { sharedRolloutOf } from '../topology/rollouts.js';
 
 export interface Verdict extends Pick<SlowCause, 'key' | 'breakdown' | 'rollout' | 'others'> {
   /** Set if the time is spent in that service. `key` is then the service's. */
@@ -79,14 +81,14 @@ function othersOf({ members }: Breakdown, { target, now, usual }: Wait): NonNull
 /** A version is slower if it was so from its first work on, or if only the members of other versions are quick. */
 function blamedRollout(
   { service, fault, slow: [worst], members, peers }: Breakdown,
-  { facts, topology }: Context,
+  { facts }: Context,
 ): Verdict['rollout'] {
-  const rollout = topology.recentRolloutOf(service);
+  const rollout = sharedRolloutOf(service.name, members, facts);
   if (rollout === undefined || worst === undefined || fault === 'traffic' || fault === 'starved') return undefined;
-  const isNew = (member: Watched): boolean => TRAITS.version(member) === rollout.version;
-  if (members.length === 0 || !members.every(isNew) || peers.some(isNew)) return undefined;
+  if (members.length === 0 || peers.some((one) => isOfRollout(one, rollout))) return undefined;
+  const older = peers.filter(({ tags }) => rollout.track === undefined || trackOf(tags) === rollout.track);
   const isSinceRollout = worst.isSinceStart && (facts.reports?.nowMs ?? 0) - worst.sinceMs <= rollout.agoMs;
-  return isSinceRollout || (members.length > 1 && peers.length > 0) ? rollout : undefined;
+  return isSinceRollout || (members.length > 1 && older.length > 0) ? rollout : undefined;
 }
 
 /** Undefined unless its members starve on one host. */

@@ -1,6 +1,6 @@
 /** Messages that are not consumed: their group is stuck or falls behind, or their last consumer has left. */
 import type { ConsumerGroup } from '@muster/contracts';
-import { destinationsOf, isDestination, PROOF_MS, SLOW_LASTING_MS } from '@muster/reports';
+import { destinationsOf, isDestination, isOtherRelease, PROOF_MS, SLOW_LASTING_MS } from '@muster/reports';
 import { type Facts, freshReportOf, groupKey, timeOf, type Watched } from '../input/facts.js';
 import { isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -86,5 +86,7 @@ function lastConsumerOf({ all }: Service, facts: Facts): Watched | undefined {
     .find((one) => destinationsOf(facts.reports?.of(one)).every((url) => !kept.has(url)));
   if (last === undefined) return undefined;
   const newer = all.filter((one) => one.incarnation > last.incarnation && isPeer(one, [last]));
-  return newer.some(({ tags }) => tags['version'] !== last.tags['version']) ? undefined : last;
+  return newer.some(({ tags }) => tags['version'] !== last.tags['version'] || isOtherRelease(tags, last.tags))
+    ? undefined
+    : last;
 }

@@ -1,11 +1,12 @@
 /** Members that are lost, unwell or too few, and processes that crash or are about to. */
 import { roleOf } from '@muster/membership';
-import { LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
+import { isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
 import { latest, timeOf, type Watched } from '../input/facts.js';
 import { isBack, isScoredForFailures, lastWordsOf, lossOf } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CrashSymptom, LimitSymptom, MemberSymptom, ShortageSymptom, VersionSymptom } from './symptom.js';
+import { rolloutsOf } from '../topology/rollouts.js';
 
 export function ofMembers(service: Service, context: Context): (MemberSymptom | LimitSymptom)[] {
   const { key, expected } = service;
@@ -62,15 +63,14 @@ export function ofShortage(service: Service, { facts, past }: Context): Shortage
 }
 
 export function ofVersion(service: Service, { facts }: Context): VersionSymptom[] {
-  const rollout = facts.reports?.deploymentsOf(service.name)?.rollout;
-  if (!rollout?.blame) return [];
-  const members = service.expected.filter(
-    ({ tags, status }) => tags['version'] === rollout.version && status !== 'DOWN',
-  );
-  const common = { key: service.key, service, isMaterial: true, sinceUnixMs: timeOf(rollout.agoMs, facts) };
-  return members.length === 0
-    ? []
-    : [{ kind: 'version', ...common, rollout: { ...rollout, blame: rollout.blame }, members }];
+  for (const rollout of rolloutsOf(service.name, facts.reports)) {
+    const { blame, agoMs } = rollout;
+    if (blame === null) continue;
+    const members = service.expected.filter((one) => isOfRollout(one, rollout) && one.status !== 'DOWN');
+    const common = { key: service.key, service, isMaterial: true, sinceUnixMs: timeOf(agoMs, facts) };
+    if (members.length > 0) return [{ kind: 'version', ...common, rollout: { ...rollout, blame }, members }];
+  }
+  return [];
 }
 
 /** The latest one last. Exit reports expire after some minutes, and then the last words of a DOWN member stand in. */

@@ -11,6 +11,7 @@ import {
   isInTotals,
   isJob,
   isOfQueue,
+  isOfRollout,
   MANY_FAILURES,
   MINOR_SHARE,
   ORDINARY_SHARE,
@@ -26,6 +27,7 @@ import { isAnswering, isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, type HandlerSymptom, type WorkSymptom } from './symptom.js';
 import { comparedWithUsual } from './usual-failures.js';
+import { sharedRolloutOf } from '../topology/rollouts.js';
 
 type Reported = Pick<RouteReport, 'route' | 'n' | 'failures' | 'isStuck'> & { readonly member: Watched };
 
@@ -180,9 +182,10 @@ function failingOf(reports: readonly Reported[], figures: readonly Figures[], is
  * lack, their shares must be alike.
  */
 function withSameVersion(noticed: Reported[], reports: Reported[], service: Service, context: Context): Reported[] {
-  const version = noticed[0] && context.topology.recentRolloutOf(service)?.version;
-  const isNew = ({ member }: Reported): boolean => member.tags['version'] === version;
-  if (version === undefined || !noticed.every(isNew)) return noticed;
+  const failing = noticed.map(({ member }) => member);
+  const rollout = noticed[0] && sharedRolloutOf(service.name, failing, context.facts);
+  if (rollout === undefined) return noticed;
+  const isNew = ({ member }: Reported): boolean => isOfRollout(member, rollout);
   const earlier = service.expected.flatMap((member) =>
     (freshReportOf(member, context.facts)?.earlierRoutes ?? [])
       .filter(({ route }) => route === noticed[0]?.route)

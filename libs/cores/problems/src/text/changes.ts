@@ -1,6 +1,6 @@
 /** What was deployed before a problem, and what differs from the processes before. It blames nothing. */
 import type { TimelineEntry } from '@muster/contracts';
-import { formatSeconds } from '@muster/explain';
+import { capital, formatSeconds } from '@muster/explain';
 import {
   environmentDifferences,
   formatVersions,
@@ -10,21 +10,21 @@ import {
 } from '@muster/reports';
 import { type Facts, timeOf } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { cut, TITLE_LENGTH_MAX } from './description.js';
+import { cut, formatRollout, TITLE_LENGTH_MAX } from './description.js';
+import { recentRolloutsOf } from '../topology/rollouts.js';
 
-export function deploymentsOf(service: Service, { facts, topology }: Context): TimelineEntry[] {
+export function deploymentsOf(service: Service, { facts }: Context): TimelineEntry[] {
   const { name } = service;
   const entry = (agoMs: number, text: string): TimelineEntry => ({
     atUnixMs: timeOf(agoMs, facts),
     kind: 'deployment',
     text: cut(text, TITLE_LENGTH_MAX),
   });
-  const rollout = topology.recentRolloutOf(service);
   const { restartAgoMs = Infinity } = facts.reports?.deploymentsOf(name) ?? {};
   return [
-    ...(rollout
-      ? [entry(rollout.agoMs, `Version ${rollout.version} of ${name} began to replace ${rollout.previous}`)]
-      : []),
+    ...recentRolloutsOf(name, facts).map((one) =>
+      entry(one.agoMs, `${capital(formatRollout(one))} of ${name} began to replace ${one.previous}`),
+    ),
     ...(restartAgoMs < RECENT_DEPLOYMENT_MS ? [entry(restartAgoMs, `Members of ${name} were restarted`)] : []),
   ];
 }

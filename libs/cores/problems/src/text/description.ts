@@ -1,11 +1,22 @@
 /** What a row of the table says about a cause, and the phrases that rows share. */
 import type { Problem, ProblemCause } from '@muster/contracts';
 import { formatCount, formatNames, formatNumber, formatSeconds, formatZone, plain } from '@muster/explain';
-import { type Address, isHandler, isJob, nameOf, nounsOf, productOf, type Target } from '@muster/reports';
+import {
+  type Address,
+  isHandler,
+  isJob,
+  isOtherRelease,
+  nameOf,
+  nounsOf,
+  productOf,
+  type Rollout,
+  type Target,
+} from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { type Trait, TRAITS } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
+import { sharedRolloutOf } from '../topology/rollouts.js';
 
 /** A problem as it is now. Its opening is the time at which the facts say that the trouble began. */
 export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'>;
@@ -71,7 +82,8 @@ export function sharedSentence(failing: readonly Watched[], all: readonly Watche
   const [first] = failing;
   // The record of a member that has left describes an earlier process.
   if (first === undefined || first.status === 'LEFT' || others.length === 0) return '';
-  for (const trait of nodeIds.size === 1 ? (['version'] as const) : (['version', 'host', 'zone'] as const)) {
+  const code = others.every(({ tags }) => isOtherRelease(tags, first.tags)) ? 'release' : 'version';
+  for (const trait of nodeIds.size === 1 ? ([code] as const) : ([code, 'host', 'zone'] as const)) {
     const of = TRAITS[trait];
     const value = of(first);
     if (value === undefined || failing.some((one) => of(one) !== value) || others.some((one) => of(one) === value))
@@ -82,17 +94,19 @@ export function sharedSentence(failing: readonly Watched[], all: readonly Watche
   return '';
 }
 
+export const formatRollout = ({ version, track }: Pick<Rollout, 'version' | 'track'>): string =>
+  `${track === undefined ? 'version' : 'release'} ${version}`;
+
 /** Words that state a recent rollout, if all these members are of it. They blame nothing. */
 export function rolloutWordsOf(
   service: Service,
   members: readonly Watched[],
-  { topology }: Context,
+  { facts }: Context,
 ): Record<'title' | 'reason' | 'advice', string> {
-  const rollout = topology.recentRolloutOf(service);
-  if (rollout === undefined || members.some((one) => TRAITS.version(one) !== rollout.version))
-    return { title: '', reason: '', advice: '' };
+  const rollout = sharedRolloutOf(service.name, members, facts);
+  if (rollout === undefined) return { title: '', reason: '', advice: '' };
   return {
-    title: ` on the new version ${rollout.version}`,
+    title: ` on the new ${formatRollout(rollout)}`,
     reason: `Its rollout began ${formatSeconds(rollout.agoMs)} ago.`,
     advice: `If this came with ${rollout.version}, roll back to ${rollout.previous}.`,
   };

@@ -16,9 +16,10 @@ import { type Facts, latest, timeOf, type Watched } from '../input/facts.js';
 import { lastWordsOf, lossOf, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import { membersOf } from '../symptoms/symptom.js';
-import { isCounted, isServing, TRAITS } from '../topology/members.js';
+import { isCounted } from '../topology/members.js';
 import { COORDINATOR } from '../topology/topology.js';
-import { type Description, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
+import { type Description, formatRollout, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
+import { failedRolloutOf } from '../topology/rollouts.js';
 
 const OOM_KILLED = 'oom-killed';
 const POD_EVICTED = 'pod-evicted';
@@ -169,24 +170,23 @@ export const weak = about<'weak'>(({ first, members, name, facts }) => ({
 }));
 
 export const crash: Row<CauseOf<'crash'>> = ({ service, symptoms }, { facts }) => {
-  const { name, all, expected } = service;
+  const { name, all } = service;
   const crashes = symptoms.map((one) => one.crash);
-  const { nodeId, isAtStart, version, lastWords } = crashes.reduce((a, b) => (b.lastAgoMs <= a.lastAgoMs ? b : a));
+  const last = crashes.reduce((a, b) => (b.lastAgoMs <= a.lastAgoMs ? b : a));
+  const { nodeId, isAtStart, lastWords } = last;
   const count = crashes.reduce((sum, one) => sum + one.count, 0);
   const nodeIds = crashes.map((one) => one.nodeId);
   const often = `${formatCount(count, 'crash', 'crashes')} in ${formatSeconds(Math.max(...crashes.map((one) => one.firstAgoMs)))}.`;
-  const running = expected.filter(isServing).map(TRAITS.version);
-  const previous = running[0] ?? all[0]?.tags['version'];
-  const isNew = version !== undefined && previous !== undefined && ![previous, ...running].includes(version);
+  const rollout = failedRolloutOf(last, service);
   const pod = podOf(isAtStart ? undefined : all.find((one) => one.nodeId === nodeId), facts);
   return {
     kind: isAtStart ? 'not-ready' : 'damped',
     ...(isAtStart && { fault: 'start' }),
-    title: `${formatNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${isAtStart ? 'at start' : 'again and again'}${isNew ? ` on the new version ${version}` : ''}`,
+    title: `${formatNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${isAtStart ? 'at start' : 'again and again'}${rollout ? ` on the new ${formatRollout(rollout)}` : ''}`,
     ...pod,
     reason: `${nodeIds.length === 1 ? '' : `${nodeId}: `}${asSentence(lastWords)} ${count === 1 ? '' : often} ${pod.reason}`,
-    advice: isNew
-      ? `Fix that error, or roll ${name} back to ${previous}.`
+    advice: rollout
+      ? `Fix that error, or roll ${name} back to ${rollout.previous}.`
       : `Fix that error, or roll back the last change to ${name} or its settings.`,
     members: all.filter((one) => nodeIds.includes(one.nodeId)),
     of: service,

@@ -1,6 +1,7 @@
 /** What a slowdown's problem says. */
 import {
   asSentence,
+  capital,
   formatCount,
   formatMean,
   formatMs,
@@ -16,7 +17,15 @@ import type { Breakdown } from '../links/breakdown.js';
 import type { SlowCause } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
 import { only } from '../symptoms/symptom.js';
-import { connection, dependency, type Description, formatTrait, nounOf, type Row } from './description.js';
+import {
+  connection,
+  dependency,
+  type Description,
+  formatRollout,
+  formatTrait,
+  nounOf,
+  type Row,
+} from './description.js';
 import { routeSentences } from './of-work.js';
 
 type Text = Pick<Description, 'title' | 'reason' | 'advice' | 'cause'>;
@@ -103,8 +112,8 @@ function textOf(cause: SlowCause): Text {
   const reason = `${workSentences(root)} ${evidence}`;
   if (rollout !== undefined)
     return {
-      cause: { kind: 'version', name: `version ${rollout.version} of ${service}` },
-      title: `Version ${rollout.version} of ${service} is slower than ${rollout.previous}`,
+      cause: { kind: 'version', name: `${formatRollout(rollout)} of ${service}` },
+      title: `${capital(formatRollout(rollout))} of ${service} is slower than ${rollout.previous}`,
       reason: `${reason} Its rollout began ${formatSeconds(rollout.agoMs)} ago.`,
       advice: `Roll ${service} back to ${rollout.previous}.`,
     };

@@ -8,6 +8,7 @@ import {
   nameOf,
   podSentenceOf,
   replacedBy,
+  rollbackOf,
   servicesOf,
   sinceMsOf,
   stateOf,
@@ -96,20 +97,20 @@ export const wrongAddress: Row<CauseOf<'address'>> = (
   context,
   incident,
 ) => {
-  const { address, before, now } = added;
+  const { address, now } = added;
   const { reason, openedAtUnixMs } = server(cause.server, context, incident);
   const former = replacedBy(address, added).map(nameOf);
   const ago = formatSeconds((context.facts.reports?.nowMs ?? 0) - now.startedMs);
   const called = former.length === 0 ? 'did not call that address' : `called ${formatNames(former)}`;
   const differences = [...formatVersions(added).map(capital), ...environmentDifferences(added)].join('; ');
-  const isRollout = before.version !== undefined && before.version !== now.version;
+  const previous = rollbackOf(added);
   return {
     kind: 'failing',
     fault: ADDRESS_FAULT,
     cause: { kind: 'service', name },
     title: `${name} cannot reach ${nameOf(address)} since its restart`,
     reason: `Before that restart, ${ago} ago, it ${called}. ${differences && `${differences}.`} ${reason}`,
-    advice: `Check the setting that gives ${name} this address${isRollout ? `, or roll back to ${before.version}` : ''}. If the address is right, check the server there and the network to it.`,
+    advice: `Check the setting that gives ${name} this address${previous ? `, or roll back to ${previous}` : ''}. If the address is right, check the server there and the network to it.`,
     service: name,
     members: nodeIds.map((nodeId) => ({ nodeId })),
     openedAtUnixMs,

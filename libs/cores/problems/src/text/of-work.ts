@@ -1,6 +1,15 @@
 /** Requests, messages and jobs that fail in their own service. */
 import type { FailureClass, Failures } from '@muster/contracts';
-import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import {
+  asSentence,
+  capital,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShare,
+  plain,
+} from '@muster/explain';
 import {
   ALL_ROUTES,
   classOf,
@@ -20,7 +29,7 @@ import { byRoute } from '../links/own-work.js';
 import { clientFaultOf } from '../symptoms/of-calls.js';
 import { countOf, failedOf } from '../symptoms/of-work.js';
 import { ANY_ROUTE, membersOf, only, type WorkSymptom } from '../symptoms/symptom.js';
-import { idsOf, nounOf, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
+import { formatRollout, idsOf, nounOf, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
 
 /** Further routes are only named. */
 const DESCRIBED_MAX = 2;
@@ -132,7 +141,8 @@ export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) 
 };
 
 export const version: Row<CauseOf<'version'>> = ({ service, version: { rollout, members }, symptoms }, { facts }) => {
-  const { version: name, previous, agoMs, blame } = rollout;
+  const { previous, agoMs, blame } = rollout;
+  const name = `${formatRollout(rollout)} of ${service.name}`;
   const isAll = blame.route === ALL_ROUTES;
   const routes = members.flatMap((one) => freshReportOf(one, facts)?.routes ?? []);
   const worst = worstOf(routes.filter(({ route }) => isAll || route === blame.route));
@@ -142,8 +152,8 @@ export const version: Row<CauseOf<'version'>> = ({ service, version: { rollout, 
   return {
     kind: 'failing',
     ...(worst?.class && { fault: worst.class }),
-    cause: { kind: 'version', name: `version ${name} of ${service.name}` },
-    title: `Version ${name} of ${service.name} fails ${isAll ? 'more requests' : blame.route}`,
+    cause: { kind: 'version', name },
+    title: `${capital(name)} fails ${isAll ? 'more requests' : blame.route}`,
     reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${formatSeconds(agoMs)} ago, ${figures}; ${before}. ${routeSentences(others)}`,
     advice: `Roll ${service.name} back to ${previous}.`,
     members,

@@ -1,5 +1,5 @@
 /** What is expected of a member, and where it runs. */
-import { roleOf } from '@muster/membership';
+import { releaseIn, roleOf } from '@muster/membership';
 import { addressIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { lossOf } from '../input/prose.js';
@@ -40,6 +40,7 @@ function hostOf({ tags, httpUrl, probeUrl }: Watched): string | undefined {
 /** What members may have in common. Undefined where a member does not say. */
 export const TRAITS = {
   version: ({ tags }: Watched): string | undefined => tags['version'],
+  release: ({ tags }: Watched): string | undefined => releaseIn(tags),
   host: hostOf,
   zone: ({ zone }: Watched): string | undefined => (zone === NO_ZONE ? undefined : zone),
 };

@@ -1,6 +1,6 @@
 /** Who is there: services with their members, the targets that they call, and the services behind consumer groups. */
 import type { ConsumerGroup } from '@muster/contracts';
-import { addressIn, ownersAmong, RECENT_DEPLOYMENT_MS, type Rollout, type Target, targetsOf } from '@muster/reports';
+import { addressIn, ownersAmong, type Target, targetsOf } from '@muster/reports';
 import { type Facts, groupKey, nameIn, serviceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
 import { isCounted, isExcused, isServing } from './members.js';
@@ -118,11 +118,6 @@ export class Topology {
   static keyOfUnknown(url: string): string | undefined {
     const address = addressIn(url);
     return address === null ? undefined : `dependency/${address.place}`;
-  }
-
-  recentRolloutOf({ name }: Pick<Service, 'name'>): Rollout | undefined {
-    const rollout = this.facts.reports?.deploymentsOf(name)?.rollout;
-    return rollout && rollout.agoMs < RECENT_DEPLOYMENT_MS ? rollout : undefined;
   }
 
   private get resolved(): NonNullable<Topology['known']> {

@@ -26,6 +26,7 @@ export interface Sample {
 
 export interface Cell extends Sums {
   readonly name: string;
+  /** A release follows on a second line. */
   readonly version: string;
   /** The time that its reports cover. It may begin before the slot in which they arrived. */
   fromUnixMs: number;

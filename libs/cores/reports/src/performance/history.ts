@@ -1,5 +1,6 @@
 /** What a coordinator keeps of how services and dependencies have done: figures, kinds of error, and rollouts. */
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
+import { releaseIn } from '@muster/membership';
 import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
 import type { Increment } from '../baselines/baselines.js';
 import type { Report, ReportsView } from '../view.js';
@@ -56,7 +57,7 @@ export class PerformanceHistory {
     nowUnixMs: number,
   ): void {
     const count = totals.n + untimed;
-    const version = isTarget ? '' : (tags['version'] ?? '');
+    const version = isTarget ? '' : [tags['version'], releaseIn(tags)].filter(Boolean).join('\n');
     const cell = {
       name,
       version,

@@ -18,8 +18,9 @@ export function* comparisonOf(series: TimeSeries, key: string, mark: RolloutMark
     for (const cell of series.cellsOf(slot)) {
       const own = routes.get(cell.name) ?? { before: noSums(), after: noSums() };
       routes.set(cell.name, own);
-      if (cell.version === previous) addSums(own.before, cell);
-      else if (cell.version === version && cell.untilUnixMs > atUnixMs) addSums(own.after, cell);
+      const names = cell.version.split('\n');
+      if (names.includes(previous)) addSums(own.before, cell);
+      else if (names.includes(version) && cell.untilUnixMs > atUnixMs) addSums(own.after, cell);
     }
     yield;
   }

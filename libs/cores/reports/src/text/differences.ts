@@ -1,8 +1,10 @@
 /** What differs between a process and one before it. What is known of only one of them is no difference. */
 import type { Environment } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
+import { releaseIn } from '@muster/membership';
 import { nameOf } from '../addresses.js';
 import { type Change, onlyIn, replacedBy } from '../starts.js';
+import { isOtherRelease } from '../releases.js';
 
 const NAMED_MAX = 5;
 
@@ -25,8 +27,16 @@ export function environmentDifferences({ before: { environment: before }, now: s
   return [...variableDifferences(before, now, start.role === 'crashed'), ...versions.slice(0, NAMED_MAX)];
 }
 
-/** Empty without versions. */
+/** The version or release to go back to; undefined if nothing was rolled out. */
+export function rollbackOf({ before, now }: Change): string | undefined {
+  if (isOtherRelease(before.tags, now.tags)) return releaseIn(before.tags);
+  return before.version === now.version ? undefined : before.version;
+}
+
+/** Empty without versions and releases. */
 export function formatVersions({ before, now }: Change): string[] {
+  if (isOtherRelease(before.tags, now.tags))
+    return [`the release went from ${releaseIn(before.tags)} to ${releaseIn(now.tags)}`];
   if (before.version === undefined || now.version === undefined) return [];
   return [
     `the version ${before.version === now.version ? 'is the same' : `went from ${before.version} to ${now.version}`}`,

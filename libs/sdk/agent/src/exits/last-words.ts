@@ -16,6 +16,7 @@ import { classOf } from '../observe/failure.js';
 import { originOf } from '../observe/origins.js';
 import { type AgentOptions, coordinatorUrl } from '../options/options.js';
 import { announceAgent, seedsIn } from '../identity/preloaded.js';
+import { originIn, originTagsOf } from '../identity/origin.js';
 import { versionOf } from '../identity/version.js';
 
 interface Reporter {
@@ -82,12 +83,14 @@ export function reportFailedStart(options: AgentOptions): void {
 export function sendFailedStart(options: AgentOptions, ending: Ending): void {
   if (ending.code === 0 && ending.via === undefined) return;
   const { service, coordinators, token, tls } = options;
+  const version = versionOf(options);
   const delivery = {
     report: {
       nodeId: options.nodeId ?? defaultNodeId(service, hostname()),
       service,
       incarnation: incarnationAt(Date.now(), Math.random()),
-      version: versionOf(options),
+      version,
+      tags: originIn({ ...originTagsOf(options, version), ...options.tags }),
       isAtStart: true,
       environment: safely(ownEnvironment),
       ...ending,

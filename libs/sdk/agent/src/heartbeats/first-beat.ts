@@ -4,6 +4,7 @@ import { type Beat, beatSchema, describeIssues, publicUrl, readBeat, urlSchema }
 import { ClientTls } from '@muster/net';
 import { TAGS_MAX } from '../engine/messages.js';
 import type { AgentOptions } from '../options/options.js';
+import { originTagsOf } from '../identity/origin.js';
 import { versionOf } from '../identity/version.js';
 import { HostLimits } from '../vitals/host-limits.js';
 
@@ -30,10 +31,14 @@ export function firstBeat(nodeId: string, intervalMs: number, incarnation: numbe
   };
 }
 
-function tagsOf(options: AgentOptions): Beat['tags'] {
+export function tagsOf(options: AgentOptions): Beat['tags'] {
   const tags = { ...options.tags, ...(options.rpcUrl === undefined ? {} : { 'rpc-url': options.rpcUrl }) };
   const version = Object.keys(tags).length < TAGS_MAX ? versionOf(options) : undefined;
-  return version === undefined ? tags : { ...tags, version };
+  const own = version === undefined ? tags : { ...tags, version };
+  // A preloaded process may get its `rpc-url` later.
+  const room = Math.max(0, TAGS_MAX - Object.keys({ ...own, 'rpc-url': '' }).length);
+  const origin = Object.entries(originTagsOf(options, version)).filter(([name]) => !(name in own));
+  return { ...own, ...Object.fromEntries(origin.slice(0, room)) };
 }
 
 /** Throws for unusable TLS files, so that the error reaches the caller and not only the log. */

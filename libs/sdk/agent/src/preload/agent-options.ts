@@ -3,10 +3,14 @@ import { readFileSync } from 'node:fs';
 import { messageOf } from '@muster/base';
 import { discover } from '../lane/discovery.js';
 import { type PreloadedOptions, SEEDS } from '../identity/preloaded.js';
+import { safely } from '../hooks/guards.js';
+import { FOUND } from '../identity/origin.js';
+import { valueOf } from '../identity/variables.js';
 import type { Settings } from './settings.js';
 
 /** A connection attempt keeps a process alive, so this is also the longest delay of its end. */
 const DISCOVERY_MS_MAX = 1000;
+const NAMESPACE_FILE = '/var/run/secrets/kubernetes.io/serviceaccount/namespace';
 
 /** Throws for a file that cannot be read. `onLookup` gets the fault of each search for coordinators, or null. */
 export function agentOptionsOf(settings: Settings, onLookup?: (fault: string | null) => void): PreloadedOptions {
@@ -27,7 +31,26 @@ export function agentOptionsOf(settings: Settings, onLookup?: (fault: string | n
     return fault !== null && wasFound ? [] : urls;
   };
   const zone = settings.zone ?? textOf('MUSTER_NODE_ZONE_FILE', zoneFile);
-  return { service, nodeId, tags, tls, errorMessages, token, zone, coordinators, worker: true, [SEEDS]: seeds };
+  const found = { [FOUND]: { namespace: 'namespace' in tags ? undefined : ownNamespace(), program: settings.program } };
+  return {
+    ...found,
+    service,
+    nodeId,
+    tags,
+    tls,
+    errorMessages,
+    token,
+    zone,
+    coordinators,
+    worker: true,
+    [SEEDS]: seeds,
+  };
+}
+
+/** Undefined outside Kubernetes, and empty in a pod that cannot tell. */
+function ownNamespace(): string | undefined {
+  if (process.env['KUBERNETES_SERVICE_HOST'] === undefined) return undefined;
+  return valueOf(process.env, 'POD_NAMESPACE') ?? safely(() => readFileSync(NAMESPACE_FILE, 'utf8').trim()) ?? '';
 }
 
 function textOf(variable: string, file: string | undefined): string | undefined {

@@ -1,6 +1,7 @@
 /** What other processes need to know of the preload. */
+import type { Environment } from '../identity/variables.js';
 import { type Invocation, readProgram } from './read-program.js';
-import { type Environment, PARENT_VARIABLE, parentMark, serviceOf } from './settings.js';
+import { PARENT_VARIABLE, parentMark, serviceOf } from './settings.js';
 import { askPreload, CAN_ASK_PRELOADS } from './status.js';
 
 /** Made for `muster run` and `muster doctor`. A member does not need it. */

@@ -10,6 +10,8 @@ export interface Program {
   readonly file: string;
   /** Where its `package.json` lies. */
   readonly folder: string;
+  /** The main file of an application, from that folder. */
+  readonly path?: string;
   readonly name: string | undefined;
   readonly version: string | undefined;
   /** `package.json` names this file as the one to start. */

@@ -5,7 +5,7 @@ import { jsonIn } from '@muster/base';
 import { fieldsOf, safely } from '../hooks/guards.js';
 import { isVersion, manifestsAbove } from '../identity/version.js';
 import { isEntry, kindOf, nameOf, type Program } from './program.js';
-import type { Environment } from './settings.js';
+import type { Environment } from '../identity/variables.js';
 
 export interface Invocation {
   /** The first argument of `node` that is no option. */
@@ -29,7 +29,8 @@ export function readProgram({ script, cwd, env }: Invocation): Program {
     if (fields.name === undefined && fields.scripts === undefined) continue;
     const path = slashed(relative(folder, file));
     const version = isVersion(fields.version) ? fields.version : undefined;
-    return { kind, file, folder, name: nameOf(path, fields), version, isEntry: isEntry(path, fields) };
+    const own = kind === 'application' && { path };
+    return { kind, file, folder, ...own, name: nameOf(path, fields), version, isEntry: isEntry(path, fields) };
   }
   return { kind, file, folder: cwd, name: undefined, version: undefined, isEntry: false };
 }

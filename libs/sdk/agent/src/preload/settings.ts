@@ -1,10 +1,8 @@
 /** The settings of the preload, from the environment and the program's `package.json`. Pure. */
 import { type ClientTlsOptions, isHost, plainHost, withScheme } from '@muster/net';
 import type { Seeds } from '../lane/discovery.js';
-import { safely } from '../hooks/guards.js';
+import { attributeOf, type Environment, pairsIn, valueOf } from '../identity/variables.js';
 import type { Program } from './program.js';
-
-export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Marks child processes whose parent is the member. No MUSTER_ prefix, because services refuse unknown ones. */
 export const PARENT_VARIABLE = '_MUSTER_PARENT';
@@ -15,6 +13,7 @@ export interface Settings {
   readonly service: string;
   readonly seeds: Seeds;
   readonly tags: Readonly<Record<string, string>>;
+  readonly program: string | undefined;
   readonly nodeId: string | undefined;
   readonly zone: string | undefined;
   readonly zoneFile: string | undefined;
@@ -25,12 +24,6 @@ export interface Settings {
   readonly tokenFile: string | undefined;
   readonly tls: ClientTlsOptions;
   readonly errorMessages: boolean;
-}
-
-/** Without the quotes that `docker run --env-file` leaves. Kubernetes leaves `$(NAME)` for a name that it lacks. */
-export function valueOf(env: Environment, name: string): string | undefined {
-  const value = (env[name] ?? '').trim().replace(/^(["'])(.*)\1$/s, '$2');
-  return /^(\$\(\w+\))?$/.test(value) ? undefined : value;
 }
 
 /** A name that was chosen for npm or OpenTelemetry is made to fit: `@shop/Order_API` gives `order-api`. */
@@ -46,7 +39,7 @@ export function serviceOf(env: Environment, { name }: Pick<Program, 'name'>): st
 }
 
 /** Throws an error that says what the user has to change. */
-export function settingsOf(env: Environment, program: Pick<Program, 'name' | 'version'>): Settings {
+export function settingsOf(env: Environment, program: Pick<Program, 'name' | 'version' | 'path'>): Settings {
   const value = (name: string): string | undefined => valueOf(env, `MUSTER_${name}`);
   const service = serviceOf(env, program);
   if (service === undefined) throw new Error('no package.json names this service: set MUSTER_SERVICE');
@@ -63,6 +56,7 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
     service,
     seeds: seedsOf(env),
     tags: { ...(version !== undefined && { version }), ...tagsIn(value('NODE_TAGS')) },
+    program: program.path,
     nodeId: value('NODE_ID'),
     zone: value('NODE_ZONE'),
     zoneFile: value('NODE_ZONE_FILE'),
@@ -92,17 +86,6 @@ function seedsOf(env: Environment): Seeds {
   const wrong = urls.find((url) => !/^(dns\+)?https?:\/\//.test(url) || !URL.canParse(url.replace(/^dns\+/, '')));
   if (wrong === undefined) return { urls, isComplete };
   throw new Error(`${name} holds '${wrong.replace(/^.*@/, '')}', which is no address: write it as http://host:port`);
-}
-
-const pairsIn = (text = ''): string[][] =>
-  text
-    .split(',')
-    .filter((pair) => pair.trim() !== '')
-    .map((pair) => pair.split(/=(.*)/s, 2).map((part) => part.trim()));
-
-function attributeOf(env: Environment, name: string): string | undefined {
-  const value = pairsIn(valueOf(env, 'OTEL_RESOURCE_ATTRIBUTES')).findLast(([key]) => key === name)?.[1];
-  return value ? safely(() => decodeURIComponent(value)) : undefined;
 }
 
 function tagsIn(text: string | undefined): Record<string, string> {

@@ -1,0 +1,74 @@
+/** The tags that say which release a process runs, and where. */
+import type { Beat } from '@muster/contracts';
+import { isEnabled } from '../hooks/disabled.js';
+import type { AgentOptions } from '../options/options.js';
+import { attributeOf, type Environment, valueOf } from './variables.js';
+
+type Tags = Beat['tags'];
+
+/** The option with what only the preload finds out. */
+export const FOUND = Symbol('found');
+export type Found = Readonly<Partial<Record<'program' | 'namespace', string | undefined>>>;
+
+const RELEASES = [
+  'SENTRY_RELEASE',
+  'DD_VERSION',
+  'GIT_COMMIT',
+  'GIT_SHA',
+  'COMMIT_SHA',
+  'SOURCE_COMMIT',
+  'GITHUB_SHA',
+  'CI_COMMIT_SHA',
+  'HEROKU_BUILD_COMMIT',
+  'HEROKU_SLUG_COMMIT',
+  'RAILWAY_GIT_COMMIT_SHA',
+  'RENDER_GIT_COMMIT',
+  'K_REVISION',
+];
+/** The chart's patch sets both, and a pod has one. */
+const HASHES = ['POD_TEMPLATE_HASH', 'CONTROLLER_REVISION_HASH'];
+/** Never NODE_ENV, which says `production` in staging too. */
+const ENVIRONMENTS = ['DD_ENV', 'SENTRY_ENVIRONMENT', 'APP_ENV', 'RAILWAY_ENVIRONMENT_NAME'];
+const LENGTH_MAX = 100;
+const COMMIT = /\b([\da-f]{12})[\da-f]{28,}\b/;
+
+const valuesOf = (env: Environment, names: readonly string[]): string[] =>
+  names.flatMap((name) => valueOf(env, name) ?? []);
+
+/** People know the commit, but only the hash changes with a variable, so the release has both. */
+function releaseOf(env: Environment, version: string | undefined): string | undefined {
+  const named = valuesOf(env, RELEASES).find((one) => one !== version);
+  return [named?.replace(COMMIT, '$1'), valuesOf(env, HASHES)[0]].filter(Boolean).join('+') || undefined;
+}
+
+const environmentOf = (env: Environment): string | undefined =>
+  attributeOf(env, 'deployment.environment.name') ??
+  attributeOf(env, 'deployment.environment') ??
+  valuesOf(env, ENVIRONMENTS)[0];
+
+/** The most important first. A long value keeps its end, which is the part that changes. */
+export function originTagsOf(
+  options: Pick<AgentOptions, 'tags'> & { readonly [FOUND]?: Found },
+  version: string | undefined,
+  env: Environment = process.env,
+): Tags {
+  const others = isEnabled('variables') ? env : {};
+  const found = {
+    environment: valueOf(env, 'MUSTER_ENVIRONMENT') ?? environmentOf(others),
+    ...options[FOUND],
+    release: valueOf(env, 'MUSTER_RELEASE') ?? releaseOf(others, version),
+  };
+  return Object.fromEntries(
+    Object.entries(found).flatMap(([name, value]) =>
+      value === undefined ? [] : [[`muster-${name}`, value.slice(-LENGTH_MAX)]],
+    ),
+  );
+}
+
+/** For the report of an exit, because a process that crashes at start is no member. */
+export function originIn(tags: Tags): Tags | undefined {
+  const own = Object.entries(tags).filter(([name]) =>
+    /^(?:pod|namespace|muster-(?:environment|namespace|program|release))$/.test(name),
+  );
+  return own.length === 0 ? undefined : Object.fromEntries(own);
+}
