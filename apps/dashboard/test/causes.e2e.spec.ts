@@ -1,6 +1,6 @@
 /** A cause and those affected, as people see them: a real gateway, a real browser, made-up problems. */
 import { open, seriousFindings } from '../testing/browser.ts';
-import { browser, describeInBrowser, gateway } from '../testing/in-browser.ts';
+import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
 const TITLE = 'PostgreSQL at db:5432 refuses connections';
 
@@ -12,6 +12,17 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     expect(await name.evaluate((one) => one.scrollWidth - one.clientWidth)).toBe(0);
     await page.getByRole('link', { name: /^web-storefront Affected/ }).click();
     await page.getByRole('heading', { name: 'web-storefront is affected.' }).waitFor();
+  });
+
+  test('the overview warns while a member is from another environment', async () => {
+    const { page } = await open(browser, gateway.url);
+    const warning = page.getByText('orders has members in an unnamed environment and in staging.');
+    const tags = standIn.fleet.members.get('orders-1')?.tags ?? {};
+    standIn.change('orders-1', { tags: { ...tags, 'muster-environment': 'staging' } });
+    await warning.waitFor();
+    expect(await page.getByRole('heading', { name: 'Environments are mixed' }).count()).toBe(1);
+    standIn.change('orders-1', { tags });
+    await warning.waitFor({ state: 'detached' });
   });
 
   test('a service has the same shape in the overview and on the path', async () => {

@@ -35,3 +35,4 @@ export { isStopped, servicesOf } from './service-status.js';
 export { type MembershipSnapshot } from './snapshot.js';
 export { fnv1a } from './hash.js';
 export { environmentIn, namespaceIn, programIn, releaseIn } from './origin.js';
+export * from './mixtures.js';

@@ -10,6 +10,8 @@ export const beatResultSchema = z.object({
   /** The incarnation the coordinator holds for the node, if any; a node behind it takes this plus one. */
   knownIncarnation: incarnationSchema.nullable(),
   reason: z.string().optional(),
+  /** At the first heartbeat of a direct lane: the member is mixed with another environment or program. */
+  warning: z.string().optional(),
 });
 export type BeatResult = z.infer<typeof beatResultSchema>;
 export const beatsResponseSchema = z.object({ results: z.array(beatResultSchema) });

@@ -447,3 +447,27 @@ test('a lane is closed by the kernel when its process is killed, and stays open 
     (change) => change === 'n/7 closed',
   );
 });
+
+test('an agent is warned of another environment while that has a lane', async () => {
+  const it = await start();
+  const join = async (nodeId: string, environment: string) => {
+    const client = await it.welcomed(nodeId);
+    client.say({ v: 1, kind: 'beat', beat: beat({ nodeId, tags: { 'muster-environment': environment } }) });
+    await eventually(
+      'the answer',
+      () => client.heard.length,
+      (count) => count === 3,
+    );
+    return client;
+  };
+  await join('a', 'production');
+  const staging = await join('b', 'staging');
+  expect(staging.heard[2]).toHaveProperty('result.warning', expect.stringContaining('in production and in staging'));
+  staging.socket.destroy();
+  await eventually(
+    'its end',
+    () => it.lanes.count,
+    (count) => count === 1,
+  );
+  expect((await join('c', 'production')).heard[2]).not.toHaveProperty('result.warning');
+});

@@ -18,6 +18,7 @@ import type {
 } from '@muster/contracts';
 import { CutLog } from './cut-log.js';
 import { type CutReason, type HelperAnswer, Lane, type LaneListener } from './lane.js';
+import { LaneOrigins } from './lane-origins.js';
 import { acceptUpgrade, type LaneRoom, refuseUpgrade, whyNoLane } from './lane-upgrade.js';
 import { reconnectSpread } from './reconnect-spread.js';
 
@@ -67,6 +68,7 @@ export class Lanes implements LaneListener {
   private readonly connected = new Set<Lane>();
   /** Identified lanes by node id and incarnation: the newest of each process. */
   private readonly byNode = new Map<string, Map<number, Lane>>();
+  private readonly origins = new LaneOrigins();
   private state: LaneRoom['state'] = 'starting';
   private wantsCompactBeats = false;
 
@@ -187,6 +189,7 @@ export class Lanes implements LaneListener {
 
   closed(lane: Lane, cut: CutReason | null): void {
     this.connected.delete(lane);
+    this.origins.forget(lane);
     if (cut !== null) {
       this.options.metrics.laneCut(cut);
       this.cutLog.note(cut, lane.identity?.nodeId, performance.now());
@@ -257,8 +260,10 @@ export class Lanes implements LaneListener {
       beat.nodeId === lane.identity?.nodeId
         ? this.options.whyNotBeat?.(lane.authorization, beat)?.message
         : `this lane belongs to '${lane.identity?.nodeId}': each node opens its own`;
-    if (reason === undefined) return this.options.beat(beat, lane.authorization);
-    return { nodeId: beat.nodeId, outcome: 'rejected', knownIncarnation: null, reason };
+    if (reason !== undefined) return { nodeId: beat.nodeId, outcome: 'rejected', knownIncarnation: null, reason };
+    const result = this.options.beat(beat, lane.authorization);
+    const warning = result.outcome !== 'rejected' && this.connected.has(lane) && this.origins.take(lane, beat);
+    return warning ? { ...result, warning } : result;
   }
 
   /** `index` is the action's log index. Agents need it because every coordinator sends the action, and some lag. */

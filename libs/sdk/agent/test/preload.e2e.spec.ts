@@ -67,6 +67,20 @@ describe('a program joins', () => {
     },
   );
 
+  test("with its release and origin, and its line has the cluster's warning", async () => {
+    const env = { POD_TEMPLATE_HASH: '7d9f', DD_ENV: 'staging' };
+    const program = await start({ 'main.cjs': SERVER }, { env });
+    program.coordinator.warning = 'two\nenvironments';
+    await program.joined();
+    expect(program.process.output).toMatch(/^muster: .*; warning: two environments\n$/);
+    expect(program.coordinator.beats[0]?.tags).toEqual({
+      version: '1.2.3',
+      'muster-release': '7d9f',
+      'muster-environment': 'staging',
+      'muster-program': 'main.cjs',
+    });
+  });
+
   test('a NestJS microservice, with the errors of its handlers', async () => {
     const port = await freePort();
     const program = await start({

@@ -29,6 +29,7 @@ export class FakeCoordinator {
   readonly lanes = new Set<Socket>();
   knownIncarnation: number | null = null;
   outcome: BeatResult['outcome'] = 'accepted';
+  warning: string | undefined;
   answers: Answers = 'well';
   /** The coordinators that it names. Default: itself. */
   group: readonly FakeCoordinator[] | null = null;
@@ -127,7 +128,7 @@ export class FakeCoordinator {
             v: 1,
             kind: 'heard',
             seq,
-            result: { nodeId, outcome: this.outcome, knownIncarnation: this.knownIncarnation },
+            result: { nodeId, outcome: this.outcome, knownIncarnation: this.knownIncarnation, warning: this.warning },
           });
         return;
       }

@@ -12,6 +12,7 @@ import {
   readProcesses,
 } from '../../process-tree/process-table.js';
 import type { Finding } from '../../terminal/finding.js';
+import { ofMixtures } from '../../terminal/mixture-findings.js';
 import { type NodeProcess, ofService } from '../../terminal/service-findings.js';
 
 const ANSWER_MS_MAX = 2000;
@@ -24,7 +25,10 @@ export async function diagnoseService(service: string, urls: readonly string[], 
     readProblems(urls, token, ANSWER_MS_MAX).catch(() => null),
     preloads.canAsk ? nodeProcesses() : null,
   ]);
-  return ofService({ service, members, problems: problems?.problems ?? [], processes });
+  return [
+    ...ofService({ service, members, problems: problems?.problems ?? [], processes }),
+    ...(typeof members === 'string' ? [] : ofMixtures(members, service)),
+  ];
 }
 
 async function nodeProcesses(): Promise<NodeProcess[]> {

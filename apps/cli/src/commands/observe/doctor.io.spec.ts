@@ -29,6 +29,8 @@ async function cluster(facts: {
   readonly groups?: object;
   /** Further fields of the member. */
   readonly member?: object;
+  /** The tags of a second member. */
+  readonly peer?: object;
 }) {
   const raft = await FakeRaft.start();
   visit.afterwards(() => raft.stop());
@@ -67,7 +69,10 @@ async function cluster(facts: {
             hasQuorum: true,
             isExposed,
             isLoopbackOnly,
-            membership: { 'consumer-1': member },
+            membership: {
+              'consumer-1': member,
+              ...(facts.peer && { peer: { ...member, nodeId: 'peer', tags: facts.peer } }),
+            },
           },
         ]
       : [404, { code: 'NOT_FOUND' }];
@@ -221,4 +226,12 @@ test('a right that the hand-over lacks, a stuck group and a consumer without a p
   expect(code).toBe(EXIT.unhealthy);
   expect(out).toMatch(/✗ groups +stuck: orders[^]*✗ groups +Kafka "main": allow Read on "billing"/);
   expect(out).toContain('no probe port at consumer-1');
+});
+
+test.each([
+  ['muster-environment', /✗ environments +consumer has members in a and in b .*MUSTER_ENVIRONMENT/, EXIT.unhealthy],
+  ['muster-program', /\? programs +consumer is the name of different programs.*MUSTER_SERVICE/, EXIT.ok],
+])('members that differ in %s get a warning', async (tag, line, exitCode) => {
+  const urls = await cluster({ member: { tags: { [tag]: 'a' } }, peer: { [tag]: 'b' } });
+  expect(await visit.muster(['doctor', ...urls])).toMatchObject({ code: exitCode, out: expect.stringMatching(line) });
 });

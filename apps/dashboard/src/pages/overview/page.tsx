@@ -7,6 +7,7 @@ import { useAnswer, useBrakes, useHasQuorum, useIsKnown, useLink, useMembers, us
 import { useProblems } from '../../data/problems.js';
 import { store } from '../../data/store.js';
 import { Counts } from '../../parts/counts.js';
+import { Mixtures } from '../../parts/mixtures.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { ClosedProblems } from '../../parts/problems.js';
 import { foldedOf } from '../service/status.js';
@@ -76,6 +77,7 @@ function Known(): ReactNode {
         }
       >
         <Incidents answer={answer} coordinators={coordinators} />
+        <Mixtures />
         <Services problems={problems} folded={folded} isUnfolded={isUnfolded} onUnfold={setIsUnfolded} />
         <Section title="Members by service and zone" isQuiet id="map">
           <MemberMap

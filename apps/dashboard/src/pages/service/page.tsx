@@ -22,6 +22,7 @@ import { useProblems } from '../../data/problems.js';
 import type { Member } from '../../live/brief-message.js';
 import { FaultLine } from '../../parts/fault.js';
 import { LogsLink } from '../../parts/logs-link.js';
+import { Mixtures } from '../../parts/mixtures.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { PerformanceNotes, PerformanceSections, usePerformance } from '../../parts/performance/performance.js';
 import { ClosedProblems, Problems } from '../../parts/problems.js';
@@ -83,6 +84,7 @@ export function ServicePage({ name }: Named): ReactNode {
         }
       >
         <Problems answer={answer} service={name} />
+        <Mixtures service={name} />
         <PerformanceSections answer={performance} problems={[...open, ...closed]} />
         {service === undefined ? null : (
           <>

@@ -19,6 +19,7 @@ import {
   sharedSentence,
   TITLE_LENGTH_MAX,
 } from './description.js';
+import { originWordsOf } from './environments.js';
 import { impactOf } from './impact.js';
 import { symptomListOf } from './symptom-list.js';
 import { TABLE } from './table.js';
@@ -42,7 +43,8 @@ export function findingOf(incident: RatedIncident, context: Context): Finding {
     of && serviceSentences(of, lead, told, isDown, context.facts),
     remarkOn(incident, cause?.kind === 'unknown' && lead.kind !== 'back' && leading.kind !== 'slow'),
   ];
-  const ending = cut(whatChanged(leading, lead, openedAtUnixMs, context), REASON_LENGTH_MAX / 2);
+  const origin = originWordsOf(members, causes, context.facts);
+  const ending = cut(`${origin.reason} ${whatChanged(leading, lead, openedAtUnixMs, context)}`, REASON_LENGTH_MAX / 2);
   const reason = cut([...told.map((one) => one.reason), ...remarks].join(' '), REASON_LENGTH_MAX - ending.length - 1);
   const services = [key, ...victims.map((one) => one.key)].flatMap((one) => context.topology.serviceAt(one) ?? []);
   const timeline = [
@@ -63,7 +65,7 @@ export function findingOf(incident: RatedIncident, context: Context): Finding {
     ...(cause && {
       cause: { ...(leading.isUnknown ? { kind: 'unknown' } : cause), name: cut(cause.name, TITLE_LENGTH_MAX) },
     }),
-    title: cut(isDown ? `${of.name} is down: ${title}` : title, TITLE_LENGTH_MAX),
+    title: cut(isDown ? `${of.name} is down: ${title}` : title, TITLE_LENGTH_MAX - origin.title.length) + origin.title,
     reason: `${reason} ${ending}`.trim(),
     advice: cut(told.map((one) => one.advice).join(' '), REASON_LENGTH_MAX),
     impact: cut(impactOf(harm), TITLE_LENGTH_MAX),

@@ -353,6 +353,8 @@ export class Engine {
 
   private acknowledged(beat: Beat, result: BeatResult): void {
     this.pendingBeats.get(beat.seq)?.acknowledged.resolve(result.outcome !== 'rejected');
+    // It quotes the tags of other members, and must precede the line about the lane, at which the preload prints.
+    if (result.warning !== undefined) this.log('warn', { isMixed: true }, result.warning.replaceAll(/\p{C}/gu, ' '));
     this.router.acknowledged(beat, result);
     if (this.shared.get('laneInUse') !== LANE_CODES.direct) return;
     const warning = this.partialList.poll(this.lanes.count, this.lanes.coordinatorCount, this.timers.nowMs());

@@ -52,12 +52,18 @@ function readAck({ seq, result, reconnectSpreadMs }: Fields): CoordinatorMessage
 
 function beatResult(from: Fields | null): BeatResult | null {
   if (from === null) return null;
-  const { nodeId, knownIncarnation, reason } = from;
+  const { nodeId, knownIncarnation, reason, warning } = from;
   const outcome = OUTCOMES.find((one) => one === from['outcome']);
   if (outcome === undefined || !isKnown(knownIncarnation) || (nodeId !== null && typeof nodeId !== 'string'))
     return null;
-  if (reason === undefined) return { nodeId, outcome, knownIncarnation };
-  return typeof reason === 'string' ? { nodeId, outcome, knownIncarnation, reason } : null;
+  if (!isText(reason) || !isText(warning)) return null;
+  return {
+    nodeId,
+    outcome,
+    knownIncarnation,
+    ...(reason !== undefined && { reason }),
+    ...(warning !== undefined && { warning }),
+  };
 }
 
 function probe({ id, target, timeLimitMs }: Fields): CoordinatorMessage | null {
@@ -99,6 +105,7 @@ function fieldsOf(line: string): Fields | null {
 const asFields = (value: unknown): Fields | null =>
   typeof value === 'object' && value !== null ? (value as Fields) : null;
 const isFlag = (value: unknown): value is boolean | undefined => value === undefined || typeof value === 'boolean';
+const isText = (value: unknown): value is string | undefined => value === undefined || typeof value === 'string';
 const isNodeId = (value: unknown): value is string => typeof value === 'string' && NODE_ID.test(value);
 const isCount = (value: unknown, least: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= least;

@@ -36,6 +36,8 @@ function heldOnDemand(hold: () => HeldNodeId): HeldNodeId {
 
 export class Member {
   readonly agent: Agent;
+  /** The cluster's warning of another environment or program. */
+  mixture: string | undefined;
   private readonly probe: { host?: string; advertiseHost?: string; port: number | undefined };
   private readonly ignoredStop = new AbortController();
   /** Null until a heartbeat has reached the cluster. Before that, no leave needs to be sent. */
@@ -96,7 +98,8 @@ export class Member {
 
   /** The output belongs to the application, so only the agent's log lines about lane changes are passed on. */
   private logged(facts: object, message: string): void {
-    const { lane, reason } = fieldsOf(facts);
+    const { lane, reason, isMixed } = fieldsOf(facts);
+    if (isMixed === true) this.mixture = message;
     if (lane === undefined) return;
     this.isDelivering = lane !== 'none';
     if (this.isDelivering) {

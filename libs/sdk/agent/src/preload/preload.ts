@@ -217,6 +217,7 @@ export class Preload {
       ...foundLibraries(),
       disabled: disabledHooks(),
       warning: unknownHooksWarning(),
+      mixture: this.member?.mixture,
       hasNest: this.seen.nest,
       hasConsumer: this.seen.consumer,
       sharesPort: cluster.isWorker && this.endpoint !== undefined,

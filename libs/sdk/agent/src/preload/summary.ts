@@ -16,6 +16,7 @@ export interface Found {
   /** From `MUSTER_DISABLE_HOOKS`. */
   readonly disabled: readonly string[];
   readonly warning: string | undefined;
+  readonly mixture: string | undefined;
   readonly hasNest: boolean;
   readonly hasConsumer: boolean;
   readonly sharesPort: boolean;
@@ -68,6 +69,7 @@ export function summaryOf(found: Found): string {
     found.warning,
     isHidden && 'other hosts cannot reach that address: listen on 0.0.0.0',
     found.sharesPort && 'workers share that port, so requests cannot be kept from one of them',
+    found.mixture && `warning: ${found.mixture}`,
   ]
     .filter(Boolean)
     .join('; ');

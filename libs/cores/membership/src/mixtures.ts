@@ -1,0 +1,84 @@
+/** Finds members that are judged together and should not be: those of several environments, or of different programs. */
+import type { MemberRecord } from '@muster/contracts';
+import { environmentIn, namespaceIn, programIn } from './origin.js';
+
+export type Tagged = Pick<MemberRecord, 'service' | 'tags' | 'httpUrl'> &
+  Partial<Pick<MemberRecord, 'status' | 'isReplaced'>>;
+
+export interface Mixture {
+  readonly kind: keyof typeof ORIGINS;
+  /** Undefined if it is one of the whole cluster. */
+  readonly service: string | undefined;
+  /** Two or more, sorted. */
+  readonly origins: readonly string[];
+}
+
+const ORIGINS = {
+  environment: ({ tags }: Tagged): string => `in ${environmentIn(tags) ?? 'an unnamed environment'}`,
+  namespace({ tags }: Tagged): string {
+    const namespace = namespaceIn(tags);
+    if (namespace) return `in the namespace ${namespace}`;
+    // An agent that names its program would also have noticed a pod.
+    return namespace === undefined && programIn(tags) ? 'outside Kubernetes' : 'in no known namespace';
+  },
+  program: ({ tags }: Tagged): string => `in ${programIn(tags) ?? 'an unknown program'}`,
+};
+const NAMED_MAX = 4;
+
+/** `in staging`, `outside Kubernetes`, `in dist/web.js`. */
+export const originOf = (member: Tagged, { kind }: Mixture): string => ORIGINS[kind](member);
+
+/** Equal for members that `mixturesOf` cannot tell apart. */
+export const mixtureKeyOf = (member: Tagged): string =>
+  [member.service, member.httpUrl === null, ...Object.values(ORIGINS).map((of) => of(member))].join('\n');
+
+function mixtureOf(kind: Mixture['kind'], service: string | undefined, members: readonly Tagged[]): Mixture[] {
+  const origins = [...new Set(members.map(ORIGINS[kind]))].sort();
+  return origins.length > 1 ? [{ kind, service, origins }] : [];
+}
+
+const hasEnvironment = ({ tags }: Tagged): boolean => environmentIn(tags) !== undefined;
+
+function ofService(service: string, members: readonly Tagged[]): Mixture[] {
+  const hasNamespace = members.some(({ tags }) => namespaceIn(tags) !== undefined);
+  // Members that name the same environment may run anywhere.
+  const places = members.some(hasEnvironment)
+    ? mixtureOf('environment', service, members)
+    : mixtureOf('namespace', service, hasNamespace ? members : []);
+  // A server and a worker without a port are judged apart already.
+  const named = members.filter(({ tags }) => programIn(tags));
+  const roles = [true, false].map((isServer) => named.filter(({ httpUrl }) => (httpUrl !== null) === isServer));
+  // A laptop often runs the source of what production runs compiled.
+  return [...places, ...roles.flatMap((own) => mixtureOf('program', service, own))].slice(0, 1);
+}
+
+/** One for each service at most, and then that of the cluster. Different services may have different namespaces. */
+export function mixturesOf(all: readonly Tagged[], onlyService?: string): Mixture[] {
+  const members = all.filter(({ status, isReplaced }) => status !== 'LEFT' && isReplaced !== true);
+  const asked = members.filter(({ service }) => service === (onlyService ?? service));
+  const own = [...Map.groupBy(asked, ({ service }) => service)].flatMap((entry) => ofService(...entry));
+  return [...own, ...mixtureOf('environment', undefined, members.filter(hasEnvironment))];
+}
+
+/** The one that concerns this member; an environment matters more than a program. */
+export function mixtureAround(member: Tagged, mixtures: readonly Mixture[]): Mixture | undefined {
+  const own = mixtures.filter(({ service }) =>
+    service === undefined ? hasEnvironment(member) : service === member.service,
+  );
+  return own.find(({ kind }) => kind !== 'program') ?? own[0];
+}
+
+export function formatMixture({ kind, service, origins }: Mixture): Record<'text' | 'remedy', string> {
+  const named = origins.length > NAMED_MAX ? [...origins.slice(0, NAMED_MAX), 'elsewhere'] : origins;
+  const list = `${named.slice(0, -1).join(', ')} and ${named.at(-1)}`;
+  if (kind === 'program')
+    return {
+      text: `${service} is the name of different programs, ${list}`,
+      remedy:
+        'give each its own MUSTER_SERVICE; if they are a server and its worker, give both the tag muster-program=shared',
+    };
+  return {
+    text: `${service ?? 'this cluster'} has members ${list}`,
+    remedy: 'run one Muster for each environment; if these are one, give all the same MUSTER_ENVIRONMENT',
+  };
+}
