@@ -37,6 +37,7 @@ export function jestCommand(result, files, { workers: count, title, progress }) 
       `--reporters=${join(root, 'tools', 'test', 'reporter.mjs')}`,
       ...(title === undefined ? [] : [`--testNamePattern=${title}`]),
       ...(count > 1 && files.length > 1 ? [`--workerIdleMemoryLimit=${WORKER_MEMORY_MAX}`] : []),
+      `--testSequencer=${join(root, 'tools', 'test', 'sequencer.mjs')}`,
       `--filter=${join(root, 'tools', 'test', 'filter.cjs')}`,
     ],
     env: {
