@@ -166,8 +166,11 @@ test('429 is heeded and retried with the same id; a redirect is not followed; no
     ],
   });
   expect(inbox.at('/elsewhere')).toEqual([]);
-  const metrics = await (await fetch(`${coordinator.url}/metrics`)).text();
-  expect(metrics).toMatch(/coordinator_notifications_waiting\{receiver="slack".*\} 1/);
+  const metrics = await eventually(
+    "Slack's message counts as waiting",
+    async () => (await fetch(`${coordinator.url}/metrics`)).text(),
+    (text) => text.includes('coordinator_notifications_waiting{receiver="slack"} 1\n'),
+  );
   expect(JSON.stringify([trial, await problemsAt(coordinator.url), metrics])).not.toContain('T0PSECRET');
 });
 
