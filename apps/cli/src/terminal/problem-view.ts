@@ -4,6 +4,7 @@ import {
   affectedName,
   affectedTree,
   type Branch,
+  hasKey,
   impactSentence,
   plain,
   rootOf,
@@ -38,7 +39,7 @@ export function problemLines(screen: Screen, problem: Problem, mutes: readonly M
     ? [
         key,
         `for ${formatSeconds(nowUnixMs - openedAtUnixMs)}`,
-        ...mutes.filter((one) => one.key === key).map(formatMute),
+        ...mutes.filter((one) => hasKey(problem, one.key)).map(formatMute),
       ]
     : [key, severity, `opened ${formatMoment(openedAtUnixMs)}`];
   const [label, paint] = isOpen

@@ -1,13 +1,14 @@
 /** Silences in words. Moments are in the zone of this machine, and a schedule in its own. */
 import type { Mute, Problem, Silence, SilenceNote } from '@muster/contracts';
-import { asSentence, capital, formatNames, formatSeconds } from '@muster/explain';
+import { asSentence, capital, formatNames, formatSeconds, hasKey } from '@muster/explain';
 import { formatMoment } from './layout.js';
 
 export const formatAuthor = ({ by, reason }: SilenceNote): string => `by ${by}${reason && `: ${reason}`}`;
 
 /** An acknowledged or recurring problem still needs a person. */
-export const needsPerson = ({ key, silenced }: Problem, mutes: readonly Mute[]): boolean =>
-  (silenced === undefined || silenced.kind === 'recurring') && !mutes.some((mute) => mute.key === key);
+export const needsPerson = (problem: Problem, mutes: readonly Mute[]): boolean =>
+  (problem.silenced === undefined || problem.silenced.kind === 'recurring') &&
+  !mutes.some(({ key }) => hasKey(problem, key));
 
 /** Who has the problem, and why it is not sent. */
 export function noteSentences({ acknowledged, silenced }: Problem): string[] {

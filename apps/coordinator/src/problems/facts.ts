@@ -40,6 +40,7 @@ export function factsOf(
     bus: state === 'up' ? null : { detail, sinceUnixMs: awaySinceUnixMs, wasUp, isKafka: bus.kind === 'kafka' },
     backlog: detection.backlog(),
     minMembers: { coordinator: raft.status().peers.filter(({ voter }) => voter).length, ...settings.minMembers },
+    aliases: settings.aliases,
     graceMs: settings.graceMs,
   };
 }

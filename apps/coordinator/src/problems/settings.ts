@@ -1,6 +1,7 @@
 /** The section `problems`. */
 import { serviceSchema } from '@muster/contracts';
 import { GRACE_MS_DEFAULT } from '@muster/problems';
+import { addressIn } from '@muster/reports';
 import { z } from 'zod';
 
 const DAY_MS = 86_400_000;
@@ -10,9 +11,28 @@ const count = z.preprocess(
   z.int().min(0).max(100_000),
 );
 
+const ADDRESS = /^(?:[\w.-]+|\[[\da-f:]+\]):\d{1,5}$/i;
+const placeOf = (text: string): string => addressIn(`tcp://${text}`)?.place ?? text;
+
+const aliases = z
+  .record(z.string(), z.string())
+  .superRefine((all, context) => {
+    for (const [address, alias] of Object.entries(all))
+      if (!ADDRESS.test(address) || !(ADDRESS.test(alias) || serviceSchema.safeParse(alias).success))
+        context.addIssue({
+          code: 'custom',
+          message: `${address}=${alias} must be HOST:PORT=SERVICE or HOST:PORT=HOST:PORT`,
+        });
+  })
+  .overwrite((all) => Object.fromEntries(Object.entries(all).map((pair) => pair.map(placeOf))));
+
 export const problems = z.strictObject({
   minMembers: z.record(serviceSchema, count).prefault({}).meta({
     doc: 'The least number of members that each service needs: `billing=3,web=2`. It overrides the tag `minMembers`, and holds also for a service that has no member at all.',
+    defaultDoc: 'none',
+  }),
+  aliases: aliases.prefault({}).meta({
+    doc: 'Who stands behind an address, where Muster cannot see it: a service, or another address of the same dependency. `api.example.com:443=billing,pooler:6432=db:5432`. It changes messages, and no routing.',
     defaultDoc: 'none',
   }),
   graceMs: z.int().min(0).max(DAY_MS).default(GRACE_MS_DEFAULT).meta({

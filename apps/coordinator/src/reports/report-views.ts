@@ -1,10 +1,13 @@
 /** What members have reported, in the forms that readers get. */
 import { TIMERS, type Timers } from '@muster/base';
 import type { ClusterDependencies, Why } from '@muster/contracts';
-import { openKeys } from '@muster/problems';
+import { aliasesOf, openKeys } from '@muster/problems';
 import { dependenciesOf, reportedOf, Reports, type TargetFacts, withPodLastWords } from '@muster/reports';
+import { SERVICE_CONFIG } from '@muster/service-host';
 import { Inject, Injectable } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
+import type { CoordinatorConfig } from '../config.js';
+import { ProblemInputs } from '../recording/problem-inputs.js';
 
 /** Computing the answer visits all members, so it is cached for this long. */
 const SHARED_MS = 500;
@@ -16,13 +19,16 @@ export class ReportViews {
   constructor(
     private readonly reports: Reports,
     private readonly cluster: Cluster,
+    private readonly inputs: ProblemInputs,
+    @Inject(SERVICE_CONFIG) private readonly config: Pick<CoordinatorConfig, 'problems'>,
     @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs'>,
   ) {}
 
   dependencies(): ClusterDependencies {
     const atMs = this.timers.nowMs();
     if (this.last !== null && atMs - this.last.atMs < SHARED_MS) return this.last.answer;
-    const answer = dependenciesOf(this.facts());
+    const facts = { ...this.facts(), aliases: this.config.problems.aliases };
+    const answer = dependenciesOf(facts, aliasesOf(facts, this.inputs.state.carried.learned.names));
     this.last = { atMs, answer };
     return answer;
   }

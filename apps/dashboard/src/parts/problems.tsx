@@ -1,6 +1,6 @@
 /** Lists of problems: open ones, worst first, and closed ones. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { affectedSentence, concerns, formatCount, formatEnd, impactSentence } from '@muster/explain';
+import { affectedSentence, concerns, formatCount, formatEnd, hasKey, impactSentence } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { changeOf } from '../data/changed-problem.js';
@@ -51,7 +51,7 @@ export function ProblemList({
     <Section title={title}>
       <ul className={styles.rows}>
         {shown.map((problem) => {
-          const mute = mutes.find(({ key }) => key === problem.key);
+          const mute = mutes.find(({ key }) => hasKey(problem, key));
           return (
             <li key={problem.key}>
               <Link href={problemLink(problem.key)}>

@@ -1,6 +1,6 @@
 /** How the calls of a service to a target go, for the page and the command line. */
 import type { CallerFigures, CallTarget } from '@muster/contracts';
-import { formatCount, formatNumber, formatShort } from './format.js';
+import { formatNames, formatCount, formatNumber, formatShort } from './format.js';
 
 /** A connection that opens does not show that its server works. */
 export const targetStateOf = ({ state, callers }: CallTarget): CallTarget['state'] | 'unobserved' =>
@@ -34,3 +34,12 @@ export const summaryOfHosts = (hosts: readonly CallTarget[]): [name: string, not
   formatCount(hosts.length, 'external host'),
   `${hosts.filter(({ state }) => state === 'failing').length || 'none'} failing`,
 ];
+
+/** The service behind an address, or its other names and nodes; empty if none is known. */
+export function aliasSentence({ key, aliases = [] }: CallTarget): string {
+  const [own, ...names] = [key, ...aliases].map((one) => one.slice(one.indexOf('/') + 1));
+  if (names.length === 0) return '';
+  return aliases[0]?.startsWith('service/')
+    ? `${own} is the service ${names[0]}.`
+    : `${formatNames([own ?? '', ...names].sort(), 6)} are one dependency.`;
+}

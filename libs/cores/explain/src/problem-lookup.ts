@@ -5,6 +5,10 @@ import { plain } from './format.js';
 export const affectedIn = ({ affected }: Problem, key: string): Affected | undefined =>
   affected?.find((one) => one.key === key);
 
+/** Whether that is its key, or the key of another address of its cause. */
+export const hasKey = (problem: Problem, key: string): boolean =>
+  problem.key === key || problem.aliases?.includes(key) === true;
+
 /**
  * The open problem with that key, else an open one that affects it, else the latest closed one.
  * `openedAtUnixMs` picks one problem of that key, to the second.
@@ -15,7 +19,8 @@ export function findProblem(
   openedAtUnixMs?: number,
 ): Problem | undefined {
   const isOwn = (one: Problem): boolean => one.key === key;
-  const isAffecting = (one: Problem): boolean => affectedIn(one, key) !== undefined;
+  const isAffecting = (one: Problem): boolean =>
+    affectedIn(one, key) !== undefined || hasKey(one, key) || one.dependencies?.includes(key) === true;
   if (openedAtUnixMs !== undefined)
     return [...problems, ...closed].find(
       (one) => isOwn(one) && secondOf(one.openedAtUnixMs) === secondOf(openedAtUnixMs),

@@ -42,3 +42,4 @@ export { pingFault } from './notify/ping.js';
 export { withSilences } from './silences/matching.js';
 export { beginSilence, endSilence, listedSilences, type Silencing } from './silences/requests.js';
 export { problemHistory } from './state/past-problems.js';
+export { aliasesOf } from './topology/identities.js';

@@ -1,5 +1,6 @@
 /** Which member or service an address belongs to, and what to call one that belongs to none. */
 import type { MemberRecord } from '@muster/contracts';
+import { namespaceIn } from '@muster/membership';
 import { systemAt, systemOf } from './systems.js';
 
 export type Member = Omit<MemberRecord, 'v'>;
@@ -20,6 +21,7 @@ const URL_START = /^([a-z]+):\/\/([\w.:[\]-]+|\/[\w.:/-]+)/;
 const LOOPBACK = /^(?:127\.0\.0\.1|\[::1\])(?=:|$)/;
 /** `billing`, as in compose, or a name that only a private DNS knows. `billing.shop` might be anybody's domain. */
 const SERVICE_HOST = /^([a-z\d-]+)(?:(?:\.[\w-]+)*\.(?:svc|local|internal|consul)\.?)?:\d+$/;
+const NAMESPACE = /^[^.]+\.([^.]+)\.svc\b/;
 const PRIVATE_IP = /^(?:(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+|localhost|\[f[cd].*):\d+$/;
 const DEFAULT_PORTS = new Map([
   ['http', ':80'],
@@ -37,6 +39,8 @@ export function addressIn(url: string): Address | null {
   const port = /:\d+$/.test(host) ? '' : (DEFAULT_PORTS.get(scheme) ?? '');
   return { scheme, place: host.replace(LOOPBACK, 'localhost') + port };
 }
+
+export const hostIn = (place: string): string => place.replace(/:\d+$/, '');
 
 export const isPrivateName = ({ place }: Address): boolean =>
   !place.startsWith('localhost:') && SERVICE_HOST.test(place);
@@ -60,7 +64,7 @@ export function dependencyKeyOf(url: string): string | undefined {
 }
 
 export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {
-  const services = new Set(members.map(({ service }) => service));
+  const services = Map.groupBy(members, ({ service }) => service);
   const byPlace = new Map<string, Member>();
   for (const member of members)
     for (const url of [
@@ -79,6 +83,8 @@ export function ownersAmong(members: readonly Member[]): (address: Address) => O
     if (member !== undefined) return { service: member.service, member };
     // A database is often named after the service that owns it.
     const service = /^(?:https?|grpc)$/.test(scheme) ? SERVICE_HOST.exec(place)?.[1] : undefined;
-    return service !== undefined && services.has(service) ? { service } : null;
+    const named = NAMESPACE.exec(place)?.[1];
+    const isThere = ({ tags }: Member): boolean => named === undefined || named === (namespaceIn(tags) || named);
+    return service !== undefined && services.get(service)?.some(isThere) ? { service } : null;
   };
 }

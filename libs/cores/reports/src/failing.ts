@@ -1,9 +1,15 @@
 /** Whether the failures of a target or a route are an outage, or the errors that every system has. */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import { classOf } from './legacy.js';
 import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK } from './policy.js';
 
 /** What one member reports. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'> & Pick<RouteReport, 'isStuck'>;
+
+export interface OfServer {
+  /** Tells the servers under one key apart: the nodes of a cluster, or the `localhost` of each host. Opaque. */
+  readonly server?: string | undefined;
+}
 
 /** `TRAFFIC_WINDOW_MS` of the contracts. */
 export const WINDOW_MS = 10_000;
@@ -27,6 +33,22 @@ export const failureCountOf = (failures: Failures | undefined): number =>
 const lastedMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
 const streakOf = ({ failures }: Figures): number => failures?.streak ?? 0;
 const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 || failures !== undefined;
+
+/** The server gives no answer, not even an error. */
+export const isUnreached = ({ overdue, failures }: Figures): boolean =>
+  Boolean(overdue) || (failures !== undefined && ['connect', 'timeout'].includes(classOf(failures)));
+
+/** The healthy nodes of a cluster answer with errors while another is away. Leaves out the calls to those. */
+export function leadingOf<T extends Figures & OfServer>(failing: readonly T[]): readonly T[] {
+  const unreached = failing.filter(isUnreached);
+  return unreached.length === 0 ? failing : witnessesOf(failing, unreached);
+}
+
+/** The calls that go to the same servers as `some`. The others prove nothing about those. */
+export function witnessesOf<T extends OfServer>(all: readonly T[], some: readonly OfServer[]): readonly T[] {
+  const servers = new Set(some.map(({ server }) => server));
+  return servers.size === 0 ? all : all.filter(({ server }) => servers.has(server));
+}
 
 /** The failing reports among those of one service's members; empty unless they add up to an outage. */
 export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, only }: Judging): T[] {

@@ -1,4 +1,16 @@
-export { type Address, addressIn, isDestination, nameOf, ownersAmong, productOf, targetNameOf } from './addresses.js';
+export {
+  type Address,
+  addressIn,
+  dependencyKeyOf,
+  hostIn,
+  isDestination,
+  isPrivateName,
+  type Owner,
+  nameOf,
+  ownersAmong,
+  productOf,
+  targetNameOf,
+} from './addresses.js';
 export { Baselines, type BaselinesView, type Increment, type StoredBaselines } from './baselines/baselines.js';
 export { concurrencyOf } from './baselines/load.js';
 export { type SlowWork } from './baselines/series.js';
@@ -20,7 +32,18 @@ export { destinationsOf } from './destinations.js';
 export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue, isRequest, isTarget } from './routes.js';
 export { environmentDifferences, formatVersions, rollbackOf, targetDifferences } from './text/differences.js';
 export { formatNearLimit, formatPod } from './text/endings.js';
-export { commonest, failingAmong, failureCountOf, type Figures, sinceMsOf, sumOf, WINDOW_MS } from './failing.js';
+export {
+  commonest,
+  failingAmong,
+  failureCountOf,
+  type Figures,
+  isUnreached,
+  leadingOf,
+  sinceMsOf,
+  sumOf,
+  WINDOW_MS,
+  witnessesOf,
+} from './failing.js';
 export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { type Rejection } from './outcomes/answers.js';
 export { grownShareOf } from './outcomes/chance.js';
@@ -34,10 +57,10 @@ export { type PodReport, Reports } from './reports.js';
 export { type Crashes, type Report, type ReportsView } from './view.js';
 export { type Change, type NewAddress, replacedBy } from './starts.js';
 export { isBroker, systemOf } from './systems.js';
-export { isConnections, servicesOf, stateOf, worstOf } from './target-state.js';
+export { isConnections, servicesOf, stateOf, stepOf, worstOf } from './target-state.js';
 export { formatFailure, formatWork, headlineOf, nounsOf, summaryOf } from './text/targets.js';
 export { dependenciesOf } from './target-view.js';
-export { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
+export { type Calls, type Identity, type Target, type TargetFacts, targetsOf } from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';
 export { type Annotations, PerformanceHistory, type Snapshot } from './performance/history.js';
 export { dueForSnapshot, keepSnapshot, performanceOfProblem } from './performance/of-problems.js';

@@ -76,6 +76,10 @@ export const STREAK_EXPLAINS_MS = 120_000;
 export const ANSWERS_AGE_MS = 7000;
 /** Failures with one cause are noticed within this time of each other, because clients time out after 30 s. */
 export const TOGETHER_MS = 30_000;
+/** Two agents count the same requests in windows that lie up to 2 s apart. */
+export const SAME_COUNT_SHARE = 0.2;
+/** A learned name of a service outlasts a night without calls. Learning visits all members, so it is not done at each tick. */
+export const NAMES = { keptMs: 86_400_000, everyMs: 5000 };
 /** Two members that fail together are a coincidence, unless they were lost and their host has no others. */
 export const TOGETHER_MIN = 3;
 /** Shares of a zone's members: a problem opens above the first, and stays open above the second. */

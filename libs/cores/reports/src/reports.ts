@@ -1,5 +1,5 @@
 /** What each member has reported to this coordinator, besides its health. The caller supplies the monotonic time. */
-import type { Beat, CallReport, ExitReport, NearLimit, RouteReport } from '@muster/contracts';
+import type { Beat, CallReport, ExitReport, NearLimit, Peers, RouteReport } from '@muster/contracts';
 import { withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
 import { Baselines } from './baselines/baselines.js';
@@ -36,6 +36,7 @@ interface Received {
   results: Beat['results'];
   /** The calls of the last heartbeat that had any. */
   lastCalls: readonly CallReport[] | undefined;
+  peers: Peers | undefined;
   lastRoutes: { readonly routes: readonly RouteReport[]; readonly atMs: number } | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
@@ -102,6 +103,7 @@ export class Reports {
     received.results = beat.results;
     received.hasWork ||= Boolean(beat.results?.count || beat.results?.usage?.n || beat.results?.routes?.length);
     if (beat.results?.durations) (received.durations ??= new Durations()).take(beat.results.durations);
+    received.peers = beat.results?.peers ?? received.peers;
     received.lastCalls = beat.results?.calls ?? received.lastCalls;
     if (beat.results?.routes?.length) received.lastRoutes = { routes: beat.results.routes, atMs: nowMs };
     else if (nowMs - (received.lastRoutes?.atMs ?? nowMs) > MARK_LASTS_MS) received.lastRoutes = undefined;
@@ -282,6 +284,7 @@ const firstReceived = (
   freshUntilMs: nowMs,
   results: undefined,
   lastCalls: earlier?.lastCalls,
+  peers: earlier?.peers,
   lastRoutes: undefined,
   nearLimits: undefined,
   nearSinceMs: nowMs,
@@ -315,6 +318,7 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   unmatched: received.results?.unmatched ?? 0,
   failedChecks: received.results?.failedChecks ?? NONE,
   subscriptions: received.results?.subscriptions ?? '',
+  peers: received.peers,
   durations: received.durations,
   requests: requestsOf(received),
   requestsWithin: (ms) => requestsOf(received, nowMs - ms),

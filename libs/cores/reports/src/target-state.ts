@@ -1,6 +1,6 @@
 /** How the calls to a target fail: with which error, and for whom. */
 import type { Failures } from '@muster/contracts';
-import { commonest, failureCountOf, sumOf } from './failing.js';
+import { commonest, failureCountOf, leadingOf, sumOf, witnessesOf } from './failing.js';
 import { MINOR_SHARE, ORDINARY_SHARE } from './policy.js';
 import type { Calls, Target } from './targets.js';
 
@@ -18,13 +18,20 @@ export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | u
   )[0];
 }
 
+/** The step at which most of them fail or wait; empty for the answer. Agents up to 1.2 show it only by a code. */
+export function stepOf(calls: readonly Calls[]): string {
+  const steps = calls.map(({ step, failures }) => step ?? (failures?.code === 'EAI_AGAIN' ? 'lookup' : ''));
+  return commonest(steps, (step) => step)[0] ?? '';
+}
+
 /** A caller with an unknown driver, or one that only consumes from Kafka. */
 export const isConnections = ({ to, overdue, slow, failures }: Calls): boolean =>
   to.startsWith('tcp:') ||
   (to.startsWith('kafka:') && (overdue ?? slow) === undefined && failures?.topic === undefined);
 
 /** The services whose calls all succeed now. The report of a Kafka client may only mean that it is connected. */
-export function wellServicesOf({ calls, failing }: Target): string[] {
+export function wellServicesOf({ calls: all, failing }: Target): string[] {
+  const calls = witnessesOf(all, failing);
   const troubled = servicesOf([
     ...failing,
     ...calls.filter(
@@ -40,13 +47,13 @@ export function wellServicesOf({ calls, failing }: Target): string[] {
 /** The error to show. Undefined if most calls only wait: the few that fail are then ordinary errors. */
 export const errorOf = (failing: readonly Calls[]): Failures | undefined =>
   worstOf(
-    failing.filter(
+    leadingOf(failing).filter(
       ({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= ORDINARY_SHARE * slow,
     ),
   );
 
 /** The other services fail much less often, and are not merely below the threshold. */
-function isRestWell({ calls, failing }: Target): boolean {
+function isRestWell(calls: readonly Calls[], failing: readonly Calls[]): boolean {
   const services = servicesOf(failing);
   const shareOf = (some: readonly Calls[]): number =>
     sumOf(some, ({ failures, overdue = 0, slow = overdue }) => slow + failureCountOf(failures)) /
@@ -73,12 +80,14 @@ export interface TargetState {
 }
 
 export function stateOf(target: Target): TargetState {
-  const { failing, calls } = target;
+  const { failing } = target;
+  const calls = witnessesOf(target.calls, failing);
   const worst = errorOf(failing);
   const well = calls.filter(({ n, old, overdue, slow, failures }) => n > 0 && !old && !overdue && !slow && !failures);
   const isShared = servicesOf(failing).length > 1;
   return {
-    isPartial: (!isShared && wellServicesOf(target).length > 0 && isRestWell(target)) || well.length > calls.length / 2,
+    isPartial:
+      (!isShared && wellServicesOf(target).length > 0 && isRestWell(calls, failing)) || well.length > calls.length / 2,
     isWaiting: worst === undefined || worst.code === 'pool-timeout',
     isSlow: worst === undefined && failing.every(isAnswered),
   };

@@ -9,7 +9,8 @@ import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.
 
 const LISTED_MAX = 500;
 
-export function dependenciesOf(facts: TargetFacts): ClusterDependencies {
+/** Each address keeps its row, because programs and metrics know it by that key. `aliases` is by key. */
+export function dependenciesOf(facts: TargetFacts, aliases?: ReadonlyMap<string, string[]>): ClusterDependencies {
   const all = targetsOf(facts).filter(({ calls }) => calls.length > 0);
   const isFailing = ({ failing }: Target): number => Number(failing.length > 0);
   const listed = all
@@ -20,7 +21,12 @@ export function dependenciesOf(facts: TargetFacts): ClusterDependencies {
     .slice(0, LISTED_MAX)
     .sort((a, b) => isFailing(b) - isFailing(a) || (a.name < b.name ? -1 : 1));
   return {
-    dependencies: listed.filter(({ service }) => service === null).map((one) => viewOf(one, facts.reports)),
+    dependencies: listed
+      .filter(({ service }) => service === null)
+      .map((one) => ({
+        ...viewOf(one, facts.reports),
+        ...(aliases?.has(one.key) && { aliases: aliases.get(one.key) }),
+      })),
     services: listed.filter(({ service }) => service !== null).map((one) => viewOf(one, facts.reports)),
     omittedCount: all.length - listed.length,
   };

@@ -3,13 +3,19 @@ import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { addressIn, DESTINATION, isDestination, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
 import { type Receivers, receiversAmong } from './destinations.js';
-import { commonest, failingAmong } from './failing.js';
+import { commonest, failingAmong, leadingOf, type OfServer } from './failing.js';
 import { STARTED_MS } from './policy.js';
 import type { ReportsView } from './view.js';
 
 /** What one member reports of one address. */
-export interface Calls extends CallReport {
+export interface Calls extends CallReport, OfServer {
   readonly from: Member;
+}
+
+/** Who stands behind an address. */
+export interface Identity extends OfServer {
+  /** The address under which its calls are joined. */
+  readonly url: string;
 }
 
 export interface Target {
@@ -19,6 +25,8 @@ export interface Target {
   readonly service: string | null;
   name: string;
   scheme: string;
+  /** Of a dependency with several addresses, the one that fails. */
+  place: string;
   /** Empty if only members that are lost have called it. */
   readonly calls: Calls[];
   /** Failed calls to a member that is away or has just started, while others of its service serve. */
@@ -35,7 +43,11 @@ export interface TargetFacts {
   readonly open: ReadonlySet<string>;
 }
 
-export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
+/** Without `identify`, each address that is no member's is a dependency by itself. */
+export function targetsOf(
+  { members, reports, open }: TargetFacts,
+  identify?: (url: string, from: Member) => Identity,
+): Target[] {
   const targets = new Map<string, Target>();
   const resolve = resolver(members, reports, targets);
   const served = new Set(members.filter(isServing).map(({ service }) => service));
@@ -46,15 +58,16 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
   for (const from of members) {
     const report = from.status === 'LEFT' || from.isReplaced === true ? undefined : reports.of(from);
     for (const call of report?.calls ?? []) {
-      const { target, owner } = resolve(call.to) ?? {};
+      const identity = identify?.(call.to, from);
+      const { target, owner } = resolve(identity?.url ?? call.to) ?? {};
       if (target === undefined || report?.isStale === true || from.status === 'DOWN') continue;
       const isExcused = call.failures !== undefined && owner?.member && isRestarting(owner.member, call);
-      (isExcused ? target.excused : target.calls).push(callsOf(from, call));
+      (isExcused ? target.excused : target.calls).push(callsOf(from, call, identity?.server));
     }
   }
   for (const target of targets.values()) {
-    nameByMajority(target);
     target.failing = beyondUsual(failingOf(target, open.has(target.key)), target, reports);
+    nameByMajority(target);
     target.isExternal =
       target.service === null &&
       target.calls.length > 0 &&
@@ -66,31 +79,42 @@ export function targetsOf({ members, reports, open }: TargetFacts): Target[] {
 /** Gives all objects one shape, which makes passes over thousands of them much faster than with a spread. */
 function callsOf(
   from: Member,
-  { to, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground }: CallReport,
+  { to, n, ms, old, poolMs, overdue, slow, queued, failures, step, isBackground }: CallReport,
+  server: Calls['server'],
 ): Calls {
-  return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground };
+  return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures, step, isBackground, server };
 }
 
 /** Uses the name that most callers give, so that one caller cannot rename a target. */
 function nameByMajority(target: Target): void {
-  const { service, calls } = target;
-  if (service !== null || calls.every(({ to }) => to === calls[0]?.to)) return;
+  const { service, failing } = target;
+  if (service !== null || target.calls.every(({ to }) => to === target.calls[0]?.to)) return;
+  const places = leadingOf(failing).map(({ to }) => addressIn(to)?.place);
+  const place = places.includes(target.place) ? target.place : (places[0] ?? target.place);
+  const calls = [...Map.groupBy(target.calls, ({ to }) => to)].flatMap(([to, own]) =>
+    addressIn(to)?.place === place ? own : [],
+  );
   const [first] = commonest(
     calls.filter(({ to }) => !to.startsWith('tcp:')),
     ({ to }) => to,
   );
   const address = addressIn(first?.to ?? '');
-  if (address !== null) Object.assign(target, { name: nameOf(address), scheme: address.scheme });
+  if (address !== null) Object.assign(target, { name: nameOf(address), ...address });
 }
 
-/** Each calling service is judged by itself, so that a busy one that is well does not hide another. */
+/** Each calling service and each server is judged by itself, so that a busy one that is well does not hide another. */
 function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
   // Only streaks count here: idle connections break in bunches, and a service reports its own error share by route.
   const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
   if (!calls.some(({ failures, overdue }) => (only ? failures?.streak : (failures ?? overdue)))) return [];
   const ofAll = failingAmong(calls, { isOpen, only });
-  const byService = Map.groupBy(calls, ({ from }) => from.service);
-  const failing = [...ofAll, ...[...byService.values()].flatMap((own) => failingAmong(own, { isOpen, only }))];
+  const answered = new Map(calls.flatMap((one) => (one.n > 0 && !one.failures ? [[one.from, one.server]] : [])));
+  const ofEach = [...Map.groupBy(calls, ({ from, server }) => `${from.service} ${server}`).values()].flatMap((own) => {
+    // After a failover, the callers never try the old node again.
+    const hasMoved = own.every(({ from, server }) => (answered.get(from) ?? server) !== server);
+    return failingAmong(own, { isOpen: isOpen && !hasMoved, only });
+  });
+  const failing = [...ofAll, ...ofEach];
   // Once some callers hang, callers whose calls have only begun to wait count as failing too.
   const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
   // So do callers whose driver queues its calls while its connections fail.
@@ -100,12 +124,12 @@ function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[]
 
 /** Empty if the calls of every service fail as they usually do. */
 function beyondUsual(failing: Calls[], { calls }: Target, { baselines }: ReportsView): Calls[] {
-  const urls = new Map(failing.map(({ from, to }) => [from.service, to]));
-  const isUsual = [...urls].every(([service, to]) =>
+  const each = new Map(failing.map((one) => [`${one.from.service} ${one.server}`, one]));
+  const isUsual = [...each.values()].every(({ from: { service }, to, server }) =>
     baselines
       .get(service)
       ?.series.get(to)
-      ?.outcomes.failures.isUsual(calls.filter(({ from }) => from.service === service)),
+      ?.outcomes.failures.isUsual(calls.filter((one) => one.from.service === service && one.server === server)),
   );
   return isUsual ? [] : failing;
 }
@@ -134,7 +158,7 @@ export function resolver(
     const owner = (ownerOf ??= ownersAmong(members))(address) ?? receiver;
     const service = owner?.service ?? null;
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;
-    const named = { name: service ?? nameOf(address), scheme: address.scheme };
+    const named = { name: service ?? nameOf(address), ...address };
     const target = targets.get(key) ?? { key, service, ...named, calls: [], excused: [], failing: [] };
     // One caller with a known driver is enough to identify a plain TCP target.
     targets.set(key, target.scheme === 'tcp' ? Object.assign(target, named) : target);

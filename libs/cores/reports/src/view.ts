@@ -1,5 +1,5 @@
 /** The reports of members, as rules read them. */
-import type { Beat, CallReport, ExitReport, NearLimit, RouteReport, Waiting } from '@muster/contracts';
+import type { Beat, CallReport, ExitReport, NearLimit, Peers, RouteReport, Waiting } from '@muster/contracts';
 import type { Member } from './addresses.js';
 import type { BaselinesView } from './baselines/baselines.js';
 import type { DeploymentsView } from './deployments.js';
@@ -18,6 +18,8 @@ export interface Report {
   readonly unmatched: number;
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
+  /** Until a process has sent its own, those of the one before it. */
+  readonly peers: Peers | undefined;
   readonly durations: Pick<Durations, 'addRecent'> | undefined;
   /** Its requests of about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };

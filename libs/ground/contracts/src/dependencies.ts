@@ -32,6 +32,8 @@ export const callTargetSchema = z.object({
   callers: z.array(callerFiguresSchema),
   /** Set for one of many hosts that this service calls, such as its customers' webhooks. They count only together. */
   externalOf: z.string().optional(),
+  /** The key of the service behind this address, or those of its other names and nodes. 20 at most. Absent: none. */
+  aliases: z.array(z.string()).optional(),
 });
 export type CallTarget = z.infer<typeof callTargetSchema>;
 

@@ -43,7 +43,7 @@ export function problemKeyFault(key: string): string | null {
   if (kind === 'cluster' && !CLUSTER_PROBLEMS.includes(name))
     return `the problems of the cluster are ${CLUSTER_PROBLEMS.map((one) => `cluster/${one}`).join(', ')}`;
   if (kind === 'service' || kind === 'zone') return nameFault(kind, name);
-  if (kind === 'dependency' && !/^(?!127\.0\.0\.1:|\[::1\])[a-z\d_.:[\]-]+:\d+$|^\//.test(name))
+  if (kind === 'dependency' && !/^(?!127\.0\.0\.1:|\[::1\])[a-z\d_.:[\]-]+:\d+$|^\/|^dns$/.test(name))
     return 'the key of a dependency is dependency/HOST:PORT, with the address as `muster services` shows it';
   if (kind !== 'job' && kind !== 'script') return null;
   const [, service, lease = ''] = /^([^/]*)\/(.+)$/s.exec(name) ?? [];
@@ -155,6 +155,10 @@ export const problemSchema = z.object({
   symptoms: z.array(problemSymptomSchema).optional(),
   /** The nearest first, 100 at most. Absent: none. */
   affected: z.array(affectedSchema).optional(),
+  /** The keys of other addresses of its cause. A mute or maintenance of one applies. 20 at most. Absent: none. */
+  aliases: z.array(z.string()).optional(),
+  /** The keys of further dependencies whose failing calls it explains, such as a proxy. 20 at most. Absent: none. */
+  dependencies: z.array(z.string()).optional(),
   /** How many of the problem's members are DOWN. Absent: none. */
   downCount: z.int().min(0).optional(),
   /** The highest share of failing requests among its services, in the last 10 s. 0..1. Absent: none is known to fail. */

@@ -1,6 +1,6 @@
 /** `muster problems`: what needs a person, why, and what to do. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { plain, formatCount, formatEnd } from '@muster/explain';
+import { plain, formatCount, formatEnd, hasKey } from '@muster/explain';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
@@ -43,7 +43,7 @@ function closedLines({ terminal }: CliContext, closed: readonly Problem[]): stri
 }
 
 function notesOf({ problems, omittedCount, mutes, silences = [], receivers }: ClusterProblems, list: string): string[] {
-  const ahead = mutes.filter(({ key }) => !problems.some((problem) => problem.key === key));
+  const ahead = mutes.filter(({ key }) => !problems.some((problem) => hasKey(problem, key)));
   return [
     ...(omittedCount === 0 ? [] : [`And ${formatCount(omittedCount, 'more problem')}.`]),
     ...ahead.map((mute) => `${mute.key} is ${formatMute(mute)}`),

@@ -1,6 +1,6 @@
 /** The dependencies that `muster services` lists below the services. */
 import type { CallTarget, ClusterDependencies } from '@muster/contracts';
-import { formatCalls, summaryOfHosts, targetStateOf } from '@muster/explain';
+import { aliasSentence, formatCalls, summaryOfHosts, targetStateOf } from '@muster/explain';
 import { getJson, type Token } from '../../cluster-client/http-json.js';
 import { layOutTable, wrap } from '../../terminal/layout.js';
 import { printable } from '../../terminal/printable.js';
@@ -40,6 +40,7 @@ export function printDependencies(terminal: Terminal, all: readonly CallTarget[]
       .concat(sums),
   );
   terminal.print('', colours.dim(titles), ...lines);
-  for (const { reason } of dependencies)
-    if (reason !== '') terminal.print('', ...wrap(printable(reason), columns ?? Infinity));
+  const aliases = [...new Set(dependencies.map(aliasSentence))].filter(Boolean).join(' ');
+  for (const text of [aliases, ...dependencies.map(({ reason }) => reason)])
+    if (text !== '') terminal.print('', ...wrap(printable(text), columns ?? Infinity));
 }

@@ -1,4 +1,5 @@
 /** One database, broker or other server, as its callers see it. */
+import { hasKey } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { useSearchParams } from 'wouter';
 import { useProblems } from '../../data/problems.js';
@@ -11,7 +12,9 @@ export function DependencyPage(): ReactNode {
   const address = useSearchParams()[0].get('address') ?? '';
   const key = `dependency/${address}`;
   const [answer, all] = [usePerformance(key), useProblems().value];
-  const [open = [], closed = []] = [all?.problems, all?.closed].map((some) => some?.filter((one) => one.key === key));
+  const [open = [], closed = []] = [all?.problems, all?.closed].map((some) =>
+    some?.filter((one) => hasKey(one, key) || one.dependencies?.includes(key)),
+  );
   const name = answer.value?.name ?? address;
   return (
     <Page

@@ -29,7 +29,7 @@ export function Muting({ problemKey, mute, onChange }: MutingProps): ReactNode {
   const [reason, setReason] = useState('');
   const [fault, setFault] = useState<Fault | null>(null);
   async function muteFor(forMs: number): Promise<void> {
-    const answer = await give(problemKey, forMs, reason);
+    const answer = await give(mute?.key ?? problemKey, forMs, reason);
     setFault(answer.kind === 'fault' ? answer : null);
     onChange();
   }

@@ -10,6 +10,7 @@ import {
   stateOf,
   stateWord,
   symptomTitles,
+  hasKey,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
@@ -97,7 +98,7 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   const [first = null, second = null] = logsOf(problem);
   const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
   const performance = useProblemPerformance(problem);
-  const isMuted = all.mutes.some((one) => one.key === key);
+  const isMuted = all.mutes.some((one) => hasKey(problem, one.key));
   return (
     <Page
       {...headingOf(problem)}
@@ -153,7 +154,8 @@ function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | '
     <div className={styles.places}>
       {problem.key === requestedKey ? null : (
         <p>
-          <b>{affectedIn(problem, requestedKey)?.name}</b> {isOpen ? 'is' : 'was'} affected by this problem.
+          <b>{affectedIn(problem, requestedKey)?.name ?? requestedKey.replace('dependency/', '')}</b>{' '}
+          {isOpen ? 'is' : 'was'} affected by this problem.
         </p>
       )}
       {others.map(({ key, title }) => (
@@ -218,7 +220,7 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'reques
               ])}
             />
           )}
-          <Muting problemKey={key} mute={all.mutes.find((one) => one.key === key)} onChange={onChange} />
+          <Muting problemKey={key} mute={all.mutes.find((one) => hasKey(problem, one.key))} onChange={onChange} />
         </Section>
       )}
       <ClosedProblems title="At other times" of={all.closed.filter((one) => one.key === key && one !== problem)} />

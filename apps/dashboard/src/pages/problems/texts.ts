@@ -1,6 +1,6 @@
 /** The sentences of the list of problems. Pure. */
 import type { ClusterProblems, PastProblem, ProblemSource } from '@muster/contracts';
-import { formatCount, formatSeconds } from '@muster/explain';
+import { formatCount, formatSeconds, hasKey } from '@muster/explain';
 import { labelOf } from '../../parts/silences/texts.js';
 
 export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): Record<'headline' | 'rest', string> {
@@ -8,7 +8,7 @@ export function headlineOf({ problems, omittedCount, mutes }: ClusterProblems): 
   if (count === 0) return { headline: 'No problem is open.', rest: '' };
   const headline = `${formatCount(count, 'problem is', 'problems are')} open.`;
   const handled = problems.filter(
-    ({ key, silenced, acknowledged }) => silenced ?? acknowledged ?? mutes.some((one) => one.key === key),
+    (one) => one.silenced ?? one.acknowledged ?? mutes.some(({ key }) => hasKey(one, key)),
   );
   if (handled.length === 0) return { headline, rest: '' };
   if (handled.length < count)

@@ -1,6 +1,6 @@
 /** Rows for the calls that agents count in their processes. */
 import type { CallerFigures, CallTarget, ClusterDependencies, Topology } from '@muster/contracts';
-import { formatCalls, summaryOfHosts } from '@muster/explain';
+import { aliasSentence, formatCalls, summaryOfHosts } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Link, useSearchParams } from 'wouter';
 import { externalHostsOf } from '../../data/external-hosts.js';
@@ -78,7 +78,14 @@ export function Callers({ targetKey }: { readonly targetKey: string }): ReactNod
   const target = value?.dependencies.find(({ key }) => key === targetKey);
   return target === undefined ? null : (
     <Section title="Its callers, as they are now">
-      <ul className={styles.ties}>{callerRows(target)}</ul>
+      <ul className={styles.ties}>
+        {callerRows(target)}
+        {target.aliases && (
+          <li>
+            <small>{aliasSentence(target)}</small>
+          </li>
+        )}
+      </ul>
     </Section>
   );
 }

@@ -4,7 +4,7 @@ import { concerns, type ShownService, type State, stateOf } from '@muster/explai
 import { isStopped } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 
-export const isOwn = (service: string): boolean => ['coordinator', 'gateway', 'producer', 'consumer'].includes(service);
+export { isOwnService as isOwn } from '@muster/explain';
 
 /** Undefined stands for a service that is named somewhere, and has no member. */
 export function serviceStatusOf(service: ShownService | undefined): readonly [shape: State, label: string] {

@@ -79,16 +79,14 @@ export function graphOf(
   for (const { from, to, requestCount } of topology.calls) addCall(from, to, requestCount > 0 ? 'call' : 'possible');
   for (const target of topology.observed?.services ?? [])
     for (const caller of target.callers) addCall(caller.service, target.name, kindOf(target, caller, problems));
-  for (const dependency of ownDependenciesOf(topology))
+  for (const [dependency, shown] of joined(ownDependenciesOf(topology)))
     for (const caller of dependency.callers.filter(({ service }) => isShown(service))) {
-      const from = caller.service;
+      const [from, to] = [caller.service, typeof shown === 'string' ? shown : shown.name];
       addService(from);
-      boxes.set(dependency.name, dependencyBox(dependency));
-      lines.set(`${from}>${dependency.name}`, {
-        from,
-        to: dependency.name,
-        kind: kindOf(dependency, caller, problems),
-      });
+      if (typeof shown === 'string') addService(to);
+      else boxes.set(to, dependencyBox(shown));
+      if (lines.get(`${from}>${to}`)?.kind !== 'failing')
+        lines.set(`${from}>${to}`, { from, to, kind: kindOf(dependency, caller, problems) });
     }
   for (const [from, hosts] of externalHostsOf(topology)) {
     if (!isShown(from)) continue;
@@ -111,6 +109,13 @@ export function graphOf(
   const rank = ([key, { from }]: [string, Line]): string => (from === ENTRY ? ` ${key}` : key);
   return { boxes, lines: [...lines].toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1)).map(([, line]) => line) };
 }
+
+/** Each address with what is drawn for it: the name of its service, or the first of its aliases. Failing ones come first. */
+const joined = (all: readonly CallTarget[]): [CallTarget, CallTarget | string][] =>
+  all.map((one) => {
+    const service = /^service\/(.+)/.exec(one.aliases?.[0] ?? '')?.[1];
+    return [one, service ?? all.find(({ key }) => key === one.key || one.aliases?.includes(key)) ?? one];
+  });
 
 /** The address comes first, because it tells two servers apart, and a box has no room for the whole name. */
 export function dependencyBox(dependency: CallTarget): Box {

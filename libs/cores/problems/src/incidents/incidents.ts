@@ -24,6 +24,8 @@ export interface Incident {
   readonly victims: readonly Victim[];
   /** The calls of its own service that fail too, and are no part of it. */
   readonly beside: readonly CallsSymptom[];
+  /** The calls that reach it through a server without an agent. */
+  readonly passedOn: readonly CallsSymptom[];
   /** It has harmed them, and they are not well yet. */
   readonly recovering: readonly Affected[];
 }
@@ -70,7 +72,11 @@ function incidentOf(key: string, causes: readonly Cause[], graph: Graph): Incide
   const beside = only('calls', graph.on(key)).filter(
     (one) => one.isFailing && !one.target.isExternal && !symptoms.has(one),
   );
-  return { key, causes, symptoms: [...symptoms], victims, beside, recovering: [] };
+  const passedOn = only(
+    'calls',
+    links.flatMap(({ from, basis }) => (basis === 'upstream' ? from : [])),
+  );
+  return { key, causes, symptoms: [...symptoms], victims, beside, passedOn, recovering: [] };
 }
 
 /** 2: something of it fails. 1: it waits. 0: only its calls fail. */

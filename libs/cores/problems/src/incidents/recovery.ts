@@ -1,6 +1,6 @@
 /** The one rule of recovery: what becomes of an open problem whose cause is no longer seen, and of those it has harmed. */
 import type { Problem } from '@muster/contracts';
-import { FAILURES_MIN, isHandler, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { dependencyKeyOf, FAILURES_MIN, isHandler, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
 import { nameIn } from '../input/facts.js';
 import { isSlowdown, keysOf, type Memory } from '../input/past.js';
@@ -8,7 +8,7 @@ import type { Graph } from '../links/graph.js';
 import { isGroupUnjudged } from '../symptoms/of-consumers.js';
 import { isJobUnjudged } from '../symptoms/of-jobs.js';
 import { isAfterFailure, slowWorkOf } from '../symptoms/of-slow-work.js';
-import { isSlowness, only, type Symptom } from '../symptoms/symptom.js';
+import { type CallsSymptom, isSlowness, only, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { effectOf, type Incident } from './incidents.js';
 import { rolloutsOf } from '../topology/rollouts.js';
@@ -32,6 +32,9 @@ export function outlookOf(found: readonly Incident[], graph: Graph, context: Con
   for (const { key, symptoms } of found.toReversed())
     for (const one of symptoms) {
       if (one.isMaterial && !isSlowness(one)) covering.set(one.key, key);
+      // An address may have got a problem before it was known who stands behind it.
+      if (one.kind === 'calls' && one.isFailing)
+        for (const alias of aliasKeysOf(one)) if (past.open.has(alias)) covering.set(alias, key);
       if (isSlowness(one) || holdsUpWork(one)) slowed.set(one.key, key);
     }
   const left = new Set(graph.symptoms.filter((one) => one.isMaterial && !isSlowness(one)).map(({ key }) => key));
@@ -61,11 +64,17 @@ export function outlookOf(found: readonly Incident[], graph: Graph, context: Con
         symptoms: [],
         victims: [],
         beside: [],
+        passedOn: [],
         recovering,
       });
   }
   return { incidents: [...incidents.values()], unknown, covering, accepted };
 }
+
+const aliasKeysOf = ({ calls, target }: CallsSymptom): string[] =>
+  [...new Set(calls.map(({ to }) => to))]
+    .flatMap((to) => dependencyKeyOf(to) ?? [])
+    .filter((one) => one !== target.key);
 
 /** Whether nothing could show now that the problem is over. */
 function isUnjudged(problem: Problem, { facts, topology }: Context): boolean {
@@ -123,6 +132,8 @@ export function memoryAfter({ incidents }: Outlook, context: Context): Memory {
   for (const { key: by, causes, symptoms, victims, recovering } of incidents) {
     const now = { by, atUnixMs: facts.nowUnixMs };
     for (const { key } of [...victims.filter((one) => effectOf(one) > 0), ...recovering]) harmed.set(key, now);
+    for (const { target } of only('calls', symptoms))
+      if (target.service === null && target.key !== by) harmed.set(target.key, now);
     if (causes.some(({ kind }) => kind === 'address')) harmed.set(by, now);
     for (const { group } of only('group', symptoms).filter((one) => one.isMaterial))
       harmed.set(topology.consumerOf(group)?.key ?? '', now);

@@ -17,3 +17,5 @@ export const isOwnFault = (failure: Failures): boolean =>
 export const isDefect = (failure: Failures): boolean => ['bug', 'schema', 'disk'].includes(classOf(failure));
 /** The other side has answered, with an error. */
 export const isErrorStatus = (failure: Failures | undefined): boolean => /^5\d\d$/.test(failure?.code ?? '');
+/** A proxy says that what is behind it gives no answer. */
+export const isGatewayStatus = (failure: Failures | undefined): boolean => /^50[234]$/.test(failure?.code ?? '');

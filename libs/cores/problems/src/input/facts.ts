@@ -50,6 +50,8 @@ export interface Facts {
   readonly backlog?: { readonly cause: 'stalls' | 'bus'; readonly forMs: number } | null;
   /** The least number of members, by service. It overrides the tag. */
   readonly minMembers: Readonly<Record<string, number>>;
+  /** By `HOST:PORT`: the service behind it, or another `HOST:PORT` of the same dependency. */
+  readonly aliases?: Readonly<Record<string, string>>;
   /** How long a state is tolerated that rollouts and bursts of load pass through. */
   readonly graceMs: number;
 }
@@ -64,6 +66,7 @@ export const serviceKey = (name: string): string => `service/${name}`;
 export const groupKey = ({ group }: ConsumerGroup): string => `group/${group}`;
 export const MAJORITY_KEY = 'cluster/majority';
 export const BUS_KEY = 'cluster/bus';
+export const DNS_KEY = 'dependency/dns';
 export const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
 
 export const servicesOf = (members: readonly Pick<Watched, 'service'>[]): string[] =>

@@ -43,7 +43,7 @@ export function breakdownOf(
     usual: worst?.isAgainstPeers ? baselines.load.since(recentMs, peerIds) : baselines.load.before(fromMs),
   };
   return {
-    ...addedTimeOf(worst ? slow : [load], load, (url) => topology.targetAt(url)),
+    ...addedTimeOf(worst ? slow : [load], load, (url) => topology.targetAt(url, service)),
     service,
     slow,
     sinceMs: fromMs,

@@ -151,7 +151,10 @@ export class AddedTimeExplainer {
     const ends: Judged[] = [];
     for (const one of all) {
       const { symptom, callee, key, breakdown, alone, origin = alone } = one;
-      let next: Symptom | undefined = only('dependency', graph.materialOn(key))[0];
+      const atStep = only('calls', graph.on(symptom.key)).find(
+        (it) => it.target.key === breakdown.wait?.target.key && graph.from(it)[0]?.basis === 'shared-step',
+      );
+      let next: Symptom | undefined = atStep ?? only('dependency', graph.materialOn(key))[0];
       if (callee !== undefined) {
         const own = all.filter((it) => it.symptom.key === key && !it.isOfLag);
         next = own.find((it) => it.symptom.work?.name === callee.slow[0]?.name)?.symptom;

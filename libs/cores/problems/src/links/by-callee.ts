@@ -32,20 +32,25 @@ export const byCallee: Explainer = (graph, { topology }) => {
     if (target.service === null) continue;
     const callee = topology.service(target.service);
     const groups = stopped.filter(({ group }) => topology.consumerOf(group) === callee);
-    for (const calls of callers) {
-      const passed = only('calls', graph.on(callee.key)).filter((inner) => isPassedOn(inner, calls, graph));
-      const own = graph
-        .materialOn(callee.key)
-        .filter((one) => accountsFor(one, calls, passed.length > 0 && callee.expected.some(isAnswering)));
-      const found = [...own, ...(isOfMessages(calls) ? groups : [])];
-      graph.link(
-        calls,
-        [...(found.length > 0 ? found : confirming(calls, callers, graph, passed.length > 0)), ...passed],
-        'call',
-      );
-    }
+    for (const calls of callers) graph.link(calls, troubleOfCallee(calls, callers, callee, graph, groups), 'call');
   }
 };
+
+/** The symptoms of a service, or of its stopped `groups`, that explain the `calls` of one of its callers. */
+export function troubleOfCallee(
+  calls: CallsSymptom,
+  callers: readonly CallsSymptom[],
+  callee: Service,
+  graph: Graph,
+  groups: readonly Symptom[] = [],
+): Symptom[] {
+  const passed = only('calls', graph.on(callee.key)).filter((inner) => isPassedOn(inner, calls, graph));
+  const own = graph
+    .materialOn(callee.key)
+    .filter((one) => accountsFor(one, calls, passed.length > 0 && callee.expected.some(isAnswering)));
+  const found = [...own, ...(isOfMessages(calls) ? groups : [])];
+  return [...(found.length > 0 ? found : confirming(calls, callers, callee, graph, passed.length > 0)), ...passed];
+}
 
 /** Whether the calls of a service (`inner`) explain the calls to it. */
 function isPassedOn(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): boolean {
@@ -73,10 +78,11 @@ function accountsFor(symptom: Symptom, { isUnconnected, calls, target }: CallsSy
 function confirming(
   calls: CallsSymptom,
   callers: readonly CallsSymptom[],
+  callee: Service,
   graph: Graph,
   isExplained: boolean,
 ): Symptom[] {
-  const all = graph.on(calls.target.key);
+  const all = graph.on(callee.key);
   const away = all.filter(
     (one) => one.kind === 'shortage' || (one.kind === 'member' && ['suspect', 'back'].includes(one.condition)),
   );

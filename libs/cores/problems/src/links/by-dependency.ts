@@ -18,6 +18,7 @@ import type { Context } from '../topology/topology.js';
 import { evidenceAgainst } from './by-callee.js';
 import { notableCalls } from './by-calls.js';
 import { works } from './by-names.js';
+import { blameVirtualHosts } from './by-virtual-hosts.js';
 import type { AddressCause, ServerCause } from './cause.js';
 import type { Explainer, Graph } from './graph.js';
 
@@ -46,7 +47,8 @@ export const byDependency: Explainer = (graph, context) => {
     graph,
     context,
   );
-  for (const server of rest) if (!brokers.includes(server)) graph.blame(server, 'call');
+  const joined = [...brokers, ...blameVirtualHosts(rest, graph, context)];
+  for (const server of rest) if (!joined.includes(server)) graph.blame(server, 'call');
 };
 
 export const productOfServer = (cause: ServerCause): string =>
@@ -144,8 +146,8 @@ function newAddressOf(name: string, key: string, { facts, past, topology }: Cont
   return isOfData ? undefined : added;
 }
 
-/** Clients name a Kafka after the broker that they reached first, so those that fail together are one. Returns them. */
-function blameKafka(all: readonly ServerCause[], graph: Graph, { past }: Context): readonly ServerCause[] {
+/** Without a cluster id, a Kafka is named after the broker reached first. So those that fail together are one. Returns them. */
+function blameKafka(all: readonly ServerCause[], graph: Graph, { past, topology }: Context): readonly ServerCause[] {
   const earlier = past.problems.find(({ cause }) => cause?.kind === 'dependency' && cause.product === 'Kafka');
   const wasNamed = ({ key }: ServerCause): number => Number(earlier?.cause?.name.endsWith(nameIn(key)) === true);
   const [first, ...others] = all.toSorted((a, b) => wasNamed(b) - wasNamed(a));
@@ -157,7 +159,10 @@ function blameKafka(all: readonly ServerCause[], graph: Graph, { past }: Context
     symptoms
       .flatMap((one) => graph.into(one))
       .every(({ from }) => earlier?.affected?.some(({ key }) => key === from.key));
-  const servers = [first, ...others.filter((one) => isTogether(sinceOf(one)) || wasAffected(one))] as const;
+  const hasId = (one: ServerCause): boolean =>
+    one.kind === 'dependency' && one.target.calls.some((calls) => topology.clusterOf(calls) !== undefined);
+  const unsure = others.filter((one) => !hasId(one) || !hasId(first));
+  const servers = [first, ...unsure.filter((one) => isTogether(sinceOf(one)) || wasAffected(one))] as const;
   const own = [...graph.unlinked('bus').filter(({ outage }) => outage.isKafka), ...graph.unlinked('kafka')].filter(
     ({ sinceUnixMs }) => isTogether(sinceUnixMs),
   );

@@ -14,7 +14,7 @@ import { type Facts, serviceKey, type Watched } from '../input/facts.js';
 import { checkErrorIdOf, checkOf, lastWordsOf, mentionIn, mentionOfCheck, mentionOfCrash } from '../input/prose.js';
 import { callCountOf, failedCallsOf, slowCallsOf } from '../symptoms/of-calls.js';
 import { type CrashSymptom, only, type Symptom } from '../symptoms/symptom.js';
-import { type Context, Topology } from '../topology/topology.js';
+import type { Context } from '../topology/topology.js';
 import type { Explainer, Graph } from './graph.js';
 
 /** The text decides only where the agent could not link the error, as in a bundle, or without the preload before its start. */
@@ -43,12 +43,12 @@ function urlNamedBy({ crash }: CrashSymptom, known: readonly string[]): string |
 
 /** Programs exit when a server that they need is away. Returns the only one of its servers that has failed just before. */
 function urlFailingWith(
-  { crash, sinceUnixMs }: CrashSymptom,
+  { crash, service, sinceUnixMs }: CrashSymptom,
   graph: Graph,
   { past, topology }: Context,
 ): string | undefined {
   const failing = crash.targets.filter((url) => {
-    const key = topology.targetAt(url)?.key ?? '';
+    const key = topology.targetAt(url, service)?.key ?? '';
     const problem = past.problems.find(
       (one) => one.key === key && one.affected?.some((it) => it.key === serviceKey(crash.service)),
     );
@@ -79,7 +79,8 @@ export const byLastWords: Explainer = (graph, context) => {
   const named = crashes.flatMap((symptom) => {
     const url =
       (symptom.crash.isDeliberate ? urlFailingWith(symptom, graph, context) : urlNamedBy(symptom, known)) ?? '';
-    const key = keys.get(url) ?? Topology.keyOfUnknown(url);
+    const key =
+      topology.targetAt(url, symptom.service)?.key ?? keys.get(url) ?? topology.keyOfUnknown(url, symptom.service);
     return key === undefined || key === symptom.key ? [] : { symptom, url, key };
   });
   for (const [key, own] of Map.groupBy(named, (one) => one.key)) {

@@ -46,8 +46,10 @@ export const byRejections: Explainer = (graph, { past, topology }) => {
 
 /** Follows the call on which the work mostly fails. The service or server at which the rises end is blamed. */
 export const byRises: Explainer = (graph, { topology }) => {
-  const targetOf = ({ failures }: RiseSymptom): Target | undefined =>
-    failures.via && !isOwnFault(failures) && failures.class !== 'pool' ? topology.targetAt(failures.via) : undefined;
+  const targetOf = ({ failures, service }: RiseSymptom): Target | undefined =>
+    failures.via && !isOwnFault(failures) && failures.class !== 'pool'
+      ? topology.targetAt(failures.via, service)
+      : undefined;
   const rises = new Set(graph.unlinked('rise').filter(({ isMaterial }) => isMaterial));
   for (const one of rises) {
     const [basis, next] = behind(one, targetOf(one), graph);

@@ -1,7 +1,8 @@
 /** Many members that are lost together have one cause: their zone, or whatever all zones share. */
+import { isOwnService } from '@muster/explain';
 import { LOST_SHARE, TOGETHER_MIN } from '@muster/reports';
-import type { Watched } from '../input/facts.js';
-import { isBack, lastWordsOf } from '../input/prose.js';
+import { servicesOf, type Watched } from '../input/facts.js';
+import { isBack, lastWordsOf, lossOf } from '../input/prose.js';
 import { isServing } from '../topology/members.js';
 import type { ZoneCause } from './cause.js';
 import type { Explainer } from './graph.js';
@@ -17,6 +18,9 @@ const zoneOf = (zone: string | null, members: readonly Watched[]): Zone => ({
   back: members.filter(isBack),
 });
 
+const isUnheard = (member: Watched): boolean =>
+  (member.status === 'DOWN' || member.status === 'SUSPECT') && lossOf(member) === 'silent';
+
 export const byZone: Explainer = (graph, { facts, past, topology }) => {
   if (!graph.symptoms.some(({ kind }) => kind === 'member')) return;
   const expected = topology.services.flatMap((one) => one.expected);
@@ -29,18 +33,25 @@ export const byZone: Explainer = (graph, { facts, past, topology }) => {
   // A problem of the kind `failing` under that key is of a shared place.
   const isOpen = ({ zone }: Zone): boolean =>
     past.problems.some(({ key, kind }) => key === keyOf(zone) && kind !== 'failing');
+  const watched = expected.filter(({ service }) => !isOwnService(service));
+  const isCutOff = watched.length > 1 && watched.every(isUnheard);
+  // A small fleet sets off no brake.
+  const isAllLost = isCutOff && servicesOf(watched).length > 1 && watched.some(({ status }) => status === 'DOWN');
+  const isSpread = watched.some(({ zone }) => zone !== watched[0]?.zone);
   const blame = (zone: Zone, isBraked: boolean): void => {
     const symptoms = [...zone.lost, ...zone.back]
       .flatMap(({ nodeId }) => graph.ofMember(nodeId))
       .filter(graph.isUnlinked);
-    graph.blame({ kind: 'zone', key: keyOf(zone.zone), symptoms, ...zone, isBraked }, 'shared-place');
+    graph.blame({ kind: 'zone', key: keyOf(zone.zone), symptoms, ...zone, isBraked, isCutOff }, 'shared-place');
   };
   const all = zoneOf(null, expected);
   const isSilent = braked.size > 1 && facts.brakes.some(({ zone }) => zone === null);
-  if (isSilent || (isOpen(all) && isStillLost(all))) return blame(all, isSilent);
+  if (isSilent || (isAllLost && isSpread && !zones.some(isOpen)) || (isOpen(all) && isStillLost(all)))
+    return blame(all, isSilent);
   for (const zone of zones) {
     const isBraked = braked.has(zone.zone ?? '') && zone.lost.length > 0;
-    if (isBraked || (isOpen(zone) ? isStillLost(zone) : isLost(zone, zones))) blame(zone, isBraked);
+    if (isBraked || (isAllLost && zone.lost.length > 0) || (isOpen(zone) ? isStillLost(zone) : isLost(zone, zones)))
+      blame(zone, isBraked);
   }
 };
 

@@ -59,6 +59,11 @@ export interface BrokersCause extends Of<'brokers'> {
   readonly isBus: boolean;
 }
 
+/** Names of one HTTP server. */
+export interface VirtualHostsCause extends Of<'virtual-hosts'> {
+  readonly servers: readonly [DependencyCause, ...DependencyCause[]];
+}
+
 /**
  * The calls to a service fail, and it reports nothing of the kind. `unanswered`: no member serves. `restart`: they went
  * to one that was away. `messages`: they are sent through a broker. `callers`: several agree. `connection`: one is alone.
@@ -74,6 +79,8 @@ export interface ZoneCause extends Of<'zone'> {
   readonly lost: readonly Watched[];
   readonly back: readonly Watched[];
   readonly isBraked: boolean;
+  /** Muster hears no member besides its own, so it may be the one that is lost. */
+  readonly isCutOff: boolean;
 }
 
 /** Members of several services fail on one host or in one zone, and the same services are well elsewhere. */
@@ -141,6 +148,9 @@ export type Cause =
   | ServerCause
   | AddressCause
   | BrokersCause
+  | VirtualHostsCause
+  | Of<'dns', CallsSymptom>
+  | Of<'egress', CallsSymptom>
   | { [K in CalleeKind]: CalleeCause<K> }[CalleeKind]
   | ZoneCause
   | PlaceCause

@@ -8,6 +8,7 @@ import type { Cause } from './cause.js';
 /**
  * `same-work`: the agent saw the work fail on that call. `inferred`: the figures suggest it. `call`: one calls the other.
  * `named`: last words or a check name it. `topic`: they meet in a Kafka topic. `shared-place`: a host, zone or check.
+ * `shared-step`: the calls fail in the lookup, or at one proxy. `upstream`: a server without an agent passes it on.
  * `added-time`: the time is spent there. `consequence`: it follows from the other. `own`: nothing else explains it.
  */
 export type Basis =
@@ -17,6 +18,8 @@ export type Basis =
   | 'named'
   | 'topic'
   | 'shared-place'
+  | 'shared-step'
+  | 'upstream'
   | 'added-time'
   | 'consequence'
   | 'own';

@@ -10,7 +10,9 @@ import { byExternalHosts } from './by-external-hosts.js';
 import { byChecks, byLastWords } from './by-names.js';
 import { byEntry, byRejections, byRises } from './by-outcomes.js';
 import { bySharedCheck, bySharedPlace } from './by-place.js';
+import { byStep } from './by-step.js';
 import { byReplies, byStuckGroups, byUnfedGroups } from './by-topics.js';
+import { byUpstream } from './by-upstream.js';
 import { byZone } from './by-zone.js';
 import { type Explainer, Graph } from './graph.js';
 import { byCycle, byOwnFault } from './own.js';
@@ -28,10 +30,12 @@ export function linked(symptoms: readonly Symptom[], context: Context, addedTime
     byReplies,
     byStuckGroups,
     byUnfedGroups,
+    byStep,
     bySharedPlace,
     bySharedCheck,
     addedTime.explain,
     byCallee,
+    byUpstream,
     byCallers,
     byExternalHosts,
     byDependency,

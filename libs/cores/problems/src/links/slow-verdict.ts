@@ -11,6 +11,7 @@ import {
   type SlowWork,
   sumOf,
   trackOf,
+  witnessesOf,
 } from '@muster/reports';
 import { slowWorkOf } from '../symptoms/of-slow-work.js';
 import { TRAITS } from '../topology/members.js';
@@ -45,10 +46,25 @@ export function verdictOf(given: Breakdown, context: Context): Verdict {
   if (callee && accountsFor(callee, given, wait))
     return { key, breakdown: given, callee, rollout: undefined, others: undefined };
   if (isQueued) return ending(given);
+  const upstream = slowUpstreamOf(given, wait, context);
+  if (upstream)
+    return { key: upstream.service.key, breakdown: given, callee: upstream, rollout: undefined, others: undefined };
   const others = othersOf(given, wait);
   if (callee) return ending({ ...given, fault: 'connection' }, others.slow.length > 0 ? key : undefined, others);
   const isOwnWay = others.slow.length === 0 && sumOf(others.quick, ({ n }) => n) >= HANDFUL;
   return ending(isOwnWay ? { ...given, fault: 'connection' } : given, key, others);
+}
+
+/** A service that is known to be behind that server, and accounts for the time. */
+function slowUpstreamOf(given: Breakdown, wait: Wait, context: Context): Breakdown | undefined {
+  const { topology } = context;
+  for (const [name, evidence] of topology.upstreamsOf(wait.target)) {
+    const found = evidence === 'stranger' ? undefined : calleeOf(topology.service(name), given, context);
+    // Its own callers may be behind the same proxy.
+    const isVictim = [wait.target.key, given.service.key].includes(found?.wait?.target.key ?? '');
+    if (found && !isVictim && name !== given.service.name && accountsFor(found, given, wait)) return found;
+  }
+  return undefined;
 }
 
 /** Undefined if its work is not timed. */
@@ -73,7 +89,10 @@ function accountsFor({ addedMs, members, load }: Breakdown, caller: Breakdown, w
 function othersOf({ members }: Breakdown, { target, now, usual }: Wait): NonNullable<Verdict['others']> {
   const limitMs = meanMsOf(usual) + CLEAR_SHARE * (meanMsOf(now) - meanMsOf(usual));
   const own = new Set(members.map(({ nodeId }) => nodeId));
-  const calls = target.calls.filter(({ from, to, n }) => n > 0 && !own.has(from.nodeId) && !to.startsWith('tcp:'));
+  const delayed = target.calls.filter(({ from, ms }) => own.has(from.nodeId) && ms > limitMs);
+  const calls = witnessesOf(target.calls, delayed).filter(
+    ({ from, to, n }) => n > 0 && !own.has(from.nodeId) && !to.startsWith('tcp:'),
+  );
   const { slow = [], quick = [] } = Object.groupBy(calls, ({ ms }) => (ms > limitMs ? 'slow' : 'quick'));
   return { slow, quick };
 }

@@ -112,7 +112,7 @@ const openingWaitMsOf = ({ kind, severity, affected }: Problem, waitMs: number):
   waitMs > 0 && kind === 'failing' && affected !== undefined && !isPage(severity) ? waitMs + SETTLING_MS : waitMs;
 
 function isMutedFor(
-  { key, service, cause, affected = [] }: Problem,
+  { key, aliases = [], service, cause, affected = [] }: Problem,
   audience: readonly Affected[],
   lastSent: NotificationLogEntry | null,
   isMuted: (key: string) => boolean,
@@ -124,7 +124,7 @@ function isMutedFor(
   // A muted cause is still sent if it affects another service that no notification has named yet.
   const isUnsent = (one: Affected): boolean =>
     one.severity !== undefined && one.name !== service && lastSent?.extent?.affected[one.key] === undefined;
-  return isMuted(key) && !audience.some(isUnsent);
+  return [key, ...aliases].some(isMuted) && !audience.some(isUnsent);
 }
 
 const OMITTED_EVERY_MS = 60_000;

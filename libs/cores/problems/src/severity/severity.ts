@@ -92,7 +92,7 @@ function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topolog
   if (cause.kind === 'absent' && cause.symptoms.filter(({ absence }) => absence.expected >= HANDFUL).length > 1)
     return [{ kind: 'no-traffic', key: cause.key }];
   if (cause.kind === 'zone' && cause.back.length > cause.lost.length) return [];
-  if (cause.kind === 'zone' && cause.zone === null) return [{ kind: 'blind', key: cause.key }];
+  if (cause.kind === 'zone' && (cause.zone === null || cause.isCutOff)) return [{ kind: 'blind', key: cause.key }];
   const silent = cause.kind === 'zone' || cause.kind === 'place' ? only('member', cause.symptoms) : [];
   // Suspects are no harm one by one, but they are where a whole place has fallen silent.
   const unserved = silent.flatMap(({ key, service, member }): Harm | [] => {
@@ -104,7 +104,7 @@ function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topolog
   const isVital =
     server.kind === 'dependency'
       ? !server.isPartial && (!server.target.scheme.startsWith('http') || servicesOf(server.target.failing).length > 1)
-      : server.kind === 'dropped' || server.kind === 'zone';
+      : ['dropped', 'zone', 'dns', 'egress'].includes(server.kind);
   const services = new Set(isVital ? symptoms.flatMap((one) => topology.serviceAt(one.key) ?? []) : []);
   const unobserved = [...services].filter(({ all }) => !all.some((one) => facts.reports?.of(one)?.hasWork));
   // Where some work of a lost zone is observed, it speaks for the rest.

@@ -1,5 +1,6 @@
 /** Which silences apply to a problem. The result is noted on the problem, and `notify` reads only those notes. */
 import type { Problem, Silence, SilenceNote } from '@muster/contracts';
+import { hasKey } from '@muster/explain';
 import { nameIn } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { isSame, type ProblemState, type StoredSilence } from '../state/problem-state.js';
@@ -65,7 +66,7 @@ export function coveringAll(problem: Problem, silences: readonly StoredSilence[]
  * to it that only a caller sees failing. The `service` of other keys is one that suffers.
  */
 export function isCausedBy(problem: Problem, { key = '' }: StoredSilence): boolean {
-  if (problem.key === key) return true;
+  if (hasKey(problem, key)) return true;
   if (!key.startsWith('service/')) return false;
   if (/^(?:group|job|script)\//.test(problem.key)) return problem.service === nameIn(key);
   const { cause, symptoms } = problem;

@@ -226,7 +226,10 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
 }
 
 export const worstFirst = (a: Problem, b: Problem): number =>
-  rankOf(b.severity) - rankOf(a.severity) || b.openedAtUnixMs - a.openedAtUnixMs || (a.key < b.key ? -1 : 1);
+  rankOf(b.severity) - rankOf(a.severity) ||
+  Number(a.cause?.kind === 'unknown') - Number(b.cause?.kind === 'unknown') ||
+  b.openedAtUnixMs - a.openedAtUnixMs ||
+  (a.key < b.key ? -1 : 1);
 
 /** The state with the current text of its open problems. */
 export const withPresent = (state: ProblemState, present: readonly Problem[]): ProblemState => ({

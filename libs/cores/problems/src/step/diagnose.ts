@@ -11,16 +11,16 @@ import type { Findings } from '../state/review.js';
 import { symptomsOf } from '../symptoms/symptoms.js';
 import type { Stages } from '../text/explanation.js';
 import { findingOf } from '../text/finding.js';
-import { Topology } from '../topology/topology.js';
+import { type Learned, NOTHING_LEARNED, Topology } from '../topology/topology.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Carried {
   readonly memory: Memory;
-  readonly consumers: ReadonlyMap<string, string>;
+  readonly learned: Learned;
   readonly verdicts: Verdicts;
 }
 
-export const NOTHING_CARRIED: Carried = { memory: NO_MEMORY, consumers: new Map(), verdicts: new Map() };
+export const NOTHING_CARRIED: Carried = { memory: NO_MEMORY, learned: NOTHING_LEARNED, verdicts: new Map() };
 
 export interface Diagnosis extends Findings {
   readonly stages: Stages;
@@ -30,14 +30,14 @@ export interface Diagnosis extends Findings {
 /** `problems`: those in the problem state. */
 export function diagnose(facts: Facts, problems: readonly Problem[], carried = NOTHING_CARRIED): Diagnosis {
   const past = new Past(facts, problems, carried.memory);
-  const topology = new Topology(facts, past.open, carried.consumers);
+  const topology = new Topology(facts, past, carried.learned);
   const context = { facts, past, topology };
   const symptoms = symptomsOf(context);
   const addedTime = new AddedTimeExplainer(carried.verdicts);
   const graph = linked(symptoms, context, addedTime);
   const outlook = outlookOf(incidentsOf(graph, context), graph, context);
   const incidents = outlook.incidents.map((incident) => rated(incident, graph, context));
-  const found = incidents.map((incident) => findingOf(incident, context));
+  const found = incidents.map((incident) => findingOf(incident, incidents, context));
   const { unknown, covering, accepted } = outlook;
   return {
     found,
@@ -45,6 +45,6 @@ export function diagnose(facts: Facts, problems: readonly Problem[], carried = N
     covering,
     accepted,
     stages: { topology, graph, incidents, found },
-    carried: { memory: memoryAfter(outlook, context), consumers: topology.consumers, verdicts: addedTime.verdicts },
+    carried: { memory: memoryAfter(outlook, context), learned: topology.learned, verdicts: addedTime.verdicts },
   };
 }

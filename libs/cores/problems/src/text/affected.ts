@@ -43,7 +43,8 @@ export function affectedOf(incident: RatedIncident, facts: Facts): Affected[] {
 }
 
 function evidenceOf({ from, to, basis, breakdown, topic }: Link): string {
-  if (from.kind === 'calls') return formatCalls(from);
+  if (from.kind === 'calls')
+    return formatCalls(from) + (basis === 'upstream' ? ` at ${from.target.place} (inferred)` : '');
   if (to.kind === 'calls') return formatCalls(to);
   if (breakdown?.wait) return formatWait(breakdown, breakdown.wait);
   if (from.kind === 'group' && from.condition === 'lags')

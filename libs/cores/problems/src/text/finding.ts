@@ -6,6 +6,7 @@ import type { RatedIncident } from '../severity/severity.js';
 import { requestsOf } from '../symptoms/of-work.js';
 import { only } from '../symptoms/symptom.js';
 import { type Context, COORDINATOR, type Service } from '../topology/topology.js';
+import { otherKeysOf, passedOnSentences } from './addresses.js';
 import { affectedOf } from './affected.js';
 import { changeSentence, deploymentsOf } from './changes.js';
 import {
@@ -28,7 +29,8 @@ const DEPLOYMENTS_MAX = 5;
 /** Further causes under one key are only listed as symptoms. */
 const CAUSES_MAX = 2;
 
-export function findingOf(incident: RatedIncident, context: Context): Finding {
+/** `all`: the incidents of this evaluation. */
+export function findingOf(incident: RatedIncident, all: readonly RatedIncident[], context: Context): Finding {
   const { key, causes, severity, harm, ratings, victims } = incident;
   const descriptions = causes.map((cause) => (TABLE[cause.kind] as Row<Cause>)(cause, context, incident));
   const told = descriptions.slice(0, CAUSES_MAX);
@@ -41,6 +43,7 @@ export function findingOf(incident: RatedIncident, context: Context): Finding {
   const openedAtUnixMs = lead.openedAtUnixMs ?? earliest(leading.symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
   const remarks = [
     of && serviceSentences(of, lead, told, isDown, context.facts),
+    passedOnSentences(incident, all),
     remarkOn(incident, cause?.kind === 'unknown' && lead.kind !== 'back' && leading.kind !== 'slow'),
   ];
   const origin = originWordsOf(members, causes, context.facts);
@@ -70,6 +73,7 @@ export function findingOf(incident: RatedIncident, context: Context): Finding {
     advice: cut(told.map((one) => one.advice).join(' '), REASON_LENGTH_MAX),
     impact: cut(impactOf(harm), TITLE_LENGTH_MAX),
     ...named(members),
+    ...otherKeysOf(incident, context),
     ...(symptoms.length > 0 && { symptoms }),
     ...(affected.length > 0 && { affected }),
     ...(failedShare > 0 && { failedShare }),

@@ -18,7 +18,7 @@ const formatPart = (count: number, all: number): string =>
     ? `All ${formatCount(all, 'member')}`
     : `${formatNumber(count)} of ${formatCount(all, 'member')}`;
 
-export const zone: Row<CauseOf<'zone'>> = ({ zone: value, members, lost, back, isBraked }, context) => {
+export const zone: Row<CauseOf<'zone'>> = ({ zone: value, members, lost, back, isBraked, isCutOff }, context) => {
   const name = plain(value === NO_ZONE ? formatNames(servicesOf(members), 4) : formatZone(value));
   const [is, has] = lost.length === 1 ? ['is', 'has'] : ['are', 'have'];
   // Use the median, because a member that failed days ago says nothing about this incident.
@@ -38,9 +38,19 @@ export const zone: Row<CauseOf<'zone'>> = ({ zone: value, members, lost, back, i
       reason: `${who} ${is} still away.`,
       advice: WAIT,
     };
+  const kind = value === null ? 'silence' : 'zone';
+  if (isCutOff)
+    return {
+      ...common,
+      kind,
+      title: `${who} of ${name} ${has} fallen silent`,
+      reason: `Muster hears none of its services, so it may be the one that is cut off, while they still work. ${isBraked ? PROTECTED : ''}`,
+      advice:
+        "Try one of them as a user would. If it works, check Muster's network. If not, look for what they share: a host, a network or power.",
+    };
   return {
     ...common,
-    kind: value === null ? 'silence' : 'zone',
+    kind,
     title: `${who} of ${name} ${lost.some(({ status }) => status === 'SUSPECT') ? `${has} fallen silent` : `${is} down`}`,
     reason: [sharedSentence(lost, members), ...effectsOf(lost, context), isBraked ? PROTECTED : ''].join(' '),
     advice: 'Look for what they share: a host, a network, power, or a Kafka broker.',

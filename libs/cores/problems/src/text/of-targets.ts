@@ -5,6 +5,7 @@ import {
   environmentDifferences,
   formatVersions,
   headlineOf,
+  hostIn,
   nameOf,
   podSentenceOf,
   replacedBy,
@@ -12,6 +13,7 @@ import {
   servicesOf,
   sinceMsOf,
   stateOf,
+  stepOf,
   summaryOf,
   systemOf,
   type Target,
@@ -20,13 +22,16 @@ import {
 import { freshReportOf, nameIn, timeOf, type Watched } from '../input/facts.js';
 import { ADDRESS_FAULT } from '../input/past.js';
 import type { CauseOf, ServerCause } from '../links/cause.js';
+import type { Context } from '../topology/topology.js';
+import { outboundOf } from '../topology/upstreams.js';
+import { serverSentences } from './addresses.js';
 import { connection, dependency, type Description, type Row, sharedSentence } from './description.js';
 
 const callersOf = ({ failing }: Target): Watched[] => [...new Set(failing.map(({ from }) => from))];
 
-export const dependencyFails: Row<CauseOf<'dependency'>> = ({ key, target, isPartial }, { facts }) => {
-  const { scheme, failing, calls } = target;
-  const [place, services, { isWaiting }, worst] = [nameIn(key), servicesOf(failing), stateOf(target), worstOf(failing)];
+export const dependencyFails: Row<CauseOf<'dependency'>> = ({ target, isPartial }, context) => {
+  const { scheme, place, failing, calls } = target;
+  const [services, { isWaiting }, worst] = [servicesOf(failing), stateOf(target), worstOf(failing)];
   const known = worst && classOf(worst);
   const fault = known === 'auth' || known === 'overload' ? known : 'unavailable';
   const ownAdvice =
@@ -43,15 +48,32 @@ export const dependencyFails: Row<CauseOf<'dependency'>> = ({ key, target, isPar
     fault,
     cause: isPartial ? connection(services, target) : dependency({ scheme, place }),
     title: headlineOf(target),
-    reason: `${summaryOf(target)} ${sharedSentence(callersOf(target), peers)}`,
+    reason: `${summaryOf(target)} ${serverSentences(target, context)} ${sharedSentence(callersOf(target), peers)}`,
     advice: {
       auth: `Check the credentials that ${formatNames(services)} ${services.length === 1 ? 'uses' : 'use'} for ${place}: they may have been changed or revoked, or have expired.`,
       overload: `Raise the limit at ${place}, or find out who uses it up.`,
-      unavailable: isPartial ? ownAdvice : serverAdvice,
+      unavailable: stepAdviceOf(target, context) ?? (isPartial ? ownAdvice : serverAdvice),
     }[fault],
     ...(services.length === 1 && { service: services[0] }),
     members: callersOf(target),
-    openedAtUnixMs: timeOf(sinceMsOf(failing), facts),
+    openedAtUnixMs: timeOf(sinceMsOf(failing), context.facts),
+  };
+};
+
+function stepAdviceOf({ place, failing }: Target, { facts }: Context): string | undefined {
+  const step = stepOf(failing);
+  if (step === 'lookup') return `Check that the name ${hostIn(place)} still exists, and that its name servers answer.`;
+  const [proxy] = step === 'proxy' ? failing.flatMap((one) => outboundOf(one, facts)?.proxy ?? []) : [];
+  return proxy && `Look in the log of the proxy at ${proxy}: it may forbid ${place}, or fail to reach it.`;
+}
+
+export const virtualHosts: Row<CauseOf<'virtual-hosts'>> = ({ servers: [first, ...others] }, ...rest) => {
+  const { service: _, ...lead } = dependencyFails(first, ...rest);
+  const places = formatNames(others.map(({ target }) => target.place));
+  return {
+    ...lead,
+    reason: `${lead.reason} The same happens at ${places}, which seems to be the same server.`,
+    members: [first, ...others].flatMap(({ target }) => callersOf(target)),
   };
 };
 

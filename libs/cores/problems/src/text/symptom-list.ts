@@ -34,6 +34,7 @@ const LOSSES: readonly Cause['kind'][] = [
   'unanswered',
   'not-ready',
 ];
+const SERVERS: readonly Cause['kind'][] = ['dependency', 'dropped', 'brokers', 'virtual-hosts', 'egress'];
 /** These only restate or follow from other trouble. */
 const UNLISTED: readonly Cause['kind'][] = [
   'weak',
@@ -90,8 +91,7 @@ export function symptomListOf(
               .map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one), cause.symptoms]);
       if (cause.kind === 'rejected') return rejectionsOf(cause, title, past);
       if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
-      if (cause.kind === 'dependency' || cause.kind === 'dropped' || cause.kind === 'brokers')
-        return [['server', title]];
+      if (SERVERS.includes(cause.kind)) return [['server', title]];
       return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
     },
   );

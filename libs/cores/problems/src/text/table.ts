@@ -8,6 +8,7 @@ import { backlog, bus, kafka } from './of-muster.js';
 import { absent, external, rejected, rise } from './of-outcomes.js';
 import { check, place, zone } from './of-places.js';
 import { slowdown } from './of-slowdowns.js';
+import { dns, egress } from './of-steps.js';
 import {
   brokers,
   callers,
@@ -18,6 +19,7 @@ import {
   oneCaller,
   restart,
   unanswered,
+  virtualHosts,
   wrongAddress,
 } from './of-targets.js';
 import { client, handler, version, work } from './of-work.js';
@@ -43,6 +45,9 @@ export const TABLE: { readonly [K in Cause['kind']]: Row<CauseOf<K>> } = {
   dependency: dependencyFails,
   dropped,
   brokers,
+  'virtual-hosts': virtualHosts,
+  dns,
+  egress,
   address: wrongAddress,
   unanswered,
   restart,

@@ -1,9 +1,12 @@
 /** Who is there: services with their members, the targets that they call, and the services behind consumer groups. */
 import type { ConsumerGroup } from '@muster/contracts';
-import { addressIn, ownersAmong, type Target, targetsOf } from '@muster/reports';
+import { type Calls, dependencyKeyOf, type Target, targetsOf } from '@muster/reports';
 import { type Facts, groupKey, nameIn, serviceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
+import { Identities } from './identities.js';
 import { isCounted, isExcused, isServing } from './members.js';
+import { learnedNames, NO_NAMES, type ServiceNames } from './service-names.js';
+import { type UpstreamEvidence, upstreamsOf } from './upstreams.js';
 
 export const COORDINATOR = 'coordinator';
 /** The tag with which members name the least number of them that their service needs. */
@@ -21,6 +24,15 @@ export interface Service {
   readonly needed: number | null;
 }
 
+/** What one evaluation hands to the next, because members that have died no longer show it. */
+export interface Learned {
+  /** By the key of a group: the service that consumes for it. */
+  readonly consumers: ReadonlyMap<string, string>;
+  readonly names: ServiceNames;
+}
+
+export const NOTHING_LEARNED: Learned = { consumers: new Map(), names: NO_NAMES };
+
 /** What every later stage is given. */
 export interface Context {
   readonly facts: Facts;
@@ -37,13 +49,14 @@ export function tagOf(members: readonly Watched[], tag: string): string {
   return newest?.tags[tag]?.trim() ?? '';
 }
 
-function usualCallers({ members, reports }: Facts): Map<string, Map<string, number>> {
+function usualCallers(
+  { reports }: Facts,
+  serviceAt: (url: string, caller: string) => string | undefined,
+): Map<string, Map<string, number>> {
   const all = new Map<string, Map<string, number>>();
-  const ownerOf = ownersAmong(members);
   for (const [caller, { series }] of reports?.baselines ?? [])
     for (const { name, outcomes } of series.values()) {
-      const address = addressIn(name);
-      const callee = address && ownerOf(address)?.service;
+      const callee = serviceAt(name, caller);
       if (!callee || callee === caller) continue;
       const [own, key] = [all.get(callee) ?? new Map<string, number>(), serviceKey(caller)];
       all.set(callee, own.set(key, (own.get(key) ?? 0) + outcomes.failures.state.usual.count));
@@ -52,23 +65,28 @@ function usualCallers({ members, reports }: Facts): Map<string, Map<string, numb
 }
 
 export class Topology {
-  /** By the key of a group. One whose consumers have died no longer names them, so this is handed on. */
-  readonly consumers = new Map<string, string>();
+  readonly learned: Learned;
+  private readonly upstreams = new Map<Target, ReadonlyMap<string, UpstreamEvidence>>();
+  private knownIdentities: Identities | undefined;
+  private readonly consumers = new Map<string, string>();
   private readonly byName = new Map<string, Service>();
   private callers: Map<string, Map<string, number>> | undefined;
-  private known: { readonly all: readonly Target[]; readonly byUrl: ReadonlyMap<string, Target> } | undefined;
+  private known:
+    | { readonly all: readonly Target[]; readonly byUrl: ReadonlyMap<string, ReadonlyMap<string, Target>> }
+    | undefined;
 
   constructor(
     private readonly facts: Facts,
-    private readonly open: ReadonlySet<string>,
-    consumersBefore: ReadonlyMap<string, string>,
+    private readonly past: Pick<Past, 'open' | 'openAt'>,
+    before: Learned,
   ) {
+    this.learned = { consumers: this.consumers, names: learnedNames(facts, before.names) };
     const { members, minMembers, groups } = facts;
     for (const [name, all] of Map.groupBy(members, ({ service }) => service)) this.add(name, all);
     for (const name of Object.keys(minMembers)) this.service(name);
     const names = new Map((groups?.length ? members : []).map(({ nodeId, service }) => [nodeId, service]));
     for (const group of groups ?? []) {
-      const name = names.get(group.members[0] ?? '') ?? consumersBefore.get(groupKey(group));
+      const name = names.get(group.members[0] ?? '') ?? before.consumers.get(groupKey(group));
       if (name !== undefined) this.consumers.set(groupKey(group), name);
     }
   }
@@ -96,13 +114,34 @@ export class Topology {
     return this.resolved.all;
   }
 
-  targetAt(url: string): Target | undefined {
-    return this.resolved.byUrl.get(url);
+  /** One name may mean different servers to the services of two namespaces. */
+  targetAt(url: string, caller: Service): Target | undefined {
+    const all = this.resolved.byUrl.get(url);
+    return all?.get(caller.name) ?? all?.values().next().value;
+  }
+
+  /** By name: the services that may be behind it. */
+  upstreamsOf(target: Target): ReadonlyMap<string, UpstreamEvidence> {
+    const all = this.upstreams.get(target) ?? upstreamsOf(target, this.facts);
+    this.upstreams.set(target, all);
+    return all;
+  }
+
+  clusterOf({ to, from }: Calls): string | undefined {
+    return this.identities.clusterOf(to, from);
+  }
+
+  /** Whether the API and the metrics have a dependency for that address, whoever stands behind it. */
+  isListedAsDependency(url: string): boolean {
+    return this.identities.ownerAt(url) === undefined;
   }
 
   /** By the key of each service that has called it in the last days: about a day's calls. */
   usualCallersOf({ name }: Service): ReadonlyMap<string, number> {
-    return (this.callers ??= usualCallers(this.facts)).get(name) ?? new Map();
+    this.callers ??= usualCallers(this.facts, (url, caller) =>
+      this.identities.ownerAt(this.identities.of(url, this.byName.get(caller)?.all[0]).url),
+    );
+    return this.callers.get(name) ?? new Map();
   }
 
   /** The key of each address that is called or checked. */
@@ -110,23 +149,30 @@ export class Topology {
     const keys = new Map<string, string>();
     for (const { service, checked } of this.facts.members)
       for (const { url } of checked?.checks ?? []) if (url !== null) keys.set(url, serviceKey(service));
-    for (const [url, { key }] of this.resolved.byUrl) keys.set(url, key);
+    for (const [url, all] of this.resolved.byUrl) for (const { key } of all.values()) keys.set(url, key);
     return keys;
   }
 
-  /** A server that no member has reported a call to. */
-  static keyOfUnknown(url: string): string | undefined {
-    const address = addressIn(url);
-    return address === null ? undefined : `dependency/${address.place}`;
+  /** For an address that no living member has reported a call to. */
+  keyOfUnknown(url: string, { all: [caller] }: Service): string | undefined {
+    const known = this.identities.of(url, caller).url;
+    const service = known === url ? undefined : this.identities.ownerAt(known);
+    return service === undefined ? dependencyKeyOf(known) : serviceKey(service);
+  }
+
+  private get identities(): Identities {
+    return (this.knownIdentities ??= new Identities(this.facts, this.learned.names, this.past.openAt));
   }
 
   private get resolved(): NonNullable<Topology['known']> {
     if (this.known !== undefined) return this.known;
     const { members, reports } = this.facts;
-    const all = reports === undefined ? [] : targetsOf({ members, reports, open: this.open });
-    const byUrl = new Map<string, Target>();
+    const all = reports === undefined ? [] : targetsOf({ members, reports, open: this.past.open }, this.identities.of);
+    const byUrl = new Map<string, Map<string, Target>>();
     for (const target of all)
-      for (const some of [target.calls, target.excused]) for (const { to } of some) byUrl.set(to, target);
+      for (const some of [target.calls, target.excused])
+        for (const { to, from } of some)
+          byUrl.set(to, (byUrl.get(to) ?? new Map<string, Target>()).set(from.service, target));
     return (this.known = { all, byUrl });
   }
 

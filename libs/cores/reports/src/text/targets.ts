@@ -12,6 +12,7 @@ import {
   memberCountOf,
   servicesOf,
   stateOf,
+  stepOf,
   wellServicesOf,
   worstOf,
 } from '../target-state.js';
@@ -25,6 +26,7 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/^\S*(?:timeout|ETIMEDOUT|DEADLINE_EXCEEDED|57014)/i, 'does not answer in time'],
   [/^\S*(?:CERT|ERR_TLS|ERR_SSL)/, 'fails the TLS handshake'],
   [/^40[13] /, 'refuses the credentials'],
+  [/^throttled /, 'throttles its callers'],
   [/^429 /, 'refuses calls beyond its rate limit'],
   [/^nacked /, 'rejects messages'],
   [/^blocked /, 'blocks its publishers'],
@@ -36,6 +38,12 @@ const BY_CLASS = new Map<FailureClass, string>([
   ['timeout', 'does not answer in time'],
   ['auth', 'refuses the login'],
   ['overload', 'is at its limit of connections'],
+]);
+/** Where calls wait or time out before they are sent. */
+const BY_STEP = new Map([
+  ['lookup', 'cannot be looked up in DNS'],
+  ['connect', 'does not accept connections in time'],
+  ['tls', 'does not finish the TLS handshake'],
 ]);
 const IDLE_MS = 30_000;
 const NOUNS = new Map<string, readonly [string, string]>([
@@ -51,6 +59,7 @@ const MEANINGS = new Map([
   ['blocked', 'it takes no messages for lack of memory or disk space'],
   ['streamed', 'after the status 200'],
   ['silent', 'work has timed out while this server sent nothing'],
+  ['throttled', 'the server says that its rate limit is exceeded'],
   ['broken', 'the answer broke off'],
   ['timeout', 'no answer before the caller gave up'],
 ]);
@@ -80,6 +89,10 @@ export function headlineOf(target: Target): string {
   const [, many] = nounsOf(target);
   const known =
     worst && (SYMPTOMS.find(([pattern]) => pattern.test(codesOf(worst)))?.[1] ?? BY_CLASS.get(classOf(worst)));
+  const step = stepOf(failing);
+  const hasWaited = worst === undefined || classOf(worst) === 'timeout';
+  const early = step === 'proxy' ? 'cannot be reached through the proxy' : hasWaited && BY_STEP.get(step);
+  if (early && !isPartial && !isSlow) return `${name} ${early}`;
   return isPartial
     ? `The ${many} of ${formatNames(servicesOf(failing))} to ${name} ${isSlow ? 'are slow' : isWaiting ? 'hang' : 'fail'}`
     : `${name} ${isSlow ? 'answers slowly' : isWaiting ? 'does not answer' : (known ?? `fails its ${many}`)}`;

@@ -1,0 +1,209 @@
+/** Who stands behind each address that members call: a service, or a server that may have other names and nodes. */
+import type { CallReport } from '@muster/contracts';
+import { namespaceIn } from '@muster/membership';
+import {
+  type Address,
+  addressIn,
+  dependencyKeyOf,
+  hostIn,
+  type Identity,
+  isUnreached,
+  type Owner,
+  ownersAmong,
+} from '@muster/reports';
+import { type Facts, serviceKey, type Watched } from '../input/facts.js';
+import { hasVirtualHosts, isIp, isLoopback, portIn, qualified } from './hosts.js';
+import { learnedNames, type ServiceNames } from './service-names.js';
+
+export type IdentityFacts = Pick<Facts, 'members' | 'reports' | 'aliases'>;
+
+export const ALIASES_MAX = 20;
+
+/** One address, as the callers in one namespace or on one machine see it. */
+interface Endpoint extends Address {
+  readonly url: string;
+  /** Its qualified address. */
+  readonly id: string;
+  /** The qualified addresses that it resolves to. */
+  readonly resolved: Set<string>;
+  readonly clusters: Set<string>;
+  /** 2: calls do not reach it. 1: they fail there. */
+  trouble: number;
+  identity: Identity;
+}
+
+class DisjointSets {
+  private readonly parents = new Map<string, string>();
+
+  rootOf(id: string): string {
+    let root = id;
+    for (let next = this.parents.get(root); next !== undefined; next = this.parents.get(root)) root = next;
+    if (root !== id) this.parents.set(id, root);
+    return root;
+  }
+
+  join(one: string, other: string): void {
+    const [a, b] = [this.rootOf(one), this.rootOf(other)];
+    if (a !== b) this.parents.set(a, b);
+  }
+}
+
+export class Identities {
+  private readonly addresses = new Map<string, Address | null>();
+  private readonly endpoints = new Map<string, Endpoint>();
+  private readonly ownerOf: (address: Address) => Owner | null;
+  /** By `SERVICE.NAMESPACE`. */
+  private readonly namespaced = new Map<string, string>();
+
+  /** `known`: the keys of the problems that are open, or have just ended. */
+  constructor(
+    private readonly facts: IdentityFacts,
+    private readonly names: ServiceNames,
+    private readonly known: Pick<ReadonlySet<string>, 'has'>,
+  ) {
+    this.ownerOf = ownersAmong(facts.members);
+    for (const member of facts.members) this.gather(member);
+    const rest = [...this.endpoints.values()].filter((one) => {
+      const url = this.serviceUrlOf(one);
+      if (url !== undefined) one.identity = { url };
+      return url === undefined;
+    });
+    this.join(rest);
+  }
+
+  /** Without a caller, the address is taken as it is written. */
+  readonly of = (url: string, caller: Watched | undefined): Identity => {
+    const address = this.addressOf(url);
+    return address === null || caller === undefined ? { url } : this.endpointOf(url, address, caller).identity;
+  };
+
+  /** The service that an address names by its spelling alone. */
+  ownerAt(url: string): string | undefined {
+    const address = this.addressOf(url) ?? addressIn(url);
+    return address === null ? undefined : this.ownerOf(address)?.service;
+  }
+
+  /** By the key of each address: that of its service, or those of its other names and nodes. */
+  aliases(): Map<string, string[]> {
+    const all = new Map<string, string[]>();
+    const listed = [...this.endpoints.values()].filter(({ url }) => this.ownerAt(url) === undefined);
+    const keyOf = ({ identity: { url } }: Endpoint): string => {
+      const service = this.ownerAt(url);
+      return service === undefined ? (dependencyKeyOf(url) ?? url) : serviceKey(service);
+    };
+    for (const [whole, own] of Map.groupBy(listed, keyOf)) {
+      const keys = [...new Set([whole, ...own.map(({ place }) => `dependency/${place}`)])];
+      const shown = whole.startsWith('service/') ? [whole] : keys.toSorted().slice(0, ALIASES_MAX);
+      for (const key of keys.length > 1 ? keys : [])
+        all.set(
+          key,
+          shown.filter((one) => one !== key),
+        );
+    }
+    return all;
+  }
+
+  /** Undefined unless its callers report one. */
+  clusterOf(url: string, caller: Watched): string | undefined {
+    const address = this.addressOf(url);
+    return address === null ? undefined : [...this.endpointOf(url, address, caller).clusters][0];
+  }
+
+  private addressOf(url: string): Address | null {
+    let address = this.addresses.get(url);
+    if (address === undefined) this.addresses.set(url, (address = url.startsWith('muster:') ? null : addressIn(url)));
+    return address;
+  }
+
+  private endpointOf(url: string, address: Address, caller: Watched): Endpoint {
+    const id = qualified(address.place, caller);
+    let endpoint = this.endpoints.get(`${url} ${id}`);
+    if (endpoint === undefined) {
+      endpoint = { ...address, url, id, resolved: new Set(), clusters: new Set(), trouble: 0, identity: { url } };
+      endpoint.identity = { url: this.serviceUrlOf(endpoint) ?? url };
+      this.endpoints.set(`${url} ${id}`, endpoint);
+    }
+    return endpoint;
+  }
+
+  private gather(member: Watched): void {
+    const { service, status, tags } = member;
+    if (namespaceIn(tags)) this.namespaced.set(`${service}.${namespaceIn(tags)}`, service);
+    const report = status === 'LEFT' || member.isReplaced ? undefined : this.facts.reports?.of(member);
+    for (const call of report?.calls ?? []) {
+      const address = this.addressOf(call.to);
+      if (address === null) continue;
+      const endpoint = this.endpointOf(call.to, address, member);
+      const { ips = [], cluster, proxy } = report?.peers?.outbound.find(({ to }) => to === call.to) ?? {};
+      for (const ip of proxy ? [] : ips)
+        endpoint.resolved.add(qualified(this.addressOf(`tcp://${ip}${portIn(address.place)}`)?.place ?? ip, member));
+      if (cluster !== undefined) endpoint.clusters.add(cluster);
+      if (!report?.isStale) endpoint.trouble = Math.max(endpoint.trouble, troubleOf(call));
+    }
+  }
+
+  private aliasOf({ place }: Address): string | undefined {
+    const { aliases = {} } = this.facts;
+    return Object.hasOwn(aliases, place) ? aliases[place] : undefined;
+  }
+
+  /** Undefined for a dependency. */
+  private serviceUrlOf(endpoint: Endpoint): string | undefined {
+    const { url, scheme, id, resolved } = endpoint;
+    const alias = this.aliasOf(endpoint);
+    if (alias !== undefined) return alias.includes(':') ? undefined : `muster://${alias}`;
+    if (this.ownerOf(endpoint) !== null) return url;
+    const places = Array.from(resolved, (one) => one.split('@')[0] ?? '');
+    const [owner, ...others] = new Set(places.map((place) => this.ownerOf({ scheme, place })?.service));
+    if (owner !== undefined && others.length === 0)
+      return places.length === 1 ? `${scheme}://${places[0]}` : `muster://${owner}`;
+    // A database is often named after the service that owns it.
+    const service = hasVirtualHosts(scheme) && (this.names.all.get(id)?.service ?? this.namespaced.get(hostIn(id)));
+    return service ? `muster://${service}` : undefined;
+  }
+
+  private join(all: readonly Endpoint[]): void {
+    const [servers, wholes] = [new DisjointSets(), new DisjointSets()];
+    const aliased = new Set(Object.values(this.facts.aliases ?? {}));
+    for (const endpoint of all) {
+      const { id, scheme, place, resolved, clusters } = endpoint;
+      const alias = this.aliasOf(endpoint) ?? (aliased.has(place) ? place : undefined);
+      const ids = Array.from(clusters, (one) => `cluster ${one}`);
+      // A name of several servers is none of them. A Kafka client counts all its calls under one broker.
+      const same = [
+        ...(hasVirtualHosts(scheme) || resolved.size === 0 ? [] : [[...resolved].sort().join()]),
+        ...(scheme === 'kafka' ? ids : []),
+      ];
+      for (const other of same) servers.join(id, other);
+      for (const other of [...same, ...ids, ...(alias ? [`alias ${alias}`] : [])]) wholes.join(id, other);
+    }
+    for (const own of Map.groupBy(all, ({ id }) => wholes.rootOf(id)).values()) {
+      const place = this.placeOf(own);
+      for (const one of own) one.identity = { url: `${one.scheme}://${place}`, server: servers.rootOf(one.id) };
+    }
+  }
+
+  /** A problem keeps its key. A new one gets that of the node which fails, and rather a name than a number. */
+  private placeOf(own: readonly Endpoint[]): string {
+    const isNamed = ({ place }: Endpoint): number => Number(!isIp(hostIn(place)) && !isLoopback(hostIn(place)));
+    const places = [
+      ...own.flatMap((one) => this.aliasOf(one) ?? []),
+      ...own
+        .toSorted(
+          (a, b) =>
+            b.trouble - a.trouble ||
+            isNamed(b) - isNamed(a) ||
+            a.place.length - b.place.length ||
+            (a.place < b.place ? -1 : 1),
+        )
+        .map(({ place }) => place),
+    ];
+    return places.find((place) => this.known.has(`dependency/${place}`)) ?? places[0] ?? '';
+  }
+}
+
+const troubleOf = (call: CallReport): number => (isUnreached(call) ? 2 : Number(Boolean(call.failures?.streak)));
+
+/** For the list of dependencies, which followers answer too. */
+export const aliasesOf = (facts: IdentityFacts, names: ServiceNames): Map<string, string[]> =>
+  new Identities(facts, learnedNames(facts, names), new Set()).aliases();

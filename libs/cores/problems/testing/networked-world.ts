@@ -1,0 +1,68 @@
+/** Pods with addresses of their own, whose agents report their peers. */
+import type { CallReport, Failures, Outbound } from '@muster/contracts';
+import { World } from './world.js';
+
+export type Call = Omit<CallReport, 'n' | 'ms'> & Partial<CallReport> & Outbound;
+
+export interface Pod {
+  readonly calls?: readonly Call[];
+  /** By `Host`: where its requests come from. */
+  readonly inbound?: Readonly<Record<string, readonly string[]>>;
+  /** Of its one route. Default: that of its first failing call. */
+  readonly failure?: Failures;
+}
+
+export const failures = (code: string, more: Partial<Failures> = {}): Failures => ({
+  failed: 20,
+  streak: 20,
+  streakMs: 5000,
+  lastMs: 0,
+  class: code.startsWith('E') ? 'connect' : code === 'timeout' ? 'timeout' : 'remote',
+  code,
+  ...more,
+});
+
+export class NetworkedWorld extends World {
+  private readonly pods = new Map<string, Pod>();
+  private count = 0;
+
+  /** Returns its IP address. */
+  start(service: string, namespace = 'shop'): string {
+    const ip = `10.1.0.${this.members.size + 1}`;
+    this.add(service, 1, { httpUrl: `http://${ip}:3000`, tags: namespace ? { namespace } : {} });
+    return ip;
+  }
+
+  change(nodeId: string, pod: Pod): void {
+    this.pods.set(nodeId, { ...this.pods.get(nodeId), ...pod });
+  }
+
+  /** Each pod gets two requests a second. */
+  override run(seconds: number): void {
+    for (let second = 0; second < seconds; second++) {
+      const count = (this.count += 2);
+      for (const [nodeId, { calls = [], inbound = {}, failure }] of this.pods) {
+        const failed = calls.find((one) => one.failures?.failed);
+        const own = failure ?? (failed && { ...failed.failures!, via: failed.to });
+        const results = {
+          count,
+          failed: 0,
+          calls: calls.map((one) => ({ n: 20, ms: 5, ...one })),
+          routes: own ? [{ route: 'GET /a', n: Math.max(20, own.failed), failures: own }] : [],
+          peers: {
+            outbound: calls.map((one) => ({ host: /\/\/([^:]+)/.exec(one.to)?.[1], ...one })),
+            inbound: Object.entries(inbound).map(([host, ips]) => ({ host, ips: [...ips], n: count })),
+          },
+        };
+        // A heartbeat with an old number is ignored.
+        this.report(nodeId, this.members.get(nodeId)?.status === 'HEALTHY' ? { results } : { seq: 0 });
+      }
+      super.run(1);
+    }
+  }
+
+  /** Each open problem, with those that it affects. */
+  get chains(): string[] {
+    return this.open.map(({ key, affected = [] }) => [key, ...affected.map(({ name }) => name)].join(' > '));
+  }
+}
