@@ -52,8 +52,7 @@ export async function start(bus = new MemoryBus(), env: Record<string, string> =
         // Not port 0: forming a group releases and rebinds the port, and an ephemeral one might be taken meanwhile.
         MUSTER_RAFT_PORT: String(await freePort()),
         MUSTER_RAFT_HEARTBEAT_MS: '20',
-        // A lone voter loses its quorum when its Raft thread is silent for twice this time, as on a busy machine.
-        MUSTER_RAFT_ELECTION_TIMEOUT_MS: '2000',
+        MUSTER_RAFT_ELECTION_TIMEOUT_MS: '100',
         MUSTER_NODE_DATA_DIR: folder,
         MUSTER_HEARTBEAT_INTERVAL_MS: '100',
         MUSTER_FAILURE_TIMEOUT_MS: '1500',
