@@ -65,7 +65,7 @@ describe('a service under another name', () => {
     ['app-2.corp.example:4000', ['service/stock', 'dependency/app-2.corp.example:4000 > web'], ['10.1.0.2']],
     ['stock.other.svc:80', ['service/stock', 'dependency/stock.other.svc:80 > web']],
     ['api.example.com:80', ['service/stock > web']],
-  ])('is found by namespace, resolved address or setting: %s', (place, chains, resolved = undefined) => {
+  ])('is found by namespace, resolved address or setting: %s', (place, chains, resolved = []) => {
     world.facts = { ...world.facts, aliases: { 'api.example.com:80': 'stock' } };
     world.change('web-1', { calls: [{ to: `http://${place}`, ips: resolved, failures: failures('500') }] });
     world.change('stock-1', { failure: BUG });

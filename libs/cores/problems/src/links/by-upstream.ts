@@ -16,7 +16,7 @@ interface Path {
   readonly target: Target;
   readonly callers: readonly CallsSymptom[];
   readonly service: Service;
-  readonly evidence: UpstreamEvidence;
+  readonly knownBy: UpstreamEvidence;
   /** What is wrong with that service. */
   readonly trouble: readonly Symptom[];
 }
@@ -27,16 +27,16 @@ export const byUpstream: Explainer = (graph, context) => {
     // Two services may call different upstreams of one proxy, so each is also tried by itself.
     for (const callers of all.length > 1 ? [all, ...all.map((one) => [one])] : [all]) {
       if (!callers.every(graph.isUnlinked)) continue;
-      const paths = [...topology.upstreamsOf(target)].flatMap(([name, evidence]): Path | [] => {
+      const paths = [...topology.upstreamsOf(target)].flatMap(([name, knownBy]): Path | [] => {
         const service = topology.service(name);
         const found = new Set(callers.flatMap((one) => troubleOfCallee(one, callers, service, graph)));
         if (callers.some(({ key }) => key === service.key) || (found.size === 0 && !isGone(service))) return [];
         // Those who suffer from these calls are not their cause.
         const victims = graph.symptomsOf(callers);
-        const path = { target, callers, service, evidence, trouble: [...found] };
+        const path = { target, callers, service, knownBy, trouble: [...found] };
         return !path.trouble.some((one) => victims.has(one)) && isTied(path, graph, context) ? path : [];
       });
-      const known = paths.filter(({ evidence }) => evidence !== 'stranger');
+      const known = paths.filter(({ knownBy }) => knownBy !== 'stranger');
       for (const path of known.length > 0 ? known : paths) link(path, graph);
     }
 };
@@ -51,9 +51,9 @@ function link({ target, callers, service, trouble }: Path, graph: Graph): void {
 }
 
 function isTied(path: Path, graph: Graph, context: Context): boolean {
-  const { target, callers, service, evidence } = path;
+  const { target, callers, service, knownBy } = path;
   // A virtual IP refuses connections when no pod is left. A proxy that refuses them is down itself.
-  if (callers.every(({ isUnconnected }) => isUnconnected) && !(evidence === 'name' && isGone(service))) return false;
+  if (callers.every(({ isUnconnected }) => isUnconnected) && !(knownBy === 'name' && isGone(service))) return false;
   const calls = callers.flatMap((one) => one.calls);
   const [bad, count] = [badOf(callers), sumOf(callers, (one) => one.count)];
   const { failed, missed } = unaccountedOf(service, graph, context);
@@ -62,9 +62,9 @@ function isTied(path: Path, graph: Graph, context: Context): boolean {
   );
   if (wasTied) return isGone(service) || failed + missed >= bad / 2;
   const isWaiting = callers.some((one) => one.isWaiting);
-  const withinMs = evidence === 'stranger' && !isWaiting ? SETTLING_MS : TOGETHER_MS;
+  const withinMs = knownBy === 'stranger' && !isWaiting ? SETTLING_MS : TOGETHER_MS;
   if (failed + missed < bad / 2 || gapMsOf(path, context) > withinMs) return false;
-  if (evidence !== 'stranger') return true;
+  if (knownBy !== 'stranger') return true;
   const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= SAME_COUNT_SHARE * Math.max(count, HANDFUL);
   if (missed > failed) return isGatewayStatus(worstOf(calls)) || isSame(missed, count);
   // The two sides call a request slow at different ages.

@@ -58,8 +58,8 @@ export function verdictOf(given: Breakdown, context: Context): Verdict {
 /** A service that is known to be behind that server, and accounts for the time. */
 function slowUpstreamOf(given: Breakdown, wait: Wait, context: Context): Breakdown | undefined {
   const { topology } = context;
-  for (const [name, evidence] of topology.upstreamsOf(wait.target)) {
-    const found = evidence === 'stranger' ? undefined : calleeOf(topology.service(name), given, context);
+  for (const [name, knownBy] of topology.upstreamsOf(wait.target)) {
+    const found = knownBy === 'stranger' ? undefined : calleeOf(topology.service(name), given, context);
     // Its own callers may be behind the same proxy.
     const isVictim = [wait.target.key, given.service.key].includes(found?.wait?.target.key ?? '');
     if (found && !isVictim && name !== given.service.name && accountsFor(found, given, wait)) return found;

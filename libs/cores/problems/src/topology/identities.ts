@@ -168,14 +168,14 @@ export class Identities {
     for (const endpoint of all) {
       const { id, scheme, place, resolved, clusters } = endpoint;
       const alias = this.aliasOf(endpoint) ?? (aliased.has(place) ? place : undefined);
-      const ids = Array.from(clusters, (one) => `cluster ${one}`);
+      const ids = Array.from(clusters, (one) => `cluster/${one}`);
       // A name of several servers is none of them. A Kafka client counts all its calls under one broker.
       const same = [
         ...(hasVirtualHosts(scheme) || resolved.size === 0 ? [] : [[...resolved].sort().join()]),
         ...(scheme === 'kafka' ? ids : []),
       ];
       for (const other of same) servers.join(id, other);
-      for (const other of [...same, ...ids, ...(alias ? [`alias ${alias}`] : [])]) wholes.join(id, other);
+      for (const other of [...same, ...ids, ...(alias ? [`alias/${alias}`] : [])]) wholes.join(id, other);
     }
     for (const own of Map.groupBy(all, ({ id }) => wholes.rootOf(id)).values()) {
       const place = this.placeOf(own);
