@@ -64,3 +64,27 @@ test.each([
   const { lines } = graphOf({ ...TOPOLOGY, observed: { services, dependencies: [], omittedCount: 0 } }, SERVICES, []);
   expect(lines).toContainEqual({ from: 'orders', to: 'billing', kind });
 });
+
+test('the names of one dependency share a box, and the address of a service leads to that service', () => {
+  const callers = [
+    { service: 'orders', memberCount: 1, count: 1, failed: 0, overdue: 0, meanMs: 1, poolWaitMs: 0, error: '' },
+  ];
+  const dependencies = Object.entries({
+    'a:1': 'dependency/b:1',
+    'b:1': 'dependency/a:1',
+    'c:1': 'service/billing',
+  }).map(([place, alias]) => ({
+    key: `dependency/${place}`,
+    name: `Server at ${place}`,
+    state: 'working' as const,
+    reason: '',
+    callers,
+    aliases: [alias],
+  }));
+  const { lines } = graphOf(
+    { ...TOPOLOGY, calls: [], observed: { dependencies, services: [], omittedCount: 0 } },
+    SERVICES,
+    [],
+  );
+  expect(lines.filter(({ from }) => from === 'orders').map(({ to }) => to)).toEqual(['Server at a:1', 'billing']);
+});
