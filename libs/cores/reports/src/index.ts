@@ -31,6 +31,7 @@ export { isOfRollout, type Rollout } from './rollouts.js';
 export { destinationsOf } from './destinations.js';
 export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue, isRequest, isTarget } from './routes.js';
 export { environmentDifferences, formatVersions, rollbackOf, targetDifferences } from './text/differences.js';
+export { knownErrorOf } from './text/known-errors.js';
 export { formatNearLimit, formatPod } from './text/endings.js';
 export {
   commonest,

@@ -6,6 +6,7 @@ import {
   formatVersions,
   headlineOf,
   hostIn,
+  knownErrorOf,
   nameOf,
   podSentenceOf,
   replacedBy,
@@ -52,7 +53,8 @@ export const dependencyFails: Row<CauseOf<'dependency'>> = ({ target, isPartial 
     advice: {
       auth: `Check the credentials that ${formatNames(services)} ${services.length === 1 ? 'uses' : 'use'} for ${place}: they may have been changed or revoked, or have expired.`,
       overload: `Raise the limit at ${place}, or find out who uses it up.`,
-      unavailable: stepAdviceOf(target, context) ?? (isPartial ? ownAdvice : serverAdvice),
+      unavailable:
+        knownErrorOf(worst)?.advice(place) ?? stepAdviceOf(target, context) ?? (isPartial ? ownAdvice : serverAdvice),
     }[fault],
     ...(services.length === 1 && { service: services[0] }),
     members: callersOf(target),

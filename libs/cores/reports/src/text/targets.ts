@@ -17,6 +17,7 @@ import {
   worstOf,
 } from '../target-state.js';
 import type { Calls, Target } from '../targets.js';
+import { knownErrorOf } from './known-errors.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'refuses connections'],
@@ -88,7 +89,10 @@ export function headlineOf(target: Target): string {
   const worst = errorOf(failing);
   const [, many] = nounsOf(target);
   const known =
-    worst && (SYMPTOMS.find(([pattern]) => pattern.test(codesOf(worst)))?.[1] ?? BY_CLASS.get(classOf(worst)));
+    worst &&
+    (knownErrorOf(worst)?.state ??
+      SYMPTOMS.find(([pattern]) => pattern.test(codesOf(worst)))?.[1] ??
+      BY_CLASS.get(classOf(worst)));
   const step = stepOf(failing);
   const hasWaited = worst === undefined || classOf(worst) === 'timeout';
   const early = step === 'proxy' ? 'cannot be reached through the proxy' : hasWaited && BY_STEP.get(step);

@@ -1,0 +1,77 @@
+/** Errors whose code says what is wrong with a server, each with its own next step. */
+import type { Failures } from '@muster/contracts';
+import { hostIn } from '../addresses.js';
+
+export interface KnownError {
+  readonly code: RegExp;
+  /** Follows the name of the server in a title. */
+  readonly state: string;
+  readonly advice: (place: string) => string;
+}
+
+const readOnly = (code: RegExp, command: string): KnownError => ({
+  code,
+  state: 'is read-only',
+  advice: (place) =>
+    `After a failover, or by a wrong setting, ${place} may lead to a replica. Check with ${command}, then let the callers connect to the primary.`,
+});
+
+const locked = (code: RegExp, query: string): KnownError => ({
+  code,
+  state: 'keeps queries waiting for a lock',
+  advice: () => `Find who holds the lock, and end that transaction: ${query}`,
+});
+
+const certificate = (code: RegExp, state: string, step: string): KnownError => ({
+  code,
+  state,
+  advice: (place) =>
+    `${step} To see it: openssl s_client -connect ${place} -servername ${hostIn(place)}; a database or mail server may need -starttls.`,
+});
+
+const KNOWN_ERRORS: readonly KnownError[] = [
+  readOnly(/^25006$/, "SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only')"),
+  readOnly(/^ER_READ_ONLY_MODE$/, 'SELECT @@read_only, @@innodb_read_only'),
+  readOnly(/^READONLY$/, 'INFO replication'),
+  // MySQL gives this code also for other options.
+  { ...readOnly(/^ER_OPTION_PREVENTS_STATEMENT$/, 'SELECT @@read_only'), state: 'may be read-only' },
+  locked(
+    /^55P03$/,
+    'SELECT pid, state, xact_start, query FROM pg_stat_activity WHERE pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity);',
+  ),
+  locked(
+    /^ER_LOCK_WAIT_TIMEOUT$/,
+    'SELECT trx_mysql_thread_id, trx_started, trx_query FROM information_schema.innodb_trx ORDER BY trx_started;',
+  ),
+  {
+    code: /^(?:53100|ER_DISK_FULL)$/,
+    state: 'is out of disk space',
+    advice: (place) => `Free some space on the server at ${place}, or enlarge its volume.`,
+  },
+  {
+    code: /^OOM$/,
+    state: 'is out of memory',
+    advice: () =>
+      'Find what fills it with INFO memory and redis-cli --bigkeys, or raise maxmemory. Only a pure cache may evict keys instead.',
+  },
+  {
+    code: /^MISCONF$/,
+    state: 'cannot save to its disk',
+    advice: () =>
+      'It refuses writes until it can. Look at INFO persistence, its log, and the free space of its volume.',
+  },
+  certificate(/^CERT_HAS_EXPIRED$/, 'has an expired certificate', 'Renew the certificate, and reload the server.'),
+  certificate(
+    /^ERR_TLS_CERT_ALTNAME_INVALID$/,
+    'has a certificate for another name',
+    'Call it by a name in its certificate, or add this one.',
+  ),
+  certificate(
+    /SELF_SIGNED_CERT|^UNABLE_TO_(?:GET_ISSUER_CERT|VERIFY_LEAF_SIGNATURE)/,
+    'has a certificate that its callers do not trust',
+    'Let the server send its whole chain, or give the callers its CA in NODE_EXTRA_CA_CERTS.',
+  ),
+];
+
+export const knownErrorOf = (failures: Failures | undefined): KnownError | undefined =>
+  failures && KNOWN_ERRORS.find(({ code }) => code.test(failures.code));
