@@ -12,7 +12,7 @@ import {
   ownersAmong,
 } from '@muster/reports';
 import { type Facts, serviceKey, type Watched } from '../input/facts.js';
-import { hasVirtualHosts, isIp, isLoopback, portIn, qualified } from './hosts.js';
+import { hasVirtualHosts, isIp, isLoopback, machineOf, portIn, qualified } from './hosts.js';
 import { learnedNames, type ServiceNames } from './service-names.js';
 
 export type IdentityFacts = Pick<Facts, 'members' | 'reports' | 'aliases'>;
@@ -32,6 +32,13 @@ interface Endpoint extends Address {
   identity: Identity;
 }
 
+interface Parsed {
+  readonly address: Address | null;
+  readonly isLocal: boolean;
+  /** By the machine of the caller if it is local, else by its namespace. */
+  readonly byScope: Map<string | undefined, Endpoint>;
+}
+
 class DisjointSets {
   private readonly parents = new Map<string, string>();
 
@@ -49,8 +56,8 @@ class DisjointSets {
 }
 
 export class Identities {
-  private readonly addresses = new Map<string, Address | null>();
-  private readonly endpoints = new Map<string, Endpoint>();
+  private readonly byUrl = new Map<string, Parsed>();
+  private readonly endpoints: Endpoint[] = [];
   private readonly ownerOf: (address: Address) => Owner | null;
   /** By `SERVICE.NAMESPACE`. */
   private readonly namespaced = new Map<string, string>();
@@ -63,7 +70,7 @@ export class Identities {
   ) {
     this.ownerOf = ownersAmong(facts.members);
     for (const member of facts.members) this.gather(member);
-    const rest = [...this.endpoints.values()].filter((one) => {
+    const rest = this.endpoints.filter((one) => {
       const url = this.serviceUrlOf(one);
       if (url !== undefined) one.identity = { url };
       return url === undefined;
@@ -72,21 +79,19 @@ export class Identities {
   }
 
   /** Without a caller, the address is taken as it is written. */
-  readonly of = (url: string, caller: Watched | undefined): Identity => {
-    const address = this.addressOf(url);
-    return address === null || caller === undefined ? { url } : this.endpointOf(url, address, caller).identity;
-  };
+  readonly of = (url: string, caller: Watched | undefined): Identity =>
+    (caller && this.endpointOf(url, caller)?.identity) ?? { url };
 
   /** The service that an address names by its spelling alone. */
   ownerAt(url: string): string | undefined {
-    const address = this.addressOf(url) ?? addressIn(url);
+    const address = this.byUrl.get(url)?.address ?? addressIn(url);
     return address === null ? undefined : this.ownerOf(address)?.service;
   }
 
   /** By the key of each address: that of its service, or those of its other names and nodes. */
   aliases(): Map<string, string[]> {
     const all = new Map<string, string[]>();
-    const listed = [...this.endpoints.values()].filter(({ url }) => this.ownerAt(url) === undefined);
+    const listed = this.endpoints.filter(({ url }) => this.ownerAt(url) === undefined);
     const keyOf = ({ identity: { url } }: Endpoint): string => {
       const service = this.ownerAt(url);
       return service === undefined ? (dependencyKeyOf(url) ?? url) : serviceKey(service);
@@ -105,24 +110,27 @@ export class Identities {
 
   /** Undefined unless its callers report one. */
   clusterOf(url: string, caller: Watched): string | undefined {
-    const address = this.addressOf(url);
-    return address === null ? undefined : [...this.endpointOf(url, address, caller).clusters][0];
+    return this.endpointOf(url, caller)?.clusters.values().next().value;
   }
 
-  private addressOf(url: string): Address | null {
-    let address = this.addresses.get(url);
-    if (address === undefined) this.addresses.set(url, (address = url.startsWith('muster:') ? null : addressIn(url)));
-    return address;
-  }
-
-  private endpointOf(url: string, address: Address, caller: Watched): Endpoint {
-    const id = qualified(address.place, caller);
-    let endpoint = this.endpoints.get(`${url} ${id}`);
-    if (endpoint === undefined) {
-      endpoint = { ...address, url, id, resolved: new Set(), clusters: new Set(), trouble: 0, identity: { url } };
-      endpoint.identity = { url: this.serviceUrlOf(endpoint) ?? url };
-      this.endpoints.set(`${url} ${id}`, endpoint);
+  /** Undefined for what is no address of a server. Thousands of members call the same few, so each is parsed once. */
+  private endpointOf(url: string, caller: Watched): Endpoint | undefined {
+    let parsed = this.byUrl.get(url);
+    if (parsed === undefined) {
+      const address = url.startsWith('muster:') ? null : addressIn(url);
+      parsed = { address, isLocal: isLoopback(hostIn(address?.place ?? '')), byScope: new Map() };
+      this.byUrl.set(url, parsed);
     }
+    const { address, isLocal, byScope } = parsed;
+    const scope = isLocal ? machineOf(caller) : namespaceIn(caller.tags);
+    let endpoint = byScope.get(scope);
+    if (endpoint !== undefined || address === null) return endpoint;
+    const id = qualified(address.place, caller);
+    endpoint = { ...address, url, id, resolved: new Set(), clusters: new Set(), trouble: 0, identity: { url } };
+    // An address that only last words or baselines name comes after the joining.
+    endpoint.identity = { url: this.serviceUrlOf(endpoint) ?? url };
+    byScope.set(scope, endpoint);
+    this.endpoints.push(endpoint);
     return endpoint;
   }
 
@@ -131,12 +139,10 @@ export class Identities {
     if (namespaceIn(tags)) this.namespaced.set(`${service}.${namespaceIn(tags)}`, service);
     const report = status === 'LEFT' || member.isReplaced ? undefined : this.facts.reports?.of(member);
     for (const call of report?.calls ?? []) {
-      const address = this.addressOf(call.to);
-      if (address === null) continue;
-      const endpoint = this.endpointOf(call.to, address, member);
+      const endpoint = this.endpointOf(call.to, member);
+      if (endpoint === undefined) continue;
       const { ips = [], cluster, proxy } = report?.peers?.outbound.find(({ to }) => to === call.to) ?? {};
-      for (const ip of proxy ? [] : ips)
-        endpoint.resolved.add(qualified(this.addressOf(`tcp://${ip}${portIn(address.place)}`)?.place ?? ip, member));
+      for (const ip of proxy ? [] : ips) endpoint.resolved.add(resolvedAddressOf(ip + portIn(endpoint.place), member));
       if (cluster !== undefined) endpoint.clusters.add(cluster);
       if (!report?.isStale) endpoint.trouble = Math.max(endpoint.trouble, troubleOf(call));
     }
@@ -201,6 +207,9 @@ export class Identities {
     return places.find((place) => this.known.has(`dependency/${place}`)) ?? places[0] ?? '';
   }
 }
+
+const resolvedAddressOf = (place: string, caller: Watched): string =>
+  isLoopback(hostIn(place)) ? qualified(addressIn(`tcp://${place}`)?.place ?? place, caller) : place;
 
 const troubleOf = (call: CallReport): number => (isUnreached(call) ? 2 : Number(Boolean(call.failures?.streak)));
 
