@@ -65,7 +65,10 @@ function ruleOf(name, schema, type) {
   if (schema.hasRuleInCode) return { holds: condition(name, schema) };
   if (schema.properties !== undefined) return { read: `${reader(capital(name), schema, type)}(${name})` };
   if (schema.type !== 'array' || schema.minItems !== undefined) return { holds: condition(name, schema) };
-  const readItem = reader(`${capital(name)}Item`, schema.items, `${type}[number]`);
+  const readItem =
+    schema.items.type === 'string'
+      ? `(one) => (${condition('one', schema.items)} ? one : null)`
+      : reader(`${capital(name)}Item`, schema.items, `${type}[number]`);
   return { read: `readList(${name}, ${schema.maxItems ?? 'Infinity'}, ${readItem})` };
 }
 
@@ -74,6 +77,8 @@ function reader(title, { properties, required = [], hasRuleInCode }, type) {
   if (properties === undefined || hasRuleInCode) throw new Error(`${title} is no plain object: add it to BY_HAND`);
   const shape = JSON.stringify([properties, required]);
   if (shapes.get(title) === shape) return `read${title}`;
+  // Two fields of one name may differ in their shape.
+  if (shapes.has(title)) return reader(`Other${title}`, { properties, required }, type);
   shapes.set(title, shape);
   const [taken, checks, always, later] = [[], [], [], []];
   for (const [field, schema] of Object.entries(properties)) {
@@ -113,7 +118,7 @@ const source = `/**
  * Reads typical beats several times as fast as the schema, and without zod. Null means that the schema must decide:
  * the value is invalid, or unusual, such as a URL with a user name.
  */
-/* oxlint-disable max-lines-per-function */
+/* oxlint-disable max-lines, max-lines-per-function */
 import type { Beat } from './beat.js';
 import { isFields, isNumber, isPlainUrl, isText, isWhole, readList, readTags } from './plain-values.js';
 

@@ -50,6 +50,10 @@ const usual: Beat = {
     usage: { upMs: 5000, n: 9, ms: 9, busyMs: 2, cpuMs: 2, runQueueMs: 1, gcMs: 1 },
     subscriptions: '1a2b3c',
     isEjected: true,
+    peers: {
+      outbound: [{ to: 'http://a:80', ips: ['10.0.0.1'], host: '1a2b3c', cluster: 'a', proxy: 'b:3128' }],
+      inbound: [{ host: '1a2b3c', ips: ['[::1]'], n: 2 }],
+    },
     calls: [
       {
         to: 'postgres://db:5432',
@@ -61,6 +65,7 @@ const usual: Beat = {
         overdue: 2,
         slow: 3,
         queued: 1,
+        step: 'lookup',
         failures,
         isBackground: true,
         local: { overdue: 1, failures },

@@ -4,7 +4,7 @@
  * Reads typical beats several times as fast as the schema, and without zod. Null means that the schema must decide:
  * the value is invalid, or unusual, such as a URL with a user name.
  */
-/* oxlint-disable max-lines-per-function */
+/* oxlint-disable max-lines, max-lines-per-function */
 import type { Beat } from './beat.js';
 import { isFields, isNumber, isPlainUrl, isText, isWhole, readList, readTags } from './plain-values.js';
 
@@ -139,6 +139,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     usage,
     subscriptions,
     calls,
+    peers,
     isEjected,
   } = json;
   if (!isWhole(count, 0, Infinity)) return null;
@@ -160,6 +161,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (subscriptions !== undefined && !isText(subscriptions, 0, 1500)) return null;
   const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
   if (callsRead === null) return null;
+  const peersRead = peers === undefined ? undefined : readOtherPeers(peers);
+  if (peersRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
   const result: NonNullable<Beat['results']> = { count, failed };
   if (status !== undefined) result.status = status;
@@ -173,13 +176,55 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (usageRead !== undefined) result.usage = usageRead;
   if (subscriptions !== undefined) result.subscriptions = subscriptions;
   if (callsRead !== undefined) result.calls = callsRead;
+  if (peersRead !== undefined) result.peers = peersRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
+  return result;
+}
+
+function readOtherPeers(json: unknown): NonNullable<NonNullable<Beat['results']>['peers']> | null {
+  if (!isFields(json)) return null;
+  const { outbound, inbound } = json;
+  const outboundRead = readList(outbound, 32, readOutboundItem);
+  if (outboundRead === null) return null;
+  const inboundRead = readList(inbound, 8, readInboundItem);
+  if (inboundRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['peers']> = { outbound: outboundRead, inbound: inboundRead };
+  return result;
+}
+
+function readInboundItem(json: unknown): NonNullable<NonNullable<Beat['results']>['peers']>['inbound'][number] | null {
+  if (!isFields(json)) return null;
+  const { host, ips, n } = json;
+  if (!isText(host, 0, 6)) return null;
+  const ipsRead = readList(ips, 8, (one) => (isText(one, 0, 48) ? one : null));
+  if (ipsRead === null) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['peers']>['inbound'][number] = { host, ips: ipsRead, n };
+  return result;
+}
+
+function readOutboundItem(
+  json: unknown,
+): NonNullable<NonNullable<Beat['results']>['peers']>['outbound'][number] | null {
+  if (!isFields(json)) return null;
+  const { to, ips, host, cluster, proxy } = json;
+  if (!isText(to, 1, 280)) return null;
+  const ipsRead = ips === undefined ? undefined : readList(ips, 8, (one) => (isText(one, 0, 48) ? one : null));
+  if (ipsRead === null) return null;
+  if (host !== undefined && !isText(host, 0, 6)) return null;
+  if (cluster !== undefined && !isText(cluster, 0, 280)) return null;
+  if (proxy !== undefined && !isText(proxy, 0, 280)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['peers']>['outbound'][number] = { to };
+  if (ipsRead !== undefined) result.ips = ipsRead;
+  if (host !== undefined) result.host = host;
+  if (cluster !== undefined) result.cluster = cluster;
+  if (proxy !== undefined) result.proxy = proxy;
   return result;
 }
 
 function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
   if (!isFields(json)) return null;
-  const { to, peer, n, ms, old, poolMs, overdue, slow, queued, failures, isBackground, local } = json;
+  const { to, peer, n, ms, old, poolMs, overdue, slow, queued, failures, step, isBackground, local } = json;
   if (!isText(to, 1, 280)) return null;
   if (peer !== undefined && !isText(peer, 0, 280)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
@@ -191,6 +236,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (queued !== undefined && !isWhole(queued, 0, Infinity)) return null;
   const failuresRead = failures === undefined ? undefined : readFailures(failures);
   if (failuresRead === null) return null;
+  if (step !== undefined && !isText(step, 1, 32)) return null;
   if (isBackground !== undefined && !(typeof isBackground === 'boolean')) return null;
   const localRead = local === undefined ? undefined : readLocal(local);
   if (localRead === null) return null;
@@ -202,6 +248,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (slow !== undefined) result.slow = slow;
   if (queued !== undefined) result.queued = queued;
   if (failuresRead !== undefined) result.failures = failuresRead;
+  if (step !== undefined) result.step = step;
   if (isBackground !== undefined) result.isBackground = isBackground;
   if (localRead !== undefined) result.local = localRead;
   return result;

@@ -14,6 +14,7 @@ import { reportLastWords } from './exits/last-words.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
 import { followContext } from './observe/context.js';
 import { failingOwnCalls, takeOwnWork } from './observe/own-work.js';
+import { PeersSchedule } from './observe/peers-schedule.js';
 import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
 import type { AgentOptions } from './options/options.js';
@@ -45,6 +46,7 @@ export class Instrumentation {
   private readonly hasMessages: boolean;
   private readonly undo: Undo[] = [];
   private readonly usage = new UsageMeter();
+  private readonly peers = new PeersSchedule();
   private agent: InstrumentedAgent | undefined;
   private table: CallTable | undefined;
   private limits: NearLimits | null = null;
@@ -98,13 +100,17 @@ export class Instrumentation {
     }).filter(([, { length }]) => length > 0);
     const isEjected = this.readiness?.isEjected;
     const usage = safely(() => this.usage.take(nowMs(), requests.routes.durations, this.limits?.gcMs ?? 0));
+    const peers = safely(() =>
+      this.peers.take({ outbound: table?.outbound(calls) ?? [], inbound: requests.inbound.report(nowMs()) }, nowMs()),
+    );
     const statuses = requests.statusTotals();
-    if (parts.length === 0 && (isEjected ?? usage ?? statuses.redirected ?? statuses.refused) === undefined)
+    if (parts.length === 0 && (isEjected ?? usage ?? peers ?? statuses.redirected ?? statuses.refused) === undefined)
       return null;
     return {
       ...statuses,
       ...Object.fromEntries(parts),
       ...(usage && { usage }),
+      ...(peers && { peers }),
       ...(isEjected !== undefined && { isEjected }),
     };
   }
@@ -121,7 +127,11 @@ export class Instrumentation {
 
   private countWork(): Undo[] {
     Tasks.current = this.requests.tasks;
-    return [() => void (Tasks.current = null), this.requests.countAll()];
+    return [
+      () => void (Tasks.current = null),
+      this.requests.countAll(),
+      ...(isEnabled('http-server') ? [this.requests.noteAuthorities()] : []),
+    ];
   }
 
   private countCalls(): Undo[] {

@@ -108,14 +108,19 @@ export class HeartbeatRouter {
     this.unconfirmed.clear();
   }
 
-  /** Usage and durations are sent in turns, so newer results may lack them. */
+  /** Usage, durations and peers are sent in turns, so newer results may lack them. */
   private withMissed(beat: Beat): Beat {
     const missed = this.missed?.seq === beat.seq - 1 ? this.missed.results : undefined;
     if (missed === undefined) return beat;
-    const { usage, durations } = missed;
+    const { usage, durations, peers } = missed;
     return {
       ...beat,
-      results: { ...(usage && { usage }), ...(durations && { durations }), ...(beat.results ?? missed) },
+      results: {
+        ...(usage && { usage }),
+        ...(durations && { durations }),
+        ...(peers && { peers }),
+        ...(beat.results ?? missed),
+      },
     };
   }
 

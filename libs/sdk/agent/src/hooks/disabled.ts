@@ -26,6 +26,7 @@ const HOOKS = [
   'http-server',
   'http-client',
   'fetch',
+  'undici',
   'net',
   'context',
   'signals',

@@ -43,8 +43,8 @@ export function allowOneMoreListener(emitter: EventEmitter): void {
  * The wrapper has the name and length of the method, and adds no enumerable property. Does nothing if there is no such
  * method. Undoing leaves the wrapper in place once somebody else has wrapped it.
  */
-export function wrap(owner: unknown, name: string, wrapperOf: (original: Method) => Method): Undo {
-  const methods = Object(owner) as Record<string, unknown>;
+export function wrap(owner: unknown, name: string | symbol, wrapperOf: (original: Method) => Method): Undo {
+  const methods = Object(owner) as Record<string | symbol, unknown>;
   const original = methods[name];
   if (typeof original !== 'function') return () => undefined;
   const isInherited = !Object.hasOwn(methods, name);
@@ -60,13 +60,13 @@ export function wrap(owner: unknown, name: string, wrapperOf: (original: Method)
 }
 
 /** Looked up at each call, because `node:domain` and tracers may still patch the prototype. */
-const inherited = (owner: object, name: string): Method =>
+const inherited = (owner: object, name: string | symbol): Method =>
   function (...args) {
-    return (fieldsOf(Object.getPrototypeOf(owner))[name] as Method).apply(this, args);
+    return ((Object.getPrototypeOf(owner) as Record<string | symbol, unknown>)[name] as Method).apply(this, args);
   };
 
 /** Calls `take` before each call of a method. It may replace arguments. */
-export const before = (owner: unknown, name: string, take: (self: never, args: unknown[]) => void): Undo =>
+export const before = (owner: unknown, name: string | symbol, take: (self: never, args: unknown[]) => void): Undo =>
   wrap(
     owner,
     name,

@@ -11,6 +11,7 @@ import { nodeRedis } from './node-redis.js';
 import { nodemailer } from './nodemailer.js';
 import { pg } from './pg.js';
 import { sequelizePool } from './sequelize-pool.js';
+import { undici } from './undici.js';
 
 export const DRIVERS: readonly Integration[] = [
   pg,
@@ -24,4 +25,5 @@ export const DRIVERS: readonly Integration[] = [
   nodeRedis,
   nodemailer,
   grpc,
+  undici,
 ];

@@ -1,10 +1,11 @@
 /** Calls of `@grpc/grpc-js`, at its channel: generated clients keep the methods that `Client` had when they were made. */
-import type { FailureClass } from '@muster/contracts';
+import type { CallStep, FailureClass } from '@muster/contracts';
 import { after, before, fieldsOf } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
 import { CallTable, TELEMETRY } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
+import { privateIp, withoutPort } from '../observe/hosts.js';
 import type { Integration } from './integration.js';
 
 interface Channel {
@@ -13,26 +14,47 @@ interface Channel {
 }
 
 const CANCELLED = 1;
+const READY = 2;
+const PEER_EVERY_MS = 1000;
 /** The state of a channel that the program has closed. It fails the calls that have not started as `UNAVAILABLE`. */
 const SHUTDOWN = 4;
 const CLASSES: Readonly<Record<string, FailureClass>> = { DEADLINE_EXCEEDED: 'timeout', UNAVAILABLE: 'connect' };
 /** Such as `dns:billing:50051`, `dns://8.8.8.8/billing` or `muster:///billing`. */
 const TARGET = /^(\w+):(?:\/\/[^/]*\/)?([^,?]+)/;
 
+const peerReadAtMs = new WeakMap<Channel, number>();
+
+/** Only the details tell. Those that come over a working channel are the server's, about its own calls. */
+function stepOf(channel: Channel, details: string): CallStep | undefined {
+  if (channel.getConnectivityState(false) === READY) return undefined;
+  if (/^Name resolution failed|waiting for name resolution/.test(details)) return 'lookup';
+  return /^No connection established|Waiting for LB pick/.test(details) ? 'connect' : undefined;
+}
+
+/** A channel resolves its name itself, so its sockets do not show whose they are. */
+function notePeer(channel: Channel, made: { getPeer(): string }, { target }: Call): void {
+  if (target.scheme !== 'grpc' || target.usedAtMs - (peerReadAtMs.get(channel) ?? -Infinity) < PEER_EVERY_MS) return;
+  peerReadAtMs.set(channel, target.usedAtMs);
+  const ip = privateIp(withoutPort(made.getPeer()));
+  if (ip !== undefined) CallTable.current?.socketsTo(target.address).leadTo([ip]);
+}
+
 function patch(exports: unknown): void {
-  after(prototypeOf(exports, 'Channel'), 'createCall', (made: object, channel: Channel, [method]) => {
+  after(prototypeOf(exports, 'Channel'), 'createCall', (made: { getPeer(): string }, channel: Channel, [method]) => {
     before(made, 'start', (_, [, listener]) => {
       const call = begin(channel.getTarget(), String(method));
       if (call === undefined) return;
       before(listener, 'onReceiveStatus', (_listener, [status]) => {
         const { code, details, metadata } = fieldsOf(status);
         const fault = GRPC_FAULTS.get(code);
+        const step = fault === undefined ? undefined : stepOf(channel, String(details));
+        notePeer(channel, made, call);
         if (code === CANCELLED) call.drop();
         else if (fault === 'UNAVAILABLE' && channel.getConnectivityState(false) === SHUTDOWN)
           call.end({ class: 'local', code: fault, error: details }, metadata);
         else
           call.end(
-            fault === undefined ? undefined : { class: CLASSES[fault] ?? 'remote', code: fault, error: details },
+            fault === undefined ? undefined : { class: CLASSES[fault] ?? 'remote', code: fault, error: details, step },
             metadata,
           );
       });

@@ -1,66 +1,94 @@
-/** Calls by `node:http`, `fetch` and Muster's client, from their channels. A call ends with the head of its answer. */
+/** Calls by `node:http` and Muster's client, from their channels. A call ends with the head of its answer. */
 import { errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isOwn, SERVICE_CALLS, type ServiceCall } from '@muster/net';
-import { allowOneMoreListener, before, onChannel, safely, type Undo } from '../hooks/guards.js';
-import { memoized } from '../hooks/memoized.js';
+import { allowOneMoreListener, before, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { privateSlot } from '../hooks/private-slot.js';
-import { isMeantToWait } from '../requests/request-kinds.js';
-import { type CallTable, TELEMETRY } from '../observe/call-table.js';
-import type { Call, CallRule } from '../observe/call.js';
-import { isTelemetry } from './telemetry.js';
+import { addressOf, type CallTable } from '../observe/call-table.js';
+import type { Call } from '../observe/call.js';
+import { withoutPort } from '../observe/hosts.js';
+import { connections } from '../observe/sockets.js';
+import { authorityIn, claims } from '../requests/inbound.js';
+import { proxyOf, queuedFor } from './http-agents.js';
+import { begin, type Endpoint, endpointOf, forwardedTo, QUEUED, ruleOf } from './http-targets.js';
 
-interface UndiciMessage {
-  readonly request: Readonly<{ origin: string | URL; path: string; method: string; upgrade: string | null }>;
-  readonly response: { readonly statusCode: number };
-  readonly error: unknown;
-}
+type Request = ClientRequest & Readonly<{ socketPath?: string; agent?: object }>;
 
-const LONG_POLL: CallRule = { kind: 'long-poll' };
-const PORT = /:\d+$/;
 const calls = privateSlot<Call>();
 
-const endpointOf = memoized((origin) => {
-  const isSecure = origin.startsWith('https');
-  const host = origin.slice(origin.indexOf('//') + 2, origin.endsWith('/') ? -1 : undefined);
-  return { scheme: isSecure ? 'https' : 'http', address: PORT.test(host) ? host : `${host}:${isSecure ? 443 : 80}` };
-});
+/** A tunnel counts with the request that it is for. */
+const isCall = (request: Request): boolean =>
+  !isOwn(request) && request.socketPath === undefined && request.method !== 'CONNECT';
 
-function begin(table: CallTable, origin: string, path: string): Call {
-  const { scheme, address } = endpointOf(origin);
-  return table.begin(isTelemetry(path) ? TELEMETRY : scheme, address, isMeantToWait(path, {}) ? LONG_POLL : undefined);
+const namedBy = (request: Request): Endpoint =>
+  endpointOf(`${request.protocol}//${String(request.getHeader('host') ?? request.host)}`);
+
+/** The `Host` header names the target, unless the program has only passed on that of its own client. */
+function endpointFor(request: Request, dialled: string | undefined): Endpoint {
+  const named = namedBy(request);
+  if (named.address === dialled) return named;
+  const { scheme } = named;
+  const proxy = proxyOf(request.agent, named.address);
+  const forwarded = dialled && forwardedTo(request.path, proxy ?? dialled, scheme);
+  if (forwarded) return forwarded;
+  const own = addressOf(request.host, scheme === 'https' ? 443 : 80);
+  const isDirect = proxy === undefined && dialled !== undefined && withoutPort(dialled) === withoutPort(own);
+  // Requests for an upgrade are not seen when they come in.
+  const isPassedOn =
+    (isDirect || withoutPort(named.address) !== withoutPort(own)) &&
+    (claims.inHeader.has(named.address) || request.hasHeader('upgrade') || authorityIn(request.path) !== undefined);
+  return { scheme, address: isPassedOn ? (isDirect ? dialled : own) : named.address, proxy };
+}
+
+function track(request: Request, call: Call): Call {
+  allowOneMoreListener(request);
+  // A listener for `error` or `response` would change what Node does with these.
+  request.on(errorMonitor, onError).on('close', onClose);
+  return calls.set(request, call);
+}
+
+/** Node announces a request only when it has a socket, which one in a queue or at a proxy may never get. */
+function onEnd(table: CallTable, request: Request): void {
+  if (request.reusedSocket || request.socket || request.destroyed || !isCall(request) || calls.get(request)) return;
+  const queue = queuedFor(request);
+  if (queue !== undefined) track(request, begin(table, endpointFor(request, queue), request.path, QUEUED));
+  else if (proxyOf(request.agent, namedBy(request).address) !== undefined)
+    track(request, begin(table, endpointFor(request, undefined), request.path)).awaitConnection();
+}
+
+function onStart(table: CallTable, request: Request): void {
+  if (!isCall(request)) return;
+  const connection = connections.get(request.socket);
+  let call = calls.get(request);
+  if (call === undefined) call = track(request, begin(table, endpointFor(request, connection?.address), request.path));
+  else if (call.isAtPool) call = calls.set(request, call.leavePool(ruleOf(request.path)));
+  // `https-proxy-agent` replays the refusal of a tunnel on a socket that leads nowhere.
+  else if (connection === undefined && request.socket?.pending) return;
+  call.gotConnection(connection);
 }
 
 export function observeHttp(table: CallTable): Undo[] {
-  let unwrap: Undo | undefined;
+  let unwrap: Undo[] | undefined;
+  // Loading `node:http` for its class would cost a program that does not use it. Node 20 lacks this channel.
+  const stopWaiting = onChannel('http.client.request.created', ({ request }: { request: Request }) =>
+    wrapClassOf(request),
+  );
+  function wrapClassOf(request: Request): void {
+    unwrap ??= [
+      before(Object.getPrototypeOf(request), 'destroy', onDestroy),
+      before(Object.getPrototypeOf(request), 'end', (self: Request) => onEnd(table, self)),
+    ];
+  }
   return [
-    onChannel('http.client.request.start', ({ request }: { request: ClientRequest & { socketPath?: string } }) => {
-      if (isOwn(request) || request.socketPath !== undefined || calls.get(request) !== undefined) return;
-      const host = String(request.getHeader('host') ?? request.host);
-      calls.set(request, begin(table, `${request.protocol}//${host}`, request.path));
-      allowOneMoreListener(request);
-      // A listener for `error` or `response` would change what Node does with these.
-      request.on(errorMonitor, onError).on('close', onClose);
-      unwrap ??= before(Object.getPrototypeOf(request), 'destroy', onDestroy);
+    stopWaiting,
+    onChannel('http.client.request.start', ({ request }: { request: Request }) => {
+      wrapClassOf(request);
+      onStart(table, request);
     }),
-    onChannel('http.client.response.finish', ({ request, response }: { request: object; response: IncomingMessage }) =>
-      calls.get(request)?.answered(response.statusCode ?? 0, request),
-    ),
-    () => unwrap?.(),
+    onChannel('http.client.response.finish', onResponse),
+    () => unwrap?.forEach((undo) => undo()),
   ];
 }
-
-export const observeFetch = (table: CallTable): Undo[] => [
-  onChannel('undici:request:create', ({ request }: UndiciMessage) => {
-    if (request.upgrade || request.method === 'CONNECT') return;
-    const origin = typeof request.origin === 'string' ? request.origin : request.origin.origin;
-    calls.set(request, begin(table, origin, request.path));
-  }),
-  onChannel('undici:request:headers', ({ request, response: { statusCode } }: UndiciMessage) => {
-    if (statusCode >= 200) calls.get(request)?.answered(statusCode);
-  }),
-  onChannel('undici:request:error', ({ request, error }: UndiciMessage) => calls.get(request)?.failed(error)),
-];
 
 export const observeServiceCalls = (table: CallTable): Undo =>
   onChannel(SERVICE_CALLS, (message: ServiceCall) => {
@@ -71,6 +99,13 @@ export const observeServiceCalls = (table: CallTable): Undo =>
     else call.answered(message.status ?? 0);
   });
 
+function onResponse({ request, response }: { request: Request; response: IncomingMessage }): void {
+  const call = calls.get(request);
+  const { statusCode = 0 } = response;
+  if (call?.isAtProxy && request.socket?.pending) call.refusedByProxy(statusCode, request);
+  else call?.answered(statusCode, request, response.rawHeaders);
+}
+
 /** Node reports a request that its caller ends as a reset connection. */
 function onDestroy(request: ClientRequest, [error]: unknown[]): void {
   if (error === undefined) calls.get(request)?.cancelled();
@@ -78,7 +113,11 @@ function onDestroy(request: ClientRequest, [error]: unknown[]): void {
 }
 
 function onError(this: ClientRequest, error: unknown): void {
-  safely(() => calls.get(this)?.failed(error));
+  safely(() => {
+    const [call, { statusCode }] = [calls.get(this), fieldsOf(error)];
+    if (call?.isAtProxy && typeof statusCode === 'number') call.refusedByProxy(statusCode, error);
+    else (call?.isAtPool ? call.leavePool() : call)?.failed(error);
+  });
 }
 
 function onClose(this: ClientRequest): void {

@@ -3,26 +3,18 @@ import { before, fieldsOf, safely } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
-import type { CallRule } from '../observe/call.js';
+import type { Call, CallRule } from '../observe/call.js';
+import { clusters } from '../observe/clusters.js';
 import { classIn, classOf, failureOf } from '../observe/failure.js';
 import { AFTER_CLOSE } from './connections.js';
 import type { Integration } from './integration.js';
+import { type Cluster, ClusterNodes, type Nodes, type Redis, SentinelNodes } from './ioredis-nodes.js';
+import { HOUSEKEEPING } from './redis-nodes.js';
 import { BLOCKING, failureOfReply } from './redis-protocol.js';
-
-interface Place {
-  readonly host?: string;
-  readonly port?: number;
-}
-
-interface Redis {
-  readonly status: string;
-  readonly retryAttempts: number;
-  readonly stream?: { readonly errored?: unknown };
-  readonly options: Place & { readonly path?: string; readonly sentinels?: readonly Place[] | null };
-}
 
 interface Command extends Record<'resolve' | 'reject', (outcome: unknown) => unknown> {
   readonly name: string;
+  getSlot(): number | null;
 }
 
 /** Most errors of ioredis itself have neither code nor type. */
@@ -30,7 +22,12 @@ const MESSAGES = [
   [/^(?:Command timed out|Socket timeout)/, 'timeout'],
   [/^Connection (?:in subscriber|is in monitoring) mode/, 'local'],
 ] as const;
-const seen = privateSlot<true>();
+const CLUSTER_DOWN = /^(?:Too many Cluster redirections.*)?CLUSTERDOWN\b/;
+const REDIRECTION = /^(?:MOVED|ASK|TRYAGAIN)\b/;
+const sent = privateSlot<Sent>();
+const topologies = privateSlot<Nodes>();
+/** The program itself sends commands by these clients. */
+const direct = privateSlot<true>();
 /** The program has closed these clients while they worked. */
 const closed = new WeakSet<Redis>();
 
@@ -48,30 +45,124 @@ const COMMAND: CallRule = {
 };
 const BLOCKING_COMMAND: CallRule = { ...COMMAND, kind: 'open-ended' };
 
+/** A command under way. A client of several nodes may send it to one after the other. */
+class Sent {
+  isSettled = false;
+  private sentTo: string | undefined;
+
+  constructor(
+    command: Command,
+    private call: Call,
+    private readonly nodes?: Nodes,
+    private readonly slot?: number | null,
+  ) {
+    // A handler on its promise would hide an unhandled rejection.
+    const { resolve, reject } = command;
+    command.resolve = (result) => {
+      safely(() => this.succeeded());
+      return resolve.call(command, result);
+    };
+    command.reject = (error) => {
+      safely(() => this.failed(error));
+      return reject.call(command, error);
+    };
+  }
+
+  place(sentTo = this.sentTo): void {
+    this.sentTo = sentTo;
+    this.moveTo(this.nodes?.nodeOf(this.slot, sentTo));
+  }
+
+  private moveTo(address: string | undefined): void {
+    if (address !== undefined && address !== this.call.target.address && CallTable.current !== null)
+      this.call = this.call.moveTo(CallTable.current.target('redis', address));
+  }
+
+  private succeeded(): void {
+    const { nodes } = this;
+    this.isSettled = true;
+    // Healthy nodes answer a command without a key all along.
+    if (nodes instanceof ClusterNodes && typeof this.slot === 'number') nodes.isDown = false;
+    if (nodes !== undefined) this.moveTo(this.sentTo);
+    this.call.succeeded();
+  }
+
+  private failed(error: unknown): void {
+    const { nodes } = this;
+    this.isSettled = true;
+    if (!(nodes instanceof ClusterNodes)) {
+      this.place();
+      return this.call.failed(error);
+    }
+    const reply = String(fieldsOf(error).message);
+    // A pipeline gets these itself, and sends its commands again.
+    if (REDIRECTION.test(reply) && !this.call.target.sockets()?.isUnreachable) return this.call.drop();
+    nodes.isDown ||= CLUSTER_DOWN.test(reply);
+    this.place();
+    const sockets = this.call.target.sockets();
+    if (sockets?.isUnreachable) this.call.end({ class: 'connect', code: String(sockets.failedWith), error });
+    else if (CLUSTER_DOWN.test(reply)) this.call.end({ class: 'remote', code: 'CLUSTERDOWN', error });
+    else this.call.failed(error);
+  }
+}
+
+const ruleOf = ({ name }: Command): CallRule => (BLOCKING.test(name) ? BLOCKING_COMMAND : COMMAND);
+
+/** The commands in the queue of a client without a connection follow the node that it lacks. */
+function nodesOf<T extends object>(client: T, Kind: new (client: T, onView: (node: string) => void) => Nodes): Nodes {
+  const known = topologies.get(client);
+  if (known !== undefined) return known;
+  let latest: string | undefined;
+  const nodes = new Kind(client, (node) => {
+    const queue = fieldsOf(client).offlineQueue as { toArray(): { command: Command }[] };
+    if (node !== latest) for (const { command } of queue.toArray()) sent.get(command)?.place();
+    latest = node;
+  });
+  clusters.follow(nodes);
+  return topologies.set(client, nodes);
+}
+
+function onCommand(redis: Redis, command: Command, table: CallTable): void {
+  const { options } = redis;
+  const nodes = options.sentinels ? nodesOf(redis, SentinelNodes) : undefined;
+  const address = nodes?.nodeOf() ?? (options.path || addressOf(options.host, options.port));
+  const known = sent.get(command);
+  // A command that was queued or redirected is sent again.
+  if (known !== undefined) return known.place(address);
+  const rule = closed.has(redis) ? AFTER_CLOSE : ruleOf(command);
+  if (command.name === 'quit' && works(redis)) closed.add(redis);
+  if (nodes === undefined && !direct.get(redis)) {
+    if (HOUSEKEEPING.test(command.name) && clusters.isMapped(address)) return;
+    // A cluster makes the clients of its nodes without a strategy.
+    if (!HOUSEKEEPING.test(command.name) && direct.set(redis, true) && options.retryStrategy !== null)
+      clusters.noteDirect(address);
+  }
+  sent.set(command, new Sent(command, table.begin('redis', address, rule), nodes));
+}
+
+/** This comes before the cluster wraps `reject` for its retries, so only the last outcome of a command is seen. */
+function onClusterCommand(cluster: Cluster, [given, , pipeline]: unknown[]): void {
+  const [command, table] = [given as Command, CallTable.current];
+  const nodes = nodesOf(cluster, ClusterNodes);
+  if (table === null || HOUSEKEEPING.test(command.name) || sent.get(command)?.isSettled === false) return;
+  const slot = pipeline ? (fieldsOf(pipeline).slot as number) : command.getSlot();
+  const call = table.begin('redis', nodes.nodeOf(slot), cluster.manuallyClosing ? AFTER_CLOSE : ruleOf(command));
+  sent.set(command, new Sent(command, call, nodes, slot));
+}
+
 function patch(exports: unknown): void {
   const prototype = prototypeOf(exports, 'default');
   before(prototype, 'connect', (redis: Redis) => closed.delete(redis));
   before(prototype, 'disconnect', (redis: Redis, [reconnects]) => works(redis) && !reconnects && closed.add(redis));
-  before(prototype, 'sendCommand', (redis: Redis, [given]) => {
-    const { options } = redis;
-    const command = given as Command;
-    // A command that was queued is sent again.
-    if (CallTable.current === null || seen.get(command)) return;
-    seen.set(command, true);
-    const { host, port } = options.sentinels?.[0] ?? options;
-    const rule = closed.has(redis) ? AFTER_CLOSE : BLOCKING.test(command.name) ? BLOCKING_COMMAND : COMMAND;
-    if (command.name === 'quit' && works(redis)) closed.add(redis);
-    const call = CallTable.current.begin('redis', options.path || addressOf(host, port), rule);
-    // A handler on its promise would hide an unhandled rejection.
-    const { resolve, reject } = command;
-    command.resolve = (result) => {
-      safely(() => call.succeeded());
-      return resolve.call(command, result);
-    };
-    command.reject = (error) => {
-      safely(() => call.failed(error));
-      return reject.call(command, error);
-    };
+  before(
+    prototype,
+    'sendCommand',
+    (redis: Redis, [command]) => CallTable.current && onCommand(redis, command as Command, CallTable.current),
+  );
+  before(prototypeOf(exports, 'Cluster'), 'sendCommand', onClusterCommand);
+  before(prototypeOf(exports, 'Cluster'), 'handleError', (cluster: Cluster, [error]) => {
+    const nodes = topologies.get(cluster);
+    if (nodes instanceof ClusterNodes) nodes.isDown ||= CLUSTER_DOWN.test(String(fieldsOf(error).message));
   });
 }
 

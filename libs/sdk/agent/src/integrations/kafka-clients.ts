@@ -4,7 +4,14 @@
  */
 import type { EventEmitter } from 'node:events';
 import { isOwn } from '@muster/net';
-import { countSends, followDisconnects, followKafkaJs, followPlatformatic, type KafkaJsClient } from './kafka-sends.js';
+import {
+  countSends,
+  followDisconnects,
+  followKafkaJs,
+  followMetadata,
+  followPlatformatic,
+  type KafkaJsClient,
+} from './kafka-sends.js';
 import type { WatchableConsumer } from '../consumers/port.js';
 import { configs } from '../consumers/watch-kafkajs.js';
 import { isEnabled } from '../hooks/disabled.js';
@@ -69,6 +76,7 @@ export const kafkajs: Integration = {
   module: 'kafkajs',
   majors: [1, 2],
   patches: {
+    'src/cluster/brokerPool.js': followMetadata,
     'index.js'(exports) {
       const kafka = prototypeOf(exports, 'Kafka');
       after(kafka, 'admin', followKafkaJs);

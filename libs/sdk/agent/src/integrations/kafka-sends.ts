@@ -3,12 +3,20 @@ import type { EventEmitter } from 'node:events';
 import { before, fieldsOf, follow, safely } from '../hooks/guards.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
+import { clusters } from '../observe/clusters.js';
 import { failureOf } from '../observe/failure.js';
 import { AFTER_CLOSE } from './connections.js';
 
 export interface KafkaJsClient {
   readonly events: { readonly REQUEST: string };
   on(event: string, listener: (event: { readonly payload: { readonly broker: string } }) => void): unknown;
+}
+
+type Broker = Readonly<{ host: string; port: number }>;
+
+interface BrokerPool {
+  readonly metadata: { readonly clusterId?: unknown; readonly brokers: readonly Broker[] };
+  readonly seedBroker?: { readonly brokerAddress: string };
 }
 
 /** Undefined until a broker has answered. Until then, the client's socket failures are reported instead. */
@@ -29,12 +37,29 @@ function followBrokers(listen: (answered: (address: string) => void) => void): F
 export const followKafkaJs = (client: KafkaJsClient): FirstBroker =>
   followBrokers((answered) => client.on(client.events.REQUEST, ({ payload }) => answered(payload.broker)));
 
-export const followPlatformatic = (client: EventEmitter): FirstBroker =>
-  followBrokers((answered) =>
-    client.on('client:broker:connect', (event: { broker: { host: string; port: number } }) =>
+function nameCluster(id: unknown, brokers: Iterable<Broker>, seed: string | undefined): void {
+  const nodes = [...brokers].map(({ host, port }) => addressOf(host, port));
+  if (typeof id === 'string') clusters.name(id, seed === undefined ? nodes : [seed, ...nodes]);
+}
+
+export const followMetadata = ({ prototype }: { readonly prototype: object }): unknown =>
+  follow(prototype, 'refreshMetadata', (pool: BrokerPool) => ({
+    succeeded: () => nameCluster(pool.metadata.clusterId, pool.metadata.brokers, pool.seedBroker?.brokerAddress),
+    failed: nothing,
+    drop: nothing,
+  }));
+
+export function followPlatformatic(client: EventEmitter): FirstBroker {
+  const first = followBrokers((answered) =>
+    client.on('client:broker:connect', (event: { broker: Broker }) =>
       safely(() => answered(addressOf(event.broker.host, event.broker.port))),
     ),
   );
+  client.on('client:metadata', (metadata: { id: unknown; brokers: Map<number, Broker> }) =>
+    safely(() => nameCluster(metadata.id, metadata.brokers.values(), first())),
+  );
+  return first;
+}
 
 /** kafkajs keeps the state of a producer private. One that has failed to connect again is not closed. */
 export function followDisconnects(producer: unknown): () => boolean {

@@ -5,12 +5,13 @@ import { CallTable } from '../observe/call-table.js';
 import { DRIVERS } from './drivers.js';
 import { express } from './express.js';
 import { fastify, observeBundledFastify } from './fastify.js';
-import { observeFetch, observeHttp, observeServiceCalls } from './http.js';
+import { observeHttp, observeServiceCalls } from './http.js';
 import { install, libraries } from './integration.js';
 import { observePlatformatic } from './kafka-clients.js';
 import { observeSockets } from './net.js';
 import { next } from './next.js';
 import { QUEUES } from './queues.js';
+import { observeFetch } from './undici.js';
 
 const FRAMEWORKS = [express, fastify, next];
 export const INTEGRATIONS = [...FRAMEWORKS, ...DRIVERS, ...QUEUES];
@@ -32,7 +33,7 @@ export function observeCalls(table: CallTable): Undo[] {
     () => void (CallTable.current = null),
     observePlatformatic(),
     observeServiceCalls(table),
-    ...(isEnabled('net') ? [observeSockets(table)] : []),
+    ...(isEnabled('net') ? observeSockets(table) : []),
     ...(isEnabled('http-client') ? observeHttp(table) : []),
     ...(isEnabled('fetch') ? observeFetch(table) : []),
   ];

@@ -1,60 +1,116 @@
 /**
- * Connections that fail or break, for drivers that the agent does not know. The channel `net.client.socket` names no
+ * Where the sockets of all drivers lead, and how they fail or break. The channel `net.client.socket` names no
  * address, and misses TLS in older versions of Node.
  */
 import { errorMonitor, type EventEmitter } from 'node:events';
-import { Socket } from 'node:net';
+import { isIP, Socket } from 'node:net';
+import type { CallStep } from '@muster/contracts';
 import { isOwn } from '@muster/net';
-import { after, allowOneMoreListener, fieldsOf, safely, type Undo } from '../hooks/guards.js';
+import { allowOneMoreListener, before, type Fields, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { addressOf, type CallTable } from '../observe/call-table.js';
+import { lackOfDescriptors, noteLack } from '../observe/descriptors.js';
 import { classOf, type Failure, failureOf } from '../observe/failure.js';
-import { noteOrigin } from '../observe/origins.js';
-import type { Counted } from '../observe/silence.js';
+import { privateIp, privatePeerOf } from '../observe/hosts.js';
+import { noteOrigin, originOf } from '../observe/origins.js';
+import { connections, obstacleOf } from '../observe/sockets.js';
 import type { Target } from '../observe/target.js';
+import { responsiveMsAt } from '../runtime/stalls.js';
 
 /** A driver that closes a socket after connecting for this long has run into its own time limit. */
 const GIVEN_UP_MS = 900;
+const PORT_MAX = 65_535;
 const KAFKA_CLIENT = /(?:kafkajs.src|@platformatic.kafka.dist).network.(?:socketFactory|connection)\.js/;
 
-export const observeSockets = (table: CallTable): Undo =>
-  after(Socket.prototype, 'connect', (_, socket: Socket, args) => {
-    // `net.connect` passes its arguments on as one array.
-    const [first, second] = args.flat();
-    const { host, port, path } = typeof first === 'object' ? fieldsOf(first) : fieldsOf({ port: first, host: second });
-    if (path || !(Number(port) > 0)) return;
-    const address = addressOf(host, port);
-    // Kafka clients keep their list of brokers private, so only the stack shows that an address is one of them.
-    if (!table.has('tcp', address) && KAFKA_CLIENT.test(new Error('stack').stack ?? '')) table.addBroker(address);
-    followSocket(socket, address, table);
-  });
+export function observeSockets(table: CallTable): Undo[] {
+  /** undici 8 dials an IP address under the name in the `Host` header, with a lookup of its own. */
+  let ofUndici: Fields | undefined;
+  return [
+    onChannel(
+      'undici:client:beforeConnect',
+      (message: { connectParams: Fields }) => (ofUndici = message.connectParams),
+    ),
+    // Before it, because a cache of names may answer the lookup at once.
+    before(Socket.prototype, 'connect', (socket: Socket, args) => {
+      // `net.connect` passes its arguments on as one array.
+      const [first, second] = args.flat();
+      const {
+        host: given,
+        port,
+        path,
+        lookup,
+      } = fieldsOf(typeof first === 'object' ? first : { port: first, host: second });
+      const host = lookup && ofUndici && given === ofUndici.servername ? ofUndici.hostname : given;
+      ofUndici = undefined;
+      if (path || !(Number(port) > 0 && Number(port) <= PORT_MAX)) return;
+      const address = addressOf(host, port);
+      // Kafka clients keep their list of brokers private, so only the stack shows that an address is one of them.
+      if (!table.has('tcp', address) && KAFKA_CLIENT.test(new Error('stack').stack ?? '')) table.addBroker(address);
+      table.noteDirect(address);
+      followSocket(socket, address, typeof host === 'string' && isIP(host) ? host : undefined, table);
+    }),
+  ];
+}
 
-function followSocket(socket: EventEmitter & Counted, address: string, table: CallTable): void {
+function failureAt(step: CallStep | undefined, error: unknown): Failure {
+  noteLack(error, performance.now());
+  const lack = step === 'lookup' ? lackOfDescriptors(performance.now()) : undefined;
+  if (lack !== undefined) return { class: 'local', code: lack, error };
+  return { ...failureOf(error, classOf(error) ?? 'connect'), step: step ?? obstacleOf(error)?.step };
+}
+
+function followSocket(socket: Socket, address: string, ip: string | undefined, table: CallTable): void {
   const startedMs = performance.now();
+  const sockets = table.socketsTo(address);
+  const connection = connections.set(socket, {
+    socket,
+    address,
+    step: ip ? 'connect' : 'lookup',
+    sinceMs: responsiveMsAt(startedMs),
+  });
+  const resolved: unknown[] = ip ? [ip] : [];
   let connected: Target | undefined;
   let hasFailed = false;
+  const advance = (step?: CallStep): void => sockets.advance(connection, step, performance.now());
   const add = (failure?: Failure): Target | undefined => {
     if (isOwn(socket)) return undefined;
     const target = table.target('tcp', address);
     if (connected === undefined) target.isUnreachable = failure !== undefined;
     target.add(performance.now(), connected === undefined ? performance.now() - startedMs : 0, failure);
-    if (failure !== undefined) noteOrigin(failure.error, { target, failure }, performance.now());
+    if (failure === undefined) return target;
+    // A request that its caller ends passes its error on to the socket.
+    if (originOf(failure.error) === undefined) noteOrigin(failure.error, { target, failure }, performance.now());
+    if (connection.step !== undefined) sockets.failedToConnect(failure, performance.now());
+    if (connection.step !== undefined && resolved.length > 0)
+      sockets.leadTo(resolved.flatMap((one) => privateIp(one) ?? []));
     return target;
   };
+  const onLookup = (error: unknown, found: unknown): void => {
+    if (!error && resolved.push(found) === 1) advance('connect');
+  };
+  const onSecure = (): void => advance();
   const onConnect = (): void => {
+    connection.ip = safely(() => privatePeerOf(socket));
+    sockets.leadTo(connection.ip === undefined ? [] : [connection.ip]);
+    advance('encrypted' in socket ? 'tls' : undefined);
     connected = safely(add);
     connected?.silence.opened(socket);
   };
   const onError = (error: unknown): void => {
     hasFailed = true;
-    safely(() => add(failureOf(error, classOf(error) ?? 'connect')));
+    safely(() => add(failureAt(connection.step, error)));
   };
+  sockets.add(connection);
   allowOneMoreListener(socket);
-  socket.once('connect', onConnect).once(errorMonitor, onError);
-  socket.once('close', () => {
+  const events: EventEmitter = socket;
+  if (ip === undefined) events.on('lookup', onLookup);
+  if ('encrypted' in socket) events.once('secureConnect', onSecure);
+  events.once('connect', onConnect).once(errorMonitor, onError);
+  events.once('close', () => {
     // A socket may connect again.
-    socket.off('connect', onConnect).off(errorMonitor, onError);
+    events.off('lookup', onLookup).off('secureConnect', onSecure).off('connect', onConnect).off(errorMonitor, onError);
+    sockets.remove(connection);
     connected?.silence.closed(socket);
     if (connected === undefined && !hasFailed && performance.now() - startedMs >= GIVEN_UP_MS)
-      safely(() => add({ class: 'timeout', code: 'ETIMEDOUT' }));
+      safely(() => add({ class: 'timeout', code: 'ETIMEDOUT', step: connection.step }));
   });
 }

@@ -8,6 +8,8 @@ import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js
 import { beginCheckout, drivers } from '../observe/pools.js';
 import { noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
+import { patchCluster, patchSentinel } from './node-redis-nodes.js';
+import { downBeside } from './redis-nodes.js';
 import { BLOCKING, failureOfReply } from './redis-protocol.js';
 
 interface Client {
@@ -40,6 +42,7 @@ function addressOfClient({ options }: Client): string {
 const begin = (client: Client, kind?: CallRule['kind']): Call | undefined =>
   CallTable.current?.begin('redis', addressOfClient(client), {
     kind,
+    culpritOf: downBeside,
     failureOf(error) {
       const outage = outages.get(selfOf(client));
       return outage === undefined ? failureOfRedis(error) : { ...outage, error };
@@ -100,6 +103,8 @@ export const nodeRedis: Integration = {
   majors: [1, 6],
   patches: {
     'dist/lib/client/index.js': patchClient,
+    'dist/lib/cluster/index.js': patchCluster,
+    'dist/lib/sentinel/index.js': patchSentinel,
     'dist/lib/client/pool.js': (exports) => wrap(prototypeOf(exports, 'RedisClientPool'), 'execute', followedExecute),
   },
 };

@@ -1,11 +1,14 @@
 /** The targets that a process calls, and their figures for its heartbeat. */
 import { urlHost } from '@muster/base';
-import { CALL_TARGETS_MAX, type CallReport, DESTINATION } from '@muster/contracts';
+import { CALL_TARGETS_MAX, type CallReport, DESTINATION, type Outbound, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
 import { Call, type CallRule } from './call.js';
+import { clusters } from './clusters.js';
 import { hasContext } from './context.js';
 import { Histograms } from './histograms.js';
+import { digestOfHost } from './hosts.js';
 import type { Origin } from './origins.js';
+import { Sockets } from './sockets.js';
 import { digestOf } from './subscriptions.js';
 import { Target, type Transport } from './target.js';
 
@@ -24,6 +27,8 @@ const DESTINATIONS_MAX = 8;
 const BROKER_IDLE_MS = 5000;
 const BROKERS_MAX = 1000;
 const COVERED_MAX = 1000;
+const DIALLED_MAX = 512;
+const WITH_HOST = /^(?:https?|grpc)$/;
 const ADDRESS = /^[\w.:[\]/-]{1,260}$/;
 const IP_ADDRESS = /^(?:[\d.]+|\[.*\]):\d+$/;
 const ANSWERED: CallRule = {};
@@ -38,6 +43,7 @@ export class CallTable {
   static current: CallTable | null = null;
   readonly durations = new Histograms({ countMax: TARGETS_MAX, others: 'other targets', everyMs: 10_000 });
   private readonly schemes = new Map<string, Map<string, Target>>();
+  private readonly sockets = new Map<string, Sockets>();
   private readonly brokers = new Set<string>();
   private readonly covered = new Set<string>();
   private readonly blamed = new WeakSet<Target>();
@@ -85,6 +91,30 @@ export class CallTable {
     if (this.covered.size < COVERED_MAX) this.covered.add(address);
   }
 
+  socketsTo(address: string): Sockets {
+    const known = this.sockets.get(address);
+    if (known !== undefined) return known;
+    if (this.sockets.size >= DIALLED_MAX) {
+      const used = new Set(this.all().map(dialledFor));
+      for (const one of this.sockets.keys()) if (!used.has(one)) this.sockets.delete(one);
+    }
+    const sockets = new Sockets();
+    this.sockets.set(address, sockets);
+    return sockets;
+  }
+
+  noteProxy(target: Target, proxy: string): void {
+    if (target.proxy === proxy || !ADDRESS.test(proxy)) return;
+    target.proxy = proxy;
+    this.cover(proxy);
+  }
+
+  /** A socket connects to that address itself, so it is no longer called through a proxy. */
+  noteDirect(address: string): void {
+    for (const scheme of ['http', 'https'])
+      if (this.has(scheme, address)) this.target(scheme, address).proxy = undefined;
+  }
+
   forget(scheme: string, address: string): void {
     this.schemes.get(scheme)?.delete(address);
   }
@@ -100,6 +130,7 @@ export class CallTable {
 
   report(): CallReport[] {
     const nowMs = this.options.nowMs();
+    this.forgetSpareNodes(nowMs);
     let destinations = 0;
     return this.all()
       .filter((target) => !target.isIgnored && target.isInUse(nowMs) && !target.troubledBroker?.(nowMs))
@@ -109,6 +140,38 @@ export class CallTable {
         (one) => !one.to.startsWith(DESTINATION) || one.slow || one.failures || ++destinations <= DESTINATIONS_MAX,
       )
       .slice(0, CALL_TARGETS_MAX);
+  }
+
+  /** What is known of the other ends of these calls. */
+  outbound(calls: readonly CallReport[]): Outbound[] {
+    return calls.flatMap(({ to }) => {
+      const [scheme = '', address = ''] = to.split('://');
+      const target = this.schemes.get(scheme)?.get(address);
+      const proxy = target?.proxy;
+      const ips = proxy === undefined ? this.sockets.get(target ? dialledFor(target) : address)?.ips() : undefined;
+      const cluster = clusters.idOf(address);
+      const facts = {
+        ...(ips?.[0] && { ips }),
+        ...(WITH_HOST.test(scheme) && { host: digestOfHost(address) }),
+        ...(cluster && { cluster }),
+        ...(proxy && !this.target('tcp', proxy).isIgnored && { proxy }),
+      };
+      return Object.keys(facts).length > 0 ? { to, ...facts } : [];
+    });
+  }
+
+  /** A primary that was replaced stays as long as the window holds work that has failed on it. */
+  private forgetSpareNodes(nowMs: number): void {
+    const views = clusters.refresh();
+    if (views.length === 0) return;
+    for (const one of this.all().filter(({ address }) => clusters.isSpare(address)))
+      if (
+        !one.isUsedByWork ||
+        !one.hasFailedSince(nowMs - TRAFFIC_WINDOW_MS) ||
+        views.some(({ entry }) => entry === one.address)
+      )
+        this.forget(one.scheme, one.address);
+    for (const { entry } of views) if (entry !== undefined) this.target('redis', entry);
   }
 
   private all(): Target[] {
@@ -143,8 +206,12 @@ export class CallTable {
     const isTroubled = (report.failures ?? report.slow) !== undefined;
     if (isTroubled && hasContext() && !target.isUsedByWork) report.isBackground = true;
     const sockets = this.schemes.get('tcp')?.get(target.address);
+    if (report.slow !== undefined && target.sockets()?.lacksDescriptors) {
+      const { slow: _slow, overdue: _overdue, queued: _queued, ...rest } = report;
+      return { ...rest, local: report.local ?? sockets?.report(nowMs).local };
+    }
     if (!sockets?.isFailing || report.failures !== undefined) return report;
-    const { failures } = sockets.report(nowMs);
+    const { failures, step } = sockets.report(nowMs);
     if (failures === undefined) return report;
     // A program may make no call while its client is disconnected. Kafka and replica sets have other hosts.
     if ((report.overdue ?? report.slow) === undefined)
@@ -152,7 +219,7 @@ export class CallTable {
         target.scheme !== 'kafka' &&
         !this.covered.has(target.address) &&
         !target.hasAnsweredSince(nowMs - failures.streakMs)
-        ? { ...report, failures: { ...failures, failed: 0 } }
+        ? { ...(step && { step }), ...report, failures: { ...failures, failed: 0 } }
         : report;
     const topic = target.topic === undefined ? {} : { topic: target.topic };
     return { ...report, failures: { ...failures, failed: 0, streak: 0, streakMs: 0, ...topic } };
@@ -163,13 +230,14 @@ export class CallTable {
     const { address } = target;
     if (this.isCovered(address)) return [];
     if (target.silence.sample(nowMs) && this.blamed.delete(target)) target.addUntimed(nowMs);
-    const { failures, ...report } = target.report(nowMs);
-    if (!this.brokers.has(address)) return [{ ...report, ...(failures && { failures }) }];
+    const { failures, step, ...report } = target.report(nowMs);
+    const trouble = { ...(failures && { failures }), ...(step && { step }) };
+    if (!this.brokers.has(address)) return [{ ...report, ...trouble }];
     // The first broker stands for its cluster, which has not failed while another broker answers.
     const [first] = this.brokers;
     if (address !== first) return [];
     const isAway = failures !== undefined && nowMs - failures.streakMs > this.brokerAnsweredAtMs;
-    return [{ ...report, to: `kafka://${address}`, ...(isAway && failures.streak > 0 && { failures }) }];
+    return [{ ...report, to: `kafka://${address}`, ...(isAway && failures.streak > 0 && trouble) }];
   }
 
   private addTarget(scheme: string, address: string): Target {
@@ -184,11 +252,15 @@ export class CallTable {
       scheme === TELEMETRY || !ADDRESS.test(address) || safely(() => isWanted(`${scheme}://${address}`)) === false;
     const target = new Target(scheme, address, isIgnored, hasMessages);
     target.usedAtMs = nowMs();
+    target.sockets = () => this.sockets.get(dialledFor(target));
     if (!isIgnored && scheme !== 'tcp' && scheme !== DESTINATION) target.durations = this.durations.of(target.url);
     this.schemes.set(scheme, targets.set(address, target));
     return target;
   }
 }
+
+const dialledFor = ({ proxy, dialled, transport, address }: Target): string =>
+  proxy ?? dialled ?? transport?.peer ?? address;
 
 const isDisconnected = (sockets: Target): boolean => sockets.isUnreachable && !sockets.silence.hasOpenSocket();
 

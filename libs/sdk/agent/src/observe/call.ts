@@ -2,10 +2,12 @@
 import { fieldsOf, type Outcome } from '../hooks/guards.js';
 import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { currentWork, within } from './context.js';
-import { classOfStatus, type Failure, failureOf } from './failure.js';
+import { classOfStatus, type Failure, failureOf, isCallersFault } from './failure.js';
 import { noteOrigin, originOf } from './origins.js';
 import type { Cohort } from './pending.js';
+import { type Connection, obstacleOf } from './sockets.js';
 import { POOL_TIMEOUT, type Target } from './target.js';
+import { isThrottled, mayThrottle, THROTTLED } from './throttling.js';
 import type { Use } from './work.js';
 
 export interface CallRule {
@@ -19,12 +21,16 @@ export interface CallRule {
   readonly isAwaited?: boolean;
   /** Returns nothing for an ordinary answer, such as a duplicate key. */
   readonly failureOf?: (error: unknown) => Failure | undefined;
+  /** Another server, whose own calls fail, and which is to blame for this failure too. */
+  readonly culpritOf?: (failure: Failure, target: Target) => Target | undefined;
 }
 
 /** A call that is cancelled sooner than this does not count against the target. */
 const GIVEN_UP_MS = 1000;
 const GIVEN_UP = /^(?:timeout|ECONNABORTED|UND_ERR_HEADERS_TIMEOUT)$/;
 const TIMEOUT: Failure = { class: 'timeout', code: 'timeout' };
+const ESTABLISHED = { step: undefined };
+const PROXY_UNAUTHORIZED = 407;
 
 export class Call implements Outcome {
   /** The target that has last refused credentials. It stands in where no context shows whose call that was. */
@@ -35,9 +41,14 @@ export class Call implements Outcome {
   private readonly work = currentWork();
   private readonly use: Use | undefined;
   private isOver = false;
+  /** Only clients of HTTP tell whether a call has a connection, and only `node:http` which. */
+  private connection: Pick<Connection, 'step'> | 'awaited' | undefined;
+  private atProxy: Cohort | undefined;
+  /** How long it has waited for a free socket, before it began. */
+  private queuedMs = 0;
 
   constructor(
-    private readonly target: Target,
+    readonly target: Target,
     private readonly rule: CallRule,
     private readonly nowMs: () => number,
   ) {
@@ -55,34 +66,81 @@ export class Call implements Outcome {
     return within(this.work, callback);
   }
 
+  get isAtPool(): boolean {
+    return this.rule.kind === 'pool' && !this.isOver;
+  }
+
+  get isAtProxy(): boolean {
+    return this.connection === 'awaited' && this.target.proxy !== undefined;
+  }
+
+  /** Ends the wait for a free socket, and begins the call itself. */
+  leavePool(rule: CallRule = {}): Call {
+    this.succeeded();
+    const call = this.resume(() => new Call(this.target, rule, this.nowMs));
+    call.queuedMs = call.startedMs - this.startedMs;
+    return call;
+  }
+
+  /** The same call, now that it depends on another node of a cluster. */
+  moveTo(target: Target): Call {
+    if (this.isOver) return this;
+    this.drop();
+    if (this.use !== undefined && this.rule.kind === undefined) this.use.count -= 1;
+    return this.resume(() => new Call(target, this.rule, this.nowMs));
+  }
+
+  awaitConnection(): void {
+    this.connection ??= 'awaited';
+    if (this.isAtProxy && !this.isOver && this.rule.kind === undefined)
+      this.atProxy ??= this.target.atProxy.add(this.startedMs);
+  }
+
+  gotConnection(connection?: Connection): void {
+    this.connection = connection ?? ESTABLISHED;
+    if (connection !== undefined) this.target.dialled = connection.address;
+    this.leaveProxy();
+  }
+
+  refusedByProxy(status: number, subject: unknown): void {
+    const known = status === PROXY_UNAUTHORIZED ? 'auth' : (classOfStatus(status) ?? 'remote');
+    this.end({ class: known, code: String(status), step: 'proxy' }, subject);
+  }
+
   succeeded(): void {
     this.end(undefined);
   }
 
-  /** `request`: what an error for this status may refer to. */
-  answered(status: number, request?: object): void {
+  /** `request`: what an error for this status may refer to. `headers`: names and values in turn, or an object. */
+  answered(status: number, request?: object, headers?: unknown): void {
     if (this.isOver) return;
     const { refusals } = this.target;
-    const known = classOfStatus(status);
-    if (status >= 500 && status < 600) return this.end({ class: known ?? 'remote', code: String(status) }, request);
+    if (status === PROXY_UNAUTHORIZED && this.target.proxy !== undefined) return this.refusedByProxy(status, request);
+    const throttles = mayThrottle(status) && isThrottled(this.target, status, headers, this.startedMs);
+    const known = throttles ? THROTTLED.class : classOfStatus(status);
+    const code = throttles ? THROTTLED.code : String(status);
+    if (status >= 500 && status < 600) return this.end({ class: known ?? 'remote', code }, request);
     refusals.add(known !== undefined, this.startedMs);
     if (known === undefined) return this.end(undefined);
     if (known === 'auth') Call.lastUnauthorized = this.target;
-    const failure = { class: known, code: String(status) };
+    const failure = { class: known, code };
     this.end(refusals.isRefusing(this.startedMs) ? failure : undefined);
     this.link(failure, request);
   }
 
   failed(error: unknown): void {
     const { name, cause } = fieldsOf(error);
-    if (this.rule.kind === 'pool' || this.rule.kind === 'checkout') this.failedAtPool(error);
-    else if (name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError') this.end(TIMEOUT, error);
-    else if (name === 'AbortError' || name === 'CanceledError') this.cancelled(error);
+    const isTimeout = name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError';
+    if (!isTimeout && (name === 'AbortError' || name === 'CanceledError') && this.rule.kind !== 'checkout')
+      this.cancelled(error);
+    else if (this.rule.kind === 'pool' || this.rule.kind === 'checkout') this.failedAtPool(error);
+    else if (isTimeout) this.end(TIMEOUT, error);
     else this.end((this.rule.failureOf ?? failureOf)(error) ?? this.withoutBroker(error));
   }
 
   cancelled(reason?: unknown): void {
     if (this.nowMs() - this.startedMs < GIVEN_UP_MS) this.drop();
+    else if (this.rule.kind === 'pool') this.failedAtPool(reason);
     else this.end(TIMEOUT, reason);
   }
 
@@ -90,6 +148,7 @@ export class Call implements Outcome {
     if (this.isOver) return;
     this.isOver = true;
     if (this.cohort !== undefined) this.cohort.count -= 1;
+    this.leaveProxy();
     const {
       use,
       rule: { kind, isAwaited },
@@ -116,10 +175,13 @@ export class Call implements Outcome {
     const durationMs = responsiveMsAt(nowMs) - this.responsiveMs;
     const isStarved =
       (given?.class === 'timeout' || given?.class === 'pool') && wasStarved(nowMs - startedMs, durationMs);
-    const failure: Failure | undefined = isStarved ? { ...given, class: 'starved' } : given;
+    const failure: Failure | undefined = isStarved
+      ? { ...given, class: 'starved' }
+      : given && this.withStep(given, subject, nowMs);
     if (kind === 'pool') target.addPoolWait(nowMs, durationMs);
     if (failure !== undefined) {
-      const broker = failure.class === 'remote' ? undefined : target.troubledBroker?.(startedMs);
+      const broker =
+        failure.class === 'remote' ? this.rule.culpritOf?.(failure, target) : target.troubledBroker?.(startedMs);
       if (broker !== undefined) return this.link(failure, subject, broker);
       this.link(failure, subject);
     } else if (kind === 'pool' || kind === 'checkout' || kind === 'connect') return;
@@ -129,6 +191,33 @@ export class Call implements Outcome {
       return target.addUntimed(nowMs);
     // A server that lacks a column has answered.
     target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
+  }
+
+  private leaveProxy(): void {
+    if (this.atProxy !== undefined) this.atProxy.count -= 1;
+    this.atProxy = undefined;
+  }
+
+  private withStep(failure: Failure, error: unknown, nowMs: number): Failure {
+    const { target, connection, startedMs } = this;
+    if (failure.step !== undefined || isCallersFault(failure)) return failure;
+    if (
+      failure.class === 'timeout' &&
+      failure.code !== '504' &&
+      this.queuedMs > nowMs - startedMs &&
+      target.isServerWell(nowMs)
+    )
+      return { ...failure, class: 'pool', code: POOL_TIMEOUT };
+    let obstacle = obstacleOf(error);
+    if (typeof connection === 'object') obstacle ??= { step: connection.step };
+    else if (failure.class === 'connect' || failure.class === 'timeout') {
+      const sockets = target.sockets();
+      if (connection === 'awaited' || this.rule.kind === 'connect' || !sockets?.hasOpen)
+        obstacle ??= sockets?.obstacleSince(startedMs, nowMs);
+    }
+    if (obstacle?.class === 'local') return { ...failure, ...obstacle };
+    const step = target.stepOfCall(obstacle?.step, this.isAtProxy);
+    return step === undefined ? failure : { ...failure, step };
   }
 
   /** What looks like the receiver's refusal cannot be one while the broker is away. */

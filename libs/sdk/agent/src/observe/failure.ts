@@ -1,6 +1,6 @@
 /** Classifies a failure where it happens, by codes and types. The message of an error is never judged here. */
 import { errorClassOf } from '@muster/base';
-import type { FailureClass } from '@muster/contracts';
+import type { CallStep, FailureClass } from '@muster/contracts';
 import { type Fields, fieldsOf } from '../hooks/guards.js';
 import { causeBehindPrisma } from './prisma-errors.js';
 
@@ -10,6 +10,7 @@ export interface Failure {
   readonly code: string;
   /** What was thrown. */
   readonly error?: unknown;
+  readonly step?: CallStep | undefined;
   readonly via?: string | undefined;
   readonly topic?: string | undefined;
 }

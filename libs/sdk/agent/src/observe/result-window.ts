@@ -1,6 +1,6 @@
 /** The results of one target or route in a sliding window, in constant memory. The caller supplies the time. */
 import { errorClassOf, harmlessCode, redactedError } from '@muster/base';
-import { type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+import { type CallStep, type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { Failure } from './failure.js';
 
 export interface WindowFigures {
@@ -9,7 +9,7 @@ export interface WindowFigures {
   readonly failures?: Failures;
 }
 
-type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic'>;
+type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic'> & Pick<Failure, 'step'>;
 
 interface Bucket {
   readonly second: number;
@@ -54,7 +54,7 @@ export class ResultWindow {
     this.failedTotal += 1;
     bucket.failed += 1;
     bucket.kinds ??= new Map();
-    const key = `${failure.code} ${errorClassOf(failure.error)} ${failure.class} ${failure.via}`;
+    const key = `${failure.code} ${errorClassOf(failure.error)} ${failure.class} ${failure.via} ${failure.step}`;
     const kind = bucket.kinds.get(key);
     if (kind !== undefined) kind.count += 1;
     else if (bucket.kinds.size < KINDS_PER_SECOND_MAX)
@@ -62,7 +62,7 @@ export class ResultWindow {
   }
 
   figures(nowMs: number): WindowFigures {
-    const buckets = this.buckets.filter(({ second }) => second > Math.floor(nowMs / 1000) - SECONDS);
+    const buckets = this.recent(nowMs);
     const sum = (field: 'count' | 'failed' | 'sumMs'): number => buckets.reduce((all, one) => all + one[field], 0);
     const [n, failed] = [sum('count'), sum('failed')];
     const ms = n === 0 ? 0 : Number((sum('sumMs') / n).toPrecision(2));
@@ -70,7 +70,17 @@ export class ResultWindow {
     if (latest === null || failed + streak === 0) return { n, ms };
     const ageMs = (atMs: number): number => Math.max(0, Math.round(nowMs - atMs));
     const ages = { streakMs: streak === 0 ? 0 : ageMs(this.streakAtMs), lastMs: ageMs(this.failedAtMs) };
-    return { n, ms, failures: { failed, streak, ...ages, ...(commonest(buckets) ?? latest) } };
+    const { step: _, ...described } = commonest(buckets) ?? latest;
+    return { n, ms, failures: { failed, streak, ...ages, ...described } };
+  }
+
+  /** Of the failure that `figures` describes. */
+  step(nowMs: number): CallStep | undefined {
+    return (commonest(this.recent(nowMs)) ?? this.latest)?.step;
+  }
+
+  private recent(nowMs: number): Bucket[] {
+    return this.buckets.filter(({ second }) => second > Math.floor(nowMs / 1000) - SECONDS);
   }
 
   private bucketAt(second: number): Bucket {
@@ -82,12 +92,13 @@ export class ResultWindow {
   }
 
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
-  private describe({ class: known, code, error, via, topic }: Failure): Described {
+  private describe({ class: known, code, error, via, topic, step }: Failure): Described {
     const at = this.originOf?.(error);
     // Coordinators of 1.1 look for a call's message in the errors of routes, which may quote it without the code.
     const text = (): string => redactedError(error).replace(` (${code})`, '');
     return {
       class: known,
+      step,
       ...(via !== undefined && { via }),
       code: harmlessCode(code) ?? errorClassOf(error),
       ...(error !== undefined && { error: this.hasMessages ? text() : errorClassOf(error) }),

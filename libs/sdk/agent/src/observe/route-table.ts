@@ -8,6 +8,7 @@ import type { Failure } from './failure.js';
 import { type Histogram, Histograms } from './histograms.js';
 import { ResultWindow } from './result-window.js';
 import type { Target } from './target.js';
+import { blameThrottling } from './throttling.js';
 import { HistogramNames, shownWork } from './work-names.js';
 import { linked, type Work } from './work.js';
 
@@ -96,7 +97,7 @@ export class RouteTable {
     durations.addWork(work, nowMs, true);
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
     const origin =
-      safely(() => work.originOf(failure, nowMs, isOptional)) ??
+      safely(() => blameThrottling(failure.error, nowMs) ?? work.originOf(failure, nowMs, isOptional)) ??
       (work.mayHaveTimedOut(failure, nowMs) ? CallTable.current?.blameSilent(nowMs) : undefined);
     if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
     this.route(name).target = origin?.target;

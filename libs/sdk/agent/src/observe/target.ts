@@ -1,11 +1,12 @@
 /** The calls to one target: their results, and how long those under way have been waiting. Its memory is bounded. */
-import { type CallReport, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+import { type CallReport, type CallStep, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { Failure } from './failure.js';
 import type { Histogram } from './histograms.js';
 import { Pending } from './pending.js';
 import { Refusals } from './refusals.js';
 import { ResultWindow } from './result-window.js';
 import { Silence } from './silence.js';
+import type { Sockets } from './sockets.js';
 
 /** How messages reach their destination, by `HOST:PORT`. */
 export interface Transport {
@@ -33,6 +34,8 @@ export class Target {
   /** A call has two phases: it may wait for an exhausted pool, and then it waits for the server. */
   readonly atPool = new Pending();
   readonly atServer = new Pending();
+  /** Those of `atServer` that have yet to get through the proxy. */
+  readonly atProxy = new Pending();
   readonly refusals = new Refusals();
   readonly silence = new Silence();
   durations: Histogram | undefined;
@@ -40,6 +43,12 @@ export class Target {
   transport: Transport | undefined;
   /** Its broker, if that has been in trouble since then. The broker is to blame in its place. */
   troubledBroker: ((sinceMs: number) => Target | undefined) | undefined;
+  /** The `HOST:PORT` of its forward proxy. */
+  proxy: string | undefined;
+  /** Where its sockets connect, which a `Host` header need not name. */
+  dialled: string | undefined;
+  sockets: () => Sockets | undefined = () => undefined;
+  answeredAtMs = -Infinity;
   usedAtMs = 0;
   /** The latest attempt to connect has failed. */
   isUnreachable = false;
@@ -139,6 +148,7 @@ export class Target {
       ...(!isOfServer && overdueAtPool > 0 && { overdue: overdueAtPool }),
       ...(failures && { failures }),
     };
+    const step = this.stepOfMost(figures.failures?.failed, nowMs);
     return {
       to: this.url,
       ...(this.transport?.peer !== undefined && { peer: this.transport.peer }),
@@ -148,8 +158,25 @@ export class Target {
       ...(overdue > 0 && { overdue }),
       ...(slow > 0 && { slow }),
       ...(queued > 0 && { queued }),
+      ...(step && { step }),
       ...((local.overdue ?? local.failures) !== undefined && { local }),
     };
+  }
+
+  /** The sockets of a target with a proxy lead to that proxy. Its lookup is a matter of DNS all the same. */
+  stepOfCall(ofSocket: CallStep | undefined, isAtProxy: boolean): CallStep | undefined {
+    if (this.proxy === undefined || ofSocket === 'lookup' || ofSocket === 'tls') return ofSocket;
+    return ofSocket !== undefined || isAtProxy ? 'proxy' : undefined;
+  }
+
+  private stepOfMost(failed: number | undefined, nowMs: number): CallStep | undefined {
+    const slow = this.slowAtServer(nowMs);
+    if (failed !== undefined && failed >= slow) return this.results.step(nowMs);
+    if (slow === 0) return undefined;
+    return this.stepOfCall(
+      this.sockets()?.stepOfSlow(slow, nowMs),
+      2 * this.atProxy.olderThan(this.slowFromMs, nowMs) > slow,
+    );
   }
 
   private get slowFromMs(): number {
@@ -161,6 +188,7 @@ export class Target {
   }
 
   private learn(nowMs: number, durationMs: number): void {
+    this.answeredAtMs = nowMs;
     if (this.usualMs === 0) this.usualMs = this.baselineMs = durationMs;
     const isSlow = durationMs >= this.slowFromMs;
     if (isSlow) this.slowCalls.add(nowMs, 0);

@@ -29,7 +29,7 @@ export class Use {
 
   /** Only that can explain a bug: `fetch` does not throw for a status, so the program may read the body of an error. */
   get endedWithBadStatus(): boolean {
-    return !this.hasRecovered && /^\d{3}$/.test(this.failure?.code ?? '');
+    return !this.hasRecovered && /^(?:\d{3}|throttled)$/.test(this.failure?.code ?? '');
   }
 
   begin(nowMs: number): void {

@@ -1,5 +1,6 @@
 /** Counts the requests of HTTP servers as their callers experience them, whichever framework or middleware answers. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Http2Stream, IncomingHttpHeaders } from 'node:http2';
 import { type Results, type RouteReport, type Waiting, WAITING_ROUTES_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { allowOneMoreListener, onChannel, safely, type Undo } from '../hooks/guards.js';
@@ -14,6 +15,7 @@ import { shownWork } from '../observe/work-names.js';
 import { Work } from '../observe/work.js';
 import { Exchange, exchanges, followBody, PROMPT_MS, routeOf, unroutedNameOf } from './exchange.js';
 import { mayBeGraphql, observeGraphql } from './graphql.js';
+import { authorityIn, claims, InboundNames } from './inbound.js';
 import { OwnSources } from './own-sources.js';
 import { isReadinessProbe } from './readiness.js';
 import { isExport, isMeantToWait, isProbe, isTransferOrPoll, waitsForClient } from './request-kinds.js';
@@ -25,6 +27,8 @@ export interface RequestSource {
   prependListener(event: 'request', listener: (request: IncomingMessage, response: ServerResponse) => void): unknown;
 }
 
+type Http2Start = Readonly<{ stream: Http2Stream; headers: IncomingHttpHeaders }>;
+
 const WAITING_MS = 3000;
 /** How APIs and forms answer wrong credentials. */
 const LOGIN_REFUSED = new Set([302, 303, 400, 401, 403, 422]);
@@ -32,6 +36,7 @@ const LOGIN_REFUSED = new Set([302, 303, 400, 401, 403, 422]);
 export class Requests {
   readonly routes: RouteTable;
   readonly tasks: Tasks;
+  readonly inbound = new InboundNames();
   /** In any order. An array costs less for each request than a `Set`. */
   private readonly uncounted: Exchange[] = [];
   private readonly sourceSegments = new ConstantSegments();
@@ -61,6 +66,14 @@ export class Requests {
         ({ request, response }: Pick<Exchange, 'request' | 'response'>) => this.begin(request, response),
       );
     return this.stopCountingAll;
+  }
+
+  /** The names under which gRPC and other servers of HTTP/2 are called. Node 20 lacks the channel. */
+  noteAuthorities(): Undo {
+    return onChannel('http2.server.stream.start', ({ stream: { session }, headers }: Http2Start) => {
+      if (session !== undefined && !headers[':path']?.startsWith('/grpc.health.'))
+        this.inbound.add(headers[':authority'], session.socket, this.nowMs());
+    });
   }
 
   count(server: RequestSource): void {
@@ -143,9 +156,11 @@ export class Requests {
   }
 
   private begin(request: IncomingMessage, response: ServerResponse): void {
-    if (isProbe(request) || isReadinessProbe(request)) return;
-    const { url = '' } = request;
+    const { url = '', headers } = request;
+    claims.inUrl.add(authorityIn(url));
+    if (isProbe(request) || isReadinessProbe(request)) return claims.inHeader.add(headers.host);
     const nowMs = this.nowMs();
+    if (request.httpVersionMajor === 1) this.inbound.add(headers.host, request.socket, nowMs);
     const work = new Work(nowMs, lateMsAt(nowMs));
     const exchange = new Exchange(request, response, url, work, this.uncounted.length);
     this.uncounted.push(exchanges.set(request, exchange));

@@ -1,4 +1,5 @@
 /** Frames of a stack as people read them: `rateOf (tax.ts:41)`. Folders are left out, except for the name of a package. */
+import { fileURLToPath } from 'node:url';
 import { sourceOf } from './source-maps.js';
 
 export interface Frame {
@@ -15,6 +16,11 @@ const STACK_LINES_MAX = 100;
 const STACK_LINE = /^ +at (?:async )?(?:([^()]{1,200}) \()?(.{1,500}):(\d+):(\d+)\)?$/;
 /** A function that is stored under a computed key has that key in its name. */
 const FUNCTION_NAME = /^[\p{L}\d_$#.<>[\] ]+$/u;
+
+/** The preload, or the folder of the compiled agent. Neither need lie in `node_modules`. Inside a program's bundle: none. */
+const AGENT_URL = /^file:.*\/(?:register\.cjs$|(?=runtime\/frames\.js$))/.exec(import.meta.url)?.[0];
+const AGENT_FILES = AGENT_URL === undefined ? [] : [AGENT_URL, fileURLToPath(AGENT_URL)];
+const isOfAgent = (file: string): boolean => AGENT_FILES.some((start) => file.startsWith(start));
 
 const framesIn = (lines: readonly string[]): Frame[] =>
   lines.flatMap((text) => {
@@ -35,14 +41,14 @@ export function framesOf(error: unknown): Frame[] {
 export const originOf = (error: unknown): string =>
   formatFrames(
     framesOf(error)
-      .filter(({ file }) => !/^node:|node_modules/.test(file))
+      .filter(({ file }) => !/^node:|node_modules/.test(file) && !isOfAgent(file))
       .slice(0, 1),
   );
 
 /** The innermost frame outside Node, and then those of the application. Empty if there is none. */
 export function formatFrames(frames: readonly Frame[]): string {
   return frames
-    .filter(({ file }) => file !== '' && !/^(?:node|data):/.test(file))
+    .filter(({ file }) => file !== '' && !/^(?:node|data):/.test(file) && !isOfAgent(file))
     .filter(({ file }, at) => at === 0 || !file.includes('node_modules'))
     .slice(0, FRAMES_MAX)
     .map(formatFrame)

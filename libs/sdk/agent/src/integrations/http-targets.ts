@@ -1,0 +1,42 @@
+/** What the clients of HTTP share: the target of a request. */
+import { memoized } from '../hooks/memoized.js';
+import { type CallTable, TELEMETRY } from '../observe/call-table.js';
+import type { Call, CallRule } from '../observe/call.js';
+import { failureOf } from '../observe/failure.js';
+import { authorityIn, claims } from '../requests/inbound.js';
+import { isMeantToWait } from '../requests/request-kinds.js';
+import { isTelemetry } from './telemetry.js';
+
+export interface Endpoint {
+  readonly scheme: string;
+  readonly address: string;
+  /** The `HOST:PORT` of a forward proxy. */
+  readonly proxy?: string | undefined;
+}
+
+const LONG_POLL: CallRule = { kind: 'long-poll' };
+/** Only its caller ends the wait of a request for a free socket. */
+export const QUEUED: CallRule = { kind: 'pool', failureOf: (error) => failureOf(error, 'timeout') };
+const PORT = /:\d+$/;
+
+export const endpointOf = memoized((origin): Endpoint => {
+  const isSecure = origin.startsWith('https');
+  const host = origin.slice(origin.indexOf('//') + 2, origin.endsWith('/') ? -1 : undefined);
+  return { scheme: isSecure ? 'https' : 'http', address: PORT.test(host) ? host : `${host}:${isSecure ? 443 : 80}` };
+});
+
+/** A request with a whole URL asks the server at `dialled` to forward it, unless a client of ours wrote that URL. */
+export function forwardedTo(path: string, dialled: string, scheme?: string): Endpoint | undefined {
+  const authority = authorityIn(path);
+  if (authority === undefined || claims.inUrl.has(authority)) return undefined;
+  const endpoint = endpointOf(`${scheme ?? path.slice(0, path.indexOf(':'))}://${authority}`);
+  return endpoint.address === dialled ? undefined : { ...endpoint, proxy: dialled };
+}
+
+export const ruleOf = (path: string): CallRule | undefined => (isMeantToWait(path, {}) ? LONG_POLL : undefined);
+
+export function begin(table: CallTable, { scheme, address, proxy }: Endpoint, path: string, rule = ruleOf(path)): Call {
+  const call = table.begin(isTelemetry(path) ? TELEMETRY : scheme, address, rule);
+  if (proxy !== undefined) table.noteProxy(call.target, proxy);
+  return call;
+}
