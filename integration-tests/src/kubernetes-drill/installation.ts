@@ -122,6 +122,10 @@ export class Installation {
     return problems.map(({ key }) => key);
   }
 
+  calm(): Promise<void> {
+    return this.namespace.until('no problem is open', async () => assert.deepEqual(await this.openProblems(), []));
+  }
+
   muster(...args: string[]): Promise<string> {
     return this.namespace.kubectl(['exec', COORDINATORS[0], '--', 'muster', ...args]);
   }

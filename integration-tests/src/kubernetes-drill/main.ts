@@ -1,5 +1,4 @@
 /** `npm run drill:kubernetes`: harms an installation of the chart under load, in the cluster that kubectl is set to. */
-import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DRILLS, installNew, installOld, OLD_RELEASE } from './drills.js';
@@ -87,9 +86,7 @@ async function passes(name: string, installation: Installation, judged: Judged):
   const before = judged.seen;
   const harm = (await (SHOP_DRILLS[name]?.(installation, dns) ?? DRILLS[name]?.(installation, flags.image))) ?? {};
   await installation.settled();
-  await installation.namespace.until('no problem is open', async () =>
-    assert.deepEqual(await installation.openProblems(), []),
-  );
+  await installation.calm();
   const { changes, index } = await installation.changesSince(judged.index);
   const after = await installation.seen();
   const faults = faultsOf({ before, after, changes }, harm);
@@ -124,6 +121,9 @@ async function allPass(context: string, names: readonly string[]): Promise<boole
     }
     console.log(`installed in ${secondsSince(startMs)}`);
     const judged: Judged = { seen: { requests: 0, failed: 0, failures: [], notifications: [], answers: {} }, index: 0 };
+    // Two brokers and twenty pods that start at once can overload a node, which Muster rightly reports.
+    if (names.some(isOfShop)) judged.seen = await installation.seen();
+    for (const { change, title } of judged.seen.notifications) console.log(`        meanwhile ${change}: ${title}`);
     for (const name of names) isPassed = (await passes(name, installation, judged)) && isPassed;
   } catch (error) {
     isPassed = false;

@@ -45,6 +45,7 @@ export async function installShop(installation: Installation, image: string, sho
   await installation.settled();
   await installation.startWitness(image, await installation.urlOf(`${HELM_RELEASE}-web`));
   await namespace.pause(HELD_MS);
+  await installation.calm();
 }
 
 /** Keeps a fault until some time after its first message. */

@@ -1,6 +1,6 @@
 /** Warns of environments or programs that are judged as one. */
 import { asSentence, capital, formatCount } from '@muster/explain';
-import { formatMixture, mixturesOf } from '@muster/membership';
+import { distinctMixtures, formatMixture, mixturesOf } from '@muster/membership';
 import { type ReactNode, useMemo } from 'react';
 import { useMembers } from '../data/hooks.js';
 import styles from './mixtures.module.css';
@@ -10,7 +10,7 @@ const SHOWN_MAX = 3;
 
 export function Mixtures({ service }: { readonly service?: string }): ReactNode {
   const members = useMembers();
-  const mixtures = useMemo(() => mixturesOf(members, service), [members, service]);
+  const mixtures = useMemo(() => distinctMixtures(mixturesOf(members, service)), [members, service]);
   const groups = {
     'Environments are mixed': mixtures.filter(({ kind }) => kind !== 'program'),
     'Programs share a name': mixtures.filter(({ kind }) => kind === 'program'),

@@ -1,4 +1,4 @@
-import { formatMixture, mixturesOf, type Tagged } from './mixtures.js';
+import { distinctMixtures, formatMixture, mixturesOf, type Tagged } from './mixtures.js';
 
 const member = (tags: Tagged['tags'], more: Partial<Tagged> = {}): Tagged => ({
   service: 'api',
@@ -23,7 +23,7 @@ test.each([
   ['api has members in no known namespace and in the namespace shop', member(POD), member({})],
   ['api is the name of different programs, in a.js and in b.js', member(main('a.js')), member(main('b.js'))],
 ])('%s', (text, one, other) => {
-  expect(mixturesOf([one, other]).map(formatMixture)[0]?.text).toBe(text);
+  expect(distinctMixtures(mixturesOf([one, other])).map(formatMixture)).toMatchObject([{ text }]);
 });
 
 test.each([

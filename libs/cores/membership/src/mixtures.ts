@@ -82,3 +82,7 @@ export function formatMixture({ kind, service, origins }: Mixture): Record<'text
     remedy: 'run one Muster for each environment; if these are one, give all the same MUSTER_ENVIRONMENT',
   };
 }
+
+/** For lists: without the mixture of the cluster if that of a service says the same. */
+export const distinctMixtures = (mixtures: readonly Mixture[]): Mixture[] =>
+  mixtures.filter((one) => one.service !== undefined || mixtures.find(({ origins }) => origins.join() === one.origins.join()) === one);

@@ -47,3 +47,13 @@ test('so is a process that crashes before it is a member', () => {
   }
   expect(world.open).toMatchObject([{ title: 'new crashes at start (in staging)' }]);
 });
+
+test('a failure that spreads from staging to production is sent again', () => {
+  const failures = { failed: 20, streak: 20, streakMs: 5000, lastMs: 0, code: '500', error: 'TypeError: no rate' };
+  const results = { count: 0, failed: 0, routes: [{ route: 'POST /a', n: 20, failures }] };
+  world.report(world.add('api', 3, { tags: STAGING }), { results });
+  world.run(60);
+  world.report('api-1', { results });
+  world.run(120);
+  expect(world.sent).toEqual(['opened service/api', 'worsened service/api']);
+});
