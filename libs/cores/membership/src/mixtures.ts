@@ -85,4 +85,6 @@ export function formatMixture({ kind, service, origins }: Mixture): Record<'text
 
 /** For lists: without the mixture of the cluster if that of a service says the same. */
 export const distinctMixtures = (mixtures: readonly Mixture[]): Mixture[] =>
-  mixtures.filter((one) => one.service !== undefined || mixtures.find(({ origins }) => origins.join() === one.origins.join()) === one);
+  mixtures.filter(
+    (one) => one.service !== undefined || mixtures.find(({ origins }) => origins.join() === one.origins.join()) === one,
+  );

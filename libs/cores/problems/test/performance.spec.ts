@@ -247,3 +247,12 @@ test('the calls to external hosts are one row, which comes last however many fai
     { name: 'external hosts', isExternal: true, count: 840, failed: 210 },
   ]);
 });
+
+test('two releases of one version are compared', () => {
+  world.programs['orders'] = { perSecond: 5, piece: (nodeId) => queries(nodeId === 'orders-4' ? 20 : 2) };
+  for (const release of ['a', 'b']) {
+    world.start('orders', 1, { tags: { version: '1', 'muster-release': release } });
+    run(60);
+  }
+  expect(rolloutSentencesOf(last(15).lastRollout!)[0]).toBe('b did worse than a.');
+});

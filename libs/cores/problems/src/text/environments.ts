@@ -29,12 +29,12 @@ function mixturesIn(facts: Facts): readonly Mixture[] {
   return mixtures;
 }
 
-/** The title names an origin only if all have it. */
+/** The title names an origin only if all have it. `spread` is a symptom, because whoever read "in staging" must hear of more. */
 export function originWordsOf(
   members: NonNullable<Description['members']>,
   causes: readonly Cause[],
   facts: Facts,
-): Record<'title' | 'reason', string> {
+): Record<'title' | 'reason', string> & { readonly spread?: string } {
   const mixtures = mixturesIn(facts);
   if (mixtures.length === 0) return { title: '', reason: '' };
   const crashes = causes.flatMap(({ symptoms }) => only('crash', symptoms)).map(({ crash }) => crash);
@@ -50,5 +50,8 @@ export function originWordsOf(
   const sentences = groups.map(
     ([origin, ids]) => `${formatNames(ids, 2)} ${ids.length === 1 ? 'runs' : 'run'} ${origin}.`,
   );
-  return { title: '', reason: cut(sentences.join(' '), LENGTH_MAX.reason) };
+  const spread = groups.length > 1 && {
+    spread: `It affects members ${formatNames(groups.map(([origin = '']) => origin))}`,
+  };
+  return { title: '', reason: cut(sentences.join(' '), LENGTH_MAX.reason), ...spread };
 }

@@ -56,7 +56,7 @@ export function findingOf(incident: RatedIncident, all: readonly RatedIncident[]
   ];
   const [affected, symptoms] = [
     affectedOf(incident, context.facts),
-    symptomListOf(incident, descriptions, context.past),
+    symptomListOf(incident, descriptions, context.past, origin.spread),
   ];
   const failedShare = Math.max(0, ...Array.from(ratings.values(), (one) => one.harm.failedShare ?? 0));
   return {

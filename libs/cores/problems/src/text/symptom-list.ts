@@ -69,6 +69,7 @@ export function symptomListOf(
   incident: RatedIncident,
   descriptions: readonly Description[],
   past: Past,
+  spread: string | undefined,
 ): ProblemSymptom[] {
   const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
   const all = incident.causes.flatMap(
@@ -95,6 +96,7 @@ export function symptomListOf(
       return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
     },
   );
+  if (spread !== undefined) all.push(['origins', spread]);
   const each = all.map(([id, title, work = []]) => ({
     id: idOf(id),
     title,

@@ -1,4 +1,5 @@
-import { type Environment, settingsOf } from './settings.js';
+import type { Environment } from '../identity/variables.js';
+import { settingsOf } from './settings.js';
 
 const read = (env: Environment) =>
   settingsOf({ MUSTER_URL: 'http://muster:8080', ...env }, { name: '@shop/Order_API', version: '1.0.0' });
