@@ -17,7 +17,7 @@ beforeEach(() => {
 
 function listed(): Record<string, unknown> {
   const facts = { ...world.facts, members: [...world.members.values()], reports: world.reports.view(world.nowUnixMs) };
-  const aliases = aliasesOf(facts, world.stepState.carried.learned.names);
+  const aliases = aliasesOf(facts, world.names);
   const { dependencies } = dependenciesOf({ ...facts, open: new Set() }, aliases);
   return Object.fromEntries(dependencies.map((one) => [one.key, one.aliases]));
 }
@@ -212,6 +212,16 @@ describe('a server without an agent', () => {
     fail('10.96.0.9', 'ECONNREFUSED', () => world.set('stock-1', 'DOWN', CRASH));
     expect(world.chains.toSorted()).toEqual(TWO.toSorted());
   });
+});
+
+test.each([
+  [5000, ['dependency/db:5432 > web > stock']],
+  [20_000, ['dependency/db:5432 > stock', 'dependency/pooler:6432 > web']],
+])("a pooler's own errors belong to a database only if that has gone at the same moment: %i ms", (streakMs, chains) => {
+  world.change('web-1', { calls: [{ to: 'postgres://pooler:6432', failures: failures('08P01', { streakMs }) }] });
+  world.change('stock-1', { calls: [refused({ to: 'postgres://db:5432' })] });
+  world.run(10);
+  expect(world.chains).toEqual(chains);
 });
 
 describe('the step at which calls fail', () => {

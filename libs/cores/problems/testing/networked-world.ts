@@ -61,6 +61,10 @@ export class NetworkedWorld extends World {
     }
   }
 
+  get names() {
+    return this.stepState.carried.learned.names;
+  }
+
   /** Each open problem, with those that it affects. */
   get chains(): string[] {
     return this.open.map(({ key, affected = [] }) => [key, ...affected.map(({ name }) => name)].join(' > '));

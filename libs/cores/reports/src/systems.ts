@@ -8,6 +8,8 @@ export interface System {
   readonly nouns?: readonly [string, string];
   /** Without it, messages are neither sent nor consumed. */
   readonly isBroker?: true;
+  /** The code of all errors that its usual pooler gives in its own name. */
+  readonly poolerCode?: string;
   /** What to do if the calls of one caller hang, while others get answers. */
   readonly ifWaiting?: string;
 }
@@ -17,7 +19,14 @@ const lockIn = (where: string): string =>
   `Look for a lock or a slow query in ${where}, and for connections that are never released.`;
 
 const SYSTEMS: readonly System[] = [
-  { product: 'PostgreSQL', schemes: ['postgres'], port: 5432, nouns: QUERIES, ifWaiting: lockIn('pg_stat_activity') },
+  {
+    product: 'PostgreSQL',
+    schemes: ['postgres'],
+    port: 5432,
+    poolerCode: '08P01',
+    nouns: QUERIES,
+    ifWaiting: lockIn('pg_stat_activity'),
+  },
   { product: 'MySQL', schemes: ['mysql'], port: 3306, nouns: QUERIES, ifWaiting: lockIn('SHOW PROCESSLIST') },
   { product: 'MongoDB', schemes: ['mongodb'], port: 27_017, nouns: QUERIES, ifWaiting: lockIn('db.currentOp()') },
   { product: 'Redis', schemes: ['redis'], port: 6379, nouns: ['command', 'commands'] },

@@ -1,10 +1,10 @@
 /** How a service is shown: its shape and label, and whether it is one of Muster's own. Pure. */
 import type { Problem } from '@muster/contracts';
-import { concerns, type ShownService, type State, stateOf } from '@muster/explain';
+import { concerns, isOwnService, type ShownService, type State, stateOf } from '@muster/explain';
 import { isStopped } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 
-export { isOwnService as isOwn } from '@muster/explain';
+export const isOwn = isOwnService;
 
 /** Undefined stands for a service that is named somewhere, and has no member. */
 export function serviceStatusOf(service: ShownService | undefined): readonly [shape: State, label: string] {

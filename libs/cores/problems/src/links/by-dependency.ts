@@ -18,6 +18,7 @@ import type { Context } from '../topology/topology.js';
 import { evidenceAgainst } from './by-callee.js';
 import { notableCalls } from './by-calls.js';
 import { works } from './by-names.js';
+import { isPoolerError } from './by-pooler.js';
 import { blameVirtualHosts } from './by-virtual-hosts.js';
 import type { AddressCause, ServerCause } from './cause.js';
 import type { Explainer, Graph } from './graph.js';
@@ -90,12 +91,12 @@ function serverOf(
 }
 
 /**
- * A proxy says that the trouble lies behind it. An internal HTTP server without an agent may pass on that of another
+ * A proxy says that the trouble lies behind it. A pooler or an internal HTTP server may pass on that of another
  * incident, and the end of that one proves nothing.
  */
 function mayPassOn(target: Target, graph: Graph, { past }: Context): boolean {
-  const isHop = ({ scheme, failing }: Target): boolean =>
-    scheme === 'http' && !/^E[A-Z_]+$/.test(worstOf(failing)?.code ?? '');
+  const isHop = (one: Target): boolean =>
+    isPoolerError(one) || (one.scheme === 'http' && !/^E[A-Z_]+$/.test(worstOf(one.failing)?.code ?? ''));
   const isOther = (one: Symptom): boolean =>
     one.kind === 'dependency'
       ? one.target !== undefined && !isHop(one.target)

@@ -10,6 +10,7 @@ import { byExternalHosts } from './by-external-hosts.js';
 import { byChecks, byLastWords } from './by-names.js';
 import { byEntry, byRejections, byRises } from './by-outcomes.js';
 import { bySharedCheck, bySharedPlace } from './by-place.js';
+import { byPooler } from './by-pooler.js';
 import { byStep } from './by-step.js';
 import { byReplies, byStuckGroups, byUnfedGroups } from './by-topics.js';
 import { byUpstream } from './by-upstream.js';
@@ -36,6 +37,7 @@ export function linked(symptoms: readonly Symptom[], context: Context, addedTime
     addedTime.explain,
     byCallee,
     byUpstream,
+    byPooler,
     byCallers,
     byExternalHosts,
     byDependency,

@@ -87,7 +87,7 @@ export function passedOnSentences(incident: Incident, all: readonly Incident[]):
       : [];
   });
   return [
-    tied.length > 0 && `Inferred from their times and counts: the failures at ${placesOf(tied)} only pass this on.`,
+    tied.length > 0 && `Inferred, because they fail together: the errors of ${placesOf(tied)} only pass this on.`,
     doubted.length > 0 && `Calls to ${placesOf(doubted)} fail too, which may or may not follow from this.`,
   ]
     .filter(Boolean)

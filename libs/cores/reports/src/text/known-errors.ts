@@ -49,6 +49,12 @@ const KNOWN_ERRORS: readonly KnownError[] = [
     advice: (place) => `Free some space on the server at ${place}, or enlarge its volume.`,
   },
   {
+    code: /^08P01$/,
+    state: 'fails its queries',
+    advice: (place) =>
+      `If ${place} is a pooler such as PgBouncer, check the server behind it, then the pooler's log and limits.`,
+  },
+  {
     code: /^OOM$/,
     state: 'is out of memory',
     advice: () =>
