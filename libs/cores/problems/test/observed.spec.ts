@@ -1,6 +1,6 @@
 /** Causes from what agents have observed: the class of a failure, and the call on which work has failed. */
 import type { CallReport, Failures } from '@muster/contracts';
-import { CRASH, World } from '../testing/world.js';
+import { CRASH, groupIn, World } from '../testing/world.js';
 
 const [DB, API] = ['postgres://db:5432', 'https://api:443'];
 const failures = (more: Partial<Failures>) => ({
@@ -214,4 +214,15 @@ test('a service is affected through the calls on which it fails, not through tho
   world.report(world.add('web', 1), { results: { count: 0, failed: 0, calls, routes } });
   report([refused], { class: 'connect', via: DB });
   expect(world.open[0]?.affected?.at(-1)).toMatchObject({ name: 'web', through: 'service/orders' });
+});
+
+test('a consumer that is stuck on the database belongs to it, also before its member is admitted again', () => {
+  const reasons = [{ nodeId: 'orders-1', reason: 'offset 7 has failed 5 times' }];
+  world.facts = { ...world.facts, groups: [groupIn('stuck', { members: ['orders-1'], reasons })] };
+  world.set('orders-1', 'JOINING');
+  const calls = [call(DB, { failures: failures({ class: 'connect' }) })];
+  const routes = [{ route: 'handler Mail.confirm', n: 20, failures: failures({ class: 'connect', via: DB }) }];
+  world.report('orders-1', { results: { count: 0, failed: 0, calls, routes } });
+  world.run(10);
+  expect(world.sent).toEqual(['opened dependency/db:5432']);
 });

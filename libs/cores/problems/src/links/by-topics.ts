@@ -1,6 +1,6 @@
 /** Trouble that passes through Kafka: to a group whose handlers fail, to the readers of a topic, and to those who await a reply. */
-import { isHandler } from '@muster/reports';
-import { hasWaited } from '../input/errors.js';
+import { FAILURES_MIN, isHandler } from '@muster/reports';
+import { hasWaited, isOwnFault } from '../input/errors.js';
 import { type Facts, freshReportOf, groupKey } from '../input/facts.js';
 import { isHandlerHeld, mentionOfConsumer } from '../input/prose.js';
 import { slowCallsOf } from '../symptoms/of-calls.js';
@@ -27,7 +27,11 @@ function holdsUp({ symptom, calls }: MemberCalls, consumer: { reason: string }, 
   if (waits.some(({ via }) => via === calls.to)) return symptom.isWaiting || symptom.isFailing;
   const failing = routes.filter(({ route, failures }) => isHandler(route) && failures.via !== undefined);
   const isExplained = graph.into(symptom).some(({ from }) => from.kind === 'work' && isHandler(from.route));
-  if (waits.length + failing.length > 0) return isExplained || symptom.isBlocking;
+  // A member that is back after a crash consumes already, and has no symptoms of its work yet.
+  const failsOnIt = failing.some(
+    ({ failures }) => failures.via === calls.to && failures.streak >= FAILURES_MIN && !isOwnFault(failures),
+  );
+  if (waits.length + failing.length > 0) return isExplained || failsOnIt || symptom.isBlocking;
   // The agent has not followed the calls of this handler.
   return isHandlerHeld(consumer)
     ? symptom.isWaiting && slowCallsOf(calls) > 0
