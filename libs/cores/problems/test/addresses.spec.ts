@@ -142,6 +142,14 @@ describe('a Redis Cluster', () => {
     expect(world.open[0]?.aliases).toBeUndefined();
   });
 
+  test('is not its namesake in another namespace', () => {
+    world.start('mail', 'post');
+    world.change('web-1', { calls: [refused(node(1))] });
+    world.change('mail-1', { calls: [refused(node(2))] });
+    world.run(10);
+    expect(world.open).toHaveLength(2);
+  });
+
   test('is well when its callers have moved to another node', () => {
     world.change('web-1', { calls: [refused(node(1))] });
     world.run(10);

@@ -143,7 +143,9 @@ export class Identities {
       if (endpoint === undefined) continue;
       const { ips = [], cluster, proxy } = report?.peers?.outbound.find(({ to }) => to === call.to) ?? {};
       for (const ip of proxy ? [] : ips) endpoint.resolved.add(resolvedAddressOf(ip + portIn(endpoint.place), member));
-      if (cluster !== undefined) endpoint.clusters.add(cluster);
+      // Redis has no id, so its clients give a name from their settings, which holds only in their namespace.
+      if (cluster !== undefined)
+        endpoint.clusters.add(endpoint.scheme === 'redis' ? `${cluster}@${namespaceIn(tags)}` : cluster);
       if (!report?.isStale) endpoint.trouble = Math.max(endpoint.trouble, troubleOf(call));
     }
   }
