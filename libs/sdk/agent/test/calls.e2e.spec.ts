@@ -151,6 +151,9 @@ if (hasServers)
     repeat(() => producer.send({ messages: [{ topic, value: Buffer.alloc(2 ** 21) }] }));`);
     const beat = await program.beat((one) => one.vitals.checks.length === 2 && callTo(one, 'kafka')?.failures);
     expect(callTo(beat, 'kafka')?.failures?.topic).toMatch(/^calls-/);
+    await program.beat((one) =>
+      one.results?.peers?.outbound.some(({ to, cluster }) => to.startsWith('kafka:') && cluster),
+    );
   });
 
 if (hasServers && process.env['CONFLUENT_KAFKA'])

@@ -70,7 +70,7 @@ function onStart(table: CallTable, request: Request): void {
 export function observeHttp(table: CallTable): Undo[] {
   let unwrap: Undo[] | undefined;
   // Loading `node:http` for its class would cost a program that does not use it. Node 20 lacks this channel.
-  const stopWaiting = onChannel('http.client.request.created', ({ request }: { request: Request }) =>
+  const unsubscribe = onChannel('http.client.request.created', ({ request }: { request: Request }) =>
     wrapClassOf(request),
   );
   function wrapClassOf(request: Request): void {
@@ -80,7 +80,7 @@ export function observeHttp(table: CallTable): Undo[] {
     ];
   }
   return [
-    stopWaiting,
+    unsubscribe,
     onChannel('http.client.request.start', ({ request }: { request: Request }) => {
       wrapClassOf(request);
       onStart(table, request);

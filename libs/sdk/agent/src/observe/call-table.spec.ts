@@ -1,5 +1,6 @@
 import { callReportSchema } from '@muster/contracts';
 import { CallTable } from './call-table.js';
+import { clusters } from './clusters.js';
 
 const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
 let nowMs = 0;
@@ -83,4 +84,24 @@ test('calls that take much longer than before count as slow, also after five min
     call.succeeded();
   }
   expect(table.report()).toMatchObject([{ n: 10, slow: 10 }]);
+});
+
+test('a lost broker is reported only while sends fail, and not for failures that begin much later', () => {
+  const table = tableWith();
+  const failing = () =>
+    table
+      .report()
+      .flatMap(({ to, failures }) => (failures ? to : []))
+      .sort();
+  clusters.name('id', ['one:9092', 'two:9092']);
+  for (const broker of ['one:9092', 'two:9092']) table.brokerAnswered(broker);
+  table.target('tcp', 'two:9092').isUnreachable = true;
+  table.target('tcp', 'two:9092').add(nowMs, 0, { class: 'connect', code: 'ECONNREFUSED' });
+  for (const expected of [['kafka://one:9092', 'kafka://two:9092'], ['kafka://one:9092']]) {
+    table.begin('kafka', 'one:9092').succeeded();
+    expect(failing()).toEqual([]);
+    table.begin('kafka', 'one:9092').failed(refused);
+    expect(failing()).toEqual(expected);
+    nowMs += 60_000;
+  }
 });

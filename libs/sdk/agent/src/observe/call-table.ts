@@ -25,6 +25,9 @@ const TARGETS_MAX = 64;
 const DESTINATIONS_MAX = 8;
 /** An idle consumer gets an answer this often. */
 const BROKER_IDLE_MS = 5000;
+/** A client retries for about this long before a send fails. */
+const BROKER_RETRIES_MS = 30_000;
+const KAFKA = 'kafka://';
 const BROKERS_MAX = 1000;
 const COVERED_MAX = 1000;
 const DIALLED_MAX = 512;
@@ -47,6 +50,8 @@ export class CallTable {
   private readonly brokers = new Set<string>();
   private readonly covered = new Set<string>();
   private readonly blamed = new WeakSet<Target>();
+  /** When no send last failed or waited. */
+  private readonly calmAtMs = new WeakMap<Target, number>();
   private brokerAnsweredAtMs = -Infinity;
 
   constructor(private readonly options: CallTableOptions) {}
@@ -135,7 +140,9 @@ export class CallTable {
     return this.all()
       .filter((target) => !target.isIgnored && target.isInUse(nowMs) && !target.troubledBroker?.(nowMs))
       .flatMap((one) => (one.scheme === 'tcp' ? this.ofSockets(one, nowMs) : this.ofDriver(one, nowMs)))
+      .flatMap((one) => [one, ...this.lostBrokersBehind(one, nowMs)])
       .sort((a, b) => rankOf(b) - rankOf(a) || troubleIn(b) - troubleIn(a) || b.n - a.n)
+      .filter((one, at, all) => !one.to.startsWith(KAFKA) || all.findIndex(({ to }) => to === one.to) === at)
       .filter(
         (one) => !one.to.startsWith(DESTINATION) || one.slow || one.failures || ++destinations <= DESTINATIONS_MAX,
       )
@@ -223,6 +230,21 @@ export class CallTable {
         : report;
     const topic = target.topic === undefined ? {} : { topic: target.topic };
     return { ...report, failures: { ...failures, failed: 0, streak: 0, streakMs: 0, ...topic } };
+  }
+
+  /** Sends count under the first broker. While they suffer, the others that were lost since then are reported too. */
+  private lostBrokersBehind({ to, failures, slow }: CallReport, nowMs: number): CallReport[] {
+    const sends = to.startsWith(KAFKA) ? this.schemes.get('kafka')?.get(to.slice(KAFKA.length)) : undefined;
+    if (sends === undefined) return [];
+    const isCalm = (failures ?? slow) === undefined;
+    if (isCalm) this.calmAtMs.set(sends, nowMs);
+    const id = clusters.idOf(sends.address);
+    if (isCalm || id === undefined || sends.sockets()?.isUnreachable) return [];
+    const sinceMs = (this.calmAtMs.get(sends) ?? 0) - BROKER_RETRIES_MS;
+    return [...(this.schemes.get('tcp')?.values() ?? [])]
+      .filter((one) => clusters.idOf(one.address) === id && !one.isIgnored && !this.has('kafka', one.address))
+      .filter((one) => isDisconnected(one) && one.hasFailedSince(sinceMs))
+      .map((one) => ({ ...one.report(nowMs), to: KAFKA + one.address }));
   }
 
   /** Connections are reported only if the calls on them are not observed. */

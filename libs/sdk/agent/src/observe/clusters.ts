@@ -8,7 +8,7 @@ export interface ClusterView {
   readonly nodes: readonly string[];
   /** The nodes to which it sends commands. Empty until it has found them. */
   readonly serving: readonly string[];
-  /** The Sentinel after which agents up to 1.3 name the whole. */
+  /** The Sentinel after which agents up to 1.2 name the whole. */
   readonly entry?: string | undefined;
 }
 

@@ -98,6 +98,7 @@ export class Sockets {
   }
 
   ips(): string[] {
+    dropDestroyed(this.opening);
     const open = aliveIn(this.open).reverse();
     return [...new Set(open.length > 0 ? open.flatMap(({ ip }) => ip ?? []) : this.latestIps)].slice(0, PEER_IPS_MAX);
   }
@@ -123,7 +124,11 @@ export class Sockets {
 }
 
 /** A driver may remove all listeners before it closes a socket, ours too. */
-function aliveIn(all: Set<Connection>): Connection[] {
+function dropDestroyed(all: Set<Connection>): void {
   for (const one of all) if (one.socket.destroyed) all.delete(one);
+}
+
+function aliveIn(all: Set<Connection>): Connection[] {
+  dropDestroyed(all);
   return [...all];
 }

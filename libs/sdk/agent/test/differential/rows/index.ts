@@ -1,3 +1,4 @@
+import { connections } from './connections.js';
 import { endings } from './endings.js';
 import { express } from './express.js';
 import { fastify } from './fastify.js';
@@ -29,6 +30,7 @@ export const ROWS = rowsOf({
   endings,
   runtime,
   http,
+  connections,
   graphql,
   express,
   fastify,

@@ -24,6 +24,27 @@ export const ioredis: Row[] = [
     },
   },
   {
+    title: 'a cluster that redirects and is down, and a primary behind a Sentinel',
+    source: `${REDIS} act(async () => {
+      const encode = (one) => Array.isArray(one) ? '*' + one.length + '\\r\\n' + one.map(encode).join('')
+        : (typeof one === 'number' ? ':' : one[0] === '-' ? '' : '+') + one + '\\r\\n';
+      const replies = { slots: [[0, 16383, [HOST, SPARE_PORT]]], 'get-master-addr-by-name': [HOST, SPARE_PORT], sentinels: [],
+        moved: '-MOVED 1 ' + HOST + ':' + SPARE_PORT, down: '-CLUSTERDOWN The cluster is down' };
+      const server = require('node:net').createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => {
+        for (const command of String(bytes).toLowerCase().split('*').slice(1)) socket.write(encode(replies[command.split('\\r\\n')[4]] ?? 'OK'));
+      })).listen(SPARE_PORT, HOST);
+      await once(server, 'listening');
+      const nodes = [{ host: HOST, port: SPARE_PORT }], plain = { protocol: 2, enableReadyCheck: false };
+      const cluster = new Redis.Cluster(nodes, { ...plain, redisOptions: plain, maxRedirections: 1, slotsRefreshTimeout: 60000 });
+      for (const client of [cluster, new Redis({ ...plain, sentinels: nodes, name: 'shop' })]) {
+        for (const key of ['a', 'down', 'moved']) await client.get(key).then(say, sayError);
+        say(String(await client.pipeline().get('a').exec()));
+      }
+      process.exit();
+    });`,
+    bare: { stdout: /OK.*Too many.*CLUSTERDOWN.*Too many.*MOVED.*,OK.*OK.*CLUSTERDOWN.*,OK/s },
+  },
+  {
     title: 'a rejected command that nobody handles',
     server: 'REDIS_URL',
     source: `${REDIS} listen().then(() => { new Redis(REDIS_URL).call('nonsense'); });`,
