@@ -15,11 +15,12 @@ import { requireServers } from './deploy/servers.js';
 import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
 import { formatAlert } from './play/latency-peer.js';
 import { printMessage } from './play/watch.js';
+import { requireFleet, runIsolated } from './run-isolated.js';
 import { type PairOptions, runPair } from './run-pair.js';
 import { RECORDINGS, type Run, Runs } from './runs.js';
 import { formatWindow } from './score/harm.js';
 import { type Score, scoreOf } from './score/score.js';
-import { formatScore, totalRows, verdictRows } from './score/summary.js';
+import { blameRows, formatScore, totalRows, verdictRows } from './score/summary.js';
 
 export interface CorpusOptions {
   readonly jobs: number;
@@ -45,7 +46,7 @@ function printPeer({ peer }: Run): void {
 const answerOf = ({ fault: { cause } }: Pair): string =>
   cause === null
     ? 'no message'
-    : `blames ${cause.parties.join(' or ')}${cause.says ? `, and matches ${cause.says}` : ''}`;
+    : `${cause.healsItself ? 'no message, or closes by itself and ' : ''}blames ${cause.parties.join(cause.isEach ? ' and ' : ' or ')}${cause.says ? `, and matches ${cause.says}` : ''}`;
 
 /** Each pair with its right answer. */
 export const listPairs = (names: readonly string[], options: CorpusOptions): string[] =>
@@ -72,11 +73,17 @@ export async function corpus(names: readonly string[], options: CorpusOptions): 
       'highest load': Math.max(0, ...pairs.map(({ name }) => runs.get(name)?.load ?? 0)),
       ...(lacking.length > 0 && { 'without a result': lacking.join(' ') }),
     },
-    results: [...ofEach.filter(({ value }) => value !== 0), ...totalRows('all pairs', scoresOf(pairs)), ...totals],
+    results: [
+      ...ofEach.filter(({ value }) => value !== 0),
+      ...blameRows('fleet', scoresOf(pairs)),
+      ...totalRows('all pairs', scoresOf(pairs)),
+      ...totals,
+    ],
   };
 }
 
-const isMiss = ({ verdict }: Score): boolean => verdict !== 'right' && verdict !== 'no alarm';
+const isMiss = ({ verdict, blame }: Score): boolean =>
+  blame?.isExact === false || (verdict !== 'right' && verdict !== 'no alarm');
 
 /**
  * Returns the current recordings with today's scores, and the totals of all recordings, with the saved ones where they
@@ -128,6 +135,7 @@ async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<
   printLine(`corpus: ${queue.length} to play, three to six minutes each; recordings go to ${runs.folder}`);
   if (queue.some(({ fault }) => fault.hasPeer) && programIn('prometheus', process.env) === null)
     throw new Error('The slowdowns need prometheus on the PATH.');
+  if (queue.some(({ fault }) => fault.needs?.fleet)) requireFleet();
   if (queue.length > 0) await installAll(queue.map(({ application }) => application));
   const stopping = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort());
@@ -150,7 +158,7 @@ async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<
 
 async function playOne(pair: Pair, runs: Runs, options: PairOptions): Promise<void> {
   try {
-    const { run, recording } = await runPair(pair, options);
+    const { run, recording } = await (pair.fault.needs?.fleet ? runIsolated : runPair)(pair, options);
     runs.save(pair.name, run, recording);
     printLine(lineOf(pair.name, formatScore(run.score)));
     printLine(lineOf('', formatWindow(run.during)));

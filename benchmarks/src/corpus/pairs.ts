@@ -1,6 +1,7 @@
 /** Every application with every fault that applies to it. */
 import { ARCHIVE } from './applications/archive.js';
 import { DIRECTUS } from './applications/directus.js';
+import { FLEET } from './applications/fleet.js';
 import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
@@ -9,6 +10,7 @@ import { UNLEASH } from './applications/unleash.js';
 import { VENDURE } from './applications/vendure.js';
 import type { Application } from './deploy/application.js';
 import { HARMLESS_EVENTS } from './faults/harmless.js';
+import { FLEET_FAULTS } from './faults/of-fleet.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
@@ -34,6 +36,7 @@ export const APPLICATIONS = [
   MARKET,
   MARKET_ON_NODE_22,
   ARCHIVE,
+  FLEET,
 ];
 const FAULTS: Faults = {
   ...PORTABLE_FAULTS,
@@ -45,12 +48,17 @@ const FAULTS: Faults = {
 };
 
 /** By fault, so that the pairs which run side by side are of different applications. */
-export const PAIRS: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]) =>
+const GENERAL: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]) =>
   APPLICATIONS.filter(({ only }) => only?.includes(name) ?? true).flatMap((application) => {
     const fault = faultOf(application, name);
     return fault ? [{ name: `${application.name}/${name}`, application, fault }] : [];
   }),
 );
+
+export const PAIRS: readonly Pair[] = [
+  ...GENERAL,
+  ...Object.entries(FLEET_FAULTS).map(([name, fault]) => ({ name: `fleet/${name}`, application: FLEET, fault })),
+];
 
 /** Each application, and each kind of fault. */
 export const QUICK = [

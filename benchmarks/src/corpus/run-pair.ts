@@ -9,6 +9,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { gunzipSync } from 'node:zlib';
 import { programOf, Service, SERVER_WAIT_MS, TestServer } from '@muster/test-cluster';
 import { Inbox } from '@muster/testing';
+import { MUSTER_HOST } from './deploy/fleet/fleet.js';
 import { LocalDeployment } from './deploy/local-deployment.js';
 import type { Pair } from './pairs.js';
 import type { Fault, Testbed } from './play/fault.js';
@@ -46,17 +47,18 @@ export async function runPair(
   options: PairOptions,
 ): Promise<{ run: Run; recording: Uint8Array }> {
   const { folder, signal, onMessage } = options;
-  const application = { ...usual, ...fault.customers };
+  const application = { ...usual, ...fault.customers, programs: fault.programs ?? usual.programs };
   await using cleanup = new AsyncDisposableStack();
   const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
   const server = cleanup.adopt(await TestServer.plan(), (one) => one.close());
   const testbed = await options.exclusively(async () => {
     signal.throwIfAborted();
     const deployment = await LocalDeployment.prepare(application, { folder, ...fault.needs }, cleanup);
-    deployment.variables['MUSTER_URL'] = server.url;
+    const { fleet } = deployment.parts;
+    deployment.variables['MUSTER_URL'] = fleet ? `http://${MUSTER_HOST}:${server.port}` : server.url;
     if (fault.hasPeer && application.hasMetrics) deployment.variables['METRICS'] = 'on';
     const kafka = fault.watchesKafka && { KAFKA_BROKERS: new URL(deployment.part('broker').url).host };
-    await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka });
+    await server.start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url, ...kafka }, ...(fleet ? ['--host', '0.0.0.0'] : []));
     const watch = await Watch.start({ url: server.url, inbox, onMessage, signal });
     return startTestbed({ application, deployment, watch, providerUrl: deployment.parts.provider?.url }, cleanup);
   });
@@ -80,7 +82,13 @@ export async function runPair(
     refuse(`the machine stalled for ${stallMs} ms: close other programs, or use fewer --jobs`);
 
   const nodeId = fault.program && testbed.deployment.firstOf(fault.program).nodeId;
-  const truth = { ...times, nodeId, keys: keysOf(testbed) };
+  const { fleet } = testbed.deployment.parts;
+  const truth = {
+    ...times,
+    nodeId,
+    keys: keysOf(testbed),
+    ...(fleet && { isFleet: true, nodeNames: fleet.nodeNames }),
+  };
   const score = scoreOf(fault.cause, { truth, before, during }, watch.messages);
   return { run: { score, truth, before, during, load, peer }, recording: await record(server) };
 }
@@ -122,7 +130,7 @@ function keysOf({ application, deployment }: Testbed): Truth['keys'] {
   // NestJS appends `-server` to the name of a consumer group.
   for (const { name, service = name } of application.programs)
     keys[name] = [`service/${service}`, ...(application.broker === 'kafka' ? [`group/${name}-server`] : [])];
-  return keys;
+  return { ...keys, ...deployment.parts.fleet?.keys };
 }
 
 /** The last ten minutes. */

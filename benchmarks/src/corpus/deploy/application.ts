@@ -9,6 +9,8 @@ export interface Program {
   readonly name: string;
   /** Its name in Muster, if that differs. */
   readonly service?: string;
+  /** In place of the application's. */
+  readonly instances?: number;
   /** A command that runs Node. */
   readonly before?: readonly string[];
   /** Arguments for Node. */

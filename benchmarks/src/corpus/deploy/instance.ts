@@ -20,9 +20,10 @@ export class Instance {
     readonly program: Program,
     readonly url: string,
     private readonly launch: (env: Env) => TestProcess,
+    nodeId?: string,
   ) {
     this.port = Number(new URL(url).port);
-    this.nodeId = `${program.name}-${this.port}`;
+    this.nodeId = nodeId ?? `${program.name}-${this.port}`;
   }
 
   get isStopped(): boolean {

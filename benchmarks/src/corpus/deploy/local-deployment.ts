@@ -5,6 +5,7 @@ import { scratchFolder } from '@muster/test-cluster';
 import { Cable, freePort, smallDisk, TestProcess } from '@muster/testing';
 import type { Application } from './application.js';
 import { type Deployment, type Env, releaseWith, type Repair } from './deployment.js';
+import { ENTRY_URL, Fleet, type FleetPart } from './fleet/fleet.js';
 import { runnerIn } from './install.js';
 import { Instance, PRELOAD } from './instance.js';
 import { type Provider, startApi, startMail } from './providers.js';
@@ -25,6 +26,8 @@ export interface Needs {
   readonly isPinned?: boolean;
   /** A second API, which always answers 503. */
   readonly statistics?: boolean;
+  /** A network like that of production, with these servers. */
+  readonly fleet?: readonly FleetPart[];
 }
 
 interface LocalOptions extends Needs {
@@ -40,6 +43,7 @@ interface Parts {
   provider?: Provider;
   statistics?: Provider;
   proxy?: Cable;
+  fleet?: Fleet;
 }
 
 export class LocalDeployment implements Deployment {
@@ -62,6 +66,7 @@ export class LocalDeployment implements Deployment {
   ): Promise<LocalDeployment> {
     const { database, broker, provider, setup } = application;
     const parts: Parts = { database: await startServer(database, cleanup) };
+    if (options.fleet) parts.fleet = await Fleet.prepare(options.fleet, parts.database);
     if (broker) parts.broker = await startServer(broker, cleanup);
     if (provider) parts.provider = await (provider === 'api' ? startApi : startMail)(cleanup, options.folder);
     if (options.statistics) parts.statistics = Object.assign(await startApi(cleanup), { refusal: 503 });
@@ -88,12 +93,13 @@ export class LocalDeployment implements Deployment {
   async add(name: string): Promise<Instance> {
     const program = this.application.programs.find((one) => one.name === name);
     if (program === undefined) throw new Error(`${this.application.name} has no ${name}`);
-    const before = this.options.smallDisk ? smallDisk(this.dataFolder, DISK_BYTES).before : [];
+    const pod = await this.parts.fleet?.addPod(name);
+    const before = this.options.smallDisk ? smallDisk(this.dataFolder, DISK_BYTES).before : (pod?.before ?? []);
     const node = resolve(this.options.folder, this.application.node ?? process.execPath);
     const [command = '', ...args] = [...before, ...(program.before ?? []), node, ...program.args];
     const launch = (env: Env): TestProcess =>
-      new TestProcess(command, args, { cwd: this.options.folder, env: { ...this.env(), ...env } });
-    const instance = new Instance(program, `http://${this.host}:${await freePort()}`, launch);
+      new TestProcess(command, args, { cwd: this.options.folder, env: { ...this.env(), ...pod?.env, ...env } });
+    const instance = new Instance(program, pod?.url ?? `http://${this.host}:${await freePort()}`, launch, pod?.nodeId);
     this.instances.push(instance);
     return instance;
   }
@@ -105,7 +111,9 @@ export class LocalDeployment implements Deployment {
   /** One after the other, because the first may migrate the database. */
   async start(): Promise<void> {
     const { instances = this.application.instances } = this.options;
-    for (const { name } of this.application.programs) while (this.of(name).length < instances) await this.add(name);
+    for (const { name, instances: count = instances } of this.application.programs)
+      while (this.of(name).length < count) await this.add(name);
+    await this.parts.fleet?.start(this.instances, this.options.folder);
     for (const instance of this.instances) {
       instance.start();
       await instance.ready();
@@ -117,6 +125,7 @@ export class LocalDeployment implements Deployment {
   }
 
   webUrls(): string[] {
+    if (this.parts.fleet) return [ENTRY_URL];
     return this.of(this.application.web)
       .filter((one, at) => !one.isStopped && (at === 0 || !this.options.isPinned))
       .map(({ url }) => url);

@@ -27,6 +27,7 @@ export interface Fault<On extends Deployment = LocalDeployment> {
   readonly seconds?: number;
   /** In place of the application's. */
   readonly customers?: Partial<Pick<Application, 'requestsPerSecond' | 'request'>>;
+  readonly programs?: Application['programs'];
   /** Something else is wrong from the start, so no message before the fault is a false alarm. */
   readonly isNeverCalm?: boolean;
   /** Where the cause is one member, it is the first of this program. */

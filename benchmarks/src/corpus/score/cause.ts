@@ -6,6 +6,14 @@ export interface Cause {
   readonly parties: readonly string[];
   /** What it must also say in its title or reason. */
   readonly says?: RegExp;
+  /** What it must not advise. */
+  readonly avoids?: RegExp;
+  /** Each party has a fault of its own, and is due a problem of its own. */
+  readonly isEach?: boolean;
+  /** Work succeeds again before the repair. No message is due, and a problem must close by then. */
+  readonly healsItself?: boolean;
+  /** Muster cannot know that the customers do well. */
+  readonly mustPage?: boolean;
   /** No observer can see where the time goes, so it must admit that. */
   readonly isUnknown?: boolean;
   /** It must be about `Truth.nodeId` alone. */
@@ -26,6 +34,10 @@ export interface Truth {
   /** The keys of the problems that blame each party. */
   readonly keys: Readonly<Record<string, readonly string[]>>;
   readonly nodeId?: string;
+  /** Of the failing node of a cluster. A problem of that cluster must state one of them. */
+  readonly nodeNames?: readonly string[];
+  /** Its score has a `Blame`. */
+  readonly isFleet?: boolean;
 }
 
 /** Programs of one package share a key, and then its members tell them apart: `worker-3001`. */
@@ -42,11 +54,13 @@ const isOfGroup = ({ cause }: Notified): boolean => cause?.kind === 'group';
 
 export const isGuilty = (one: Notified, cause: Cause, truth: Truth): boolean =>
   cause.parties.some((party) => blames(one, party, truth.keys)) &&
+  (truth.nodeNames?.some((name) => statementOf(one).includes(name)) ?? true) &&
   (!cause.isOfOneMember || one.nodeIds.join() === truth.nodeId);
 
 export function verdictOf(one: Notified, cause: Cause, truth: Truth): 'right' | 'wrong' | 'symptom only' {
   const isOfParty = isGuilty(one, cause, truth);
   if (one.cause?.kind === 'unknown' && !(cause.isUnknown && isOfParty)) return 'symptom only';
+  if (cause.avoids?.test(one.advice)) return 'wrong';
   if (isOfParty && (cause.says?.test(statementOf(one)) ?? !isOfGroup(one))) return 'right';
   return (!isOfParty || placesTime(one)) && !isOfGroup(one) ? 'wrong' : 'symptom only';
 }

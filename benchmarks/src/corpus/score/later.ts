@@ -62,10 +62,11 @@ export function mistakesOf(cause: Cause, truth: Truth, sent: readonly Sent[]): M
         earlier.some((old) => isRight(old) && (old.fault !== one.fault || old.cause?.kind !== one.cause?.kind)),
     ),
     'blames another party': isLater((one, earlier) => isOfOther(one) && !earlier.some(isOfOther)),
-    'over too soon': [
-      sent,
-      sent.filter((one) => cause.parties.some((party) => truth.keys[party]?.includes(one.key))),
-    ].some((some) => wereOverEarly(some, truth.repairedUnixMs)),
+    'over too soon':
+      !cause.healsItself &&
+      [sent, sent.filter((one) => cause.parties.some((party) => truth.keys[party]?.includes(one.key)))].some((some) =>
+        wereOverEarly(some, truth.repairedUnixMs),
+      ),
     'no news': isLater((one, earlier) => earlier.length > 0 && (cause.isSteady === true || !hasNews(one, earlier))),
     'false share': cause.isTotal === true && during.some(statesPartialShare),
   };

@@ -157,3 +157,31 @@ describe('a later message', () => {
     expect(['90% fail', '100% fail'].map(saying)).toEqual([['false share'], []]);
   });
 });
+
+describe('in the fleet', () => {
+  const [BOTH, FAILOVER] = [
+    { parties: ['database', 'web'], isEach: true },
+    { ...CAUSE, healsItself: true },
+  ];
+  const PROXY = problem('dependency/proxy:80', 'unknown');
+
+  test.each([
+    ['one right problem', true, [], CAUSE, [at(110, DATABASE), at(120, critical(DATABASE))]],
+    ['a later problem of a bystander', false, [PROXY.key], CAUSE, [at(110, DATABASE), at(210, PROXY)]],
+    ['a second problem without a cause', false, [], CAUSE, [at(110, DATABASE, problem('service/web', 'unknown'))]],
+    ['silence', false, [], CAUSE, []],
+    ['two problems for two faults', true, [], BOTH, [at(110, DATABASE), at(120, WEB)]],
+    ['one problem for two faults', false, [], BOTH, [at(110, DATABASE)]],
+    ['a failover without a message', true, [], FAILOVER, []],
+    ['a failover that closes by itself', true, [], FAILOVER, [at(110, DATABASE), at(160, closed(DATABASE))]],
+    ['a failover that waits for the repair', false, [], FAILOVER, [at(110, DATABASE), at(240, closed(DATABASE))]],
+  ])('%s is exact: %s, and blames the healthy %j', (_, isExact, healthy, cause, messages) => {
+    expect(scoreOf(cause, { ...TRUTH, isFleet: true }, messages).blame).toEqual({ isExact, healthy });
+  });
+
+  test('a problem of a cluster must name the failing node', () => {
+    const verdictOf = (reason: string) =>
+      scoreOf(CAUSE, { ...TRUTH, nodeNames: ['db-2'] }, [at(110, { ...DATABASE, reason })]).verdict;
+    expect(['db-1 is away', 'db-2 is away'].map(verdictOf)).toEqual(['wrong', 'right']);
+  });
+});

@@ -1,4 +1,5 @@
 /** Judges the messages of one pair against what really happened. Live runs and replays use the same rules. */
+import { type Blame, blameOf } from './blame.js';
 import { type Cause, type Truth, verdictOf } from './cause.js';
 import type { Window } from './harm.js';
 import { type Mistake, mistakesOf } from './later.js';
@@ -29,6 +30,7 @@ export interface Score {
   readonly closed: 'in time' | 'early' | 'never' | null;
   /** Of the problem that decides the verdict. */
   readonly title: string | null;
+  readonly blame?: Blame;
 }
 
 /** `cause` is null for a harmless event. */
@@ -44,7 +46,7 @@ export function scoreOf(cause: Cause | null, { truth, before, during }: Observed
   const severity = severityScoreOf({
     ...truth,
     isFault,
-    suffering: sufferingOf(before, during, isFault),
+    suffering: cause?.mustPage ? 'material' : sufferingOf(before, during, isFault),
     since: since.filter(isOpen),
     unrelated: all.filter((one) => isOpen(one) && (isAside(one) || one.atUnixMs < calmUntilUnixMs)),
   });
@@ -57,6 +59,7 @@ export function scoreOf(cause: Cause | null, { truth, before, during }: Observed
     seconds: null,
     closed: null,
     title: null,
+    ...(truth.isFleet && { blame: blameOf(cause, truth, since) }),
   };
   if (!isFault)
     return alarms[0]
@@ -65,6 +68,7 @@ export function scoreOf(cause: Cause | null, { truth, before, during }: Observed
 
   const problems = latestOf(since.filter(isOpen)).length;
   const first = since.find((one) => isOpen(one) && one.atUnixMs <= repairedUnixMs);
+  if (problems === 0 && cause.healsItself) return { ...nothing, severity: null, verdict: 'right' };
   if (first === undefined) return { ...nothing, problems, verdict: 'silent' };
   const together = since.filter((one) => isOpen(one) && one.atUnixMs === first.atUnixMs);
   const [right, wrong] = ['right', 'wrong'].map((verdict) =>
@@ -76,7 +80,12 @@ export function scoreOf(cause: Cause | null, { truth, before, during }: Observed
     problems,
     later: mistakesOf(cause, truth, since),
     seconds: Math.round((first.atUnixMs - beganUnixMs) / 1000),
-    closed: wereOverEarly(since, repairedUnixMs) ? 'early' : latestOf(since).some(isOpen) ? 'never' : 'in time',
+    closed:
+      !cause.healsItself && wereOverEarly(since, repairedUnixMs)
+        ? 'early'
+        : latestOf(since).some(isOpen)
+          ? 'never'
+          : 'in time',
     title: (right ?? wrong ?? first).title,
   };
 }

@@ -11,9 +11,11 @@ function formatSeverity({ verdict, expected, pagedSeconds }: SeverityScore): str
 }
 
 export function formatScore(score: Score): string {
-  const { verdict, seconds, problems, closed, severity, later, falseAlarms, title } = score;
+  const { verdict, seconds, problems, closed, severity, later, falseAlarms, title, blame } = score;
   const facts = [
     seconds !== null && `after ${seconds} s, ${formatCount(problems, 'problem')}, closed ${closed}`,
+    blame && (blame.isExact ? 'exact' : 'not exact'),
+    blame?.healthy.length && `blames the healthy ${blame.healthy.join(', ')}`,
     severity && formatSeverity(severity),
     seconds !== null && `later: ${later.join(', ') || 'right'}`,
     falseAlarms > 0 && verdict !== 'false alarm' && `${formatCount(falseAlarms, 'false alarm')} before`,
@@ -30,6 +32,15 @@ export function verdictRows(name: string, scores: readonly Score[]): BenchResult
     const metric = isHarmless(verdict) ? `harmless: ${verdict}` : `cause: ${verdict}`;
     return countRow(name, metric, alike, (one) => one.verdict === verdict);
   }).filter(({ n }) => n > 0);
+}
+
+export function blameRows(name: string, scores: readonly Score[]): BenchResult[] {
+  const judged = scores.filter(({ blame }) => blame !== undefined);
+  const faults = judged.filter(({ verdict }) => !isHarmless(verdict));
+  return [
+    countRow(name, 'one problem with the right cause', faults, ({ blame }) => blame?.isExact === true),
+    countRow(name, 'healthy servers blamed', judged, ({ blame }) => blame?.healthy.length !== 0),
+  ].filter(({ n }) => n > 0);
 }
 
 export function totalRows(name: string, scores: readonly Score[]): BenchResult[] {
