@@ -170,6 +170,15 @@ test.each([
   expect(world.open).toHaveLength(count);
 });
 
+test('the lost broker of a Kafka is named, though the sends count under another', () => {
+  const sends = { to: 'kafka://a:9092', cluster: 'c', failures: failures('timeout') };
+  world.change('web-1', { calls: [sends, refused({ to: 'kafka://b:9092', cluster: 'c', step: 'connect' })] });
+  world.run(10);
+  expect(world.open).toMatchObject([
+    { cause: { name: 'Kafka at b:9092' }, advice: expect.stringContaining('b:9092 first') },
+  ]);
+});
+
 test.each([
   [['logs.s3.example.com', 'files.s3.example.com'], 1],
   [['pay.co.uk', 'tax.co.uk'], 2],

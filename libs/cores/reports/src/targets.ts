@@ -3,7 +3,7 @@ import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { addressIn, DESTINATION, isDestination, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
 import { type Receivers, receiversAmong } from './destinations.js';
-import { commonest, failingAmong, leadingOf, type OfServer } from './failing.js';
+import { commonest, failingAmong, leadingOf, type OfServer, witnessesOf } from './failing.js';
 import { STARTED_MS } from './policy.js';
 import type { ReportsView } from './view.js';
 
@@ -89,7 +89,9 @@ function callsOf(
 function nameByMajority(target: Target): void {
   const { service, failing } = target;
   if (service !== null || target.calls.every(({ to }) => to === target.calls[0]?.to)) return;
-  const places = leadingOf(failing).map(({ to }) => addressIn(to)?.place);
+  // A Kafka client counts its sends under any broker. Only its failing connections show which one is lost.
+  const unconnected = failing.length === 0 ? [] : witnessesOf(target.calls, failing).filter(({ step }) => step);
+  const places = (unconnected.length > 0 ? unconnected : leadingOf(failing)).map(({ to }) => addressIn(to)?.place);
   const place = places.includes(target.place) ? target.place : (places[0] ?? target.place);
   const calls = [...Map.groupBy(target.calls, ({ to }) => to)].flatMap(([to, own]) =>
     addressIn(to)?.place === place ? own : [],

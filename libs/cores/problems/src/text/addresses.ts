@@ -43,7 +43,9 @@ export function otherKeysOf(
 }
 
 /** Which of several servers it is, and what else it is called. */
-export function serverSentences({ place, calls, failing }: Target, { topology }: Context): string {
+export function serverSentences({ scheme, place, calls, failing }: Target, { topology }: Context): string {
+  // The addresses of a Kafka are only those of the brokers that its clients reached first.
+  if (scheme === 'kafka') return '';
   const leading = leadingOf(failing);
   const placesIn = (some: readonly Calls[]): string[] =>
     [...new Set(keysIn(some))].map(nameIn).filter((one) => one !== place);

@@ -39,9 +39,13 @@ export const dependencyFails: Row<CauseOf<'dependency'>> = ({ target, isPartial 
     (isWaiting && systemOf(scheme)?.ifWaiting) ||
     `Look at what differs for ${formatNames(services)}: its calls, its credentials and its network.`;
   // A Kafka cluster is named after one of its brokers, which need not be the one that fails.
+  const kafkaAdvice =
+    place === nameIn(target.key)
+      ? `Check every broker of this Kafka, not only ${place}, and the network to them.`
+      : `Check the broker at ${place} first, then the others, and the network to them.`;
   const serverAdvice =
     scheme === 'kafka'
-      ? `Check every broker of this Kafka, not only ${place}, and the network to them.`
+      ? kafkaAdvice
       : `Check the server at ${place}, ${/^50[24]$/.test(worst?.code ?? '') ? 'and what it passes requests on to' : isWaiting ? 'its load, and the network to it' : 'and the network to it'}.`;
   const peers = [...new Set(calls.map(({ from }) => from))].filter((one) => services.includes(one.service));
   return {
