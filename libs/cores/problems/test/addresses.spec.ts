@@ -136,7 +136,7 @@ describe('a Redis Cluster', () => {
       {
         key: 'dependency/10.3.0.3:6379',
         title: 'Redis at 10.3.0.3:6379 refuses connections',
-        reason: expect.stringContaining('one of 3 nodes'),
+        reason: expect.stringContaining('one node of a cluster'),
       },
     ]);
     expect(world.open[0]?.aliases).toBeUndefined();
@@ -168,6 +168,14 @@ test.each([
   world.change('stock-1', { calls: [refused({ to: 'kafka://b:9092', cluster })] });
   world.run(10);
   expect(world.open).toHaveLength(count);
+});
+
+test('the key of a Sentinel stands for its primary', () => {
+  const cluster = 'sentinel:26379/main';
+  const calls = [{ to: 'redis://sentinel:26379', n: 0, cluster }, refused({ to: 'redis://10.3.0.1:6379', cluster })];
+  world.change('web-1', { calls });
+  world.run(10);
+  expect(world.open).toMatchObject([{ key: 'dependency/10.3.0.1:6379', aliases: ['dependency/sentinel:26379'] }]);
 });
 
 test('the lost broker of a Kafka is named, though the sends count under another', () => {
@@ -271,6 +279,6 @@ test('when Muster hears nobody, it pages once, and says that it may be cut off',
   world.add('coordinator', 1);
   world.set(['web-1', 'stock-1'], 'DOWN', SILENCE);
   world.run(15);
-  expect(world.open).toMatchObject([{ severity: 'critical', reason: expect.stringContaining('cut off') }]);
+  expect(world.open).toMatchObject([{ severity: 'critical', title: expect.stringContaining('cut off') }]);
   expect(JSON.stringify(world.open)).not.toContain('No member');
 });

@@ -20,7 +20,7 @@ export const outboundSchema = z.object({
   ips: ipsSchema.optional(),
   /** Only for HTTP and gRPC. */
   host: hostSchema.optional(),
-  /** The same for all nodes of a Kafka, a Redis Cluster, or a Redis with its Sentinels, and for no other cluster. */
+  /** The same for all nodes: the id of a Kafka, a seed of a Redis Cluster, or `SENTINEL/NAME`. */
   cluster: z.string().max(TARGET_LENGTH_MAX).optional(),
   /** The `HOST:PORT` of the forward proxy through which it is called. */
   proxy: z.string().max(TARGET_LENGTH_MAX).optional(),

@@ -1,5 +1,5 @@
 /** What a problem says of the other addresses that are involved. */
-import { formatCount, formatNames } from '@muster/explain';
+import { formatNames } from '@muster/explain';
 import { namespaceIn } from '@muster/membership';
 import { type Calls, dependencyKeyOf, hostIn, leadingOf, type Target, TOGETHER_MS, witnessesOf } from '@muster/reports';
 import type { Incident } from '../incidents/incidents.js';
@@ -8,16 +8,23 @@ import type { Cause } from '../links/cause.js';
 import { only } from '../symptoms/symptom.js';
 import { isLoopback } from '../topology/hosts.js';
 import { ALIASES_MAX } from '../topology/identities.js';
-import type { Context } from '../topology/topology.js';
+import type { Context, Topology } from '../topology/topology.js';
 import type { Finding } from './description.js';
 
 const keysIn = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ to }) => to))].flatMap((url) => dependencyKeyOf(url) ?? []);
 
 /** The calls to what is blamed. A service that reports its own trouble has always had its own key for that. */
-function callsTo(cause: Cause): readonly Calls[] {
-  if (cause.kind === 'brokers' || cause.kind === 'virtual-hosts') return cause.servers.flatMap(callsTo);
-  if (cause.kind === 'dependency') return witnessesOf(cause.target.calls, leadingOf(cause.target.failing));
+function callsTo(cause: Cause, topology: Topology): readonly Calls[] {
+  if (cause.kind === 'brokers' || cause.kind === 'virtual-hosts')
+    return cause.servers.flatMap((one) => callsTo(one, topology));
+  if (cause.kind === 'dependency') {
+    const { calls, failing } = cause.target;
+    // The address of a Sentinel stands for whichever server is the primary.
+    return failing.some((one) => topology.clusterOf(one)?.includes('/'))
+      ? calls
+      : witnessesOf(calls, leadingOf(failing));
+  }
   if (cause.kind === 'callers' || cause.kind === 'connection' || cause.kind === 'unanswered')
     return cause.target.service === null ? [] : cause.target.failing;
   const target =
@@ -35,7 +42,7 @@ export function otherKeysOf(
       .sort()
       .slice(0, ALIASES_MAX);
   // Muting an address must not hide a second fault under the same key.
-  const each = causes.map(callsTo);
+  const each = causes.map((one) => callsTo(one, topology));
   const aliases = listed(each.every(({ length }) => length > 0) ? each.flat() : [], [key]);
   const failing = only('calls', symptoms).flatMap(({ target, calls }) => (target.isExternal ? [] : calls));
   const dependencies = listed(failing, [key, ...aliases]);
@@ -60,7 +67,7 @@ export function serverSentences({ scheme, place, calls, failing }: Target, { top
   const namespaces = [...new Set(leading.flatMap(({ from }) => namespaceIn(from.tags) || []))];
   const which =
     first && topology.clusterOf(first) !== undefined
-      ? `It is one of ${formatCount(serverCount, 'node')} of a cluster.`
+      ? 'It is one node of a cluster.'
       : isLoopback(hostIn(place))
         ? `Each host or pod has its own ${place}: it fails for ${formatNames(callers)}.`
         : namespaces.length > 0 &&

@@ -75,6 +75,8 @@ function effectOf(
     return { effect: counted(crashes.length, 'crashed on it') };
   if (members.some(({ member }) => member.failing?.cause === 'check'))
     return { effect: counted(members.length, 'fails a check', 'fail a check') };
+  if (link.to.kind === 'zone' && link.to.isCutOff)
+    return { effect: counted(membersOf(members).length, 'is silent', 'are silent') };
   if (link.basis === 'shared-place' && members.length > 0)
     return { effect: counted(membersOf(members).length, 'has failed', 'have failed') };
   if (group?.condition === 'lags')

@@ -43,8 +43,8 @@ export const zone: Row<CauseOf<'zone'>> = ({ zone: value, members, lost, back, i
     return {
       ...common,
       kind,
-      title: `${who} of ${name} ${has} fallen silent`,
-      reason: `Muster hears none of its services, so it may be the one that is cut off, while they still work. ${isBraked ? PROTECTED : ''}`,
+      title: 'Muster hears none of your services, and may be cut off itself',
+      reason: `${formatCount(lost.length, 'member')} of ${formatNames(servicesOf(lost), 5)} ${has} fallen silent, and may still work. ${isBraked ? PROTECTED : ''}`,
       advice:
         "Try one of them as a user would. If it works, check Muster's network. If not, look for what they share: a host, a network or power.",
     };
