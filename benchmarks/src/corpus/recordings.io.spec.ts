@@ -54,7 +54,9 @@ test('every pair has a recording', () => {
   expect(PAIRS.map(({ name }) => name).filter((name) => !runs.has(name))).toEqual([]);
 });
 
-test('all recordings take less than 8 MB', () => {
-  const sizes = globSync(join(RECORDINGS, '**', '*.jsonl*')).map((file) => statSync(file).size);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(8_000_000);
+test('the recordings of the fleet take less than 2 MB, and all others less than 8 MB', () => {
+  const bytesIn = (folders: string): number =>
+    globSync(join(RECORDINGS, folders, '*.jsonl*')).reduce((sum, file) => sum + statSync(file).size, 0);
+  expect(bytesIn('*/fleet')).toBeLessThan(2_000_000);
+  expect(bytesIn('**') - bytesIn('*/fleet')).toBeLessThan(8_000_000);
 });

@@ -24,7 +24,7 @@ interface Pod {
 
 export class Fleet {
   /** The keys of the problems that blame each party. */
-  readonly keys: Record<string, string[]> = { dns: ['dependency/dns'], muster: ['cluster/silence'] };
+  readonly keys: Record<string, string[]> = { dns: ['dependency/dns'], muster: ['cluster/silence', 'zone/default'] };
   /** What a message may call the node of a cluster that a fault stops. */
   nodeNames: string[] | undefined;
   private readonly daemons = new Map<FleetPart, Daemon>();
