@@ -42,17 +42,19 @@ test('last words become a part of the verdict and of its event', async () => {
   expect(JSON.stringify(await json('/cluster/events?format=json&since=0'))).toContain(words);
 });
 
-test('an alias is listed with its address, however that is spelled, and one without a port is refused', async () => {
-  const load = () => loadConfig(coordinatorSchema, { env: { MUSTER_PROBLEMS_ALIASES: 'pooler=db:5432' } });
+test('an alias is listed with its address, however that is spelled, and a URL is refused', async () => {
+  const load = () =>
+    loadConfig(coordinatorSchema, { env: { MUSTER_PROBLEMS_ALIASES: 'pooler:6432=postgres://u:T0PSECRET@db:5432' } });
   expect(load).toThrow('HOST:PORT=SERVICE');
+  expect(load).not.toThrow('T0PSECRET');
   const { bus, json, until } = await start(undefined, {
-    MUSTER_PROBLEMS_ALIASES: 'API.example.com:443=stock, 127.0.0.1:6432=db:5432',
+    MUSTER_PROBLEMS_ALIASES: 'API.example.com:443=producer, 127.0.0.1:6432=db:5432',
   });
   const calls = ['https://api.example.com:443', 'postgres://localhost:6432'].map((to) => ({ to, n: 20, ms: 2 }));
   beating({ results: { count: 0, failed: 0, calls } }, overBus(bus));
   await until('node-1', 'HEALTHY');
   expect(clusterDependenciesSchema.parse((await json('/cluster/dependencies')).body).dependencies).toMatchObject([
-    { key: 'dependency/api.example.com:443', aliases: ['service/stock'] },
+    { key: 'dependency/api.example.com:443', aliases: ['service/producer'] },
     { key: 'dependency/localhost:6432', aliases: ['dependency/db:5432'] },
   ]);
 });

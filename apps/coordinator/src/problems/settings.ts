@@ -21,7 +21,7 @@ const aliases = z
       if (!ADDRESS.test(address) || !(ADDRESS.test(alias) || serviceSchema.safeParse(alias).success))
         context.addIssue({
           code: 'custom',
-          message: `${address}=${alias} must be HOST:PORT=SERVICE or HOST:PORT=HOST:PORT`,
+          message: 'each alias must be HOST:PORT=SERVICE or HOST:PORT=HOST:PORT',
         });
   })
   .overwrite((all) => Object.fromEntries(Object.entries(all).map((pair) => pair.map(placeOf))));

@@ -51,6 +51,22 @@ describe('a service under another name', () => {
     expect(listed()).toEqual({ 'dependency/shop-stock:80': undefined });
   });
 
+  test('loses a name whose calls succeed elsewhere', () => {
+    world.change('web-1', { calls: [SERVICE] });
+    world.change('stock-1', { inbound: { 'shop-stock': [ips.web] } });
+    world.run(6);
+    world.change('stock-1', { inbound: {} });
+    world.run(6);
+    expect(listed()).toEqual({ 'dependency/shop-stock:80': undefined });
+  });
+
+  test('is not blamed, nor is its caller, if the proxy that a setting names cannot be reached', () => {
+    world.facts = { ...world.facts, aliases: { 'edge:80': 'stock' } };
+    world.change('web-1', { calls: [refused({ to: 'http://edge:80', step: 'connect' })] });
+    world.run(10);
+    expect(world.chains).toEqual(['dependency/edge:80 > web']);
+  });
+
   test('is nobody if two services get its requests', () => {
     world.start('prices');
     world.change('web-1', { calls: [SERVICE] });
@@ -60,13 +76,15 @@ describe('a service under another name', () => {
   });
 
   test.each<[string, string[], string[]?]>([
-    ['stock.shop:80', ['service/stock > web']],
+    ['stock.shop:80', ['service/stock > web'], ['10.96.0.7']],
+    ['stock.shop:80', ['service/stock', 'dependency/stock.shop:80 > web']],
+    ['typo:80', ['service/stock', 'dependency/typo:80 > web']],
     ['app-2.corp.example:3000', ['service/stock > web'], ['10.1.0.2']],
     ['app-2.corp.example:4000', ['service/stock', 'dependency/app-2.corp.example:4000 > web'], ['10.1.0.2']],
     ['stock.other.svc:80', ['service/stock', 'dependency/stock.other.svc:80 > web']],
     ['api.example.com:80', ['service/stock > web']],
   ])('is found by namespace, resolved address or setting: %s', (place, chains, resolved = []) => {
-    world.facts = { ...world.facts, aliases: { 'api.example.com:80': 'stock' } };
+    world.facts = { ...world.facts, aliases: { 'api.example.com:80': 'stock', 'typo:80': 'stok' } };
     world.change('web-1', { calls: [{ to: `http://${place}`, ips: resolved, failures: failures('500') }] });
     world.change('stock-1', { failure: BUG });
     world.run(10);
@@ -140,6 +158,14 @@ describe('a Redis Cluster', () => {
       },
     ]);
     expect(world.open[0]?.aliases).toBeUndefined();
+  });
+
+  test('gets another key when another node fails, so that a mute of the first hides nothing', () => {
+    world.change('web-1', { calls: [refused(node(1)), node(2)] });
+    world.run(10);
+    world.change('web-1', { calls: [node(1), refused(node(2))] });
+    world.run(10);
+    expect(world.chains).toEqual(['dependency/10.3.0.2:6379 > web']);
   });
 
   test('is not its namesake in another namespace', () => {
@@ -233,6 +259,14 @@ describe('a server without an agent', () => {
     expect(world.open[0]?.dependencies).toEqual(['dependency/edge:80']);
   });
 
+  test.each([
+    ['429', () => world.change('stock-1', { failure: BUG })],
+    ['503', () => world.set('stock-1', 'LEFT')],
+  ])('keeps its %s beside a service that only strangers call', (code, inject) => {
+    fail('10.1.0.99', code, inject);
+    expect(world.chains).toContain('dependency/edge:80 > web');
+  });
+
   test('is at fault itself if it refuses connections', () => {
     fail('10.96.0.9', 'ECONNREFUSED', () => world.set('stock-1', 'DOWN', CRASH));
     expect(world.chains.toSorted()).toEqual(TWO.toSorted());
@@ -261,6 +295,12 @@ describe('the step at which calls fail', () => {
     ['proxy', 'ECONNREFUSED', PAY, ['The egress proxy at squid:3128 cannot be reached']],
     ['proxy', '503', BOTH, ['The egress proxy at squid:3128 does not pass calls on']],
     ['proxy', '503', PAY, ['HTTP server at pay.example:443 cannot be reached through the proxy']],
+    [
+      'proxy',
+      '503',
+      ['a.pay.example', 'b.pay.example'],
+      ['a', 'b'].map((one) => `HTTP server at ${one}.pay.example:443 cannot be reached through the proxy`),
+    ],
     ['connect', 'timeout', PAY, ['HTTP server at pay.example:443 does not accept connections in time']],
     ['tls', 'timeout', PAY, ['HTTP server at pay.example:443 does not finish the TLS handshake']],
     [undefined, 'throttled', PAY, ['HTTP server at pay.example:443 throttles its callers']],
@@ -281,4 +321,7 @@ test('when Muster hears nobody, it pages once, and says that it may be cut off',
   world.run(15);
   expect(world.open).toMatchObject([{ severity: 'critical', title: expect.stringContaining('cut off') }]);
   expect(JSON.stringify(world.open)).not.toContain('No member');
+  world.set('web-1', 'HEALTHY');
+  world.run(60);
+  expect(world.chains).toEqual(['service/stock']);
 });

@@ -1,5 +1,5 @@
 /** `muster problems KEY`: one problem, open or closed, with its timeline. */
-import { findProblem, plain, problemMarkdown, formatEnd } from '@muster/explain';
+import { findProblem, hasKey, plain, problemMarkdown, formatEnd } from '@muster/explain';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -42,7 +42,7 @@ export async function runProblem(context: CliContext, options: ProblemOptions): 
     terminal.print(...problemMarkdown(problem, (unixMs) => new Date(unixMs).toISOString()).split('\n'));
   else
     terminal.print(
-      ...(problem.key === key ? [] : [`${plain(key)} ${isOpen ? 'is' : 'was'} affected by this problem:`, '']),
+      ...(hasKey(problem, key) ? [] : [`${plain(key)} ${isOpen ? 'is' : 'was'} affected by this problem:`, '']),
       ...problemLines(terminal, problem, answer.mutes, context.nowUnixMs()),
       ...timelineLines(terminal, problem),
       ...(others.length === 0 ? [] : ['', `Other problems of ${plain(key)}`]),

@@ -19,7 +19,7 @@ export function DependencyPage(): ReactNode {
   return (
     <Page
       title={name}
-      headline={`${open[0]?.title ?? name}.`}
+      headline={`${open.find((one) => one.key === key)?.title ?? name}.`}
       lead="Its callers measure these figures, so they include the network."
     >
       <Columns

@@ -149,10 +149,10 @@ function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | '
   const others = all.problems.filter(
     (one) => one !== problem && (one.key === requestedKey || affectedIn(one, requestedKey)),
   );
-  if (problem.key === requestedKey && others.length === 0) return null;
+  if (hasKey(problem, requestedKey) && others.length === 0) return null;
   return (
     <div className={styles.places}>
-      {problem.key === requestedKey ? null : (
+      {hasKey(problem, requestedKey) ? null : (
         <p>
           <b>{affectedIn(problem, requestedKey)?.name ?? requestedKey.replace('dependency/', '')}</b>{' '}
           {isOpen ? 'is' : 'was'} affected by this problem.

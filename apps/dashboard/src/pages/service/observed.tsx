@@ -82,7 +82,7 @@ export function Callers({ targetKey }: { readonly targetKey: string }): ReactNod
         {callerRows(target)}
         {target.aliases && (
           <li>
-            <small>{aliasSentence(target)}</small>
+            <small>{aliasSentence(target)} These are the calls to this address.</small>
           </li>
         )}
       </ul>

@@ -1,6 +1,6 @@
 /** Calls that fail at a step which they share say nothing about their targets: they blame DNS, or the egress proxy. */
 import { namespaceIn } from '@muster/membership';
-import { addressIn, hostIn, isPrivateName, stepOf, worstOf } from '@muster/reports';
+import { addressIn, hostIn, isPrivateName, stepOf, type Target, worstOf } from '@muster/reports';
 import { DNS_KEY } from '../input/facts.js';
 import type { CallsSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -16,7 +16,7 @@ export const byStep: Explainer = (graph, context) => {
     const witnesses = own.filter(({ target }) => !target.isExternal);
     const isShared =
       context.past.open.has(key) ||
-      new Set(witnesses.map(({ target }) => hostIn(target.key))).size > 1 ||
+      new Set(witnesses.map(({ target }) => ownerOf(target))).size > 1 ||
       witnesses.some((one) => (key === DNS_KEY ? isOwnName(one) : one.isUnconnected));
     if (!isShared || !witnesses.some((one) => notable.has(one))) continue;
     // The connections to a proxy may be reported as well.
@@ -24,6 +24,13 @@ export const byStep: Explainer = (graph, context) => {
     graph.blame({ kind: key === DNS_KEY ? 'dns' : 'egress', key, symptoms }, 'shared-step');
   }
 };
+
+/** The names of one vendor share its name servers and its network. */
+const ownerOf = (target: Target): string =>
+  hostIn(target.place)
+    .split('.')
+    .slice(isPrivateName(target) ? 0 : -2)
+    .join('.');
 
 function keyOfStep({ calls, target }: CallsSymptom, { facts, topology }: Context): string | undefined {
   const step = stepOf(calls);

@@ -51,14 +51,18 @@ function link({ target, callers, service, trouble }: Path, graph: Graph): void {
 }
 
 function isTied(path: Path, graph: Graph, context: Context): boolean {
-  const { target, callers, service, knownBy } = path;
+  const { target, callers, service, knownBy, trouble } = path;
   // A virtual IP refuses connections when no pod is left. A proxy that refuses them is down itself.
   if (callers.every(({ isUnconnected }) => isUnconnected) && !(knownBy === 'name' && isGone(service))) return false;
   const calls = callers.flatMap((one) => one.calls);
+  // A server that refuses its callers passes on no failure. A service that has left in good order has shown none.
+  if (/^(?:4\d\d|throttled)$/.test(worstOf(calls)?.code ?? '') || (knownBy === 'stranger' && trouble.length === 0))
+    return false;
   const [bad, count] = [badOf(callers), sumOf(callers, (one) => one.count)];
   const { failed, missed } = unaccountedOf(service, graph, context);
   const wasTied = context.past.problems.some(
-    (one) => one.dependencies?.includes(target.key) && keysOf(one).includes(service.key),
+    (one) =>
+      one.dependencies?.includes(target.key) && [service, ...callers].every(({ key }) => keysOf(one).includes(key)),
   );
   if (wasTied) return isGone(service) || failed + missed >= bad / 2;
   const isWaiting = callers.some((one) => one.isWaiting);

@@ -66,4 +66,4 @@ function isLost(zone: Zone, zones: readonly Zone[]): boolean {
 }
 
 const isStillLost = ({ members, lost, back }: Zone): boolean =>
-  back.length > 0 || lost.length > LOST_SHARE.until * members.length;
+  back.length > 0 || lost.length > Math.max(1, LOST_SHARE.until * members.length);

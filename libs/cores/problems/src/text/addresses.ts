@@ -36,6 +36,8 @@ export function otherKeysOf(
   { key, causes, symptoms }: Incident,
   { topology }: Context,
 ): Pick<Finding, 'aliases' | 'dependencies'> {
+  const [lead] = causes;
+  if (lead?.kind === 'recovery') return lead.problem.aliases ? { aliases: lead.problem.aliases } : {};
   const listed = (calls: readonly Calls[], except: readonly string[]): string[] =>
     [...new Set(keysIn(calls.filter(({ to }) => topology.isListedAsDependency(to))))]
       .filter((one) => !except.includes(one))

@@ -5,6 +5,7 @@ import {
   type Address,
   addressIn,
   dependencyKeyOf,
+  failingAmong,
   hostIn,
   type Identity,
   isUnreached,
@@ -13,6 +14,7 @@ import {
 } from '@muster/reports';
 import { type Facts, serviceKey, type Watched } from '../input/facts.js';
 import { hasVirtualHosts, isIp, isLoopback, machineOf, portIn, qualified } from './hosts.js';
+import { isAnswering } from './members.js';
 import { learnedNames, type ServiceNames } from './service-names.js';
 
 export type IdentityFacts = Pick<Facts, 'members' | 'reports' | 'aliases'>;
@@ -29,6 +31,10 @@ interface Endpoint extends Address {
   readonly clusters: Set<string>;
   /** 2: calls do not reach it. 1: they fail there. */
   trouble: number;
+  /** For some caller, that is more than a stray error. */
+  isFailing?: boolean;
+  /** Calls fail before they are sent. */
+  isUnconnected?: boolean;
   identity: Identity;
 }
 
@@ -59,6 +65,7 @@ export class Identities {
   private readonly byUrl = new Map<string, Parsed>();
   private readonly endpoints: Endpoint[] = [];
   private readonly ownerOf: (address: Address) => Owner | null;
+  private readonly isServed = new Map<string, boolean>();
   /** By `SERVICE.NAMESPACE`. */
   private readonly namespaced = new Map<string, string>();
 
@@ -136,6 +143,7 @@ export class Identities {
 
   private gather(member: Watched): void {
     const { service, status, tags } = member;
+    this.isServed.set(service, this.isServed.get(service) === true || isAnswering(member));
     if (namespaceIn(tags)) this.namespaced.set(`${service}.${namespaceIn(tags)}`, service);
     const report = status === 'LEFT' || member.isReplaced ? undefined : this.facts.reports?.of(member);
     for (const call of report?.calls ?? []) {
@@ -146,7 +154,10 @@ export class Identities {
       // Redis has no id, so its clients give a name from their settings, which holds only in their namespace.
       if (cluster !== undefined)
         endpoint.clusters.add(endpoint.scheme === 'redis' ? `${cluster}@${namespaceIn(tags)}` : cluster);
-      if (!report?.isStale) endpoint.trouble = Math.max(endpoint.trouble, troubleOf(call));
+      if (report?.isStale || !(call.failures ?? call.overdue)) continue;
+      endpoint.trouble = Math.max(endpoint.trouble, troubleOf(call));
+      endpoint.isFailing ||= failingAmong([call], { isOpen: false }).length > 0;
+      endpoint.isUnconnected ||= call.step !== undefined;
     }
   }
 
@@ -155,18 +166,28 @@ export class Identities {
     return Object.hasOwn(aliases, place) ? aliases[place] : undefined;
   }
 
+  private otherAddressOf(address: Address): string | undefined {
+    const alias = this.aliasOf(address);
+    return alias?.includes(':') ? alias : undefined;
+  }
+
   /** Undefined for a dependency. */
   private serviceUrlOf(endpoint: Endpoint): string | undefined {
     const { url, scheme, id, resolved } = endpoint;
     const alias = this.aliasOf(endpoint);
-    if (alias !== undefined) return alias.includes(':') ? undefined : `muster://${alias}`;
+    if (alias?.includes(':')) return undefined;
+    // A mistyped alias must not invent a service. A proxy that cannot be reached while its service runs is at fault itself.
+    if (alias !== undefined && this.isServed.has(alias))
+      return endpoint.isUnconnected && this.isServed.get(alias) ? undefined : `muster://${alias}`;
     if (this.ownerOf(endpoint) !== null) return url;
     const places = Array.from(resolved, (one) => one.split('@')[0] ?? '');
     const [owner, ...others] = new Set(places.map((place) => this.ownerOf({ scheme, place })?.service));
     if (owner !== undefined && others.length === 0)
       return places.length === 1 ? `${scheme}://${places[0]}` : `muster://${owner}`;
+    // `stock.shop` may also be somebody's public domain.
+    const namespaced = resolved.size > 0 ? this.namespaced.get(hostIn(id)) : undefined;
     // A database is often named after the service that owns it.
-    const service = hasVirtualHosts(scheme) && (this.names.all.get(id)?.service ?? this.namespaced.get(hostIn(id)));
+    const service = hasVirtualHosts(scheme) && (this.names.all.get(id)?.service ?? namespaced);
     return service ? `muster://${service}` : undefined;
   }
 
@@ -175,7 +196,7 @@ export class Identities {
     const aliased = new Set(Object.values(this.facts.aliases ?? {}));
     for (const endpoint of all) {
       const { id, scheme, place, resolved, clusters } = endpoint;
-      const alias = this.aliasOf(endpoint) ?? (aliased.has(place) ? place : undefined);
+      const aliases = [this.otherAddressOf(endpoint) ?? [], aliased.has(place) ? place : []].flat();
       const ids = Array.from(clusters, (one) => `cluster/${one}`);
       // A name of several servers is none of them. A Kafka client counts all its calls under one broker.
       const same = [
@@ -183,30 +204,32 @@ export class Identities {
         ...(scheme === 'kafka' ? ids : []),
       ];
       for (const other of same) servers.join(id, other);
-      for (const other of [...same, ...ids, ...(alias ? [`alias/${alias}`] : [])]) wholes.join(id, other);
+      for (const other of [...same, ...ids, ...aliases.map((one) => `alias/${one}`)]) wholes.join(id, other);
     }
     for (const own of Map.groupBy(all, ({ id }) => wholes.rootOf(id)).values()) {
-      const place = this.placeOf(own);
+      const place = this.placeOf(own, servers);
       for (const one of own) one.identity = { url: `${one.scheme}://${place}`, server: servers.rootOf(one.id) };
     }
   }
 
-  /** A problem keeps its key. A new one gets that of the node which fails, and rather a name than a number. */
-  private placeOf(own: readonly Endpoint[]): string {
+  /** That of the server which fails, and rather a name than a number. A problem keeps its key until another one fails. */
+  private placeOf(own: readonly Endpoint[], servers: DisjointSets): string {
     const isNamed = ({ place }: Endpoint): number => Number(!isIp(hostIn(place)) && !isLoopback(hostIn(place)));
-    const places = [
-      ...own.flatMap((one) => this.aliasOf(one) ?? []),
-      ...own
-        .toSorted(
-          (a, b) =>
-            b.trouble - a.trouble ||
-            isNamed(b) - isNamed(a) ||
-            a.place.length - b.place.length ||
-            (a.place < b.place ? -1 : 1),
-        )
-        .map(({ place }) => place),
-    ];
-    return places.find((place) => this.known.has(`dependency/${place}`)) ?? places[0] ?? '';
+    const sorted = own.toSorted(
+      (a, b) =>
+        b.trouble - a.trouble ||
+        isNamed(b) - isNamed(a) ||
+        a.place.length - b.place.length ||
+        (a.place < b.place ? -1 : 1),
+    );
+    const worst = own.filter(({ trouble }) => trouble === sorted[0]?.trouble);
+    const troubled = new Set(worst.map(({ id }) => servers.rootOf(id)));
+    const better = new Set(own.map(({ place }) => place));
+    for (const { id, place } of own) if (troubled.has(servers.rootOf(id))) better.delete(place);
+    const all = [...own.flatMap((one) => this.otherAddressOf(one) ?? []), ...sorted.map(({ place }) => place)];
+    const fitting = all.filter((place) => !better.has(place));
+    const kept = worst.some(({ isFailing }) => isFailing) ? fitting : all;
+    return kept.find((place) => this.known.has(`dependency/${place}`)) ?? fitting[0] ?? '';
   }
 }
 

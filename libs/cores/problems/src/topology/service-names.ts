@@ -1,6 +1,6 @@
 /** Learns the names under which services are called, such as that of a Kubernetes Service. Nothing is routed by them. */
 import { addressIn, hostIn, NAMES } from '@muster/reports';
-import type { Facts, Watched } from '../input/facts.js';
+import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
 import { isLoopback, ownHostOf, qualified } from './hosts.js';
 
 export interface ServiceNames {
@@ -21,11 +21,28 @@ export function learnedNames(facts: Pick<Facts, 'members' | 'reports'>, before: 
   const nowMs = facts.reports?.nowMs;
   if (nowMs === undefined || nowMs - before.learnedAtMs < NAMES.everyMs) return before;
   const all = new Map([...before.all].filter(([, { seenAtMs }]) => nowMs - seenAtMs < NAMES.keptMs));
+  for (const name of movedAmong(all, facts)) all.delete(name);
   for (const [name, [service, other]] of claimsOf(facts)) {
     all.delete(name);
     if (service !== undefined && other === undefined) all.set(name, { service, seenAtMs: nowMs });
   }
   return { learnedAtMs: nowMs, all: new Map([...all].slice(-NAMES_MAX)) };
+}
+
+/** The names whose calls succeed, although their service no longer gets any. */
+function movedAmong(all: ServiceNames['all'], facts: Pick<Facts, 'members' | 'reports'>): string[] {
+  const members = all.size === 0 ? [] : facts.members;
+  const served = new Map<string, Set<string>>();
+  for (const one of members)
+    for (const { host } of facts.reports?.of(one)?.peers?.inbound ?? []) add(served, one.service, host);
+  return members.flatMap((from) => {
+    const { calls = [], peers } = freshReportOf(from, facts) ?? {};
+    return (peers?.outbound ?? []).flatMap(({ to, host }) => {
+      if (host === undefined || !calls.some((one) => one.to === to && one.n > 0 && !one.failures)) return [];
+      const name = nameOf({ to, from });
+      return served.get(all.get(name)?.service ?? '')?.has(host) ? [] : name;
+    });
+  });
 }
 
 /** By qualified address: the services that get its requests straight from the members that call it. */
