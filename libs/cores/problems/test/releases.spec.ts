@@ -138,3 +138,16 @@ test('accepted failures stay accepted when their share passes 10%', () => {
   run(3600, 60);
   expect(rollout()).toMatchObject({ blame: null, acceptedAtMs });
 });
+
+test('a start is compared with the release that it replaces, also just after another rollout', () => {
+  start(tagsOf('shop', OLD));
+  run(120);
+  running = [];
+  start(tagsOf('shop', NEW));
+  run(60);
+  const [nodeId = ''] = start(tagsOf('shop', NEXT)).nodeIds;
+  run(5);
+  const view = world.reports.view(world.nowUnixMs);
+  const now = view.startOf({ service: 'shop', nodeId })!;
+  expect(view.startsOf('shop')?.before(now, now.startedMs)?.tags).toEqual(tagsOf('shop', NEW));
+});

@@ -2,7 +2,7 @@
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
 import { type Address, addressIn, productOf } from './addresses.js';
 import { RECOVERY_MS, ROLLOUT_GAP_MS, SINCE_START_MS, STARTED_MS, TESTED_MS } from './policy.js';
-import { workloadOf } from './releases.js';
+import { isOtherRelease, workloadOf } from './releases.js';
 
 /** One process. */
 export interface Start {
@@ -115,7 +115,12 @@ export class Starts {
     const workload = workloadOf(tags);
     const rankOf = (one: Start): number =>
       4 * Number(one.nodeId === nodeId) + 2 * Number(workloadOf(one.tags) === workload) + Number(one.role === 'server');
+    // After two rollouts in quick succession, it is the later release that was replaced.
+    const [replaced] = earlier
+      .filter((one) => isOtherRelease(one.tags, tags))
+      .sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     return earlier
+      .filter((one) => !replaced || !isOtherRelease(one.tags, tags) || !isOtherRelease(one.tags, replaced.tags))
       .filter(({ lastSeenMs }) => Math.min(atMs, lastMs) - lastSeenMs < ROLLOUT_GAP_MS)
       .sort((a, b) => rankOf(b) - rankOf(a) || a.startedMs - b.startedMs)[0];
   }
