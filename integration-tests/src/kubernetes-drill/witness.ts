@@ -58,14 +58,20 @@ async function callOnce(): Promise<void> {
   seen.answers[member] = (seen.answers[member] ?? 0) + 1;
 }
 
+async function count(request: Promise<void>): Promise<void> {
+  await request.catch((error: Error) => {
+    seen.failed += 1;
+    seen.failures.push(`${new Date().toISOString()} ${error.message} ${(error.cause as Error)?.message ?? ''}`);
+    if (seen.failures.length > FAILURES_KEPT) seen.failures.shift();
+  });
+  seen.requests += 1;
+}
+
 async function call(): Promise<never> {
   for (;;) {
-    await (SHOP_URL ? buyOnce() : callOnce()).catch((error: Error) => {
-      seen.failed += 1;
-      seen.failures.push(`${new Date().toISOString()} ${error.message} ${(error.cause as Error)?.message ?? ''}`);
-      if (seen.failures.length > FAILURES_KEPT) seen.failures.shift();
-    });
-    seen.requests += 1;
+    // Customers keep coming while others wait.
+    if (SHOP_URL) void count(buyOnce());
+    else await count(callOnce());
     await pause(Math.max(SHOP_URL ? SHOP_PAUSE_MS : PAUSE_MS, pausedUntilMs - performance.now()));
   }
 }
