@@ -226,3 +226,10 @@ test('a consumer that is stuck on the database belongs to it, also before its me
   world.run(10);
   expect(world.sent).toEqual(['opened dependency/db:5432']);
 });
+
+test('a few failures with the status that its caller gets are enough to blame the service, and not the way to it', () => {
+  world.add('web', 1);
+  const calls = [call('http://orders:80', { n: 5, failures: failures({ failed: 5, streak: 5, class: 'remote' }) })];
+  world.report('web-1', { results: { count: 0, failed: 0, calls } });
+  expect(report([], { ...BUG, failed: 4, streak: 4 }, 10)).toEqual(['service/orders']);
+});

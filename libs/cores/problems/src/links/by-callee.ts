@@ -94,7 +94,9 @@ function confirming(
   const isOfHandler =
     isOfMessages(calls) &&
     work.some(({ route, failures }) => isHandler(route) && failures.streak >= FAILURES_MIN && failures.failed > 0);
-  if (isOfHandler || sumOf(work, failedCallsOf) >= Math.max(HANDFUL, theirs / 2)) return work;
+  // A service that reports the very status which its callers get needs no handful.
+  const isSame = work.some(({ failures }) => failures.code === worstOf(calls.calls)?.code);
+  if (isOfHandler || sumOf(work, failedCallsOf) >= Math.max(isSame ? FAILURES_MIN : HANDFUL, theirs / 2)) return work;
   return isOfMessages(calls) && calls.isWaiting && !isExplained ? only('handler', all) : [];
 }
 
