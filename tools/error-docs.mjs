@@ -13,7 +13,7 @@ const MADE = [
 ];
 const BUS_CODES = /export type BusErrorCode = ([^;]+);/;
 /** System and library codes, which Muster only reads. */
-const FOREIGN = /^E[A-Z]+$|^ERR_|^UND_ERR|^FST_|^SQLITE_/;
+const FOREIGN = /^E[A-Z]+$|^ERR_|^UND_ERR|^FST_|^SQLITE_|^CLUSTERDOWN$/;
 
 function sources(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
