@@ -67,11 +67,13 @@ describe.each(DATABASE_KINDS)('on %s', (kind) => {
     ['log_record_by_id', `'${records[777]?.id}'`],
     ['log_record_by_id', `'${randomUUID()}'`],
   ])('%s reads at most 40 buffers', async (name, given) => {
-    const buffers = await database.use(async (manager) => {
-      // The first call of a session also reads the catalogue.
-      await manager.query(`SELECT * FROM ${name}(${given})`);
-      return (await planOf(manager, `SELECT * FROM ${name}(${given})`, []))[0];
-    });
+    const buffers = await database.use((session) =>
+      session.transaction(async (manager) => {
+        // The first call also reads the catalogue. So would one in a later transaction, after an automatic ANALYZE.
+        await manager.query(`SELECT * FROM ${name}(${given})`);
+        return (await planOf(manager, `SELECT * FROM ${name}(${given})`, []))[0];
+      }),
+    );
     expect(buffers!['Shared Hit Blocks'] + buffers!['Shared Read Blocks']).toBeLessThanOrEqual(40);
   });
 
