@@ -37,8 +37,8 @@ export const summaryOfHosts = (hosts: readonly CallTarget[]): [name: string, not
 
 /** The service behind an address, or its other names and nodes; empty if none is known. */
 export function aliasSentence({ key, aliases = [] }: CallTarget): string {
+  if (aliases.length === 0) return '';
   const [own, ...names] = [key, ...aliases].map((one) => one.slice(one.indexOf('/') + 1));
-  if (names.length === 0) return '';
   return aliases[0]?.startsWith('service/')
     ? `${own} is the service ${names[0]}.`
     : `${formatNames([own ?? '', ...names].sort(), 6)} are one dependency.`;
