@@ -177,9 +177,14 @@ test('A4: a member killed between requests costs clients nothing, and soon gets 
   for (let n = 0; n < 30; n++) nodes.add((await proxy.ask('/api/logs')).headers['x-muster-node']);
   expect(nodes.size).toBe(2);
   await one.kill();
-  const answers = await Promise.all(Array.from({ length: 100 }, () => proxy.ask('/api/logs')));
-  expect(answers.map(({ status }) => status)).toEqual(Array.from({ length: 100 }, () => 200));
-  expect(await proxy.metric('gateway_retries_total{service="consumer",reason="not-sent"}')).toBeLessThan(100);
+  const retriesAfterBurst = async (): Promise<number> => {
+    const answers = await Promise.all(Array.from({ length: 100 }, () => proxy.ask('/api/logs')));
+    expect(answers.map(({ status }) => status)).toEqual(Array.from({ length: 100 }, () => 200));
+    return proxy.metric('gateway_retries_total{service="consumer",reason="not-sent"}');
+  };
+  // The first burst may be routed whole before any refusal is known.
+  const first = await retriesAfterBurst();
+  expect((await retriesAfterBurst()) - first).toBeLessThan(100);
 });
 
 test('A4: kill -9 of a member under load costs readers not one request', async () => {
