@@ -29,6 +29,7 @@ const HOOKS = [
   'undici',
   'net',
   'context',
+  'operations',
   'signals',
   'stalls',
   'variables',

@@ -8,7 +8,7 @@ import type { Cohort } from './pending.js';
 import { type Connection, obstacleOf } from './sockets.js';
 import { POOL_TIMEOUT, type Target } from './target.js';
 import { isThrottled, mayThrottle, THROTTLED } from './throttling.js';
-import type { Use } from './work.js';
+import type { Use } from './use.js';
 
 export interface CallRule {
   /**
@@ -129,6 +129,7 @@ export class Call implements Outcome {
   }
 
   failed(error: unknown): void {
+    if (this.work?.isOver === false && !this.target.isIgnored) this.work.callError = error;
     const { name, cause } = fieldsOf(error);
     const isTimeout = name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError';
     if (!isTimeout && (name === 'AbortError' || name === 'CanceledError') && this.rule.kind !== 'checkout')

@@ -2,7 +2,8 @@
 import { BUCKETS, type Histogram as Encoded, HISTOGRAMS_MAX, type Usage, USES_MAX } from '@muster/contracts';
 import { hasContext } from './context.js';
 import { Statuses } from './statuses.js';
-import type { Use, Work } from './work.js';
+import type { Use } from './use.js';
+import type { Work } from './work.js';
 
 /** So many are sent each second, or this share of all if that is more. */
 const PER_SECOND = { least: 1.25, share: 1 / 40 };

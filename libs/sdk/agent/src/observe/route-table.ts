@@ -84,6 +84,7 @@ export class RouteTable {
     const route = this.route(name);
     route.results.add(nowMs, nowMs - (work?.startedMs ?? nowMs));
     if (work === undefined) return;
+    work.name = name;
     route.durations.addWork(work, nowMs, false);
     route.durations.statuses.add(status);
     route.newestMs = Math.max(route.newestMs, work.startedMs);
@@ -94,6 +95,7 @@ export class RouteTable {
   failed(name: string, nowMs: number, work: Work, failure: Failure): void {
     const { results, durations, survivedAtMs } = this.route(name);
     if (failure.class !== 'timeout') work.isTimed = false;
+    work.name = name;
     durations.addWork(work, nowMs, true);
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
     const origin =

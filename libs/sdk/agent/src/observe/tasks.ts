@@ -104,6 +104,7 @@ export class Tasks {
     if (ofTransport && this.routes.isFailing(ofTransport.rule.name))
       this.routes.succeeded(ofTransport.rule.name, this.nowMs());
     const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end);
+    task.work.name = given.name;
     if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
     if (given.isWatched) this.watchedCount += 1;
     return task;

@@ -2,55 +2,25 @@
 import { busyMsAt, responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { type Failure, isCallersFault } from './failure.js';
 import { type Origin, originOf, quotedOriginOf } from './origins.js';
+import { noteWoken } from './self-time.js';
 import type { Target } from './target.js';
+import { Use } from './use.js';
 
 const TARGETS_MAX = 16;
 /** Work that fails sooner has merely not awaited its call. */
 const TIME_LIMIT_MS_MIN = 500;
 
-/** The calls of one piece of work to one target. */
-export class Use {
-  /** The latest failure. It outlasts later successes, such as that of a rollback. */
-  failure: Failure | undefined;
-  hasRecovered = false;
-  /** Of the calls that have ended and expected a prompt answer. */
-  count = 0;
-  serverMs = 0;
-  poolMs = 0;
-  private pendingCount = 0;
-  private sinceMs = 0;
-  private endedMs = 0;
-
-  constructor(readonly target: Target) {}
-
-  get isPending(): boolean {
-    return this.pendingCount > 0;
-  }
-
-  /** Only that can explain a bug: `fetch` does not throw for a status, so the program may read the body of an error. */
-  get endedWithBadStatus(): boolean {
-    return !this.hasRecovered && /^(?:\d{3}|throttled)$/.test(this.failure?.code ?? '');
-  }
-
-  begin(nowMs: number): void {
-    if (this.pendingCount++ === 0) this.sinceMs = nowMs;
-  }
-
-  end(nowMs: number): void {
-    if (--this.pendingCount === 0) this.endedMs += nowMs - this.sinceMs;
-  }
-
-  /** Parallel calls count once. */
-  waitedMs(nowMs: number): number {
-    return this.endedMs + (this.isPending ? nowMs - this.sinceMs : 0);
-  }
-}
-
 export class Work {
   isOver = false;
   /** False if its duration says nothing about the service, because its client sets the pace. */
   isTimed = true;
+  /** Its route, once it has been counted. */
+  name: string | undefined;
+  /** For how long the event loop has run its own code. */
+  selfMs = 0;
   readonly uses: Use[] = [];
+  /** The error of its last failed call, also one that says nothing against the server, such as a duplicate key. */
+  callError: unknown;
 
   private readonly responsiveMs: number;
   private readonly busyBeforeMs: number;
@@ -61,7 +31,7 @@ export class Work {
     private readonly queuedMs = 0,
   ) {
     this.responsiveMs = responsiveMsAt(startedMs);
-    this.busyBeforeMs = busyMsAt(startedMs);
+    this.busyBeforeMs = noteWoken(this, startedMs);
   }
 
   durationMs(nowMs: number): number {
@@ -128,6 +98,7 @@ export class Work {
   end(): void {
     this.isOver = true;
     this.uses.length = 0;
+    this.callError = undefined;
   }
 }
 

@@ -146,6 +146,12 @@ export class Requests {
     });
   }
 
+  /** The route of any work, as it may leave the process. */
+  nameOf(work: Pick<Work, 'name'>): string | undefined {
+    const open = work.name === undefined ? this.uncounted.find((one) => one.work === work) : undefined;
+    return this.shown([work.name ?? (open && routeOf(open)) ?? []].flat()).map(shownWork)[0];
+  }
+
   /** The names under which routes may leave the process. Source files are read only while a name lacks evidence. */
   private shown(routes: readonly string[]): string[] {
     const { sourceSegments } = this;
@@ -184,7 +190,7 @@ export class Requests {
     if (!isCounted) this.remove(exchange);
     const { headersSent, statusCode, writableEnded } = exchange.response;
     const nowMs = this.nowMs();
-    const route = routeOf(exchange);
+    const route = (exchange.work.name = routeOf(exchange));
     if (exchange.work.startedMs < nowMs - PROMPT_MS && isTransferOrPoll(exchange)) exchange.work.isTimed = false;
     const failure = this.failureOf(exchange, route, nowMs - exchange.work.startedMs);
     if (failure === undefined && writableEnded && statusCode < 400)
