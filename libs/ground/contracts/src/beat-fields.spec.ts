@@ -47,7 +47,26 @@ const usual: Beat = {
         uses: [{ to: 'redis://a:1', n: 2, ms: 3, poolMs: 1, waitMs: 2 }],
       },
     ],
-    usage: { upMs: 5000, n: 9, ms: 9, busyMs: 2, cpuMs: 2, runQueueMs: 1, gcMs: 1 },
+    usage: {
+      upMs: 5000,
+      n: 9,
+      ms: 9,
+      busyMs: 2,
+      cpuMs: 2,
+      runQueueMs: 1,
+      gcMs: 1,
+      busiest: { route: 'GET /a', n: 1, ms: 2, busyMs: 3 },
+    },
+    operations: {
+      upMs: 9,
+      spanMs: 9,
+      targets: [
+        {
+          to: 'postgres://db:5432',
+          top: [{ of: 'SELECT a', n: 2, ms: 1.5, failed: 1, usualMs: 0.5, route: 'GET /a' }],
+        },
+      ],
+    },
     subscriptions: '1a2b3c',
     isEjected: true,
     peers: {
@@ -66,6 +85,9 @@ const usual: Beat = {
         slow: 3,
         queued: 1,
         step: 'lookup',
+        troubled: [{ of: 'SELECT a', waiting: 2, ms: 900, route: 'GET /a', overtaken: 1, failed: 0 }],
+        transactions: [{ route: '', ms: 4000, operations: ['LOCK a'], running: 'SELECT' }],
+        holders: [{ route: 'GET /a', n: 2, of: 3, ms: 900, idle: 1, ended: 1 }],
         failures,
         isBackground: true,
         local: { overdue: 1, failures },

@@ -139,6 +139,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     usage,
     subscriptions,
     calls,
+    operations,
     peers,
     isEjected,
   } = json;
@@ -161,6 +162,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (subscriptions !== undefined && !isText(subscriptions, 0, 1500)) return null;
   const callsRead = calls === undefined ? undefined : readList(calls, 32, readCallsItem);
   if (callsRead === null) return null;
+  const operationsRead = operations === undefined ? undefined : readOperations(operations);
+  if (operationsRead === null) return null;
   const peersRead = peers === undefined ? undefined : readOtherPeers(peers);
   if (peersRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
@@ -176,6 +179,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (usageRead !== undefined) result.usage = usageRead;
   if (subscriptions !== undefined) result.subscriptions = subscriptions;
   if (callsRead !== undefined) result.calls = callsRead;
+  if (operationsRead !== undefined) result.operations = operationsRead;
   if (peersRead !== undefined) result.peers = peersRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
   return result;
@@ -222,9 +226,71 @@ function readOutboundItem(
   return result;
 }
 
+function readOperations(json: unknown): NonNullable<NonNullable<Beat['results']>['operations']> | null {
+  if (!isFields(json)) return null;
+  const { upMs, spanMs, targets } = json;
+  if (!isNumber(upMs, 0, Infinity)) return null;
+  if (!isNumber(spanMs, 0, Infinity)) return null;
+  const targetsRead = readList(targets, 4, readTargetsItem);
+  if (targetsRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['operations']> = { upMs, spanMs, targets: targetsRead };
+  return result;
+}
+
+function readTargetsItem(
+  json: unknown,
+): NonNullable<NonNullable<Beat['results']>['operations']>['targets'][number] | null {
+  if (!isFields(json)) return null;
+  const { to, top } = json;
+  if (!isText(to, 1, 280)) return null;
+  const topRead = readList(top, 9, readTopItem);
+  if (topRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['operations']>['targets'][number] = { to, top: topRead };
+  return result;
+}
+
+function readTopItem(
+  json: unknown,
+): NonNullable<NonNullable<Beat['results']>['operations']>['targets'][number]['top'][number] | null {
+  if (!isFields(json)) return null;
+  const { of, n, ms, failed, usualMs, route } = json;
+  if (!isText(of, 0, 128)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (failed !== undefined && !isWhole(failed, 0, Infinity)) return null;
+  if (usualMs !== undefined && !isNumber(usualMs, 0, Infinity)) return null;
+  if (route !== undefined && !isText(route, 0, 200)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['operations']>['targets'][number]['top'][number] = {
+    of,
+    n,
+    ms,
+  };
+  if (failed !== undefined) result.failed = failed;
+  if (usualMs !== undefined) result.usualMs = usualMs;
+  if (route !== undefined) result.route = route;
+  return result;
+}
+
 function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['calls']>[number] | null {
   if (!isFields(json)) return null;
-  const { to, peer, n, ms, old, poolMs, overdue, slow, queued, failures, step, isBackground, local } = json;
+  const {
+    to,
+    peer,
+    n,
+    ms,
+    old,
+    poolMs,
+    overdue,
+    slow,
+    queued,
+    failures,
+    step,
+    isBackground,
+    local,
+    troubled,
+    transactions,
+    holders,
+  } = json;
   if (!isText(to, 1, 280)) return null;
   if (peer !== undefined && !isText(peer, 0, 280)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
@@ -240,6 +306,12 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (isBackground !== undefined && !(typeof isBackground === 'boolean')) return null;
   const localRead = local === undefined ? undefined : readLocal(local);
   if (localRead === null) return null;
+  const troubledRead = troubled === undefined ? undefined : readList(troubled, 5, readTroubledItem);
+  if (troubledRead === null) return null;
+  const transactionsRead = transactions === undefined ? undefined : readList(transactions, 3, readTransactionsItem);
+  if (transactionsRead === null) return null;
+  const holdersRead = holders === undefined ? undefined : readList(holders, 3, readHoldersItem);
+  if (holdersRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['calls']>[number] = { to, n, ms };
   if (peer !== undefined) result.peer = peer;
   if (old !== undefined) result.old = old;
@@ -251,6 +323,72 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (step !== undefined) result.step = step;
   if (isBackground !== undefined) result.isBackground = isBackground;
   if (localRead !== undefined) result.local = localRead;
+  if (troubledRead !== undefined) result.troubled = troubledRead;
+  if (transactionsRead !== undefined) result.transactions = transactionsRead;
+  if (holdersRead !== undefined) result.holders = holdersRead;
+  return result;
+}
+
+function readHoldersItem(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['holders']>[number] | null {
+  if (!isFields(json)) return null;
+  const { route, n, of, ms, idle, ended } = json;
+  if (route !== undefined && !isText(route, 0, 200)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isWhole(of, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (!isWhole(idle, 0, Infinity)) return null;
+  if (!isWhole(ended, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['holders']>[number] = {
+    n,
+    of,
+    ms,
+    idle,
+    ended,
+  };
+  if (route !== undefined) result.route = route;
+  return result;
+}
+
+function readTransactionsItem(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['transactions']>[number] | null {
+  if (!isFields(json)) return null;
+  const { route, ms, operations, running } = json;
+  if (route !== undefined && !isText(route, 0, 200)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  const operationsRead = readList(operations, 6, (one) => (isText(one, 0, 128) ? one : null));
+  if (operationsRead === null) return null;
+  if (running !== undefined && !isText(running, 0, 128)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['transactions']>[number] = {
+    ms,
+    operations: operationsRead,
+  };
+  if (route !== undefined) result.route = route;
+  if (running !== undefined) result.running = running;
+  return result;
+}
+
+function readTroubledItem(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['troubled']>[number] | null {
+  if (!isFields(json)) return null;
+  const { of, waiting, ms, route, overtaken, failed } = json;
+  if (!isText(of, 0, 128)) return null;
+  if (!isWhole(waiting, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (route !== undefined && !isText(route, 0, 200)) return null;
+  if (!isWhole(overtaken, 0, Infinity)) return null;
+  if (!isWhole(failed, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['troubled']>[number] = {
+    of,
+    waiting,
+    ms,
+    overtaken,
+    failed,
+  };
+  if (route !== undefined) result.route = route;
   return result;
 }
 
@@ -270,7 +408,7 @@ function readLocal(
 
 function readUsage(json: unknown): NonNullable<NonNullable<Beat['results']>['usage']> | null {
   if (!isFields(json)) return null;
-  const { upMs, n, ms, busyMs, cpuMs, runQueueMs, gcMs } = json;
+  const { upMs, n, ms, busyMs, cpuMs, runQueueMs, gcMs, busiest } = json;
   if (!isNumber(upMs, 0, Infinity)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
@@ -278,7 +416,21 @@ function readUsage(json: unknown): NonNullable<NonNullable<Beat['results']>['usa
   if (!isNumber(cpuMs, 0, Infinity)) return null;
   if (!isNumber(runQueueMs, 0, Infinity)) return null;
   if (!isNumber(gcMs, 0, Infinity)) return null;
+  const busiestRead = busiest === undefined ? undefined : readBusiest(busiest);
+  if (busiestRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['usage']> = { upMs, n, ms, busyMs, cpuMs, runQueueMs, gcMs };
+  if (busiestRead !== undefined) result.busiest = busiestRead;
+  return result;
+}
+
+function readBusiest(json: unknown): NonNullable<NonNullable<NonNullable<Beat['results']>['usage']>['busiest']> | null {
+  if (!isFields(json)) return null;
+  const { route, n, ms, busyMs } = json;
+  if (!isText(route, 1, 200)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isNumber(ms, 0, Infinity)) return null;
+  if (!isNumber(busyMs, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['usage']>['busiest']> = { route, n, ms, busyMs };
   return result;
 }
 

@@ -29,6 +29,7 @@ import {
   nearLimitSchema,
   routeReportSchema,
   SUBSCRIPTIONS_MAX,
+  topOperationsSchema,
   usageSchema,
   WAITING_ROUTES_MAX,
   waitingSchema,
@@ -118,6 +119,8 @@ export const resultsSchema = z.object({
     .optional(),
   /** Outgoing calls, which are not included in `count` and `failed`. Absent if none are made or counted. */
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
+  /** Every 10 s while it calls a database. */
+  operations: topOperationsSchema.optional(),
   /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */
   peers: peersSchema.optional(),
   /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */

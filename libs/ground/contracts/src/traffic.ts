@@ -23,6 +23,13 @@ export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 } as const;
 export const DESTINATION = 'msg-dest';
 export const DIGEST_LENGTH = 6;
 export const SUBSCRIPTIONS_MAX = 250;
+/** For each target. */
+export const OPERATIONS_MAX = 9;
+export const TROUBLED_OPERATIONS_MAX = 5;
+export const HOLDERS_MAX = 3;
+export const TRANSACTION_OPERATIONS_MAX = 6;
+/** Targets in one heartbeat that have any of those lists. */
+export const DETAILED_TARGETS_MAX = 4;
 
 const count = z.int().min(0);
 const durationMs = z.number().min(0);
@@ -79,6 +86,49 @@ export const failuresSchema = z.object({
 });
 export type Failures = z.infer<typeof failuresSchema>;
 
+/** Verb and table, command and collection, or a command alone: `SELECT orders`. Empty: any other. */
+const operationSchema = z.string().max(128);
+/** Empty: outside of any request, message or job. Absent: not known, as before Node 24. */
+const ownerSchema = z.string().max(ROUTE_LENGTH_MAX).optional();
+
+export const troubledOperationSchema = z.object({
+  of: operationSchema,
+  /** Its slow calls that are still at the server, with the age and the route of the oldest. */
+  waiting: count,
+  ms: durationMs,
+  route: ownerSchema,
+  /** The part of `waiting` after which a later call to that server has been answered. */
+  overtaken: count,
+  /** Failures since it last had none for a window. */
+  failed: count,
+});
+export type TroubledOperation = z.infer<typeof troubledOperationSchema>;
+
+export const openTransactionSchema = z.object({
+  route: ownerSchema,
+  /** Its age. */
+  ms: durationMs,
+  /** What it has asked of tables. */
+  operations: z.array(operationSchema).max(TRANSACTION_OPERATIONS_MAX),
+  /** Absent: it is idle. */
+  running: operationSchema.optional(),
+});
+export type OpenTransaction = z.infer<typeof openTransactionSchema>;
+
+/** The connections of a pool that one route holds. */
+export const holderSchema = z.object({
+  route: ownerSchema,
+  n: count,
+  /** All that are in use. */
+  of: count,
+  /** The age of its oldest checkout. */
+  ms: durationMs,
+  /** The parts of `n` that are idle in a transaction, and whose work has ended. */
+  idle: count,
+  ended: count,
+});
+export type Holder = z.infer<typeof holderSchema>;
+
 /** The steps of a call before it waits for its answer. The wait for a free socket counts as that for a pool. */
 export type CallStep = 'lookup' | 'proxy' | 'connect' | 'tls';
 
@@ -115,6 +165,12 @@ export const callReportSchema = z.object({
    * are overdue at an exhausted pool, and those that fail in the process. Absent: none.
    */
   local: z.object({ overdue: count.optional(), failures: failuresSchema.optional() }).optional(),
+  /** While some calls fail or are slow. Agents up to 1.2 send none of these three. */
+  troubled: z.array(troubledOperationSchema).max(TROUBLED_OPERATIONS_MAX).optional(),
+  /** Those that have been open for 3 s. */
+  transactions: z.array(openTransactionSchema).max(HOLDERS_MAX).optional(),
+  /** While calls wait for the pool. */
+  holders: z.array(holderSchema).max(HOLDERS_MAX).optional(),
 });
 export type CallReport = z.infer<typeof callReportSchema>;
 
@@ -179,6 +235,31 @@ export const histogramSchema = z.object({
 });
 export type Histogram = z.infer<typeof histogramSchema>;
 
+/** The calls of one operation that have ended in an interval. */
+export const operationFiguresSchema = z.object({
+  of: operationSchema,
+  n: count,
+  /** The sum of their durations. */
+  ms: durationMs,
+  /** Absent: none. */
+  failed: count.optional(),
+  /** The usual duration of one in this process. Absent in its first interval. */
+  usualMs: durationMs.optional(),
+  /** Of the slowest one. */
+  route: ownerSchema,
+});
+export type OperationFigures = z.infer<typeof operationFiguresSchema>;
+
+/** The operations that have taken the most time in the `spanMs` before the process had the age `upMs`. */
+export const topOperationsSchema = z.object({
+  upMs: durationMs,
+  spanMs: durationMs,
+  targets: z
+    .array(z.object({ to: callReportSchema.shape.to, top: z.array(operationFiguresSchema).max(OPERATIONS_MAX) }))
+    .max(DETAILED_TARGETS_MAX),
+});
+export type TopOperations = z.infer<typeof topOperationsSchema>;
+
 /** All timed work of a process since its start, and what its main thread has used. */
 export const usageSchema = z.object({
   /** The age of the process. */
@@ -191,6 +272,11 @@ export const usageSchema = z.object({
   runQueueMs: durationMs,
   /** Pauses for garbage collection. */
   gcMs: durationMs,
+  /**
+   * The route whose own code has kept the event loop busiest since the last usage, by an estimate: `n` of its work took
+   * `ms` of the loop's `busyMs`. Absent: none took a tenth of the time.
+   */
+  busiest: z.object({ route: routeReportSchema.shape.route, n: count, ms: durationMs, busyMs: durationMs }).optional(),
 });
 export type Usage = z.infer<typeof usageSchema>;
 

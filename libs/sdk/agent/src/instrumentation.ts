@@ -11,10 +11,12 @@ import { isEnabled } from './hooks/disabled.js';
 import { safely, type Undo } from './hooks/guards.js';
 import { watchEveryConsumer } from './integrations/kafka-clients.js';
 import { reportLastWords } from './exits/last-words.js';
+import { CallDetails } from './observe/call-details.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
 import { followContext } from './observe/context.js';
 import { failingOwnCalls, takeOwnWork } from './observe/own-work.js';
 import { PeersSchedule } from './observe/peers-schedule.js';
+import { routesBy } from './observe/routed.js';
 import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
 import type { AgentOptions } from './options/options.js';
@@ -49,6 +51,7 @@ export class Instrumentation {
   private readonly peers = new PeersSchedule();
   private agent: InstrumentedAgent | undefined;
   private table: CallTable | undefined;
+  private details: CallDetails | undefined;
   private limits: NearLimits | null = null;
 
   constructor(
@@ -96,20 +99,22 @@ export class Instrumentation {
         ...(table?.durations.take(nowMs()) ?? takeOwnWork(this.agent, nowMs())),
       ],
       subscriptions: Tasks.current === requests.tasks ? subscriptions() : '',
-      calls,
+      calls: safely(() => this.details?.addTo(calls, nowMs())) ?? calls,
     }).filter(([, { length }]) => length > 0);
     const isEjected = this.readiness?.isEjected;
     const usage = safely(() => this.usage.take(nowMs(), requests.routes.durations, this.limits?.gcMs ?? 0));
     const peers = safely(() =>
       this.peers.take({ outbound: table?.outbound(calls) ?? [], inbound: requests.inbound.report(nowMs()) }, nowMs()),
     );
+    const operations = safely(() => this.details?.takeOperations(nowMs()));
     const statuses = requests.statusTotals();
     if (parts.length === 0 && (isEjected ?? usage ?? peers ?? statuses.redirected ?? statuses.refused) === undefined)
       return null;
     return {
       ...statuses,
       ...Object.fromEntries(parts),
-      ...(usage && { usage }),
+      ...(usage && { usage: { ...usage, ...requests.routes.durations.takeBusiest(nowMs()) } }),
+      ...(operations && { operations }),
       ...(peers && { peers }),
       ...(isEjected !== undefined && { isEjected }),
     };
@@ -139,6 +144,11 @@ export class Instrumentation {
     const isWanted = typeof countCalls === 'function' ? countCalls : () => true;
     const table = earlyCallsIn(this.options) ?? new CallTable({ nowMs, hasMessages: this.hasMessages, isWanted });
     this.table = table;
+    this.details = new CallDetails(
+      () => table.all(),
+      routesBy((work) => this.requests.nameOf(work)),
+      nowMs(),
+    );
     this.calls = () => table.report();
     return [...(isEnabled('context') ? [followContext()] : []), ...observeCalls(table)];
   }

@@ -3,9 +3,12 @@ import { follow } from '../hooks/guards.js';
 import { beginCheckout } from '../observe/pools.js';
 import type { Integration } from './integration.js';
 
-interface Client {
-  readonly pool?: Readonly<Record<'numUsed' | 'numPendingAcquires', () => number> & { max: number }>;
+interface Pool extends Readonly<Record<'numUsed' | 'numPendingAcquires', () => number>> {
+  readonly max: number;
+  readonly used: readonly { readonly resource: unknown }[];
 }
+
+const inUse = ({ used }: Pool): unknown[] => used.map(({ resource }) => resource);
 
 export const knex: Integration = {
   module: 'knex',
@@ -15,7 +18,8 @@ export const knex: Integration = {
       follow(
         prototype,
         'acquireConnection',
-        ({ pool }: Client) => pool && beginCheckout(pool, pool.numUsed() + pool.numPendingAcquires() >= pool.max),
+        ({ pool }: { readonly pool?: Pool }) =>
+          pool && beginCheckout(pool, pool.numUsed() + pool.numPendingAcquires() >= pool.max, undefined, inUse),
       ),
   },
 };

@@ -7,6 +7,7 @@ import { keepForPrisma } from '../observe/prisma-errors.js';
 import { AFTER_CLOSE, noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
 import { addressOfPlace, classOfAnswer, type Place } from './mysql-protocol.js';
+import { statementsIn } from './statements.js';
 
 interface Connection {
   readonly opts: Place;
@@ -38,6 +39,7 @@ const QUERY: CallRule = { failureOf: failureOfMariadb };
 const CONNECT: CallRule = { kind: 'connect', failureOf: failureOfConnection };
 /** The program has closed these connections while they worked. */
 const closed = new WeakSet<Connection>();
+const withStatement = statementsIn('mysql', (connection: Connection) => connection.isValid());
 
 const begin = (place: Place, rule: CallRule): Call | undefined =>
   CallTable.current?.begin('mysql', addressOfPlace(place), rule);
@@ -54,6 +56,7 @@ const followed = (original: Method, rule: CallRule): Method =>
     const [self, [command, resolve, reject]] = [this as Connection, args];
     const call = reject ? safely(() => begin(self.opts, closed.has(self) ? AFTER_CLOSE : rule)) : undefined;
     if (call === undefined) return original.apply(this, args);
+    safely(() => withStatement(call, self, fieldsOf(command).sql));
     let hasReturned = false;
     try {
       const result = original.call(

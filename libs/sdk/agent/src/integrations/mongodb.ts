@@ -2,9 +2,11 @@
 import { errorClassOf } from '@muster/base';
 import { after, fieldsOf, follow, type Outcome } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
+import { memoized } from '../hooks/memoized.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classIn, type Failure, failureOf } from '../observe/failure.js';
+import { operationOn } from '../operations/names.js';
 import type { Integration } from './integration.js';
 
 export interface Client {
@@ -82,12 +84,25 @@ function noteHosts({ client, description }: Topology): void {
   [state.address, state.isAddressFinal] = [hosts[0], true];
 }
 
-function beginOperation(client: Client, { constructor: { name } }: object): Call | undefined {
+/** `findOneAndUpdate` for the class `FindOneAndUpdateOperation`. */
+const commandOf = memoized((name) => name.charAt(0).toLowerCase() + name.replace(/Operation$/, '').slice(1, 40));
+
+function nameOf(operation: object): string {
+  const { target, collection, ns } = fieldsOf(operation);
+  const names = [target, fieldsOf(collection).collectionName, fieldsOf(ns).collection];
+  return operationOn(
+    commandOf(operation.constructor.name),
+    names.find((one): one is string => typeof one === 'string' && one !== '$cmd'),
+  );
+}
+
+function beginOperation(client: Client, operation: object): Call | undefined {
+  const { name } = operation.constructor;
   if (COMPOSED.test(name)) return undefined;
   const { address, tailing, poolSize } = stateOf(client);
   // A program can keep connections only by tailing. Any other wait for the pool is a wait for the server.
   const kind = OPEN_ENDED.test(name) ? 'open-ended' : tailing >= poolSize ? 'pool' : undefined;
-  return CallTable.current?.begin('mongodb', address, { kind, failureOf: failureOfMongo });
+  return CallTable.current?.begin('mongodb', address, { kind, failureOf: failureOfMongo }).named(nameOf(operation));
 }
 
 function patchOperations(exports: unknown): void {

@@ -7,23 +7,28 @@ import { before, fieldsOf, follow, followedCallback, type Method } from '../hook
 import { CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js';
-import { drivers } from '../observe/pools.js';
+import { drivers, withHolders } from '../observe/pools.js';
 import { AFTER_CLOSE, noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
 import { addressOfPlace, classOfAnswer, type Place } from './mysql-protocol.js';
+import { statementsIn } from './statements.js';
 
 interface Connection {
   readonly config: Place;
+  readonly stream?: { readonly destroyed: boolean };
   readonly _fatalError: unknown;
   readonly _protocolError: unknown;
 }
 
 interface Command extends EventEmitter {
   onResult?: Method;
-  readonly statement?: unknown;
+  readonly sql?: unknown;
+  readonly statement?: { readonly query?: unknown };
 }
 
-interface Pool extends Readonly<Record<'_allConnections' | '_freeConnections', { length: number }>> {
+interface Pool extends Readonly<
+  Record<'_allConnections' | '_freeConnections', { length: number; get(at: number): unknown }>
+> {
   readonly config: { readonly connectionLimit: number; readonly connectionConfig: Place };
 }
 
@@ -52,6 +57,15 @@ const RULES: Partial<Record<string, CallRule>> = {
 };
 const handshakes = new WeakMap<Connection, Call | undefined>();
 
+const withStatement = statementsIn('mysql', ({ stream }: Connection) => stream?.destroyed === false);
+
+function inUse(pool: Pool): unknown[] {
+  const [all = [], free = []] = [pool['_allConnections'], pool['_freeConnections']].map((queue) =>
+    Array.from({ length: queue.length }, (_, at) => queue.get(at)),
+  );
+  return all.filter((one) => !free.includes(one));
+}
+
 const begin = (place: Place, rule: CallRule): Call | undefined =>
   CallTable.current?.begin('mysql', addressOfPlace(place), rule);
 
@@ -64,6 +78,7 @@ function followCommand(connection: Connection, command: Command, isClosed: boole
   const call = begin(connection.config, isClosed ? AFTER_CLOSE : rule);
   if (call === undefined) return;
   command.onResult = followedCallback(command.onResult, call);
+  withStatement(call, connection, command.sql ?? command.statement?.query);
   // It gets no result if its statement cannot be prepared.
   if (name === 'Execute' && !command.statement) command.once('end', () => command.statement ?? call.drop());
 }
@@ -100,7 +115,8 @@ function patchPool({ prototype }: { prototype: object }): void {
   follow(ownerOf(prototype, 'getConnection'), 'getConnection', (pool: Pool) => {
     const { connectionLimit, connectionConfig } = pool.config;
     const used = pool['_allConnections'].length - pool['_freeConnections'].length;
-    return begin(connectionConfig, { ...QUERY, kind: used >= (connectionLimit || Infinity) ? 'pool' : 'checkout' });
+    const kind = used >= (connectionLimit || Infinity) ? 'pool' : 'checkout';
+    return withHolders(begin(connectionConfig, { ...QUERY, kind }), pool, inUse);
   });
 }
 

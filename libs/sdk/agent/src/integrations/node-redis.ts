@@ -6,6 +6,7 @@ import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classIn, classOf, type Failure, failureOf } from '../observe/failure.js';
 import { beginCheckout, drivers } from '../observe/pools.js';
+import { redisOperation } from '../operations/names.js';
 import { noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
 import { patchCluster, patchSentinel } from './node-redis-nodes.js';
@@ -22,7 +23,13 @@ const TYPES = [
   [/^(?:ClientClosed|DisconnectsClient)Error$/, 'local'],
   [/^(?:ClientOffline|SocketClosedUnexpectedly|ReconnectStrategy)Error$/, 'connect'],
 ] as const;
-const BATCHES_AND_SCRIPTS = ['_executeMulti', '_executePipeline', 'multiExecutor', 'executeScript', 'executeFunction'];
+const BATCHES_AND_SCRIPTS = {
+  _executeMulti: 'MULTI',
+  _executePipeline: 'PIPELINE',
+  multiExecutor: 'MULTI',
+  executeScript: 'EVALSHA',
+  executeFunction: 'FCALL',
+};
 /** Why a client has no connection. That explains why its commands time out, or why it has closed itself. */
 const outages = new WeakMap<object, Failure>();
 
@@ -50,7 +57,7 @@ const begin = (client: Client, kind?: CallRule['kind']): Call | undefined =>
   });
 
 const beginCommand = (client: Client, name: unknown): Call | undefined =>
-  begin(client, BLOCKING.test(String(name)) ? 'open-ended' : undefined);
+  begin(client, BLOCKING.test(String(name)) ? 'open-ended' : undefined)?.named(redisOperation(name));
 
 /** A client connects again and again, and tells only its listeners why that fails. */
 function onEvent(client: Client, { 0: event, 1: error }: unknown[]): void {
@@ -75,7 +82,8 @@ function patchClient(exports: { readonly default: new () => Client }): void {
         typeof args.at(-1) === 'function' ? undefined : beginCommand(self, name),
       );
   follow(prototype, 'sendCommand', (self: Client, { 0: words }) => beginCommand(self, fieldsOf(words)[0]));
-  for (const name of BATCHES_AND_SCRIPTS) follow(prototype, name, (self: Client) => begin(self));
+  for (const [name, command] of Object.entries(BATCHES_AND_SCRIPTS))
+    follow(prototype, name, (self: Client) => beginCommand(self, command));
   follow(prototype, 'connect', (self: Client) => begin(self, 'connect'));
   before(prototype, 'emit', onEvent);
   drivers.push((one) =>

@@ -1,4 +1,4 @@
-/** Queries of `pg`, and the wait for its pool. The text and the values of a query are never read. */
+/** Queries of `pg`, and the wait for its pool. The values of a query are never read. */
 import { before, fieldsOf, follow } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
@@ -9,15 +9,27 @@ import { beginCheckout, drivers } from '../observe/pools.js';
 import { keepForPrisma } from '../observe/prisma-errors.js';
 import { noteLoss } from './connections.js';
 import type { Integration } from './integration.js';
+import { statementsIn } from './statements.js';
 
 interface Client {
   readonly host: unknown;
   readonly port: unknown;
+  readonly connection?: { readonly stream?: { readonly destroyed: boolean } };
 }
 
 interface Pool extends Readonly<Record<'totalCount' | 'idleCount' | 'waitingCount', number>> {
   readonly options: { readonly max: number };
+  readonly _clients: readonly Client[];
+  readonly _idle: readonly { readonly client: Client }[];
 }
+
+const withStatement = statementsIn('postgres', ({ connection }: Client) => connection?.stream?.destroyed === false);
+const inUse = (pool: Pool): Client[] =>
+  pool['_clients'].filter((one) => !pool['_idle'].some(({ client }) => client === one));
+
+/** A getter, as of a template tag, is the application's code, and would run twice. */
+const textOf = (config: unknown): unknown =>
+  typeof config === 'string' ? config : Object.getOwnPropertyDescriptor(fieldsOf(config), 'text')?.value;
 
 function failureOfPg(error: unknown): Failure | undefined {
   if (fieldsOf(error).name === 'TypeError') return undefined;
@@ -46,7 +58,7 @@ function patch(exports: { readonly Client: new () => Client }): void {
     // A cursor or stream lasts as long as its reader likes.
     typeof config === 'object' && 'submit' in fieldsOf(config)
       ? undefined
-      : CallTable.current?.begin('postgres', addressOfClient(self), QUERY),
+      : withStatement(CallTable.current?.begin('postgres', addressOfClient(self), QUERY), self, textOf(config)),
   );
   before(
     client,
@@ -59,7 +71,7 @@ function patch(exports: { readonly Client: new () => Client }): void {
   );
   // `pg.Pool` only extends the class of `pg-pool`, which is where other tools wrap.
   follow(Object.getPrototypeOf(prototypeOf(exports, 'Pool')), 'connect', (pool: Pool) =>
-    beginCheckout(pool, pool.totalCount - pool.idleCount + pool.waitingCount >= pool.options.max, failureOfPg),
+    beginCheckout(pool, pool.totalCount - pool.idleCount + pool.waitingCount >= pool.options.max, failureOfPg, inUse),
   );
 }
 

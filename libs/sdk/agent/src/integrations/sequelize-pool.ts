@@ -4,7 +4,11 @@ import { prototypeOf } from '../hooks/libraries.js';
 import { beginCheckout } from '../observe/pools.js';
 import type { Integration } from './integration.js';
 
-type Pool = Readonly<Record<'using' | 'waiting' | 'maxSize', number>>;
+interface Pool extends Readonly<Record<'using' | 'waiting' | 'maxSize', number>> {
+  readonly _inUseObjects: readonly { readonly resource: unknown }[];
+}
+
+const inUse = (pool: Pool): unknown[] => pool['_inUseObjects'].map(({ resource }) => resource);
 
 export const sequelizePool: Integration = {
   module: 'sequelize-pool',
@@ -12,7 +16,7 @@ export const sequelizePool: Integration = {
   patches: {
     'lib/Pool.js': (exports) =>
       follow(prototypeOf(exports, 'Pool'), 'acquire', (pool: Pool) =>
-        beginCheckout(pool, pool.using + pool.waiting >= pool.maxSize),
+        beginCheckout(pool, pool.using + pool.waiting >= pool.maxSize, undefined, inUse),
       ),
   },
 };

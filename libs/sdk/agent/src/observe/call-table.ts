@@ -1,12 +1,14 @@
 /** The targets that a process calls, and their figures for its heartbeat. */
 import { urlHost } from '@muster/base';
 import { CALL_TARGETS_MAX, type CallReport, DESTINATION, type Outbound, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+import { isEnabled } from '../hooks/disabled.js';
 import { safely } from '../hooks/guards.js';
 import { Call, type CallRule } from './call.js';
 import { clusters } from './clusters.js';
 import { hasContext } from './context.js';
 import { Histograms } from './histograms.js';
 import { digestOfHost } from './hosts.js';
+import { OperationTable } from './operation-table.js';
 import type { Origin } from './origins.js';
 import { Sockets } from './sockets.js';
 import { digestOf } from './subscriptions.js';
@@ -32,6 +34,7 @@ const BROKERS_MAX = 1000;
 const COVERED_MAX = 1000;
 const DIALLED_MAX = 512;
 const WITH_HOST = /^(?:https?|grpc)$/;
+const WITH_OPERATIONS = /^(?:postgres|mysql|mongodb|redis)$/;
 const ADDRESS = /^[\w.:[\]/-]{1,260}$/;
 const IP_ADDRESS = /^(?:[\d.]+|\[.*\]):\d+$/;
 const ANSWERED: CallRule = {};
@@ -181,7 +184,7 @@ export class CallTable {
     for (const { entry } of views) if (entry !== undefined) this.target('redis', entry);
   }
 
-  private all(): Target[] {
+  all(): Target[] {
     return [...this.schemes.values()].flatMap((targets) => [...targets.values()]);
   }
 
@@ -276,6 +279,7 @@ export class CallTable {
     target.usedAtMs = nowMs();
     target.sockets = () => this.sockets.get(dialledFor(target));
     if (!isIgnored && scheme !== 'tcp' && scheme !== DESTINATION) target.durations = this.durations.of(target.url);
+    if (!isIgnored && WITH_OPERATIONS.test(scheme) && isEnabled('operations')) target.operations = new OperationTable();
     this.schemes.set(scheme, targets.set(address, target));
     return target;
   }

@@ -3,8 +3,11 @@ import { fieldsOf, type Outcome } from '../hooks/guards.js';
 import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { currentWork, within } from './context.js';
 import { classOfStatus, type Failure, failureOf, isCallersFault } from './failure.js';
+import { noteCheckout } from './holders.js';
+import type { Running } from './operation-table.js';
 import { noteOrigin, originOf } from './origins.js';
 import type { Cohort } from './pending.js';
+import { noteAction, noteWoken } from './self-time.js';
 import { type Connection, obstacleOf } from './sockets.js';
 import { POOL_TIMEOUT, type Target } from './target.js';
 import { isThrottled, mayThrottle, THROTTLED } from './throttling.js';
@@ -35,6 +38,7 @@ const PROXY_UNAUTHORIZED = 407;
 export class Call implements Outcome {
   /** The target that has last refused credentials. It stands in where no context shows whose call that was. */
   static lastUnauthorized: Target | undefined;
+  operation: Running | undefined;
   private readonly startedMs: number;
   private readonly responsiveMs: number;
   private readonly cohort: Cohort | undefined;
@@ -59,6 +63,14 @@ export class Call implements Outcome {
     else if (kind === undefined || kind === 'connect') this.cohort = target.atServer.add(this.startedMs);
     this.use = target.isIgnored ? undefined : this.work?.use(target);
     this.use?.begin(this.startedMs);
+    noteAction(this.work, this.startedMs);
+  }
+
+  /** Only a call that expects a prompt answer counts for its operation. */
+  named(operation: string | undefined): this {
+    if (operation !== undefined && this.rule.kind === undefined)
+      this.operation = this.target.operations?.begin(operation, this.responsiveMs, this.work);
+    return this;
   }
 
   /** Drivers call back in the context of their connection, which is that of other work. */
@@ -87,7 +99,7 @@ export class Call implements Outcome {
     if (this.isOver) return this;
     this.drop();
     if (this.use !== undefined && this.rule.kind === undefined) this.use.count -= 1;
-    return this.resume(() => new Call(target, this.rule, this.nowMs));
+    return this.resume(() => new Call(target, this.rule, this.nowMs)).named(this.operation?.name);
   }
 
   awaitConnection(): void {
@@ -107,7 +119,10 @@ export class Call implements Outcome {
     this.end({ class: known, code: String(status), step: 'proxy' }, subject);
   }
 
-  succeeded(): void {
+  succeeded(result?: unknown): void {
+    const { kind } = this.rule;
+    if (kind === 'pool' || kind === 'checkout')
+      noteCheckout(result, this.work, kind === 'pool' ? this.nowMs() : this.startedMs);
     this.end(undefined);
   }
 
@@ -149,6 +164,7 @@ export class Call implements Outcome {
     if (this.isOver) return;
     this.isOver = true;
     if (this.cohort !== undefined) this.cohort.count -= 1;
+    if (this.operation !== undefined) this.target.operations?.remove(this.operation);
     this.leaveProxy();
     const {
       use,
@@ -172,6 +188,7 @@ export class Call implements Outcome {
     const nowMs = this.nowMs();
     const { kind } = this.rule;
     this.drop(nowMs);
+    noteWoken(this.work, nowMs);
     if (kind === 'long-poll' && GIVEN_UP.test(given?.code ?? '')) return;
     const durationMs = responsiveMsAt(nowMs) - this.responsiveMs;
     const isStarved =
@@ -190,6 +207,7 @@ export class Call implements Outcome {
     // A blocking read ends when there is something to read, however quick its server is.
     if (failure === undefined && kind !== undefined && (!this.rule.isAwaited || durationMs >= GIVEN_UP_MS))
       return target.addUntimed(nowMs);
+    if (this.operation !== undefined) target.operations?.add(this.operation, durationMs, failure !== undefined);
     // A server that lacks a column has answered.
     target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
   }

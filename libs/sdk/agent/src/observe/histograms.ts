@@ -1,6 +1,8 @@
 /** The durations of work and calls since the start. Heartbeats carry them in turn. */
 import { BUCKETS, type Histogram as Encoded, HISTOGRAMS_MAX, type Usage, USES_MAX } from '@muster/contracts';
+import { busyMsAt } from '../runtime/stalls.js';
 import { hasContext } from './context.js';
+import { noteAction } from './self-time.js';
 import { Statuses } from './statuses.js';
 import type { Use } from './use.js';
 import type { Work } from './work.js';
@@ -13,6 +15,9 @@ const URGENT_EVERY = 3;
 const STATUS_MS = 100;
 /** After this time without a call, a target makes room for another. */
 const USE_KEPT_MS = 60_000;
+
+/** Of the elapsed time. A route that keeps the event loop less busy is not named. */
+const BUSIEST_SHARE_MIN = 0.1;
 
 type UseTotals = Record<'n' | 'ms' | 'poolMs' | 'waitMs' | 'usedAtMs', number> & { readonly to: string };
 
@@ -27,6 +32,8 @@ export class Histogram {
   count = 0;
   sumMs = 0;
   busyMs = 0;
+  /** The work since the last usage, and the time of its own code. */
+  readonly self = { n: 0, ms: 0 };
   sent = { atMs: -Infinity, sumMs: 0, statusCount: 0 };
   readonly statuses = new Statuses();
   private readonly counts: number[] = Array.from({ length: BUCKETS.count }, () => 0);
@@ -47,6 +54,9 @@ export class Histogram {
   addWork(work: Work, nowMs: number, hasFailed: boolean): void {
     this.isChanged = true;
     if (hasFailed) this.failed += 1;
+    noteAction(work, nowMs);
+    this.self.n += 1;
+    this.self.ms += work.selfMs;
     if (!work.isTimed) return void (this.untimed += 1);
     this.add(work.durationMs(nowMs));
     this.busyMs += work.busyMs(nowMs);
@@ -131,6 +141,7 @@ export class Histograms {
   private takenAtMs: number | undefined;
   private due = 0;
   private turn = 0;
+  private busiestTaken = { atMs: 0, busyMs: 0 };
 
   constructor(private readonly options: HistogramsOptions) {}
 
@@ -146,6 +157,20 @@ export class Histograms {
     const sumOf = (field: 'count' | 'sumMs' | 'busyMs'): number =>
       Math.round([...this.byName.values()].reduce((sum, one) => sum + one[field], 0));
     return { n: sumOf('count'), ms: sumOf('sumMs'), busyMs: sumOf('busyMs') };
+  }
+
+  /** Since the last call. Without a context, calls do not show whose code runs. */
+  takeBusiest(nowMs: number): Pick<Usage, 'busiest'> {
+    const last = this.busiestTaken;
+    this.busiestTaken = { atMs: nowMs, busyMs: busyMsAt(nowMs) };
+    const busyMs = Math.max(0, Math.round(this.busiestTaken.busyMs - last.busyMs));
+    let busiest: Usage['busiest'];
+    for (const [route, { self }] of this.byName) {
+      if (self.ms > (busiest?.ms ?? BUSIEST_SHARE_MIN * (nowMs - last.atMs)))
+        busiest = { route, n: self.n, ms: Math.round(self.ms), busyMs };
+      self.n = self.ms = 0;
+    }
+    return busiest !== undefined && hasContext() ? { busiest } : {};
   }
 
   /** At most half of what a heartbeat holds, because work and calls share it. */

@@ -1,8 +1,9 @@
 /** The wait for a pool of connections. A pool does not know its server, so that is taken from its first connection. */
 import type { Outcome } from '../hooks/guards.js';
 import { CallTable } from './call-table.js';
-import type { CallRule } from './call.js';
+import type { Call, CallRule } from './call.js';
 import { currentWork, within } from './context.js';
+import { noteCheckout } from './holders.js';
 
 interface Server {
   readonly scheme: string;
@@ -15,18 +16,32 @@ export const drivers: ((connection: unknown) => Server | undefined)[] = [];
 const servers = new WeakMap<object, Server | null>();
 const nothing = (): void => undefined;
 
-export function beginCheckout(
-  pool: object,
+/** `inUse` lists the connections that the pool has given out. */
+export function withHolders<T>(
+  call: Call | undefined,
+  pool: T,
+  inUse?: (pool: T) => readonly unknown[],
+): Call | undefined {
+  if (call?.isAtPool) call.target.holders.inUse = inUse?.bind(undefined, pool);
+  return call;
+}
+
+export function beginCheckout<T extends object>(
+  pool: T,
   isExhausted: boolean,
   failureOf?: CallRule['failureOf'],
+  inUse?: (pool: T) => readonly unknown[],
 ): Outcome | undefined {
   const [server, table] = [servers.get(pool), CallTable.current];
   if (server === null || table === null) return undefined;
-  if (server !== undefined)
-    return table.begin(server.scheme, server.address, { kind: isExhausted ? 'pool' : 'checkout', failureOf });
+  const rule: CallRule = { kind: isExhausted ? 'pool' : 'checkout', failureOf };
+  if (server !== undefined) return withHolders(table.begin(server.scheme, server.address, rule), pool, inUse);
   const work = currentWork();
   return {
-    succeeded: (connection) => void servers.set(pool, drivers.map((one) => one(connection)).find(Boolean) ?? null),
+    succeeded(connection) {
+      servers.set(pool, drivers.map((one) => one(connection)).find(Boolean) ?? null);
+      noteCheckout(connection, work, performance.now());
+    },
     failed: nothing,
     drop: nothing,
     resume: (callback) => within(work, callback),

@@ -2,9 +2,12 @@
 import { type CallReport, type CallStep, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { Failure } from './failure.js';
 import type { Histogram } from './histograms.js';
+import { Holders } from './holders.js';
+import type { OperationTable } from './operation-table.js';
 import { Pending } from './pending.js';
 import { Refusals } from './refusals.js';
 import { ResultWindow } from './result-window.js';
+import type { RouteOf } from './routed.js';
 import { Silence } from './silence.js';
 import type { Sockets } from './sockets.js';
 
@@ -38,7 +41,10 @@ export class Target {
   readonly atProxy = new Pending();
   readonly refusals = new Refusals();
   readonly silence = new Silence();
+  readonly holders = new Holders();
   durations: Histogram | undefined;
+  /** Only a database has them. */
+  operations: OperationTable | undefined;
   /** Only a destination has one. */
   transport: Transport | undefined;
   /** Its broker, if that has been in trouble since then. The broker is to blame in its place. */
@@ -160,6 +166,24 @@ export class Target {
       ...(queued > 0 && { queued }),
       ...(step && { step }),
       ...((local.overdue ?? local.failures) !== undefined && { local }),
+    };
+  }
+
+  /** What waits or fails, and who holds its connections. Undefined if there is nothing to say. */
+  details(
+    { slow, failures, local, poolMs = 0, ms }: CallReport,
+    nowMs: number,
+    routeOf: RouteOf,
+  ): Partial<CallReport> | undefined {
+    const troubled = (slow ?? failures) ? this.operations?.troubled(nowMs, this.slowFromMs, routeOf) : undefined;
+    const transactions = this.holders.oldTransactions(nowMs, routeOf);
+    const isPoolShort = poolMs > ms || local !== undefined || this.atPool.olderThan(0, nowMs) > 0;
+    const holders = isPoolShort ? this.holders.ofPool(nowMs, routeOf) : undefined;
+    if ((troubled?.[0] ?? transactions[0] ?? holders?.[0]) === undefined) return undefined;
+    return {
+      ...(troubled?.[0] && { troubled }),
+      ...(transactions[0] && { transactions }),
+      ...(holders?.[0] && { holders }),
     };
   }
 
