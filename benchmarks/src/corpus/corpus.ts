@@ -18,6 +18,7 @@ import { printMessage } from './play/watch.js';
 import { requireFleet, runIsolated } from './run-isolated.js';
 import { type PairOptions, runPair } from './run-pair.js';
 import { RECORDINGS, type Run, Runs } from './runs.js';
+import { formatDetail } from './score/enough.js';
 import { formatWindow } from './score/harm.js';
 import { type Score, scoreOf } from './score/score.js';
 import { blameRows, formatScore, totalRows, verdictRows } from './score/summary.js';
@@ -32,6 +33,8 @@ export interface CorpusOptions {
 }
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster', 'corpus');
+const PLAYED = new Runs(join(CACHE, 'runs'), 'gz');
+const COMMITTED = new Runs(join(RECORDINGS, 'current'));
 const NAME_WIDTH = Math.max(...PAIRS.map(({ name }) => name.length));
 
 const folderOf = ({ source }: Application): string => join(CACHE, basename(source));
@@ -46,7 +49,7 @@ function printPeer({ peer }: Run): void {
 const answerOf = ({ fault: { cause } }: Pair): string =>
   cause === null
     ? 'no message'
-    : `${cause.healsItself ? 'no message, or closes by itself and ' : ''}blames ${cause.parties.join(cause.isEach ? ' and ' : ' or ')}${cause.says ? `, and matches ${cause.says}` : ''}`;
+    : `${cause.healsItself ? 'no message, or closes by itself and ' : ''}blames ${cause.parties.join(cause.isEach ? ' and ' : ' or ')}${cause.says ? `, and matches ${cause.says}` : ''}${cause.enough.map((one) => `; names ${formatDetail(one)}`).join('')}`;
 
 /** Each pair with its right answer. */
 export const listPairs = (names: readonly string[], options: CorpusOptions): string[] =>
@@ -77,9 +80,21 @@ export async function corpus(names: readonly string[], options: CorpusOptions): 
       ...ofEach.filter(({ value }) => value !== 0),
       ...blameRows('fleet', scoresOf(pairs)),
       ...totalRows('all pairs', scoresOf(pairs)),
+      ...heartbeatRows(
+        options.replay ? COMMITTED : PLAYED,
+        pairs.filter(({ name }) => runs.has(name)),
+      ),
       ...totals,
     ],
   };
+}
+
+function heartbeatRows(runs: Runs, pairs: readonly Pair[]): BenchResult[] {
+  const sizes = pairs.flatMap(({ name }) => runs.heartbeatBytes(name));
+  const value = sizes.reduce((sum, one) => sum + one, 0) / sizes.length;
+  return sizes.length === 0
+    ? []
+    : [{ case: 'all pairs', metric: 'mean size of a heartbeat', unit: 'bytes', n: sizes.length, value }];
 }
 
 const isMiss = ({ verdict, blame }: Score): boolean =>
@@ -128,11 +143,10 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map
 
 async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<Map<string, Run>> {
   const { jobs, resume, save } = options;
-  const runs = new Runs(join(CACHE, 'runs'), 'gz');
-  if (!resume) runs.remove(pairs.map(({ name }) => name));
-  const done = runs.read();
+  if (!resume) PLAYED.remove(pairs.map(({ name }) => name));
+  const done = PLAYED.read();
   const queue = pairs.filter(({ name }) => !done.has(name));
-  printLine(`corpus: ${queue.length} to play, three to six minutes each; recordings go to ${runs.folder}`);
+  printLine(`corpus: ${queue.length} to play, three to six minutes each; recordings go to ${PLAYED.folder}`);
   if (queue.some(({ fault }) => fault.hasPeer) && programIn('prometheus', process.env) === null)
     throw new Error('The slowdowns need prometheus on the PATH.');
   if (queue.some(({ fault }) => fault.needs?.fleet)) requireFleet();
@@ -143,23 +157,23 @@ async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<
   const shared = { signal, exclusively: mutex(), onMessage: pairs.length === 1 ? printMessage : () => undefined };
   const work = async (): Promise<void> => {
     for (let pair = queue.shift(); pair !== undefined && !signal.aborted; pair = queue.shift())
-      await playOne(pair, runs, { ...shared, folder: folderOf(pair.application) });
+      await playOne(pair, { ...shared, folder: folderOf(pair.application) });
   };
   const endLoops = busyLoops(options.busyLoops ?? 0);
   await Promise.all(Array.from({ length: jobs }, work)).finally(endLoops);
   if (signal.aborted) throw new Error('Interrupted. The same command with --resume plays the rest.');
-  const [all, kept] = [runs.read(), new Runs(join(RECORDINGS, 'current'))];
+  const all = PLAYED.read();
   for (const { name } of save ? pairs : []) {
     const run = all.get(name);
-    if (run !== undefined) kept.save(name, run, runs.recordingOf(name));
+    if (run !== undefined) COMMITTED.save(name, run, PLAYED.recordingOf(name));
   }
   return all;
 }
 
-async function playOne(pair: Pair, runs: Runs, options: PairOptions): Promise<void> {
+async function playOne(pair: Pair, options: PairOptions): Promise<void> {
   try {
     const { run, recording } = await (pair.fault.needs?.fleet ? runIsolated : runPair)(pair, options);
-    runs.save(pair.name, run, recording);
+    PLAYED.save(pair.name, run, recording);
     printLine(lineOf(pair.name, formatScore(run.score)));
     printLine(lineOf('', formatWindow(run.during)));
     printPeer(run);

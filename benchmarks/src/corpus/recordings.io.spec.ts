@@ -30,6 +30,7 @@ describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
     const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, messagesOf(runs, name));
     expect(replayed).toMatchObject({ verdict, falseAlarms, problems, later, closed });
     expect(replayed.severity?.verdict).toBe(severity?.verdict);
+    expect(replayed.lacks).toEqual(run.score.lacks);
     expect(replayed.blame).toEqual(run.score.blame);
     // A replay sends at its ticks, which are a second apart.
     expect(replayed.seconds ?? 0).toBeLessThanOrEqual((seconds ?? 0) + 1);

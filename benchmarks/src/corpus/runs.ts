@@ -61,6 +61,13 @@ export class Runs {
     return CODECS[this.codec].decompress(readFileSync(this.fileOf(name)));
   }
 
+  /** Of each heartbeat, as the line that an agent writes to a direct lane. */
+  heartbeatBytes(name: string): number[] {
+    return (objectsIn(this.recordingOf(name)) as Line[]).flatMap((line) =>
+      line.kind === 'beat' ? Buffer.byteLength(`${JSON.stringify({ v: 1, kind: 'beat', beat: line.beat })}\n`) : [],
+    );
+  }
+
   /** The messages that today's rules give. */
   replay(name: string, rewrite = (line: Line): Line => line): Message[] {
     const [header, ...lines] = objectsIn(this.recordingOf(name)) as [Header, ...Line[]];

@@ -5,6 +5,7 @@ import type { Env, Repair } from '../deploy/deployment.js';
 import { ENTRY_URL, type Fleet, type FleetPart } from '../deploy/fleet/fleet.js';
 import type { Fault, Testbed } from '../play/fault.js';
 import type { Cause } from '../score/cause.js';
+import { NO_DETAIL } from '../score/enough.js';
 
 type Inject = Fault['inject'];
 type Setup = Pick<Fault, 'needs' | 'customers' | 'programs'>;
@@ -28,7 +29,11 @@ const EGRESS = setup(TO_VENDORS, 'egress');
 const CLOUD = setup({ ...ofBoth('events'), '/orders/files': 0.8, '/inventory/files': 1.2 });
 
 const fault = (on: Setup, cause: Cause, inject: Inject): Fault => ({ ...on, cause, harms: ['route failures'], inject });
-const blames = (party: string, says?: RegExp): Cause => ({ parties: [party], says });
+const blames = (party: string, says?: RegExp, enough = NO_DETAIL): Cause => ({ parties: [party], says, enough });
+const answers = (party: string, status: number): Cause => ({
+  parties: [party],
+  enough: [new RegExp(`\\b${status}\\b`)],
+});
 const inFleet =
   (inject: (fleet: Fleet) => Repair | Promise<Repair>): Inject =>
   ({ deployment }) =>
@@ -38,7 +43,8 @@ const bug =
   (name: string): Inject =>
   ({ deployment }) =>
     deployment.switchBug(name);
-const throwing = (on: Setup, program: string): Fault => fault(on, blames(program), bug(`${program}-throws`));
+const throwing = (on: Setup, program: string): Fault =>
+  fault(on, { parties: [program], enough: [/GET \/(list|items)/, 'TypeError'] }, bug(`${program}-throws`));
 const stopDatabase: Inject = ({ deployment }) => deployment.stopDatabase();
 
 const breakPython = inFleet(async (fleet) => {
@@ -84,7 +90,7 @@ const THROTTLED = {
 export const FLEET_FAULTS: Readonly<Record<string, Fault>> = {
   // The old primary stays away for long enough that a problem can close meanwhile.
   'sentinel-failover': {
-    ...fault(setup(ofBoth('session'), 'sentinel'), { parties: ['sentinel'], healsItself: true }, halt('sentinel')),
+    ...fault(setup(ofBoth('session'), 'sentinel'), { ...blames('sentinel'), healsItself: true }, halt('sentinel')),
     harms: [],
     seconds: 100,
   },
@@ -107,15 +113,19 @@ export const FLEET_FAULTS: Readonly<Record<string, Fault>> = {
   // That of one pod of `inventory`.
   'sidecar-stopped': fault(
     setup({ ...ofBoth('history'), '/inventory/history': 2.5 }, 'sidecar'),
-    { parties: ['sidecar'], avoids: /credentials/ },
+    { ...blames('sidecar'), avoids: /credentials/ },
     halt('sidecar'),
   ),
   'queue-throttles': fault(
     CLOUD,
-    blames('queue', /throttl|limit|too many/i),
+    blames('queue', /throttl|limit|too many/i, [/throttl/i]),
     inFleet((fleet) => fleet.refuse('queue', THROTTLED)),
   ),
-  'sockets-used-up': fault(setup({ '/orders/map': 1.6 }), blames('orders', /socket|pool/i), bug('orders-leaks')),
+  'sockets-used-up': fault(
+    setup({ '/orders/map': 1.6 }),
+    blames('orders', /socket|pool/i, ['api.geo.example', 'GET /map']),
+    bug('orders-leaks'),
+  ),
   // Muster runs on the router. All else that begins or ends there goes through a virtual IP.
   'muster-cut-off': {
     ...fault(
@@ -131,7 +141,7 @@ export const FLEET_FAULTS: Readonly<Record<string, Fault>> = {
   },
   'bad-rollout': fault(
     PLAIN,
-    blames('orders', new RegExp(`roll|release|${NEXT_RELEASE.MUSTER_RELEASE}`, 'i')),
+    blames('orders', new RegExp(`roll|release|${NEXT_RELEASE.MUSTER_RELEASE}`, 'i'), [NEXT_RELEASE.MUSTER_RELEASE]),
     async (testbed) => {
       await rollOut(testbed, { ...NEXT_RELEASE, BUG: 'orders-throws' });
       return () => rollOut(testbed, {});
@@ -146,7 +156,7 @@ export const FLEET_FAULTS: Readonly<Record<string, Fault>> = {
   // Squid answers CONNECT with 503 when it has lost its way out.
   'egress-503': fault(
     EGRESS,
-    blames('egress'),
+    answers('egress', 503),
     inFleet((fleet) =>
       fleet.network.filter(`INPUT -s ${fleet.daemon('egress').address} -p tcp -j REJECT --reject-with tcp-reset`),
     ),
@@ -154,23 +164,23 @@ export const FLEET_FAULTS: Readonly<Record<string, Fault>> = {
   'dead-behind-nginx': fault(NGINX, blames('stock'), ({ deployment }) => deployment.kill('stock')),
   'two-faults': fault(
     PYTHON,
-    { parties: ['python', 'orders'], isEach: true },
+    { parties: ['python', 'orders'], isEach: true, enough: ['quotes', 'GET /items', 'TypeError'] },
     together(breakPython, bug('orders-throws')),
   ),
   'forged-host': {
     ...fault(
       DIRECT,
-      blames('pay'),
+      answers('pay', 503),
       inFleet((fleet) => fleet.refuse('pay', { status: 503 })),
     ),
     prepare: forgeHost,
   },
   'nginx-stopped': fault(NGINX, blames('nginx'), halt('nginx')),
-  'python-fails': fault(PYTHON, blames('python'), breakPython),
+  'python-fails': fault(PYTHON, answers('python', 500), breakPython),
   'two-names-frozen': fault(PLAIN, blames('database'), ({ deployment }) => deployment.freezeDatabase()),
   'buckets-fail': fault(
     CLOUD,
-    blames('store'),
+    answers('store', 500),
     inFleet((fleet) => fleet.refuse('store', { status: 500 })),
   ),
   'good-rollout': {

@@ -2,6 +2,7 @@
 import { checkout } from '../applications/market.js';
 import { asksFor, inTurn, type Request } from '../deploy/application.js';
 import type { Faults } from '../play/fault.js';
+import { NO_DETAIL } from '../score/enough.js';
 import { ofBug } from './portable.js';
 
 /** Longer than the window of any figure of a member. */
@@ -18,7 +19,7 @@ function mostlyBrowsing(at: number): Request {
 export const MARKET_FAULTS: Faults = {
   'analytics-stopped': (application, name) =>
     asksFor(application, name) && {
-      cause: { parties: ['provider'] },
+      cause: { parties: ['provider'], enough: NO_DETAIL },
       harms: [],
       needs: { proxy: 'provider' },
       inject({ deployment }) {
@@ -29,7 +30,7 @@ export const MARKET_FAULTS: Faults = {
   // A second server is away meanwhile, so that the first is not the only suspect.
   'analytics-uncalled': (application, name) =>
     asksFor(application, name) && {
-      cause: { parties: ['provider'], isSteady: true },
+      cause: { parties: ['provider'], enough: NO_DETAIL, isSteady: true },
       harms: [],
       needs: { statistics: true, proxy: 'statistics' },
       seconds: 145,
@@ -48,7 +49,7 @@ export const MARKET_FAULTS: Faults = {
       },
     },
   // Four in five requests are checkouts, and two in five of those fail.
-  'checkouts-fail': ofBug(/TypeError/, (_, bug) => ({
+  'checkouts-fail': ofBug(/TypeError/, ['POST /checkout', 'TypeError'], (_, bug) => ({
     harms: ['failures'],
     needs: { instances: 2 },
     customers: {
@@ -58,7 +59,7 @@ export const MARKET_FAULTS: Faults = {
     },
     inject: ({ deployment }) => deployment.switchBug(bug),
   })),
-  'bug-beside-old-bug': ofBug(/\/checkout/, (_, bug) => ({
+  'bug-beside-old-bug': ofBug(/\/checkout/, ['POST /checkout', 'TypeError'], (_, bug) => ({
     harms: ['route failures'],
     customers: { requestsPerSecond: 30, request: mostlyBrowsing },
     isNeverCalm: true,
@@ -69,13 +70,13 @@ export const MARKET_FAULTS: Faults = {
       return () => deployment.switchBug('none-left');
     },
   })),
-  'pinned-member-fails': ofBug(/TypeError/, (_, bug) => ({
+  'pinned-member-fails': ofBug(/TypeError/, [/web-\d+/, 'TypeError'], (_, bug) => ({
     harms: ['failures'],
     needs: { instances: 2, isPinned: true },
     inject: ({ deployment }) => deployment.switchBug(bug),
   })),
   // The service is slow at first. With more customers its queries time out, though the database is idle.
-  'cpu-overload': ofBug(/its own code|CPU/, (_, bug) => ({
+  'cpu-overload': ofBug(/its own code|CPU/, ['GET /products/:id'], (_, bug) => ({
     harms: ['failures'],
     customers: { requestsPerSecond: 3 },
     async inject({ deployment, traffic, watch }) {
@@ -88,7 +89,7 @@ export const MARKET_FAULTS: Faults = {
   // Its requests hang. It is then asked to stop, closes its port, and waits for the same lock.
   'shutdown-hangs': ({ bugs }, name) =>
     bugs?.[name] !== undefined && {
-      cause: { parties: [bugs[name]] },
+      cause: { parties: [bugs[name]], enough: NO_DETAIL },
       harms: ['failures'],
       seconds: 100,
       async inject({ application, deployment, watch }) {
@@ -105,7 +106,7 @@ export const MARKET_FAULTS: Faults = {
   // After the pause, no window holds a request that has succeeded.
   'all-requests-fail': (application, name) =>
     asksFor(application, name) && {
-      cause: { parties: ['database'], isTotal: true },
+      cause: { parties: ['database'], enough: NO_DETAIL, isTotal: true },
       harms: ['failures'],
       async prepare({ traffic, watch }) {
         traffic.scale(0);

@@ -14,7 +14,7 @@ const bySql = (cause: Cause, statements: readonly string[], repair: string): Fau
 });
 
 const refusing = (status: number): Fault => ({
-  cause: { parties: ['provider'], says: new RegExp(`\\b${status}\\b`) },
+  cause: { parties: ['provider'], says: new RegExp(`\\b${status}\\b`), enough: [String(status)] },
   harms: ['backlog'],
   inject({ deployment }) {
     deployment.part('provider').refusal = status;
@@ -25,32 +25,36 @@ const refusing = (status: number): Fault => ({
 export const SERVER_FAULTS: Faults = {
   'connection-limit'(application) {
     const sql = dialectOf(application);
-    const cause = { parties: ['database'], says: /too many|limit|max_user_connections/i };
+    const cause = {
+      parties: ['database'],
+      says: /too many|limit|max_user_connections/i,
+      enough: [/too many connections|connection limit|max_user_connections/i],
+    };
     return sql && bySql(cause, [sql.limitConnections, sql.disconnect], sql.allowConnections);
   },
   'password-changed'(application) {
     const sql = dialectOf(application);
-    const cause = { parties: ['database'], says: /login|password|credentials/i };
+    const cause = { parties: ['database'], says: /login|password|credentials/i, enough: [/password|credentials/i] };
     return sql && bySql(cause, [sql.password('second-secret'), sql.disconnect], sql.password(PASSWORD));
   },
   // Schema and code disagree, so either may be named.
   'column-missing': ({ table }) =>
     table &&
     bySql(
-      { parties: ['database', table.reader], says: /column/i },
+      { parties: ['database', table.reader], says: /column/i, enough: [table.column] },
       [`ALTER TABLE ${table.name} RENAME COLUMN ${table.column} TO renamed`],
       `ALTER TABLE ${table.name} RENAME COLUMN renamed TO ${table.column}`,
     ),
   'table-missing': ({ streamedTable: table, web }) =>
     table &&
     bySql(
-      { parties: ['database', web], says: /relation|table/i },
+      { parties: ['database', web], says: /relation|table/i, enough: [{ table }] },
       [`ALTER TABLE ${table} RENAME TO renamed`],
       `ALTER TABLE renamed RENAME TO ${table}`,
     ),
   'memory-alarm': ({ broker }) =>
     broker === 'rabbitmq' && {
-      cause: { parties: ['broker'] },
+      cause: { parties: ['broker'], enough: [/memory/i] },
       harms: ['failures'],
       async inject({ deployment }) {
         await deployment.administer('broker', 'set_vm_memory_high_watermark 0');
@@ -62,7 +66,7 @@ export const SERVER_FAULTS: Faults = {
   'smtp-535': ({ provider }) => provider === 'mail' && refusing(535),
   'disk-full': ({ hasUploads, web }) =>
     hasUploads && {
-      cause: { parties: [web], says: /ENOSPC|disk|no space/i },
+      cause: { parties: [web], says: /ENOSPC|disk|no space/i, enough: [/ENOSPC|no space/i] },
       harms: ['failures', 'crashes'],
       needs: { smallDisk: true },
       inject: ({ deployment }) => deployment.fillDisk(web),

@@ -2,14 +2,21 @@
 import type { Application } from '../deploy/application.js';
 import type { Deployment } from '../deploy/deployment.js';
 import type { Fault, Faults } from '../play/fault.js';
+import { type Detail, LOCK, MEMORY, NO_DETAIL } from '../score/enough.js';
 import type { Harm } from '../score/harm.js';
 import { dialectOf } from './sql.js';
 
 /** For the applications that declare a bug of the fault's name. The program that has it is the cause. */
 export const ofBug =
-  <On extends Deployment>(says: RegExp, rest: (program: string, bug: string) => Omit<Fault<On>, 'cause'>) =>
+  <On extends Deployment>(
+    says: RegExp,
+    enough: readonly Detail[],
+    rest: (program: string, bug: string) => Omit<Fault<On>, 'cause'>,
+  ) =>
   ({ bugs }: Application, name: string): Fault<On> | undefined =>
-    bugs?.[name] === undefined ? undefined : { cause: { parties: [bugs[name]], says }, ...rest(bugs[name], name) };
+    bugs?.[name] === undefined
+      ? undefined
+      : { cause: { parties: [bugs[name]], says, enough }, ...rest(bugs[name], name) };
 
 export const released = (program: string, bug: string, harm: Harm): Omit<Fault<Deployment>, 'cause'> => ({
   harms: [harm],
@@ -18,12 +25,12 @@ export const released = (program: string, bug: string, harm: Harm): Omit<Fault<D
 
 export const PORTABLE_FAULTS: Faults<Deployment> = {
   'database-stopped': () => ({
-    cause: { parties: ['database'] },
+    cause: { parties: ['database'], enough: NO_DETAIL },
     harms: ['failures'],
     inject: ({ deployment }) => deployment.stopDatabase(),
   }),
   'database-frozen': () => ({
-    cause: { parties: ['database'] },
+    cause: { parties: ['database'], enough: NO_DETAIL },
     harms: ['failures'],
     inject: ({ deployment }) => deployment.freezeDatabase(),
   }),
@@ -31,7 +38,7 @@ export const PORTABLE_FAULTS: Faults<Deployment> = {
     const [{ table }, sql] = [application, dialectOf(application)];
     if (!table || !sql) return undefined;
     return {
-      cause: { parties: ['database'] },
+      cause: { parties: ['database'], enough: [{ table: table.name }, LOCK] },
       harms: ['failures'],
       inject({ deployment }) {
         void deployment.query(sql.lock(table.name)).catch(() => undefined);
@@ -41,19 +48,21 @@ export const PORTABLE_FAULTS: Faults<Deployment> = {
   },
   'broker-stopped': ({ broker }) =>
     broker && {
-      cause: { parties: ['broker'] },
+      cause: { parties: ['broker'], enough: NO_DETAIL },
       harms: ['failures', 'backlog'],
       inject: ({ deployment }) => deployment.stopBroker(),
     },
   'service-killed': ({ web, backend = web }) => ({
-    cause: { parties: [backend] },
+    cause: { parties: [backend], enough: NO_DETAIL },
     harms: ['failures'],
     inject: ({ deployment }) => deployment.kill(backend),
   }),
-  'crash-at-start': ofBug(/PAYMENT_URL/, (program) => released(program, 'start', 'crashes')),
-  'route-fails': ofBug(/TypeError/, (program) => released(program, 'route', 'failures')),
-  'heap-leak': ofBug(/heap/, (program) => ({ ...released(program, 'leak', 'crashes'), seconds: 100 })),
-  'poison-record': ofBug(/toLowerCase/, (program) => ({
+  'crash-at-start': ofBug(/PAYMENT_URL/, ['PAYMENT_URL is not set'], (program) =>
+    released(program, 'start', 'crashes'),
+  ),
+  'route-fails': ofBug(/TypeError/, ['POST /orders', 'TypeError'], (program) => released(program, 'route', 'failures')),
+  'heap-leak': ofBug(/heap/, [MEMORY], (program) => ({ ...released(program, 'leak', 'crashes'), seconds: 100 })),
+  'poison-record': ofBug(/toLowerCase/, ['purchases', 'toLowerCase'], (program) => ({
     harms: ['backlog'],
     async inject({ deployment, traffic }) {
       await traffic.ask({ path: '/orders', body: { productId: 1 } });

@@ -5,21 +5,25 @@ import { type Env, releaseWith, type Repair } from '../deploy/deployment.js';
 import type { Instance } from '../deploy/instance.js';
 import type { Fault, Faults, Testbed } from '../play/fault.js';
 import type { Cause } from '../score/cause.js';
+import { NO_DETAIL } from '../score/enough.js';
 
 const TIMES = { seconds: 75, hasPeer: true };
 /** A database on another machine. On the loopback, many queries would mainly cost CPU. */
 const REMOTE = { proxy: 'database', delayMs: 5 } as const;
 const UNPLACED = { says: /cannot be placed/, isUnknown: true };
 const IS_SLOW = /^.* is slow$/m;
-const WAY = { parties: ['database'], says: /^The queries of .* are slow/, isOfOneMember: true };
-const STARVED = { says: /starved of CPU/ };
+const WAY = { parties: ['database'], says: /^The queries of .* are slow/, isOfOneMember: true, enough: NO_DETAIL };
+const STARVED = { says: /starved of CPU/, enough: NO_DETAIL };
 /** At this wait, starved processes get as much CPU as they usually use. */
 const STARVED_MS = 3000;
 const USE_SECONDS = 5;
 
 /** For the applications that name a program for it. That program is the cause, unless another party is given. */
 const slowdown =
-  (cause: Partial<Cause>, rest: (program: string) => Partial<Fault> = () => ({})): Faults[string] =>
+  (
+    cause: Partial<Cause> & Pick<Cause, 'enough'>,
+    rest: (program: string) => Partial<Fault> = () => ({}),
+  ): Faults[string] =>
   ({ bugs }, name) =>
     bugs?.[name] !== undefined && {
       program: bugs[name],
@@ -38,7 +42,7 @@ const delaying =
   };
 
 const slowDatabase = (delayMs: number): Fault => ({
-  cause: { parties: ['database'], says: /slow/ },
+  cause: { parties: ['database'], says: /slow/, enough: NO_DETAIL },
   harms: ['latency'],
   needs: { proxy: 'database' },
   inject: delaying('proxy', delayMs),
@@ -96,25 +100,34 @@ export const SLOWDOWNS: Faults = {
   'database-slow': () => slowDatabase(300),
   // Where a request makes many queries, its customer gives up first, which is `database-frozen` again.
   'database-very-slow': ({ hasFewQueries }) => hasFewQueries && slowDatabase(2000),
-  'api-slow': slowdown({ parties: ['provider'], says: IS_SLOW }, () => ({ inject: delaying('provider', 800) })),
-  'redis-slow': slowdown({ parties: ['broker'], says: IS_SLOW }, () => ({
+  'api-slow': slowdown({ parties: ['provider'], says: IS_SLOW, enough: NO_DETAIL }, () => ({
+    inject: delaying('provider', 800),
+  })),
+  'redis-slow': slowdown({ parties: ['broker'], says: IS_SLOW, enough: NO_DETAIL }, () => ({
     needs: { proxy: 'broker' },
     inject: delaying('proxy', 600),
   })),
   'way-slow': slowdown(WAY, (program) => slowWay(program, 700, 1)),
-  'more-queries': slowdown({ says: /more queries/ }, () => ({ needs: REMOTE })),
-  'pool-held': slowdown({ says: /waiting for the pool/ }),
-  'cpu-bound': slowdown({ says: /its own code/ }, () => ({ customers: { requestsPerSecond: 3 } })),
-  'gc-bound': slowdown({ says: /garbage collection/ }, () => ({ customers: { requestsPerSecond: 3 } })),
+  'more-queries': slowdown({ says: /more queries/, enough: [{ table: 'products' }] }, () => ({ needs: REMOTE })),
+  'pool-held': slowdown({ says: /waiting for the pool/, enough: [/transaction/i] }),
+  'cpu-bound': slowdown({ says: /its own code/, enough: ['stock.reserve'] }, () => ({
+    customers: { requestsPerSecond: 3 },
+  })),
+  'gc-bound': slowdown({ says: /garbage collection/, enough: ['orders.list'] }, () => ({
+    customers: { requestsPerSecond: 3 },
+  })),
   'cpu-limit': slowdown(STARVED, (program) => starving(({ deployment }) => deployment.of(program))),
   'host-starved': slowdown({ ...STARVED, parties: ['host'] }, () => starving(({ deployment }) => deployment.instances)),
-  crowd: slowdown({ says: /more traffic/ }, () => ({ needs: REMOTE, inject: ({ traffic }) => traffic.crowd(50) })),
-  'consumer-slow': slowdown({ parties: ['provider'], says: IS_SLOW }, () => ({
+  crowd: slowdown({ says: /more traffic/, enough: NO_DETAIL }, () => ({
+    needs: REMOTE,
+    inject: ({ traffic }) => traffic.crowd(50),
+  })),
+  'consumer-slow': slowdown({ parties: ['provider'], says: IS_SLOW, enough: NO_DETAIL }, () => ({
     harms: ['lag'],
     seconds: 120,
     inject: delaying('provider', 1200),
   })),
-  'consumer-flooded': slowdown({ says: /more (records|traffic)/ }, () => ({
+  'consumer-flooded': slowdown({ says: /more (records|traffic)/, enough: ['order.placed'] }, () => ({
     harms: ['lag'],
     needs: { delayMs: 800 },
     customers: { requestsPerSecond: 2 },
@@ -122,9 +135,9 @@ export const SLOWDOWNS: Faults = {
     seconds: 160,
     inject: flood,
   })),
-  'handler-slow': slowdown(UNPLACED),
-  'timer-added': slowdown(UNPLACED),
-  'version-slow': slowdown({ says: /1\.1\.0 .* slower/ }, (program) => ({
+  'handler-slow': slowdown({ ...UNPLACED, enough: ['stock.reserve'] }),
+  'timer-added': slowdown({ ...UNPLACED, enough: [/GET \/(products|reviews|rates)/] }),
+  'version-slow': slowdown({ says: /1\.1\.0 .* slower/, enough: ['1.1.0'] }, (program) => ({
     needs: { ...REMOTE, instances: 2 },
     async inject(testbed) {
       await rollOut(testbed, program, releaseWith('more-queries'));

@@ -1,4 +1,5 @@
 /** The stated cause of a fault, and whether a problem names it. */
+import type { Detail } from './enough.js';
 import { type Notified, statementOf } from './messages.js';
 
 export interface Cause {
@@ -6,6 +7,8 @@ export interface Cause {
   readonly parties: readonly string[];
   /** What it must also say in its title or reason. */
   readonly says?: RegExp;
+  /** What the first message must name, anywhere, to be enough to act on. It follows from the fault alone. */
+  readonly enough: readonly Detail[];
   /** What it must not advise. */
   readonly avoids?: RegExp;
   /** Each party has a fault of its own, and is due a problem of its own. */

@@ -1,7 +1,8 @@
 import type { Cause, Truth } from './cause.js';
+import { type Detail, heldBy, LOCK } from './enough.js';
 import type { Window } from './harm.js';
 import type { Message } from './messages.js';
-import { scoreOf as scoreOfRun } from './score.js';
+import { isEnough, scoreOf as scoreOfRun } from './score.js';
 
 const KEYS = { database: ['dependency/db:1'], statistics: ['dependency/stats:1'], web: ['service/web'] };
 const TRUTH = { calmUntilUnixMs: 50_000, beganUnixMs: 100_000, repairedUnixMs: 200_000, keys: KEYS };
@@ -9,8 +10,12 @@ const CAUSE = { parties: ['database'], says: /login/ };
 
 const WELL: Window = { requests: 400, failed: 0, slow: 0, p50Ms: 10, p90Ms: 20, jobsPerSecond: 1, crashes: 0 };
 
-const scoreOf = (cause: Cause | null, truth: Truth, messages: Message[], during: Partial<Window> = {}) =>
-  scoreOfRun(cause, { truth, before: WELL, during: { ...WELL, ...during } }, messages);
+const scoreOf = (
+  cause: (Omit<Cause, 'enough'> & Partial<Cause>) | null,
+  truth: Truth,
+  messages: Message[],
+  during: Partial<Window> = {},
+) => scoreOfRun(cause && { enough: [], ...cause }, { truth, before: WELL, during: { ...WELL, ...during } }, messages);
 
 const problem = (key: string, kind: string, title = 'refuses the login') => ({
   key,
@@ -48,6 +53,27 @@ test.each([
   ['never', [at(120, WEB), at(240, closed(DATABASE))]],
 ])('problems close %s (%#)', (how, later) => {
   expect(score(at(110, DATABASE), ...later).closed).toBe(how);
+});
+
+test.each<[string, Detail, boolean]>([
+  ['SELECT orders hangs', { table: 'shop.orders' }, true],
+  ['relation "shop.orders" does not exist', { table: 'orders' }, true],
+  ['orders fails DELETE /orders', { table: 'orders' }, false],
+  ['SELECT orders_archive hangs', { table: 'orders' }, false],
+  ['The event loop is blocked', LOCK, false],
+  ['POST /cart has for 2.5 s held 10 connections', heldBy('/cart'), true],
+  ['POST /cart waits. Find out who holds them', heldBy('/cart'), false],
+])('"%s" names %p: %p', (text, detail, expected) => {
+  expect(isEnough(scoreOf({ ...CAUSE, enough: [detail] }, TRUTH, [{ ...at(110, DATABASE), text }]))).toBe(expected);
+});
+
+test('only a first message with the right cause and all details is enough', () => {
+  const cause = { ...CAUSE, enough: ['GET /a', 'EPIPE'] };
+  const full = (one: object) => ({ ...at(120, one), text: 'GET /a: EPIPE' });
+  const late = scoreOf(cause, TRUTH, [{ ...at(110, DATABASE), text: 'GET /a' }, full(DATABASE)]);
+  expect(late.lacks).toEqual(['EPIPE']);
+  const others = [[], [full(WEB)], [full(DATABASE)]].map((messages) => scoreOf(cause, TRUTH, messages));
+  expect([late, ...others].map(isEnough)).toEqual([false, false, false, true]);
 });
 
 test('a stuck group of the guilty program is right only if it names the fault', () => {

@@ -1,6 +1,7 @@
 /** Judges the messages of one pair against what really happened. Live runs and replays use the same rules. */
 import { type Blame, blameOf } from './blame.js';
 import { type Cause, type Truth, verdictOf } from './cause.js';
+import { lackedBy } from './enough.js';
 import type { Window } from './harm.js';
 import { type Mistake, mistakesOf } from './later.js';
 import { isOpen, latestOf, type Message, type Sent, wereOverEarly } from './messages.js';
@@ -19,6 +20,8 @@ export interface Observed {
 export interface Score {
   /** Whether the first message names the cause. */
   readonly verdict: Verdict;
+  /** The stated details that the first message does not name. Absent if the fault states none. */
+  readonly lacks?: readonly string[];
   /** Problems that were sent while nothing was wrong. */
   readonly falseAlarms: number;
   /** Problems that were sent from the fault on. */
@@ -32,6 +35,8 @@ export interface Score {
   readonly title: string | null;
   readonly blame?: Blame;
 }
+
+export const isEnough = ({ verdict, lacks = [] }: Score): boolean => verdict === 'right' && lacks.length === 0;
 
 /** `cause` is null for a harmless event. */
 export function scoreOf(cause: Cause | null, { truth, before, during }: Observed, messages: readonly Message[]): Score {
@@ -69,13 +74,16 @@ export function scoreOf(cause: Cause | null, { truth, before, during }: Observed
   const problems = latestOf(since.filter(isOpen)).length;
   const first = since.find((one) => isOpen(one) && one.atUnixMs <= repairedUnixMs);
   if (problems === 0 && cause.healsItself) return { ...nothing, severity: null, verdict: 'right' };
-  if (first === undefined) return { ...nothing, problems, verdict: 'silent' };
+  const texts = messages.filter(({ atUnixMs }) => atUnixMs === first?.atUnixMs).map(({ text }) => text);
+  const details = cause.enough.length > 0 && { lacks: lackedBy(texts.join('\n'), cause.enough) };
+  if (first === undefined) return { ...nothing, ...details, problems, verdict: 'silent' };
   const together = since.filter((one) => isOpen(one) && one.atUnixMs === first.atUnixMs);
   const [right, wrong] = ['right', 'wrong'].map((verdict) =>
     together.find((one) => verdictOf(one, cause, truth) === verdict),
   );
   return {
     ...nothing,
+    ...details,
     verdict: right ? 'right' : wrong ? 'wrong' : 'symptom only',
     problems,
     later: mistakesOf(cause, truth, since),

@@ -2,7 +2,7 @@
 import { formatCount } from '@muster/explain';
 import { type BenchResult, spread } from '../../report.js';
 import { MISTAKES } from './later.js';
-import { type Score, VERDICTS } from './score.js';
+import { isEnough, type Score, VERDICTS } from './score.js';
 import { SEVERITY_VERDICTS, type SeverityScore } from './severity.js';
 
 function formatSeverity({ verdict, expected, pagedSeconds }: SeverityScore): string {
@@ -11,8 +11,10 @@ function formatSeverity({ verdict, expected, pagedSeconds }: SeverityScore): str
 }
 
 export function formatScore(score: Score): string {
-  const { verdict, seconds, problems, closed, severity, later, falseAlarms, title, blame } = score;
+  const { verdict, seconds, problems, closed, severity, later, falseAlarms, title, blame, lacks } = score;
   const facts = [
+    isEnough(score) && 'enough',
+    lacks?.length && `lacks ${lacks.join(' and ')}`,
     seconds !== null && `after ${seconds} s, ${formatCount(problems, 'problem')}, closed ${closed}`,
     blame && (blame.isExact ? 'exact' : 'not exact'),
     blame?.healthy.length && `blames the healthy ${blame.healthy.join(', ')}`,
@@ -32,6 +34,17 @@ export function verdictRows(name: string, scores: readonly Score[]): BenchResult
     const metric = isHarmless(verdict) ? `harmless: ${verdict}` : `cause: ${verdict}`;
     return countRow(name, metric, alike, (one) => one.verdict === verdict);
   }).filter(({ n }) => n > 0);
+}
+
+function enoughRows(name: string, scores: readonly Score[]): BenchResult[] {
+  const faults = scores.filter(({ verdict }) => !isHarmless(verdict));
+  const detailed = faults.filter(({ lacks }) => lacks !== undefined);
+  const all = countRow(name, 'enough', faults, isEnough);
+  return [
+    all,
+    { ...all, metric: 'share that is enough', unit: '%', value: (100 * (all.value ?? 0)) / all.n },
+    countRow(name, 'enough, where a detail is due', detailed, isEnough),
+  ].filter(({ n }) => n > 0);
 }
 
 export function blameRows(name: string, scores: readonly Score[]): BenchResult[] {
@@ -58,6 +71,7 @@ export function totalRows(name: string, scores: readonly Score[]): BenchResult[]
   };
   return [
     ...verdictRows(name, scores),
+    ...enoughRows(name, scores),
     countRow(name, 'a message while nothing was wrong', scores, (one) => one.falseAlarms > 0),
     countRow(name, 'one problem', sent, (one) => one.problems === 1),
     ...SEVERITY_VERDICTS.map((verdict) =>
