@@ -2,6 +2,7 @@
 import { PASSWORD } from '../deploy/servers.js';
 import type { Fault, Faults } from '../play/fault.js';
 import type { Cause } from '../score/cause.js';
+import { tableNamed } from '../score/enough.js';
 import { dialectOf } from './sql.js';
 
 const bySql = (cause: Cause, statements: readonly string[], repair: string): Fault => ({
@@ -28,7 +29,7 @@ export const SERVER_FAULTS: Faults = {
     const cause = {
       parties: ['database'],
       says: /too many|limit|max_user_connections/i,
-      enough: [/too many connections|connection limit|max_user_connections/i],
+      enough: [/too many connections|connection limit|limit of connections|max_user_connections/i],
     };
     return sql && bySql(cause, [sql.limitConnections, sql.disconnect], sql.allowConnections);
   },
@@ -48,7 +49,7 @@ export const SERVER_FAULTS: Faults = {
   'table-missing': ({ streamedTable: table, web }) =>
     table &&
     bySql(
-      { parties: ['database', web], says: /relation|table/i, enough: [{ table }] },
+      { parties: ['database', web], says: /relation|table/i, enough: [tableNamed(table)] },
       [`ALTER TABLE ${table} RENAME TO renamed`],
       `ALTER TABLE renamed RENAME TO ${table}`,
     ),

@@ -2,7 +2,7 @@
 import type { Application } from '../deploy/application.js';
 import type { Deployment } from '../deploy/deployment.js';
 import type { Fault, Faults } from '../play/fault.js';
-import { type Detail, LOCK, MEMORY, NO_DETAIL } from '../score/enough.js';
+import { type Detail, LOCK, MEMORY, NO_DETAIL, tableNamed } from '../score/enough.js';
 import type { Harm } from '../score/harm.js';
 import { dialectOf } from './sql.js';
 
@@ -38,7 +38,7 @@ export const PORTABLE_FAULTS: Faults<Deployment> = {
     const [{ table }, sql] = [application, dialectOf(application)];
     if (!table || !sql) return undefined;
     return {
-      cause: { parties: ['database'], enough: [{ table: table.name }, LOCK] },
+      cause: { parties: ['database'], enough: [tableNamed(table.name), LOCK] },
       harms: ['failures'],
       inject({ deployment }) {
         void deployment.query(sql.lock(table.name)).catch(() => undefined);

@@ -5,7 +5,7 @@ import { type Env, releaseWith, type Repair } from '../deploy/deployment.js';
 import type { Instance } from '../deploy/instance.js';
 import type { Fault, Faults, Testbed } from '../play/fault.js';
 import type { Cause } from '../score/cause.js';
-import { NO_DETAIL } from '../score/enough.js';
+import { NO_DETAIL, tableNamed } from '../score/enough.js';
 
 const TIMES = { seconds: 75, hasPeer: true };
 /** A database on another machine. On the loopback, many queries would mainly cost CPU. */
@@ -108,7 +108,7 @@ export const SLOWDOWNS: Faults = {
     inject: delaying('proxy', 600),
   })),
   'way-slow': slowdown(WAY, (program) => slowWay(program, 700, 1)),
-  'more-queries': slowdown({ says: /more queries/, enough: [{ table: 'products' }] }, () => ({ needs: REMOTE })),
+  'more-queries': slowdown({ says: /more queries/, enough: [tableNamed('products')] }, () => ({ needs: REMOTE })),
   'pool-held': slowdown({ says: /waiting for the pool/, enough: [/transaction/i] }),
   'cpu-bound': slowdown({ says: /its own code/, enough: ['stock.reserve'] }, () => ({
     customers: { requestsPerSecond: 3 },

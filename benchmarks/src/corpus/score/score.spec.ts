@@ -1,5 +1,5 @@
 import type { Cause, Truth } from './cause.js';
-import { type Detail, heldBy, LOCK } from './enough.js';
+import { type Detail, heldBy, LOCK, tableNamed } from './enough.js';
 import type { Window } from './harm.js';
 import type { Message } from './messages.js';
 import { isEnough, scoreOf as scoreOfRun } from './score.js';
@@ -56,14 +56,14 @@ test.each([
 });
 
 test.each<[string, Detail, boolean]>([
-  ['SELECT orders hangs', { table: 'shop.orders' }, true],
-  ['relation "shop.orders" does not exist', { table: 'orders' }, true],
-  ['orders fails DELETE /orders', { table: 'orders' }, false],
-  ['SELECT orders_archive hangs', { table: 'orders' }, false],
+  ['SELECT orders hangs', tableNamed('shop.orders'), true],
+  ['relation "shop.orders" does not exist', tableNamed('orders'), true],
+  ['orders fails DELETE /orders', tableNamed('orders'), false],
+  ['SELECT orders_archive hangs', tableNamed('orders'), false],
   ['The event loop is blocked', LOCK, false],
   ['POST /cart has for 2.5 s held 10 connections', heldBy('/cart'), true],
   ['POST /cart waits. Find out who holds them', heldBy('/cart'), false],
-])('"%s" names %p: %p', (text, detail, expected) => {
+])('"%s" is judged by its words', (text, detail, expected) => {
   expect(isEnough(scoreOf({ ...CAUSE, enough: [detail] }, TRUTH, [{ ...at(110, DATABASE), text }]))).toBe(expected);
 });
 
