@@ -3,6 +3,11 @@ import { type Application, type BrokerKind, inTurn, type Request } from '../depl
 
 const HANDLERS = ['handler-throws', 'handler-hangs'];
 
+/** A handler is known by its pattern, or by its method. */
+export const RESERVE = /stock\.reserve|StockController\.reserve/;
+export const LIST = /orders\.list|OrdersController\.list/;
+export const CHARGE = /order\.placed|PaymentsController\.charge/;
+
 const over = (transport: BrokerKind | 'tcp'): Application => ({
   name: `nest-${transport}`,
   source: 'benchmarks/applications/nest',

@@ -1,5 +1,6 @@
 /** Faults of the application's own processes, code and settings. */
 import { freePort } from '@muster/testing';
+import { CHARGE, RESERVE } from '../applications/nest.js';
 import { withPort } from '../deploy/local-deployment.js';
 import type { Fault, Faults } from '../play/fault.js';
 import { type Detail, heldBy, NO_DETAIL } from '../score/enough.js';
@@ -31,10 +32,10 @@ export const PROGRAM_FAULTS: Faults = {
       seconds: 80,
       inject: ({ deployment }) => deployment.kill(worker, 'SIGTERM'),
     },
-  'worker-hangs': sticking(HANGS, ['order.placed'], 'backlog'),
-  'handler-throws': switched(/RangeError/, ['stock.reserve', 'The warehouse is not known'], 'failures'),
-  'handler-hangs': sticking(HANGS, ['stock.reserve'], 'failures'),
-  'rebalance-loop': switched(/rebalanc|session/i, ['order.placed', /session.?timeout/i], 'backlog', { seconds: 100 }),
+  'worker-hangs': sticking(HANGS, [CHARGE], 'backlog'),
+  'handler-throws': switched(/RangeError/, [RESERVE, 'The warehouse is not known'], 'failures'),
+  'handler-hangs': sticking(HANGS, [RESERVE], 'failures'),
+  'rebalance-loop': switched(/rebalanc|session/i, [CHARGE, /session.?timeout/i], 'backlog', { seconds: 100 }),
   // No request reaches a route.
   'middleware-hangs': switched(HANGS, NO_DETAIL, 'failures'),
   // One slow answer must not make the hang look usual.

@@ -1,11 +1,12 @@
 /** Faults that make work slow, with one or more for each place where the added time can go. */
 import { cpuSecondsOf, hasLocalPort } from '../../processes.js';
+import { CHARGE, LIST, RESERVE } from '../applications/nest.js';
 import { CpuQuota } from '../deploy/cpu-quota.js';
 import { type Env, releaseWith, type Repair } from '../deploy/deployment.js';
 import type { Instance } from '../deploy/instance.js';
 import type { Fault, Faults, Testbed } from '../play/fault.js';
 import type { Cause } from '../score/cause.js';
-import { NO_DETAIL, tableNamed } from '../score/enough.js';
+import { heldBy, NO_DETAIL, tableNamed } from '../score/enough.js';
 
 const TIMES = { seconds: 75, hasPeer: true };
 /** A database on another machine. On the loopback, many queries would mainly cost CPU. */
@@ -109,11 +110,12 @@ export const SLOWDOWNS: Faults = {
   })),
   'way-slow': slowdown(WAY, (program) => slowWay(program, 700, 1)),
   'more-queries': slowdown({ says: /more queries/, enough: [tableNamed('products')] }, () => ({ needs: REMOTE })),
-  'pool-held': slowdown({ says: /waiting for the pool/, enough: [/transaction/i] }),
-  'cpu-bound': slowdown({ says: /its own code/, enough: ['stock.reserve'] }, () => ({
+  // A page has started the tasks, so it may be named for them.
+  'pool-held': slowdown({ says: /waiting for the pool/, enough: [heldBy('(background|outside|no request|GET /)')] }),
+  'cpu-bound': slowdown({ says: /its own code/, enough: [RESERVE] }, () => ({
     customers: { requestsPerSecond: 3 },
   })),
-  'gc-bound': slowdown({ says: /garbage collection/, enough: ['orders.list'] }, () => ({
+  'gc-bound': slowdown({ says: /garbage collection/, enough: [LIST] }, () => ({
     customers: { requestsPerSecond: 3 },
   })),
   'cpu-limit': slowdown(STARVED, (program) => starving(({ deployment }) => deployment.of(program))),
@@ -127,7 +129,7 @@ export const SLOWDOWNS: Faults = {
     seconds: 120,
     inject: delaying('provider', 1200),
   })),
-  'consumer-flooded': slowdown({ says: /more (records|traffic)/, enough: ['order.placed'] }, () => ({
+  'consumer-flooded': slowdown({ says: /more (records|traffic)/, enough: [CHARGE] }, () => ({
     harms: ['lag'],
     needs: { delayMs: 800 },
     customers: { requestsPerSecond: 2 },
@@ -135,7 +137,7 @@ export const SLOWDOWNS: Faults = {
     seconds: 160,
     inject: flood,
   })),
-  'handler-slow': slowdown({ ...UNPLACED, enough: ['stock.reserve'] }),
+  'handler-slow': slowdown({ ...UNPLACED, enough: [RESERVE] }),
   'timer-added': slowdown({ ...UNPLACED, enough: [/GET \/(products|reviews|rates)/] }),
   'version-slow': slowdown({ says: /1\.1\.0 .* slower/, enough: ['1.1.0'] }, (program) => ({
     needs: { ...REMOTE, instances: 2 },
