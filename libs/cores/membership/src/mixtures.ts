@@ -38,13 +38,15 @@ function mixtureOf(kind: Mixture['kind'], service: string | undefined, members: 
 }
 
 const hasEnvironment = ({ tags }: Tagged): boolean => environmentIn(tags) !== undefined;
+const hasNamespace = ({ tags }: Tagged): boolean => namespaceIn(tags) !== undefined;
 
 function ofService(service: string, members: readonly Tagged[]): Mixture[] {
-  const hasNamespace = members.some(({ tags }) => namespaceIn(tags) !== undefined);
+  // Agents up to 1.2 name neither program nor place, and run beside newer ones during an upgrade.
+  const knowing = (has: (one: Tagged) => boolean): Tagged[] => members.filter((one) => has(one) || programIn(one.tags));
   // Members that name the same environment may run anywhere.
   const places = members.some(hasEnvironment)
-    ? mixtureOf('environment', service, members)
-    : mixtureOf('namespace', service, hasNamespace ? members : []);
+    ? mixtureOf('environment', service, knowing(hasEnvironment))
+    : mixtureOf('namespace', service, members.some(hasNamespace) ? knowing(hasNamespace) : []);
   // A server and a worker without a port are judged apart already.
   const named = members.filter(({ tags }) => programIn(tags));
   const roles = [true, false].map((isServer) => named.filter(({ httpUrl }) => (httpUrl !== null) === isServer));

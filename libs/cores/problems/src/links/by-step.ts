@@ -16,7 +16,8 @@ export const byStep: Explainer = (graph, context) => {
     const witnesses = own.filter(({ target }) => !target.isExternal);
     const isShared =
       context.past.open.has(key) ||
-      new Set(witnesses.map(({ target }) => ownerOf(target))).size > 1 ||
+      new Set(witnesses.flatMap(({ target }) => (key === DNS_KEY && mayBeContainer(target) ? [] : ownerOf(target))))
+        .size > 1 ||
       witnesses.some((one) => (key === DNS_KEY ? isOwnName(one) : one.isUnconnected));
     if (!isShared || !witnesses.some((one) => notable.has(one))) continue;
     // The connections to a proxy may be reported as well.
@@ -24,6 +25,9 @@ export const byStep: Explainer = (graph, context) => {
     graph.blame({ kind: key === DNS_KEY ? 'dns' : 'egress', key, symptoms }, 'shared-step');
   }
 };
+
+/** Outside Kubernetes, the lookups of several stopped containers fail as they do without DNS. */
+const mayBeContainer = ({ place }: Target): boolean => !hostIn(place).includes('.');
 
 /** The names of one vendor share its name servers and its network. */
 const ownerOf = (target: Target): string =>

@@ -29,7 +29,9 @@ function callsTo(cause: Cause, topology: Topology): readonly Calls[] {
     return cause.target.service === null ? [] : cause.target.failing;
   const target =
     cause.kind === 'slow' ? cause.breakdown.wait?.target : cause.kind === 'rise' ? cause.target : undefined;
-  return target?.key === cause.key && target.service === null ? target.calls : [];
+  const calls = target?.key === cause.key && target.service === null ? target.calls : [];
+  // Of several nodes, the figures do not say which one it is.
+  return calls.every(({ server }) => server === calls[0]?.server) ? calls : [];
 }
 
 export function otherKeysOf(
