@@ -1,9 +1,11 @@
 /** The figures of a service, as its page has them. */
-import type { Performance, PerformanceRow } from '@muster/contracts';
+import type { OperationRow, Performance, PerformanceRow } from '@muster/contracts';
 import {
   formatFailedShare,
   formatMs,
+  formatOperationPlace,
   formatSeconds,
+  formatShare,
   formatStatuses,
   formatTimeParts,
   formatWorkRate,
@@ -13,16 +15,17 @@ import { layOutTable, wrap } from './layout.js';
 import { printable } from './printable.js';
 import type { Terminal } from './terminal.js';
 
-const SHOWN_MAX = { rows: 10, errors: 5 };
+const SHOWN_MAX = { rows: 10, operations: 5, errors: 5 };
 
 export function performanceLines(terminal: Terminal, performance: Performance, minutes: number): string[] {
-  const { total, rows, calls, errors, lastRollout, unobserved, untilUnixMs } = performance;
+  const { total, rows, calls, operations = [], errors, lastRollout, unobserved, untilUnixMs } = performance;
   const ago = (unixMs: number): string => `${formatSeconds(untilUnixMs - unixMs)} ago`;
   const list = (title: string, texts: readonly string[]): string[] =>
     texts.length === 0 ? [] : ['', title, ...texts.flatMap((text) => indented(terminal, text))];
   return [
     ...tableLines(terminal, `LAST ${minutes} MIN`, rows.length > 1 ? [{ ...total, name: 'all work' }, ...rows] : rows),
     ...tableLines(terminal, 'ITS CALLS', calls),
+    ...operationLines(terminal, operations.slice(0, SHOWN_MAX.operations)),
     ...(lastRollout === null
       ? []
       : list(`Latest rollout, ${ago(lastRollout.atUnixMs)}:`, rolloutSentencesOf(lastRollout))),
@@ -36,6 +39,24 @@ export function performanceLines(terminal: Terminal, performance: Performance, m
 
 const indented = ({ columns }: Terminal, text: string): string[] =>
   text === '' ? [] : wrap(printable(text), (columns ?? Infinity) - 2).map((line) => `  ${line}`);
+
+function operationLines(terminal: Terminal, rows: readonly OperationRow[]): string[] {
+  if (rows.length === 0) return [];
+  const { dim, red } = terminal.colours;
+  const [titles = '', ...lines] = layOutTable(
+    ['OPERATIONS', 'RATE', 'FAILED', 'MEAN', 'OF THE TIME'].map((title) => ({ title })),
+    rows.map((row) => [
+      printable(row.name),
+      formatWorkRate(row.perSecond),
+      (row.failed > 0 ? red : String)(formatFailedShare(row)),
+      formatMs(row.meanMs),
+      formatShare(row.share),
+    ]),
+  );
+  const placeOf = (row: OperationRow): string[] =>
+    indented(terminal, formatOperationPlace(row)).map((line) => dim(line));
+  return ['', dim(titles), ...rows.flatMap((row, at) => [lines[at] ?? '', ...placeOf(row)])];
+}
 
 function tableLines(terminal: Terminal, heading: string, all: readonly PerformanceRow[]): string[] {
   if (all.length === 0) return [];

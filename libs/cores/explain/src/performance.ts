@@ -1,5 +1,12 @@
 /** The figures of a service or dependency in words, for the page and the command line. */
-import type { PerformanceRow, Problem, RolloutComparison, TimePart, WorkFigures } from '@muster/contracts';
+import type {
+  OperationRow,
+  PerformanceRow,
+  Problem,
+  RolloutComparison,
+  TimePart,
+  WorkFigures,
+} from '@muster/contracts';
 import { formatCount, formatNumber, formatShare, formatShort } from './format.js';
 
 export const PERFORMANCE_MINUTES = 15;
@@ -67,3 +74,7 @@ export function rolloutSentencesOf({ version, previous, comparedCount, worse }: 
   });
   return [`${version} did worse than ${previous}.`, ...details];
 }
+
+/** `PostgreSQL at db:5432; slowest in GET /orders`. */
+export const formatOperationPlace = ({ peer, route }: OperationRow): string =>
+  route === undefined ? peer : `${peer}; slowest in ${route}`;

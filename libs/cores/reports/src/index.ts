@@ -24,6 +24,7 @@ export {
   type Totals,
   type Use,
 } from './baselines/totals.js';
+export { demandOf } from './call-jumps.js';
 export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
 export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { isOtherRelease, trackOf } from './releases.js';
@@ -31,6 +32,7 @@ export { isOfRollout, type Rollout } from './rollouts.js';
 export { destinationsOf } from './destinations.js';
 export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue, isRequest, isTarget } from './routes.js';
 export { environmentDifferences, formatVersions, rollbackOf, targetDifferences } from './text/differences.js';
+export { databaseAdviceOf } from './text/database-advice.js';
 export { knownErrorOf } from './text/known-errors.js';
 export { formatNearLimit, formatPod } from './text/endings.js';
 export {

@@ -217,6 +217,8 @@ export const BUSY_SHARE = 0.75;
 export const GROWN_TIMES = 1.5;
 /** So much more traffic explains a slower target. */
 export const SURGE_TIMES = 3;
+/** A quiet caller triples by chance, and one with a timer does so every minute. */
+export const JUMP = { more: 30, historyMs: 70_000 };
 /** As a slowdown ends its figures mislead, so another cause must hold for this long. */
 export const OTHER_CAUSE_MS = 30_000;
 

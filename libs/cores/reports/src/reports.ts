@@ -3,12 +3,14 @@ import type { Beat, CallReport, ExitReport, NearLimit, Peers, RouteReport } from
 import { withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
 import { Baselines } from './baselines/baselines.js';
+import { CallJumps } from './call-jumps.js';
 import { Deployments } from './deployments.js';
 import { Durations } from './durations.js';
 import { formatEnding, lastWordsOf, lastWordsWithPod } from './text/endings.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
 import { CRASH_SERIES_GAP_MS, MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
+import { newerOf, type RecentOf, unlessOld } from './recent-work.js';
 import { type Start, tagsOfExit } from './starts.js';
 import type { Tally } from './version-test.js';
 import type { Crashes, Process, ProcessStatus, Report, ReportsView } from './view.js';
@@ -43,6 +45,9 @@ interface Received {
   /** The limits that it was near within `WARNING_MS` before its latest heartbeat. */
   warning: { readonly limits: readonly NearLimit[]; readonly atMs: number } | undefined;
   durations: Durations | undefined;
+  operations: RecentOf<'operations'>;
+  usage: RecentOf<'usage'>;
+  jumps: CallJumps | undefined;
   blockedAt: string | undefined;
   memory: number;
   lastWords: string | undefined;
@@ -95,6 +100,8 @@ export class Reports {
     if (beat.nearLimits !== undefined) received.warning = { limits: beat.nearLimits, atMs: nowMs };
     else if (nowMs - (received.warning?.atMs ?? nowMs) > WARNING_MS) received.warning = undefined;
     this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
+    received.operations = newerOf(received.operations, beat.results?.operations, nowMs);
+    received.usage = newerOf(received.usage, beat.results?.usage, nowMs);
     // A blocked process repeats old figures, or sends none.
     if (beat.mainLagMs > 0) return;
     if (received.nearLimits === undefined) received.nearSinceMs = nowMs;
@@ -103,6 +110,8 @@ export class Reports {
     received.results = beat.results;
     received.hasWork ||= Boolean(beat.results?.count || beat.results?.usage?.n || beat.results?.routes?.length);
     if (beat.results?.durations) (received.durations ??= new Durations()).take(beat.results.durations);
+    if (beat.results?.calls)
+      (received.jumps ??= new CallJumps(isNewLoad(beat, received, nowMs))).take(beat.results.calls, nowMs);
     received.peers = beat.results?.peers ?? received.peers;
     received.lastCalls = beat.results?.calls ?? received.lastCalls;
     if (beat.results?.routes?.length) received.lastRoutes = { routes: beat.results.routes, atMs: nowMs };
@@ -256,6 +265,10 @@ function endedPodOf(member: ProcessStatus, received: Received | undefined): PodP
   return member.status === 'DOWN' || pod?.facts?.eviction !== undefined ? pod : undefined;
 }
 
+/** A job that has just started. A new server only takes over the traffic of others. */
+const isNewLoad = ({ httpUrl, seq, intervalMs }: Beat, { firstAtMs }: Received, nowMs: number): boolean =>
+  httpUrl === null && seq * intervalMs < nowMs - firstAtMs + REPORT_FRESH_MS;
+
 /** For a process that has ended. */
 const hasFailed = ({ isLeaving, hasIgnoredStop, lastWords }: Received): boolean =>
   !isLeaving && (!hasIgnoredStop || lastWords !== undefined);
@@ -290,6 +303,9 @@ const firstReceived = (
   nearSinceMs: nowMs,
   warning: undefined,
   durations: undefined,
+  operations: undefined,
+  usage: undefined,
+  jumps: undefined,
   blockedAt: undefined,
   memory: 0,
   lastWords: undefined,
@@ -320,6 +336,9 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   subscriptions: received.results?.subscriptions ?? '',
   peers: received.peers,
   durations: received.durations,
+  operations: unlessOld(received.operations, nowMs),
+  busiest: unlessOld(received.usage, nowMs)?.busiest,
+  jumps: received.jumps,
   requests: requestsOf(received),
   requestsWithin: (ms) => requestsOf(received, nowMs - ms),
   hasWork: received.hasWork,

@@ -10,13 +10,11 @@ export interface System {
   readonly isBroker?: true;
   /** The code of all errors that its usual pooler gives in its own name. */
   readonly poolerCode?: string;
-  /** What to do if the calls of one caller hang, while others get answers. */
-  readonly ifWaiting?: string;
+  /** Its calls have operations, and its callers share its capacity. */
+  readonly isDatabase?: true;
 }
 
 const QUERIES = ['query', 'queries'] as const;
-const lockIn = (where: string): string =>
-  `Look for a lock or a slow query in ${where}, and for connections that are never released.`;
 
 const SYSTEMS: readonly System[] = [
   {
@@ -25,11 +23,11 @@ const SYSTEMS: readonly System[] = [
     port: 5432,
     poolerCode: '08P01',
     nouns: QUERIES,
-    ifWaiting: lockIn('pg_stat_activity'),
+    isDatabase: true,
   },
-  { product: 'MySQL', schemes: ['mysql'], port: 3306, nouns: QUERIES, ifWaiting: lockIn('SHOW PROCESSLIST') },
-  { product: 'MongoDB', schemes: ['mongodb'], port: 27_017, nouns: QUERIES, ifWaiting: lockIn('db.currentOp()') },
-  { product: 'Redis', schemes: ['redis'], port: 6379, nouns: ['command', 'commands'] },
+  { product: 'MySQL', schemes: ['mysql'], port: 3306, nouns: QUERIES, isDatabase: true },
+  { product: 'MongoDB', schemes: ['mongodb'], port: 27_017, nouns: QUERIES, isDatabase: true },
+  { product: 'Redis', schemes: ['redis'], port: 6379, nouns: ['command', 'commands'], isDatabase: true },
   { product: 'Kafka', schemes: ['kafka'], port: 9092, nouns: ['send', 'sends'], isBroker: true },
   { product: 'RabbitMQ', schemes: ['amqp'], port: 5672, isBroker: true },
   { product: 'Mail server', schemes: ['smtp'], nouns: ['mail', 'mails'] },

@@ -79,10 +79,42 @@ export function targetsOf(
 /** Gives all objects one shape, which makes passes over thousands of them much faster than with a spread. */
 function callsOf(
   from: Member,
-  { to, n, ms, old, poolMs, overdue, slow, queued, failures, step, isBackground }: CallReport,
+  {
+    to,
+    n,
+    ms,
+    old,
+    poolMs,
+    overdue,
+    slow,
+    queued,
+    failures,
+    step,
+    isBackground,
+    troubled,
+    transactions,
+    holders,
+  }: CallReport,
   server: Calls['server'],
 ): Calls {
-  return { from, to, n, ms, old, poolMs, overdue, slow, queued, failures, step, isBackground, server };
+  return {
+    from,
+    to,
+    n,
+    ms,
+    old,
+    poolMs,
+    overdue,
+    slow,
+    queued,
+    failures,
+    step,
+    isBackground,
+    troubled,
+    transactions,
+    holders,
+    server,
+  };
 }
 
 /** Uses the name that most callers give, so that one caller cannot rename a target. */

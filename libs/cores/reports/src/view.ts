@@ -1,7 +1,18 @@
 /** The reports of members, as rules read them. */
-import type { Beat, CallReport, ExitReport, NearLimit, Peers, RouteReport, Waiting } from '@muster/contracts';
+import type {
+  Beat,
+  CallReport,
+  ExitReport,
+  NearLimit,
+  Peers,
+  RouteReport,
+  TopOperations,
+  Usage,
+  Waiting,
+} from '@muster/contracts';
 import type { Member } from './addresses.js';
 import type { BaselinesView } from './baselines/baselines.js';
+import type { CallJumps } from './call-jumps.js';
 import type { DeploymentsView } from './deployments.js';
 import type { Durations } from './durations.js';
 import type { PodFacts } from './pod.js';
@@ -21,6 +32,10 @@ export interface Report {
   /** Until a process has sent its own, those of the one before it. */
   readonly peers: Peers | undefined;
   readonly durations: Pick<Durations, 'addRecent'> | undefined;
+  /** Those of its latest interval, and the route of its latest usage, unless they are old. */
+  readonly operations: TopOperations | undefined;
+  readonly busiest: Usage['busiest'];
+  readonly jumps: Pick<CallJumps, 'of'> | undefined;
   /** Its requests of about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
   /** Those of them that have ended within that time. Up to 2 s at its start are left out. */

@@ -50,6 +50,23 @@ export const performanceRowSchema = workFiguresSchema.extend({
 });
 export type PerformanceRow = z.infer<typeof performanceRowSchema>;
 
+/** Counts an operation only while it is among the eight of a process that take the most time at its server. */
+export const operationRowSchema = z.object({
+  /** Such as `SELECT orders`. */
+  name: z.string(),
+  /** For a service, the server. For a dependency, the calling service. */
+  peer: z.string(),
+  /** Where its slowest calls were made. Absent: in no work, or not known. */
+  route: z.string().optional(),
+  count: amount,
+  failed: amount,
+  perSecond: amount,
+  meanMs: amount,
+  /** Of the time of all operations. */
+  share: amount,
+});
+export type OperationRow = z.infer<typeof operationRowSchema>;
+
 /** One value for each step. Null: not known, or for a share or duration, there was nothing to measure. */
 const line = z.array(amount.nullable());
 
@@ -113,6 +130,8 @@ export const performanceSchema = z.object({
   rows: z.array(performanceRowSchema),
   /** All calls of a service, by target, in the same order. */
   calls: z.array(performanceRowSchema),
+  /** The ten that take the most time. Absent: none, or a release up to 1.2. */
+  operations: z.array(operationRowSchema).optional(),
   /** The latest first. */
   errors: z.array(errorKindSchema),
   rollouts: z.array(rolloutMarkSchema),

@@ -17,6 +17,7 @@ import { Section } from '../page.js';
 import { Shape } from '../shape.js';
 import { formatDayAndMinute, Moment } from '../time.js';
 import { Charts } from './charts.js';
+import { Operations } from './operations.js';
 import styles from './performance.module.css';
 import { hasFigures, performancePlotsOf } from './plots.js';
 import { Rows } from './rows.js';
@@ -116,7 +117,7 @@ function Tables({
   const range = only(params, 'minutes', 'until');
   const minutes = useEachSecond((nowUnixMs) => minutesOfInterest(problems, nowUnixMs));
   const recent = usePerformance(range.size === 0 && minutes < PERFORMANCE_MINUTES ? of.key : null, minutes).value;
-  const [{ rows, calls }, span] = recent?.rows.length ? [recent, `, last ${minutes} min`] : [of, ''];
+  const [{ rows, calls, operations }, span] = recent?.rows.length ? [recent, `, last ${minutes} min`] : [of, ''];
   return (
     <>
       <Rows
@@ -126,6 +127,7 @@ function Tables({
         chosen={params.get('row')}
       />
       <Rows title={`Its calls${span}`} rows={calls} hrefOf={({ key }) => key && subjectLink(key, String(range))} />
+      {operations && <Operations title={`Operations${span}`} rows={operations} />}
     </>
   );
 }

@@ -16,21 +16,25 @@ interface RowsProps {
   readonly chosen?: string | null;
 }
 
+export const Head = ({ names }: { readonly names: readonly string[] }): ReactNode => (
+  <thead>
+    <tr>
+      {names.map((name) => (
+        <th key={name} scope="col">
+          {name}
+        </th>
+      ))}
+    </tr>
+  </thead>
+);
+
 export function Rows({ title, rows, hrefOf, chosen }: RowsProps): ReactNode {
   const [isWhole, setIsWhole] = useState(false);
   if (rows.length === 0) return null;
   return (
     <Section title={title} isQuiet>
       <table className={styles.table}>
-        <thead>
-          <tr>
-            {[title, 'Rate', 'Failed', 'Median', 'p95'].map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <Head names={[title, 'Rate', 'Failed', 'Median', 'p95']} />
         <tbody>
           {(isWhole ? rows : rows.slice(0, SHOWN_MAX)).map((row) => (
             <Row key={row.name} row={row} href={hrefOf(row)} isChosen={row.name === chosen} />

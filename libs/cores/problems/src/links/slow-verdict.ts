@@ -86,8 +86,11 @@ function accountsFor({ addedMs, members, load }: Breakdown, caller: Breakdown, w
 }
 
 /** A caller whose calls take far less than what is added here does not meet the same delay. */
-function othersOf({ members }: Breakdown, { target, now, usual }: Wait): NonNullable<Verdict['others']> {
-  const limitMs = meanMsOf(usual) + CLEAR_SHARE * (meanMsOf(now) - meanMsOf(usual));
+export const delayedFromMs = ({ now, usual }: Wait): number =>
+  meanMsOf(usual) + CLEAR_SHARE * (meanMsOf(now) - meanMsOf(usual));
+
+function othersOf({ members }: Breakdown, wait: Wait): NonNullable<Verdict['others']> {
+  const [{ target }, limitMs] = [wait, delayedFromMs(wait)];
   const own = new Set(members.map(({ nodeId }) => nodeId));
   const delayed = target.calls.filter(({ from, ms }) => own.has(from.nodeId) && ms > limitMs);
   const calls = witnessesOf(target.calls, delayed).filter(

@@ -9,14 +9,25 @@ import {
   formatSeconds,
   formatShare,
 } from '@muster/explain';
-import { exceededMs, formatWork, LEVELS, nounsOf, servicesOf, sumOf, systemOf, type Totals } from '@muster/reports';
+import {
+  databaseAdviceOf,
+  exceededMs,
+  formatWork,
+  LEVELS,
+  nounsOf,
+  servicesOf,
+  sumOf,
+  type Totals,
+} from '@muster/reports';
 import { nameIn, servicesOf as servicesOfMembers } from '../input/facts.js';
 import { SLOW_FAULT } from '../input/past.js';
 import { type Comparison, growthOf, meanMsOf, per, rateOf, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import type { SlowCause } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
+import { delayedFromMs } from '../links/slow-verdict.js';
 import { only } from '../symptoms/symptom.js';
+import type { Context } from '../topology/topology.js';
 import {
   connection,
   dependency,
@@ -27,6 +38,7 @@ import {
   type Row,
 } from './description.js';
 import { routeSentences } from './of-work.js';
+import { busiestSentence, commonestSentence, holderSentence, overloadDetailOf, slowDetailOf } from './operations.js';
 
 type Text = Pick<Description, 'title' | 'reason' | 'advice' | 'cause'>;
 
@@ -65,10 +77,14 @@ function workSentences(breakdown: Breakdown): string {
   return `${asSentence(formatSlowWork(breakdown))}${more}${names && ` The same work is not slow on ${names}.`}`;
 }
 
-export const slowdown: Row<SlowCause> = (cause, _, incident) => {
+export const slowdown: Row<SlowCause> = (cause, context, incident) => {
   const { key, breakdown, members } = cause;
   const services = servicesOfMembers(members);
-  const text = key.startsWith('host/') ? ofHost(cause, services) : cause.isOnlyLag ? ofLag(breakdown) : textOf(cause);
+  const text = key.startsWith('host/')
+    ? ofHost(cause, services)
+    : cause.isOnlyLag
+      ? ofLag(breakdown)
+      : textOf(cause, context);
   const failing = only('work', incident.symptoms).filter((one) => one.key === key && one.isMaterial);
   const isAlone = incident.causes.length === 1;
   return {
@@ -102,14 +118,14 @@ function ofLag(breakdown: Breakdown): Text {
   };
 }
 
-function textOf(cause: SlowCause): Text {
+function textOf(cause: SlowCause, context: Context): Text {
   const { breakdown: root, rollout } = cause;
   const { fault, wait } = root;
   const service = root.service.name;
   const isOutside = wait !== undefined && (fault === 'target' || fault === 'connection');
-  if (isOutside && rollout === undefined) return ofTarget(cause, wait);
+  if (isOutside && rollout === undefined) return withOperations(ofTarget(cause, wait), root, wait, context);
   const [what, evidence, advice] = wait !== undefined && fault !== 'traffic' ? ofCalls(root, wait) : ofProcess(root);
-  const reason = `${workSentences(root)} ${evidence}`;
+  const reason = `${workSentences(root)} ${evidence} ${detailOf(root, context)}`;
   if (rollout !== undefined)
     return {
       cause: { kind: 'version', name: `${formatRollout(rollout)} of ${service}` },
@@ -128,6 +144,37 @@ function textOf(cause: SlowCause): Text {
         ? `Replace ${formatNames(who)}, or look at what differs there. ${advice}`
         : advice,
   };
+}
+
+function withOperations(text: Text, { slow, sinceMs }: Breakdown, wait: Wait, context: Context): Text {
+  const { facts } = context;
+  const detail = slowDetailOf(
+    wait.target,
+    delayedFromMs(wait),
+    slow.map(({ name }) => name),
+    facts,
+  );
+  const load = overloadDetailOf(wait.target, (facts.reports?.nowMs ?? 0) - sinceMs, context);
+  return {
+    cause: text.cause,
+    title: detail.title ?? text.title,
+    reason: `${detail.title === undefined ? text.reason : ''} ${detail.reason} ${load.reason}`,
+    advice: `${load.advice ?? ''} ${detail.advice ?? text.advice}`,
+  };
+}
+
+/** The operation or route behind a fault of the service itself. */
+function detailOf({ fault, wait, service, members, slow, isBlocked }: Breakdown, { facts }: Context): string {
+  if (wait === undefined)
+    return fault === 'starved' || (fault === 'unknown' && !isBlocked) ? '' : busiestSentence(members, facts);
+  if (fault === 'pool') return holderSentence(service.name, wait.target);
+  if (fault === 'calls' || fault === 'traffic') return commonestSentence(service.name, wait.target, facts);
+  return slowDetailOf(
+    wait.target,
+    delayedFromMs(wait),
+    slow.map(({ name }) => name),
+    facts,
+  ).reason;
 }
 
 function ofTarget({ breakdown: root, others: { slow, quick } = { slow: [], quick: [] } }: SlowCause, wait: Wait): Text {
@@ -162,7 +209,7 @@ function ofTarget({ breakdown: root, others: { slow, quick } = { slow: [], quick
     cause: service === null ? dependency({ scheme, place: nameIn(key) }) : { kind: 'service', name },
     title: `${name} is slow`,
     reason: `${asSentence(formatWait(root, wait, ' to it'))} ${callers.length > 1 ? `It is slow for ${whom}.` : ''}`,
-    advice: `Check the load of ${nameIn(key)}, and the network to it. ${systemOf(scheme)?.ifWaiting ?? ''}`,
+    advice: `Check the load of ${nameIn(key)}, and the network to it. ${databaseAdviceOf(target)?.ifWaiting ?? ''}`,
   };
 }
 

@@ -2,6 +2,9 @@
 import { asSentence, capital, formatCount, formatNames, formatSeconds } from '@muster/explain';
 import {
   classOf,
+  CLEAR_SHARE,
+  databaseAdviceOf,
+  DRASTIC,
   environmentDifferences,
   formatVersions,
   headlineOf,
@@ -16,7 +19,7 @@ import {
   stateOf,
   stepOf,
   summaryOf,
-  systemOf,
+  sumOf,
   type Target,
   worstOf,
 } from '@muster/reports';
@@ -27,6 +30,7 @@ import type { Context } from '../topology/topology.js';
 import { outboundOf } from '../topology/upstreams.js';
 import { serverSentences } from './addresses.js';
 import { connection, dependency, type Description, type Row, sharedSentence } from './description.js';
+import { type Detail, NO_DETAIL, overloadDetailOf, slowDetailOf, stallDetailOf } from './operations.js';
 
 const callersOf = ({ failing }: Target): Watched[] => [...new Set(failing.map(({ from }) => from))];
 
@@ -36,7 +40,7 @@ export const dependencyFails: Row<CauseOf<'dependency'>> = ({ target, isPartial 
   const known = worst && classOf(worst);
   const fault = known === 'auth' || known === 'overload' ? known : 'unavailable';
   const ownAdvice =
-    (isWaiting && systemOf(scheme)?.ifWaiting) ||
+    (isWaiting && databaseAdviceOf(target)?.ifWaiting) ||
     `Look at what differs for ${formatNames(services)}: its calls, its credentials and its network.`;
   // A Kafka cluster is named after one of its brokers, which need not be the one that fails.
   const kafkaAdvice =
@@ -47,24 +51,41 @@ export const dependencyFails: Row<CauseOf<'dependency'>> = ({ target, isPartial 
     scheme === 'kafka'
       ? kafkaAdvice
       : `Check the server at ${place}, ${/^50[24]$/.test(worst?.code ?? '') ? 'and what it passes requests on to' : isWaiting ? 'its load, and the network to it' : 'and the network to it'}.`;
+  const hasWaited = (isWaiting || known === 'timeout') && stepOf(failing) === '';
+  const detail = hasWaited ? waitDetailOf(target, context) : NO_DETAIL;
+  const load = hasWaited || known === 'overload' ? overloadDetailOf(target, sinceMsOf(failing), context) : NO_DETAIL;
+  const inServer = (hasWaited && databaseAdviceOf(target)?.ifWaiting) || '';
+  const advice = {
+    auth: `Check the credentials that ${formatNames(services)} ${services.length === 1 ? 'uses' : 'use'} for ${place}: they may have been changed or revoked, or have expired.`,
+    overload: `Raise the limit at ${place}, or find out who uses it up.`,
+    unavailable:
+      knownErrorOf(worst)?.advice(place) ??
+      stepAdviceOf(target, context) ??
+      detail.advice ??
+      (isPartial ? ownAdvice : `${serverAdvice} ${inServer}`),
+  }[fault];
   const peers = [...new Set(calls.map(({ from }) => from))].filter((one) => services.includes(one.service));
   return {
     kind: 'failing',
     fault,
     cause: isPartial ? connection(services, target) : dependency({ scheme, place }),
-    title: headlineOf(target),
-    reason: `${summaryOf(target)} ${serverSentences(target, context)} ${sharedSentence(callersOf(target), peers)}`,
-    advice: {
-      auth: `Check the credentials that ${formatNames(services)} ${services.length === 1 ? 'uses' : 'use'} for ${place}: they may have been changed or revoked, or have expired.`,
-      overload: `Raise the limit at ${place}, or find out who uses it up.`,
-      unavailable:
-        knownErrorOf(worst)?.advice(place) ?? stepAdviceOf(target, context) ?? (isPartial ? ownAdvice : serverAdvice),
-    }[fault],
+    title: detail.title ?? headlineOf(target),
+    reason: `${detail.title ? `${detail.reason} ${summaryOf(target)}` : `${summaryOf(target)} ${detail.reason}`} ${load.reason} ${serverSentences(target, context)} ${sharedSentence(callersOf(target), peers)}`,
+    advice: `${load.advice ?? ''} ${advice}`,
     ...(services.length === 1 && { service: services[0] }),
     members: callersOf(target),
     openedAtUnixMs: timeOf(sinceMsOf(failing), context.facts),
   };
 };
+
+/** While calls still end, their durations say more than those that are under way. */
+function waitDetailOf(target: Target, { facts }: Context): Detail {
+  const { failing } = target;
+  const routes = failing.flatMap(({ troubled = [] }) => troubled.flatMap(({ route }) => route ?? []));
+  const limitMs = Math.max(DRASTIC.moreMs, (CLEAR_SHARE * sumOf(failing, ({ ms }) => ms)) / failing.length);
+  const slow = stateOf(target).isSlow ? slowDetailOf(target, limitMs, routes, facts) : NO_DETAIL;
+  return slow.title === undefined ? stallDetailOf(target) : slow;
+}
 
 function stepAdviceOf({ place, failing }: Target, { facts }: Context): string | undefined {
   const step = stepOf(failing);

@@ -29,7 +29,9 @@ import { byRoute } from '../links/own-work.js';
 import { clientFaultOf } from '../symptoms/of-calls.js';
 import { countOf, failedOf } from '../symptoms/of-work.js';
 import { ANY_ROUTE, membersOf, only, type WorkSymptom } from '../symptoms/symptom.js';
+import type { Context, Service } from '../topology/topology.js';
 import { formatRollout, idsOf, nounOf, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
+import { busiestSentence, holderSentence, stallDetailOf } from './operations.js';
 
 /** Further routes are only named. */
 const DESCRIBED_MAX = 2;
@@ -116,6 +118,18 @@ export function routeSentences(routes: readonly (readonly WorkSymptom[])[]): str
   return `${described.map(routeSentence).join(' ')} ${others.length === 0 ? '' : `Failing too: ${formatNames(others)}.`}`;
 }
 
+/** What lies behind a failure of that class, on a call to `via`. */
+function detailOf(
+  service: Service,
+  { class: known, via }: Pick<Failures, 'class' | 'via'>,
+  { facts, topology }: Context,
+): string {
+  const target = via ? topology.targetAt(via, service) : undefined;
+  if (known === 'pool') return holderSentence(service.name, target);
+  if (known === 'starved') return busiestSentence(service.expected, facts);
+  return known === 'timeout' && target ? stallDetailOf(target).reason : '';
+}
+
 export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) => {
   const [worst = []] = routes;
   const members = membersOf(routes.flat());
@@ -133,7 +147,7 @@ export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) 
       (route === ANY_ROUTE
         ? titleOf(service, members, ['fails its requests', 'fail their requests'])
         : routeTitleOf(who, worst)) + rollout.title,
-    reason: `${routeSentences(routes)} ${rollout.reason}`,
+    reason: `${routeSentences(routes)} ${detailOf(service, failure ?? {}, context)} ${rollout.reason}`,
     advice: `${rollout.advice} ${ADVICE[blame](service.name, failure, idsOf(members))}`,
     members,
     of: service,
@@ -196,7 +210,7 @@ export const client: Row<CauseOf<'client'>> = ({ service, symptoms }, context) =
     kind: 'failing',
     fault,
     title: `${service.name} ${state} ${targetNameOf(failing[0]?.to ?? '')}${rollout.title}`,
-    reason: `${formatCount(count, 'call')} on ${formatNames(idsOf(members))} ${what}. ${failures ? asSentence(`the error: ${formatFailure(failures)}`) : ''} ${rollout.reason}`,
+    reason: `${formatCount(count, 'call')} on ${formatNames(idsOf(members))} ${what}. ${detailOf(service, { class: fault, via: failing[0]?.to }, context)} ${failures ? asSentence(`the error: ${formatFailure(failures)}`) : ''} ${rollout.reason}`,
     advice: `${rollout.advice} ${ADVICE_BY_CLASS[fault]?.(service.name)}`,
     members,
     of: service,

@@ -6,6 +6,7 @@ import type { Increment } from '../baselines/baselines.js';
 import type { Report, ReportsView } from '../view.js';
 import { formatFailure } from '../text/targets.js';
 import { noSums } from './cells.js';
+import { operationCellsOf } from './operations.js';
 import { samplesOf } from './samples.js';
 import { DAY_MS, STEP_MS, type TimeSeries } from './time-series.js';
 
@@ -48,6 +49,7 @@ export class PerformanceHistory {
   private tickedAtUnixMs = Infinity;
   /** The totals of the present members at the last sample. */
   private unmatched = new Map<string, number>();
+  private readonly countedOperations = new WeakSet<object>();
 
   constructor(readonly series: TimeSeries) {}
 
@@ -103,6 +105,7 @@ export class PerformanceHistory {
         const report = reports.of(member);
         if (report === undefined || report.isStale) continue;
         fresh.push(report);
+        this.addOperations(service, report, nowUnixMs);
         const count = report.unmatched - (before.get(member.nodeId) ?? Infinity);
         this.unmatched.set(member.nodeId, report.unmatched);
         if (count > 0) this.series.add(`service/${service}`, { ...empty, name: UNKNOWN_PATHS, count, refused: count });
@@ -148,6 +151,12 @@ export class PerformanceHistory {
 
   eraseTexts(): void {
     for (const one of this.storedAnnotations()) this.annotations.set(one.key, one);
+  }
+
+  private addOperations(service: string, { operations }: Report, nowUnixMs: number): void {
+    if (operations === undefined || this.countedOperations.has(operations)) return;
+    this.countedOperations.add(operations);
+    for (const [table, cell] of operationCellsOf(service, operations, nowUnixMs)) this.series.add(table, cell);
   }
 
   private addError(key: string | undefined, name: string, failures: Failures, nowUnixMs: number): void {

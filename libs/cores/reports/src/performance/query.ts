@@ -9,6 +9,7 @@ import { addSums, type Cell, noSums, type Sums } from './cells.js';
 import { Chart } from './chart.js';
 import { type Measured, type Named, rowOf, worstFirst } from './figures.js';
 import { callsTableOf, type PerformanceHistory, UNKNOWN_PATHS, UPTIME } from './history.js';
+import { operationRowsOf, operationsTableOf } from './operations.js';
 import { comparisonOf } from './rollout.js';
 import { DAY_MS, type Range, type TimeSeries } from './time-series.js';
 import { unobservedOfDependency, unobservedOfService } from '../text/unobserved.js';
@@ -118,18 +119,24 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     ),
     rows: rowsOf(parts).map((one) => ({ ...one, waiting: seen.waiting.get(one.name) })),
     calls: rowsOf(Array.from(calls, ([url, sums]) => partOf(nameOf(url), subject, url, sums))),
+    ...operationRowsOf(yield* sumsOf(series, operationsTableOf(key), chart), seconds),
     errors: errorsIn(errors, chart),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
     lastRollout: last === undefined ? null : yield* comparisonOf(series, key, last),
-    unobserved: isService
-      ? unobservedOfService(
-          members.filter(({ service }) => service === subject),
-          reports,
-          new Map([...own].filter(([route]) => route !== UNKNOWN_PATHS)),
-        )
-      : unobservedOfDependency(key, members, reports),
+    unobserved: isService ? unobservedIn(subject, own, facts) : unobservedOfDependency(key, members, reports),
   };
 }
+
+const unobservedIn = (
+  name: string,
+  routes: ReadonlyMap<string, Sums>,
+  { members, reports }: PerformanceFacts,
+): string[] =>
+  unobservedOfService(
+    members.filter(({ service }) => service === name),
+    reports,
+    new Map([...routes].filter(([route]) => route !== UNKNOWN_PATHS)),
+  );
 
 const errorsIn = (errors: readonly ErrorKind[], { fromUnixMs, untilUnixMs }: Range): ErrorKind[] =>
   errors

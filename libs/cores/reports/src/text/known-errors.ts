@@ -1,6 +1,7 @@
 /** Errors whose code says what is wrong with a server, each with its own next step. */
 import type { Failures } from '@muster/contracts';
 import { hostIn } from '../addresses.js';
+import { type DatabaseAdvice, MYSQL, POSTGRES } from './database-advice.js';
 
 export interface KnownError {
   readonly code: RegExp;
@@ -16,10 +17,10 @@ const readOnly = (code: RegExp, command: string): KnownError => ({
     `After a failover, or by a wrong setting, ${place} may lead to a replica. Check with ${command}, then let the callers connect to the primary.`,
 });
 
-const locked = (code: RegExp, query: string): KnownError => ({
+const locked = (code: RegExp, { ifWaiting }: DatabaseAdvice): KnownError => ({
   code,
   state: 'keeps queries waiting for a lock',
-  advice: () => `Find who holds the lock, and end that transaction: ${query}`,
+  advice: () => ifWaiting,
 });
 
 const certificate = (code: RegExp, state: string, step: string): KnownError => ({
@@ -35,14 +36,8 @@ const KNOWN_ERRORS: readonly KnownError[] = [
   readOnly(/^READONLY$/, 'INFO replication'),
   // MySQL gives this code also for other options.
   { ...readOnly(/^ER_OPTION_PREVENTS_STATEMENT$/, 'SELECT @@read_only'), state: 'may be read-only' },
-  locked(
-    /^55P03$/,
-    'SELECT pid, state, xact_start, query FROM pg_stat_activity WHERE pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity);',
-  ),
-  locked(
-    /^ER_LOCK_WAIT_TIMEOUT$/,
-    'SELECT trx_mysql_thread_id, trx_started, trx_query FROM information_schema.innodb_trx ORDER BY trx_started;',
-  ),
+  locked(/^55P03$/, POSTGRES),
+  locked(/^ER_LOCK_WAIT_TIMEOUT$/, MYSQL),
   {
     code: /^(?:53100|ER_DISK_FULL)$/,
     state: 'is out of disk space',

@@ -15,7 +15,9 @@ const TABLES_MAX = 512;
 function shownTable(table: string): string {
   if (!TABLE.test(table)) return '…';
   // Some groups of a UUID look like words, so all between two masked segments goes too.
-  return table.replaceAll(SEGMENT, (one) => (WORD.test(one) && isHarmlessWord(one) ? one : '…')).replace(MASKED, '…');
+  return table
+    .replaceAll(SEGMENT, (one) => (WORD.test(one) && isHarmlessWord(one.replace(/\d/, '')) ? one : '…'))
+    .replace(MASKED, '…');
 }
 
 /** By table, then by verb. */

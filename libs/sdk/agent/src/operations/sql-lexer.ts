@@ -9,6 +9,8 @@ export const SCANNED_MAX = 65_536;
 const DOLLAR_TAG = /\$(?:[a-z_\u0080-\uffff][\w\u0080-\uffff]*)?\$/iy;
 const LINE_END = { postgres: /[\n\r]|$/g, mysql: /\n|$/g };
 const COMMENT_EDGE = { postgres: /\/\*|\*\//g, mysql: /\*\//g };
+const columnsIn = (name: string): RegExp => new RegExp(String.raw`(?: ?${name}(?:\.${name})*(?: as ${name})?,)*`, 'iy');
+const COLUMNS = { postgres: columnsIn('"\\w+"'), mysql: columnsIn('`\\w+`') };
 /** MySQL and MariaDB run what these hold. */
 const EXECUTED_COMMENT = /\/\*M?!/y;
 
@@ -45,6 +47,13 @@ export class SqlLexer {
     let token: Token | undefined;
     while (token === undefined) token = this.read();
     return this.isCut && this.at >= this.sql.length ? 'unsure' : token;
+  }
+
+  /** After a comma. Most of an ORM's statement is a list of quoted columns. */
+  skipColumns(): void {
+    const columns = COLUMNS[this.dialect];
+    columns.lastIndex = this.at;
+    if (columns.test(this.sql)) this.at = columns.lastIndex;
   }
 
   /** Undefined for a space or a comment. */

@@ -109,6 +109,7 @@ class Scanner {
         continue;
       }
       if (verb === 'WITH') (aliases ??= new Set()).add(this.name()?.toLowerCase());
+      else if (token === ',') this.lexer.skipColumns();
       if (token === '(') outer.push(verb);
       if (token === '(' || token === ')') verb = token === '(' ? '' : (outer.pop() ?? '');
       this.advance();

@@ -1,0 +1,89 @@
+import fc from 'fast-check';
+import { operationOn, redisOperation } from './names.js';
+import { type Dialect, SCANNED_MAX } from './sql-lexer.js';
+import { summaryOf } from './sql-summary.js';
+
+function nameOf(sql: string, dialect: Dialect = 'postgres'): string {
+  const { verb, table } = summaryOf(sql, dialect);
+  return operationOn(verb, table);
+}
+
+test.each([
+  [
+    'select "t0".*, "t0"."a" AS "b", "from", "c" from "tenant_ada"."orders" as "t0" join lines on true',
+    'SELECT orders',
+  ],
+  ["SELECT 'greetings from ada'", 'SELECT'],
+  ['SELECT extract(year FROM born), a IS DISTINCT FROM b, p.from x FROM people p', 'SELECT people'],
+  ['SELECT (SELECT max(id) FROM lines) FROM orders', 'SELECT orders'],
+  ['SELECT count(*) FROM (SELECT 1 FROM orders FOR UPDATE NOWAIT) sub', 'SELECT orders'],
+  ['SELECT * FROM unnest($1) ids JOIN orders ON true', 'SELECT orders'],
+  ['(SELECT 1 FROM orders) UNION (SELECT 2 FROM lines)', 'SELECT orders'],
+  ['WITH Due AS (SELECT id FROM jobs) SELECT * FROM due', 'SELECT jobs'],
+  ['WITH due(id) AS (SELECT id FROM jobs) UPDATE ONLY runs SET a = 1 FROM due', 'UPDATE runs'],
+  ['\uFEFF-- from ada\r\n/* a /* b */ from ada */ insert into orders(id) values (1)', 'INSERT orders'],
+  ['SELECT $a$ $$ from ada $a$, price$a$ FROM orders', 'SELECT orders'],
+  [String.raw`SELECT 'a\' from ada', 1 FROM orders`, 'SELECT'],
+  [String.raw`SELECT 'a\\', 'it''s' FROM orders`, 'SELECT orders'],
+  ['begin; alter table if exists remarks add author text', 'ALTER remarks'],
+  ['CREATE UNIQUE INDEX CONCURRENTLY by_day ON orders (day)', 'CREATE orders'],
+  ["CREATE USER ada PASSWORD 'table secret'", 'CREATE'],
+  ['LOCK TABLE "OrderItem"', 'LOCK OrderItem'],
+  ['DELETE FROM events_2026_10', 'DELETE events_…'],
+  ['DELETE FROM "t_0b9e4c1d-face-4bad-beef-1c2d3e4f5a6b_rows"', 'DELETE t_…_rows'],
+  ['DELETE FROM "ada@example.com"', 'DELETE …'],
+  ['UPDATE oauth2_tokens SET a = 1', 'UPDATE oauth2_tokens'],
+  ['ada lovelace', ''],
+])('%s is named %s', (sql, name) => expect(nameOf(sql)).toBe(name));
+
+test.each([
+  ['SELECT "from ada" # from ada\nFROM `shop`.`orders`', 'SELECT orders'],
+  ["SELECT 1--'\nfrom ada' FROM orders", 'SELECT orders'],
+  ["SELECT /*! '*/ from ada' */ FROM orders", 'SELECT'],
+  ['INSERT IGNORE orders SET a = 1', 'INSERT orders'],
+])('in MySQL, %s is named %s', (sql, name) => expect(nameOf(sql, 'mysql')).toBe(name));
+
+test.each([
+  ['START TRANSACTION;', true],
+  ['begin; update a set b = 1', true],
+  ['begin; update a set b = 1; commit;', false],
+  [String.raw`begin; select 'a\'; commit`, false],
+  ['ROLLBACK', false],
+  ['ROLLBACK TO SAVEPOINT a', undefined],
+  ['DO $$ BEGIN null; END $$', undefined],
+])('after %s, a transaction is open: %s', (sql, isOpen) =>
+  expect(summaryOf(sql, 'postgres').isInTransaction).toBe(isOpen),
+);
+
+test.each(['postgres', 'mysql'] as const)('no literal or comment of %s is ever in a name', (dialect) => {
+  const text = fc
+    .array(fc.constantFrom(' from secret ', ';update secret ', 'secret', '--', '/*', '*/', '$$', ...'\'"`\\#()\n\r'))
+    .map((parts) => parts.join(''));
+  const ways = [
+    (one: string) => `'${one.replaceAll("'", "''")}'`,
+    (one: string) => `E'${one.replaceAll(/['\\]/g, '\\$&')}'`,
+    (one: string) => `-- ${one.replaceAll(/[\n\r]/g, '')}\n`,
+    (one: string) => `/* ${one.replaceAll('*', '')} */`,
+    ...(dialect === 'mysql'
+      ? [(one: string) => `"${one.replaceAll(/["\\]/g, '\\$&')}"`, (one: string) => `#${one.replaceAll('\n', '')}\n`]
+      : [(one: string) => `$x$${one}$x$`, (one: string) => `/* /* */ ${one.replaceAll('*', '')} */`]),
+  ];
+  const hidden = fc.tuple(fc.constantFrom(...ways), text).map(([enclose, one]) => enclose(one));
+  const code = fc.constantFrom(...'select from join update with as table into ( ) ; . , $1 orders'.split(' '));
+  fc.assert(
+    fc.property(fc.constantFrom('', 'select', 'with', 'alter'), fc.array(fc.oneof(hidden, code)), (verb, parts) => {
+      expect(JSON.stringify(summaryOf([verb, ...parts].join(' '), dialect))).not.toMatch(/secret/i);
+    }),
+    { numRuns: 3000 },
+  );
+});
+
+test('of megabytes only the beginning is read, and a name that is cut there is dropped', () => {
+  expect(nameOf(`INSERT INTO orders VALUES ${'(1),'.repeat(2e6)}`)).toBe('INSERT orders');
+  for (const part of ['(', 'a,', '/*', "'", '$a '])
+    expect(nameOf(`SELECT ${part.repeat(2e6)} FROM orders`)).toBe('SELECT');
+  expect(nameOf(`${'SELECT 1 FROM'.padEnd(SCANNED_MAX - 7)}tenant .orders`)).toBe('SELECT');
+});
+
+test('a command of Redis is named without its key', () =>
+  expect(['hGetAll', 'json.get', 'get user:ada', 7].map(redisOperation)).toEqual(['HGETALL', 'JSON.GET', '', '']));

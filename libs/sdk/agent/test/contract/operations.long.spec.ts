@@ -1,0 +1,52 @@
+/** Every client of a database names its operations, and the route that holds its pool. */
+import { eventually } from '@muster/testing';
+import { filesOf, ROWS } from './driver-rows.js';
+import { type DriverServer, SERVERS } from './driver-servers.js';
+import { contractFixture } from './harness.js';
+import { installed } from './packages.js';
+import { prismaClient } from './prisma-client.js';
+
+const start = contractFixture();
+const SERVICE = `const app = (await load('express'))().set('env', 'test');
+  for (const name of ['work', 'ordinary', 'leak'])
+    app.get('/' + name, (_, response) => act(name).then(() => response.end()));
+  app.listen(0, '127.0.0.1');`;
+
+for (const packages of new Set(ROWS.map((row) => row.packages))) beforeAll(() => installed(packages));
+
+describe.each([
+  ['postgres', ['SELECT item', 'INSERT item']],
+  ['mysql', ['SELECT item', 'INSERT item']],
+  ['mongodb', ['find items', 'insert items']],
+  ['redis', ['SET', 'INCR']],
+] as const)('each client of %s', (scheme, names) => {
+  const isSql = scheme === 'postgres' || scheme === 'mysql';
+  let server: DriverServer;
+  beforeAll(async () => void (server = await SERVERS[scheme]()));
+  afterAll(() => server.own.stop());
+
+  test(`reports ${names.join(' and ')}`, async () => {
+    const env = { SERVER: server.url, PRISMA_CLIENT: isSql ? await prismaClient(scheme) : '' };
+    const checks = ROWS.filter((row) => row.scheme === scheme).map(async (row) => {
+      const program = await start({ packages: row.packages, files: filesOf(row, SERVICE), env });
+      const [url, { beats }] = [await program.joined(), program.coordinator];
+      for (const name of ['work', 'ordinary']) await fetch(`${url}/${name}`);
+      await eventually(
+        `${row.title} has operations`,
+        () => beats.flatMap(({ results }) => results?.operations?.targets[0]?.top ?? []),
+        (top) => names.every((name) => top.some(({ of }) => of === name)),
+      );
+      // The pool of mariadb does not list its connections, so only a transaction shows its holder.
+      if (!isSql || !row.actions.leak || row.title.endsWith('mariadb')) return;
+      await fetch(`${url}/leak`);
+      fetch(`${url}/work`).catch(() => undefined);
+      await eventually(
+        `${row.title} has a holder`,
+        () => beats.at(-1)?.results?.calls?.[0]?.holders?.[0],
+        (holder) => holder?.route === 'GET /leak' && holder.ended === 1,
+      );
+    });
+    const results = await Promise.allSettled(checks);
+    expect(results.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []))).toEqual([]);
+  });
+});
