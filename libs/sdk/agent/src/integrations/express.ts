@@ -38,8 +38,10 @@ function enterRoute(args: unknown[]): void {
   // Express resets `baseUrl` while an error travels up.
   exchange.pattern = expressPattern(args[0], mountOf);
   const next = args[2] as (error?: unknown) => unknown;
-  args[2] = (error?: unknown): unknown => {
+  // V8 makes a function that is assigned straight to a property in the old generation, where it would keep the request.
+  const noteAndPass = (error?: unknown): unknown => {
     if (typeof error === 'object' && error !== null) exchange.error ??= error;
     return next(error);
   };
+  args[2] = noteAndPass;
 }
