@@ -60,14 +60,17 @@ class Sent {
     call.named(redisOperation(command.name));
     // A handler on its promise would hide an unhandled rejection.
     const { resolve, reject } = command;
-    command.resolve = (result) => {
+    // V8 makes a function that is assigned straight to a property in the old generation, where it would keep the reply.
+    const onResult: Command['resolve'] = (result) => {
       safely(() => this.succeeded());
       return resolve.call(command, result);
     };
-    command.reject = (error) => {
+    const onError: Command['reject'] = (error) => {
       safely(() => this.failed(error));
       return reject.call(command, error);
     };
+    command.resolve = onResult;
+    command.reject = onError;
   }
 
   place(sentTo = this.sentTo): void {

@@ -1,0 +1,23 @@
+/** What the hooks keep of a request makes the application's heap grow between two full collections. */
+import { preloadFixture } from '../testing/preloaded.js';
+
+const start = preloadFixture();
+
+test('a request to Express is freed by the next minor collection', async () => {
+  const BYTES = 2 ** 17;
+  const REQUESTS = 60;
+  const program = await start(
+    {
+      'main.cjs': `require('express')()
+        .get('/fill', (from, to) => { from.body = new ArrayBuffer(${BYTES}); to.end(); })
+        .get('/kept', (_, to) => { gc({ type: 'minor' }); gc({ type: 'minor' }); to.json(process.memoryUsage().arrayBuffers); })
+        .listen(0, '127.0.0.1');`,
+    },
+    { command: [process.execPath, '--expose-gc', '--single-threaded-gc', 'main.cjs'] },
+  );
+  const url = await program.joined();
+  const ask = async (path: string): Promise<number> => Number(await (await fetch(url + path)).text());
+  const before = await ask('/kept');
+  for (let sent = 0; sent < REQUESTS; sent++) await ask('/fill');
+  expect(((await ask('/kept')) - before) / BYTES).toBeLessThan(REQUESTS / 2);
+});
