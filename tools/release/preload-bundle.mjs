@@ -25,7 +25,9 @@ export async function bundlePreload(root, file) {
     await bundleAgent(root, folder, ['register']);
     writeFileSync(join(folder, 'entry.cjs'), ENTRY);
     // From the ES modules, so that the unused parts of zod are left out.
-    const contracts = await inOneFile(folder, join(libraryFolder(root, 'contracts'), 'dist', 'index.js'), { minify: true });
+    const contracts = await inOneFile(folder, join(libraryFolder(root, 'contracts'), 'dist', 'index.js'), {
+      minify: true,
+    });
     writeFileSync(join(folder, 'contracts.cjs'), asText(contracts.code));
     // Not minified: Node prints the line from which an uncaught error was thrown.
     const { code, modules } = await inOneFile(folder, 'entry.cjs', { minify: false, intro: CLOCK });

@@ -13,13 +13,14 @@ const KEPT_MS = 600_000;
 
 export class Pending {
   private cohorts: Cohort[] = [];
+  private newest: Cohort | undefined;
 
   /** The caller lowers the count when its call ends. */
   add(startedMs: number): Cohort {
     const nowMs = responsiveMsAt(startedMs);
-    let newest = this.cohorts.at(-1);
+    let { newest } = this;
     if (newest === undefined || nowMs - newest.atMs >= GRAIN_MS) {
-      newest = { atMs: nowMs, count: 0 };
+      this.newest = newest = { atMs: nowMs, count: 0 };
       this.cohorts = [...this.cohorts.filter(({ count, atMs }) => count > 0 && nowMs - atMs < KEPT_MS), newest];
     }
     newest.count += 1;

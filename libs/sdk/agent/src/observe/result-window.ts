@@ -29,6 +29,7 @@ export class ResultWindow {
   failedTotal = 0;
   streak = 0;
   private readonly buckets: Bucket[] = [];
+  private newest: Bucket | undefined;
   private streakAtMs = 0;
   private failedAtMs = 0;
   private latest: Described | null = null;
@@ -62,6 +63,7 @@ export class ResultWindow {
   }
 
   figures(nowMs: number): WindowFigures {
+    if (this.newest === undefined) return { n: 0, ms: 0 };
     const buckets = this.recent(nowMs);
     const sum = (field: 'count' | 'failed' | 'sumMs'): number => buckets.reduce((all, one) => all + one[field], 0);
     const [n, failed] = [sum('count'), sum('failed')];
@@ -84,11 +86,11 @@ export class ResultWindow {
   }
 
   private bucketAt(second: number): Bucket {
-    const newest = this.buckets.at(-1);
+    const { newest } = this;
     if (newest !== undefined && newest.second >= second) return newest;
     const bucket = { second, count: 0, failed: 0, sumMs: 0 };
     if (this.buckets.push(bucket) > SECONDS) this.buckets.shift();
-    return bucket;
+    return (this.newest = bucket);
   }
 
   /** Coordinators refuse a whole heartbeat for one text that is too long. */

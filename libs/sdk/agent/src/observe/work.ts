@@ -18,7 +18,7 @@ export class Work {
   name: string | undefined;
   /** For how long the event loop has run its own code. */
   selfMs = 0;
-  readonly uses: Use[] = [];
+  uses: Use[] = [];
   /** The error of its last failed call, also one that says nothing against the server, such as a duplicate key. */
   callError: unknown;
 
@@ -97,7 +97,7 @@ export class Work {
 
   end(): void {
     this.isOver = true;
-    this.uses.length = 0;
+    this.uses = [];
     this.callError = undefined;
   }
 }

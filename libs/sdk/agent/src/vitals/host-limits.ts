@@ -29,6 +29,11 @@ export interface MemoryUse {
 const availableBytes = (): number =>
   process.platform === 'darwin' ? (process.availableMemory?.() ?? freemem()) : freemem();
 
+function hostMemory(): MemoryUse {
+  const totalBytes = totalmem();
+  return { usedBytes: totalBytes - availableBytes(), limitBytes: totalBytes };
+}
+
 export class HostLimits {
   /** Cores this process may use; fractions are possible. Found once: quotas rarely change under a running process. */
   readonly cores: number;
@@ -46,12 +51,7 @@ export class HostLimits {
 
   /** The control group that is nearest to its limit, or the host when none has one. */
   memory(): MemoryUse {
-    return (
-      tightestMemory(this.memoryGroups.map((group) => group())) ?? {
-        usedBytes: totalmem() - availableBytes(),
-        limitBytes: totalmem(),
-      }
-    );
+    return tightestMemory(this.memoryGroups.map((group) => group())) ?? hostMemory();
   }
 
   /** How many processes of this control group the kernel has killed for lack of memory; 0 where that is not known. */

@@ -1,0 +1,28 @@
+/** Programs repeat their statements, and a look-up costs much less than a scan. */
+import type { Dialect } from './sql-lexer.js';
+import { type SqlSummary, summaryOf } from './sql-summary.js';
+
+const LENGTH_MAX = 4096;
+/** Of all statements that are kept. */
+const KEPT_MAX = { count: 512, length: 262_144 };
+
+export function cachedSummaries(dialect: Dialect): (sql: string) => Readonly<SqlSummary> {
+  const summaries = new Map<string, SqlSummary>();
+  let keptLength = 0;
+  return (sql) => {
+    // A statement with its values in the text rarely comes again.
+    if (sql.length > LENGTH_MAX || sql.includes("'")) return summaryOf(sql, dialect);
+    const known = summaries.get(sql);
+    if (known !== undefined) return known;
+    if (summaries.size >= KEPT_MAX.count || keptLength + sql.length > KEPT_MAX.length) {
+      summaries.clear();
+      keptLength = 0;
+    }
+    // A slice would keep its whole script in memory.
+    const copy = Buffer.from(sql).toString();
+    const summary = summaryOf(copy, dialect);
+    summaries.set(copy, summary);
+    keptLength += copy.length;
+    return summary;
+  };
+}
