@@ -16,12 +16,13 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('the overview warns while a member is from another environment', async () => {
     const { page } = await open(browser, gateway.url);
-    const warning = page.getByText('orders has members in an unnamed environment and in staging.');
+    const warning = page.getByText('orders has members in production and in staging.');
     const tags = standIn.fleet.members.get('orders-1')?.tags ?? {};
+    standIn.change('orders-2', { tags: { ...tags, 'muster-environment': 'production' } });
     standIn.change('orders-1', { tags: { ...tags, 'muster-environment': 'staging' } });
     await warning.waitFor();
     expect(await page.getByRole('heading', { name: 'Environments are mixed' }).count()).toBe(1);
-    standIn.change('orders-1', { tags });
+    for (const nodeId of ['orders-1', 'orders-2']) standIn.change(nodeId, { tags });
     await warning.waitFor({ state: 'detached' });
   });
 

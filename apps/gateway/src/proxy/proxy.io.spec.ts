@@ -183,8 +183,8 @@ test('A4: a member killed between requests costs clients nothing, and soon gets 
     return proxy.metric('gateway_retries_total{service="consumer",reason="not-sent"}');
   };
   // The first burst may be routed whole before any refusal is known.
-  const first = await retriesAfterBurst();
-  expect((await retriesAfterBurst()) - first).toBeLessThan(100);
+  let retries = await retriesAfterBurst();
+  await until('a whole burst passes it by', async () => retries === (retries = await retriesAfterBurst()));
 });
 
 test('A4: kill -9 of a member under load costs readers not one request', async () => {

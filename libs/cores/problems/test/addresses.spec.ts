@@ -283,6 +283,18 @@ test.each([
   expect(world.chains).toEqual(chains);
 });
 
+test('two containers that have stopped are no failure of DNS', () => {
+  world.start('api', '');
+  const calls = ['postgres://db:5432', 'redis://cache:6379'].map((to) => ({
+    to,
+    step: 'lookup',
+    failures: failures('EAI_AGAIN'),
+  }));
+  world.change('api-1', { calls });
+  world.run(15);
+  expect(world.open.map(({ key }) => key).sort()).toEqual(['dependency/cache:6379', 'dependency/db:5432']);
+});
+
 describe('the step at which calls fail', () => {
   const [PAY, BOTH] = [['pay.example'], ['pay.example', 'tax.example']];
 
