@@ -4,6 +4,7 @@
  *
  *   node tools/run.cjs [COMMAND …]       the muster command line (`npm start`, `npm run muster -- …`)
  *   node tools/run.cjs --build           compiles everything
+ *   node tools/run.cjs --demo            tools/demo.mjs
  *   node tools/run.cjs --check …         tools/check.mjs
  *   node tools/run.cjs --test …          tools/test.mjs
  *   node tools/run.cjs --bench …         benchmarks/dist/main.js
@@ -316,6 +317,13 @@ switch (wanted) {
     prepare(allProjects(), function () {
       preparePage(function () {
         say('everything is compiled.');
+      });
+    });
+    break;
+  case '--demo':
+    prepare(apps(), function () {
+      prepareForServer(function () {
+        run(path.join('tools', 'demo.mjs'), [commandLine()]);
       });
     });
     break;

@@ -1,13 +1,9 @@
 /** Creates the tables and the topic. */
 import { Kafka, logLevel } from 'kafkajs';
 import { brokers, database } from './common.js';
+import { SCHEMA } from './schema.js';
 
-await database.query(`
-  CREATE SCHEMA IF NOT EXISTS shop;
-  CREATE TABLE IF NOT EXISTS shop.products AS SELECT id, id * 100 AS cents FROM generate_series(1, 20) id;
-  CREATE TABLE IF NOT EXISTS shop.orders (id serial PRIMARY KEY, product int, cents int);
-  CREATE TABLE IF NOT EXISTS shop.mails (id int, email text);
-  INSERT INTO shop.orders (product, cents) VALUES (1, 119)`);
+await database.query(SCHEMA);
 await database.end();
 
 const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
