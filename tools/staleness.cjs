@@ -170,7 +170,7 @@ function pageDigest(root) {
     },
     packages.concat(path.join(page, 'index.html'), sourcesOf(root, path.join(page, 'tools'), PAGE_PARTS))
   );
-  return digestOf(root, files);
+  return digestOf(root, files.concat(sourcesOf(root, path.join('docs', 'basics'), /\.md$/)));
 }
 
 /** True when the page was never built, or something that it is made of changed since. */

@@ -10,7 +10,6 @@ import { DependencyPage } from './pages/dependency/page.js';
 import { EventsPage } from './pages/events/page.js';
 import { GroupPage } from './pages/group/page.js';
 import { HealthPage } from './pages/health/page.js';
-import { LeasesPage } from './pages/leases/page.js';
 import { MemberPage } from './pages/member/page.js';
 import { MembersPage } from './pages/members/page.js';
 import { OverviewPage } from './pages/overview/page.js';
@@ -21,7 +20,8 @@ import { TopologyPage } from './pages/topology/page.js';
 import { WithStorage } from './parts/storage.js';
 import { PAGE } from './paths.js';
 
-// Only clusters with a database have these two, and they show nothing without the gateway.
+// Only some clusters use these, and they show nothing without the gateway.
+const LeasesPage = onDemand('Leases', async () => (await import('./pages/leases/page.js')).LeasesPage);
 const LogsPage = onDemand('Logs', async () => (await import('./pages/logs/page.js')).LogsPage);
 const HistoryPage = onDemand('History', async () => (await import('./pages/history/page.js')).HistoryPage);
 

@@ -7,6 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build, minify, transformWithOxc } from 'vite';
+import { help, isOfHelp } from './help.mjs';
 import { BASE, projectFolder, viteOptions } from './vite-options.mjs';
 
 /** Limit for all files of the first load together, gzipped. Bytes. */
@@ -37,7 +38,7 @@ const loadsAgain = {
   transformIndexHtml: { order: 'post', handler: () => [{ tag: 'script', attrs: again, injectTo: 'head-prepend' }] },
 };
 
-const { output } = await build({ ...viteOptions, logLevel: 'warn', plugins: [paintsOnce, loadsAgain] });
+const { output } = await build({ ...viteOptions, logLevel: 'warn', plugins: [paintsOnce, loadsAgain, help] });
 
 const folder = join(projectFolder, 'dist', 'web');
 const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => COMPRESSIBLE.test(name));
@@ -54,7 +55,9 @@ const sizes = files.map((name) => {
   return { name, bytes: gzipped.length };
 });
 
-const onDemand = output.filter((file) => file.isDynamicEntry).map(({ fileName }) => join(fileName));
+const onDemand = output
+  .filter((file) => file.isDynamicEntry || isOfHelp(file.fileName))
+  .map(({ fileName }) => join(fileName));
 const total = sizes.filter(({ name }) => !onDemand.includes(name)).reduce((sum, { bytes }) => sum + bytes, 0);
 const inKb = (bytes) => `${(bytes / 1024).toFixed(1)} KB`;
 console.log(`${inKb(total)} gzipped, of ${inKb(BUDGET_BYTES)}`);

@@ -26,10 +26,10 @@ export class PageFiles {
 
   constructor(private readonly folder: string) {}
 
-  /** The HTML document for every URL of the page; null while the page is not built. */
-  document(): PageFile | null {
+  /** The HTML document for that path below the page's; null while the page is not built. */
+  document(path: string): PageFile | null {
     this.refresh();
-    return this.files.get('index.html') ?? null;
+    return this.files.get(path === 'help' ? 'help.html' : 'index.html') ?? null;
   }
 
   /** `name` is relative to the folder, with slashes. */

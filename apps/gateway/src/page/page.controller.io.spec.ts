@@ -43,7 +43,13 @@ test('a browser that opens the gateway is led to the page, and a program gets JS
   expect((await asked('/dashboard/x')).headers.location).toBe('/ui/');
 });
 
-test('every address below /ui/ is the page, which may load nothing from elsewhere and is asked for again each time', async () => {
+test('the help is a document of its own, also below the path of a proxy', async () => {
+  writeFileSync(join(folder, 'help.html'), '<a href="/ui/">');
+  build('page');
+  expect((await asked('/ui/help', { 'x-forwarded-prefix': '/muster' })).payload).toBe('<a href="/muster/ui/">');
+});
+
+test('every other address below /ui/ is the page, which may load nothing from elsewhere and is asked for again each time', async () => {
   build('page');
   const answer = await asked('/ui/members/orders-1?x=1', BROWSER);
   expect(answer.payload).toBe('packed page');

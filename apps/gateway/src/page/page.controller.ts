@@ -53,7 +53,7 @@ export class PageController {
   @Allow('anyone')
   file(@Param('*') name: string, @Headers() headers: IncomingHttpHeaders, @Res() reply: Reply): void {
     if (!name.startsWith('assets/'))
-      return void answer(below(prefixOf(headers), this.files.document() ?? notBuilt()), headers, reply, 'no-cache');
+      return void answer(below(prefixOf(headers), this.files.document(name) ?? notBuilt()), headers, reply, 'no-cache');
     const file = this.files.asset(name);
     if (file === null)
       throw new AppError('NOT_FOUND', `this gateway has no ${name.slice(0, 100)}: load the page again`, {

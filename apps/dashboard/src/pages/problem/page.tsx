@@ -27,6 +27,7 @@ import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
 import { Ago, Moment, formatDayAndMinute } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
+import { PAGE } from '../../paths.js';
 import { Callers } from '../service/observed.js';
 import { Muting } from './muting.js';
 import styles from './page.module.css';
@@ -34,6 +35,7 @@ import { Path } from './path.js';
 import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
 import { headingOf } from './heading.js';
+import { helpSectionOf } from './help.js';
 import { scopeOf } from './receiver-scope.js';
 import { ProblemActions, ProblemSilences } from './silencing.js';
 
@@ -128,7 +130,11 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
                   : [[problemLink(partOf, largerOf(problem, all)?.openedAtUnixMs), 'The larger problem'] as const]),
                 ...placesOf(problem, hasFirst ? first : hasSecond ? second : null),
               ]}
-            />
+            >
+              <li>
+                <a href={`${PAGE}/help#${helpSectionOf(problem)}`}>Help with this message</a>
+              </li>
+            </Places>
           </Section>
         </div>
         <Path problem={problem} open={all.problems} requestedKey={requestedKey} />
@@ -242,13 +248,14 @@ function Symptoms({ problem }: { readonly problem: Problem }): ReactNode {
   );
 }
 
-const Places = ({ of }: { readonly of: readonly Place[] }): ReactNode => (
+const Places = ({ of, children }: { readonly of: readonly Place[]; readonly children?: ReactNode }): ReactNode => (
   <ul className={styles.places}>
     {of.map(([href, text]) => (
       <li key={href}>
         <Link href={href}>{text}</Link>
       </li>
     ))}
+    {children}
   </ul>
 );
 

@@ -7,7 +7,7 @@ const slowQuery = (command: string): string =>
 
 export const POSTGRES: DatabaseAdvice = {
   ifWaiting:
-    "Look for a lock or a long query; blocked_by names the holder: SELECT pid, pg_blocking_pids(pid) AS blocked_by, state, now() - xact_start AS age, left(query, 80) FROM pg_stat_activity WHERE state != 'idle' ORDER BY xact_start;",
+    "Look for a lock or a long query; blocked_by names the holder: SELECT pid, pg_blocking_pids(pid) AS blocked_by, state, now() - xact_start AS age, left(query, 80) AS query FROM pg_stat_activity WHERE state != 'idle' ORDER BY xact_start;",
   ifSlow: slowQuery('EXPLAIN'),
 };
 

@@ -1,0 +1,33 @@
+/** The section of "I got this message" that explains a problem. Pure. */
+import type { Problem } from '@muster/contracts';
+
+/** The first that matches `SUBJECT KIND CAUSE FAULT` applies, where the subject is the first part of the key. */
+export const SECTIONS = [
+  [/^(host|zone|check) |silence/, 'many-fail-together'],
+  [/^(cluster|kafka) /, 'muster-itself-is-unwell'],
+  [/^group|unconsumed| evicted/, 'messages-pile-up'],
+  [/version|address/, 'a-rollout-went-wrong'],
+  [/pool/, 'a-pool-is-exhausted'],
+  [/rejected|no-traffic/, 'requests-are-refused-or-missing'],
+  [/locked/, 'a-table-may-be-locked'],
+  [/unknown/, 'the-cause-is-not-known'],
+  [/slow-(target|connection|calls)/, 'queries-or-calls-are-slow'],
+  [/slow|starved/, 'a-service-is-slow'],
+  [/dependency|connection|external/, 'a-server-fails'],
+  [/lost|damped|back|too-few|(down|start|killed|evicted)$/, 'members-are-lost'],
+  [/job|script|bug|schema|disk|other|timeout/, 'a-route-or-job-fails'],
+] as const;
+
+export function helpSectionOf({
+  key,
+  kind,
+  cause,
+  fault,
+  title,
+}: Pick<Problem, 'key' | 'kind' | 'cause' | 'fault' | 'title'>): string {
+  // A lock has the fault of any server that does not answer, so that finding it sends no second message.
+  const facts = [key.split('/')[0], kind, cause?.kind, / hangs on |for a lock/.test(title) ? 'locked' : fault].join(
+    ' ',
+  );
+  return SECTIONS.find(([pattern]) => pattern.test(facts))?.[1] ?? 'messages';
+}
