@@ -258,6 +258,8 @@ export function remedies(why: Advised): string[] {
     return [
       'Look for what blocks it: a long computation, a synchronous call, a paused process or host. Restart it if it does not recover.',
     ];
+  if (cause.kind === 'ended' && lastWordsIn(reason).startsWith('it probably ran out of heap'))
+    return ['Look for what fills its memory, or raise --max-old-space-size. Start it if nothing restarts it.'];
   if (cause.kind === 'ended' && lastWordsIn(reason) !== '')
     return ['Fix that cause, and start it if nothing restarts it.'];
   if (cause.kind === 'ended') return [`${ASK_SUPERVISOR} Start it if nothing restarts it.`];
@@ -291,6 +293,10 @@ const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
   [
     /^a consumer is stuck.*; its handler outlasts/,
     'Call heartbeat() in its handler, raise sessionTimeout, or shorten the work.',
+  ],
+  [
+    /^a consumer is stuck.*: its client has no codec/,
+    'Register that codec in CompressionCodecs of kafkajs: a restart meets the same records again.',
   ],
   [/^a consumer is stuck/, 'Look for an error of its Kafka client in its output, then restart it.'],
   [/^(it fails )?the check /, 'Look at what the failing check depends on.'],

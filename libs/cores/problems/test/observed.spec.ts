@@ -233,3 +233,21 @@ test('a few failures with the status that its caller gets are enough to blame th
   world.report('web-1', { results: { count: 0, failed: 0, calls } });
   expect(report([], { ...BUG, failed: 4, streak: 4 }, 10)).toEqual(['service/orders']);
 });
+
+test.each([
+  [['orders-1', 'web-1'], 'it has stopped fetching', 'Give each of orders and web a group id of its own'],
+  [['orders-1'], 'it has crashed: its client has no codec for records', 'Register that codec'],
+])('a stuck group of %j, where %s, gets its own advice', (members, reason, advice) => {
+  world.add('web', 1);
+  world.facts = { ...world.facts, groups: [groupIn('stuck', { members, detail: reason })] };
+  world.run(10);
+  expect(world.open).toMatchObject([{ advice: expect.stringMatching(`^${advice}`) }]);
+});
+
+test('a logged error is quoted as such, and leads to no dependency', () => {
+  const handled = { source: 'log', error: 'Error: connect ECONNREFUSED db:5432' };
+  expect(report([call(DB)], { class: 'other', code: '500', error: undefined, via: '', handled })).toEqual([
+    'service/orders',
+  ]);
+  expect(world.open[0]?.reason).toContain(`status 500, after it logged ${handled.error}`);
+});

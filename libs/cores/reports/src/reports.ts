@@ -49,6 +49,7 @@ interface Received {
   usage: RecentOf<'usage'>;
   jumps: CallJumps | undefined;
   blockedAt: string | undefined;
+  stallGrowth: Beat['stallGrowth'];
   memory: number;
   lastWords: string | undefined;
 }
@@ -92,6 +93,7 @@ export class Reports {
     received.hasIgnoredStop ||= beat.hasIgnoredStop === true;
     received.seq = beat.seq;
     received.blockedAt = beat.blockedAt;
+    received.stallGrowth = beat.stallGrowth;
     received.memory = beat.vitals.memory;
     if (received.pod !== undefined) {
       received.pod.lastBeatUnixMs = beat.sentUnixMs;
@@ -307,6 +309,7 @@ const firstReceived = (
   usage: undefined,
   jumps: undefined,
   blockedAt: undefined,
+  stallGrowth: undefined,
   memory: 0,
   lastWords: undefined,
 });
@@ -345,6 +348,7 @@ const reportOf = (received: Received, nowMs: number): Report => ({
   nearLimits: received.nearLimits ?? NONE,
   nearForMs: nowMs - received.nearSinceMs,
   blockedAt: received.blockedAt,
+  unobserved: received.start.environment?.unobserved,
   isEjected: received.results?.isEjected === true,
   isStale: nowMs > received.freshUntilMs || received.lastWords !== undefined,
 });

@@ -46,6 +46,8 @@ export interface Report {
   /** For how long it has been near a limit. */
   readonly nearForMs: number;
   readonly blockedAt: string | undefined;
+  /** See `environmentSchema`. */
+  readonly unobserved?: string | undefined;
   /** It fails its readiness probe as an outlier. */
   readonly isEjected: boolean;
   /** Its process has ended, is silent or is blocked, so the figures are old. */

@@ -37,6 +37,7 @@ export function readBeat(json: unknown): Beat | null {
     faulted,
     results,
     blockedAt,
+    stallGrowth,
     nearLimits,
     hasIgnoredStop,
     environment,
@@ -67,6 +68,8 @@ export function readBeat(json: unknown): Beat | null {
   const resultsRead = results === undefined ? undefined : readResults(results);
   if (resultsRead === null) return null;
   if (blockedAt !== undefined && !isText(blockedAt, 0, 400)) return null;
+  const stallGrowthRead = stallGrowth === undefined ? undefined : readStallGrowth(stallGrowth);
+  if (stallGrowthRead === null) return null;
   const nearLimitsRead = nearLimits === undefined ? undefined : readList(nearLimits, 4, readNearLimitsItem);
   if (nearLimitsRead === null) return null;
   if (hasIgnoredStop !== undefined && !(typeof hasIgnoredStop === 'boolean')) return null;
@@ -94,6 +97,7 @@ export function readBeat(json: unknown): Beat | null {
   if (faultedRead !== undefined) result.faulted = faultedRead;
   if (resultsRead !== undefined) result.results = resultsRead;
   if (blockedAt !== undefined) result.blockedAt = blockedAt;
+  if (stallGrowthRead !== undefined) result.stallGrowth = stallGrowthRead;
   if (nearLimitsRead !== undefined) result.nearLimits = nearLimitsRead;
   if (hasIgnoredStop !== undefined) result.hasIgnoredStop = hasIgnoredStop;
   if (environmentRead !== undefined) result.environment = environmentRead;
@@ -102,12 +106,14 @@ export function readBeat(json: unknown): Beat | null {
 
 function readEnvironment(json: unknown): NonNullable<Beat['environment']> | null {
   if (!isFields(json)) return null;
-  const { node, libraries, variables, isTruncated } = json;
+  const { node, libraries, unobserved, variables, isTruncated } = json;
   if (!isText(node, 0, 64)) return null;
   if (!isText(libraries, 0, 1000)) return null;
+  if (unobserved !== undefined && !isText(unobserved, 0, 1000)) return null;
   if (variables !== undefined && !isText(variables, 0, 4000)) return null;
   if (isTruncated !== undefined && !(typeof isTruncated === 'boolean')) return null;
   const result: NonNullable<Beat['environment']> = { node, libraries };
+  if (unobserved !== undefined) result.unobserved = unobserved;
   if (variables !== undefined) result.variables = variables;
   if (isTruncated !== undefined) result.isTruncated = isTruncated;
   return result;
@@ -120,6 +126,15 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
   if (!isWhole(used, 0, Infinity)) return null;
   if (!isWhole(limit, 1, Infinity)) return null;
   const result: NonNullable<Beat['nearLimits']>[number] = { resource, used, limit };
+  return result;
+}
+
+function readStallGrowth(json: unknown): NonNullable<Beat['stallGrowth']> | null {
+  if (!isFields(json)) return null;
+  const { bytes, heapLimit } = json;
+  if (!isNumber(bytes, 0, Infinity)) return null;
+  if (!isNumber(heapLimit, 0, Infinity)) return null;
+  const result: NonNullable<Beat['stallGrowth']> = { bytes, heapLimit };
   return result;
 }
 
@@ -520,7 +535,7 @@ function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>
 
 function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] | null {
   if (!isFields(json)) return null;
-  const { failed, streak, streakMs, lastMs, code, class: className, via, error, at, topic } = json;
+  const { failed, streak, streakMs, lastMs, code, class: className, via, error, at, handled, topic } = json;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (!isWhole(streak, 0, Infinity)) return null;
   if (!isNumber(streakMs, 0, Infinity)) return null;
@@ -530,6 +545,8 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
   if (via !== undefined && !isText(via, 0, 280)) return null;
   if (error !== undefined && !isText(error, 0, 256)) return null;
   if (at !== undefined && !isText(at, 0, 128)) return null;
+  const handledRead = handled === undefined ? undefined : readHandled(handled);
+  if (handledRead === null) return null;
   if (topic !== undefined && !isText(topic, 0, 256)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] = {
     failed,
@@ -542,7 +559,26 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
   if (via !== undefined) result.via = via;
   if (error !== undefined) result.error = error;
   if (at !== undefined) result.at = at;
+  if (handledRead !== undefined) result.handled = handledRead;
   if (topic !== undefined) result.topic = topic;
+  return result;
+}
+
+function readHandled(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures']['handled']> | null {
+  if (!isFields(json)) return null;
+  const { source, error, at, isByTime } = json;
+  if (!isText(source, 1, 32)) return null;
+  if (!isText(error, 0, 256)) return null;
+  if (at !== undefined && !isText(at, 0, 128)) return null;
+  if (isByTime !== undefined && !(typeof isByTime === 'boolean')) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures']['handled']> = {
+    source,
+    error,
+  };
+  if (at !== undefined) result.at = at;
+  if (isByTime !== undefined) result.isByTime = isByTime;
   return result;
 }
 

@@ -180,6 +180,8 @@ export const beatSchema = z.object({
   results: resultsSchema.optional(),
   /** Where the main loop is blocked: `rateOf (tax.js:41)`. Absent if it runs, or the place is unknown. */
   blockedAt: z.string().max(FRAMES_LENGTH_MAX).optional(),
+  /** The memory that it has gained while its event loop is blocked, if that takes it near its heap limit. Bytes. */
+  stallGrowth: z.object({ bytes: z.number().min(0), heapLimit: z.number().min(0) }).optional(),
   /** Resources whose limit the process has nearly reached. Absent: none. */
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
   /** It was asked to stop and goes on, as a container's PID 1 without a handler does. A kill usually follows. */

@@ -17,6 +17,8 @@ export const endingSchema = z.object({
   /** The `FailureClass` of that error, and the target of the call or connection on which it arose. Absent: not known. */
   class: failuresSchema.shape.class,
   via: failuresSchema.shape.via,
+  /** Only for an `exit` with a code other than 0. */
+  handled: failuresSchema.shape.handled,
   /** The top of the stack: `rateOf (tax.ts:41), from bill (billing.ts:7)`. */
   frames: z.string().max(FRAMES_LENGTH_MAX).optional(),
   /** The last lines of standard error, redacted. */

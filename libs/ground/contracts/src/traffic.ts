@@ -56,6 +56,18 @@ export type FailureClass =
   | 'bug'
   | 'other';
 
+/** An error that the application has caught before a failure. It is quoted, and no cause is derived from it. */
+const handledErrorSchema = z.object({
+  /** `log`: it was given to a logger. `call`: a call has failed with it. */
+  source: z.string().min(1).max(32),
+  /** Class and message, redacted. */
+  error: z.string().max(256),
+  at: z.string().max(128).optional(),
+  /** Only its time ties it to the work that has failed. Absent: false. */
+  isByTime: z.boolean().optional(),
+});
+export type HandledError = z.infer<typeof handledErrorSchema>;
+
 export const failuresSchema = z.object({
   /** Failures in the window. */
   failed: count,
@@ -81,6 +93,8 @@ export const failuresSchema = z.object({
   error: z.string().max(256).optional(),
   /** Where the application threw it: `rateOf (tax.ts:41)`. Only for routes. */
   at: z.string().max(128).optional(),
+  /** Only for routes whose own error says no more than their status. */
+  handled: handledErrorSchema.optional(),
   /** The Kafka topic of that failure. */
   topic: z.string().max(256).optional(),
 });

@@ -169,6 +169,13 @@ test('a crash names the record that caused it, and needs a restart', () => {
   expect(judge.needsRestart).toBe(true);
 });
 
+test('a restart does not help a consumer that lacks a codec', () => {
+  const { judge, after } = consumer();
+  judge.crashed('KafkaJSNotImplemented', 'Snappy');
+  expect(after(1)).toMatchObject({ reason: expect.stringMatching(/no codec .* Snappy$/) });
+  expect(judge.needsRestart).toBe(false);
+});
+
 test('fetches that end are the fault of the consumer only while brokers answer', () => {
   const { judge, after } = consumer();
   expect([after(60, () => judge.fetched()).state, judge.needsBrokerCheck]).toEqual(['idle', false]);

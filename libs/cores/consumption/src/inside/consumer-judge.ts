@@ -40,6 +40,7 @@ export class ConsumerJudge {
   private verdict: ConsumerVerdict = { state: 'joining' };
   private isJoining = true;
   private crash: string | null = null;
+  private lacksCodec = false;
   private hasFetched = false;
   /** Observed time without a fetch and without a handler at work. */
   private silentMs = 0;
@@ -111,9 +112,11 @@ export class ConsumerJudge {
   }
 
   /** The consumer has stopped, and does not restart by itself. */
-  crashed(error: string): void {
+  crashed(error: string, missingCodec?: string): void {
     const fatal = this.held.find(({ failure }) => failure?.error === error);
     this.crash = fatal === undefined ? error : `offset ${fatal.offset} of ${place(fatal)} has failed: ${error}`;
+    this.lacksCodec = missingCodec !== undefined;
+    if (this.lacksCodec) this.crash = `its client has no codec for records that are compressed with ${missingCodec}`;
   }
 
   get hasCrashed(): boolean {
@@ -124,7 +127,7 @@ export class ConsumerJudge {
   get needsRestart(): boolean {
     const { verdict } = this;
     if (verdict.state !== 'stuck' || verdict.cause === 'failing') return false;
-    return verdict.cause === 'crashed' || this.graceMs === 0;
+    return verdict.cause === 'crashed' ? !this.lacksCodec : this.graceMs === 0;
   }
 
   /** True while the consumer makes no progress. Whether the brokers answer then decides who is at fault. */

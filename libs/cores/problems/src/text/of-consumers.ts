@@ -10,6 +10,7 @@ import {
   stuckHandlerIn,
   stuckRemedy,
 } from '@muster/explain';
+import type { Facts } from '../input/facts.js';
 import type { CauseOf } from '../links/cause.js';
 import { type GroupSymptom, type JobSymptom, membersOf } from '../symptoms/symptom.js';
 import { cut, type Description, type Row } from './description.js';
@@ -50,11 +51,24 @@ function wordsOf({ group, condition }: GroupSymptom): Description {
   };
 }
 
-export const group: Row<CauseOf<'group'>> = ({ symptoms }) => {
+/** Kafka gives each partition to one consumer of a group, also to one that has not subscribed to its topic. */
+function withSharedId(words: Description, { members }: ConsumerGroup, facts: Facts): Description {
+  const nodeIds = new Set(members);
+  const services = [...new Set(facts.members.flatMap((one) => (nodeIds.has(one.nodeId) ? one.service : [])))].sort();
+  if (services.length < 2) return words;
+  const names = formatNames(services);
+  return {
+    ...words,
+    reason: `${words.reason} The services ${names} share this group id, so each gets only some of the partitions.`,
+    advice: `Give each of ${names} a group id of its own, unless they do the same work. Otherwise: ${words.advice}`,
+  };
+}
+
+export const group: Row<CauseOf<'group'>> = ({ symptoms }, { facts }) => {
   const symptom = symptoms[0] as GroupSymptom;
   const { group: name, kafka, reasons = [] } = symptom.group;
   return {
-    ...wordsOf(symptom),
+    ...withSharedId(wordsOf(symptom), symptom.group, facts),
     cause: { kind: 'group', name: `the consumer group ${name}` },
     group: name,
     ...(kafka !== null && { kafka }),

@@ -161,7 +161,11 @@ export class PerformanceHistory {
 
   private addError(key: string | undefined, name: string, failures: Failures, nowUnixMs: number): void {
     if (key === undefined || failures.lastMs > STEP_MS) return;
-    const kind = formatFailure({ ...failures, error: /^\w+Error(?=:|$)/.exec(failures.error ?? '')?.[0] });
+    const kind = formatFailure({
+      ...failures,
+      handled: undefined,
+      error: /^\w+Error(?=:|$)/.exec(failures.error ?? '')?.[0],
+    });
     const own = this.touch(key);
     const known = own.errors.find((one) => one.name === name && one.kind === kind);
     const atUnixMs = Math.round(nowUnixMs - failures.lastMs);

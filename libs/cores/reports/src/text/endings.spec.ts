@@ -1,6 +1,6 @@
 import type { Ending } from '@muster/contracts';
 import { causeOf, remedies, withLastWords } from '@muster/explain';
-import { formatEnding } from './endings.js';
+import { formatEnding, lastWordsOf } from './endings.js';
 
 const SILENT = 'no heartbeat for 1.2 s (phi 3.0), its host closed its lane';
 
@@ -19,4 +19,17 @@ test.each<Ending>([
 
 test('what is only inferred from its last heartbeat leaves it silent', () => {
   expect(causeOf(withLastWords(SILENT, 'its memory was last 99% full')).kind).toBe('silent');
+});
+
+test('an exit quotes the error that was logged before it', () => {
+  const handled = { source: 'log', error: 'Error: locked', at: 'main.js:3' };
+  expect(formatEnding({ cause: 'exit', code: 2, handled })).toBe(
+    'it exited with code 2, after it logged Error: locked, at main.js:3',
+  );
+});
+
+test('memory that has grown in a stall comes before the place of the stall', () => {
+  const stallGrowth = { bytes: 300 * 2 ** 20, heapLimit: 400 * 2 ** 20 };
+  const seen = { lastWords: undefined, warning: undefined, blockedAt: 'a.js:1', memory: 0, stallGrowth };
+  expect(lastWordsOf(seen, true)).toMatch(/^it probably ran out of heap: its memory grew by 300 MiB.* at a.js:1$/);
 });

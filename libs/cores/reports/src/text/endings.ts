@@ -1,16 +1,17 @@
 /** How a process has ended, as a phrase. */
-import type { Ending, NearLimit } from '@muster/contracts';
+import type { Beat, Ending, NearLimit } from '@muster/contracts';
 import { plain, formatNumber, formatShare } from '@muster/explain';
 import { targetNameOf } from '../addresses.js';
 import type { PodFacts } from '../pod.js';
 import { MEMORY_FULL } from '../policy.js';
+import { formatHandled } from './handled.js';
 
 export function formatEnding(ending: Ending): string {
   const { stderr } = ending;
   return plain(`${causeOf(ending)}${stderr ? `, after writing: ${stderr}` : ''}`);
 }
 
-function causeOf({ cause, code, signal, error = 'error', frames, via }: Ending): string {
+function causeOf({ cause, code, signal, error = 'error', frames, via, handled }: Ending): string {
   const thrown = `${error}${frames ? `, at ${frames}` : ''}`;
   if (cause === 'exception') return `it ended on an uncaught ${thrown}`;
   if (cause === 'rejection') return `it ended on an unhandled ${thrown}`;
@@ -19,6 +20,7 @@ function causeOf({ cause, code, signal, error = 'error', frames, via }: Ending):
   if (signal !== undefined) return `it was ended by ${signal}`;
   if (via !== undefined)
     return `it exited with code ${code}, after a call to ${targetNameOf(via)} had failed: ${error}`;
+  if (handled !== undefined) return `it exited with code ${code}, ${formatHandled(handled)}`;
   if (code === 0) return 'it exited with code 0, without leaving the cluster';
   return code === undefined ? 'it exited with an unknown code' : `it exited with code ${code}`;
 }
@@ -62,6 +64,7 @@ interface LastSeen {
   readonly lastWords: string | undefined;
   readonly warning: { readonly limits: readonly NearLimit[] } | undefined;
   readonly blockedAt: string | undefined;
+  readonly stallGrowth?: Beat['stallGrowth'];
   readonly memory: number;
 }
 
@@ -70,14 +73,22 @@ interface LastSeen {
  * such.
  */
 export function lastWordsOf(
-  { lastWords, warning, blockedAt, memory }: LastSeen,
+  { lastWords, warning, blockedAt, stallGrowth, memory }: LastSeen,
   hasEnded: boolean,
 ): string | undefined {
   if (lastWords !== undefined) return lastWords;
   const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
   const heap = warning?.limits.find(({ resource }) => resource === 'heap');
   if (heap !== undefined) return `${probably('it probably ran out of heap')}it last used ${formatNearLimit(heap)}`;
-  if (blockedAt !== undefined) return `its event loop was blocked at ${plain(blockedAt)}`;
+  const blocked = `its event loop was blocked${blockedAt === undefined ? '' : ` at ${plain(blockedAt)}`}`;
+  if (stallGrowth !== undefined) {
+    const [gained, limit] = [stallGrowth.bytes, stallGrowth.heapLimit].map((bytes) =>
+      formatNumber(Math.round(bytes / 2 ** 20)),
+    );
+    return `${probably('it probably ran out of heap')}its memory grew by ${gained} MiB or more, with a heap limit of ${limit} MiB, while ${blocked}`;
+  }
+  if (blockedAt !== undefined)
+    return memory < MEMORY_FULL ? blocked : `its memory was last ${formatShare(memory)} full, and ${blocked}`;
   if (memory < MEMORY_FULL) return warning?.limits[0] && `it last used ${formatNearLimit(warning.limits[0])}`;
   return `${probably('the kernel may have killed it (OOM)')}its memory was last ${formatShare(memory)} full`;
 }

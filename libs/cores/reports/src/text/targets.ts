@@ -18,6 +18,7 @@ import {
 } from '../target-state.js';
 import type { Calls, Target } from '../targets.js';
 import { knownErrorOf } from './known-errors.js';
+import { formatHandled } from './handled.js';
 
 const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'refuses connections'],
@@ -74,7 +75,10 @@ export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>, calls: readonly Call
 export const formatWork = (route: string): string => route.replace(/^(?=handler of |job )/, 'the ');
 
 /** `TypeError: x is not a function (status 500)`. */
-export function formatFailure({ code, error, at }: Failures): string {
+export const formatFailure = (failures: Failures): string =>
+  formatOwn(failures) + (failures.handled === undefined ? '' : `, ${plain(formatHandled(failures.handled))}`);
+
+function formatOwn({ code, error, at }: Failures): string {
   const meaning = MEANINGS.get(code) ?? (/^\d{3}$/.test(code) ? `status ${code}` : code);
   if (error === undefined) return plain(meaning);
   const text = error.replace(/^Error: /, '');

@@ -1,5 +1,5 @@
 /** What the figures of a service or dependency lack. */
-import { formatNames, isServing } from '@muster/explain';
+import { formatNames, isServing, plain } from '@muster/explain';
 import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
 import type { ReportsView } from '../view.js';
 import type { Totals } from '../baselines/totals.js';
@@ -9,6 +9,8 @@ interface RouteFigures {
   readonly failed: number;
   readonly totals: Totals;
 }
+
+const LIBRARIES_MAX = 20;
 
 const sentence = (names: readonly string[], text: (names: string) => string): string[] =>
   names.length === 0 ? [] : [text(formatNames([...new Set(names)]))];
@@ -45,6 +47,9 @@ export function unobservedOfService(
       members.flatMap((one) => plainTargetsOf(one, reports).map(targetNameOf)),
       (names) => `Calls to ${names}: the agent does not know the driver, and sees only its connections.`,
     ),
+    ...[...new Set(members.flatMap((one) => reports.of(one)?.unobserved?.split(', ') ?? []))]
+      .slice(0, LIBRARIES_MAX)
+      .map((what) => `The agent cannot see ${plain(what)}.`),
     ...sentence(
       namesOf(({ count, failed, totals }) => count - failed > 2 * totals.n),
       (names) => `Most response times of ${names}: long polls, streams and transfers are counted, but not timed.`,
