@@ -1,6 +1,7 @@
 /** Reports to `ConsumerJudge` what a consumer of kafkajs does, through its public events and methods alone. */
 import type { TopicPartition } from '@muster/contracts';
 import { before, type Method, safely, wrap } from '../hooks/guards.js';
+import { causesOf } from '../observe/failure.js';
 import { BrokerCheck } from './broker-check.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
@@ -49,6 +50,12 @@ export const configs = new WeakMap<object, Config>();
 /** The least that is left of the session when a handler begins, with the defaults of kafkajs. */
 const sessionLeftMs = ({ sessionTimeout = 30_000, heartbeatInterval = 3000 }: Config = {}): number =>
   sessionTimeout - heartbeatInterval;
+
+/** kafkajs comes with gzip only. It names any other codec in a fixed message. */
+function missingCodecOf(error: unknown): string | undefined {
+  const cause = causesOf(error).find(({ name }) => name === 'KafkaJSNotImplemented');
+  return /^(\w+) compression not implemented$/.exec(String(cause?.message))?.[1];
+}
 
 export function isKafkaJs(consumer: WatchableConsumer): consumer is Consumer {
   try {
@@ -133,7 +140,7 @@ class KafkaJsWatch implements ConsumerWatch {
       judge.joining();
       if (restart) return;
       watch.begin(groupId);
-      judge.crashed(errorText(error));
+      judge.crashed(errorText(error), missingCodecOf(error));
     });
   }
 

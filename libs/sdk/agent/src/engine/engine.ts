@@ -33,6 +33,7 @@ import {
   wake,
 } from './messages.js';
 import { PartialListCheck } from './partial-list-check.js';
+import { StallGrowth } from './stall-growth.js';
 import { StallSampler } from './stall-sampler.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
@@ -80,6 +81,7 @@ export class Engine {
   private readonly warnings = new LogThrottle<'pause' | 'stall'>();
   private readonly welcomed = deferred();
   private readonly partialList = new PartialListCheck();
+  private readonly growth: StallGrowth;
   private readonly sampler = new StallSampler();
   private readonly pendingBeats = new Map<number, PendingBeat>();
   /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
@@ -106,6 +108,7 @@ export class Engine {
     private readonly timers: Timers = systemTimers,
   ) {
     this.shared = new SharedCounters(setup.shared);
+    this.growth = new StallGrowth(setup.heapLimitBytes ?? Infinity);
     this.vitals = new ProcessVitals(new HostLimits(), setup.vitalsOf);
     this.state = setup.state;
     this.facts = setup.facts;
@@ -273,6 +276,7 @@ export class Engine {
       probeUrl: this.probeServer?.url ?? null,
       mainLagMs: this.watch.lagMs,
       ...this.sampler.finding,
+      ...this.growth.finding,
       vitals: {
         ...this.vitals.read(),
         ...vitals,
@@ -312,6 +316,8 @@ export class Engine {
     if (this.watch.isOverdue) this.pollSoon(lagMs < STALLED_MS ? Math.min(POLL_MS, STALLED_MS - lagMs + 1) : POLL_MS);
     this.shared.set('mainLagMs', Math.round(lagMs));
     this.sampler.tick(lagMs, nowMs);
+    if (this.growth.tick(lagMs > 0) && this.hasBeaten && this.state === 'running')
+      this.router.handAtOnce(this.makeBeat(this.state));
     if (this.isStalled ? lagMs > 0 : lagMs < STALLED_MS) return;
     this.isStalled = !this.isStalled;
     if (this.isStalled) this.stalledSinceMs = nowMs - lagMs;

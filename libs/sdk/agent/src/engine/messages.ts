@@ -38,6 +38,8 @@ export interface EngineSetup {
   readonly tls?: ClientTlsOptions | undefined;
   /** See the option of the agent. */
   readonly vitalsOf?: number | false | undefined;
+  /** Of the main thread. */
+  readonly heapLimitBytes?: number;
   /** Moves the beats to the same moments as those of the other members on this machine. */
   readonly beatsTogether?: boolean;
   /** Whether the main loop is in another thread, and so can stall while the engine runs. */

@@ -13,6 +13,7 @@ import { ownEnvironment } from '../identity/environment.js';
 import { defaultNodeId, incarnationAt } from '../identity/incarnation.js';
 import { monoMs } from '../runtime/mono-clock.js';
 import { classOf } from '../observe/failure.js';
+import { describeHandled, handledSince } from '../observe/handled-errors.js';
 import { originOf } from '../observe/origins.js';
 import { type AgentOptions, coordinatorUrl } from '../options/options.js';
 import { announceAgent, seedsIn } from '../identity/preloaded.js';
@@ -40,7 +41,10 @@ export function noteFatal(error: unknown, origin?: string): void {
 const onExit = (code: number): void => reporter?.report(endingOf(Number(code) & 255, reporter));
 
 function endingOf(code: number, { hasMessages }: Reporter): Ending {
-  if (fatal === null || monoMs() - fatal.atMs > FATAL_WITHIN_MS) return { cause: 'exit', code };
+  if (fatal === null || monoMs() - fatal.atMs > FATAL_WITHIN_MS) {
+    const handled = code === 0 ? undefined : handledSince(performance.now() - FATAL_WITHIN_MS);
+    return { cause: 'exit', code, ...(handled && { handled: describeHandled(handled, hasMessages) }) };
+  }
   const { cause, error } = fatal;
   const frames = safely(() => formatFrames(framesOf(error)));
   return {

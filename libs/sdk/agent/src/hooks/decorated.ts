@@ -6,19 +6,26 @@ import { fileURLToPath } from 'node:url';
 import { after } from './guards.js';
 import { whenLoaded } from './libraries.js';
 
+type Take = (type: never, folder: string) => void;
+
+const wanted: (readonly [module: string, name: string, take: Take])[] = [];
+const seen = new WeakSet<object>();
 const FRAME_FILE = /^\s*at (?:.*? \()?(.*):\d+:\d+\)?$/gm;
 
 /** `folder` is that of the package, with a final slash. A class that was defined earlier, or in a bundle, is missed. */
-export function whenDecorated(module: string, name: string, take: (type: never, folder: string) => void): void {
-  const seen = new WeakSet<object>();
-  whenLoaded('reflect-metadata/Reflect.js', () =>
-    after(Reflect, 'decorate', (type: unknown) => {
-      if (typeof type !== 'function' || type.name !== name || seen.has(type)) return;
-      seen.add(type);
-      const folder = callingFolderOf(`/node_modules/${module}/`);
-      if (folder !== undefined) take(type as never, folder);
-    }),
-  );
+export function whenDecorated(module: string, name: string, take: Take): void {
+  // One wrapper serves all, because a stack has only ten frames in which to find the folder.
+  if (wanted.push([module, name, take]) === 1)
+    whenLoaded('reflect-metadata/Reflect.js', () => after(Reflect, 'decorate', recognise));
+}
+
+function recognise(type: unknown): void {
+  for (const [module, name, take] of wanted) {
+    if (typeof type !== 'function' || type.name !== name || seen.has(type)) continue;
+    seen.add(type);
+    const folder = callingFolderOf(`/node_modules/${module}/`);
+    if (folder !== undefined) take(type as never, folder);
+  }
 }
 
 export function callingFolderOf(part: string): string | undefined {

@@ -2,6 +2,7 @@
 const HOOKS = [
   'express',
   'fastify',
+  'koa',
   'next',
   'nestjs',
   '@nestjs/microservices',
@@ -16,6 +17,7 @@ const HOOKS = [
   'mongoose',
   'ioredis',
   '@redis/client',
+  'bull',
   'bullmq',
   'amqplib',
   'nodemailer',
@@ -30,6 +32,7 @@ const HOOKS = [
   'net',
   'context',
   'operations',
+  'loggers',
   'signals',
   'stalls',
   'variables',

@@ -14,6 +14,9 @@ const cache = (): Fields => fieldsOf(fieldsOf(Module)['_cache']);
 /** The CommonJS files that Node has loaded. */
 export const loadedFiles = (): string[] => Object.keys(cache());
 
+/** For a file whose only export is a function. */
+export const moduleAt = (path: string): unknown => cache()[path];
+
 /** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. */
 export function whenLoaded(file: string, patch: Patch): void {
   const suffix = `/node_modules/${file}`.replaceAll('/', sep);

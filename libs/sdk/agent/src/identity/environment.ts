@@ -3,6 +3,7 @@ import { redact } from '@muster/base';
 import { type Environment, LIBRARIES_LENGTH_MAX, VARIABLES_LENGTH_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { libraries } from '../integrations/integration.js';
+import { unobservedLibraries } from '../integrations/unobserved.js';
 
 type Variables = Pick<Environment, 'variables' | 'isTruncated'>;
 
@@ -46,9 +47,14 @@ let ownVariables: Variables | undefined;
 export function ownEnvironment(): Environment {
   const versions = [...libraries.versions].sort();
   while (versions.join(' ').length > LIBRARIES_LENGTH_MAX) versions.pop();
+  const unobserved = [
+    ...[...libraries.unsupported].map((one) => `${one} (unsupported version)`),
+    ...unobservedLibraries(),
+  ];
   return {
     node: process.versions.node,
     libraries: versions.join(' '),
+    ...(unobserved.length > 0 && { unobserved: unobserved.join(', ').slice(0, LIBRARIES_LENGTH_MAX) }),
     ...(isEnabled('variables') && (ownVariables ??= variablesOf(namesNow(), new Set(namesAtLoad)))),
   };
 }

@@ -8,6 +8,7 @@ import type { Transport } from '../observe/target.js';
 import { type Task, Tasks } from '../observe/tasks.js';
 import { handlerOfQueue } from '../observe/work-names.js';
 import type { Integration } from './integration.js';
+import { forgetRetries, keepsRetrying } from './retries.js';
 
 interface Queue {
   readonly name: string;
@@ -26,12 +27,9 @@ interface Job {
 /** A processor throws these to put its job back. */
 const POSTPONED = /^(?:Delayed|Waiting|WaitingChildren)Error$/;
 const RATE_LIMITED = 'bullmq:rateLimitExceeded';
-/** Attempts before the last count only once the retries of so many jobs have failed, with no success between. */
-const RETRIED_JOBS = 3;
 /** A Redis that has ended a worker's loop keeps the blame for this long after its latest failure. */
 const AWAY_MS = 60_000;
 
-const retried = new WeakMap<Worker, Set<string>>();
 const losses = new WeakMap<Worker, Undo | undefined>();
 const transports = new WeakMap<Queue, Transport>();
 
@@ -44,14 +42,12 @@ function isFailure(worker: Worker, job: Job, error: unknown): boolean {
   // Version 4 counts an attempt when it begins.
   const attempt = job.attemptsMade + ('attemptsStarted' in job ? 1 : 0);
   if (attempt >= (job.opts.attempts ?? 0) || job.discarded || name === 'UnrecoverableError') return true;
-  const ids = retried.get(worker) ?? new Set();
-  if (attempt > 1 && ids.size < RETRIED_JOBS) retried.set(worker, ids.add(job.id));
-  return ids.size === RETRIED_JOBS;
+  return keepsRetrying(worker, job.id, attempt);
 }
 
 const outcomeOfJob = (worker: Worker, job: Job, task: Task): Omit<Outcome, 'drop'> => ({
   succeeded() {
-    retried.delete(worker);
+    forgetRetries(worker);
     task.succeeded();
   },
   failed: (error) => (safely(() => isFailure(worker, job, error)) ? task.failed(error) : task.drop()),

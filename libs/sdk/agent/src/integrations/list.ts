@@ -8,12 +8,15 @@ import { fastify, observeBundledFastify } from './fastify.js';
 import { observeHttp, observeServiceCalls } from './http.js';
 import { install, libraries } from './integration.js';
 import { observePlatformatic } from './kafka-clients.js';
+import { koa, observeKoaMiddleware } from './koa.js';
+import { observeLoggers } from './loggers.js';
 import { observeSockets } from './net.js';
 import { next } from './next.js';
 import { QUEUES } from './queues.js';
 import { observeFetch } from './undici.js';
+import { findImportedLibraries, unobservedLibraries } from './unobserved.js';
 
-const FRAMEWORKS = [express, fastify, next];
+const FRAMEWORKS = [express, fastify, koa, next];
 export const INTEGRATIONS = [...FRAMEWORKS, ...DRIVERS, ...QUEUES];
 
 let isInstalled = false;
@@ -24,6 +27,9 @@ export function installEarlyHooks(): void {
   isInstalled = true;
   for (const one of [...QUEUES, ...FRAMEWORKS]) safely(() => install(one));
   if (isEnabled('fastify')) safely(observeBundledFastify);
+  safely(observeKoaMiddleware);
+  if (isEnabled('loggers')) safely(observeLoggers);
+  if (isEnabled('net')) safely(findImportedLibraries);
 }
 
 export function observeCalls(table: CallTable): Undo[] {
@@ -39,7 +45,8 @@ export function observeCalls(table: CallTable): Undo[] {
   ];
 }
 
-export const foundLibraries = (): Record<'patched' | 'unsupported', string[]> => ({
+export const foundLibraries = (): Record<'patched' | 'unsupported' | 'unobserved', string[]> => ({
   patched: INTEGRATIONS.map(({ module }) => module).filter((one) => libraries.patched.has(one)),
+  unobserved: unobservedLibraries(),
   unsupported: [...libraries.unsupported],
 });

@@ -30,7 +30,7 @@ function enterRoute(_: unknown, [context, found]: unknown[]): void {
 
 export const next: Integration = {
   module: 'next',
-  majors: [16, 16],
+  majors: [15, 16],
   patches: {
     'dist/server/base-server.js'(exports) {
       const server = prototypeOf(exports, 'default');

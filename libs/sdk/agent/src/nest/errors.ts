@@ -2,9 +2,11 @@
  * Sees the errors that NestJS catches. An interceptor would cost time on every request, and a filter would displace the
  * application's own. The index of NestJS lacks these classes, so this file is loaded in a way that may fail.
  */
+import { Logger } from '@nestjs/common';
 import { ExceptionHandler } from '@nestjs/core/errors/exception-handler.js';
 import { ExceptionsHandler } from '@nestjs/core/exceptions/exceptions-handler.js';
 import { isEnabled } from '../hooks/disabled.js';
+import { observeNestLogger } from '../integrations/loggers.js';
 import { observeHandlers } from './exception-handlers.js';
 
 let isObserved = false;
@@ -13,5 +15,6 @@ let isObserved = false;
 export function observeNestErrors(onFatal: (error: unknown) => void): void {
   if (isObserved || !isEnabled('nestjs')) return;
   isObserved = true;
+  observeNestLogger(Logger);
   observeHandlers({ ExceptionHandler, ExceptionsHandler }, onFatal);
 }

@@ -5,6 +5,7 @@ import { currentWork, within } from './context.js';
 import { classOfStatus, type Failure, failureOf, isCallersFault } from './failure.js';
 import { noteCheckout } from './holders.js';
 import type { Running } from './operation-table.js';
+import { noteCallError } from './handled-errors.js';
 import { noteOrigin, originOf } from './origins.js';
 import type { Cohort } from './pending.js';
 import { noteAction, noteWoken } from './self-time.js';
@@ -144,7 +145,7 @@ export class Call implements Outcome {
   }
 
   failed(error: unknown): void {
-    if (this.work?.isOver === false && !this.target.isIgnored) this.work.callError = error;
+    if (!this.target.isIgnored) noteCallError(error, this.work);
     const { name, cause } = fieldsOf(error);
     const isTimeout = name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError';
     if (!isTimeout && (name === 'AbortError' || name === 'CanceledError') && this.rule.kind !== 'checkout')

@@ -4,6 +4,13 @@ import type { CallStep, FailureClass } from '@muster/contracts';
 import { type Fields, fieldsOf } from '../hooks/guards.js';
 import { causeBehindPrisma } from './prisma-errors.js';
 
+/** See `handledErrorSchema`. */
+export interface Handled {
+  readonly source: 'log' | 'call';
+  readonly error: unknown;
+  readonly isByTime?: boolean;
+}
+
 /** See `failuresSchema`. */
 export interface Failure {
   readonly class: FailureClass;
@@ -21,6 +28,9 @@ const CODES: readonly (readonly [RegExp, FailureClass])[] = [
   [/^(?:ECONN[A-Z]+|EPIPE|ENOTFOUND|EAI_AGAIN|E(?:HOST|NET)UNREACH|UND_ERR_SOCKET|ERR_(?:TLS|SSL)_\w+)$/, 'connect'],
   [/^(?:ENOSPC|EDQUOT)$/, 'disk'],
   [/^(?:EMFILE|ENFILE|UND_ERR_(?:INVALID_ARG|CLOSED|DESTROYED)|CLIENT_CLOSED)$/, 'local'],
+  // Prisma's native engine, whose calls are not seen.
+  [/^P10(?:01|17)$/, 'connect'],
+  [/^P202[12]$/, 'schema'],
   // The circuit breaker of opossum stands in for a call.
   [/^EOPENBREAKER$/, 'remote'],
 ];

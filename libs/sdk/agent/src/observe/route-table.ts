@@ -5,7 +5,9 @@ import { safely } from '../hooks/guards.js';
 import { CallTable } from './call-table.js';
 import { hasContext } from './context.js';
 import type { Failure } from './failure.js';
+import { handledBy } from './handled-errors.js';
 import { type Histogram, Histograms } from './histograms.js';
+import { Quotation } from './quotation.js';
 import { ResultWindow } from './result-window.js';
 import type { Target } from './target.js';
 import { blameThrottling } from './throttling.js';
@@ -46,6 +48,7 @@ interface Route {
   /** Of its latest failure. It is reported for as long as the route is stuck. */
   target?: Target | undefined;
   readonly results: ResultWindow;
+  quotation?: Quotation;
   answers: number;
   idleAnswers: number;
   /** The durations of its slowest answers, the longest first. */
@@ -103,6 +106,8 @@ export class RouteTable {
       (work.mayHaveTimedOut(failure, nowMs) ? CallTable.current?.blameSilent(nowMs) : undefined);
     if (origin?.failure.class === 'auth' || origin?.failure.class === 'overload') origin.target.refusals.confirm();
     this.route(name).target = origin?.target;
+    const handled = origin === undefined ? safely(() => handledBy(work, failure, nowMs)) : undefined;
+    (this.route(name).quotation ??= new Quotation(this.hasMessages)).add(failure, handled, nowMs);
     const own = { ...failure, via: hasContext() ? '' : undefined };
     results.add(nowMs, nowMs - work.startedMs, origin === undefined ? own : linked(failure, origin));
   }
@@ -180,13 +185,19 @@ export class RouteTable {
   /** Where `namesOf` gives several routes one name, the worst stands for them. */
   report(nowMs: number, namesOf: (routes: string[]) => string[]): RouteReport[] {
     const failing = [...this.routes]
-      .flatMap(([route, { results, stuckAtMs, target }]) => {
+      .flatMap(([route, { results, stuckAtMs, target, quotation }]) => {
         const { n, failures } = results.failedTotal === 0 ? { n: 0, failures: undefined } : results.figures(nowMs);
         if (failures === undefined) return [];
         const isStuck = stuckAtMs === nowMs || keepsFailing(route, failures);
         if (isStuck && target !== undefined) target.usedAtMs = nowMs;
         if (failures.lastMs > KEPT_MS && !isStuck) return [];
-        return { route, n, total: results.failedTotal, ...(isStuck && { isStuck }), failures };
+        return {
+          route,
+          n,
+          total: results.failedTotal,
+          ...(isStuck && { isStuck }),
+          failures: quotation?.addedTo(failures) ?? failures,
+        };
       })
       .sort(
         (a, b) =>

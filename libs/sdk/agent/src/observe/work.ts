@@ -21,6 +21,8 @@ export class Work {
   uses: Use[] = [];
   /** The error of its last failed call, also one that says nothing against the server, such as a duplicate key. */
   callError: unknown;
+  /** The last error that it has logged since. */
+  loggedError: unknown;
 
   private readonly responsiveMs: number;
   private readonly busyBeforeMs: number;
@@ -98,7 +100,7 @@ export class Work {
   end(): void {
     this.isOver = true;
     this.uses = [];
-    this.callError = undefined;
+    this.callError = this.loggedError = undefined;
   }
 }
 

@@ -5,6 +5,7 @@
 import cluster from 'node:cluster';
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { isatty } from 'node:tty';
 import { messageOf, urlHost } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { hostTowards } from '@muster/net';
@@ -42,6 +43,9 @@ const PRIMARY = 'it is the primary of node:cluster, whose workers are the member
 const OWN_AGENT = 'the application has an agent of its own, whose options apply';
 
 const variable = (name: string): string | undefined => valueOf(process.env, name);
+
+/** A container may have a terminal too, but then its program is the first process, or the child of that. */
+const isRunByHand = (): boolean => isatty(0) && process.pid !== 1 && process.ppid !== 1;
 
 export class Preload {
   private state: PreloadStatus['state'] = 'waiting';
@@ -229,8 +233,15 @@ export class Preload {
     if (this.state === 'failing') return;
     // A program may log that it cannot connect, and then exit with any code.
     const failure = ending.cause === 'exit' ? this.earlyCalls?.unanswered() : undefined;
-    if ((this.seen.service || this.program.isEntry) && !this.isForbidden())
+    if (this.isService() && !this.isForbidden())
       sendFailedStart(agentOptionsOf(this.settings), { ...ending, ...failure });
+  }
+
+  /** A worker may crash before it shows what it is, so its name has to tell. A script in its shell inherits that name. */
+  private isService(): boolean {
+    const { seen, program } = this;
+    const isNamed = variable('MUSTER_SERVICE') !== undefined || variable('MUSTER_JOIN') === 'start';
+    return seen.service || program.isEntry || (isNamed && program.kind === 'application' && !isRunByHand());
   }
 
   private markChildren(): void {

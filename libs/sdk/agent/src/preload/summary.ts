@@ -13,6 +13,8 @@ export interface Found {
   readonly patched: readonly string[];
   /** Libraries with a version that the agent leaves alone: `pg 9.0.0`. */
   readonly unsupported: readonly string[];
+  /** Such as `operations of mqtt`. */
+  readonly unobserved: readonly string[];
   /** From `MUSTER_DISABLE_HOOKS`. */
   readonly disabled: readonly string[];
   readonly warning: string | undefined;
@@ -21,22 +23,6 @@ export interface Found {
   readonly hasConsumer: boolean;
   readonly sharesPort: boolean;
 }
-
-/** For these libraries, only connections that fail or break are observed. */
-const UNOBSERVED = [
-  'mysql',
-  'postgres',
-  'tedious',
-  'oracledb',
-  'cassandra-driver',
-  'bull',
-  'mqtt',
-  'nats',
-  '@nats-io/transport-node',
-  'node-rdkafka',
-];
-/** Before version 7, Prisma connects from a native engine. */
-const PRISMA_ENGINE = /@prisma.client.runtime.(?:library|binary)\.js$/;
 
 export function summaryOf(found: Found): string {
   const { nodeId, service, version, url, files, disabled } = found;
@@ -54,11 +40,9 @@ export function summaryOf(found: Found): string {
   ].filter(Boolean);
   const unseen = [
     url !== undefined && !isHttp && 'requests that are not HTTP/1',
-    packages.has('koa') && 'errors that koa catches',
     ...found.unsupported.map((library) => `${library} (unsupported version)`),
     !hasLibraries && 'libraries inside a bundle, if it has one',
-    ...UNOBSERVED.filter((name) => packages.has(name)).map((name) => `operations of ${name}`),
-    files.some((file) => PRISMA_ENGINE.test(file)) && 'operations of Prisma before 7',
+    ...found.unobserved,
   ].filter(Boolean);
   const isHidden = url !== undefined && isLoopback(new URL(url).hostname) && !isLoopback(found.ownHost);
   return [

@@ -1,6 +1,6 @@
 /** A request under way, and what frameworks add to it: the pattern of its route, and the error that it failed with. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { before, fieldsOf, oncePerClass } from '../hooks/guards.js';
+import { before, fieldsOf, oncePerClass, safely } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
 import { privateSlot } from '../hooks/private-slot.js';
 import { enter } from '../observe/context.js';
@@ -9,7 +9,11 @@ import type { Work } from '../observe/work.js';
 import { guessedPattern } from './route-names.js';
 
 export class Exchange {
+  /** When a request has last been answered with a 5xx. */
+  static faultAtMs = -Infinity;
   pattern: string | undefined;
+  /** For a router that is asked, and not hooked. */
+  findPattern: (() => string | undefined) | undefined;
   error: unknown;
   mayBeGraphql = false;
   /** A failure that the status does not show. */
@@ -53,7 +57,9 @@ export const followBody = oncePerClass((prototype) => {
 
 const namesOf = memoized((pattern) => ({ get: `GET ${pattern}`, post: `POST ${pattern}` }));
 
-export function routeOf({ request, url, pattern }: Exchange): string {
+export function routeOf(exchange: Exchange): string {
+  if (exchange.findPattern !== undefined) exchange.pattern = safely(exchange.findPattern) ?? exchange.pattern;
+  const { request, url, pattern } = exchange;
   const { method } = request;
   if (pattern !== undefined && method === 'GET') return namesOf(pattern).get;
   if (pattern !== undefined && method === 'POST') return namesOf(pattern).post;

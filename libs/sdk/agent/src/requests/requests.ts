@@ -210,6 +210,7 @@ export class Requests {
   }
 
   private failed(exchange: Exchange, nowMs: number, failure: Failure): void {
+    if (isFault(exchange.response.statusCode)) Exchange.faultAtMs = nowMs;
     if (exchange.pattern === undefined) this.unroutedAtMs = nowMs;
     this.routes.failed(routeOf(exchange), nowMs, exchange.work, failure);
   }

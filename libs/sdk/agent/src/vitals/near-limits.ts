@@ -18,6 +18,9 @@ export function heapLimitBytes(flags: string, ofV8Bytes: number): number {
   return megabytes > 0 ? Math.min(ofV8Bytes, megabytes * 2 ** 20) : ofV8Bytes;
 }
 
+export const ownHeapLimitBytes = (): number =>
+  heapLimitBytes([process.env['NODE_OPTIONS'], ...process.execArgv].join(' '), getHeapStatistics().heap_size_limit);
+
 export class NearLimits {
   /** The pauses of all collections so far. */
   gcMs = 0;
@@ -30,8 +33,7 @@ export class NearLimits {
 
   /** `onHeapNear` is called when the heap comes near its limit: the process may not live to its next heartbeat. */
   constructor(onHeapNear: () => void) {
-    const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-    const limit = heapLimitBytes(flags, getHeapStatistics().heap_size_limit);
+    const limit = ownHeapLimitBytes();
     // Only what survives a full collection counts: V8 lets garbage fill the heap.
     this.collections = new PerformanceObserver((list) =>
       safely(() => {

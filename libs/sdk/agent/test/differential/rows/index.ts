@@ -8,6 +8,7 @@ import { http } from './http.js';
 import { ioredis } from './ioredis.js';
 import { kafkajs } from './kafkajs.js';
 import { koa } from './koa.js';
+import { loggers } from './loggers.js';
 import { nest } from './nest.js';
 import { pg } from './pg.js';
 import { pools } from './pools.js';
@@ -35,6 +36,7 @@ export const ROWS = rowsOf({
   express,
   fastify,
   koa,
+  loggers,
   nest,
   grpc,
   pg,

@@ -10,4 +10,15 @@ export const koa: Row[] = [
     steps: gets('/redirect', '/map', '/other'),
     bare: { statuses: [302, 409, 500], stderr: 'RangeError: sold out' },
   },
+  {
+    title: 'after a 500, middleware gets the same values and errors, and a forgotten rejection stays unhandled',
+    source: `const app = new (require('koa'))();
+      process.on('unhandledRejection', sayError);
+      app.use((context, next) => context.path === '/forgotten' ? void next() : next().then(
+        (value) => { context.body = value; }, (error) => { say(String(error)); context.status = 500; }));
+      app.use(async function last({ path }) { if (path === '/value') return 'seven'; throw path === '/null' ? null : new RangeError(path); });
+      serve(app.callback()).then(() => say(app.middleware));`,
+    steps: gets('/first', '/second', '/null', '/forgotten', '/value'),
+    bare: { statuses: [500, 500, 500, 404, 200], stdout: 'RangeError undefined /forgotten' },
+  },
 ];

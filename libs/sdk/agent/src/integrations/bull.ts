@@ -1,0 +1,76 @@
+/** Jobs and workers of Bull. Its commands are counted by the integration of ioredis. Job data is never read. */
+import { after, before, fieldsOf, safely, wrap } from '../hooks/guards.js';
+import { privateSlot } from '../hooks/private-slot.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import { noteSubscription } from '../observe/subscriptions.js';
+import type { Transport } from '../observe/target.js';
+import { type Task, Tasks } from '../observe/tasks.js';
+import { handlerOfQueue } from '../observe/work-names.js';
+import type { Integration } from './integration.js';
+import { forgetRetries, keepsRetrying } from './retries.js';
+
+interface Queue {
+  readonly name: string;
+  readonly keyPrefix: string;
+  /** Reading it connects, unless `clientInitialized`. */
+  readonly client: { readonly options: unknown };
+  readonly clientInitialized?: boolean;
+}
+
+interface Job {
+  readonly id: unknown;
+  readonly queue: Queue;
+  readonly attemptsMade: number;
+  readonly opts: { readonly attempts?: number };
+}
+
+const tasks = privateSlot<Task | undefined>();
+const transports = privateSlot<Transport>();
+
+function transportOf({ client: { options } }: Queue): Transport {
+  const { host, port } = fieldsOf(fieldsOf(fieldsOf(options).sentinels)[0] ?? options);
+  return host === undefined ? {} : { brokers: [addressOf(host, port)] };
+}
+
+/** No worker takes part in adding a job, so any wait or failure belongs to the call to Redis. */
+function noteSend(queue: Queue): void {
+  const transport = queue.clientInitialized ? (transports.get(queue) ?? transports.set(queue, transportOf(queue))) : {};
+  CallTable.current?.send(`bull ${queue.name}`, transport).succeeded();
+}
+
+const beginJob = (job: Job): Task | undefined =>
+  tasks.set(job, Tasks.current?.begin({ name: handlerOfQueue(job.queue.name, job.queue.keyPrefix) }));
+
+function patchQueue({ prototype }: { prototype: object }): void {
+  for (const method of ['add', 'addBulk']) before(prototype, method, noteSend);
+  after(prototype, 'setHandler', (_, { name }: Queue) => noteSubscription(`bull ${name}`));
+  wrap(
+    prototype,
+    'processJob',
+    (original) =>
+      function (...args) {
+        const task = args[0] ? safely(() => beginJob(args[0] as Job)) : undefined;
+        return task === undefined ? original.apply(this, args) : task.run(() => original.apply(this, args));
+      },
+  );
+}
+
+/** Every attempt ends in one of these, also one that times out, or that has no handler. */
+function patchJob({ prototype }: { prototype: object }): void {
+  before(prototype, 'moveToCompleted', (job: Job) => {
+    forgetRetries(job.queue);
+    tasks.get(job)?.succeeded();
+  });
+  before(prototype, 'moveToFailed', (job: Job, [error]) => {
+    const [task, attempt] = [tasks.get(job), job.attemptsMade + 1];
+    const isLast = attempt >= (job.opts.attempts ?? 0) || fieldsOf(job)['_discarded'] === true;
+    if (isLast || keepsRetrying(job.queue, job.id, attempt)) task?.failed(error);
+    else task?.drop();
+  });
+}
+
+export const bull: Integration = {
+  module: 'bull',
+  majors: [3, 4],
+  patches: { 'lib/queue.js': patchQueue, 'lib/job.js': patchJob },
+};

@@ -1,0 +1,117 @@
+/**
+ * The route and the error of a request to Koa. `@koa/router` and `koa-router` leave their matches on the context, so
+ * they need no hook, and may be ES modules.
+ */
+import { pathOf } from '@muster/base';
+import { isEnabled } from '../hooks/disabled.js';
+import { before, fieldsOf, safely, wrap } from '../hooks/guards.js';
+import { moduleAt, whenLoaded } from '../hooks/libraries.js';
+import { KEPT_MS } from '../observe/route-table.js';
+import { Exchange, exchanges, noteError } from '../requests/exchange.js';
+import { declaredSegments } from '../requests/route-names.js';
+import type { Integration } from './integration.js';
+
+/** One without methods is a middleware of the router. */
+interface Layer {
+  readonly path: unknown;
+  readonly methods: readonly string[];
+  match(path: string): boolean;
+}
+
+interface Context {
+  readonly req: object;
+  readonly method: string;
+  readonly originalUrl: string;
+  readonly matched?: readonly Layer[];
+  /** The path of the layer that was entered last. Old routers lack it. */
+  readonly routerPath?: unknown;
+  /** Of koa-mount, which leaves it set when a request has passed through. */
+  readonly mountPath?: string;
+}
+
+type Middleware = ((context: Context, next: unknown) => unknown) & { router?: { stack: readonly Layer[] } };
+
+/** The route that runs, else the one that a middleware of the router leads to, else the last one. */
+function patternOf({ matched = [], routerPath, method, mountPath, originalUrl }: Context): string | undefined {
+  let route: Layer | undefined;
+  let isReached = routerPath === undefined;
+  for (const layer of matched) {
+    isReached ||= layer.path === routerPath;
+    if (!layer.methods.includes(method)) continue;
+    route = layer;
+    if (isReached) break;
+  }
+  if (typeof route?.path !== 'string') return undefined;
+  return mountPath === undefined || route.match(pathOf(originalUrl)) ? route.path : mountPath + route.path;
+}
+
+function enterApplication(_: unknown, args: unknown[]): void {
+  const context = args[0] as Context;
+  const exchange = exchanges.get(context.req);
+  // V8 would put a function that is assigned directly into the old generation, with its request.
+  const find = (): string | undefined => patternOf(context);
+  if (exchange !== undefined) exchange.findPattern = find;
+}
+
+/** For requests that fail before they reach a router. */
+function declareRoutes({ middleware }: { middleware: readonly Middleware[] }): void {
+  for (const { path } of middleware.flatMap(({ router }) => router?.stack ?? []))
+    if (typeof path === 'string') declaredSegments.addDeclared(path);
+}
+
+/** Programs also throw to answer with a status such as 404. */
+function noteThrown({ req }: Context, error: unknown): void {
+  if (error && !(Number(fieldsOf(error).status) < 500)) noteError(req, error);
+}
+
+/** The caller gets the derived promise, so a rejection that it does not handle stays unhandled. */
+const watched =
+  (middleware: Middleware): Middleware =>
+  (context, next) => {
+    const rethrow = (error: unknown): never => {
+      safely(() => noteThrown(context, error));
+      throw error;
+    };
+    try {
+      const result = middleware(context, next);
+      return result instanceof Promise ? result.catch(rethrow) : result;
+    } catch (error) {
+      return rethrow(error);
+    }
+  };
+
+/** Other libraries compose middleware too, with any value as its context. */
+const followsFault = (context: Context): boolean =>
+  performance.now() - Exchange.faultAtMs < KEPT_MS &&
+  safely(() => exchanges.get(context.req)?.findPattern) !== undefined;
+
+/** To see an error that a middleware catches costs a promise for each middleware, so it begins with the first 5xx. */
+export function observeKoaMiddleware(): void {
+  whenLoaded('koa-compose/index.js', (_, path) => {
+    if (!isEnabled('koa')) return;
+    wrap(moduleAt(path), 'exports', (compose) => (...args) => {
+      const [list] = args;
+      const plain = compose(...args) as Middleware;
+      // Version 2 composes generators.
+      if (plain.length !== 2 || !Array.isArray(list)) return plain;
+      return (context: Context, next: unknown) => {
+        const isWatched = Exchange.faultAtMs >= 0 && followsFault(context) && list.every(isFunction);
+        return (isWatched ? (compose(list.map(watched)) as Middleware) : plain)(context, next);
+      };
+    });
+  });
+}
+
+const isFunction = (one: unknown): boolean => typeof one === 'function';
+
+export const koa: Integration = {
+  module: 'koa',
+  majors: [2, 3],
+  patches: {
+    'lib/application.js'({ prototype }: { prototype: object }) {
+      before(prototype, 'callback', declareRoutes);
+      before(prototype, 'handleRequest', enterApplication);
+    },
+    'lib/context.js': (prototype) => before(prototype, 'onerror', (context, args) => noteThrown(context, args[0])),
+  },
+};

@@ -1,0 +1,38 @@
+/** Sees the `Error` objects that the application gives to the console, to pino and to NestJS's logger. No text is read. */
+import { types } from 'node:util';
+import { whenDecorated } from '../hooks/decorated.js';
+import { isEnabled } from '../hooks/disabled.js';
+import { before, type Fields, fieldsOf, oncePerPrototype, onChannel } from '../hooks/guards.js';
+import { noteLogged } from '../observe/handled-errors.js';
+
+const CONSOLE_CHANNELS_FROM_NODE = 24;
+const PINO_WARN = 40;
+
+/** Neither this test nor `fieldOf` runs a getter of the application. */
+const isError = (value: unknown): boolean => typeof value === 'object' && types.isNativeError(value);
+const fieldOf = (record: unknown, name: string): unknown => Object.getOwnPropertyDescriptor(record, name)?.value;
+
+function noteAmong(values: readonly unknown[]): void {
+  const error = values.find(isError);
+  if (error !== undefined) noteLogged(error);
+}
+
+function notePinoRecord({ arguments: { 0: record, 2: level } }: { arguments: Fields }): void {
+  // For each 5xx, pino-http logs the response with an error of its own making.
+  if (Number(level) >= PINO_WARN && fieldOf(record, 'res') === undefined)
+    noteAmong([fieldOf(record, 'err'), fieldOf(record, 'error')]);
+}
+
+export const observeNestLogger = oncePerPrototype((Logger) => {
+  if (!isEnabled('loggers') || !isEnabled('nestjs')) return;
+  for (const owner of [Logger, fieldsOf(Logger).prototype])
+    for (const method of ['fatal', 'error', 'warn']) before(owner, method, (_, args) => noteAmong(args));
+});
+
+export function observeLoggers(): void {
+  for (const method of ['error', 'warn', 'log'])
+    if (parseInt(process.versions.node) >= CONSOLE_CHANNELS_FROM_NODE) onChannel(`console.${method}`, noteAmong);
+    else before(console, method, (_, args) => noteAmong(args));
+  onChannel('tracing:pino_asJson:start', notePinoRecord);
+  whenDecorated('@nestjs/common', 'Logger', observeNestLogger);
+}

@@ -1,0 +1,54 @@
+/**
+ * Finds libraries for which the agent has no integration. Node lists no ES modules, so an imported one is known by its
+ * frames in the stack when it connects or listens.
+ */
+import { Server, Socket } from 'node:net';
+import { before, fieldsOf } from '../hooks/guards.js';
+import { loadedFiles } from '../hooks/libraries.js';
+
+/** By what the agent misses of them. */
+const PACKAGES = {
+  operations: 'mysql postgres tedious oracledb cassandra-driver mqtt nats @nats-io/transport-node node-rdkafka',
+  jobs: 'agenda bee-queue pg-boss graphile-worker',
+  'routes and errors': '@hapi/hapi @hono/node-server restify polka',
+};
+const MISSED = new Map(
+  Object.entries(PACKAGES).flatMap(([what, names]) => names.split(' ').map((name) => [name, `${what} of ${name}`])),
+);
+const FOLDER = new RegExp(`/node_modules/(${[...MISSED.keys()].join('|')})/`.replaceAll('/', String.raw`[/\\]`));
+/** Before version 7, Prisma connects from a native engine, unless it is given a driver adapter. */
+const PRISMA_ENGINE = /[/\\]runtime[/\\](?:library|binary)\.js$/;
+const PRISMA_ENGINES = 'PrismaLibraryEngineCache';
+const PORTS_MAX = 32;
+
+const onStacks = new Set<string>();
+const ports = new Set<unknown>();
+
+const missedIn = (text: string): string[] =>
+  [MISSED.get(FOLDER.exec(text)?.[1]?.replace('\\', '/') ?? '') ?? []].flat();
+
+/** A stack is dear, so only the first for each port is read. `net.connect` passes its arguments on as a list. */
+function readStack(_: unknown, { 0: first }: unknown[]): void {
+  const given: unknown = Array.isArray(first) ? first[0] : first;
+  const port = typeof given === 'object' ? fieldsOf(given).port : given;
+  if (ports.size >= PORTS_MAX || ports.has(port)) return;
+  ports.add(port);
+  for (const one of missedIn(String(new Error('stack').stack))) onStacks.add(one);
+}
+
+export function findImportedLibraries(): void {
+  before(Socket.prototype, 'connect', readStack);
+  before(Server.prototype, 'listen', readStack);
+}
+
+/** Such as `operations of mqtt`. */
+export function unobservedLibraries(): string[] {
+  const files = loadedFiles();
+  const hasEngine =
+    files.some((file) => file.includes('prisma') && PRISMA_ENGINE.test(file)) ||
+    Object.getOwnPropertySymbols(globalThis).some(({ description }) => description === PRISMA_ENGINES);
+  return [
+    ...new Set([...onStacks, ...files.filter((file) => FOLDER.test(file)).flatMap(missedIn)]),
+    ...(hasEngine ? ['operations of Prisma without a driver adapter'] : []),
+  ].sort();
+}

@@ -1,0 +1,64 @@
+/**
+ * Errors that the application has caught: those that it logs, and those of its calls. One of them may be unrelated to
+ * the failure that follows, so it is only quoted, and gives that failure neither a class nor a link.
+ */
+import { errorClassOf, redactedError } from '@muster/base';
+import type { HandledError } from '@muster/contracts';
+import { fieldsOf, safely } from '../hooks/guards.js';
+import { originOf } from '../runtime/frames.js';
+import { currentWork, hasContext } from './context.js';
+import type { Failure, Handled } from './failure.js';
+import type { Work } from './work.js';
+
+/** Without a context, an error counts for a request that fails this soon after it. */
+const JUST_BEFORE_MS = 50;
+
+const latest: Partial<Record<Handled['source'], Handled & { atMs: number; work: Work | undefined }>> = {};
+
+/** What a framework makes of a status. It says no more than that status. */
+const isOfStatus = (error: unknown): boolean => {
+  const { status, statusCode = status } = fieldsOf(error);
+  return Number(statusCode) >= 500;
+};
+
+export function noteLogged(error: unknown): void {
+  const work = currentWork();
+  latest.log = { source: 'log', error, atMs: performance.now(), work };
+  if (work !== undefined && (work.loggedError === undefined || !isOfStatus(error))) work.loggedError = error;
+}
+
+export function noteCallError(error: unknown, work: Work | undefined): void {
+  latest.call = { source: 'call', error, atMs: performance.now(), work };
+  if (work?.isOver !== false) return;
+  work.callError = error;
+  // The work has gone on after that one.
+  work.loggedError = undefined;
+}
+
+/** The latest of the process, a logged one first. The process has outlived the errors of work that is over. */
+export const handledSince = (sinceMs: number, besides?: unknown): Handled | undefined =>
+  [latest.log, latest.call].find((one) => one && one.atMs >= sinceMs && !one.work?.isOver && one.error !== besides);
+
+/** For work that has failed with no error that says why. */
+export function handledBy(work: Work, { error, code }: Failure, nowMs: number): Handled | undefined {
+  if (code === 'hung' || code === 'abandoned' || (error !== undefined && !isOfStatus(error))) return undefined;
+  if (!hasContext()) {
+    const near = handledSince(Math.max(work.startedMs, nowMs - JUST_BEFORE_MS), error);
+    return near && { ...near, isByTime: true };
+  }
+  const own: Handled[] = [
+    { source: 'log', error: work.loggedError },
+    { source: 'call', error: work.callError },
+  ];
+  return own.find((one) => one.error !== undefined && one.error !== error);
+}
+
+export function describeHandled({ source, error, isByTime }: Handled, hasMessages: boolean): HandledError {
+  const at = safely(() => originOf(error));
+  return {
+    source,
+    error: hasMessages ? redactedError(error) : errorClassOf(error),
+    ...(at && { at }),
+    ...(isByTime && { isByTime }),
+  };
+}
