@@ -122,6 +122,15 @@ test('a job that keeps failing hides no later fault of its service', () => {
   expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
 });
 
+test('the queue of a last consumer is named', () => {
+  stock({ durations: [{ of: 'handler of queue invoices', from: 0, n: '1', ms: 1 }] });
+  report('api-1', { calls: [SENDS] });
+  after(2);
+  world.set('stock-1', 'LEFT');
+  after(70);
+  expect(world.open[0]?.reason).toContain('It worked on the queue invoices.');
+});
+
 describe('the last consumer leaves', () => {
   beforeEach(() => {
     report('api-1', { calls: [SENDS] });

@@ -5,6 +5,8 @@ import type { Histogram } from '@muster/contracts';
 export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
 /** As many targets as an agent has. */
 const KEPT_MAX = 65;
+const QUEUES_MAX = 8;
+const OF_QUEUE = 'handler of queue ';
 
 export const emptyBuckets = (): Float64Array => new Float64Array(BUCKETS.count);
 
@@ -15,6 +17,8 @@ interface Stretch extends Pick<Histogram, 'from' | 'n'> {
 }
 
 export class Durations {
+  /** The first few queues whose jobs the process has handled. */
+  readonly queues: string[] = [];
   private readonly latest = new Map<string, Stretch>();
 
   /** Keeps those of calls. A heartbeat may repeat the histograms of the one before. */
@@ -22,6 +26,7 @@ export class Durations {
     for (const { of, from, n } of histograms) {
       const known = this.latest.get(of);
       if (known === undefined) {
+        if (of.startsWith(OF_QUEUE)) this.addQueue(of.slice(OF_QUEUE.length));
         if (this.latest.size < KEPT_MAX && of.includes('://'))
           this.latest.set(of, { from, n, earlierFrom: 0, earlierN: '' });
       } else if (known.n !== n)
@@ -38,6 +43,10 @@ export class Durations {
       const more = (Number(count) || 0) - (Number(earlier[at - known.earlierFrom]) || 0);
       buckets[at] = (buckets[at] ?? 0) + Math.max(0, more);
     });
+  }
+
+  private addQueue(name: string): void {
+    if (this.queues.length < QUEUES_MAX && !this.queues.includes(name)) this.queues.push(name);
   }
 }
 

@@ -10,7 +10,7 @@ import {
   stuckHandlerIn,
   stuckRemedy,
 } from '@muster/explain';
-import type { Facts } from '../input/facts.js';
+import type { Facts, Watched } from '../input/facts.js';
 import type { CauseOf } from '../links/cause.js';
 import { type GroupSymptom, type JobSymptom, membersOf } from '../symptoms/symptom.js';
 import { cut, type Description, type Row } from './description.js';
@@ -76,11 +76,18 @@ export const group: Row<CauseOf<'group'>> = ({ symptoms }, { facts }) => {
   };
 };
 
-export const unconsumed: Row<CauseOf<'unconsumed'>> = ({ service, symptoms }) => ({
+function queuesOf(member: Watched | undefined, { reports }: Facts): string {
+  const queues = (member && reports?.of(member)?.durations?.queues) ?? [];
+  return queues.length === 0
+    ? ''
+    : ` It worked on the ${queues.length === 1 ? 'queue' : 'queues'} ${plain(formatNames(queues))}.`;
+}
+
+export const unconsumed: Row<CauseOf<'unconsumed'>> = ({ service, symptoms }, { facts }) => ({
   kind: 'too-few',
   fault: 'unconsumed',
   title: `${service.name} has no consumer left, and messages are still sent to it`,
-  reason: `${symptoms[0]?.member.nodeId} was the last to leave, in an orderly way. The messages come from ${formatNames(symptoms[0]?.senders ?? [])}.`,
+  reason: `${symptoms[0]?.member.nodeId} was the last to leave, in an orderly way.${queuesOf(symptoms[0]?.member, facts)} The messages come from ${formatNames(symptoms[0]?.senders ?? [])}.`,
   advice: `Start a consumer of ${service.name}, or stop sending these messages.`,
   members: membersOf(symptoms),
   of: service,

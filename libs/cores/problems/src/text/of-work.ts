@@ -64,7 +64,10 @@ const ADVICE: Readonly<Record<Blame, (name: string, failure: Failures | undefine
   silence: hangAdviceOf,
   outlier: (_name, _failure, nodeIds) =>
     `The other members answer. Replace ${formatNames(nodeIds)}, or look at what differs there.`,
-  unknown: (name) => `Look at what ${name} waits for or calls, and at its last change.`,
+  unknown: (name, failure) =>
+    failure?.handled
+      ? `Begin with that error, which ${name} has caught. Then look at its last change.`
+      : `Look at what ${name} waits for or calls, and at its last change.`,
 };
 
 const standsStill = (own: readonly WorkSymptom[]): boolean =>
