@@ -4,24 +4,46 @@
  */
 import Module from 'node:module';
 import { sep } from 'node:path';
-import { after, type Fields, fieldsOf, safely } from './guards.js';
+import { after, type Fields, fieldsOf, type Method, safely, wrap } from './guards.js';
 
 type Patch = (exports: never, path: string) => void;
 
 const patches = [] as (readonly [suffix: string, patch: Patch])[];
+const wrappers: (readonly [suffix: string, wrapperOf: (original: Method) => Method])[] = [];
 const cache = (): Fields => fieldsOf(fieldsOf(Module)['_cache']);
 
 /** The CommonJS files that Node has loaded. */
 export const loadedFiles = (): string[] => Object.keys(cache());
 
-/** For a file whose only export is a function. */
-export const moduleAt = (path: string): unknown => cache()[path];
+const suffixOf = (file: string): string => `/node_modules/${file}`.replaceAll('/', sep);
+
+function wrapLoader(): void {
+  if (patches.length + wrappers.length > 0) return;
+  wrap(
+    Module.prototype,
+    'load',
+    (load) =>
+      function (...args) {
+        // Node keeps the exports for `import` before `load` returns.
+        for (const [suffix, wrapperOf] of wrappers)
+          if (String(args[0]).endsWith(suffix)) after(this, '_compile', () => wrap(this, 'exports', wrapperOf));
+        const result = load.apply(this, args);
+        for (const [suffix, patch] of patches) apply(this as Module, suffix, patch);
+        return result;
+      },
+  );
+}
+
+/** For a file whose only export is a function. A copy that is loaded already stays as it is. */
+export function wrapExport(file: string, wrapperOf: (original: Method) => Method): void {
+  wrapLoader();
+  wrappers.push([suffixOf(file), wrapperOf]);
+}
 
 /** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. */
 export function whenLoaded(file: string, patch: Patch): void {
-  const suffix = `/node_modules/${file}`.replaceAll('/', sep);
-  if (patches.length === 0)
-    after(Module.prototype, 'load', (_, module: Module) => patches.forEach(([end, one]) => apply(module, end, one)));
+  const suffix = suffixOf(file);
+  wrapLoader();
   patches.push([suffix, patch]);
   for (const module of Object.values(cache())) apply(module as Module, suffix, patch);
 }

@@ -3,9 +3,8 @@
  * they need no hook, and may be ES modules.
  */
 import { pathOf } from '@muster/base';
-import { isEnabled } from '../hooks/disabled.js';
-import { before, fieldsOf, safely, wrap } from '../hooks/guards.js';
-import { moduleAt, whenLoaded } from '../hooks/libraries.js';
+import { before, fieldsOf, safely } from '../hooks/guards.js';
+import { wrapExport } from '../hooks/libraries.js';
 import { KEPT_MS } from '../observe/route-table.js';
 import { Exchange, exchanges, noteError } from '../requests/exchange.js';
 import { declaredSegments } from '../requests/route-names.js';
@@ -87,18 +86,15 @@ const followsFault = (context: Context): boolean =>
 
 /** To see an error that a middleware catches costs a promise for each middleware, so it begins with the first 5xx. */
 export function observeKoaMiddleware(): void {
-  whenLoaded('koa-compose/index.js', (_, path) => {
-    if (!isEnabled('koa')) return;
-    wrap(moduleAt(path), 'exports', (compose) => (...args) => {
-      const [list] = args;
-      const plain = compose(...args) as Middleware;
-      // Version 2 composes generators.
-      if (plain.length !== 2 || !Array.isArray(list)) return plain;
-      return (context: Context, next: unknown) => {
-        const isWatched = Exchange.faultAtMs >= 0 && followsFault(context) && list.every(isFunction);
-        return (isWatched ? (compose(list.map(watched)) as Middleware) : plain)(context, next);
-      };
-    });
+  wrapExport('koa-compose/index.js', (compose) => (...args) => {
+    const [list] = args;
+    const plain = compose(...args) as Middleware;
+    // Version 2 composes generators.
+    if (plain.length !== 2 || !Array.isArray(list)) return plain;
+    return (context: Context, next: unknown) => {
+      const isWatched = Exchange.faultAtMs >= 0 && followsFault(context) && list.every(isFunction);
+      return (isWatched ? (compose(list.map(watched)) as Middleware) : plain)(context, next);
+    };
   });
 }
 

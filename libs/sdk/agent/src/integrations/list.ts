@@ -27,7 +27,7 @@ export function installEarlyHooks(): void {
   isInstalled = true;
   for (const one of [...QUEUES, ...FRAMEWORKS]) safely(() => install(one));
   if (isEnabled('fastify')) safely(observeBundledFastify);
-  safely(observeKoaMiddleware);
+  if (isEnabled('koa')) safely(observeKoaMiddleware);
   if (isEnabled('loggers')) safely(observeLoggers);
   if (isEnabled('net')) safely(findImportedLibraries);
 }
