@@ -2,6 +2,14 @@
 import { preloadFixture } from '../testing/preloaded.js';
 
 const start = preloadFixture();
+/** No collection runs by itself, and each is over when `gc` returns. */
+const ONLY_ON_DEMAND = [
+  '--expose-gc',
+  '--single-threaded-gc',
+  '--no-incremental-marking',
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+];
 
 test('a request to Express is freed by the next minor collection', async () => {
   const BYTES = 2 ** 17;
@@ -13,7 +21,7 @@ test('a request to Express is freed by the next minor collection', async () => {
         .get('/kept', (_, to) => { gc({ type: 'minor' }); gc({ type: 'minor' }); to.json(process.memoryUsage().arrayBuffers); })
         .listen(0, '127.0.0.1');`,
     },
-    { command: [process.execPath, '--expose-gc', '--single-threaded-gc', 'main.cjs'] },
+    { command: [process.execPath, ...ONLY_ON_DEMAND, 'main.cjs'] },
   );
   const url = await program.joined();
   const ask = async (path: string): Promise<number> => Number(await (await fetch(url + path)).text());
