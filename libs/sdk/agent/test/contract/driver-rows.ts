@@ -45,6 +45,11 @@ export const PRISMA = setOf(
   'cjs',
   'prisma@7.10.1 @prisma/client@7.10.1 @prisma/adapter-pg@7.10.1 @prisma/adapter-mariadb@7.10.1',
 );
+export const PRISMA_6 = setOf(
+  'oldest',
+  'cjs',
+  'prisma@6.19.3 @prisma/client@6.19.3 @prisma/adapter-pg@6.19.3 @prisma/adapter-mariadb@6.19.3',
+);
 
 const rows = (name: string, scheme: Row['scheme'], open: string, actions: Actions, sets = [OLDEST, NEWEST]): Row[] =>
   sets.map(({ age, ...set }) => ({ title: `the ${age} ${name}`, scheme, open, actions, ...set }));
@@ -57,7 +62,7 @@ const sql = (query: string, leak?: string): Actions => ({
 });
 
 const prisma = (adapter: string): string =>
-  `const db = new (await load(process.env.PRISMA_CLIENT)).PrismaClient({ adapter: ${adapter} });`;
+  `const db = new (await load(process.env['PRISMA_CLIENT_' + parseInt(require('prisma/package.json').version)])).PrismaClient({ adapter: ${adapter} });`;
 const OF_PRISMA: Actions = {
   work: 'db.item.findUnique({ where: { id: 1 } })',
   ordinary: 'db.item.create({ data: { id: 1 } })',
@@ -95,7 +100,7 @@ export const ROWS: readonly Row[] = [
     'postgres',
     prisma("new (await load('@prisma/adapter-pg')).PrismaPg({ connectionString: url, max: 1 })"),
     OF_PRISMA,
-    [PRISMA],
+    [PRISMA_6, PRISMA],
   ),
   rows(
     'mysql2 with promises',
@@ -144,6 +149,7 @@ export const ROWS: readonly Row[] = [
     sql('db.query', 'db.getConnection()'),
   ),
   rows('Prisma', 'mysql', prisma(`new (await load('@prisma/adapter-mariadb')).PrismaMariaDb(${MARIADB})`), OF_PRISMA, [
+    PRISMA_6,
     PRISMA,
   ]),
   [OLDEST, NEWEST].flatMap((set) =>

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, freePort, TestProcess, until } from '@muster/testing';
 import { CLOSED_ROWS } from './closed-rows.js';
-import { type Actions, filesOf, NEWEST, OLDEST, PRISMA, type Row, ROWS } from './driver-rows.js';
+import { type Actions, filesOf, NEWEST, OLDEST, PRISMA, PRISMA_6, type Row, ROWS } from './driver-rows.js';
 import { type DriverServer, SERVERS } from './driver-servers.js';
 import { contractFixture } from './harness.js';
 import { installed } from './packages.js';
@@ -28,7 +28,7 @@ const SCRIPT = `const said = (error) => [error.constructor.name, error.code, ...
   if (!(result instanceof Promise)) result.then(ignore);`;
 const WITHOUT_CONTEXT = { MUSTER_DISABLE_HOOKS: 'context' };
 
-for (const { packages } of [OLDEST, NEWEST, PRISMA]) beforeAll(() => installed(packages));
+for (const { packages } of [OLDEST, NEWEST, PRISMA_6, PRISMA]) beforeAll(() => installed(packages));
 
 async function serve(row: Row, env: NodeJS.ProcessEnv) {
   const program = await start({ packages: row.packages, files: filesOf(row, SERVICE), env });
@@ -72,7 +72,13 @@ describe.each(Object.keys(SERVERS) as Row['scheme'][])('with each client of %s',
   beforeAll(async () => {
     server = await SERVERS[scheme]();
     const hasPrisma = scheme === 'postgres' || scheme === 'mysql';
-    env = { SERVER: server.url, PRISMA_CLIENT: hasPrisma ? await prismaClient(scheme) : '' };
+    env = {
+      SERVER: server.url,
+      ...(hasPrisma && {
+        PRISMA_CLIENT_6: await prismaClient(scheme, PRISMA_6),
+        PRISMA_CLIENT_7: await prismaClient(scheme),
+      }),
+    };
   });
   afterAll(() => server.own.stop());
 

@@ -6,13 +6,15 @@ import { PRISMA } from './driver-rows.js';
 import { installed } from './packages.js';
 
 /** Resolves with its path. The server has no table for the model `missing`. */
-export async function prismaClient(provider: 'postgres' | 'mysql'): Promise<string> {
-  const cwd = dirname(await installed(PRISMA.packages));
+export async function prismaClient(provider: 'postgres' | 'mysql', set = PRISMA): Promise<string> {
+  const cwd = dirname(await installed(set.packages));
   const client = join(cwd, provider, 'index.js');
   if (existsSync(client)) return client;
+  // npm does not have the native engine, which is the default of version 6.
+  const [engine, url] = set === PRISMA ? ['', ''] : ['engineType = "client"', 'url = env("SERVER")'];
   const blocks = [
-    `generator client {\nprovider = "prisma-client-js"\noutput = "./${provider}"\n}`,
-    `datasource db {\nprovider = "${provider}"\n}`,
+    `generator client {\nprovider = "prisma-client-js"\noutput = "./${provider}"\n${engine}\n}`,
+    `datasource db {\nprovider = "${provider}"\n${url}\n}`,
     ...['item', 'missing'].map((model) => `model ${model} {\nid Int @id\n}`),
   ];
   writeFileSync(join(cwd, 'schema.prisma'), blocks.join('\n'));

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { NODE, packedPreload } from '../../testing/preloaded.js';
 import { testRows } from './compare.js';
-import { gets, type Row } from './rows/row.js';
+import { gets, type Row, type Step } from './rows/row.js';
 
 const FAIL = "throw new RangeError('sold out');";
 const FILES = {
@@ -19,20 +19,7 @@ const FILES = {
 };
 
 const preload = packedPreload();
-const home = mkdtempSync(join(tmpdir(), 'muster-next-'));
 const env = { NEXT_TELEMETRY_DISABLED: '1', NODE_ENV: 'production' };
-
-beforeAll(() => {
-  for (const [name, text] of Object.entries(FILES)) {
-    mkdirSync(dirname(join(home, 'app', name)), { recursive: true });
-    writeFileSync(join(home, 'app', name), text);
-  }
-  const options = { cwd: home, env: { ...process.env, ...env }, timeout: 240_000 };
-  const packages = ['next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'];
-  execFileSync('npm', ['install', '--no-audit', '--prefer-offline', '--prefix', home, ...packages], options);
-  execFileSync(NODE, ['node_modules/next/dist/bin/next', 'build'], options);
-}, 480_000);
-afterAll(() => rmSync(home, { recursive: true }));
 
 const row: Row = {
   title: 'the preload changes nothing of pages that fail, stream an error, redirect or are missing',
@@ -44,8 +31,27 @@ const row: Row = {
   steps: [
     ...gets('/early', '/streamed', '/moved', '/api', '/missing'),
     { beat: ({ results }) => results?.routes?.some(({ failures }) => failures.code === 'streamed') },
+    ...['GET /early', 'GET /api'].map((name): Step => ({
+      beat: ({ results }) =>
+        results?.routes?.some(({ route, failures }) => route === name && failures.error?.includes('sold out')),
+    })),
   ],
   bare: { statuses: [500, 200, 307, 500, 404], stderr: 'sold out' },
 };
 
-testRows([row], { node: NODE, preload, home });
+describe.each(['15.0.5', '15.5.31', '16.5.3'])('with Next.js %s', (version) => {
+  const home = mkdtempSync(join(tmpdir(), 'muster-next-'));
+  beforeAll(() => {
+    for (const [name, text] of Object.entries(FILES)) {
+      mkdirSync(dirname(join(home, 'app', name)), { recursive: true });
+      writeFileSync(join(home, 'app', name), text);
+    }
+    const options = { cwd: home, env: { ...process.env, ...env }, timeout: 240_000 };
+    const packages = [`next@${version}`, 'react@19.3.1', 'react-dom@19.3.1'];
+    execFileSync('npm', ['install', '--no-audit', '--prefer-offline', '--prefix', home, ...packages], options);
+    execFileSync(NODE, ['node_modules/next/dist/bin/next', 'build'], options);
+  }, 480_000);
+  afterAll(() => rmSync(home, { recursive: true }));
+
+  testRows([row], { node: NODE, preload, home });
+});
