@@ -28,9 +28,8 @@ test('a 500 quotes the error that its own request has logged, and no other', asy
   expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
 });
 
-(process.env['DATABASE_URL'] ? test : test.skip)(
-  'a 500 quotes a swallowed error of Knex without its values',
-  async () => {
+(process.env['DATABASE_URL'] ? describe : describe.skip)('with PostgreSQL', () => {
+  test('a 500 quotes a swallowed error of Knex without its values', async () => {
     const source = `import knex from 'knex';
     const db = knex({ client: 'pg', connection: process.env.DATABASE_URL, pool: { min: 1, max: 1 } });
     await db.raw('create temporary table person (name text primary key)');
@@ -42,8 +41,8 @@ test('a 500 quotes the error that its own request has logged, and no other', asy
       error: expect.stringContaining('duplicate key value violates unique constraint "person_pkey"'),
     });
     expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
-  },
-);
+  });
+});
 
 test('an error that a middleware of Koa catches is seen after the first 500', async () => {
   const program = await start({
