@@ -25,7 +25,7 @@ export class PageModule implements OnModuleInit {
       if (url !== '/' || (method !== 'GET' && method !== 'HEAD')) return undefined;
       void reply.header('vary', 'Accept');
       const isBrowser = headers.accept?.includes('text/html') === true;
-      return isBrowser && this.files.document() !== null ? toPage(headers, reply) : undefined;
+      return isBrowser && this.files.document('') !== null ? toPage(headers, reply) : undefined;
     });
   }
 }
