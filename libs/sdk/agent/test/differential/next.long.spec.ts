@@ -39,7 +39,8 @@ const row: Row = {
   bare: { statuses: [500, 200, 307, 500, 404], stderr: 'sold out' },
 };
 
-describe.each(['15.0.5', '15.5.31', '16.5.3'])('with Next.js %s', (version) => {
+// Version 15.0 puts a random id into each page, so two runs cannot be compared.
+describe.each(['15.5.31', '16.5.3'])('with Next.js %s', (version) => {
   const home = mkdtempSync(join(tmpdir(), 'muster-next-'));
   beforeAll(() => {
     for (const [name, text] of Object.entries(FILES)) {
