@@ -13,6 +13,7 @@ const failures = {
   via: 'postgres://db:5432',
   error: '],{"count":',
   at: 'a.js:1',
+  handled: { source: 'log', error: 'Error: locked', at: 'a.js:2', isByTime: true },
   topic: 'paid',
 };
 const usual: Beat = {
@@ -95,8 +96,9 @@ const usual: Beat = {
     ],
   },
   blockedAt: 'rateOf (tax.js:41)',
+  stallGrowth: { bytes: 9, heapLimit: 10 },
   hasIgnoredStop: true,
-  environment: { node: '24.1.0', libraries: 'pg@8.1.0', variables: 'A B+', isTruncated: true },
+  environment: { node: '24.1.0', libraries: 'pg@8.1.0', unobserved: 'jobs', variables: 'A B+', isTruncated: true },
   nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],
 };
 const figures = { count: 9, failed: 2, latencyMs: 1 };
