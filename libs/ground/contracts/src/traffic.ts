@@ -57,7 +57,7 @@ export type FailureClass =
   | 'other';
 
 /** An error that the application has caught before a failure. It is quoted, and no cause is derived from it. */
-const handledErrorSchema = z.object({
+export const handledErrorSchema = z.object({
   /** `log`: it was given to a logger. `call`: a call has failed with it. */
   source: z.string().min(1).max(32),
   /** Class and message, redacted. */
