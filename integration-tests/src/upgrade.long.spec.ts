@@ -12,6 +12,7 @@ import { renameSync, rmSync } from 'node:fs';
 import { ROOT, type Seat, until } from '@muster/test-cluster';
 import { findServer, type SearchResult, SERVER_KINDS } from '@muster/test-servers';
 import {
+  FIFTH_RELEASE,
   FIRST_RELEASE,
   FOURTH_RELEASE,
   pastRelease,
@@ -33,6 +34,7 @@ const RELEASES = [
   [SECOND_RELEASE, 2, 'the agreed state has version 4, and this release reads it up to version 2'],
   [THIRD_RELEASE, 4, null],
   [FOURTH_RELEASE, 4, null],
+  [FIFTH_RELEASE, 4, null],
 ] as const;
 
 let name = '';
