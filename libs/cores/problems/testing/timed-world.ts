@@ -49,7 +49,7 @@ class Process {
     this.routes.set(route, { ...own, ms: own.ms + ms, busyMs: own.busyMs + busyMs });
     this.changed.add(route);
     for (const [field, more] of Object.entries({ n: 1, ms, busyMs, cpuMs: cpuMs + gcMs, gcMs, runQueueMs }))
-      this.usage[field as keyof Usage] += more;
+      this.usage[field as Exclude<keyof Usage, 'busiest'>] += more;
   }
 
   results(hasContext: boolean) {

@@ -31,7 +31,7 @@ export interface Report {
   readonly subscriptions: string;
   /** Until a process has sent its own, those of the one before it. */
   readonly peers: Peers | undefined;
-  readonly durations: Pick<Durations, 'addRecent'> & Partial<Pick<Durations, 'queues'>> | undefined;
+  readonly durations: (Pick<Durations, 'addRecent'> & Partial<Pick<Durations, 'queues'>>) | undefined;
   /** Those of its latest interval, and the route of its latest usage, unless they are old. */
   readonly operations: TopOperations | undefined;
   readonly busiest: Usage['busiest'];

@@ -8,7 +8,7 @@ export type Blocker = OpenTransaction & { readonly from: Calls['from']; readonly
 
 /** Members report at different moments. */
 const SKEW_MS = 2000;
-const isRead = ({ operation }: Blocker): number => Number(operation.startsWith('SELECT '));
+const isRead = ({ operation }: Blocker): number => Number(operation.startsWith('SELECT'));
 
 /** A transaction that has used the table, is older than the waits for it, and is not among them. */
 export function blockerOf(

@@ -136,7 +136,7 @@ export function summaryOf(target: Target): string {
       `The pool is exhausted: ${formatCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
     queued > 0 &&
       !worst &&
-      failing.every(isAnswered) &&
+      failing.every((one) => isAnswered(one) && !one.troubled?.some(({ overtaken }) => overtaken)) &&
       `With one, each takes ${formatShort(sumOf(failing, ({ ms }) => ms) / failing.length)}.`,
     worst && asSentence(`the error: ${formatFailure(worst)}`),
     well.length > 0 && `The ${nouns[1]} of ${formatNames(well)} succeed.`,

@@ -57,7 +57,18 @@ test.each([
 
 test.each(['postgres', 'mysql'] as const)('no literal or comment of %s is ever in a name', (dialect) => {
   const text = fc
-    .array(fc.constantFrom(' from secret ', ';update secret ', 'secret', '--', '/*', '*/', '$$', ...'\'"`\\#()\n\r'))
+    .array(
+      fc.constantFrom(
+        ' from secret ',
+        ';update secret ',
+        'secret',
+        '--',
+        '/*',
+        '*/',
+        '$$',
+        ...'\'"`\\#()\n\r'.split(''),
+      ),
+    )
     .map((parts) => parts.join(''));
   const ways = [
     (one: string) => `'${one.replaceAll("'", "''")}'`,
