@@ -1,8 +1,8 @@
 /**
  * All limits of detection that are not settings, each with its reason.
  *
- * They were chosen together, by the fault matrix of `npm run simulate`: after a change, compare with the results in the
- * README of `libs/test-support/simulation`. An interval is the time between two heartbeats of the node in question.
+ * They were chosen together, by the fault matrix of `npm run simulate`: after a change, compare with the results in
+ * `benchmarks/results/simulation.md`. An interval is the time between two heartbeats of the node in question.
  */
 
 // ---- Running and receiving: whether this coordinator may judge at all ----
