@@ -70,6 +70,7 @@ describe('queries that wait', () => {
 
   test.each([
     ['jumped as they began', (second: number) => (second >= -3 ? 400 : 20), true],
+    ['jumped, and went on rising', (second: number) => 20 * 2 ** Math.min(9, Math.max(0, second / 3 + 1)), true],
     ['has always been the largest', () => 400, false],
     ['only piles up', (second: number) => Math.max(400, 40 * second), false],
     ['jumped later, as retries do', (second: number) => (second >= 20 ? 400 : 20), false],

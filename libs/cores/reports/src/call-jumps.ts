@@ -1,7 +1,7 @@
 /** When the calls of one process to a database have last become several times as many, within seconds. */
 import type { CallReport } from '@muster/contracts';
 import { WINDOW_MS } from './failing.js';
-import { JUMP, SURGE_TIMES, WARM_MS } from './policy.js';
+import { JUMP, SURGE_TIMES, TOGETHER_MS, WARM_MS } from './policy.js';
 import { systemOf } from './systems.js';
 
 export interface Jump {
@@ -41,7 +41,8 @@ export class CallJumps {
       const before = Math.max(0, ...samples.slice(1));
       const exceeds = (count: number): boolean => demand >= SURGE_TIMES * count + JUMP.more;
       const lasting = last !== undefined && exceeds(last.before) ? last : undefined;
-      const isNew = hasPast && exceeds(before) && nowMs - (lasting?.atMs ?? -Infinity) > WINDOW_MS;
+      // One step shows as a rise until the window has filled, and keeps its first date.
+      const isNew = hasPast && exceeds(before) && nowMs - (lasting?.atMs ?? -Infinity) > TOGETHER_MS;
       this.targets.set(call.to, {
         samples: [demand, ...samples].slice(0, JUMP.historyMs / EVERY_MS),
         jump: isNew ? { atMs: nowMs, before } : lasting,

@@ -12,7 +12,7 @@ import {
 } from '@muster/reports';
 import { hasWaited, isDefect } from '../input/errors.js';
 import { lossOf } from '../input/prose.js';
-import { slowSince, slowWorkOf } from '../symptoms/of-slow-work.js';
+import { isAfterFailure, slowSince, slowWorkOf } from '../symptoms/of-slow-work.js';
 import { type GroupSymptom, only, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 import { growthOf, meanMsOf, rateOf } from './added-time.js';
@@ -137,6 +137,8 @@ export class AddedTimeExplainer {
       const baselines = reports?.baselines.get(service.name);
       if (!reports || !baselines || baselines.isOff || known.some(({ symptom }) => symptom.service === service))
         return [];
+      // The work that a failure elsewhere has held up ends all at once when that is over.
+      if (isAfterFailure(service, context) && context.past.heldUp.get(service.key)?.by !== service.key) return [];
       const found = breakdownOf(service, baselines.slow, reports.nowMs - SLOW_WINDOW.ms / 2, context);
       if (found === undefined || growthOf(found.load, meanMsOf) < DRASTIC.times) return [];
       return {

@@ -84,7 +84,7 @@ export function overloadDetailOf(target: Target, agoMs: number, { facts, past }:
   const most = mostOf(timedOf(callsOf(service, target), facts), 'ms');
   const others = formatNames(servicesOf(target.calls).filter((name) => name !== service));
   return {
-    reason: `Suspect: ${service}, whose ${nounsOf(target)[1]} jumped from ${formatNumber(before)} to ${formatNumber(now)} in 10 s as this began, against ${formatNumber(ofOthers)} of ${others}. ${most ? `It mostly runs ${most.of}${most.route ? `, in ${formatWork(most.route)}` : ''}.` : ''}`,
+    reason: `Suspect: ${service}, whose ${nounsOf(target)[1]} jumped from ${formatNumber(before)} to ${formatNumber(now)} in 10 s as this began, against ${formatNumber(ofOthers)} of ${others}. ${most?.route || most?.of.includes(' ') ? `It mostly runs ${most.of}${most.route ? `, in ${formatWork(most.route)}` : ''}.` : ''}`,
     advice: `Look at what ${service} has begun to do, and pause or throttle it.`,
   };
 }
@@ -115,7 +115,7 @@ export function holderSentence(service: string, target: Target | undefined): str
   return [
     route === undefined
       ? `The oldest checkout was ${formatMs(ms)} ago.`
-      : `Suspect: ${route === '' ? 'code outside of any request or job' : formatWork(route)} holds ${held}, the oldest for ${formatMs(ms)}.`,
+      : `Suspect: ${route === '' ? 'background code' : formatWork(route)} holds ${held}, the oldest for ${formatMs(ms)}.`,
     idle > 0 && `${part(idle)} ${idle === 1 ? 'is' : 'are'} idle in a transaction.`,
     ended > 0 && `${part(ended)} outlived the ${nounOf(route ?? '')}, as in a leak.`,
   ]

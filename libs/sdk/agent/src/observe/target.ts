@@ -177,7 +177,7 @@ export class Target {
   ): Partial<CallReport> | undefined {
     const troubled = (slow ?? failures) ? this.operations?.troubled(nowMs, this.slowFromMs, routeOf) : undefined;
     const transactions = this.holders.oldTransactions(nowMs, routeOf);
-    const isPoolShort = poolMs > ms || local !== undefined || this.atPool.olderThan(0, nowMs) > 0;
+    const isPoolShort = local !== undefined || (poolMs > ms ? this.atPool.count : this.atPool.olderThan(0, nowMs)) > 0;
     const holders = isPoolShort ? this.holders.ofPool(nowMs, routeOf) : undefined;
     if ((troubled?.[0] ?? transactions[0] ?? holders?.[0]) === undefined) return undefined;
     return {
