@@ -49,7 +49,7 @@ function operationLines(terminal: Terminal, rows: readonly OperationRow[]): stri
       printable(row.name),
       formatWorkRate(row.perSecond),
       (row.failed > 0 ? red : String)(formatFailedShare(row)),
-      formatMs(row.meanMs),
+      row.meanMs === null ? '-' : formatMs(row.meanMs),
       formatShare(row.share),
     ]),
   );

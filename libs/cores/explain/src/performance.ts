@@ -76,5 +76,5 @@ export function rolloutSentencesOf({ version, previous, comparedCount, worse }: 
 }
 
 /** `PostgreSQL at db:5432; slowest in GET /orders`. */
-export const formatOperationPlace = ({ peer, route }: OperationRow): string =>
-  route === undefined ? peer : `${peer}; slowest in ${route}`;
+export const formatOperationPlace = ({ peer, route, waiting }: OperationRow): string =>
+  [waiting && `${waiting} waiting now`, peer, route && `slowest in ${route}`].filter(Boolean).join('; ');

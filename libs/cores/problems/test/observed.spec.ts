@@ -251,3 +251,12 @@ test('a logged error is quoted as such, and leads to no dependency', () => {
   ]);
   expect(world.open[0]?.reason).toContain(`status 500, after it logged ${handled.error}`);
 });
+
+test('another error behind the same catch block is a new symptom', () => {
+  const ids = ['render (a.js:5)', 'render (a.js:5)', 'rateOf (a.js:9)'].map((at) => {
+    const handled = { source: 'log', error: 'Error: no', at };
+    report([call(DB)], { class: 'other', code: '500', at: 'get (a.js:1)', via: '', handled });
+    return world.open[0]?.symptoms?.[0]?.id;
+  });
+  expect(ids.map((id) => id === ids[0])).toEqual([true, true, false]);
+});

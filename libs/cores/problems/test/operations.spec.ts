@@ -36,11 +36,11 @@ describe('queries that wait', () => {
     }));
 
   test.each([
-    ['none was overtaken', [waits('SELECT remarks', 0)]],
-    ['they are on any table', [waits('SELECT remarks', 9), waits('SELECT orders', 9)]],
-  ])('blame the server if %s', (_, troubled) =>
+    ['none was overtaken', [waits('SELECT remarks', 0)], ''],
+    ['they are on any table', [waits('SELECT remarks', 9), waits('SELECT orders', 9)], ' some queries'],
+  ])('blame the server if %s', (_, troubled, which) =>
     expect(hang(...troubled)).toMatchObject({
-      title: `${NAME} does not answer`,
+      title: `${NAME} does not answer${which}`,
       advice: expect.stringMatching(/^Check the server/),
     }),
   );
@@ -55,6 +55,14 @@ describe('queries that wait', () => {
     expect(hang(waits('SELECT remarks', 9)).reason.includes('Suspect: a transaction in the job tidy of jobs-1')).toBe(
       isSuspect,
     );
+  });
+
+  test.each([
+    ['SELECT remarks', false],
+    ['SELECT remarks FOR UPDATE', true],
+  ])('to write are held up by %s: %s', (operation, isSuspect) => {
+    calls('jobs', { transactions: [{ ms: 12_000, operations: [operation] }] });
+    expect(hang(waits('UPDATE remarks', 9)).reason.includes('Suspect')).toBe(isSuspect);
   });
 
   test('at an exhausted pool name the route that holds it', () => {
@@ -133,6 +141,6 @@ describe('a slowdown', () => {
 
   test('by more queries says which', () =>
     expect(play(queries(400, 2), of(each('SELECT orders', 2), each('SELECT lines', 2, { n: 2970 }))).reason).toContain(
-      'The commonest is SELECT lines: 99%',
+      'Its commonest query is SELECT lines: 99%',
     ));
 });

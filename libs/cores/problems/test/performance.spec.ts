@@ -256,3 +256,27 @@ test('two releases of one version are compared', () => {
   }
   expect(rolloutSentencesOf(last(15).lastRollout!)[0]).toBe('b did worse than a.');
 });
+
+test('each report of operations counts once, and one that waits comes first', () => {
+  begin();
+  const to = 'postgres://db:5432';
+  world.programs['orders']!.results = {
+    get operations() {
+      return {
+        upMs: 1,
+        spanMs: 10_000,
+        targets: [{ to, top: [{ of: 'SELECT a', n: 5, ms: 20, route: 'GET /a' }] }],
+      };
+    },
+    calls: [{ to, n: 5, ms: 4, troubled: [{ of: 'UPDATE b', waiting: 3, ms: 900, overtaken: 0, failed: 0 }] }],
+  };
+  run(20);
+  for (const [key, peer] of [
+    ['service/orders', 'PostgreSQL at db:5432'],
+    ['dependency/db:5432', 'orders'],
+  ])
+    expect(last(2, { key }).operations).toMatchObject([
+      { name: 'UPDATE b', peer, waiting: 6, meanMs: null },
+      { name: 'SELECT a', peer, route: 'GET /a', count: 10, meanMs: 4, share: 1 },
+    ]);
+});

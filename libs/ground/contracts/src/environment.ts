@@ -9,7 +9,7 @@ export const environmentSchema = z.object({
   node: z.string().max(64),
   /** The observed libraries that it has loaded so far: `express@5.1.0 pg@8.16.0`. */
   libraries: z.string().max(LIBRARIES_LENGTH_MAX),
-  /** What the agent cannot see of other libraries: `pg 9.0.0 (unsupported version), operations of mqtt`. */
+  /** What the agent cannot see of other libraries: `pg 9.0.0 (unsupported version), the calls of the package mqtt`. */
   unobserved: z.string().max(LIBRARIES_LENGTH_MAX).optional(),
   /**
    * The names of its environment variables, sorted, and never a value: `PORT REDIS_URL+`. A plus marks one that the

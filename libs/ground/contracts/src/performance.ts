@@ -61,7 +61,9 @@ export const operationRowSchema = z.object({
   count: amount,
   failed: amount,
   perSecond: amount,
-  meanMs: amount,
+  meanMs: durationMs,
+  /** Its slow calls that are at the server now, and in none of these figures. Absent: none, or the range is past. */
+  waiting: amount.optional(),
   /** Of the time of all operations. */
   share: amount,
 });

@@ -58,7 +58,7 @@ export type FailureClass =
 
 /** An error that the application has caught before a failure. It is quoted, and no cause is derived from it. */
 export const handledErrorSchema = z.object({
-  /** `log`: it was given to a logger. `call`: a call has failed with it. */
+  /** `log`: it was given to a logger. `call`: a call has failed with it. `cause`: the thrown error wraps it. */
   source: z.string().min(1).max(32),
   /** Class and message, redacted. */
   error: z.string().max(256),

@@ -19,10 +19,11 @@ test('a 500 quotes the error that its own request has logged, and no other', asy
   const program = await start({
     'main.mjs': `import { Logger } from '@nestjs/common'; ${failing(`'/fine': () => console.error(${ERROR}),
       '/text': () => console.error('Error: a line'), '/console': () => console.error('failed', ${ERROR}),
+      '/record': () => { new Logger().error({ err: ${ERROR} }); console.warn(new Error('no metrics')); },
       '/nest': () => new Logger('Shop').error(${ERROR})`)}`,
   });
-  await ask(program, '/fine', '/text', '/console', '/nest');
-  for (const path of ['/console', '/nest'])
+  await ask(program, '/fine', '/text', '/console', '/nest', '/record');
+  for (const path of ['/console', '/nest', '/record'])
     expect(await failuresOf(program, path)).toMatchObject({ class: 'other', handled: { source: 'log', error: SENT } });
   expect(await failuresOf(program, '/text')).not.toHaveProperty('handled');
   expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
@@ -42,6 +43,23 @@ test('a 500 quotes the error that its own request has logged, and no other', asy
     });
     expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
   });
+});
+
+test('an error that stands in for another quotes that one', async () => {
+  const program = await start({
+    'main.mjs': `import express from 'express';
+      express().set('env', 'test').get('/cause', () => { throw Object.assign(new Error('sorry', { cause: ${ERROR} }), { status: 500 }); })
+        .get('/call', async () => {
+          const [stop, reason] = [new AbortController(), Object.assign(new Error('enough'), { name: 'AbortError' })];
+          reached = () => stop.abort(reason);
+          await fetch('http://127.0.0.1:' + port + '/never', stop).catch(() => {});
+          throw new Error('sorry');
+        }).get('/never', () => reached()).listen(0, '127.0.0.1', function () { port = this.address().port; });
+      let port, reached;`,
+  });
+  await ask(program, '/cause', '/call');
+  expect((await failuresOf(program, '/cause')).handled).toMatchObject({ source: 'cause', error: SENT });
+  expect((await failuresOf(program, '/call')).handled).toMatchObject({ source: 'call', error: 'AbortError: enough' });
 });
 
 test('an error that a middleware of Koa catches is seen after the first 500', async () => {
@@ -74,5 +92,5 @@ test('an imported driver without an integration is named', async () => {
       "import net from 'node:net'; export const open = (port) => net.connect(port, '127.0.0.1');",
   });
   const { environment } = await program.beat((one) => one.environment?.unobserved);
-  expect(environment?.unobserved).toBe('operations of postgres');
+  expect(environment?.unobserved).toBe('the calls of the package postgres');
 });

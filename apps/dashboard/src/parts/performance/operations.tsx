@@ -20,12 +20,12 @@ export const Operations = ({
         {rows.map((row) => (
           <tr key={row.peer + row.name}>
             <th scope="row">
-              {row.name}
+              <span className={row.waiting ? styles.slow : undefined}>{row.name}</span>
               <small>{formatOperationPlace(row)}</small>
             </th>
             <td>{formatWorkRate(row.perSecond)}</td>
             <td className={row.failed > 0 ? styles.failed : styles.quiet}>{formatFailedShare(row)}</td>
-            <td>{formatMs(row.meanMs)}</td>
+            <td>{row.meanMs === null ? '–' : formatMs(row.meanMs)}</td>
             <td>{formatShare(row.share)}</td>
           </tr>
         ))}

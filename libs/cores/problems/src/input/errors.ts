@@ -19,3 +19,7 @@ export const isDefect = (failure: Failures): boolean => ['bug', 'schema', 'disk'
 export const isErrorStatus = (failure: Failures | undefined): boolean => /^5\d\d$/.test(failure?.code ?? '');
 /** A proxy says that what is behind it gives no answer. */
 export const isGatewayStatus = (failure: Failures | undefined): boolean => /^50[234]$/.test(failure?.code ?? '');
+
+/** Where it arose. One catch block answers for many errors, so the one that it has caught counts too. */
+export const placeOf = ({ at, handled }: Partial<Failures> = {}): string | undefined =>
+  handled === undefined || handled.isByTime ? at : [at, handled.at ?? handled.error.split(':')[0]].join();

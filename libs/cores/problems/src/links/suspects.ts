@@ -8,7 +8,8 @@ export type Blocker = OpenTransaction & { readonly from: Calls['from']; readonly
 
 /** Members report at different moments. */
 const SKEW_MS = 2000;
-const isRead = ({ operation }: Blocker): number => Number(operation.startsWith('SELECT'));
+const isRead = ({ operation }: Blocker): number => Number(/^SELECT \S+$/.test(operation));
+const WRITE = /^(?:INSERT|UPDATE|DELETE|MERGE|REPLACE)/;
 
 /** A transaction that has used the table, is older than the waits for it, and is not among them. */
 export function blockerOf(
@@ -17,12 +18,15 @@ export function blockerOf(
 ): Blocker | undefined {
   const isOfTable = (operation = ''): boolean => table !== undefined && tableOf(operation) === table;
   const waitedMs = Math.max(...operations.map(({ of, ms }) => (isOfTable(of) ? ms : 0)));
+  // A reader holds up only a change of the table, and then everything waits behind that.
+  const areWrites = operations.every(({ of }) => !isOfTable(of) || WRITE.test(of));
   return calls
     .flatMap(({ from, transactions = [] }) =>
       transactions
         .filter(({ ms, running }) => ms + SKEW_MS >= waitedMs && !isOfTable(running))
         .flatMap((one) => one.operations.filter(isOfTable).map((operation) => ({ ...one, from, operation }))),
     )
+    .filter((one) => !areWrites || !isRead(one))
     .sort((a, b) => isRead(a) - isRead(b) || b.ms - a.ms)[0];
 }
 

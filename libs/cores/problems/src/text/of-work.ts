@@ -22,7 +22,7 @@ import {
   targetNameOf,
   worstOf,
 } from '@muster/reports';
-import { isBug } from '../input/errors.js';
+import { isBug, placeOf } from '../input/errors.js';
 import { freshReportOf } from '../input/facts.js';
 import type { Blame, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
@@ -31,7 +31,7 @@ import { countOf, failedOf } from '../symptoms/of-work.js';
 import { ANY_ROUTE, membersOf, only, type WorkSymptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 import { formatRollout, idsOf, nounOf, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
-import { busiestSentence, holderSentence, stallDetailOf } from './operations.js';
+import { busiestSentence, commonestSentence, holderSentence, stallDetailOf } from './operations.js';
 
 /** Further routes are only named. */
 const DESCRIBED_MAX = 2;
@@ -56,7 +56,7 @@ const ADVICE: Readonly<Record<Blame, (name: string, failure: Failures | undefine
   class: (name, failure) => (failure && ADVICE_BY_CLASS[classOf(failure)]?.(name)) ?? '',
   call: (name, failure) => `Look at ${targetNameOf(failure?.via ?? '')}, and at what ${name} asks of it.`,
   error: (name, failure) =>
-    failure?.at === undefined
+    failure?.at === undefined || failure.handled
       ? `Look for that error in the code and the settings of ${name}.`
       : `Fix that error in ${name}, where it is thrown.`,
   hang: (name) =>
@@ -115,7 +115,7 @@ function callSentenceOf({ via, class: known }: Failures): string {
 /** Describes the worst route for each error, and names the others. */
 export function routeSentences(routes: readonly (readonly WorkSymptom[])[]): string {
   const named = routes.filter(([first], at) => at === 0 || first?.route !== ANY_ROUTE);
-  const byError = Map.groupBy(named, (own) => [worstOf(own)?.class, worstOf(own)?.at].join());
+  const byError = Map.groupBy(named, (own) => [worstOf(own)?.class, placeOf(worstOf(own))].join());
   const described = Array.from(byError.values(), ([first = []]) => first).slice(0, DESCRIBED_MAX);
   const others = named.filter((own) => !described.includes(own)).map(([first]) => plain(first?.route ?? ''));
   return `${described.map(routeSentence).join(' ')} ${others.length === 0 ? '' : `Failing too: ${formatNames(others)}.`}`;
@@ -130,7 +130,9 @@ function detailOf(
   const target = via ? topology.targetAt(via, service) : undefined;
   if (known === 'pool') return holderSentence(service.name, target);
   if (known === 'starved') return busiestSentence(service.expected, facts);
-  return known === 'timeout' && target ? stallDetailOf(target).reason : '';
+  return known === 'timeout' && target
+    ? stallDetailOf(target).reason.trim() || commonestSentence(service.name, target, facts)
+    : '';
 }
 
 export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) => {
@@ -194,10 +196,7 @@ export const handler: Row<CauseOf<'handler'>> = ({ service, symptoms }) => {
 };
 
 const CLIENTS = {
-  pool: [
-    'has exhausted its pool of connections to',
-    'have got no connection in time, though the server keeps none waiting',
-  ],
+  pool: ['has exhausted its pool of connections to', 'have got no connection in time, though the server is not slow'],
   local: ['cannot use its client of', 'have failed before they were sent'],
   starved: ['is too busy to read the answers of', 'have timed out while its event loop stood still'],
 } as const;

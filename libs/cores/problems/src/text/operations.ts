@@ -21,16 +21,15 @@ export const NO_DETAIL: Detail = { reason: '' };
 const formatOwner = ({ service, route }: Owned): string =>
   route === undefined ? service : `${route === '' ? 'background code' : formatWork(route)} of ${service}`;
 
-function troubledSentence(target: Target, { operations }: Stall): string {
+function troubledSentence({ operations }: Stall): string {
   const isWaiting = operations.some(({ waiting }) => waiting > 0);
   const own = operations.filter(({ waiting }) => !isWaiting || waiting > 0);
   const [most, oldest] = [own[0], own.toSorted((a, b) => b.ms - a.ms)[0]];
   if (most === undefined || oldest === undefined) return '';
   const rest = formatNames([...new Set(own.map(({ of }) => of))].filter((of) => of !== most.of));
-  const count = formatCount(most.waiting || most.failed, ...nounsOf(target));
   const isQueued = oldest.of !== most.of && tableOf(oldest.of) === (tableOf(most.of) ?? '');
   const first = isQueued ? ` The oldest is ${oldest.of}, from ${formatOwner(oldest)}.` : '';
-  return `${isWaiting ? 'Waiting at the server' : 'Failing'}: ${most.of} (${count}, such as from ${formatOwner(most)})${rest && `, and also ${rest}`}.${first}`;
+  return `${isWaiting ? 'Waiting at the server' : 'Failing'}: ${most.of} (such as from ${formatOwner(most)})${rest && `, and also ${rest}`}.${first}`;
 }
 
 function blockerSentence(target: Target, stall: Stall): string {
@@ -44,7 +43,7 @@ function blockerSentence(target: Target, stall: Stall): string {
 export function stallDetailOf(target: Target): Detail {
   const stall = stallOf(target);
   const { table, operations } = stall;
-  const troubled = troubledSentence(target, stall);
+  const troubled = troubledSentence(stall);
   // At a frozen server, too, transactions stay open.
   const isOfOneTable = new Set(operations.map(({ of }) => tableOf(of))).size === 1;
   if (table === undefined) return { reason: `${troubled} ${isOfOneTable ? blockerSentence(target, stall) : ''}` };
@@ -96,7 +95,7 @@ export function commonestSentence(service: string, target: Target, facts: Facts)
   const all = timedOf(callsOf(service, target), facts);
   const [most] = all.filter(({ of }) => of !== '').sort((a, b) => b.n - a.n);
   if (most === undefined) return '';
-  return `The commonest is ${most.of}: ${formatShare(
+  return `Its commonest ${nounsOf(target)[0]} is ${most.of}: ${formatShare(
     per(
       most.n,
       sumOf(all, ({ n }) => n),

@@ -2,7 +2,7 @@
 import type { ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { classOf, worstOf } from '@muster/reports';
-import { isDefect } from '../input/errors.js';
+import { isDefect, placeOf } from '../input/errors.js';
 import type { Past } from '../input/past.js';
 import type { Cause, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
@@ -52,7 +52,7 @@ function fingerprintOf(own: readonly Pick<WorkSymptom, 'route' | 'failures'>[], 
   const failure = worstOf(own);
   const known = failure ? classOf(failure) : 'other';
   if (['pool', 'local', 'starved', 'disk'].includes(known)) return known;
-  return [known, failure?.at ?? (isOfAll ? '' : own[0]?.route)].join();
+  return [known, placeOf(failure) ?? (isOfAll ? '' : own[0]?.route)].join();
 }
 
 const idOf = (fingerprint: string): string => fnv1a(fingerprint).toString(36);

@@ -1,6 +1,7 @@
 /** Answers `GET /cluster/performance`. It yields after each slot, so that its shell can let other work run. */
 import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
 import { type Member, targetNameOf } from '../addresses.js';
+import { WINDOW_MS } from '../failing.js';
 import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
 import { SLOW_WINDOW } from '../policy.js';
 import type { ReportsView } from '../view.js';
@@ -9,7 +10,7 @@ import { addSums, type Cell, noSums, type Sums } from './cells.js';
 import { Chart } from './chart.js';
 import { type Measured, type Named, rowOf, worstFirst } from './figures.js';
 import { callsTableOf, type PerformanceHistory, UNKNOWN_PATHS, UPTIME } from './history.js';
-import { operationRowsOf, operationsTableOf } from './operations.js';
+import { operationRowsOf, operationsTableOf, waitingAt } from './operations.js';
 import { comparisonOf } from './rollout.js';
 import { DAY_MS, type Range, type TimeSeries } from './time-series.js';
 import { unobservedOfDependency, unobservedOfService } from '../text/unobserved.js';
@@ -104,6 +105,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
       .sort(worstFirst)
       .slice(0, ROWS_MAX);
   const name = isService ? subject : targetNameOf(seen.name.split(' ')[1] ?? `tcp://${subject}`);
+  const waiting = nowUnixMs - untilUnixMs < WINDOW_MS ? waitingAt(key, members, reports) : [];
   return {
     key,
     name,
@@ -119,7 +121,7 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     ),
     rows: rowsOf(parts).map((one) => ({ ...one, waiting: seen.waiting.get(one.name) })),
     calls: rowsOf(Array.from(calls, ([url, sums]) => partOf(nameOf(url), subject, url, sums))),
-    ...operationRowsOf(yield* sumsOf(series, operationsTableOf(key), chart), seconds),
+    ...operationRowsOf(yield* sumsOf(series, operationsTableOf(key), chart), waiting, seconds),
     errors: errorsIn(errors, chart),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
     lastRollout: last === undefined ? null : yield* comparisonOf(series, key, last),

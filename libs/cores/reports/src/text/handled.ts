@@ -6,5 +6,5 @@ export function formatHandled({ source, error, at, isByTime }: HandledError): st
   const [logged, called] = isByTime
     ? ['just after the process logged', 'just after a call of the process failed with']
     : ['after it logged', 'after a call failed with'];
-  return `${source === 'call' ? called : logged} ${error}${at === undefined ? '' : `, at ${at}`}`;
+  return `${source === 'cause' ? 'caused by' : source === 'call' ? called : logged} ${error}${at === undefined ? '' : `, at ${at}`}`;
 }

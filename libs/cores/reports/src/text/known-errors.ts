@@ -27,7 +27,7 @@ const certificate = (code: RegExp, state: string, step: string): KnownError => (
   code,
   state,
   advice: (place) =>
-    `${step} To see it: openssl s_client -connect ${place} -servername ${hostIn(place)}; a database or mail server may need -starttls.`,
+    `${step} To see it (a database or mail server may need -starttls): echo | openssl s_client -connect ${place} -servername ${hostIn(place)} | openssl x509 -noout -dates -issuer -ext subjectAltName`,
 });
 
 const KNOWN_ERRORS: readonly KnownError[] = [

@@ -86,6 +86,9 @@ function formatOwn({ code, error, at }: Failures): string {
   return plain(error.toLowerCase().includes(code.toLowerCase()) ? text : `${text} (${meaning})`);
 }
 
+const troubledCount = (calls: readonly Calls[], field: 'waiting' | 'overtaken'): number =>
+  sumOf(calls, ({ troubled = [] }) => sumOf(troubled, (one) => one[field]));
+
 /** Contains only names, never the text of an error. */
 export function headlineOf(target: Target): string {
   const { name, failing } = target;
@@ -101,9 +104,11 @@ export function headlineOf(target: Target): string {
   const hasWaited = worst === undefined || classOf(worst) === 'timeout';
   const early = step === 'proxy' ? 'cannot be reached through the proxy' : hasWaited && BY_STEP.get(step);
   if (early && !isPartial && !isSlow) return `${name} ${early}`;
+  const isOvertaken = 2 * troubledCount(failing, 'overtaken') > troubledCount(failing, 'waiting');
+  const unanswered = isOvertaken ? `does not answer some ${many}` : 'does not answer';
   return isPartial
     ? `The ${many} of ${formatNames(servicesOf(failing))} to ${name} ${isSlow ? 'are slow' : isWaiting ? 'hang' : 'fail'}`
-    : `${name} ${isSlow ? 'answers slowly' : isWaiting ? 'does not answer' : (known ?? `fails its ${many}`)}`;
+    : `${name} ${isSlow ? 'answers slowly' : isWaiting ? unanswered : (known ?? `fails its ${many}`)}`;
 }
 
 /** Who suffers, how much, and with which error. */
@@ -136,7 +141,8 @@ export function summaryOf(target: Target): string {
       `The pool is exhausted: ${formatCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
     queued > 0 &&
       !worst &&
-      failing.every((one) => isAnswered(one) && !one.troubled?.some(({ overtaken }) => overtaken)) &&
+      failing.every(isAnswered) &&
+      troubledCount(failing, 'overtaken') === 0 &&
       `With one, each takes ${formatShort(sumOf(failing, ({ ms }) => ms) / failing.length)}.`,
     worst && asSentence(`the error: ${formatFailure(worst)}`),
     well.length > 0 && `The ${nouns[1]} of ${formatNames(well)} succeed.`,

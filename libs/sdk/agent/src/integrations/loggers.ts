@@ -12,27 +12,35 @@ const PINO_WARN = 40;
 const isError = (value: unknown): boolean => typeof value === 'object' && types.isNativeError(value);
 const fieldOf = (record: unknown, name: string): unknown => Object.getOwnPropertyDescriptor(record, name)?.value;
 
-function noteAmong(values: readonly unknown[]): void {
-  const error = values.find(isError);
-  if (error !== undefined) noteLogged(error);
+/** As in `{ err }`. */
+const errorsIn = (record: unknown): unknown[] =>
+  typeof record === 'object' && record !== null && !types.isProxy(record)
+    ? [fieldOf(record, 'err'), fieldOf(record, 'error')]
+    : [];
+
+function noteAmong(values: readonly unknown[], method: string): void {
+  const isWarning = method === 'warn' || method === 'log';
+  const error = values.find(isError) ?? (isWarning ? undefined : values.flatMap(errorsIn).find(isError));
+  if (error !== undefined) noteLogged(error, isWarning);
 }
 
 function notePinoRecord({ arguments: { 0: record, 2: level } }: { arguments: Fields }): void {
   // For each 5xx, pino-http logs the response with an error of its own making.
   if (Number(level) >= PINO_WARN && fieldOf(record, 'res') === undefined)
-    noteAmong([fieldOf(record, 'err'), fieldOf(record, 'error')]);
+    noteAmong(errorsIn(record), level === PINO_WARN ? 'warn' : 'error');
 }
 
 export const observeNestLogger = oncePerPrototype((Logger) => {
   if (!isEnabled('loggers') || !isEnabled('nestjs')) return;
   for (const owner of [Logger, fieldsOf(Logger).prototype])
-    for (const method of ['fatal', 'error', 'warn']) before(owner, method, (_, args) => noteAmong(args));
+    for (const method of ['fatal', 'error', 'warn']) before(owner, method, (_, args) => noteAmong(args, method));
 });
 
 export function observeLoggers(): void {
   for (const method of ['error', 'warn', 'log'])
-    if (parseInt(process.versions.node) >= CONSOLE_CHANNELS_FROM_NODE) onChannel(`console.${method}`, noteAmong);
-    else before(console, method, (_, args) => noteAmong(args));
+    if (parseInt(process.versions.node) >= CONSOLE_CHANNELS_FROM_NODE)
+      onChannel(`console.${method}`, (args: unknown[]) => noteAmong(args, method));
+    else before(console, method, (_, args) => noteAmong(args, method));
   onChannel('tracing:pino_asJson:start', notePinoRecord);
   whenDecorated('@nestjs/common', 'Logger', observeNestLogger);
 }

@@ -6,6 +6,14 @@ import { cachedSummaries } from '../operations/sql-cache.js';
 import type { Dialect } from '../operations/sql-lexer.js';
 
 const summaryOf = { postgres: cachedSummaries('postgres'), mysql: cachedSummaries('mysql') };
+const ROW_LOCK = /\b(?:for|lock in)\s+(?:no key |key )?(update|share)\b/i;
+/** That clause stands at the end. */
+const TAIL_LENGTH = 200;
+
+function rowLockIn(sql: string): string {
+  const mode = ROW_LOCK.exec(sql.slice(-TAIL_LENGTH))?.[1];
+  return mode === undefined ? '' : ` FOR ${mode.toUpperCase()}`;
+}
 
 export const statementsIn =
   <T extends object>(dialect: Dialect, isConnected: (connection: T) => boolean) =>
@@ -13,10 +21,12 @@ export const statementsIn =
     if (call?.target.operations === undefined || typeof sql !== 'string') return call;
     const { verb, table, isInTransaction } = summaryOf[dialect](sql);
     const { holders, usedAtMs } = call.target;
-    call.named(operationOn(verb, table));
+    const operation = operationOn(verb, table);
+    call.named(operation);
     if (isInTransaction)
       holders.begin(connection, { work: currentWork(), sinceMs: usedAtMs }, isConnected.bind(undefined, connection));
     if (isInTransaction === false) holders.end(connection);
-    else holders.run(connection, call.operation, table !== undefined);
+    else if (holders.isInTransaction(connection))
+      holders.run(connection, call.operation, table && operation + (verb === 'SELECT' ? rowLockIn(sql) : ''));
     return call;
   };

@@ -8,31 +8,35 @@ import { loadedFiles } from '../hooks/libraries.js';
 
 /** By what the agent misses of them. */
 const PACKAGES = {
-  operations: 'mysql postgres tedious oracledb cassandra-driver mqtt nats @nats-io/transport-node node-rdkafka',
+  calls: 'mysql postgres tedious oracledb cassandra-driver mqtt nats @nats-io/transport-node node-rdkafka',
   jobs: 'agenda bee-queue pg-boss graphile-worker',
   'routes and errors': '@hapi/hapi @hono/node-server restify polka',
 };
 const MISSED = new Map(
-  Object.entries(PACKAGES).flatMap(([what, names]) => names.split(' ').map((name) => [name, `${what} of ${name}`])),
+  Object.entries(PACKAGES).flatMap(([what, names]) =>
+    names.split(' ').map((name) => [name, `the ${what} of the package ${name}`]),
+  ),
 );
 const FOLDER = new RegExp(`/node_modules/(${[...MISSED.keys()].join('|')})/`.replaceAll('/', String.raw`[/\\]`));
 /** Before version 7, Prisma connects from a native engine, unless it is given a driver adapter. */
 const PRISMA_ENGINE = /[/\\]runtime[/\\](?:library|binary)\.js$/;
 const PRISMA_ENGINES = 'PrismaLibraryEngineCache';
-const PORTS_MAX = 32;
+/** A second driver may connect to a port after the pool of the first has filled. */
+const READ_MAX = { ports: 32, stacks: 50 };
 
 const onStacks = new Set<string>();
-const ports = new Set<unknown>();
+const stacksByPort = new Map<unknown, number>();
 
 const missedIn = (text: string): string[] =>
   [MISSED.get(FOLDER.exec(text)?.[1]?.replace('\\', '/') ?? '') ?? []].flat();
 
-/** A stack is dear, so only the first for each port is read. `net.connect` passes its arguments on as a list. */
+/** A stack is dear, so only the first ones for each port are read. `net.connect` passes its arguments on as a list. */
 function readStack(_: unknown, { 0: first }: unknown[]): void {
   const given: unknown = Array.isArray(first) ? first[0] : first;
   const port = typeof given === 'object' ? fieldsOf(given).port : given;
-  if (ports.size >= PORTS_MAX || ports.has(port)) return;
-  ports.add(port);
+  const count = stacksByPort.get(port) ?? 0;
+  if (count === 0 ? stacksByPort.size >= READ_MAX.ports : count >= READ_MAX.stacks) return;
+  stacksByPort.set(port, count + 1);
   for (const one of missedIn(String(new Error('stack').stack))) onStacks.add(one);
 }
 
@@ -41,7 +45,7 @@ export function findImportedLibraries(): void {
   before(Server.prototype, 'listen', readStack);
 }
 
-/** Such as `operations of mqtt`. */
+/** Such as `the calls of the package mqtt`. */
 export function unobservedLibraries(): string[] {
   const files = loadedFiles();
   const hasEngine =
@@ -49,6 +53,6 @@ export function unobservedLibraries(): string[] {
     Object.getOwnPropertySymbols(globalThis).some(({ description }) => description === PRISMA_ENGINES);
   return [
     ...new Set([...onStacks, ...files.filter((file) => FOLDER.test(file)).flatMap(missedIn)]),
-    ...(hasEngine ? ['operations of Prisma without a driver adapter'] : []),
+    ...(hasEngine ? ['the calls of Prisma without a driver adapter'] : []),
   ].sort();
 }

@@ -46,6 +46,15 @@ test('a slow operation keeps its usual time, and has the route of its slowest ca
   expect(top()).toBeUndefined();
 });
 
+test('an ordinary error counts for its operation, and not against the server', () => {
+  table
+    .begin('postgres', 'db:5432', { failureOf: () => undefined })
+    .named('INSERT orders')
+    .failed(new Error('duplicate'));
+  expect(report().failures).toBeUndefined();
+  expect(top()).toMatchObject([{ n: 1, failed: 1 }]);
+});
+
 test('100,000 tables lose no call, and give up their room once they are idle', () => {
   const letters = (at: number) => String(at).replaceAll(/\d/g, (digit) => 'abcdefghij'[Number(digit)]!);
   for (let at = 0; at < 100_000; at++) answer(table.begin('postgres', 'db:5432').named(`SELECT ${letters(at)}`));
@@ -69,10 +78,10 @@ test('a waiting query counts as overtaken only once a clearly later one has been
 
 test.each(['commit', 'closed connection'])('an old transaction is reported until its %s', (end) => {
   const connection = { isClosed: false };
-  for (const sql of ['begin', 'update remarks set a = 1']) answer(query(sql, connection));
+  for (const sql of ['begin', 'select from remarks for update']) answer(query(sql, connection));
   expect(report().transactions).toBeUndefined();
   nowMs += 3000;
-  expect(report().transactions).toEqual([{ route: 'GET /a', ms: 3004, operations: ['UPDATE remarks'] }]);
+  expect(report().transactions).toEqual([{ route: 'GET /a', ms: 3004, operations: ['SELECT remarks FOR UPDATE'] }]);
   if (end === 'commit') answer(query(end, connection));
   else connection.isClosed = true;
   expect(report().transactions).toBeUndefined();

@@ -145,6 +145,7 @@ export class Call implements Outcome {
   }
 
   failed(error: unknown): void {
+    if (this.operation !== undefined) this.operation.hasError = true;
     if (!this.target.isIgnored) noteCallError(error, this.work);
     const { name, cause } = fieldsOf(error);
     const isTimeout = name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError';

@@ -6,7 +6,7 @@ import { causeBehindPrisma } from './prisma-errors.js';
 
 /** See `handledErrorSchema`. */
 export interface Handled {
-  readonly source: 'log' | 'call';
+  readonly source: 'log' | 'call' | 'cause';
   readonly error: unknown;
   readonly isByTime?: boolean;
 }

@@ -7,7 +7,7 @@ import type { HandledError } from '@muster/contracts';
 import { fieldsOf, safely } from '../hooks/guards.js';
 import { originOf } from '../runtime/frames.js';
 import { currentWork, hasContext } from './context.js';
-import type { Failure, Handled } from './failure.js';
+import { causesOf, type Failure, type Handled } from './failure.js';
 import type { Work } from './work.js';
 
 /** Without a context, an error counts for a request that fails this soon after it. */
@@ -21,10 +21,13 @@ const isOfStatus = (error: unknown): boolean => {
   return Number(statusCode) >= 500;
 };
 
-export function noteLogged(error: unknown): void {
+/** Within one work, a warning replaces no error, and the error of a status none of its own level. */
+export function noteLogged(error: unknown, isWarning: boolean): void {
   const work = currentWork();
   latest.log = { source: 'log', error, atMs: performance.now(), work };
-  if (work !== undefined && (work.loggedError === undefined || !isOfStatus(error))) work.loggedError = error;
+  if (work === undefined) return;
+  const isBetter = isWarning === work.isWarning ? !isOfStatus(error) : work.isWarning;
+  if (work.loggedError === undefined || isBetter) [work.loggedError, work.isWarning] = [error, isWarning];
 }
 
 export function noteCallError(error: unknown, work: Work | undefined): void {
@@ -39,9 +42,16 @@ export function noteCallError(error: unknown, work: Work | undefined): void {
 export const handledSince = (sinceMs: number, besides?: unknown): Handled | undefined =>
   [latest.log, latest.call].find((one) => one && one.atMs >= sinceMs && !one.work?.isOver && one.error !== besides);
 
-/** For work that has failed with no error that says why. */
-export function handledBy(work: Work, { error, code }: Failure, nowMs: number): Handled | undefined {
-  if (code === 'hung' || code === 'abandoned' || (error !== undefined && !isOfStatus(error))) return undefined;
+/** For work whose own error may not say why it has failed. */
+export function handledBy(work: Work, { error, code, class: known }: Failure, nowMs: number): Handled | undefined {
+  if (code === 'hung' || code === 'abandoned') return undefined;
+  const causes: unknown[] = causesOf(error);
+  // A framework may replace the error of a call by one of its own.
+  if (error !== undefined && !isOfStatus(error))
+    return known !== 'other' || work.callError === undefined || causes.includes(work.callError)
+      ? undefined
+      : { source: 'call', error: work.callError };
+  if (causes[1] instanceof Error) return { source: 'cause', error: causes[1] };
   if (!hasContext()) {
     const near = handledSince(Math.max(work.startedMs, nowMs - JUST_BEFORE_MS), error);
     return near && { ...near, isByTime: true };

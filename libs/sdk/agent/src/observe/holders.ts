@@ -24,7 +24,7 @@ export function noteCheckout(connection: unknown, work: Routed | undefined, sinc
   if (typeof connection === 'object' && connection !== null) checkouts.set(connection, { work, sinceMs });
 }
 
-const isRead = (operation: string): boolean => operation.startsWith('SELECT ');
+const isRead = (operation: string): boolean => /^SELECT \S+$/.test(operation);
 const runningIn = ({ latest }: Transaction): string | undefined =>
   latest && latest.place >= 0 ? latest.name : undefined;
 
@@ -39,15 +39,20 @@ export class Holders {
       this.transactions.set(connection, { ...hold, isConnected, operations: [], latest: undefined });
   }
 
-  run(connection: object, running: Running | undefined, hasTable: boolean): void {
+  isInTransaction(connection: object): boolean {
+    return this.transactions.has(connection);
+  }
+
+  /** `operation`: what it asks of a table, if anything. */
+  run(connection: object, running: Running | undefined, operation: string | undefined): void {
     const transaction = this.transactions.get(connection);
     if (transaction === undefined || running === undefined) return;
     const { operations } = transaction;
     transaction.latest = running;
-    if (!hasTable || operations.includes(running.name)) return;
+    if (operation === undefined || operations.includes(operation)) return;
     // Writes take the locks that matter most.
     const at = operations.length < TRANSACTION_OPERATIONS_MAX ? operations.length : operations.findIndex(isRead);
-    if (at >= 0) operations[at] = running.name;
+    if (at >= 0) operations[at] = operation;
   }
 
   end(connection: object): void {

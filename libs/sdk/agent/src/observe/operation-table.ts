@@ -35,7 +35,7 @@ class Operation {
   endInterval(spanMs: number): void {
     const meanMs = this.ms / this.n;
     const { usualMs = meanMs } = this;
-    if (this.ms > 0 && this.failed === 0)
+    if (this.ms > 0 && this.failed < this.n)
       this.usualMs =
         meanMs > USUAL.times * usualMs
           ? usualMs * (1 + spanMs / USUAL.learningMs)
@@ -51,6 +51,8 @@ export interface Running {
   readonly work: Routed | undefined;
   /** Among the calls under way; -1 if it is not listed. */
   place: number;
+  /** Also one that says nothing against the server, such as a duplicate key. */
+  hasError: boolean;
 }
 
 export class OperationTable {
@@ -60,7 +62,7 @@ export class OperationTable {
   private answeredMs = -Infinity;
 
   begin(name: string, startedMs: number, work: Routed | undefined): Running {
-    const one = { name, startedMs, work, place: -1 };
+    const one = { name, startedMs, work, place: -1, hasError: false };
     if (this.running.length < RUNNING_MAX) one.place = this.running.push(one) - 1;
     return one;
   }
@@ -71,14 +73,14 @@ export class OperationTable {
     one.place = -1;
   }
 
-  add({ name, startedMs, work }: Running, durationMs: number, hasFailed: boolean): void {
+  add({ name, startedMs, work, hasError }: Running, durationMs: number, hasFailed: boolean): void {
     const operation = this.byName.get(name) ?? this.named(this.byName.size < NAMES_MAX ? name : '');
     operation.n += 1;
     operation.ms += Math.max(0, durationMs);
     if (durationMs > operation.slowestMs) [operation.slowestMs, operation.work] = [durationMs, work];
+    if (hasFailed || hasError) operation.failed += 1;
     if (!hasFailed) return void (this.answeredMs = Math.max(this.answeredMs, startedMs));
     const atMs = startedMs + durationMs;
-    operation.failed += 1;
     operation.failing = { count: 1 + recentFailuresOf(operation, atMs), atMs, work };
   }
 

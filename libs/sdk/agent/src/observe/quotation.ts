@@ -22,6 +22,7 @@ export class Quotation {
   addedTo(failures: Failures): Failures {
     const { kind, handled } = this.latest ?? {};
     const isAlike = !failures.via && kind === `${failures.code} ${failures.error?.split(':')[0]}`;
-    return handled && isAlike ? { ...failures, handled } : failures;
+    const isRepeated = failures.error?.includes(handled?.error.replace(/^\w+: /, '') ?? '');
+    return handled && isAlike && !isRepeated ? { ...failures, handled } : failures;
   }
 }

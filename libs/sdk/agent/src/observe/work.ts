@@ -23,6 +23,8 @@ export class Work {
   callError: unknown;
   /** The last error that it has logged since. */
   loggedError: unknown;
+  /** That one was logged below the level `error`. */
+  isWarning = false;
 
   private readonly responsiveMs: number;
   private readonly busyBeforeMs: number;

@@ -1,5 +1,4 @@
 /** The names under which operations leave the process: `SELECT orders`, `find users`, `HGETALL`. */
-import { isHarmlessWord } from '@muster/base';
 import { memoized } from '../hooks/memoized.js';
 
 const COMMAND = /^[a-z][a-z._]{1,31}$/i;
@@ -7,17 +6,15 @@ const COMMAND = /^[a-z][a-z._]{1,31}$/i;
 const TABLE_LENGTH_MAX = 64;
 const TABLE = /^[\p{L}\d_$.-]+$/u;
 const SEGMENT = /[\p{L}\d]+/gu;
-/** One digit is a part of a word, as in `oauth2`, `b2b` and `v2`. More may be a date or a tenant. */
-const WORD = /^\p{L}+(?:\d\p{L}*)?$/u;
+/** Such as `oauth2`, `b2b`, `v2` and `i18n`. Other numbers may be a date or a tenant. */
+const WORD = /^(?:\p{L}+(?:\d\p{L}*)?|[a-z]\d\d[g-z])$/u;
 const MASKED = /…(?:.*…)?/;
 const TABLES_MAX = 512;
 
 function shownTable(table: string): string {
   if (!TABLE.test(table)) return '…';
   // Some groups of a UUID look like words, so all between two masked segments goes too.
-  return table
-    .replaceAll(SEGMENT, (one) => (WORD.test(one) && isHarmlessWord(one.replace(/\d/, '')) ? one : '…'))
-    .replace(MASKED, '…');
+  return table.replaceAll(SEGMENT, (one) => (WORD.test(one) ? one : '…')).replace(MASKED, '…');
 }
 
 /** By table, then by verb. */

@@ -33,6 +33,7 @@ test.each([
   ['DELETE FROM "t_0b9e4c1d-face-4bad-beef-1c2d3e4f5a6b_rows"', 'DELETE t_…_rows'],
   ['DELETE FROM "ada@example.com"', 'DELETE …'],
   ['UPDATE oauth2_tokens SET a = 1', 'UPDATE oauth2_tokens'],
+  ['TRUNCATE "i18n_OAuthTokens"', 'TRUNCATE i18n_OAuthTokens'],
   ['ada lovelace', ''],
 ])('%s is named %s', (sql, name) => expect(nameOf(sql)).toBe(name));
 

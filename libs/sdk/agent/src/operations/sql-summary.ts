@@ -48,7 +48,11 @@ class Scanner {
   statement(): SqlSummary {
     while (this.advance() === '(');
     const verb = VERBS.has(this.keyword) ? this.keyword : '';
-    const summary: SqlSummary = { verb, table: undefined, isInTransaction: undefined };
+    const summary: SqlSummary = {
+      verb: verb === 'START' ? 'BEGIN' : verb,
+      table: undefined,
+      isInTransaction: undefined,
+    };
     if (verb === 'WITH' || QUERIES.has(verb)) this.query(summary);
     else if (BEFORE_TABLE.has(verb)) summary.table = this.table();
     else if (DEFINITIONS.has(verb)) summary.table = this.definedTable();

@@ -13,7 +13,7 @@ export interface Found {
   readonly patched: readonly string[];
   /** Libraries with a version that the agent leaves alone: `pg 9.0.0`. */
   readonly unsupported: readonly string[];
-  /** Such as `operations of mqtt`. */
+  /** Such as `the calls of the package mqtt`. */
   readonly unobserved: readonly string[];
   /** From `MUSTER_DISABLE_HOOKS`. */
   readonly disabled: readonly string[];
