@@ -97,12 +97,13 @@ async function browse() {
 
 async function play() {
   let hasMessage = false;
-  const inbox = createServer(async (request, response) => {
+  const print = async (request, response) => {
     const text = (await json(request).catch(() => undefined))?.data?.text;
     if (text && !isStopping) console.log(`\n${text}\n`);
     hasMessage ||= Boolean(text);
     response.end();
-  });
+  };
+  const inbox = createServer((request, response) => void print(request, response));
   await once(inbox.listen(PORTS.inbox, '127.0.0.1'), 'listening');
   console.log('Installing the example shop …');
   install();
@@ -123,5 +124,5 @@ async function play() {
   console.log('Undone. The closing message follows in about a minute.');
 }
 
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop());
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => void stop());
 await play().catch((error) => stop(error.message));

@@ -40,7 +40,7 @@ function documentOf(stylesheet) {
 <h1><a href="${BASE}">Muster</a> help</h1>
 ${pages.map(([name, text]) => `<a href="#${name}">${/^# (.*)/.exec(text)[1]}</a>`).join('\n')}
 </nav>
-<main>${pages.map(([name, text]) => `<article id="${name}">${marked.parse(text)}</article>`).join('\n')}</main>
+<main>${pages.map(([name, text]) => `<article id="${name}">${marked.parse(text, { async: false })}</article>`).join('\n')}</main>
 </html>`;
 }
 

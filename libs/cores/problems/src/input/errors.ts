@@ -22,4 +22,4 @@ export const isGatewayStatus = (failure: Failures | undefined): boolean => /^50[
 
 /** Where it arose. One catch block answers for many errors, so the one that it has caught counts too. */
 export const placeOf = ({ at, handled }: Partial<Failures> = {}): string | undefined =>
-  handled === undefined || handled.isByTime ? at : [at, handled.at ?? handled.error.split(':')[0]].join();
+  handled === undefined || handled.isByTime ? at : [at, handled.at ?? handled.source].join();

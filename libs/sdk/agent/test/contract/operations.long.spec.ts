@@ -1,6 +1,6 @@
 /** Every client of a database names its operations, and the route that holds its pool. */
 import { eventually } from '@muster/testing';
-import { filesOf, ROWS } from './driver-rows.js';
+import { filesOf, PRISMA_6, ROWS } from './driver-rows.js';
 import { type DriverServer, SERVERS } from './driver-servers.js';
 import { contractFixture } from './harness.js';
 import { installed } from './packages.js';
@@ -26,7 +26,13 @@ describe.each([
   afterAll(() => server.own.stop());
 
   test(`reports ${names.join(' and ')}`, async () => {
-    const env = { SERVER: server.url, PRISMA_CLIENT: isSql ? await prismaClient(scheme) : '' };
+    const env = {
+      SERVER: server.url,
+      ...(isSql && {
+        PRISMA_CLIENT_6: await prismaClient(scheme, PRISMA_6),
+        PRISMA_CLIENT_7: await prismaClient(scheme),
+      }),
+    };
     const checks = ROWS.filter((row) => row.scheme === scheme).map(async (row) => {
       const program = await start({ packages: row.packages, files: filesOf(row, SERVICE), env });
       const [url, { beats }] = [await program.joined(), program.coordinator];
