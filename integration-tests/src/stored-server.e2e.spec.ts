@@ -106,3 +106,22 @@ test(
   },
   WAIT_MS,
 );
+
+test(
+  'the folder of commit d11fb2c7 opens with its problems too',
+  async () => {
+    const later = await TestServer.plan();
+    try {
+      unpackStored('d11fb2c7', 'server', later.home);
+      cpSync(join(later.home, 'server'), later.home, { recursive: true });
+      await later.start({});
+      const { closed } = expectedOf<typeof expected>('d11fb2c7', 'server').problems;
+      const now = clusterProblemsSchema.parse(JSON.parse(await later.answers('/cluster/problems', '"hasQuorum":true')));
+      expect(closed).toHaveLength(2);
+      for (const { reason: _, ...one } of closed) expect(now.closed).toContainEqual(expect.objectContaining(one));
+    } finally {
+      await later.close();
+    }
+  },
+  WAIT_MS,
+);
