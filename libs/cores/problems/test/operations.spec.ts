@@ -31,7 +31,7 @@ describe('queries that wait', () => {
     expect(hang(waits('SELECT remarks', 9))).toMatchObject({
       key: 'dependency/db:5432',
       title: `SELECT remarks hangs on ${NAME}`,
-      reason: expect.stringMatching(/remarks may be locked.*GET \/talk of site/),
+      reason: expect.stringMatching(/remarks or a joined table may be locked.*GET \/talk of site/),
       advice: expect.stringMatching(/^Look for a lock.*pg_blocking_pids/),
     }));
 
@@ -63,6 +63,11 @@ describe('queries that wait', () => {
   ])('to write are held up by %s: %s', (operation, isSuspect) => {
     calls('jobs', { transactions: [{ ms: 12_000, operations: [operation] }] });
     expect(hang(waits('UPDATE remarks', 9)).reason.includes('Suspect')).toBe(isSuspect);
+  });
+
+  test.each([0, 50])('may be at a lock only if the server answers somebody: %i answers', (n) => {
+    calls('jobs', { n });
+    expect(hang(waits('SELECT remarks', 0)).reason.includes('may be locked')).toBe(n > 0);
   });
 
   test('at an exhausted pool name the route that holds it', () => {

@@ -1,6 +1,6 @@
 /** Whether the trouble of a database lies in the operations on one table, or in all of them. */
 import type { TroubledOperation } from '@muster/contracts';
-import { type Calls, CLEAR_SHARE, GROWN_TIMES, HANDFUL, sumOf, type Target } from '@muster/reports';
+import { type Calls, CLEAR_SHARE, GROWN_TIMES, HANDFUL, stateOf, sumOf, type Target } from '@muster/reports';
 import { type Facts, freshReportOf } from '../input/facts.js';
 import { meanMsOf } from './added-time.js';
 
@@ -22,14 +22,16 @@ export interface Stall {
   readonly operations: readonly (TroubledOperation & Owned)[];
   /** Set if most of them are on this table, and the server has answered later calls. */
   readonly table: string | undefined;
+  /** Most of them were overtaken, or other services get their answers. */
+  readonly isServerAlive: boolean;
 }
 
 export const tableOf = (operation: string): string | undefined => operation.split(' ')[1];
 const keyOf = ({ service, of }: Pick<Timed, 'service' | 'of'>): string => `${service} ${of}`;
 const troubleOf = ({ waiting, failed }: TroubledOperation): number => waiting + failed;
 
-export function stallOf({ calls }: Target): Stall {
-  const all = calls
+export function stallOf(target: Target): Stall {
+  const all = target.calls
     .flatMap(({ troubled = [], from }) => troubled.map((one) => ({ ...one, service: from.service })))
     .sort((a, b) => b.ms - a.ms);
   const operations = [...Map.groupBy(all, keyOf).values()]
@@ -44,7 +46,8 @@ export function stallOf({ calls }: Target): Stall {
     [...Map.groupBy(operations, ({ of }) => tableOf(of))].find(
       ([, own]) => 2 * sumOf(own, ({ overtaken }) => overtaken) > sumOf(all, ({ waiting }) => waiting),
     ) ?? [];
-  return { operations, table };
+  const isOvertaken = 2 * sumOf(all, ({ overtaken }) => overtaken) > sumOf(all, ({ waiting }) => waiting);
+  return { operations, table, isServerAlive: isOvertaken || stateOf(target).isPartial };
 }
 
 /** The one with the most time first. */

@@ -46,11 +46,14 @@ export function stallDetailOf(target: Target): Detail {
   const troubled = troubledSentence(stall);
   // At a frozen server, too, transactions stay open.
   const isOfOneTable = new Set(operations.map(({ of }) => tableOf(of))).size === 1;
-  if (table === undefined) return { reason: `${troubled} ${isOfOneTable ? blockerSentence(target, stall) : ''}` };
+  const mayBeLocked = stall.isServerAlive && operations.some(({ of, waiting }) => waiting > 0 && tableOf(of));
+  const doubt = mayBeLocked ? 'The server answers others, so a table may be locked, or these connections cut.' : '';
+  if (table === undefined)
+    return { reason: `${troubled} ${doubt} ${isOfOneTable ? blockerSentence(target, stall) : ''}` };
   const most = operations.find(({ of }) => tableOf(of) === table);
   return {
     title: `${most?.of} hangs on ${target.name}`,
-    reason: `The server has answered later queries, so ${table} may be locked, or a query on it very slow. ${troubled} ${blockerSentence(target, stall)}`,
+    reason: `The server has answered later queries, so ${table} or a joined table may be locked, or the query is very slow. ${troubled} ${blockerSentence(target, stall)}`,
     advice: databaseAdviceOf(target)?.ifWaiting,
   };
 }
