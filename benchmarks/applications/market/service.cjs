@@ -7,6 +7,7 @@ const { hasBug, ping, serve } = require('./common.cjs');
 const { env } = process;
 const QUERY_MS_MAX = 2000;
 const RANKING_MS = 700;
+const BATCH_CLIENTS = 60;
 const limits = { connectionTimeoutMillis: QUERY_MS_MAX, query_timeout: QUERY_MS_MAX };
 const pool = new Pool({ connectionString: env.DATABASE_URL, ...limits }).on('error', String);
 const query = async (id) => (await pool.query('SELECT $1::int AS id', [id])).rows;
@@ -21,6 +22,17 @@ const connectOrExit = () =>
 function rank() {
   for (const endMs = performance.now() + RANKING_MS; performance.now() < endMs;) Math.hypot(Math.random(), 1);
 }
+
+/** A batch with a large pool of its own. */
+function recount() {
+  const own = new Pool({ connectionString: env.DATABASE_URL, max: BATCH_CLIENTS }).on('error', String);
+  return Array.from({ length: BATCH_CLIENTS }, async () => {
+    while (hasBug('batch-fills-pooler')) await own.query('SELECT pg_sleep(0.07)').catch(String);
+  });
+}
+
+let batch;
+if (process.argv[2] === 'reviews') setInterval(() => hasBug('batch-fills-pooler') && (batch ??= recount()), 1000);
 
 const reader = (redis) => async (request, response) => {
   await redis.get(request.path);

@@ -6,6 +6,7 @@ import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
 import { SHOP, SHOP_OF_ONE } from './applications/shop.js';
+import { STRAPI } from './applications/strapi.js';
 import { UNLEASH } from './applications/unleash.js';
 import { VENDURE } from './applications/vendure.js';
 import type { Application } from './deploy/application.js';
@@ -14,6 +15,7 @@ import { FLEET_FAULTS } from './faults/of-fleet.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
+import { STRAPI_FAULTS } from './faults/of-strapi.js';
 import { PORTABLE_FAULTS } from './faults/portable.js';
 import { SLOWDOWNS } from './faults/slowdowns.js';
 import type { Fault, Faults } from './play/fault.js';
@@ -29,6 +31,7 @@ export const APPLICATIONS = [
   UNLEASH,
   VENDURE,
   DIRECTUS,
+  STRAPI,
   NEXT,
   ...NEST,
   SHOP_OF_ONE,
@@ -55,10 +58,10 @@ const GENERAL: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]
   }),
 );
 
-export const PAIRS: readonly Pair[] = [
-  ...GENERAL,
-  ...Object.entries(FLEET_FAULTS).map(([name, fault]) => ({ name: `fleet/${name}`, application: FLEET, fault })),
-];
+const pairsOf = (application: Application, own: Readonly<Record<string, Fault>>): Pair[] =>
+  Object.entries(own).map(([name, fault]) => ({ name: `${application.name}/${name}`, application, fault }));
+
+export const PAIRS: readonly Pair[] = [...GENERAL, ...pairsOf(STRAPI, STRAPI_FAULTS), ...pairsOf(FLEET, FLEET_FAULTS)];
 
 /** Each application, and each kind of fault. */
 export const QUICK = [

@@ -1,5 +1,5 @@
 /** A front and three services on Express, for faults that test what follows the first message, and its severity. */
-import { type Application, inTurn, type Request } from '../deploy/application.js';
+import { type Application, inTurn, type Program, type Request } from '../deploy/application.js';
 
 const BUGS = {
   'checkouts-fail': 'checkout',
@@ -7,6 +7,8 @@ const BUGS = {
   'pinned-member-fails': 'web',
   'cpu-overload': 'catalog',
   'shutdown-hangs': 'web',
+  'worker-never-starts': 'exporter',
+  'worker-out-of-heap': 'exporter',
 };
 const ON_BOTH = ['analytics-stopped', 'all-requests-fail', 'database-slow', 'broker-stopped'];
 
@@ -32,11 +34,16 @@ export const MARKET: Application = {
   backend: 'catalog',
   bugs: BUGS,
   hasNoJobs: true,
-  only: [...ON_BOTH, ...Object.keys(BUGS), 'analytics-uncalled'],
+  only: [...ON_BOTH, ...Object.keys(BUGS), 'analytics-uncalled', 'batch-fills-pooler'],
   requestsPerSecond: 9,
   request: (at) => inTurn(at, [{ path: `/products/${at % 20}` }, { path: `/reviews/${at % 20}` }, checkout(false)]),
   badRequests: [],
 };
+
+export const withExporter = (instances: number): Program[] => [
+  ...MARKET.programs,
+  { name: 'exporter', args: ['--max-old-space-size=80', 'worker.cjs'], ready: 'is ready\n', instances },
+];
 
 /** There the agent cannot tell which request makes a call. */
 export const MARKET_ON_NODE_22: Application = {

@@ -2,6 +2,7 @@
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { scratchFolder } from '@muster/test-cluster';
+import { PgBouncer } from '@muster/test-servers';
 import { Cable, freePort, smallDisk, TestProcess } from '@muster/testing';
 import type { Application } from './application.js';
 import { type Deployment, type Env, releaseWith, type Repair } from './deployment.js';
@@ -21,6 +22,8 @@ export interface Needs {
   readonly proxy?: 'database' | 'broker' | 'provider' | 'statistics';
   /** The usual delay of that proxy, or without one of the API. */
   readonly delayMs?: number;
+  /** All programs share a PgBouncer with so many connections to the database. */
+  readonly poolerSize?: number;
   readonly smallDisk?: boolean;
   /** All customers come over connections that are kept alive to the first instance. */
   readonly isPinned?: boolean;
@@ -66,6 +69,12 @@ export class LocalDeployment implements Deployment {
   ): Promise<LocalDeployment> {
     const { database, broker, provider, setup } = application;
     const parts: Parts = { database: await startServer(database, cleanup) };
+    if (options.poolerSize) {
+      const { url } = parts.database;
+      const pooler = await PgBouncer.start(url, [`default_pool_size = ${options.poolerSize}`]);
+      cleanup.defer(() => pooler.stop());
+      parts.database = { ...parts.database, url: pooler.urlOf(url) };
+    }
     if (options.fleet) parts.fleet = await Fleet.prepare(options.fleet, parts.database);
     if (broker) parts.broker = await startServer(broker, cleanup);
     if (provider) parts.provider = await (provider === 'api' ? startApi : startMail)(cleanup, options.folder);

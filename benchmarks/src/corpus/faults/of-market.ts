@@ -1,8 +1,8 @@
-/** Faults whose cause is easy to name, and whose severity or later messages are easy to get wrong. */
-import { checkout } from '../applications/market.js';
+/** Faults whose cause is easy to name, and whose details, severity or later messages are easy to get wrong. */
+import { checkout, withExporter } from '../applications/market.js';
 import { asksFor, inTurn, type Request } from '../deploy/application.js';
 import type { Faults } from '../play/fault.js';
-import { NO_DETAIL } from '../score/enough.js';
+import { loadedBy, MEMORY, NO_DETAIL } from '../score/enough.js';
 import { ofBug } from './portable.js';
 
 /** Longer than the window of any figure of a member. */
@@ -103,6 +103,30 @@ export const MARKET_FAULTS: Faults = {
         };
       },
     },
+  'batch-fills-pooler': (application, name) =>
+    asksFor(application, name) && {
+      cause: { parties: ['database', 'reviews'], enough: [loadedBy('reviews')] },
+      harms: ['slowdown'],
+      needs: { poolerSize: 5 },
+      seconds: 75,
+      inject: ({ deployment }) => deployment.switchBug(name),
+    },
+  // It has never been a member.
+  'worker-never-starts': ofBug(/crash|exit/, ['EXPORT_BUCKET is not set'], (program) => ({
+    harms: ['crashes'],
+    programs: withExporter(0),
+    async inject({ deployment }) {
+      const worker = await deployment.add(program);
+      worker.start({ BUG: 'start' });
+      return () => worker.restart();
+    },
+  })),
+  // One query fills the heap, too quickly for a warning.
+  'worker-out-of-heap': ofBug(/crash|heap|memory/, [MEMORY], (_, bug) => ({
+    harms: ['crashes'],
+    programs: withExporter(1),
+    inject: ({ deployment }) => deployment.switchBug(bug),
+  })),
   // After the pause, no window holds a request that has succeeded.
   'all-requests-fail': (application, name) =>
     asksFor(application, name) && {

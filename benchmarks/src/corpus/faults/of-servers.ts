@@ -5,7 +5,7 @@ import type { Cause } from '../score/cause.js';
 import { tableNamed } from '../score/enough.js';
 import { dialectOf } from './sql.js';
 
-const bySql = (cause: Cause, statements: readonly string[], repair: string): Fault => ({
+export const bySql = (cause: Cause, statements: readonly string[], repair: string): Fault => ({
   cause,
   harms: ['failures'],
   async inject({ deployment }) {

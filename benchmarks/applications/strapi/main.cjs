@@ -1,0 +1,2 @@
+// What `strapi start` does, without its command line.
+void require('@strapi/strapi').createStrapi().start();
