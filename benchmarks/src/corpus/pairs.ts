@@ -5,6 +5,7 @@ import { FLEET } from './applications/fleet.js';
 import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
+import { PARSE } from './applications/parse.js';
 import { SHOP, SHOP_OF_ONE } from './applications/shop.js';
 import { STRAPI } from './applications/strapi.js';
 import { UNLEASH } from './applications/unleash.js';
@@ -13,6 +14,7 @@ import type { Application } from './deploy/application.js';
 import { HARMLESS_EVENTS } from './faults/harmless.js';
 import { FLEET_FAULTS } from './faults/of-fleet.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
+import { PARSE_FAULTS } from './faults/of-parse.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
 import { STRAPI_FAULTS } from './faults/of-strapi.js';
@@ -32,6 +34,7 @@ export const APPLICATIONS = [
   VENDURE,
   DIRECTUS,
   STRAPI,
+  PARSE,
   NEXT,
   ...NEST,
   SHOP_OF_ONE,
@@ -61,7 +64,12 @@ const GENERAL: readonly Pair[] = Object.entries(FAULTS).flatMap(([name, faultOf]
 const pairsOf = (application: Application, own: Readonly<Record<string, Fault>>): Pair[] =>
   Object.entries(own).map(([name, fault]) => ({ name: `${application.name}/${name}`, application, fault }));
 
-export const PAIRS: readonly Pair[] = [...GENERAL, ...pairsOf(STRAPI, STRAPI_FAULTS), ...pairsOf(FLEET, FLEET_FAULTS)];
+export const PAIRS: readonly Pair[] = [
+  ...GENERAL,
+  ...pairsOf(STRAPI, STRAPI_FAULTS),
+  ...pairsOf(PARSE, PARSE_FAULTS),
+  ...pairsOf(FLEET, FLEET_FAULTS),
+];
 
 /** Each application, and each kind of fault. */
 export const QUICK = [

@@ -72,10 +72,10 @@ export class Traffic {
   }
 
   /** Adds customers who ask again as soon as they have an answer. */
-  crowd(count: number): Repair {
+  crowd(count: number, request = this.application.request): Repair {
     let isOver = false;
     const visit = (): void => {
-      if (!isOver) void this.ask(this.application.request(++this.sent)).then(visit);
+      if (!isOver) void this.ask(request(++this.sent)).then(visit);
     };
     for (let at = 0; at < count; at++) visit();
     return () => (isOver = true);
