@@ -40,9 +40,9 @@ export const MARKET: Application = {
   badRequests: [],
 };
 
-export const withExporter = (instances: number): Program[] => [
+export const withExporter = (more: Partial<Program>): Program[] => [
   ...MARKET.programs,
-  { name: 'exporter', args: ['--max-old-space-size=80', 'worker.cjs'], ready: 'is ready\n', instances },
+  { name: 'exporter', args: ['--max-old-space-size=80', 'worker.cjs'], ready: 'is ready\n', ...more },
 ];
 
 /** There the agent cannot tell which request makes a call. */

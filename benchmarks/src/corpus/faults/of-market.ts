@@ -7,6 +7,8 @@ import { ofBug } from './portable.js';
 
 /** Longer than the window of any figure of a member. */
 const PAUSE_MS = 15_000;
+/** A worker without a port or a queue needs this to become a member. */
+const JOINS = { MUSTER_JOIN: 'start' };
 
 /** Of 25 requests, two are checkouts. A third of those have a voucher, and two of three exports throw. */
 function mostlyBrowsing(at: number): Request {
@@ -114,17 +116,17 @@ export const MARKET_FAULTS: Faults = {
   // It has never been a member.
   'worker-never-starts': ofBug(/crash|exit/, ['EXPORT_BUCKET is not set'], (program) => ({
     harms: ['crashes'],
-    programs: withExporter(0),
+    programs: withExporter({ instances: 0 }),
     async inject({ deployment }) {
       const worker = await deployment.add(program);
       worker.start({ BUG: 'start' });
-      return () => worker.restart();
+      return () => worker.restart(JOINS);
     },
   })),
   // One query fills the heap, too quickly for a warning.
   'worker-out-of-heap': ofBug(/crash|heap|memory/, [MEMORY], (_, bug) => ({
     harms: ['crashes'],
-    programs: withExporter(1),
+    programs: withExporter({ env: JOINS }),
     inject: ({ deployment }) => deployment.switchBug(bug),
   })),
   // After the pause, no window holds a request that has succeeded.
