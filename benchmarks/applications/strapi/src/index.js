@@ -4,7 +4,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 
 const ARTICLE = 'api::blog.article';
 const COMMENT = 'api::blog.comment';
-const ARTICLE_COUNT = 12;
+const ARTICLE_COUNT = 15;
 const PUBLIC = [`${ARTICLE}.find`, `${COMMENT}.find`, `${COMMENT}.create`, 'plugin::upload.content-api.upload'];
 
 const hasBug = (name) => readFileSync(process.env.BUG_FILE, 'utf8') === name;
