@@ -62,7 +62,7 @@ export const PARSE_FAULTS: Readonly<Record<string, Fault>> = {
   },
   // 2270: apps send an empty id, for which there is a unique index.
   'duplicate-key': {
-    cause: { parties: EITHER, enough: [/duplicate (key|value)|E11000/i, /installation/i] },
+    cause: { parties: EITHER, says: /duplicate|\b400\b/i, enough: [/duplicate (key|value)|E11000/i, /installation/i] },
     ...FAILS,
     prepare: (testbed) => operate(testbed, 'add-unique-index'),
     inject: asking(1.5, (at) => installation(-1 - at, '')),

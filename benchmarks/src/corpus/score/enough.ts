@@ -6,7 +6,8 @@ export type Detail = string | RegExp | { readonly label: string; readonly patter
 /** For a server or a process that is stopped, frozen or slow as a whole. The verdict already asks for its name. */
 export const NO_DETAIL: readonly Detail[] = [];
 
-export const LOCK = /\block(s|ed)?\b/i;
+/** The advice for any database that hangs speaks of locks, so it does not count. */
+export const LOCK: Detail = { label: 'a lock', pattern: /^(?!What to do).*\block(s|ed)?\b/im };
 export const MEMORY = /heap|out of memory/i;
 
 const BEFORE_TABLE = String.raw`(select|insert|update|delete|lock|find\w*|aggregate|table|relation|collection)`;

@@ -61,6 +61,8 @@ test.each<[string, Detail, boolean]>([
   ['orders fails DELETE /orders', tableNamed('orders'), false],
   ['SELECT orders_archive hangs', tableNamed('orders'), false],
   ['The event loop is blocked', LOCK, false],
+  ['It may be locked', LOCK, true],
+  ['What to do: Look for a lock', LOCK, false],
   ['POST /cart has for 2.5 s held 10 connections', heldBy('/cart'), true],
   ['POST /cart waits. Find out who holds them', heldBy('/cart'), false],
 ])('"%s" is judged by its words', (text, detail, expected) => {
