@@ -116,6 +116,7 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map
       const run = { ...known, score: scoreOf(pair.fault.cause, known, messages) };
       scores.push({ now: run.score, saved: known.score });
       const [now, before] = [formatScore(run.score), formatScore(known.score)];
+      if (save) runs.save(name, run);
       if (set === 'current') current.set(name, run);
       else if (now === before) continue;
       if (pairs.length === 1) messages.forEach(printMessage);
@@ -125,7 +126,6 @@ function replayAll(pairs: readonly Pair[], { save }: CorpusOptions): { runs: Map
         printLine(lineOf('  customers', formatWindow(run.during)));
       if (now !== before) printLine(lineOf(`  was, in ${set}`, before));
       printPeer(run);
-      if (save) runs.save(name, run);
     }
   }
   const [now = [], saved = []] = (['now', 'saved'] as const).map((when) =>
