@@ -14,7 +14,7 @@ export const SECTIONS = [
   [/slow-(target|connection|calls)/, 'queries-or-calls-are-slow'],
   [/slow|starved/, 'a-service-is-slow'],
   [/dependency|connection|external/, 'a-server-fails'],
-  [/lost|damped|back|too-few|(down|start|killed|evicted)$/, 'members-are-lost'],
+  [/lost|back|too-few|(down|start|killed|evicted)$/, 'members-are-lost'],
   [/job|script|bug|schema|disk|other|timeout/, 'a-route-or-job-fails'],
 ] as const;
 

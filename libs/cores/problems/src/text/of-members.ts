@@ -19,6 +19,7 @@ import { membersOf } from '../symptoms/symptom.js';
 import { isCounted } from '../topology/members.js';
 import { COORDINATOR } from '../topology/topology.js';
 import { type Description, formatRollout, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
+import { busiestSentence } from './operations.js';
 import { failedRolloutOf } from '../topology/rollouts.js';
 
 const OOM_KILLED = 'oom-killed';
@@ -108,11 +109,10 @@ export const damped = about<'damped'>(({ first, members, facts }) => {
   };
 });
 
-export const stalls = about<'stalls'>(() => ({
+export const stalls = about<'stalls'>(({ members, facts }) => ({
   kind: 'damped',
   verbs: ['stalls again and again', 'stall again and again'],
-  reason:
-    'A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.',
+  reason: `${busiestSentence(members, facts)} A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.`,
   advice: 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
 }));
 
