@@ -42,12 +42,11 @@ export function stallOf(target: Target): Stall {
         : [];
     })
     .sort((a, b) => troubleOf(b) - troubleOf(a));
-  const [table] =
-    [...Map.groupBy(operations, ({ of }) => tableOf(of))].find(
-      ([, own]) => 2 * sumOf(own, ({ overtaken }) => overtaken) > sumOf(all, ({ waiting }) => waiting),
-    ) ?? [];
-  const isOvertaken = 2 * sumOf(all, ({ overtaken }) => overtaken) > sumOf(all, ({ waiting }) => waiting);
-  return { operations, table, isServerAlive: isOvertaken || stateOf(target).isPartial };
+  const waitingCount = sumOf(all, ({ waiting }) => waiting);
+  const areMostOvertaken = (own: readonly TroubledOperation[]): boolean =>
+    2 * sumOf(own, ({ overtaken }) => overtaken) > waitingCount;
+  const [table] = [...Map.groupBy(operations, ({ of }) => tableOf(of))].find(([, own]) => areMostOvertaken(own)) ?? [];
+  return { operations, table, isServerAlive: areMostOvertaken(all) || stateOf(target).isPartial };
 }
 
 /** The one with the most time first. */
@@ -97,6 +96,6 @@ export function slowOperationOf(
   return { slow, quickMs: sumOf(quick, ({ ms }) => ms) / count };
 }
 
-/** The operation that makes up most of these calls, or of their time. */
-export const mostOf = (all: readonly Timed[], field: 'n' | 'ms'): Timed | undefined =>
-  all.find((one) => one.of !== '' && 2 * one[field] > sumOf(all, (it) => it[field]));
+/** The operation that takes most of the time of these calls. */
+export const mostOf = (all: readonly Timed[]): Timed | undefined =>
+  all.find((one) => one.of !== '' && 2 * one.ms > sumOf(all, ({ ms }) => ms));

@@ -2,7 +2,7 @@
 import type { Holder, OpenTransaction, Usage } from '@muster/contracts';
 import { type Calls, demandOf, servicesOf, sumOf, type Target, TOGETHER_MS, WINDOW_MS } from '@muster/reports';
 import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
-import { type Owned, type Stall, tableOf } from './operations.js';
+import { type Stall, tableOf } from './operations.js';
 
 export type Blocker = OpenTransaction & { readonly from: Calls['from']; readonly operation: string };
 
@@ -31,15 +31,10 @@ export function blockerOf(
 }
 
 /** The route that holds the most connections of these pools. */
-export function holderOf(calls: readonly Calls[]): (Holder & Owned) | undefined {
-  const all = calls.flatMap(({ holders = [], from }) => holders.map((one) => ({ ...one, service: from.service })));
+export function holderOf(calls: readonly Calls[]): Holder | undefined {
+  const all = calls.flatMap(({ holders = [] }) => holders).sort((a, b) => b.ms - a.ms);
   const of = sumOf(calls, ({ holders }) => holders?.[0]?.of);
-  return [
-    ...Map.groupBy(
-      all.sort((a, b) => b.ms - a.ms),
-      ({ route }) => route,
-    ).values(),
-  ]
+  return [...Map.groupBy(all, ({ route }) => route).values()]
     .flatMap((own) => {
       const sum = (field: 'n' | 'idle' | 'ended'): number => sumOf(own, (one) => one[field]);
       return own[0] ? { ...own[0], of, n: sum('n'), idle: sum('idle'), ended: sum('ended') } : [];

@@ -63,7 +63,7 @@ export function slowDetailOf(target: Target, limitMs: number, routes: readonly s
   const [all, [, many]] = [timedOf(target.calls, facts), nounsOf(target)];
   const found = slowOperationOf(all, limitMs, routes);
   if (found === undefined) {
-    const most = mostOf(all, 'ms');
+    const most = mostOf(all);
     const isAll = all.length > 1 && all.every((one) => meanMsOf(one) > limitMs);
     const share = most && `Most of the time goes to ${most.of}, such as from ${formatOwner(most)}.`;
     return { reason: isAll ? `All kinds of ${many} are slow.` : (share ?? '') };
@@ -79,11 +79,11 @@ export function slowDetailOf(target: Target, limitMs: number, routes: readonly s
 
 /** `agoMs`: when the trouble began, unless its problem is open. */
 export function overloadDetailOf(target: Target, agoMs: number, { facts, past }: Context): Detail {
-  const open = past.problems.find(({ key, closedAtUnixMs }) => key === target.key && closedAtUnixMs === undefined);
+  const open = past.problems.find(({ key }) => key === target.key);
   const found = overloaderOf(target, open ? past.agoMs(open.openedAtUnixMs) : agoMs, facts);
   if (found === undefined) return NO_DETAIL;
   const { service, now, before, ofOthers } = found;
-  const most = mostOf(timedOf(callsOf(service, target), facts), 'ms');
+  const most = mostOf(timedOf(callsOf(service, target), facts));
   const others = formatNames(servicesOf(target.calls).filter((name) => name !== service));
   return {
     reason: `Suspect: ${service}, whose ${nounsOf(target)[1]} jumped from ${formatNumber(before)} to ${formatNumber(now)} in 10 s as this began, against ${formatNumber(ofOthers)} of ${others}. ${most?.route || most?.of.includes(' ') ? `It mostly runs ${most.of}${most.route ? `, in ${formatWork(most.route)}` : ''}.` : ''}`,
