@@ -13,7 +13,7 @@ import type { Work } from './work.js';
 /** Without a context, an error counts for a request that fails this soon after it. */
 const JUST_BEFORE_MS = 50;
 
-const latest: Partial<Record<Handled['source'], Handled & { atMs: number; work: Work | undefined }>> = {};
+const latest: Partial<Record<'log' | 'warning' | 'call', Handled & { atMs: number; work: Work | undefined }>> = {};
 
 /** What a framework makes of a status. It says no more than that status. */
 const isOfStatus = (error: unknown): boolean => {
@@ -24,7 +24,7 @@ const isOfStatus = (error: unknown): boolean => {
 /** Within one work, a warning replaces no error, and the error of a status none of its own level. */
 export function noteLogged(error: unknown, isWarning: boolean): void {
   const work = currentWork();
-  latest.log = { source: 'log', error, atMs: performance.now(), work };
+  latest[isWarning ? 'warning' : 'log'] = { source: 'log', error, atMs: performance.now(), work };
   if (work === undefined) return;
   const isBetter = isWarning === work.isWarning ? !isOfStatus(error) : work.isWarning;
   if (work.loggedError === undefined || isBetter) [work.loggedError, work.isWarning] = [error, isWarning];
@@ -38,9 +38,11 @@ export function noteCallError(error: unknown, work: Work | undefined): void {
   work.loggedError = undefined;
 }
 
-/** The latest of the process, a logged one first. The process has outlived the errors of work that is over. */
+/** The latest logged error, or else warning, or else error of a call. The process has outlived those of work that is over. */
 export const handledSince = (sinceMs: number, besides?: unknown): Handled | undefined =>
-  [latest.log, latest.call].find((one) => one && one.atMs >= sinceMs && !one.work?.isOver && one.error !== besides);
+  [latest.log, latest.warning, latest.call].find(
+    (one) => one && one.atMs >= sinceMs && !one.work?.isOver && one.error !== besides,
+  );
 
 /** For work whose own error may not say why it has failed. */
 export function handledBy(work: Work, { error, code, class: known }: Failure, nowMs: number): Handled | undefined {

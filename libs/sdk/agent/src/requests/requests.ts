@@ -43,6 +43,7 @@ export class Requests {
   private readonly readsGraphql = isEnabled('graphql');
   private readonly statuses = new Statuses();
   private unmatched = 0;
+  private hasReadSources = false;
   private servers: WeakSet<RequestSource> | null = null;
   /** When a request has last failed before it reached a route. */
   private unroutedAtMs = -Infinity;
@@ -102,6 +103,7 @@ export class Requests {
   /** Counts the requests that hang by now, and returns the routes that fail. */
   take(): RouteReport[] {
     const nowMs = this.nowMs();
+    this.hasReadSources = false;
     for (const one of this.uncounted)
       if (one.work.startedMs < nowMs - PROMPT_MS && (waitsForClient(one) || isExport(one))) one.work.isTimed = false;
     const isHung = (one: Exchange): boolean =>
@@ -152,12 +154,14 @@ export class Requests {
     return this.shown([work.name ?? (open && routeOf(open)) ?? []].flat()).map(shownWork)[0];
   }
 
-  /** The names under which routes may leave the process. Source files are read only while a name lacks evidence. */
+  /** The names under which routes may leave the process. While one lacks evidence, each heartbeat reads source files once. */
   private shown(routes: readonly string[]): string[] {
     const { sourceSegments } = this;
     const evidenceOf = (route: string) => (declaredSegments.covers(route) ? declaredSegments : sourceSegments);
-    if (!routes.every((route) => evidenceOf(route).covers(route)))
+    if (!this.hasReadSources && !routes.every((route) => evidenceOf(route).covers(route))) {
+      this.hasReadSources = true;
       for (const code of this.sources.next()) sourceSegments.addSource(code);
+    }
     return routes.map((route) => evidenceOf(route).shown(route));
   }
 
