@@ -29,6 +29,9 @@ export class MemberRecord {
   private readonly confirmed = new ConfirmedLatency();
   private failuresInARow = 0;
   private failedAtMs = Number.NEGATIVE_INFINITY;
+  private failingSinceMs = Number.NEGATIVE_INFINITY;
+  /** It could not be reached, while another member answered. So the caller's own network is not the cause. */
+  private isUnreachableAlone = false;
   private ejections = 0;
   private ejectedUntilMs = Number.NEGATIVE_INFINITY;
   /** Requests in flight that were sent since the last response, and the time of the first. */
@@ -56,7 +59,8 @@ export class MemberRecord {
     this.confirmed.observe(latencyMs, nowMs, config.latencyMemoryMs);
   }
 
-  finished(outcome: Outcome, nowMs: number, config: RoutingConfig): void {
+  /** `anyResponseMs`: when any member of the service last began a response. */
+  finished(outcome: Outcome, nowMs: number, anyResponseMs: number, config: RoutingConfig): void {
     this.inflight = Math.max(0, this.inflight - 1);
     this.unanswered = Math.min(this.unanswered, this.inflight);
     switch (outcome) {
@@ -68,6 +72,7 @@ export class MemberRecord {
       case 'unreachable':
       case 'broken':
         this.failed(nowMs, config);
+        this.isUnreachableAlone = outcome === 'unreachable' && anyResponseMs > this.failingSinceMs;
         break;
       case 'abandoned':
         break;
@@ -105,8 +110,12 @@ export class MemberRecord {
   delayMs(nowMs: number, config: RoutingConfig): number {
     const observedMs = this.confirmed.at(nowMs, config.latencyMemoryMs);
     const waitingMs = this.unanswered > 0 ? nowMs - this.unansweredSinceMs : 0;
-    const isForgiven = nowMs - this.failedAtMs >= (config.ejectMs * 2 ** Math.min(this.failuresInARow, 4)) / 4;
-    return Math.max(LATENCY_MS_MIN, observedMs, waitingMs) / (isForgiven ? 1 : this.trust());
+    return Math.max(LATENCY_MS_MIN, observedMs, waitingMs) / (this.isForgiven(nowMs, config) ? 1 : this.trust());
+  }
+
+  /** A request would only be retried at a peer, so this member cannot relieve one, however slow or busy that is. */
+  isBackingOff(nowMs: number, config: RoutingConfig): boolean {
+    return this.isUnreachableAlone && this.failuresInARow >= config.failureCountMax && !this.isForgiven(nowMs, config);
   }
 
   /** When the first request since the last response was sent; null if none is waiting. */
@@ -122,8 +131,13 @@ export class MemberRecord {
     return nowMs - this.unansweredSinceMs >= toleranceMs;
   }
 
+  private isForgiven(nowMs: number, { ejectMs }: RoutingConfig): boolean {
+    return nowMs - this.failedAtMs >= (ejectMs * 2 ** Math.min(this.failuresInARow, 4)) / 4;
+  }
+
   /** Requests already on their way when it was ejected fail too; they do not lengthen the ejection. */
   private failed(nowMs: number, config: RoutingConfig): void {
+    if (this.failuresInARow === 0) this.failingSinceMs = nowMs;
     this.failuresInARow += 1;
     this.failedAtMs = nowMs;
     if (this.failuresInARow < config.failureCountMax || nowMs < this.ejectedUntilMs) return;

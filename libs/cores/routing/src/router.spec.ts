@@ -280,6 +280,35 @@ test('of two members a dead one soon gets next to nothing although it cannot be 
   expect(shares(router)['a'] ?? 0).toBeLessThan(0.1);
 });
 
+describe('a member that cannot be reached, and cannot be ejected', () => {
+  function answer(router: Router, nodeId: string, latencyMs: number, nowMs: number): void {
+    router.started(nodeId, nowMs - latencyMs);
+    router.responded({ nodeId, incarnation: 1, latencyMs, nowMs });
+    router.finished({ nodeId, incarnation: 1, outcome: 'answered', nowMs });
+  }
+
+  test.each([0, 100])('is not preferred to a slow peer with %d requests in flight, and is tried again', (inflight) => {
+    const router = routerOf(member('a'), member('b'));
+    for (let nowMs = 0; nowMs < 1000; nowMs++) for (const nodeId of ['a', 'b']) answer(router, nodeId, 1, nowMs);
+    for (let nowMs = 1200; nowMs <= 3000; nowMs += 200) {
+      fail(router, 'a', 1, nowMs - 200);
+      answer(router, 'b', 200, nowMs);
+    }
+    for (let n = 0; n < inflight; n++) router.started('b', 3000);
+    expect(shares(router, { nowMs: 3000 })).toEqual({ b: 1 });
+    expect(chosen(router, { nowMs: 3000, tried: new Set(['b']) })).toBe('a');
+    expect(shares(router, { nowMs: 11_000 })['a']).toBeGreaterThan(0);
+  });
+
+  test('helps the first one that answers again, if nobody could be reached', () => {
+    const router = routerOf(member('a'), member('b'));
+    for (const nodeId of ['a', 'b']) fail(router, nodeId, 5, 1000);
+    answer(router, 'b', 10, 1100);
+    for (let n = 0; n < 100; n++) router.started('b', 1100);
+    expect(chosen(router, { nowMs: 1100 })).toBe('a');
+  });
+});
+
 test('an idle cluster is used in proportion to health', () => {
   const got = shares(
     routerOf(

@@ -190,7 +190,7 @@ export class Router {
     const { nodeId, outcome, nowMs, status = 200, caller = null } = request;
     const record = this.recordOf(request);
     if (record === null) return;
-    record.finished(outcome, nowMs, this.config);
+    record.finished(outcome, nowMs, this.lastResponseMs, this.config);
     if (outcome === 'answered' || outcome === 'broken')
       record.results.note(outcome === 'broken' ? null : status, nowMs, caller);
     if (!record.results.isQuiet) this.doubted.set(nodeId, record);
@@ -285,7 +285,9 @@ export class Router {
   }
 
   private pick(all: readonly Weighted[], request: ChooseRequest, random: Random): Candidate | null {
-    const trusted = this.doubted.size === 0 ? all : this.thinned(all, request.nowMs, random);
+    const reachable = all.filter(({ record }) => !record.isBackingOff(request.nowMs, this.config));
+    const usable = reachable.length > 0 ? reachable : all;
+    const trusted = this.doubted.size === 0 ? usable : this.thinned(usable, request.nowMs, random);
     return this.drawTwo(this.preferZone(trusted, request.zone), request, random);
   }
 
