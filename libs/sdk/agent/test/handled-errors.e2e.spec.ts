@@ -85,6 +85,17 @@ test.each([
   expect(program.coordinator.exits.map((one) => [one.service, one.handled?.error])).toEqual([['mailer', error]]);
 });
 
+test('a warning from the shutdown does not replace the error that led to the exit', async () => {
+  const program = await start(
+    {
+      'main.cjs': `console.error(new RangeError('sold out')); console.warn(new Error('pool closed')); process.exit(2);`,
+    },
+    { env: { MUSTER_SERVICE: 'mailer' } },
+  );
+  expect(await program.ended()).toBe(2);
+  expect(program.coordinator.exits.map((one) => one.handled?.error)).toEqual(['RangeError: sold out']);
+});
+
 test('an imported driver without an integration is named', async () => {
   const program = await start({
     'main.cjs': `${SERVER} server.on('listening', () => import('./node_modules/postgres/a.mjs').then((it) => it.open(server.address().port)));`,

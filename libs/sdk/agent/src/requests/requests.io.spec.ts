@@ -6,6 +6,7 @@ import { performance } from 'node:perf_hooks';
 import { until } from '@muster/testing';
 import { Operations } from '../vitals/operations.js';
 import { Requests } from './requests.js';
+import { guessedPattern } from './route-names.js';
 
 let nowMs = 0;
 let requests: Requests;
@@ -177,4 +178,18 @@ test('a small upload that arrives slowly is not timed', async () => {
   await request.toArray();
   await once(response.end(), 'close');
   expect(requests.routes.durations.take((nowMs += 2000))).toMatchObject([{ untimed: 1 }]);
+});
+
+test('however many names lack evidence, a heartbeat reads source files once', () => {
+  let reads = 0;
+  const own = new Requests(new Operations(), true, () => nowMs, {
+    *next() {
+      yield `read ${++reads}`;
+    },
+  });
+  for (const beat of [1, 2]) {
+    own.take();
+    for (const path of ['/ada', '/bob']) own.nameOf({ name: `GET ${guessedPattern(path)}` });
+    expect(reads).toBe(beat);
+  }
 });
