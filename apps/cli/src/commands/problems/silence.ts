@@ -1,7 +1,8 @@
 /** `muster ack`, `expect`, `maintenance` and `unsilence`. */
-import type { ClusterProblems, SilenceResult } from '@muster/contracts';
+import type { CallTarget, ClusterProblems, SilenceResult } from '@muster/contracts';
 import { capital, formatNames, plain } from '@muster/explain';
 import { readStatus } from '../../cluster-client/cluster-client.js';
+import { readDependencies } from '../../cluster-client/dependencies-client.js';
 import { postAction } from '../../cluster-client/post-action.js';
 import { readProblemsWithSilences } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
@@ -58,10 +59,22 @@ function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }:
 
 /** A mistyped name would silence nothing. It is not refused, because the service may join later. */
 async function doubtsAbout(context: CliContext, options: ClusterOptions, key = ''): Promise<string[]> {
-  if (!key.startsWith('service/')) return [];
-  const read = await readStatus(urlsFor(context, options), tokenFor(context, options)).catch(() => null);
-  if (read === null || Object.values(read.status.membership).some(({ service }) => service === nameIn(key))) return [];
-  return [`But no service is called '${nameIn(key)}' now: check the name. A dependency needs its port, as in db:5432.`];
+  if (!/^(?:service|dependency)\//.test(key)) return [];
+  const [name, token] = [nameIn(key), tokenFor(context, options)];
+  const read = await readStatus(urlsFor(context, options), token).catch(() => null);
+  if (read === null) return [];
+  if (key.startsWith('dependency/')) return doubtsAboutAddress(key, await readDependencies(read.url, token));
+  if (Object.values(read.status.membership).some(({ service }) => service === name)) return [];
+  return [`But no service is called '${name}' now: check the name. A dependency needs its port, as in db:5432.`];
+}
+
+function doubtsAboutAddress(key: string, known: readonly CallTarget[]): string[] {
+  if (known.length === 0 || known.some((one) => one.key === key || one.aliases?.includes(key))) return [];
+  const names = formatNames(
+    known.map((one) => nameIn(one.key)),
+    10,
+  );
+  return [`But no service calls '${nameIn(key)}' now: check the address. They call ${names}.`];
 }
 
 const readKnown = (context: CliContext, options: ClusterOptions): Promise<ClusterProblems> =>

@@ -82,3 +82,17 @@ test.each([
   const { code, text } = await run('maintenance web', { ...status, silence: { ...silence, kind: 'maintenance' } });
   expect([code, text.includes("no service is called 'web'")]).toEqual([EXIT.ok, isDoubted]);
 });
+
+test.each([
+  ['db:5432', false],
+  ['10.0.0.7:5432', false],
+  ['postgres:5432', true],
+])('maintenance of %s doubts the address: %s', async (address, isDoubted) => {
+  const status = { totalNodes: 0, healthyNodes: 0, hasQuorum: true, membership: {} };
+  const { code, text } = await run(`maintenance ${address}`, {
+    ...status,
+    dependencies: [{ key: 'dependency/db:5432', aliases: ['dependency/10.0.0.7:5432'] }],
+    silence: { ...silence, kind: 'maintenance', key: `dependency/${address}` },
+  });
+  expect([code, /check the address\.\sThey\scall\sdb:5432/.test(text)]).toEqual([EXIT.ok, isDoubted]);
+});

@@ -1,19 +1,9 @@
 /** The dependencies that `muster services` lists below the services. */
-import type { CallTarget, ClusterDependencies } from '@muster/contracts';
+import type { CallTarget } from '@muster/contracts';
 import { aliasSentence, formatCalls, summaryOfHosts, targetStateOf } from '@muster/explain';
-import { getJson, type Token } from '../../cluster-client/http-json.js';
 import { layOutTable, wrap } from '../../terminal/layout.js';
 import { printable } from '../../terminal/printable.js';
 import type { Terminal } from '../../terminal/terminal.js';
-
-const ANSWER_MS_MAX = 3000;
-
-/** Empty if the cluster is older, or no coordinator answers. */
-export async function readDependencies(url: string, token: Token): Promise<CallTarget[]> {
-  const answer = await getJson(`${url}/cluster/dependencies`, ANSWER_MS_MAX, { token }).catch(() => null);
-  const { dependencies } = Object(answer?.body) as Partial<ClusterDependencies>;
-  return Array.isArray(dependencies) ? dependencies : [];
-}
 
 export function printDependencies(terminal: Terminal, all: readonly CallTarget[]): void {
   if (all.length === 0) return;

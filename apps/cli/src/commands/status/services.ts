@@ -3,6 +3,7 @@ import type { ClusterServices } from '@muster/contracts';
 import { type ShownService, withProblems } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
+import { readDependencies } from '../../cluster-client/dependencies-client.js';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
@@ -11,7 +12,7 @@ import { tokenFor } from '../../options/credentials.js';
 import { layOutTable } from '../../terminal/layout.js';
 import type { Terminal } from '../../terminal/terminal.js';
 import { paintServiceState } from '../../terminal/timeline.js';
-import { printDependencies, readDependencies } from './dependencies.js';
+import { printDependencies } from './dependencies.js';
 
 const PROBLEMS_MS_MAX = 3000;
 
