@@ -29,6 +29,7 @@ import { Ago, Moment, formatDayAndMinute } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { PAGE } from '../../paths.js';
 import { Callers } from '../service/observed.js';
+import { splitAdvice } from './advice.js';
 import { Muting } from './muting.js';
 import styles from './page.module.css';
 import { Path } from './path.js';
@@ -96,6 +97,7 @@ interface FoundProps {
 function Found({ problem, all, requestedKey, onChange, children }: FoundProps): ReactNode {
   const { key, advice, closedAtUnixMs, partOf, service, group, kafka } = problem;
   const isOpen = closedAtUnixMs === undefined;
+  const [adviceText, sql] = splitAdvice(advice);
   const isDependency = key.startsWith('dependency/');
   const [first = null, second = null] = logsOf(problem);
   const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
@@ -119,7 +121,9 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
         <div className={styles.pair}>
           {isOpen ? (
             <Section title="What to do">
-              <p className={styles.text}>{advice}</p>
+              <p className={styles.text}>
+                {adviceText} {sql && <code className={styles.sql}>{sql}</code>}
+              </p>
             </Section>
           ) : null}
           <Section title="Where to look">
