@@ -144,6 +144,11 @@ describe('a slowdown', () => {
     expect(play(queries(4, 300), of(...top)).title).toBe(`${NAME} is slow`),
   );
 
+  test('by more queries names none, if most have no name', () =>
+    expect(play(queries(400, 2), of(each('SELECT orders', 2), each('', 2, { n: 2970 }))).reason).not.toContain(
+      'commonest',
+    ));
+
   test('by more queries says which', () =>
     expect(play(queries(400, 2), of(each('SELECT orders', 2), each('SELECT lines', 2, { n: 2970 }))).reason).toContain(
       'Its commonest query is SELECT lines: 99%',

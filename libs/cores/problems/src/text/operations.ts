@@ -97,13 +97,10 @@ const callsOf = (service: string, target: Target | undefined): Calls[] =>
 export function commonestSentence(service: string, target: Target, facts: Facts): string {
   const all = timedOf(callsOf(service, target), facts);
   const [most] = all.filter(({ of }) => of !== '').sort((a, b) => b.n - a.n);
-  if (most === undefined) return '';
-  return `Its commonest ${nounsOf(target)[0]} is ${most.of}: ${formatShare(
-    per(
-      most.n,
-      sumOf(all, ({ n }) => n),
-    ),
-  )} of all that ${service} makes.`;
+  // The rest has no name, and may hide a commoner one.
+  if (most === undefined || all.some(({ n }) => n > most.n)) return '';
+  const count = sumOf(all, ({ n }) => n);
+  return `Its commonest ${nounsOf(target)[0]} is ${most.of}: ${formatShare(per(most.n, count))} of all that ${service} sends there.`;
 }
 
 export function holderSentence(service: string, target: Target | undefined): string {
