@@ -207,7 +207,11 @@ export class CallTable {
     // Another broker of a Kafka cluster may stand in.
     const isReplaced =
       this.brokers.has(sockets[0]?.address ?? '') && this.brokerAnsweredAtMs >= sinceMs - BROKER_IDLE_MS;
-    return driver ?? (isAway && !isReplaced ? sockets[0] : undefined);
+    if (driver !== undefined || isReplaced) return driver;
+    if (isAway) return sockets[0];
+    // A broker that shuts down closes its sockets without an error, and the driver pauses before it connects again.
+    const isClosed = sockets.every((one) => one.sockets()?.hasOpen === false);
+    return isClosed ? all.find((one) => one.scheme !== 'tcp' && one.isFailing) : undefined;
   }
 
   /** A driver that retries or queues has no error yet, so the error of its sockets explains why its calls wait. */

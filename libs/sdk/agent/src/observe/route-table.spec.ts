@@ -178,6 +178,24 @@ test('a message that is refused while its broker is away has failed on that', ()
   expect(failures).toMatchObject({ class: 'connect', via: 'tcp://nats:4222' });
 });
 
+test.each([
+  ['has not connected again', true, 'amqp://rabbit:5672'],
+  ['has connected again', false, ''],
+])('a message is refused after its broker has closed the connection, and the driver %s', (_, destroyed, via) => {
+  const address = 'rabbit:5672';
+  table.target('tcp', address);
+  table
+    .socketsTo(address)
+    .advance({ socket: { destroyed }, address, step: 'connect', sinceMs: nowMs }, undefined, nowMs);
+  table.target('amqp', address).add(nowMs, 1, { class: 'connect', code: '320' });
+  nowMs += 2000;
+  const failures = request(() => {
+    table.send('nest a', { brokers: [address] }, { failureOf: () => undefined }).failed('Connection lost');
+    return thrown('Connection lost');
+  });
+  expect(failures).toMatchObject({ via });
+});
+
 describe('a request that hangs beside a driver that is not observed', () => {
   afterEach(() => void (CallTable.current = null));
 
