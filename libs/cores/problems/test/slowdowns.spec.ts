@@ -454,6 +454,22 @@ describe('a caller that still tries a member that is down', () => {
   });
 });
 
+test.each([
+  [3, queries(130), SLOW_DB],
+  [30, queries(20, 4, 120), 'orders is slow: more traffic than usual'],
+])(
+  'a server shares its name with five quiet workers, and has %d requests a second in place of 3',
+  (perSecond, piece, title) => {
+    world = new TimedWorld();
+    world.start('orders', 6);
+    does({ route: 'job mail' }, 0.1);
+    does(queries(), 3, 'orders-1');
+    world.run(180);
+    does(piece, perSecond, 'orders-1');
+    expect(after(90)).toEqual([title]);
+  },
+);
+
 test('services that starve on one host have one problem', () => {
   begin({ tags: { host: 'node-3' } });
   world.start('web', 1, { tags: { host: 'node-3' } });

@@ -73,6 +73,7 @@ class Process {
 }
 
 export class TimedWorld extends World {
+  /** By member, or else by service. */
   readonly programs: Record<string, Program> = {};
   /** Of the processes that start from now on. */
   environment: Environment | undefined;
@@ -102,7 +103,8 @@ export class TimedWorld extends World {
     const gap = (): number => -Math.log(this.random());
     for (let second = 0; second < seconds; second++) {
       for (const [nodeId, process] of this.processes) {
-        const { perSecond, piece, results } = this.programs[this.members.get(nodeId)!.service]!;
+        const { perSecond, piece, results } =
+          this.programs[nodeId] ?? this.programs[this.members.get(nodeId)!.service]!;
         for (let at = gap(); at < perSecond; at += gap())
           process.add(piece(nodeId, process.age), 0.7 + 0.6 * this.random());
         this.report(nodeId, {

@@ -2,7 +2,7 @@
 import { concurrencyOf, GROWN_TIMES, isHandler, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { type AddedTime, addedTimeOf, type Comparison, growthOf, meanMsOf, rateOf } from './added-time.js';
+import { type AddedTime, addedTimeOf, type Comparison, growthOf, meanMsOf, per, rateOf } from './added-time.js';
 
 export interface Breakdown extends AddedTime {
   readonly service: Service;
@@ -42,8 +42,11 @@ export function breakdownOf(
     now: recent.n > 0 ? recent : baselines.load.since(fromMs, worst && nodeIds),
     usual: worst?.isAgainstPeers ? baselines.load.since(recentMs, peerIds) : baselines.load.before(fromMs),
   };
+  // The usual load is the mean of all members, also of those that never do this work, such as a server's quiet workers.
+  const rateAmong = (ids?: ReadonlySet<string>): number => rateOf(baselines.load.since(recentMs, ids));
+  const skew = worst?.isAgainstPeers ? 1 : Math.max(1, per(rateAmong(new Set([...nodeIds, ...peerIds])), rateAmong()));
   return {
-    ...addedTimeOf(worst ? slow : [load], load, (url) => topology.targetAt(url, service)),
+    ...addedTimeOf(worst ? slow : [load], load, skew, (url) => topology.targetAt(url, service)),
     service,
     slow,
     sinceMs: fromMs,
