@@ -107,9 +107,14 @@ export const isAcknowledgement = ({ change, problem: { acknowledged }, lastSent 
 export const isUnacknowledged = ({ problem, lastSent }: ProblemNotification): boolean =>
   problem.acknowledged === undefined && lastSent?.acknowledgedAtUnixMs !== undefined;
 
-/** Calls fail a little before enough work does. Such a warning waits longer, so that no page follows a second later. */
+/**
+ * Calls fail a little before enough work does, and a member that has just restarted has made none yet. Such a warning
+ * waits longer, so that no page follows a second later.
+ */
 const openingWaitMsOf = ({ kind, severity, affected }: Problem, waitMs: number): number =>
-  waitMs > 0 && kind === 'failing' && affected !== undefined && !isPage(severity) ? waitMs + SETTLING_MS : waitMs;
+  waitMs > 0 && (kind === 'failing' || kind === 'back') && affected !== undefined && !isPage(severity)
+    ? waitMs + SETTLING_MS
+    : waitMs;
 
 function isMutedFor(
   { key, aliases = [], service, cause, affected = [] }: Problem,
