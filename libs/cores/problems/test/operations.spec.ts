@@ -149,6 +149,11 @@ describe('a slowdown', () => {
       'commonest',
     ));
 
+  test('does not name a quick operation for being frequent', () => {
+    const top = [each('SELECT users', 2, { n: 90_000, ms: 180_000 }), each('UPDATE a', 600), each('UPDATE b', 500)];
+    expect(play(queries(4, 300), of(...top)).reason).not.toContain('SELECT users');
+  });
+
   test('by more queries says which', () =>
     expect(play(queries(400, 2), of(each('SELECT orders', 2), each('SELECT lines', 2, { n: 2970 }))).reason).toContain(
       'Its commonest query is SELECT lines: 99%',

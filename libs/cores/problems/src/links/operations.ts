@@ -86,6 +86,8 @@ export function slowOperationOf(
   );
   const [slow] = slower;
   if (!slow?.of) return undefined;
+  // Unless its service gets some quick answers, the delay may lie on the way to the server.
+  if (all.every((one) => one.service !== slow.service || meanMsOf(one) > limitMs)) return undefined;
   const isOwn = ({ of }: Timed): boolean => (tableOf(of) ?? of) === (tableOf(slow.of) ?? slow.of);
   // An overloaded server still answers BEGIN at once.
   const others = all.filter((one) => !isOwn(one) && (tableOf(one.of) !== undefined || tableOf(slow.of) === undefined));

@@ -65,8 +65,9 @@ export function slowDetailOf(target: Target, limitMs: number, routes: readonly s
   if (found === undefined) {
     const most = mostOf(all);
     const isAll = all.length > 1 && all.every((one) => meanMsOf(one) > limitMs);
-    const share = most && `Most of the time goes to ${most.of}, such as from ${formatOwner(most)}.`;
-    return { reason: isAll ? `All kinds of ${many} are slow.` : (share ?? '') };
+    const share =
+      most && meanMsOf(most) > limitMs && `Most of the time goes to ${most.of}, such as from ${formatOwner(most)}.`;
+    return { reason: isAll ? `All kinds of ${many} are slow.` : share || '' };
   }
   const { slow, quickMs } = found;
   const usually = slow.usualMs === undefined ? '' : `, usually ${formatMs(slow.usualMs)}`;
