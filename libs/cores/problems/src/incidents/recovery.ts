@@ -129,6 +129,9 @@ export function memoryAfter({ incidents }: Outlook, context: Context): Memory {
       return service && (slowWorkOf(service, facts).length > 0 || isAfterFailure(service, context));
     }),
   );
+  // Until a member serves again, no new work replaces the samples of the failure.
+  for (const [key, { by }] of past.heldUp)
+    if (topology.serviceAt(key)?.servingCount === 0) heldUp.set(key, { by, atUnixMs: facts.nowUnixMs });
   for (const { key: by, causes, symptoms, victims, recovering } of incidents) {
     const now = { by, atUnixMs: facts.nowUnixMs };
     for (const { key } of [...victims.filter((one) => effectOf(one) > 0), ...recovering]) harmed.set(key, now);
