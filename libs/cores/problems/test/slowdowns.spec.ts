@@ -455,11 +455,11 @@ describe('a caller that still tries a member that is down', () => {
 });
 
 test.each([
-  [3, queries(130), SLOW_DB],
-  [30, queries(20, 4, 120), 'orders is slow: more traffic than usual'],
+  [3, queries(130), SLOW_DB, /usually 2 ms/],
+  [30, queries(20, 4, 120), 'orders is slow: more traffic than usual', /a second, usually (2\.[7-9]|3)\b/],
 ])(
   'a server shares its name with five quiet workers, and has %d requests a second in place of 3',
-  (perSecond, piece, title) => {
+  (perSecond, piece, title, usual) => {
     world = new TimedWorld();
     world.start('orders', 6);
     does({ route: 'job mail' }, 0.1);
@@ -467,6 +467,7 @@ test.each([
     world.run(180);
     does(piece, perSecond, 'orders-1');
     expect(after(90)).toEqual([title]);
+    expect(world.open[0]?.reason).toMatch(usual);
   },
 );
 

@@ -62,11 +62,11 @@ function largest(factors: readonly (readonly [Fault, number])[]): Fault | undefi
   return times >= GROWN_TIMES ? fault : undefined;
 }
 
-/** `load`: all work of the same processes. `skew`: how many times its usual rate they have without more traffic. */
+/** `load`: all work of the same processes. `rate`: how much of it comes in a millisecond. */
 export function addedTimeOf(
   slow: readonly Comparison[],
   load: Comparison,
-  skew: number,
+  rate: Comparison<number>,
   targetAt: (url: string) => Target | undefined,
 ): AddedTime {
   const [work, all] = [normalized(slow), normalized([load])];
@@ -76,7 +76,7 @@ export function addedTimeOf(
     concurrencyOf(load.usual),
     sumOf(slow, ({ usual }) => concurrencyOf(usual)),
   );
-  const traffic = Math.max(growthOf(load, rateOf) / skew, per(work.usual.ms, usualMs));
+  const traffic = Math.max(growthOf(rate, Number), per(work.usual.ms, usualMs));
   const isBusy = work.now.busyMs - work.usual.busyMs >= BUSY_SHARE * addedMs;
   // A thread that has been woken, and gets no CPU, still counts as idle.
   const isQueued = all.now.runQueueMs - all.usual.runQueueMs >= BUSY_SHARE * Math.min(1, addedMs);

@@ -10,6 +10,8 @@ export interface Breakdown extends AddedTime {
   readonly slow: readonly SlowWork[];
   readonly sinceMs: number;
   readonly load: Comparison;
+  /** Of all work of one such member, per millisecond. */
+  readonly rate: Comparison<number>;
   readonly members: readonly Watched[];
   readonly peers: readonly Watched[];
 }
@@ -44,13 +46,15 @@ export function breakdownOf(
   };
   // The usual load is the mean of all members, also of those that never do this work, such as a server's quiet workers.
   const rateAmong = (ids?: ReadonlySet<string>): number => rateOf(baselines.load.since(recentMs, ids));
-  const skew = worst?.isAgainstPeers ? 1 : Math.max(1, per(rateAmong(new Set([...nodeIds, ...peerIds])), rateAmong()));
+  const skew = worst && !worst.isAgainstPeers ? per(rateAmong(new Set([...nodeIds, ...peerIds])), rateAmong()) : 1;
+  const rate = { now: rateOf(load.now), usual: rateOf(load.usual) * Math.max(1, skew) };
   return {
-    ...addedTimeOf(worst ? slow : [load], load, skew, (url) => topology.targetAt(url, service)),
+    ...addedTimeOf(worst ? slow : [load], load, rate, (url) => topology.targetAt(url, service)),
     service,
     slow,
     sinceMs: fromMs,
     load,
+    rate,
     members: worst ? all.filter(({ nodeId }) => nodeIds.has(nodeId)) : all,
     peers: all.filter(({ nodeId }) => peerIds.has(nodeId)),
   };

@@ -243,10 +243,11 @@ function ofCalls(breakdown: Breakdown, wait: Wait): Parts {
 }
 
 function ofProcess(breakdown: Breakdown): Parts {
-  const { fault, load, wait, isBlocked } = breakdown;
+  const { fault, load, rate, wait, isBlocked } = breakdown;
   const service = breakdown.service.name;
   const noun = workNounOf(breakdown);
-  const route = breakdown.slow.slice(0, 1).find((one) => growthOf(one, rateOf) > growthOf(load, rateOf));
+  const route = breakdown.slow.slice(0, 1).find((one) => growthOf(one, rateOf) > growthOf(rate, Number));
+  const traffic = route ? { now: rateOf(route.now), usual: rateOf(route.usual) } : rate;
   const shareOf = (field: 'gcMs' | 'runQueueMs'): string =>
     against(breakdown, load, (one) => formatPart(one[field], one.spanMs), ' of the time');
   switch (fault) {
@@ -271,7 +272,7 @@ function ofProcess(breakdown: Breakdown): Parts {
     case 'traffic':
       return [
         'more traffic than usual',
-        `A member handles ${against(breakdown, route ?? load, (one) => formatMean(1000 * rateOf(one)), ` ${breakdown.slow.length === 0 ? 'requests or messages' : `${noun}s`}${route ? ' of that kind' : ''} a second`)}. ${wait ? `${formatShareOf(breakdown, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
+        `A member handles ${against(breakdown, traffic, (one) => formatMean(1000 * one), ` ${breakdown.slow.length === 0 ? 'requests or messages' : `${noun}s`}${route ? ' of that kind' : ''} a second`)}. ${wait ? `${formatShareOf(breakdown, wait)} is spent waiting for ${wait.target.name}.` : ''}`,
         `Find out where the traffic comes from. If it is wanted, ${wait ? `look at the capacity of ${wait.target.name}, and at the pool` : `add members to ${service}`}.`,
       ];
     case 'target':
