@@ -6,7 +6,7 @@ export const affectedIn = ({ affected }: Problem, key: string): Affected | undef
   affected?.find((one) => one.key === key);
 
 /** Whether that is its key, or the key of another address of its cause. */
-export const hasKey = (problem: Problem, key: string): boolean =>
+export const hasKey = (problem: Pick<Problem, 'key' | 'aliases'>, key: string): boolean =>
   problem.key === key || problem.aliases?.includes(key) === true;
 
 /**

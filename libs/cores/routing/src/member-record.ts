@@ -85,8 +85,8 @@ export class MemberRecord {
   }
 
   /**
-   * Weight factor for consecutive failures. 0..1. It helps where ejection is not allowed: of two members, a dead one
-   * gets every 17th request after three failures, not every second one.
+   * Weight factor for consecutive failures. 0..1. It helps where ejection is not allowed: of two equally fast
+   * members, one that fails gets every 17th request after three failures. An unreachable one also backs off.
    */
   trust(): number {
     return 1 / (1 + Math.min(this.failuresInARow, 8)) ** 2;

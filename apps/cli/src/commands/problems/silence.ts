@@ -1,6 +1,6 @@
 /** `muster ack`, `expect`, `maintenance` and `unsilence`. */
 import type { CallTarget, ClusterProblems, SilenceResult } from '@muster/contracts';
-import { capital, formatNames, plain } from '@muster/explain';
+import { capital, formatNames, hasKey, plain } from '@muster/explain';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
 import { postAction } from '../../cluster-client/post-action.js';
@@ -69,7 +69,7 @@ async function doubtsAbout(context: CliContext, options: ClusterOptions, key = '
 }
 
 function doubtsAboutAddress(key: string, known: readonly CallTarget[]): string[] {
-  if (known.length === 0 || known.some((one) => one.key === key || one.aliases?.includes(key))) return [];
+  if (known.length === 0 || known.some((one) => hasKey(one, key))) return [];
   const names = formatNames(
     known.map((one) => nameIn(one.key)),
     10,

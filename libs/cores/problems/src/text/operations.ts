@@ -97,9 +97,9 @@ const callsOf = (service: string, target: Target | undefined): Calls[] =>
 
 export function commonestSentence(service: string, target: Target, facts: Facts): string {
   const all = timedOf(callsOf(service, target), facts);
-  const [most] = all.filter(({ of }) => of !== '').sort((a, b) => b.n - a.n);
+  const [most] = all.toSorted((a, b) => b.n - a.n);
   // The rest has no name, and may hide a commoner one.
-  if (most === undefined || all.some(({ n }) => n > most.n)) return '';
+  if (!most?.of) return '';
   const count = sumOf(all, ({ n }) => n);
   return `Its commonest ${nounsOf(target)[0]} is ${most.of}: ${formatShare(per(most.n, count))} of all that ${service} sends there.`;
 }
