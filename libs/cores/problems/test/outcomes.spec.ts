@@ -209,6 +209,20 @@ describe('the share of failures', () => {
     expect(world.sent).toContain('closed dependency/db:5432');
   });
 
+  test.each([5, 0.5])('that rises on another route does not reopen an outage, at %d requests a second', (rate) => {
+    const well = { 'GET /a': failing(0, 2 * rate), 'GET /b': failing(0, rate), [DB]: { 200: 5 } };
+    const world = shop(well, 600);
+    world.change('shop', { 'GET /b': failing(1, rate, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
+    world.run(45, 5);
+    world.change('shop', { ...well, 'GET /a': failing(0.1, 2 * rate) });
+    world.run(600, 5);
+    expect(world.sent.filter((one) => one.includes('opened'))).toEqual([
+      'opened dependency/db:5432',
+      'opened service/shop',
+    ]);
+    expect(world.sent).toContain('closed dependency/db:5432');
+  });
+
   test('of a blamed version becomes the usual too', () => {
     const world = new World();
     const versions = ['1', '2'].map((version) => world.add('shop', 2, { tags: { version } }));

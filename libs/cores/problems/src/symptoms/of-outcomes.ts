@@ -26,7 +26,7 @@ export function ofRises(service: Service, { facts }: Context): RiseSymptom[] {
     const { rise, recent, usualShare } = failures;
     if (rise?.isLasting || ofAll === undefined || !isInTotals(name)) return rise;
     const isPart =
-      failures.sinceFailureMs < ofAll.ms &&
+      failures.isFailingWithin(ofAll.ms) &&
       recent.failed >= FAILURES_MIN &&
       failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
     return isPart ? { ...ofAll, ...recent, usualShare } : rise;

@@ -59,7 +59,8 @@ const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
   fnv1a([known, code, at.replace(/:\d+/, '')].join());
 
 export class FailureShare {
-  sinceFailureMs = 0;
+  private sinceFailureMs = 0;
+  private sinceFailureCount = 0;
   private readonly ofCurrent = new LeadingError();
   private readonly ofHeld = new LeadingError();
   private latest: Failures | undefined;
@@ -98,6 +99,13 @@ export class FailureShare {
     return high.length < RISE.until
       ? undefined
       : { ...totalOf(held), usualShare, latestShare, isFromStart: usual.count === 0, isLasting: risenMs > 0 };
+  }
+
+  /** Whether it has failed within that time, and too little has succeeded since to show that this is over. */
+  isFailingWithin(ms: number): boolean {
+    const { count, failed } = this.recent;
+    const shareBefore = failed / Math.max(1, count - this.sinceFailureCount);
+    return this.sinceFailureMs < ms && shareBefore * this.sinceFailureCount < STOPPED.missing;
   }
 
   /** Takes the commonest error of a member's last seconds. */
@@ -147,6 +155,7 @@ export class FailureShare {
     current.failed += failed;
     current.ms += ms;
     this.sinceFailureMs = failed > 0 ? 0 : this.sinceFailureMs + ms;
+    this.sinceFailureCount = failed > 0 ? 0 : this.sinceFailureCount + count;
     if (state.risenMs > 0 && this.hasStopped({ count, failed, ms })) this.endRise();
     if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
     this.current = noPeriod();
