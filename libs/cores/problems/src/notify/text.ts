@@ -7,6 +7,7 @@ import {
   isAccepted,
   plain,
   formatCount,
+  formatReturns,
   formatSeconds,
 } from '@muster/explain';
 import { NO_ZONE } from '../topology/members.js';
@@ -157,9 +158,7 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
   const before = earlier === undefined ? '' : `Before that: ${earlier}.`;
   const outlasts = problem.timeline?.findLast(({ text }) => text === AFTER_MAINTENANCE || text === AFTER_EXPECTED);
   const again =
-    problem.returns === undefined
-      ? ''
-      : `It comes and goes: it has returned ${formatCount(problem.returns.count, 'time')}.`;
+    problem.returns === undefined ? '' : `It comes and goes: it has returned ${formatReturns(problem.returns)}.`;
   return linked(
     `${SIGNS[severity]}${note}${key}: ${title}`,
     [
