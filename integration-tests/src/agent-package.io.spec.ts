@@ -26,6 +26,15 @@ test('require and import give the same agent and the same client', async () => {
   expect(printed).toBe('true true Agent null\n');
 });
 
+test('it loads without __filename and __dirname, as in a bundle that is an ES module', async () => {
+  const printed =
+    await run(`require('node:module').wrap = (code) => '((exports, require, module) => {' + code + '\\n})';
+    delete globalThis.__filename;
+    delete globalThis.__dirname;
+    console.log(require('muster-agent').Agent.name);`);
+  expect(printed).toBe('Agent\n');
+});
+
 test('no version of a peer makes npm refuse the package', () => {
   const manifest = JSON.parse(readFileSync(installed('muster-agent/package.json'), 'utf8')) as Record<string, object>;
   expect(new Set(Object.values(manifest['peerDependencies'] ?? {}))).toEqual(new Set(['*']));

@@ -80,10 +80,14 @@ const plainRequires = {
 
 /**
  * Bundlers accept a missing package only inside `try`, and NestJS and kafkajs are optional. An ES module written by esbuild has no
- * `require` for Node's own modules.
+ * `require` for Node's own modules, and no `__filename`.
  */
 const forBundlers = {
   name: 'for-bundlers',
+  transform: (code) => ({
+    code: code.replaceAll('import.meta.url', "(typeof __filename === 'string' ? import.meta.url : '')"),
+    map: null,
+  }),
   renderChunk: (code) =>
     code
       .replaceAll(
