@@ -223,6 +223,16 @@ describe('the share of failures', () => {
     expect(world.sent).toContain('closed dependency/db:5432');
   });
 
+  test('that rises to 15% is sent beside a route whose failures are expected', () => {
+    const world = shop({ 'GET /a': failing(0, 20), 'GET /export': failing(1, 1, bug('export (b.js:1)')) }, 300);
+    world.silence({ kind: 'expected', key: 'service/shop', by: 'ada' }, world.nowUnixMs);
+    world.change('shop', { 'GET /a': failing(0.15, 20) });
+    world.run(360, 5);
+    expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+    expect(world.open[0]?.symptoms).toHaveLength(2);
+    expect(world.open[0]?.silenced).toBeUndefined();
+  });
+
   test('of a blamed version becomes the usual too', () => {
     const world = new World();
     const versions = ['1', '2'].map((version) => world.add('shop', 2, { tags: { version } }));

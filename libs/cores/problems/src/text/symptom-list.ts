@@ -72,6 +72,10 @@ export function symptomListOf(
   spread: string | undefined,
 ): ProblemSymptom[] {
   const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
+  const rises = only('rise', incident.symptoms).filter(({ isMaterial }) => isMaterial);
+  // Failures that are too few for the last seconds count once they have lasted.
+  const isEstablished = (one: WorkSymptom): boolean =>
+    one.isEstablished || rises.some(({ key, route }) => key === one.key && route === one.route);
   const all = incident.causes.flatMap(
     (cause, at): (readonly [id: string, title: string, work?: readonly { route: string }[]])[] => {
       const title = descriptions[at]?.title ?? '';
@@ -79,7 +83,7 @@ export function symptomListOf(
         .filter(
           (own, place) =>
             (place === 0 && cause.kind === 'work') ||
-            own.some((one) => one.isEstablished && (cause.kind === 'work' || isDefect(one.failures))),
+            own.some((one) => isEstablished(one) && (cause.kind === 'work' || isDefect(one.failures))),
         )
         .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own), own] as const);
       if (cause.kind === 'work' || cause.kind === 'version') return routes;
