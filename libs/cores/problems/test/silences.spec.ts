@@ -266,6 +266,30 @@ describe('maintenance', () => {
     expect(textOf(last(), sender)).toContain('It is still open after the maintenance.');
   });
 
+  test('keeps its failures out of the problem of a chronic route, also when the calls are well again', () => {
+    const to = 'postgres://db:5432';
+    const hung = { ...REFUSED, failed: 984, code: 'hung', class: 'timeout', via: to };
+    const routes = (more = {}) => [bug('export'), { route: 'GET /a', n: 984, failures: { ...hung, ...more } }];
+    const mark = {
+      cause: 'errors',
+      detail: 'it failed',
+      isTotal: true,
+      isOut: true,
+      sinceUnixMs: world.nowUnixMs,
+    } as const;
+    report([bug('export')], 120);
+    silence({ kind: 'expected', key: SHOP });
+    silence(request);
+    report(routes(), 15, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
+    world.set('shop-1', 'DEGRADED', '', { failing: mark });
+    report(routes(), 25, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
+    expect(world.open.find(({ key }) => key === SHOP)?.title).toBe('shop fails GET /export');
+    world.set('shop-1', 'HEALTHY', '', { failing: undefined });
+    report(routes({ failed: 500, streak: 0, streakMs: 0, lastMs: 2000 }), 9, [{ to, n: 900, ms: 1 }]);
+    report([bug('export')], 120, [{ to, n: 20, ms: 1 }]);
+    expect(world.sent).toEqual([`opened ${SHOP}`]);
+  });
+
   test('of a service does not cover what that service depends on', () => {
     silence({ ...request, key: SHOP });
     database('down', 20);

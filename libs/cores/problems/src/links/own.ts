@@ -38,9 +38,14 @@ export const byOwnFault: Explainer = (graph, context) => {
 };
 
 /** What remains of a failure is no new one. A member that is still down when the others recover is. */
-function isLeftOver(symptom: Symptom, graph: Graph, { past }: Context): boolean {
+function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context): boolean {
   const { by } = past.harmed.get(symptom.key) ?? {};
   if (by === undefined) return false;
+  if (symptom.kind === 'work' && graph.isUnlinked(symptom)) {
+    // Its calls are well again and it has succeeded since, but its window still holds the failures.
+    const { via, streak } = symptom.failures;
+    if (via && streak === 0 && topology.targetAt(via, symptom.service)?.key === by) return true;
+  }
   if (symptom.kind === 'work' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
   const isDown = symptom.kind === 'member' && symptom.member.status === 'DOWN';
   return !isDown || past.problems.some(({ key, kind }) => key === by && kind !== 'back');

@@ -78,7 +78,8 @@ export const worstHarmOf = (all: readonly Harm[], key: string): Harm =>
   all.reduce((a, b) => (HARMS.indexOf(b.kind) < HARMS.indexOf(a.kind) ? b : a), { kind: 'none', key });
 
 /** `symptoms`: those that have this key. */
-export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topology }: Context): Harm {
+export function harmOf(key: string, symptoms: readonly Symptom[], context: Context): Harm {
+  const { facts, topology } = context;
   const service = topology.serviceAt(key);
   const work = only('work', symptoms);
   const failedShare =
@@ -86,7 +87,7 @@ export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topol
     (failedShareOf(
       service,
       work.filter(({ isOnTop }) => !isOnTop),
-      facts,
+      context,
     ) ??
       risenShareOf(only('rise', symptoms), facts));
   const all = [
@@ -107,14 +108,20 @@ export function harmOf(key: string, symptoms: readonly Symptom[], { facts, topol
 }
 
 /** Agents and coordinators count in different windows, so each ratio is of one of them. */
-function failedShareOf({ expected }: Service, work: readonly WorkSymptom[], facts: Facts): number | undefined {
+function failedShareOf(
+  { key, expected }: Service,
+  work: readonly WorkSymptom[],
+  { facts, past }: Context,
+): number | undefined {
   const sum = (all: readonly Pick<WorkSymptom, 'route' | 'failures'>[]): number =>
     sumOf(all, ({ route, failures }) => (isInTotals(route) ? failures.failed : 0));
   const own = sum(work);
   const { count, failed } = own === 0 ? { count: 0, failed: 0 } : requestsOf(expected, facts);
   if (Math.min(own, failed) < HANDFUL) return undefined;
   const all = sum(expected.flatMap((one) => freshReportOf(one, facts)?.routes ?? []));
-  return Math.round((100 * failed * own) / (count * Math.max(own, all))) / 100;
+  // The longer window still holds the end of an outage, and that is not the doing of the service's own errors.
+  const isBesideOutage = past.harmed.has(key) && work.every(({ failures }) => failures.via === '');
+  return Math.round((100 * failed * own) / (count * Math.max(own, all, isBesideOutage ? failed : 0))) / 100;
 }
 
 /** For failures that are too close to the usual to show in a window. */
@@ -181,7 +188,9 @@ function kindOf(symptom: Symptom, facts: Facts): Harm['kind'] {
     case 'shortage':
       return (symptom.isMaterial && harmOfLoss(symptom.service)) || 'reserve-lost';
     case 'work':
-      return symptom.member.failing?.isTotal && harmOfLoss(symptom.service) ? 'route-fails' : 'none';
+      return symptom.isMarked && symptom.member.failing?.isTotal && harmOfLoss(symptom.service)
+        ? 'route-fails'
+        : 'none';
     case 'external':
     case 'dependency':
       return 'none';

@@ -94,6 +94,7 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
         isStuck: one.isStuck === true,
         isMaterial: material.has(one) && isOwn(one),
         isOnTop,
+        isMarked: marked.has(one),
         isEstablished: established.has(one),
         isLeftOver:
           !judged.has(one) && Math.min(failed, one.failures.failed) < Math.max(FAILURES_MIN, ORDINARY_SHARE * count),

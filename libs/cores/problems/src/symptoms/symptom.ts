@@ -35,6 +35,8 @@ export interface WorkSymptom extends OfMember {
   readonly isEstablished: boolean;
   /** The usual successes of the route go on, so it is extra work that fails. */
   readonly isOnTop: boolean;
+  /** Its member is marked for its errors, and this route has the most of them. */
+  readonly isMarked: boolean;
 }
 
 /** Stands for all requests of a member that names no route. */

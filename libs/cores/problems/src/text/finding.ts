@@ -38,7 +38,7 @@ export function findingOf(incident: RatedIncident, all: readonly RatedIncident[]
   const { of, members: _members, openedAtUnixMs: _opened, ...fields } = lead;
   const members = descriptions.flatMap((one) => one.members ?? []);
   const cause = lead.cause ?? (of && { kind: 'service', name: of.name });
-  const isDown = of !== undefined && isWhollyDown(of, lead, context.facts);
+  const isDown = of !== undefined && isWhollyDown(of, lead, context.facts) && !isLesserFault(incident, all);
   const title = told.map((one) => one.title).join(', and ');
   const openedAtUnixMs = lead.openedAtUnixMs ?? earliest(leading.symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
   const remarks = [
@@ -89,6 +89,12 @@ function isWhollyDown({ servingCount, expected }: Service, { kind }: Description
   const isAnswering =
     failed < count && expected.some(({ failing, status }) => failing?.cause === 'errors' || status === 'SUSPECT');
   return !isAnswering && expected.every(({ failing }) => failing?.cause !== 'stuck');
+}
+
+/** Another cause fails more requests of this service than its own routes do. */
+function isLesserFault(incident: RatedIncident, all: readonly RatedIncident[]): boolean {
+  const shareOf = ({ ratings }: RatedIncident): number => ratings.get(incident.key)?.harm.failedShare ?? 0;
+  return incident.causes[0]?.kind === 'work' && all.some((other) => shareOf(other) > shareOf(incident));
 }
 
 /** What sets these members apart, and how many of the others serve. */
