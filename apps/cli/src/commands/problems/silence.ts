@@ -50,7 +50,8 @@ export async function runUnsilence(context: CliContext, options: ClusterOptions,
 function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }: ClusterProblems): string {
   if (kind === 'acknowledged') return 'Its receivers learn that you have it, and get no more reminders.';
   if (kind === 'maintenance') return 'What it causes is sent only if it is still broken afterwards.';
-  if (keys.length > 0) return `This silences ${formatNames(keys)}.${key ? ' Another symptom is still sent.' : ''}`;
+  if (keys.length > 0)
+    return key ? `This silences ${key} until it has another symptom, or grows.` : `This silences ${formatNames(keys)}.`;
   if (key === undefined) return 'No open warning matches it now. Critical problems of these hosts are still sent.';
   return problems.some((one) => one.key === key)
     ? `${key} is still sent, for its other symptoms.`
