@@ -26,13 +26,16 @@ test('require and import give the same agent and the same client', async () => {
   expect(printed).toBe('true true Agent null\n');
 });
 
-test('it loads without __filename and __dirname, as in a bundle that is an ES module', async () => {
-  const printed =
-    await run(`require('node:module').wrap = (code) => '((exports, require, module) => {' + code + '\\n})';
+test('it loads as in a bundle that is an ES module: without __filename, __dirname and a require for built-in modules', async () => {
+  const printed = await run(`const Module = require('node:module');
+    globalThis.bundled = (load) => (name) => Module.isBuiltin(name) ? assert.fail('require of ' + name) : load(name);
+    Module.wrap = (code) => '((exports, load, module) => ((require) => {' + code + '\\n})(bundled(load)))';
     delete globalThis.__filename;
     delete globalThis.__dirname;
-    console.log(require('muster-agent').Agent.name);`);
-  expect(printed).toBe('Agent\n');
+    const redis = await require('muster-agent/sessions').openStore({ url: 'redis://127.0.0.1:1', namespace: 'sessions' });
+    console.log(require('muster-agent').Agent.name, await redis.ping().catch((error) => error.name));
+    await redis.close();`);
+  expect(printed).toBe('Agent StoreError\n');
 });
 
 test('no version of a peer makes npm refuse the package', () => {

@@ -1,5 +1,6 @@
 /** Bundles the code of `muster-agent` as CommonJS that stays light and survives the bundlers of its users. */
 import { writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -94,7 +95,9 @@ const forBundlers = {
         /require\("(@nestjs\/[\w/.-]+|kafkajs)"\)/g,
         '(() => { try { return $&; } catch (error) { throw error; } })()',
       )
-      .replaceAll(/require\(("node:[\w/]+")\)/g, '(process.getBuiltinModule?.($1) ?? $&)'),
+      .replaceAll(/\brequire\("([\w:/]+)"\)/g, (call, name) =>
+        isBuiltin(name) ? `(process.getBuiltinModule?.("${name}") ?? ${call})` : call,
+      ),
   generateBundle(_options, files) {
     for (const file of Object.values(files)) file.code = inAscii(file.code);
   },
