@@ -290,6 +290,24 @@ describe('maintenance', () => {
     expect(world.sent).toEqual([`opened ${SHOP}`]);
   });
 
+  test('does not put the mark of a member down to a route with a long streak of failures', () => {
+    const to = 'postgres://db:5432';
+    const failures = { ...bug('export', 2).failures, streak: 2000, streakMs: 3 * HOUR_MS };
+    const chronic = { route: 'GET /export', n: 2, failures };
+    const hung = {
+      route: 'GET /a',
+      n: 998,
+      failures: { ...REFUSED, failed: 998, code: 'hung', class: 'timeout', via: to },
+    };
+    const impact = () => world.open.find(({ key }) => key === SHOP)?.impact;
+    report([chronic], 120);
+    silence(request);
+    const failing = { cause: 'errors', detail: '', isTotal: true, isOut: true, sinceUnixMs: world.nowUnixMs } as const;
+    world.set('shop-1', 'DEGRADED', '', { failing });
+    report([chronic, hung], 25, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
+    expect(impact()).toBe('GET /export of shop mostly fails.');
+  });
+
   test('of a service does not cover what that service depends on', () => {
     silence({ ...request, key: SHOP });
     database('down', 20);

@@ -36,6 +36,9 @@ export const failedOf = (all: readonly Pick<Reported, 'failures'>[]): number =>
 export const countOf = ({ n, failures }: Pick<Reported, 'n' | 'failures'>): number => Math.max(n, failures.streak);
 const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, countOf(one));
 const highestShareOf = (all: readonly Reported[]): number => all.reduce((most, one) => Math.max(most, shareOf(one)), 0);
+/** The last seconds come first, because the streak of a chronic route grows for days. */
+const mostFailedFirst = ({ failures: a }: Reported, { failures: b }: Reported): number =>
+  b.failed - a.failed || b.streak - a.streak;
 const isMarked = ({ failing, status }: Watched): boolean => failing?.cause === 'errors' && status !== 'JOINING';
 
 /** The members' requests of about the last 10 s, or of a shorter time. */
@@ -55,10 +58,7 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
   const isOwn = ({ route }: Reported): boolean => !isStuck || (route !== ANY_ROUTE && !isAwaitedHandler(route));
   // Callers avoid a member that is marked for its errors, so it has few figures. Its worst route counts anyway.
   const marked = new Set(
-    byMember.flatMap(
-      (own) =>
-        own.filter((one) => isMarked(one.member) && isOwn(one)).sort((a, b) => failedOf([b]) - failedOf([a]))[0] ?? [],
-    ),
+    byMember.flatMap((own) => own.filter((one) => isMarked(one.member) && isOwn(one)).sort(mostFailedFirst)[0] ?? []),
   );
   return [...Map.groupBy(byMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
     const elsewhere = idleAndWell(reports, serving, facts);
