@@ -6,6 +6,10 @@ const HOUR = 3600;
 const DB = 'postgres://db:5432';
 const bug = (at: string) => ({ class: 'bug', error: 'TypeError: x', at, via: '' });
 const titles = ({ open }: AnsweringWorld) => open.map(({ severity, title }) => `${severity}: ${title}`);
+const sentOf = ({ messages }: AnsweringWorld) =>
+  messages.flatMap(({ notifications }) =>
+    notifications.map(({ change, problem }) => `${change} ${problem.severity} ${problem.key}`),
+  );
 
 function shop(rates: Record<string, Rates>, seconds = 60): AnsweringWorld {
   const world = new AnsweringWorld({ shop: rates });
@@ -209,18 +213,46 @@ describe('the share of failures', () => {
     expect(world.sent).toContain('closed dependency/db:5432');
   });
 
-  test.each([5, 0.5])('that rises on another route does not reopen an outage, at %d requests a second', (rate) => {
+  test.each([
+    [5, ['opened critical']],
+    // It takes ten seconds until a handful of requests has failed.
+    [0.5, ['opened warning', 'worsened critical']],
+  ])('that rises on another route does not reopen an outage, at %d requests a second', (rate, start) => {
     const well = { 'GET /a': failing(0, 2 * rate), 'GET /b': failing(0, rate), [DB]: { 200: 5 } };
     const world = shop(well, 600);
     world.change('shop', { 'GET /b': failing(1, rate, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
     world.run(45, 5);
     world.change('shop', { ...well, 'GET /a': failing(0.1, 2 * rate) });
     world.run(600, 5);
-    expect(world.sent.filter((one) => one.includes('opened'))).toEqual([
-      'opened dependency/db:5432',
-      'opened service/shop',
+    expect(sentOf(world)).toEqual([
+      ...[...start, 'closed critical'].map((one) => `${one} dependency/db:5432`),
+      'opened warning service/shop',
     ]);
-    expect(world.sent).toContain('closed dependency/db:5432');
+  });
+
+  test('that rises to 7% does not page for the failures of an outage just before', () => {
+    const well = { 'GET /a': failing(0, 20), 'GET /b': failing(0, 15), [DB]: { 200: 5 } };
+    const world = shop(well, 600);
+    world.change('shop', { 'GET /b': failing(1, 15, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
+    world.run(60, 5);
+    world.change('shop', { ...well, 'GET /a': failing(0.07, 20) });
+    world.run(600, 5);
+    expect(sentOf(world)).toEqual([
+      'opened critical dependency/db:5432',
+      'closed critical dependency/db:5432',
+      'opened warning service/shop',
+    ]);
+  });
+
+  test('is not sent again when the last seconds show the same error', () => {
+    const world = shop({ 'GET /a': failing(0, 10), 'GET /b': { 200: 50 } }, 600);
+    world.change('shop', { 'GET /a': failing(0.12, 10) });
+    world.run(600, 5);
+    expect(world.open[0]?.timeline?.map(({ text }) => text)).toEqual([
+      'shop fails GET /a more often than usual',
+      'shop fails GET /a',
+    ]);
+    expect(world.sent).toEqual(['opened service/shop']);
   });
 
   test('that rises to 15% is sent beside a route whose failures are expected', () => {

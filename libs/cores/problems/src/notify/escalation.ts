@@ -46,10 +46,13 @@ export function isWorse(
 }
 
 /** Each fault is sent once, so two that take turns cause no more messages. */
-function hasNewCause({ cause, fault }: Problem, { hasCause, faults }: Extent): boolean {
+function hasNewCause({ kind, cause, fault, symptoms }: Problem, { hasCause, faults, symptoms: sent }: Extent): boolean {
   if (cause === undefined || cause.kind === 'unknown') return false;
   // Without a fault, a service is blamed only for want of another cause, and that changes as its figures do.
   if (!hasCause) return fault !== undefined || cause.kind !== 'service';
+  // The id of a route's symptom stands for its error, which the message about a rise has already quoted.
+  if (kind === 'failing' && symptoms?.length && symptoms.every(({ id, routeIds }) => routeIds && sent?.includes(id)))
+    return false;
   return fault !== undefined && fault !== 'unavailable' && fault !== 'down' && faults?.includes(fault) === false;
 }
 

@@ -130,7 +130,7 @@ function risenShareOf([first]: readonly RiseSymptom[], { reports }: Facts): numb
     first && isInTotals(first.route)
       ? reports?.baselines.get(first.service.name)?.outcomes.all.failures.rise
       : undefined;
-  return rise?.isLasting ? Math.round((100 * rise.failed) / rise.count) / 100 : undefined;
+  return rise?.isLasting ? Math.round(100 * rise.steadyShare) / 100 : undefined;
 }
 
 function harmOfRoute(own: readonly WorkSymptom[]): Harm['kind'] {

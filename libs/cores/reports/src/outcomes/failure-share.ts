@@ -36,6 +36,8 @@ export interface FailureState {
 /** The periods since the first high one, together. */
 export interface Rise extends Readonly<Period> {
   readonly usualShare: number;
+  /** The share, but at most that of the median period, so that a short outage among them does not count. */
+  readonly steadyShare: number;
   /** The lowest share of the last few periods. */
   readonly latestShare: number;
   /** It has never been seen to fail less. */
@@ -93,12 +95,17 @@ export class FailureShare {
   get rise(): Rise | undefined {
     const { held, risenMs, usual } = this.state;
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
-    const high = held.filter((one) => this.isHigh(one));
-    const { usualShare } = this;
-    const latestShare = Math.min(...held.slice(-RISE.until).map(failedShareOf));
-    return high.length < RISE.until
-      ? undefined
-      : { ...totalOf(held), usualShare, latestShare, isFromStart: usual.count === 0, isLasting: risenMs > 0 };
+    if (held.filter((one) => this.isHigh(one)).length < RISE.until) return undefined;
+    const [total, shares] = [totalOf(held), held.map(failedShareOf)];
+    const median = shares.toSorted((a, b) => a - b)[shares.length >> 1] ?? 0;
+    return {
+      ...total,
+      usualShare: this.usualShare,
+      steadyShare: Math.min(failedShareOf(total), median),
+      latestShare: Math.min(...shares.slice(-RISE.until)),
+      isFromStart: usual.count === 0,
+      isLasting: risenMs > 0,
+    };
   }
 
   /** Whether it has failed within that time, and too little has succeeded since to show that this is over. */
@@ -122,7 +129,8 @@ export class FailureShare {
   isUsual(all: readonly Figures[]): boolean {
     const { rise } = this;
     // A small rise is told as such, and must not page for its worst ten seconds.
-    const risenShare = rise?.isLasting && failedShareOf(rise) < ORDINARY_SHARE ? failedShareOf(rise) : 0;
+    const risenShare =
+      rise?.isLasting && rise.steadyShare < ORDINARY_SHARE ? Math.min(failedShareOf(rise), ORDINARY_SHARE) : 0;
     const exceeds = (failed: number, count: number): boolean =>
       exceedsShare({ failed, count }, risenShare || this.level);
     const isChance = (failures: Failures, n: number): boolean =>
