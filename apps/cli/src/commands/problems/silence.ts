@@ -51,7 +51,9 @@ function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }:
   if (kind === 'acknowledged') return 'Its receivers learn that you have it, and get no more reminders.';
   if (kind === 'maintenance') return 'What it causes is sent only if it is still broken afterwards.';
   if (keys.length > 0)
-    return key ? `This silences ${key} until it has another symptom, or grows.` : `This silences ${formatNames(keys)}.`;
+    return key
+      ? `This silences ${key}. It is sent again if it has another symptom, or grows.`
+      : `This silences ${formatNames(keys)}.`;
   if (key === undefined) return 'No open warning matches it now. Critical problems of these hosts are still sent.';
   return problems.some((one) => one.key === key)
     ? `${key} is still sent, for its other symptoms.`
