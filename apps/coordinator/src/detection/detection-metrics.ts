@@ -1,7 +1,25 @@
 /** Prometheus metrics for the observer's findings and their outcomes. */
+import { PROBE_RESULTS } from '@muster/contracts';
 import { type Note, WITHHELD_CAUSES } from '@muster/evidence';
-import { type Change, FAILURE_CLASSES } from '@muster/membership';
+import { type Change, FAILURE_CLASSES, type SingleCommand } from '@muster/membership';
 import { Counter, Histogram, type Registry } from 'prom-client';
+
+/** The commands that the observer proposes. */
+const PROPOSED: readonly SingleCommand['kind'][] = [
+  'join',
+  'describe',
+  'admit',
+  'grade',
+  'mark',
+  'suspect',
+  'clear',
+  'down',
+  'leave',
+  'left',
+  'reap',
+  'brake',
+  'release',
+];
 
 export class DetectionMetrics {
   private readonly failures: Counter<'class'>;
@@ -63,8 +81,17 @@ export class DetectionMetrics {
       labelNames: ['command'],
       registers,
     });
+    this.startAtZero();
+  }
+
+  private startAtZero(): void {
     for (const failure of [...FAILURE_CLASSES, 'replaced']) this.failures.inc({ class: failure }, 0);
     for (const reason of WITHHELD_CAUSES) this.withheld.inc({ reason }, 0);
+    for (const suspicion of ['stalled', 'unreachable']) this.suspicions.inc({ class: suspicion }, 0);
+    for (const what of ['loop', 'partition']) this.unobservedSeconds.inc({ what }, 0);
+    for (const by of ['coordinator', 'member'])
+      for (const result of [...PROBE_RESULTS, 'no-opinion']) this.probes.inc({ by, result }, 0);
+    for (const command of PROPOSED) this.rejected.inc({ command }, 0);
   }
 
   noted(note: Note): void {

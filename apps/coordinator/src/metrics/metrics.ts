@@ -38,7 +38,11 @@ export class CoordinatorMetrics {
       help: 'Attempts to publish changes that failed; they are repeated.',
       registers,
     });
-    for (const lane of ['bus', 'http', 'direct']) this.received.inc({ lane }, 0);
+    for (const lane of ['bus', 'http', 'direct']) {
+      this.received.inc({ lane }, 0);
+      for (const reason of ['malformed', 'unknown-version', 'too-large', 'members-max', 'stale'])
+        this.refused.inc({ lane, reason }, 0);
+    }
   }
 
   beatsReceived(lane: Exclude<Lane, 'local'>, count: number): void {

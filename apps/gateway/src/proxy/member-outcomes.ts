@@ -25,7 +25,8 @@ export interface OutcomeCounts {
   readonly lastFault: { readonly text: string; readonly atUnixMs: number } | null;
 }
 
-export type Fault = 'unreachable' | 'broken' | 'silent' | 'errors';
+export const FAULTS = ['unreachable', 'broken', 'silent', 'errors'] as const;
+export type Fault = (typeof FAULTS)[number];
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export class MemberOutcomes {

@@ -1,5 +1,7 @@
 /** What the proxy counts: by service and outcome, never by path or member, so that the number of series is bounded. */
+import { TIERS } from '@muster/routing';
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { FAULTS } from './member-outcomes.js';
 
 export interface ProxyReadings {
   readonly inflight: () => number;
@@ -91,8 +93,19 @@ export class ProxyMetrics {
   /** Counts a finished request. */
   count(service: string, outcome: string): void {
     let ofService = this.counts.get(service);
-    if (ofService === undefined) this.counts.set(service, (ofService = new Map()));
+    if (ofService === undefined) {
+      this.counts.set(service, (ofService = new Map()));
+      this.startAtZero(service);
+    }
     ofService.set(outcome, (ofService.get(outcome) ?? 0) + 1);
+  }
+
+  /** `rate()` misses what a series has counted before its first scrape, which may be a whole incident. */
+  private startAtZero(service: string): void {
+    for (const reason of ['not-sent', 'sent', 'called-off']) this.retries.inc({ service, reason }, 0);
+    for (const kind of FAULTS) this.faults.inc({ service, kind }, 0);
+    for (const tier of TIERS) if (tier !== 'routable') this.lastResort.inc({ service, tier }, 0);
+    this.retriesDenied.inc({ service }, 0);
   }
 }
 

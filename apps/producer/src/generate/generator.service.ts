@@ -46,6 +46,7 @@ export class GeneratorService {
       labelNames: ['reason'],
       registers: [options.metrics],
     });
+    for (const reason of ['pause', 'backpressure']) this.skipped.inc({ reason }, 0);
   }
 
   start(): void {

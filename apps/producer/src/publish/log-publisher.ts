@@ -16,7 +16,8 @@ import {
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
 /** Where records come from, as a metric label. */
-export type Origin = 'generated' | 'http' | 'file' | 'otlp' | 'syslog';
+const ORIGINS = ['generated', 'http', 'file', 'otlp', 'syslog'] as const;
+export type Origin = (typeof ORIGINS)[number];
 
 export interface LogPublisherOptions {
   readonly bus: Pick<MessageBus, 'publish'>;
@@ -43,6 +44,9 @@ export class LogPublisher {
 
   constructor(private readonly options: LogPublisherOptions) {
     this.metrics = publisherMetrics(options.metrics, () => this.inFlight);
+    for (const origin of ORIGINS)
+      for (const reason of ['bus_down', 'bus_backpressure', 'bus_timeout', 'bus_failed'])
+        this.metrics.failed.inc({ origin, reason }, 0);
   }
 
   /** Resolves when the bus has acknowledged every record; rejects with a `BusError` when it has not. */

@@ -101,6 +101,7 @@ describe('a NestJS application on the bus', () => {
     );
     const lines = [
       'messaging_dead_letters_total{topic="single"} 1',
+      'messaging_dead_letters_total{topic="batches"} 0',
       'messaging_bus_up 1',
       'messaging_records_published_total{topic="batches"} 1',
       'messaging_records_handled_total{topic="single",group="nest"}',

@@ -1,5 +1,6 @@
 /** Metrics of direct lanes, prefixed with the name of the service. */
 import { Counter, Gauge, type Registry } from 'prom-client';
+import { CUT_REASONS } from './lane.js';
 
 /** An agent tries again every 5 s at the latest. */
 const REFUSED_FOR_MS = 15_000;
@@ -45,6 +46,8 @@ export class LaneMetrics {
       labelNames: ['reason'],
       registers,
     });
+    for (const reason of CUT_REASONS) this.cut.inc({ reason }, 0);
+    for (const code of [...TOKEN_CODES, 'LANE_PROTOCOL', 'LANES_EXHAUSTED']) this.refused.inc({ code }, 0);
   }
 
   laneMessage(kind: string, direction: 'received' | 'sent'): void {

@@ -19,18 +19,20 @@ import { LineSplitter } from '@muster/net';
 import { LaneRate } from './lane-rate.js';
 
 /** Why this side closes a lane. */
-export type CutReason =
-  | 'line-too-long'
-  | 'not-json'
-  | 'no-hello'
-  | 'not-itself'
-  | 'not-allowed'
-  | 'flood'
-  | 'slow-reader'
-  | 'unreadable'
-  | 'idle'
-  | 'replaced'
-  | 'ending';
+export const CUT_REASONS = [
+  'line-too-long',
+  'not-json',
+  'no-hello',
+  'not-itself',
+  'not-allowed',
+  'flood',
+  'slow-reader',
+  'unreadable',
+  'idle',
+  'replaced',
+  'ending',
+] as const;
+export type CutReason = (typeof CUT_REASONS)[number];
 
 export interface LaneListener {
   message(lane: Lane, message: AgentMessage): void;

@@ -78,6 +78,7 @@ export class EmbeddedSubscription implements Subscription {
     private readonly context: SubscriptionContext,
   ) {
     this.ready = this.#ready.promise;
+    context.metrics.subscribed(options);
     this.#lost = new LostRecords(options, context.metrics, context.settings.logger);
     this.#slots = new Slots(Math.min(64, Math.max(1, options.partitionsConcurrent ?? 1)));
   }

@@ -60,6 +60,7 @@ export class KafkaSubscription implements Subscription {
     private readonly context: KafkaSubscriptionContext,
   ) {
     this.ready = this.#ready.promise;
+    context.metrics.subscribed(options);
     this.#lost = new LostRecords(options, context.metrics, context.link.settings.logger);
     this.#living = this.#live();
     this.#lagTimer = setInterval(() => void this.#refreshLag(), LAG_EVERY_MS);

@@ -1,5 +1,6 @@
 /** Bus metrics, the same for both adapters. Without a registry nothing is recorded. */
 import { createRequire } from 'node:module';
+import type { SubscribeOptions } from '@muster/contracts';
 import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 // Loaded on demand: the embedded broker is smaller without prom-client.
@@ -9,6 +10,8 @@ const library = (): typeof import('prom-client') => require('prom-client') as ty
 export interface BusMetrics {
   published(topic: string, records: number, seconds: number): void;
   publishFailed(topic: string, code: string): void;
+  /** Starts the counters of a subscription's rare events at zero, so that `rate()` shows the first one. */
+  subscribed(options: Pick<SubscribeOptions, 'topics' | 'group' | 'from'>): void;
   handled(topic: string, group: string, records: number, seconds: number): void;
   retried(topic: string, group: string, why: 'later' | 'failed'): void;
   deadLettered(topic: string): void;
@@ -33,6 +36,7 @@ const nothing = (): void => undefined;
 const NONE: BusMetrics = {
   published: nothing,
   publishFailed: nothing,
+  subscribed: nothing,
   handled: nothing,
   retried: nothing,
   deadLettered: nothing,
@@ -84,6 +88,12 @@ export function busMetrics(registry: Registry | undefined, own: (name: string) =
       publishSeconds.observe({ topic: own(topic) }, seconds);
     },
     publishFailed: (topic, code) => publishFailures.inc({ topic: own(topic), code }),
+    subscribed: ({ topics, group, from }) => {
+      for (const topic of topics) {
+        deadLetters.inc({ topic: own(topic) }, 0);
+        if (from === 'earliest') lost.inc({ topic: own(topic), group: own(group) }, 0);
+      }
+    },
     handled: (topic, group, records, seconds) => {
       handled.inc({ topic: own(topic), group: own(group) }, records);
       handleSeconds.observe({ topic: own(topic), group: own(group) }, seconds);
