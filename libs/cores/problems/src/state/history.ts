@@ -82,7 +82,13 @@ export const isOtherFault = ({ fault }: Problem, finding: Finding): boolean =>
 
 /** Whether its members are only SUSPECT. */
 const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;
-const precisionOf = ({ cause }: Finding): number => (cause?.kind === 'version' ? 2 : cause?.kind === 'unknown' ? 0 : 1);
+
+function precisionOf({ cause, fault }: Finding): number {
+  if (cause?.kind === 'unknown') return 0;
+  // Crashes may point to a server before any call has shown what is wrong with it.
+  if (cause?.kind === 'dependency' && fault === undefined) return 1;
+  return cause?.kind === 'version' ? 3 : 2;
+}
 
 /** Above 0 if the first is worse, or says more. The state keeps the first worst form of a problem. */
 const excessOf = (one: Finding, other: Finding): number =>
