@@ -4,6 +4,7 @@ import { eventually, until } from '@muster/testing';
 import { GATEWAY_PORT } from '../testing/free-offset.js';
 import { dashboardQueries, withPrometheus, type Prometheus, startPrometheus } from '../testing/prometheus.js';
 import { StartedCluster } from '../testing/started-cluster.js';
+import { metricsOf } from './metrics-in-code.js';
 
 const TEST_MS_MAX = 300_000;
 const cluster = new StartedCluster();
@@ -61,11 +62,16 @@ withPrometheus('with Prometheus', () => {
 /** This cluster has no Kafka, and its members call no server. */
 const UNUSED_METRICS = /kafka_consumer_lag_|cluster_calls?_|cluster_work_wait_/;
 
+/** A query may be empty only if it reads such a metric that a process declares and that has counted nothing yet. */
 async function problemsOf(prometheus: Prometheus): Promise<string[]> {
+  const declared = await prometheus.ask<Record<string, unknown>>('metadata');
+  const withSeries = new Set(await prometheus.ask<string[]>('label/__name__/values'));
+  const isUnused = (metric: string): boolean =>
+    UNUSED_METRICS.test(metric) && metric.replace(/_bucket$/, '') in declared && !withSeries.has(metric);
   const problems: string[] = [];
   for (const { place, expr, labels } of dashboardQueries()) {
     const found = await prometheus.query(expr);
-    if (found.length === 0 && !UNUSED_METRICS.test(expr)) problems.push(`${place}: no data from ${expr}`);
+    if (found.length === 0 && !metricsOf(expr).some(isUnused)) problems.push(`${place}: no data from ${expr}`);
     for (const label of labels)
       if (found.some(({ metric }) => !(label in metric))) problems.push(`${place}: no label ${label}`);
   }
