@@ -99,8 +99,13 @@ export type TimelineEntry = z.infer<typeof timelineEntrySchema>;
 
 /** One thing that is wrong with the cause of a problem. A new one is notified, whatever else is open. */
 export const problemSymptomSchema = z.object({
-  /** Opaque. The same fault has the same id in every problem of that key. */
+  /**
+   * Opaque. The same fault has the same id in every problem of that key, also after a release that moves lines.
+   * An error that several routes share has the id of one of them.
+   */
   id: z.string(),
+  /** The id by which release 1.3 knows it, which depends on the line of the error. Absent: the same as `id`. */
+  legacyId: z.string().optional(),
   /** `shop fails GET /checkout`. Contains names, but no other text supplied by members. */
   title: z.string(),
   /** Opaque. The routes, handlers and jobs that have failed with this error; 20 at most. */

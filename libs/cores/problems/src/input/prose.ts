@@ -84,6 +84,10 @@ export const mentionOfCrash = ({ lastWords }: Pick<Crashes, 'lastWords'>): Menti
 export const isHandlerHeld = ({ reason }: { readonly reason: string }): boolean => stuckHandlerIn(reason) !== undefined;
 export const mentionOfConsumer = ({ reason }: { readonly reason: string }): Mention => mentionIn(reason);
 
+/** Released agents send the class of an error only before its message, as in `TypeError: …`. Empty if there is none. */
+export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string =>
+  /^[\w$]+(?=:|$)/.exec(error)?.[0] ?? '';
+
 /** The error of an agent up to 1.1, which sends no class. */
 export const unclassifiedErrorOf = (failures: Failures): string | undefined =>
   failures.class === undefined ? failures.error : undefined;

@@ -4,6 +4,7 @@ import { DOWN_TIMES, MEMBER_TIMES, UNFOLDING_MS, WORSE_SHARE } from '@muster/rep
 import { isPodFault } from '../text/of-members.js';
 import { rankOf } from '../severity/severity.js';
 import { type Extent, type NotificationLogEntry, withNamed } from '../state/problem-state.js';
+import { isSymptomAmong } from '../state/symptom-ids.js';
 
 export interface EscalationContext {
   readonly nowUnixMs: number;
@@ -40,7 +41,7 @@ export function isWorse(
     (memberCount >= MEMBER_TIMES * extent.memberCount && memberCount > extent.memberCount + 1) ||
     failedShare >= Math.max(WORSE_SHARE.times * extent.failedShare, extent.failedShare + WORSE_SHARE.more) ||
     audience.some((one) => one.severity !== undefined && extent.affected[one.key] === undefined) ||
-    symptoms.some(({ id }) => extent.symptoms?.includes(id) === false) ||
+    symptoms.some((symptom) => extent.symptoms !== undefined && !isSymptomAmong(symptom, extent.symptoms)) ||
     (cause !== undefined && cause.kind !== 'unknown' && !extent.hasCause && !isOfOlder)
   );
 }
@@ -51,7 +52,11 @@ function hasNewCause({ kind, cause, fault, symptoms }: Problem, { hasCause, faul
   // Without a fault, a service is blamed only for want of another cause, and that changes as its figures do.
   if (!hasCause) return fault !== undefined || cause.kind !== 'service';
   // The id of a route's symptom stands for its error, which the message about a rise has already quoted.
-  if (kind === 'failing' && symptoms?.length && symptoms.every(({ id, routeIds }) => routeIds && sent?.includes(id)))
+  if (
+    kind === 'failing' &&
+    symptoms?.length &&
+    symptoms.every((symptom) => symptom.routeIds && isSymptomAmong(symptom, sent ?? []))
+  )
     return false;
   return fault !== undefined && fault !== 'unavailable' && fault !== 'down' && faults?.includes(fault) === false;
 }

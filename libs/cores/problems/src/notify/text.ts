@@ -10,6 +10,7 @@ import {
   formatReturns,
   formatSeconds,
 } from '@muster/explain';
+import { isSymptomAmong } from '../state/symptom-ids.js';
 import { NO_ZONE } from '../topology/members.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notifications.js';
@@ -116,7 +117,8 @@ function restOf(changeCount: number, omittedCount: number): string | null {
 
 /** The title names the worst symptom, which the reader may know already. */
 function newsSentence({ problem: { title, symptoms = [] }, lastSent }: ProblemNotification): string {
-  const news = symptoms.find(({ id }) => lastSent?.extent?.symptoms?.includes(id) === false);
+  const sentIds = lastSent?.extent?.symptoms;
+  const news = sentIds && symptoms.find((symptom) => !isSymptomAmong(symptom, sentIds));
   return news === undefined || title.startsWith(news.title) ? '' : `New: ${plain(news.title)}.`;
 }
 

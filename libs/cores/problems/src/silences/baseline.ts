@@ -5,7 +5,7 @@ import { WORSE_SHARE } from '@muster/reports';
 import { isWorse } from '../notify/escalation.js';
 import { logEntryOf } from '../notify/notifications.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
-import { withRoutesOf } from '../text/symptom-list.js';
+import { readSymptom, withRoutesOf } from '../state/symptom-ids.js';
 
 /** The same for the same kind and subject, so that a repeated request replaces its silence. */
 export const idOf = (...parts: readonly unknown[]): string =>
@@ -22,8 +22,10 @@ export function baselineOf(problem: Problem, sent?: NotificationLogEntry): Notif
 }
 
 /** An expected error has reached another route, as one in a shared function does. */
-export const hasSpread = ({ symptoms = [] }: Problem, { kind, symptom }: StoredSilence): boolean =>
-  kind === 'expected' && symptom !== undefined && withRoutesOf(symptom, symptoms) !== symptom;
+export function hasSpread({ symptoms = [] }: Problem, silence: StoredSilence): boolean {
+  const symptom = readSymptom(silence);
+  return silence.kind === 'expected' && symptom !== undefined && withRoutesOf(symptom, symptoms) !== symptom;
+}
 
 /** Other symptoms are no growth of a silence that is about one symptom. */
 export function hasGrown(problem: Problem, { baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {

@@ -5,6 +5,7 @@ import { nameIn } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { isSame, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { silencesIn } from '../state/stored-silences.js';
+import { isSameSymptom, readSymptom } from '../state/symptom-ids.js';
 import { SYMPTOMS_MAX } from '../text/symptom-list.js';
 import { hasGrown, symptomsOf } from './baseline.js';
 import { matchesHosts } from './host-pattern.js';
@@ -57,7 +58,9 @@ export function silencesOf(problem: Problem, state: ProblemState, nowUnixMs: num
 export function coveringAll(problem: Problem, silences: readonly StoredSilence[]): readonly StoredSilence[] {
   // The cause is over, and only those that it affected have not recovered yet.
   if (problem.kind === 'back' && problem.symptoms === undefined) return silences;
-  const each = symptomsOf(problem).map(({ id }) => silences.filter(({ symptom }) => symptom?.id === id));
+  const each = symptomsOf(problem).map((symptom) =>
+    silences.filter((silence) => isSameSymptom(symptom, readSymptom(silence))),
+  );
   return each.length < SYMPTOMS_MAX && each.every((some) => some.length > 0) ? each.flat() : [];
 }
 

@@ -7,6 +7,7 @@ import { unrefined } from '../state/history.js';
 import { sentAbout } from '../state/log-name.js';
 import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
+import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.js';
 import { baselineOf, idOf, symptomsOf } from './baseline.js';
 
 /** Long enough for what happens once a week, also if it ends a little later or the clocks have changed. */
@@ -56,15 +57,15 @@ function silencesAfter(problem: Problem, before: readonly StoredSilence[], state
   const sent = sentAbout(state, problem);
   const untilUnixMs = closedAtUnixMs + REMEMBERED_MS;
   return symptomsOf(problem).flatMap((symptom): StoredSilence[] => {
-    const id = idOf('recurring', key, symptom.id);
-    const last = before.find((one) => one.id === id);
+    const last = before.find((silence) => silence.key === key && isSameSymptom(symptom, readSymptom(silence)));
+    const id = last?.id ?? idOf('recurring', key, symptom.id);
     if (sent === undefined) return last === undefined ? [] : [{ ...last, untilUnixMs }];
     const note = { id, kind: 'recurring', by: 'Muster', reason: '', createdAtUnixMs: sent.atUnixMs };
     const lastedMs = Math.max(closedAtUnixMs - openedAtUnixMs, last?.lastedMs ?? 0);
     const { extent, ...rest } = baselineOf(problem, sent);
     const faults = [...new Set([...(extent?.faults ?? []), ...(last?.baseline?.extent?.faults ?? [])])];
     const baseline = { ...rest, ...(extent && { extent: { ...extent, faults } }), atUnixMs: 0 };
-    return [{ ...note, key, symptom, untilUnixMs, lastedMs, baseline }];
+    return [{ ...note, key, ...storeSymptom(symptom), untilUnixMs, lastedMs, baseline }];
   });
 }
 

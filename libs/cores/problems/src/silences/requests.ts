@@ -1,11 +1,11 @@
 /** Turns an operator's request to begin or end a silence into edits, or refuses it. */
-import type { Silence, SilenceRequest, SilenceResult } from '@muster/contracts';
+import type { ProblemSymptom, Silence, SilenceRequest, SilenceResult } from '@muster/contracts';
 import { plain } from '@muster/explain';
 import { MAJORITY_KEY } from '../input/facts.js';
 import { sentAbout } from '../state/log-name.js';
 import { edited, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
-import { withRoutesOf } from '../text/symptom-list.js';
+import { idsOfSymptom, isSameSymptom, readSymptom, storeSymptom, withRoutesOf } from '../state/symptom-ids.js';
 import { baselineOf, idOf, symptomsOf } from './baseline.js';
 import { hostPatternFault, matchesHosts } from './host-pattern.js';
 import { acknowledgementOf, hasExpired, silencesOf } from './matching.js';
@@ -29,8 +29,12 @@ type Subject = Omit<StoredSilence, 'kind' | 'by' | 'reason' | 'createdAtUnixMs'>
 
 const invalid = (message: string): Refusal => ({ refused: 'invalid', message });
 const conflict = (message: string): Refusal => ({ refused: 'conflict', message });
-const shown = ({ baseline: _baseline, lastedMs: _ms, hostCount: _count, ...silence }: StoredSilence): Silence =>
-  silence;
+
+function shown(stored: StoredSilence): Silence {
+  const { baseline: _baseline, lastedMs: _ms, hostCount: _count, stableSymptomId, ...silence } = stored;
+  const { symptom } = silence;
+  return symptom && stableSymptomId ? { ...silence, symptom: { ...symptom, id: stableSymptomId } } : silence;
+}
 
 export const listedSilences = (state: ProblemState, nowUnixMs: number): Silence[] =>
   silencesIn(state)
@@ -95,10 +99,11 @@ function expected({ kind, key, symptom: wanted, hosts }: Request<'expected'>, st
   if (hosts !== undefined && key === undefined && wanted === undefined) return expectedHosts(hosts, state);
   if (hosts !== undefined || key === undefined) return invalid('give either key, perhaps with symptom, or hosts');
   const problems = [...state.open, ...state.closed].filter((one) => one.key === key);
-  const problem = problems.find((one) => symptomsOf(one).some(({ id }) => id === wanted)) ?? problems[0];
+  const isWanted = (symptom: ProblemSymptom): boolean => wanted !== undefined && idsOfSymptom(symptom).includes(wanted);
+  const problem = problems.find((candidate) => symptomsOf(candidate).some(isWanted)) ?? problems[0];
   if (problem === undefined) return noProblem(key, state, 'open or has closed lately');
   const all = symptomsOf(problem);
-  const symptom = wanted === undefined && all.length === 1 ? all[0] : all.find(({ id }) => id === wanted);
+  const symptom = wanted === undefined && all.length === 1 ? all[0] : all.find(isWanted);
   if (symptom === undefined) {
     const fault = wanted === undefined ? 'has several symptoms' : `has no symptom '${wanted}'`;
     return conflict(
@@ -106,13 +111,15 @@ function expected({ kind, key, symptom: wanted, hosts }: Request<'expected'>, st
     );
   }
   // The harm may come from another symptom, so it counts as expected only once all of them are.
-  const known = new Set(silencesIn(state).map(({ id }) => id));
-  const isWhole = all.every((one) => one === symptom || known.has(idOf(kind, key, one.id)));
+  const known = silencesIn(state).filter((silence) => silence.kind === kind && silence.key === key);
+  const findSilence = (listed: ProblemSymptom): StoredSilence | undefined =>
+    known.find((silence) => isSameSymptom(listed, readSymptom(silence)));
+  const isWhole = all.every((listed) => listed === symptom || findSilence(listed) !== undefined);
   const baseline = baselineOf(isWhole ? problem : { ...problem, severity: 'warning' });
   return {
-    id: idOf(kind, key, symptom.id),
+    id: findSilence(symptom)?.id ?? idOf(kind, key, symptom.id),
     key,
-    symptom: withRoutesOf(symptom, problems.flatMap(symptomsOf)),
+    ...storeSymptom(withRoutesOf(symptom, problems.flatMap(symptomsOf))),
     baseline,
   };
 }

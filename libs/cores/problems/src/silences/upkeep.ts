@@ -5,6 +5,7 @@ import { AFTER_EXPECTED, AFTER_MAINTENANCE } from '../notify/text.js';
 import { withEntries } from '../state/history.js';
 import { isSame, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
+import { storeSymptom, upgradeSymptom } from '../state/symptom-ids.js';
 import { hasGrown, hasSpread } from './baseline.js';
 import { matchesHosts } from './host-pattern.js';
 import { coveringAll, hasExpired, isCausedBy, MAINTENANCE_GRACE_MS, noted, notesOn } from './matching.js';
@@ -33,7 +34,7 @@ export const withLastNotes = (edits: readonly ProblemEdit[], before: Moment): Pr
 export const upkeep = (moment: Moment): ProblemEdit[] =>
   silencesIn(moment.state).flatMap((silence) => {
     if (silence.kind === 'maintenance') return afterPeriod(silence, moment);
-    const risen = withFullFigures(silence, moment);
+    const risen = withFullFigures(upgradeSilence(silence, moment), moment);
     if (!hasEnded(risen, moment)) return risen === silence ? [] : [putSilence(risen)];
     const { kind, key, hosts } = silence;
     const freed = moment.state.open.filter((one) => (hosts ? matchesHosts(hosts, one.key) : one.key === key));
@@ -56,6 +57,14 @@ const outlasting = (problems: readonly Problem[], text: string, atUnixMs: number
   problems
     .filter((one) => one.closedAtUnixMs === undefined)
     .map((one) => ({ kind: 'put', problem: withEntries(one, [{ atUnixMs, kind: 'outlasting', text }]) }));
+
+/** A silence of release 1.3 gets a stable id as soon as its symptom is seen, so that it outlasts a moved line. */
+function upgradeSilence(silence: StoredSilence, { present }: Moment): StoredSilence {
+  const { key, symptom, stableSymptomId } = silence;
+  if (symptom === undefined || stableSymptomId !== undefined) return silence;
+  const upgraded = upgradeSymptom(symptom, present.find((problem) => problem.key === key)?.symptoms ?? []);
+  return upgraded === symptom ? silence : { ...silence, ...storeSymptom(upgraded) };
+}
 
 /** The figures of a new problem go on rising though nothing gets worse. */
 function withFullFigures(silence: StoredSilence, { present, nowUnixMs }: Moment): StoredSilence {

@@ -4,8 +4,9 @@ import { rankOf } from '../severity/severity.js';
 import { AFFECTED_MAX } from '../text/affected.js';
 import type { Finding } from '../text/description.js';
 import { isPodFault } from '../text/of-members.js';
-import { SYMPTOMS_MAX, withRoutesOf } from '../text/symptom-list.js';
+import { SYMPTOMS_MAX } from '../text/symptom-list.js';
 import { affectedEntries } from '../text/timeline.js';
+import { isSameSymptom, upgradeSymptom, withRoutesOf } from './symptom-ids.js';
 
 const TIMELINE_MAX = 20;
 /** Two leaders date the same deployment a little differently. */
@@ -31,10 +32,11 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
     const before = affected.get(key);
     return before !== undefined && evidence !== '' && rankOf(severity) - rankOf(before.severity) >= (isWorse ? 0 : 1);
   });
-  const listed = (written.symptoms ?? []).map((one) => withRoutesOf(one, finding.symptoms ?? []));
+  const found = finding.symptoms ?? [];
+  const listed = (written.symptoms ?? []).map((symptom) => withRoutesOf(upgradeSymptom(symptom, found), found));
   const hasSpread = listed.some((one, at) => one !== written.symptoms?.[at]);
-  const news = (finding.symptoms ?? [])
-    .filter(({ id }) => listed.every((one) => one.id !== id))
+  const news = found
+    .filter((symptom) => !listed.some((known) => isSameSymptom(symptom, known)))
     .slice(0, SYMPTOMS_MAX - listed.length);
   const isKnown = ({ text, atUnixMs }: TimelineEntry): boolean =>
     timeline.some((one) => one.text === text && Math.abs(one.atUnixMs - atUnixMs) < SAME_DEPLOYMENT_MS);

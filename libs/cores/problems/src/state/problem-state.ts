@@ -3,6 +3,7 @@
  * A new leader continues from it, so it neither repeats nor forgets a message. Edits are deterministic.
  */
 import type { Mute, PastProblem, Problem, Severity, Silence } from '@muster/contracts';
+import { idsOfSymptom } from './symptom-ids.js';
 
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
@@ -37,8 +38,8 @@ export interface Extent extends Pick<Problem, 'memberCount'> {
   readonly affected: Readonly<Record<string, Severity | 'none'>>;
 }
 
-/** Beyond it, the oldest are forgotten. */
-const SYMPTOMS_KEPT_MAX = 50;
+/** It holds all ids of a full list of symptoms. Beyond it, the oldest are forgotten. */
+const SYMPTOMS_KEPT_MAX = 250;
 
 /** Adds the cause, the fault and the symptoms that the problem names. */
 export function withNamed<T extends Partial<Extent>>(
@@ -49,13 +50,15 @@ export function withNamed<T extends Partial<Extent>>(
     ...extent,
     hasCause: extent.hasCause === true || cause?.kind !== 'unknown',
     faults: [...new Set([...(extent.faults ?? []), ...(fault ? [fault] : [])])],
-    symptoms: [...new Set([...(extent.symptoms ?? []), ...symptoms.map(({ id }) => id)])].slice(-SYMPTOMS_KEPT_MAX),
+    symptoms: [...new Set([...(extent.symptoms ?? []), ...symptoms.flatMap(idsOfSymptom)])].slice(-SYMPTOMS_KEPT_MAX),
   };
 }
 
 export interface StoredSilence extends Silence {
   /** Its problem when it began, as if that had been sent to a receiver without a name. */
   readonly baseline?: NotificationLogEntry;
+  /** The id of its symptom that names no line. Release 1.3 neither writes nor reads it: see `symptom-ids.ts`. */
+  readonly stableSymptomId?: string;
   /** Of a recurring warning: the longest that it has lasted when it was sent. */
   readonly lastedMs?: number;
   /** Of a pattern: the hosts that had a problem when it began. */

@@ -4,7 +4,6 @@ import { CALM_TIMES_MAX, RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import type { Outlook } from '../incidents/recovery.js';
 import { rankOf } from '../severity/severity.js';
 import type { Finding } from '../text/description.js';
-import { withRoutesOf } from '../text/symptom-list.js';
 import { ACCEPTED, affectedEntries, mergedInto, outlasting, OVER, RETURNED } from '../text/timeline.js';
 import { isOtherFault, recorded, unrefined, withEntries } from './history.js';
 import { confirmedName, isUnconfirmed } from './log-name.js';
@@ -18,6 +17,7 @@ import {
   plainMutes,
   withNamed,
 } from './problem-state.js';
+import { isSameSymptom, withRoutesOf } from './symptom-ids.js';
 
 export interface Findings extends Pick<Outlook, 'unknown' | 'covering'>, Partial<Pick<Outlook, 'accepted'>> {
   readonly found: readonly Finding[];
@@ -215,7 +215,7 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
   const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1);
   const isReturn =
     last !== undefined &&
-    (last.symptoms?.some(({ id }) => id === finding.symptoms?.[0]?.id) ?? last.kind === finding.kind) &&
+    (last.symptoms?.some((symptom) => isSameSymptom(symptom, finding.symptoms?.[0])) ?? last.kind === finding.kind) &&
     (last.downCount === undefined || last.nodeIds.join() === finding.nodeIds.join()) &&
     !isOtherFault(last, finding) &&
     nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;

@@ -2,7 +2,7 @@
 import type { ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { classOf, worstOf } from '@muster/reports';
-import { isDefect, placeOf } from '../input/errors.js';
+import { identifyBug, isDefect, placeOf } from '../input/errors.js';
 import type { Past } from '../input/past.js';
 import type { Cause, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
@@ -14,14 +14,7 @@ import { rejectedTitleOf, riseTitleOf } from './of-outcomes.js';
 import { routeTitleOf } from './of-work.js';
 
 export const SYMPTOMS_MAX = 10;
-const ROUTES_MAX = 20;
-
-/** Adds the routes of those that are the same symptom. Returns `symptom` itself if it gains none. */
-export function withRoutesOf(symptom: ProblemSymptom, others: readonly ProblemSymptom[]): ProblemSymptom {
-  const all = [symptom, ...others].flatMap(({ id, routeIds = [] }) => (id === symptom.id ? routeIds : []));
-  const routeIds = [...new Set(all)].slice(0, ROUTES_MAX);
-  return routeIds.length === (symptom.routeIds?.length ?? 0) ? symptom : { ...symptom, routeIds };
-}
+export const ROUTES_MAX = 20;
 
 /** A loss passes through these forms, and a problem has its own rules for more of it. */
 const LOSSES: readonly Cause['kind'][] = [
@@ -47,15 +40,50 @@ const UNLISTED: readonly Cause['kind'][] = [
   'handler',
 ];
 
+/** `legacy` is the whole identity in release 1.3. `bug` is present where that holds a place in the code. */
+interface Fingerprint {
+  readonly legacy: string;
+  readonly bug?: { readonly identity: string; readonly route: string };
+}
+
+type Entry = readonly [fingerprint: Fingerprint | string, title: string, work?: readonly { route: string }[]];
+
 /** The place in the code tells two errors apart. Without one the route does, unless the fault is that of the whole service. */
-function fingerprintOf(own: readonly Pick<WorkSymptom, 'route' | 'failures'>[], isOfAll: boolean): string {
+function fingerprintOf(own: readonly Pick<WorkSymptom, 'route' | 'failures'>[], isOfAll: boolean): Fingerprint {
   const failure = worstOf(own);
   const known = failure ? classOf(failure) : 'other';
-  if (['pool', 'local', 'starved', 'disk'].includes(known)) return known;
-  return [known, placeOf(failure) ?? (isOfAll ? '' : own[0]?.route)].join();
+  if (['pool', 'local', 'starved', 'disk'].includes(known)) return { legacy: known };
+  const [place, route = ''] = [placeOf(failure), own[0]?.route];
+  if (failure === undefined || place === undefined) return { legacy: [known, isOfAll ? '' : route].join() };
+  return { legacy: [known, place].join(), bug: { identity: identifyBug(failure), route } };
 }
 
 const idOf = (fingerprint: string): string => fnv1a(fingerprint).toString(36);
+
+export const joinBugAndRoute = (bugId: string, routeId: string): string => `${bugId}-${routeId}`;
+export const bugIdIn = (symptomId: string): string => symptomId.split('-')[0] ?? '';
+
+function toSymptom([fingerprint, title, work = []]: Entry): ProblemSymptom {
+  const { legacy, bug } = typeof fingerprint === 'string' ? { legacy: fingerprint, bug: undefined } : fingerprint;
+  const routeIds = work.flatMap(({ route }) => (route === ANY_ROUTE ? [] : idOf(route)));
+  if (bug === undefined) return { id: idOf(legacy), title, routeIds };
+  return { id: joinBugAndRoute(idOf(bug.identity), idOf(bug.route)), legacyId: idOf(legacy), title, routeIds };
+}
+
+/** Makes one symptom of each group. It takes the lowest id, so that the id does not depend on which route is worst. */
+function mergeBy(symptoms: readonly ProblemSymptom[], keyOf: (symptom: ProblemSymptom) => string): ProblemSymptom[] {
+  return Array.from(Map.groupBy(symptoms, keyOf).values(), (same) => {
+    const [id = ''] = same.map((symptom) => symptom.id).sort();
+    const { title = '', legacyId } = same[0] ?? {};
+    const routeIds = [...new Set(same.flatMap((symptom) => symptom.routeIds ?? []))].slice(0, ROUTES_MAX);
+    return {
+      id,
+      title: cut(title, TITLE_LENGTH_MAX),
+      ...(routeIds.length > 0 && { routeIds }),
+      ...(legacyId !== undefined && { legacyId }),
+    };
+  });
+}
 
 /** Once the whole service was named, its routes are no news. The quiet ones are noticed minutes later. */
 function rejectionsOf({ key, kind, symptoms }: CauseOf<'rejected'>, title: string, past: Past): [string, string][] {
@@ -76,38 +104,30 @@ export function symptomListOf(
   // Failures that are too few for the last seconds count once they have lasted.
   const isEstablished = (one: WorkSymptom): boolean =>
     one.isEstablished || rises.some(({ key, route }) => key === one.key && route === one.route);
-  const all = incident.causes.flatMap(
-    (cause, at): (readonly [id: string, title: string, work?: readonly { route: string }[]])[] => {
-      const title = descriptions[at]?.title ?? '';
-      const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))
-        .filter(
-          (own, place) =>
-            (place === 0 && cause.kind === 'work') ||
-            own.some((one) => isEstablished(one) && (cause.kind === 'work' || isDefect(one.failures))),
-        )
-        .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own), own] as const);
-      if (cause.kind === 'work' || cause.kind === 'version') return routes;
-      if (cause.kind === 'rise' && cause.isUnknown) return [];
-      if (cause.kind === 'rise')
-        return cause.target
-          ? [['server', title]]
-          : cause.symptoms
-              .slice(0, 1)
-              .map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one), cause.symptoms]);
-      if (cause.kind === 'rejected') return rejectionsOf(cause, title, past);
-      if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
-      if (SERVERS.includes(cause.kind)) return [['server', title]];
-      return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
-    },
-  );
+  const all = incident.causes.flatMap((cause, at): Entry[] => {
+    const title = descriptions[at]?.title ?? '';
+    const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))
+      .filter(
+        (own, place) =>
+          (place === 0 && cause.kind === 'work') ||
+          own.some((one) => isEstablished(one) && (cause.kind === 'work' || isDefect(one.failures))),
+      )
+      .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own), own] as const);
+    if (cause.kind === 'work' || cause.kind === 'version') return routes;
+    if (cause.kind === 'rise' && cause.isUnknown) return [];
+    if (cause.kind === 'rise')
+      return cause.target
+        ? [['server', title]]
+        : cause.symptoms
+            .slice(0, 1)
+            .map((one) => [fingerprintOf([one], cause.symptoms.length > 1), riseTitleOf(one), cause.symptoms]);
+    if (cause.kind === 'rejected') return rejectionsOf(cause, title, past);
+    if (cause.kind === 'client') return cause.symptoms.map((one) => [clientFaultOf(one), title]);
+    if (SERVERS.includes(cause.kind)) return [['server', title]];
+    return UNLISTED.includes(cause.kind) ? [] : [[LOSSES.includes(cause.kind) ? 'members' : cause.kind, title]];
+  });
   if (spread !== undefined) all.push(['origins', spread]);
-  const each = all.map(([id, title, work = []]) => ({
-    id: idOf(id),
-    title,
-    routeIds: work.flatMap(({ route }) => (route === ANY_ROUTE ? [] : idOf(route))),
-  }));
-  return Array.from(
-    Map.groupBy(each, ({ id }) => id),
-    ([id, same]) => withRoutesOf({ id, title: cut(same[0]?.title ?? '', TITLE_LENGTH_MAX) }, same),
-  ).slice(0, SYMPTOMS_MAX);
+  // Routes that throw the same error on the same line have one bug. During a rollout, one bug may lie on two lines.
+  const byLine = mergeBy(all.map(toSymptom), ({ id, legacyId }) => [bugIdIn(id), legacyId].join());
+  return mergeBy(byLine, ({ id }) => id).slice(0, SYMPTOMS_MAX);
 }
