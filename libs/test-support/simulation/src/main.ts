@@ -1,4 +1,4 @@
-/** `npm run simulate`: runs `raft`, `group`, `control` or `leases`, or by default the fault matrix (`matrix-command.ts`). */
+/** `npm run simulate`: runs `raft`, `group`, `control`, `leases` or `sequences`, or by default the fault matrix (`matrix-command.ts`). */
 import { runControlCommand } from './control/control-command.js';
 import { runRaftCommand } from './raft/raft-command.js';
 
@@ -7,4 +7,5 @@ if (word === 'raft') await runRaftCommand(args);
 else if (word === 'group') await (await import('./group/group-command.js')).runGroupCommand(args);
 else if (word === 'control') await runControlCommand(args);
 else if (word === 'leases') await (await import('./leases/lease-command.js')).runLeaseCommand(args);
+else if (word === 'sequences') await (await import('./sequences/sequence-command.js')).runSequenceCommand(args);
 else await import('./matrix-command.js');

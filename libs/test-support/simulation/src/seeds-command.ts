@@ -1,5 +1,5 @@
 /**
- * `npm run simulate -- raft|group|control|leases [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
+ * `npm run simulate -- raft|group|control|leases|sequences [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
  * violations with their seeds. Exits with 1 if an invariant is violated.
  */
 import { Command } from 'commander';
@@ -10,6 +10,7 @@ export interface SeedRun {
   readonly seed: number;
   readonly minutes: number;
   readonly members?: number;
+  readonly isTraced?: boolean;
 }
 
 export interface SeedResult {
@@ -19,6 +20,9 @@ export interface SeedResult {
   readonly rerun: string;
   /** Counters, summed over all runs. */
   readonly counts: Readonly<Record<string, number>>;
+  /** The virtual time of a run that has a length of its own. */
+  readonly minutes?: number;
+  readonly trace?: readonly string[];
 }
 
 export interface SeedsCommand {
@@ -28,50 +32,68 @@ export interface SeedsCommand {
   readonly entry: URL;
   /** Runs one seed on the current thread. */
   readonly simulate: (run: SeedRun) => SeedResult | Promise<SeedResult>;
-  readonly minutes: number;
+  /** The default length of a run of coordinators. Absent: the seed decides the length, and there is no group. */
+  readonly minutes?: number;
+  readonly canTrace?: boolean;
 }
 
 interface Options {
   readonly seed?: number;
   readonly seeds: number;
-  readonly minutes: number;
+  readonly minutes?: number;
   readonly members?: number;
   readonly jobs: number;
+  readonly trace?: boolean;
   readonly json?: boolean;
 }
 
 const SHOWN_MAX = 20;
 
-export async function runSeeds(command: SeedsCommand, args: readonly string[]): Promise<void> {
-  const options = new Command(`simulate ${command.name}`)
-    .description(command.description)
+function parseOptions({ name, description, minutes, canTrace }: SeedsCommand, args: readonly string[]): Options {
+  const parser = new Command(`simulate ${name}`)
+    .description(description)
     .option('--seed <n>', 'where randomness begins; drawn and printed when left out', wholeNumber(0, 2 ** 32 - 1))
-    .option('--seeds <n>', 'how many seeds, counted up from the first', wholeNumber(1, 10_000_000), 1)
-    .option('--minutes <n>', 'virtual time of each run', wholeNumber(1, 10_000), command.minutes)
-    .option('--members <n>', 'coordinators that found the group; drawn when left out', wholeNumber(1, 7))
+    .option('--seeds <n>', 'how many seeds, counted up from the first', wholeNumber(1, 10_000_000), 1);
+  if (minutes !== undefined)
+    parser
+      .option('--minutes <n>', 'virtual time of each run', wholeNumber(1, 10_000), minutes)
+      .option('--members <n>', 'coordinators that found the group; drawn when left out', wholeNumber(1, 7));
+  if (canTrace) parser.option('--trace', 'prints each run; one that fails is shrunk first');
+  return parser
     .option('--jobs <n>', 'runs at the same time', wholeNumber(1, 64), 1)
     .option('--json', 'machine-readable')
     .showHelpAfterError()
     .parse(args, { from: 'user' })
     .opts<Options>();
-  const { seeds, minutes, members, jobs } = options;
+}
+
+export async function runSeeds(command: SeedsCommand, args: readonly string[]): Promise<void> {
+  const options = parseOptions(command, args);
+  const { seeds, minutes = 0, members, jobs, trace: isTraced } = options;
   const firstSeed = options.seed ?? Math.floor(Math.random() * 2 ** 32);
   const startedAtMs = performance.now();
   const totals: Record<string, number> = {};
   const violated: SeedResult[] = [];
-  let [given, ended] = [0, 0];
+  let [given, ended, hours] = [0, 0, 0];
   let hash = '';
   const next = (): SeedRun | null =>
     given >= seeds
       ? null
-      : { seed: (firstSeed + given++) >>> 0, minutes, ...(members === undefined ? {} : { members }) };
+      : {
+          seed: (firstSeed + given++) >>> 0,
+          minutes,
+          ...(members === undefined ? {} : { members }),
+          ...(isTraced && { isTraced }),
+        };
   const done = (result: SeedResult): void => {
     ended += 1;
+    hours += (result.minutes ?? minutes) / 60;
     ({ hash } = result);
     for (const [name, count] of Object.entries(result.counts)) totals[name] = (totals[name] ?? 0) + count;
     if (result.violations.length > 0) violated.push(result);
     if (result.violations.length > 0 && violated.length <= SHOWN_MAX && options.json !== true)
       console.log(explain(result));
+    if (result.trace !== undefined && options.json !== true) console.log(result.trace.join('\n'));
     if (process.stderr.isTTY)
       process.stderr.write(`\r${ended} of ${seeds} runs, ${violated.length} with violations\u001b[K`);
   };
@@ -79,7 +101,6 @@ export async function runSeeds(command: SeedsCommand, args: readonly string[]): 
   else await runThreads(command.entry, jobs, next, done);
   if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
   const seconds = (performance.now() - startedAtMs) / 1000;
-  const hours = (seeds * minutes) / 60;
   if (options.json === true)
     console.log(
       JSON.stringify(
