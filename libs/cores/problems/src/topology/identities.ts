@@ -1,5 +1,5 @@
 /** Who stands behind each address that members call: a service, or a server that may have other names and nodes. */
-import type { CallReport } from '@muster/contracts';
+import type { CallReport, Problem } from '@muster/contracts';
 import { namespaceIn } from '@muster/membership';
 import {
   type Address,
@@ -69,11 +69,12 @@ export class Identities {
   /** By `SERVICE.NAMESPACE`. */
   private readonly namespaced = new Map<string, string>();
 
-  /** `known`: the keys of the problems that are open, or have just ended. */
+  /** `known`: the keys of the problems that are open, or have just ended. `open`: those that are open. */
   constructor(
     private readonly facts: IdentityFacts,
     private readonly names: ServiceNames,
     private readonly known: Pick<ReadonlySet<string>, 'has'>,
+    private readonly open: readonly Pick<Problem, 'key' | 'aliases'>[] = [],
   ) {
     this.ownerOf = ownersAmong(facts.members);
     for (const member of facts.members) this.gather(member);
@@ -207,9 +208,24 @@ export class Identities {
       for (const other of [...same, ...ids, ...aliases.map((one) => `alias/${one}`)]) wholes.join(id, other);
     }
     for (const own of Map.groupBy(all, ({ id }) => wholes.rootOf(id)).values()) {
-      const place = this.placeOf(own, servers);
+      const place = this.findFormerPlace(own) ?? this.placeOf(own, servers);
       for (const one of own) one.identity = { url: `${one.scheme}://${place}`, server: servers.rootOf(one.id) };
     }
+  }
+
+  /**
+   * An open problem keeps its key when the callers that used this name have stopped, and others still fail on the same
+   * server. A new key would be sent as a new problem, and would end the acknowledgement.
+   */
+  private findFormerPlace(own: readonly Endpoint[]): string | undefined {
+    const failing = own.filter(({ isFailing, scheme }) => isFailing && !hasVirtualHosts(scheme));
+    const problem = this.open.find(
+      ({ key, aliases = [] }) =>
+        key.startsWith('dependency/') && failing.some(({ place }) => aliases.includes(`dependency/${place}`)),
+    );
+    if (problem === undefined) return undefined;
+    const former = problem.key.slice('dependency/'.length);
+    return this.endpoints.some(({ place }) => place === former) ? undefined : former;
   }
 
   /** That of the server which fails, and rather a name than a number. A problem keeps its key until another one fails. */

@@ -77,7 +77,7 @@ export class Topology {
 
   constructor(
     private readonly facts: Facts,
-    private readonly past: Pick<Past, 'open' | 'openAt'>,
+    private readonly past: Pick<Past, 'open' | 'openAt' | 'problems'>,
     before: Learned,
   ) {
     this.learned = { consumers: this.consumers, names: learnedNames(facts, before.names) };
@@ -161,7 +161,8 @@ export class Topology {
   }
 
   private get identities(): Identities {
-    return (this.knownIdentities ??= new Identities(this.facts, this.learned.names, this.past.openAt));
+    const { openAt, problems } = this.past;
+    return (this.knownIdentities ??= new Identities(this.facts, this.learned.names, openAt, problems));
   }
 
   private get resolved(): NonNullable<Topology['known']> {
