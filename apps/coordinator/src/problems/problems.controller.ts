@@ -18,16 +18,7 @@ import {
   actionReason,
 } from '@muster/cluster-api';
 import type { EraseTextsResult, MuteResult, SilenceResult, TestNotificationResult } from '@muster/contracts';
-import {
-  beginSilence,
-  endSilence,
-  type ProblemEdit,
-  type ProblemState,
-  MUTES_MAX,
-  openKeys,
-  plainMutes,
-  type Silencing,
-} from '@muster/problems';
+import { beginSilence, changeMute, endSilence, type ProblemState, type Silencing } from '@muster/problems';
 import { Access, Allow, AppError, SMALL_BODY_BYTES, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
@@ -152,13 +143,12 @@ export class ProblemsController {
   private async setMute(key: string, forMs: number, reason: string): Promise<MuteResult> {
     const { agreed } = this.watch;
     this.requireProblemState('mutes');
-    if (forMs > 0 && plainMutes(agreed.state).filter((one) => one.key !== key).length >= MUTES_MAX)
-      throw refused(`${MUTES_MAX} keys are muted already: end one of these mutes first`);
-    const mute = forMs === 0 ? null : { key, untilUnixMs: this.clock.nowUnixMs() + forMs, reason };
-    const edit: ProblemEdit = mute === null ? { kind: 'unmute', key } : { kind: 'mute', mute };
+    const outcome = changeMute(agreed.state, { key, forMs, reason }, this.clock.nowUnixMs());
+    if ('refused' in outcome) throw refused(outcome.message);
+    if (outcome.edits.length === 0) return outcome.result;
     // A mute is idempotent, so a retry is safe.
-    if (!(await agreed.write([edit]))) throw new NotNow('the mute was not agreed on');
-    return { mute, isOpen: openKeys(agreed.state).has(key) };
+    if (await agreed.writeSilence(outcome.edits, { kind: 'mute', problem: key, forMs, reason })) return outcome.result;
+    throw new NotNow('the mute was not agreed on');
   }
 }
 

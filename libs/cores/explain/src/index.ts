@@ -71,3 +71,5 @@ export { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.
 export { formatEnd, isAccepted } from './problem-end.js';
 export * from './performance.js';
 export { isOwnService } from './own-services.js';
+export { describeAcknowledgement, describeOverlap, describeSentAlerts, listReceiverNames } from './silences.js';
+export { findTimeZoneFault, formatUtcOffset, TimeZone } from './time-zones.js';

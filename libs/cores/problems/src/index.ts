@@ -41,5 +41,6 @@ export { withoutTexts } from './recording/without-texts.js';
 export { pingFault } from './notify/ping.js';
 export { withSilences } from './silences/matching.js';
 export { beginSilence, endSilence, listedSilences, type Silencing } from './silences/requests.js';
+export { changeMute } from './silences/mutes.js';
 export { problemHistory } from './state/past-problems.js';
 export { aliasesOf } from './topology/identities.js';

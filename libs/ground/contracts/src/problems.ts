@@ -229,7 +229,7 @@ export const MUTE_MS_MAX = 30 * 86_400_000;
 
 export const muteRequestSchema = operatorRequestSchema.extend({
   key: problemKeySchema,
-  /** 0 ends the mute. */
+  /** 0 ends the mute. Any other time never shortens it. */
   forMs: z.int().min(0).max(MUTE_MS_MAX, 'must be at most 30 days'),
 });
 export type MuteRequest = z.input<typeof muteRequestSchema>;
@@ -237,8 +237,12 @@ export type MuteRequest = z.input<typeof muteRequestSchema>;
 export const muteResultSchema = z.object({
   /** Null if the key is not muted now. */
   mute: muteSchema.nullable(),
-  /** Whether a problem with that key is open. */
+  /** Whether a problem with that key, or with that key among its aliases, is open. */
   isOpen: z.boolean(),
+  /** The receivers that have got that problem. Absent at the end of a mute, and in releases up to 1.3. */
+  notifiedReceivers: z.array(z.string()).optional(),
+  /** The key had a mute that ends later, and `mute` is that one, unchanged. Absent: false. */
+  wasMutedForLonger: z.boolean().optional(),
 });
 export type MuteResult = z.infer<typeof muteResultSchema>;
 

@@ -6,7 +6,7 @@ import { scheduleSchema, silenceSchema } from './silences.js';
 
 const forMs = z.int().min(1000, 'must be at least a second').max(MUTE_MS_MAX, 'must be at most 30 days');
 
-/** `POST /cluster/problems/silence`. The same request again replaces its silence. */
+/** `POST /cluster/problems/silence`. The same request again replaces its silence. No request shortens another silence. */
 export const silenceRequestSchema = z.discriminatedUnion('kind', [
   operatorRequestSchema.extend({ kind: z.literal('acknowledged'), key: problemKeySchema }),
   operatorRequestSchema.extend({
@@ -42,5 +42,11 @@ export const silenceResultSchema = z.object({
   silence: silenceSchema,
   /** The keys of the open problems to which it applies now. */
   keys: z.array(z.string()),
+  /** The receivers that have got one of those problems. Releases up to 1.3 send none of the fields from here on. */
+  notifiedReceivers: z.array(z.string()).optional(),
+  /** Other silences of the same kind and subject that overlap or continue it, or that hold after its end. Absent: none. */
+  overlapping: z.array(silenceSchema).optional(),
+  /** Until when they cover the subject together with it. Absent: there are none, or one has no fixed end. */
+  coveredUntilUnixMs: z.int().min(0).optional(),
 });
 export type SilenceResult = z.infer<typeof silenceResultSchema>;

@@ -10,7 +10,7 @@ export const scheduleSchema = z.object({
   days: z.array(z.enum(WEEKDAYS)).min(1).max(7).optional(),
   /** `02:30`, on the clocks of the time zone. */
   time: z.string().max(64),
-  /** `Europe/Berlin` or `UTC`. */
+  /** `Europe/Berlin`, `UTC` or `+01:00`. A new schedule with an ambiguous abbreviation, such as `BST`, is refused. */
   timeZone: z.string().max(64),
 });
 export type Schedule = z.infer<typeof scheduleSchema>;
@@ -32,6 +32,8 @@ export type SilenceNote = z.infer<typeof silenceNoteSchema>;
 export const silenceSchema = silenceNoteSchema.extend({
   /** Absent for a pattern of hosts. */
   key: z.string().optional(),
+  /** The keys of the other names that the server had when the silence began. It applies to those too. Absent: none. */
+  aliases: z.array(z.string()).optional(),
   /** The one symptom that is expected, or recurs. */
   symptom: z.object({ id: z.string(), title: z.string(), routeIds: z.array(z.string()).optional() }).optional(),
   hosts: z.string().optional(),

@@ -1,4 +1,5 @@
 /** Patterns of hosts, such as `*.example.com` or `hooks-*.example.com:443`. A star stands for any characters, dots included. */
+import type { Problem } from '@muster/contracts';
 import { plain } from '@muster/explain';
 
 /** Null if it can be used. */
@@ -8,6 +9,10 @@ export function hostPatternFault(pattern: string): string | null {
     return `'${plain(pattern)}' is not a pattern of hosts: write it like *.example.com or hooks-*.example.com:443, without scheme and path`;
   return /\w/.test(host) ? null : `'${pattern}' would match every host: give a part of the name, as in *.example.com`;
 }
+
+/** Whether the problem is that of a dependency which has such a host among its names. */
+export const isOnHosts = (pattern: string, { key, aliases = [] }: Problem): boolean =>
+  key.startsWith('dependency/') && [key, ...aliases].some((name) => matchesHosts(pattern, name));
 
 /** Whether the key is that of a dependency on such a host. It never backtracks, however many stars there are. */
 export function matchesHosts(pattern: string, key: string): boolean {

@@ -8,7 +8,8 @@ import { silencesIn } from '../state/stored-silences.js';
 import { isSameSymptom, readSymptom } from '../state/symptom-ids.js';
 import { SYMPTOMS_MAX } from '../text/symptom-list.js';
 import { hasGrown, symptomsOf } from './baseline.js';
-import { matchesHosts } from './host-pattern.js';
+import { isOnHosts } from './host-pattern.js';
+import { isOtherNameIn, shareKey } from './other-names.js';
 import { isRepetition } from './recurring.js';
 
 /** Figures cover 10 s and clients reconnect after a pause, so a problem shows for a while after the work is done. */
@@ -40,19 +41,25 @@ export const acknowledgementOf = (problem: Problem, state: ProblemState): Stored
 
 /** The silences that keep the problem from being sent. */
 export function silencesOf(problem: Problem, state: ProblemState, nowUnixMs: number): StoredSilence[] {
-  const all = silencesIn(state);
-  const current = all.filter((one) => !hasExpired(one, nowUnixMs));
-  const own = current.filter(({ key }) => key === problem.key);
+  const current = silencesIn(state).filter((one) => !hasExpired(one, nowUnixMs));
+  const own = current.filter((silence) => shareKey(silence, problem));
   const ofSymptoms = coveringAll(problem, [
     ...own.filter(({ kind }) => kind === 'expected'),
     ...own.filter((one) => one.kind === 'recurring' && isRepetition(problem, one, state, nowUnixMs)),
   ]);
   return [
-    ...all.filter((one) => isUnderWay(one, nowUnixMs) && isCausedBy(problem, one)),
-    ...current.filter(({ hosts }) => hosts && !isPage(problem.severity) && matchesHosts(hosts, problem.key)),
+    ...listMaintenances(problem, state, nowUnixMs),
+    ...current.filter(({ hosts }) => hosts && !isPage(problem.severity) && isOnHosts(hosts, problem)),
     ...(ofSymptoms.every((one) => hasGrown(problem, one, nowUnixMs)) ? [] : ofSymptoms),
   ];
 }
+
+/** Lists the maintenances that are under way and cover the problem. The one that lasts longest comes first. */
+export const listMaintenances = (problem: Problem, state: ProblemState, nowUnixMs: number): StoredSilence[] =>
+  silencesIn(state)
+    .filter((silence) => isUnderWay(silence, nowUnixMs))
+    .filter((silence) => isCausedBy(problem, silence) || isOtherNameIn(silence, problem, state))
+    .sort((a, b) => (b.window?.untilUnixMs ?? 0) - (a.window?.untilUnixMs ?? 0));
 
 /** Those that are about its symptoms; none unless each symptom has one. A full list of symptoms may lack some. */
 export function coveringAll(problem: Problem, silences: readonly StoredSilence[]): readonly StoredSilence[] {

@@ -9,6 +9,7 @@ import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
 import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.js';
 import { baselineOf, idOf, symptomsOf } from './baseline.js';
+import { shareKey } from './other-names.js';
 
 /** Long enough for what happens once a week, also if it ends a little later or the clocks have changed. */
 const REMEMBERED_MS = (7 * 24 + 2) * 3_600_000;
@@ -53,11 +54,11 @@ export function recurringEdits(state: ProblemState, closing: readonly Problem[])
 
 /** A warning that was not sent only prolongs its silences. Otherwise trouble could grow unnoticed, in small steps. */
 function silencesAfter(problem: Problem, before: readonly StoredSilence[], state: ProblemState): StoredSilence[] {
-  const { key, openedAtUnixMs, closedAtUnixMs = openedAtUnixMs } = problem;
+  const { key, aliases, openedAtUnixMs, closedAtUnixMs = openedAtUnixMs } = problem;
   const sent = sentAbout(state, problem);
   const untilUnixMs = closedAtUnixMs + REMEMBERED_MS;
   return symptomsOf(problem).flatMap((symptom): StoredSilence[] => {
-    const last = before.find((silence) => silence.key === key && isSameSymptom(symptom, readSymptom(silence)));
+    const last = before.find((silence) => shareKey(silence, problem) && isSameSymptom(symptom, readSymptom(silence)));
     const id = last?.id ?? idOf('recurring', key, symptom.id);
     if (sent === undefined) return last === undefined ? [] : [{ ...last, untilUnixMs }];
     const note = { id, kind: 'recurring', by: 'Muster', reason: '', createdAtUnixMs: sent.atUnixMs };
@@ -65,7 +66,7 @@ function silencesAfter(problem: Problem, before: readonly StoredSilence[], state
     const { extent, ...rest } = baselineOf(problem, sent);
     const faults = [...new Set([...(extent?.faults ?? []), ...(last?.baseline?.extent?.faults ?? [])])];
     const baseline = { ...rest, ...(extent && { extent: { ...extent, faults } }), atUnixMs: 0 };
-    return [{ ...note, key, ...storeSymptom(symptom), untilUnixMs, lastedMs, baseline }];
+    return [{ ...note, key, ...(aliases && { aliases }), ...storeSymptom(symptom), untilUnixMs, lastedMs, baseline }];
   });
 }
 

@@ -1,18 +1,24 @@
 /** Turns an operator's request to begin or end a silence into edits, or refuses it. */
-import type { ProblemSymptom, Silence, SilenceRequest, SilenceResult } from '@muster/contracts';
-import { plain } from '@muster/explain';
+import type { Problem, ProblemSymptom, Schedule, Silence, SilenceRequest, SilenceResult } from '@muster/contracts';
+import { hasKey, plain } from '@muster/explain';
 import { MAJORITY_KEY } from '../input/facts.js';
-import { sentAbout } from '../state/log-name.js';
-import { edited, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
+import { receiverOf, sentAbout } from '../state/log-name.js';
+import { edited, isSame, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
 import { idsOfSymptom, isSameSymptom, readSymptom, storeSymptom, withRoutesOf } from '../state/symptom-ids.js';
 import { baselineOf, idOf, symptomsOf } from './baseline.js';
-import { hostPatternFault, matchesHosts } from './host-pattern.js';
+import { hostPatternFault, isOnHosts } from './host-pattern.js';
 import { acknowledgementOf, hasExpired, silencesOf } from './matching.js';
-import { nextWindow, scheduleFault } from './schedule.js';
+import { shareKey } from './other-names.js';
+import { findOverlap, haveSameSubject, readPeriod } from './overlap.js';
+import { nextWindow, scheduleFault, type Window } from './schedule.js';
 
-/** Those of operators, besides mutes. Each tick compares all of them with all open problems. */
+/**
+ * The limit for expected trouble and maintenance, because each tick compares all of them with all open problems.
+ * Acknowledgements do not count, because they must work in any emergency, and each open problem has one at most.
+ */
 const SILENCES_MAX = 100;
+const LIMITED_KINDS = ['expected', 'maintenance'];
 /** A later start is a mistake, such as a wrong year or unit. */
 const AHEAD_MS_MAX = 366 * 86_400_000;
 
@@ -25,7 +31,8 @@ export interface Refusal {
 export type Silencing = Refusal | { readonly edits: readonly ProblemEdit[]; readonly result: SilenceResult };
 
 type Request<Kind> = Extract<SilenceRequest, { kind: Kind }>;
-type Subject = Omit<StoredSilence, 'kind' | 'by' | 'reason' | 'createdAtUnixMs'>;
+type Draft = Omit<StoredSilence, 'id'>;
+type Subject = Omit<Draft, 'kind' | 'by' | 'reason' | 'createdAtUnixMs'>;
 
 const invalid = (message: string): Refusal => ({ refused: 'invalid', message });
 const conflict = (message: string): Refusal => ({ refused: 'conflict', message });
@@ -36,9 +43,11 @@ function shown(stored: StoredSilence): Silence {
   return symptom && stableSymptomId ? { ...silence, symptom: { ...symptom, id: stableSymptomId } } : silence;
 }
 
+const listCurrent = (state: ProblemState, nowUnixMs: number): StoredSilence[] =>
+  silencesIn(state).filter((silence) => !hasExpired(silence, nowUnixMs));
+
 export const listedSilences = (state: ProblemState, nowUnixMs: number): Silence[] =>
-  silencesIn(state)
-    .filter((one) => !hasExpired(one, nowUnixMs))
+  listCurrent(state, nowUnixMs)
     .map(shown)
     .sort((a, b) => b.createdAtUnixMs - a.createdAtUnixMs);
 
@@ -46,35 +55,81 @@ export const listedSilences = (state: ProblemState, nowUnixMs: number): Silence[
 export function beginSilence(state: ProblemState, request: SilenceRequest, nowUnixMs: number): Silencing {
   const subject = subjectOf(request, state, nowUnixMs);
   if ('refused' in subject) return subject;
-  const others = listedSilences(state, nowUnixMs).filter(({ id, kind }) => kind !== 'recurring' && id !== subject.id);
-  if (others.length >= SILENCES_MAX)
-    return conflict(`there are ${SILENCES_MAX} silences already: end one of them first`);
   const [by, reason] = [plain(request.by ?? '') || 'an operator', plain(request.reason ?? '')];
+  const draft = { ...subject, kind: request.kind, by, reason, createdAtUnixMs: nowUnixMs };
+  const current = listCurrent(state, nowUnixMs);
+  const id = chooseId(request, draft, current);
+  const limited = current.filter((other) => LIMITED_KINDS.includes(other.kind) && other.id !== id);
+  if (LIMITED_KINDS.includes(request.kind) && limited.length >= SILENCES_MAX)
+    return conflict(`there are ${SILENCES_MAX} silences already: end one of them first`);
   // A repeated request keeps its time, so that an acknowledgement is sent once.
-  const same = silencesIn(state).find((one) => one.id === subject.id && one.by === by && one.reason === reason);
-  const silence = { ...subject, kind: request.kind, by, reason, createdAtUnixMs: same?.createdAtUnixMs ?? nowUnixMs };
+  const same = current.find((other) => other.id === id && other.by === by && other.reason === reason);
+  const silence = { id, ...draft, createdAtUnixMs: same?.createdAtUnixMs ?? nowUnixMs };
   const edits = [putSilence(silence)];
-  return { edits, result: resultOf(silence, edited(state, edits), nowUnixMs) };
+  return { edits, result: describeResult(silence, readPeriod(silence), edited(state, edits), nowUnixMs) };
+}
+
+/**
+ * A request replaces the silence that has its id. One with a fixed end replaces only what the same request has made
+ * before, so that it never shortens another silence, and each author can end their own.
+ */
+function chooseId(request: SilenceRequest, draft: Draft, current: readonly StoredSilence[]): string {
+  const { kind, key, hosts, by, reason } = draft;
+  if (request.kind === 'acknowledged') return idOf(kind, key);
+  const alike = current.filter((other) => haveSameSubject(draft, other));
+  if (request.kind === 'maintenance') {
+    // The content decides, because release 1.3 has given its silences other ids.
+    const repeated = alike.find((other) => other.by === by && other.reason === reason && hasTimesOf(request, other));
+    return repeated?.id ?? idOf(kind, key, request.fromUnixMs, request.schedule, request.forMs, by, reason);
+  }
+  const subject = hosts === undefined ? [key, readSymptom(draft)?.id] : [hosts];
+  if (request.forMs !== undefined) return idOf(kind, ...subject, request.forMs, by, reason);
+  return alike.find(({ untilUnixMs }) => untilUnixMs === undefined)?.id ?? idOf(kind, ...subject);
+}
+
+function hasTimesOf({ forMs, fromUnixMs, schedule }: Request<'maintenance'>, other: StoredSilence): boolean {
+  const period = readPeriod(other);
+  if (period.untilUnixMs - period.fromUnixMs !== forMs) return false;
+  const spell = (given: Schedule | undefined): string =>
+    [given?.days?.toSorted(), given?.time.padStart(5, '0'), given?.timeZone.toLowerCase()].join();
+  if (schedule !== undefined || other.schedule !== undefined) return spell(schedule) === spell(other.schedule);
+  return fromUnixMs === period.fromUnixMs;
 }
 
 /** A maintenance that is under way ends as it would by itself, so that what has just recovered is not sent. */
 export function endSilence(state: ProblemState, id: string, nowUnixMs: number): Silencing {
-  const silence = silencesIn(state).find((one) => one.id === id && !hasExpired(one, nowUnixMs));
+  const silence = listCurrent(state, nowUnixMs).find((candidate) => candidate.id === id);
   if (silence === undefined) return conflict(`no silence has the id '${plain(id)}': it may have ended already`);
   const { schedule: _schedule, window, ...rest } = silence;
   const edit =
     window && window.fromUnixMs <= nowUnixMs
       ? putSilence({ ...rest, window: { ...window, untilUnixMs: nowUnixMs }, untilUnixMs: nowUnixMs })
       : removeSilence(silence);
-  return { edits: [edit], result: resultOf(silence, state, nowUnixMs) };
+  const now = { fromUnixMs: nowUnixMs, untilUnixMs: nowUnixMs };
+  return { edits: [edit], result: describeResult(silence, now, state, nowUnixMs) };
 }
 
-function resultOf(silence: StoredSilence, state: ProblemState, nowUnixMs: number): SilenceResult {
-  const keys = state.open
-    .filter((one) => one.closedAtUnixMs === undefined)
-    .filter((one) => [acknowledgementOf(one, state), ...silencesOf(one, state, nowUnixMs)].includes(silence))
-    .map(({ key }) => key);
-  return { silence: shown(silence), keys };
+/** `period`: the time that the silence covers after the request. */
+function describeResult(silence: StoredSilence, period: Window, state: ProblemState, nowUnixMs: number): SilenceResult {
+  const problems = state.open
+    .filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined)
+    .filter((open) => [acknowledgementOf(open, state), ...silencesOf(open, state, nowUnixMs)].includes(silence));
+  const others = listCurrent(state, nowUnixMs).filter(
+    (other) => other !== silence && LIMITED_KINDS.includes(other.kind) && haveSameSubject(silence, other),
+  );
+  const { overlapping, untilUnixMs } = findOverlap(period, others);
+  return {
+    silence: shown(silence),
+    keys: problems.map(({ key }) => key),
+    notifiedReceivers: listNotifiedReceivers(state, problems),
+    ...(overlapping.length > 0 && { overlapping: overlapping.map(shown) }),
+    ...(overlapping.length > 0 && untilUnixMs < Infinity && { coveredUntilUnixMs: untilUnixMs }),
+  };
+}
+
+export function listNotifiedReceivers({ told }: ProblemState, problems: readonly Problem[]): string[] {
+  const entries = told.filter((entry) => problems.some((problem) => isSame(entry, problem)));
+  return [...new Set(entries.map(receiverOf))].sort();
 }
 
 function subjectOf(request: SilenceRequest, state: ProblemState, nowUnixMs: number): Subject | Refusal {
@@ -89,16 +144,23 @@ function subjectOf(request: SilenceRequest, state: ProblemState, nowUnixMs: numb
   }
 }
 
-function acknowledged({ kind, key }: Request<'acknowledged'>, state: ProblemState): Subject | Refusal {
-  const problem = state.open.find((one) => one.key === key && one.partOf === undefined);
+/** Lists the problems that have this key or this other name. Those that last come first, and then those with this key. */
+function listProblemsNamed(key: string, problems: readonly Problem[]): Problem[] {
+  const rank = (problem: Problem): number =>
+    2 * Number(problem.closedAtUnixMs !== undefined) + Number(problem.key !== key);
+  return problems.filter((problem) => hasKey(problem, key)).sort((a, b) => rank(a) - rank(b));
+}
+
+function acknowledged({ key }: Request<'acknowledged'>, state: ProblemState): Subject | Refusal {
+  const problem = listProblemsNamed(key, state.open).find(({ partOf }) => partOf === undefined);
   if (problem === undefined) return noProblem(key, state, 'open');
-  return { id: idOf(kind, key), key, baseline: baselineOf(problem, sentAbout(state, problem)) };
+  return { key: problem.key, baseline: baselineOf(problem, sentAbout(state, problem)) };
 }
 
 function expected({ kind, key, symptom: wanted, hosts }: Request<'expected'>, state: ProblemState): Subject | Refusal {
   if (hosts !== undefined && key === undefined && wanted === undefined) return expectedHosts(hosts, state);
   if (hosts !== undefined || key === undefined) return invalid('give either key, perhaps with symptom, or hosts');
-  const problems = [...state.open, ...state.closed].filter((one) => one.key === key);
+  const problems = listProblemsNamed(key, [...state.open, ...state.closed]);
   const isWanted = (symptom: ProblemSymptom): boolean => wanted !== undefined && idsOfSymptom(symptom).includes(wanted);
   const problem = problems.find((candidate) => symptomsOf(candidate).some(isWanted)) ?? problems[0];
   if (problem === undefined) return noProblem(key, state, 'open or has closed lately');
@@ -111,38 +173,36 @@ function expected({ kind, key, symptom: wanted, hosts }: Request<'expected'>, st
     );
   }
   // The harm may come from another symptom, so it counts as expected only once all of them are.
-  const known = silencesIn(state).filter((silence) => silence.kind === kind && silence.key === key);
-  const findSilence = (listed: ProblemSymptom): StoredSilence | undefined =>
-    known.find((silence) => isSameSymptom(listed, readSymptom(silence)));
-  const isWhole = all.every((listed) => listed === symptom || findSilence(listed) !== undefined);
-  const baseline = baselineOf(isWhole ? problem : { ...problem, severity: 'warning' });
+  const known = silencesIn(state).filter((silence) => silence.kind === kind && shareKey(silence, problem));
+  const isKnown = (listed: ProblemSymptom): boolean =>
+    known.some((silence) => isSameSymptom(listed, readSymptom(silence)));
+  const isWhole = all.every((listed) => listed === symptom || isKnown(listed));
   return {
-    id: findSilence(symptom)?.id ?? idOf(kind, key, symptom.id),
-    key,
+    key: problem.key,
+    ...(problem.aliases && { aliases: problem.aliases }),
     ...storeSymptom(withRoutesOf(symptom, problems.flatMap(symptomsOf))),
-    baseline,
+    baseline: baselineOf(isWhole ? problem : { ...problem, severity: 'warning' }),
   };
 }
 
 function expectedHosts(pattern: string, { open }: ProblemState): Subject | Refusal {
   const [fault, hosts] = [hostPatternFault(pattern), pattern.toLowerCase()];
   if (fault !== null) return invalid(fault);
-  return { id: idOf('expected', hosts), hosts, hostCount: open.filter(({ key }) => matchesHosts(hosts, key)).length };
+  return { hosts, hostCount: open.filter((problem) => isOnHosts(hosts, problem)).length };
 }
 
 function maintenance(
-  { kind, key, forMs, fromUnixMs, schedule }: Request<'maintenance'>,
+  { key, forMs, fromUnixMs, schedule }: Request<'maintenance'>,
   nowUnixMs: number,
 ): Subject | Refusal {
-  const id = idOf(kind, key, fromUnixMs, schedule);
   if (schedule !== undefined) {
     const fault = fromUnixMs === undefined ? scheduleFault(schedule, forMs) : 'give either fromUnixMs or schedule';
-    return fault === null ? { id, key, schedule, window: nextWindow(schedule, forMs, nowUnixMs) } : invalid(fault);
+    return fault === null ? { key, schedule, window: nextWindow(schedule, forMs, nowUnixMs) } : invalid(fault);
   }
   const window = { fromUnixMs: fromUnixMs ?? nowUnixMs, untilUnixMs: (fromUnixMs ?? nowUnixMs) + forMs };
   if (window.untilUnixMs <= nowUnixMs) return invalid('this maintenance would be over already: give a later start');
   if (window.fromUnixMs > nowUnixMs + AHEAD_MS_MAX) return invalid('a maintenance must start within a year');
-  return { id, key, window, untilUnixMs: window.untilUnixMs };
+  return { key, window, untilUnixMs: window.untilUnixMs };
 }
 
 function noProblem(key: string, { open }: ProblemState, wanted: string): Refusal {

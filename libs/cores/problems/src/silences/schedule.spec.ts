@@ -5,6 +5,12 @@ const BERLIN = { time: '02:30', timeZone: 'Europe/Berlin' };
 
 test.each<[string, Schedule, string, string]>([
   ['in winter', BERLIN, '2027-01-10T12:00Z', '2027-01-11T01:30Z'],
+  [
+    'as before in a stored zone that is refused now',
+    { ...BERLIN, timeZone: 'BST' },
+    '2027-01-10T12:00Z',
+    '2027-01-10T20:30Z',
+  ],
   ['in summer', BERLIN, '2027-07-10T12:00Z', '2027-07-11T00:30Z'],
   ['an hour later if the time is skipped', BERLIN, '2027-03-27T12:00Z', '2027-03-28T01:30Z'],
   ['by the new offset on that day', { ...BERLIN, time: '04:00' }, '2027-03-27T12:00Z', '2027-03-28T02:00Z'],

@@ -3,7 +3,7 @@
  * skips begins that much later, and of a time that occurs twice the first counts.
  */
 import type { Schedule, Silence, Weekday } from '@muster/contracts';
-import { plain } from '@muster/explain';
+import { findTimeZoneFault, plain, TimeZone } from '@muster/explain';
 
 export type Window = NonNullable<Silence['window']>;
 
@@ -18,8 +18,8 @@ const PERIOD_HOURS_MAX = 22;
 export function scheduleFault({ time, timeZone }: Schedule, forMs: number): string | null {
   if (!/^(?:[01]?\d|2[0-3]):[0-5]\d$/.test(time))
     return `'${plain(time)}' is not a time of day: write it like 02:30, from 00:00 to 23:59`;
-  if (formatOf(timeZone) === undefined)
-    return `'${plain(timeZone)}' is not a time zone: give one such as Europe/Berlin or UTC`;
+  const zoneFault = findTimeZoneFault(timeZone);
+  if (zoneFault !== null) return zoneFault;
   return forMs > PERIOD_HOURS_MAX * 60 * MINUTE_MS
     ? `a repeated maintenance lasts ${PERIOD_HOURS_MAX} hours at most`
     : null;
@@ -31,34 +31,14 @@ export function nextWindow(
   forMs: number,
   nowUnixMs: number,
 ): Window | undefined {
-  const format = formatOf(timeZone);
-  if (format === undefined) return undefined;
+  const zone = TimeZone.find(timeZone);
+  if (zone === undefined) return undefined;
   const [hours = 0, minutes = 0] = time.split(':').map(Number);
-  const today = Math.floor((nowUnixMs + offsetMsAt(nowUnixMs, format)) / DAY_MS);
+  const today = Math.floor(zone.toLocalMs(nowUnixMs) / DAY_MS);
   for (let day = today - 1; day <= today + WEEK.length; day++) {
     if (!days.some((one) => one === WEEK[day % WEEK.length])) continue;
-    const fromUnixMs = instantOf(day * DAY_MS + (60 * hours + minutes) * MINUTE_MS, format);
+    const fromUnixMs = zone.toUnixMs(day * DAY_MS + (60 * hours + minutes) * MINUTE_MS);
     if (fromUnixMs + forMs > nowUnixMs) return { fromUnixMs, untilUnixMs: fromUnixMs + forMs };
   }
   return undefined;
-}
-
-/** `localMs`: what the clocks show, counted as if they showed UTC. */
-function instantOf(localMs: number, format: Intl.DateTimeFormat): number {
-  const byOldOffset = localMs - offsetMsAt(localMs - DAY_MS, format);
-  const byNewOffset = localMs - offsetMsAt(localMs + DAY_MS, format);
-  return [byOldOffset, byNewOffset].find((unixMs) => unixMs + offsetMsAt(unixMs, format) === localMs) ?? byOldOffset;
-}
-
-function offsetMsAt(unixMs: number, format: Intl.DateTimeFormat): number {
-  const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d\d):(\d\d)/.exec(format.format(unixMs)) ?? [];
-  return (sign === '-' ? -1 : 1) * (60 * Number(hours) + Number(minutes)) * MINUTE_MS;
-}
-
-function formatOf(timeZone: string): Intl.DateTimeFormat | undefined {
-  try {
-    return new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
-  } catch {
-    return undefined;
-  }
 }

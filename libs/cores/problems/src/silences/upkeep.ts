@@ -7,8 +7,17 @@ import { isSame, type ProblemEdit, type ProblemState, type StoredSilence } from 
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
 import { storeSymptom, upgradeSymptom } from '../state/symptom-ids.js';
 import { hasGrown, hasSpread } from './baseline.js';
-import { matchesHosts } from './host-pattern.js';
-import { coveringAll, hasExpired, isCausedBy, MAINTENANCE_GRACE_MS, noted, notesOn } from './matching.js';
+import { isOnHosts } from './host-pattern.js';
+import {
+  coveringAll,
+  hasExpired,
+  isCausedBy,
+  listMaintenances,
+  MAINTENANCE_GRACE_MS,
+  noted,
+  notesOn,
+} from './matching.js';
+import { shareKey } from './other-names.js';
 import { nextWindow } from './schedule.js';
 
 /** A pattern has grown when so many of its hosts fail at once. A few more are chance. */
@@ -36,8 +45,8 @@ export const upkeep = (moment: Moment): ProblemEdit[] =>
     if (silence.kind === 'maintenance') return afterPeriod(silence, moment);
     const risen = withFullFigures(upgradeSilence(silence, moment), moment);
     if (!hasEnded(risen, moment)) return risen === silence ? [] : [putSilence(risen)];
-    const { kind, key, hosts } = silence;
-    const freed = moment.state.open.filter((one) => (hosts ? matchesHosts(hosts, one.key) : one.key === key));
+    const { kind, hosts } = silence;
+    const freed = moment.state.open.filter((one) => (hosts ? isOnHosts(hosts, one) : shareKey(silence, one)));
     return [removeSilence(silence), ...outlasting(kind === 'expected' ? freed : [], AFTER_EXPECTED, moment.nowUnixMs)];
   });
 
@@ -45,7 +54,8 @@ function afterPeriod(silence: StoredSilence, { state, nowUnixMs }: Moment): Prob
   const { window, schedule } = silence;
   if (window === undefined || nowUnixMs < window.untilUnixMs + MAINTENANCE_GRACE_MS) return [];
   const next = schedule && nextWindow(schedule, window.untilUnixMs - window.fromUnixMs, nowUnixMs);
-  const caused = state.open.filter((one) => isCausedBy(one, silence));
+  const isStillCovered = (problem: Problem): boolean => listMaintenances(problem, state, nowUnixMs).length > 0;
+  const caused = state.open.filter((problem) => isCausedBy(problem, silence) && !isStillCovered(problem));
   return [
     next ? putSilence({ ...silence, window: next }) : removeSilence(silence),
     ...outlasting(caused, AFTER_MAINTENANCE, nowUnixMs),
@@ -82,10 +92,11 @@ function hasEnded(silence: StoredSilence, { state, present, nowUnixMs }: Moment)
   const { kind, key, baseline, hosts, hostCount = 0 } = silence;
   if (hasExpired(silence, nowUnixMs)) return true;
   if (hosts !== undefined) {
-    const count = present.filter((one) => matchesHosts(hosts, one.key)).length;
+    const count = present.filter((one) => isOnHosts(hosts, one)).length;
     return count >= Math.max(MORE_HOSTS.times * hostCount, hostCount + MORE_HOSTS.more);
   }
-  const [written, problem] = [state.open, present].map((all) => all.find((one) => one.key === key));
+  const problem = present.find((open) => open.key === key) ?? present.find((open) => shareKey(silence, open));
+  const written = state.open.find((open) => open.key === (kind === 'acknowledged' ? key : problem?.key));
   if (kind === 'acknowledged' && !(written && baseline && isSame(written, baseline))) return true;
   if (problem !== undefined && hasSpread(problem, silence)) return true;
   if (written === undefined || problem === undefined || !hasGrown(problem, silence, nowUnixMs)) return false;
@@ -93,7 +104,7 @@ function hasEnded(silence: StoredSilence, { state, present, nowUnixMs }: Moment)
   // The stored problem lists every symptom that it has had. With an unexpected one, the growth may be due to that.
   const covering = coveringAll(
     written,
-    silencesIn(state).filter((one) => one.kind === kind && one.key === key),
+    silencesIn(state).filter((one) => one.kind === kind && shareKey(one, problem)),
   );
   return covering.some(({ id }) => id === silence.id) && covering.every((one) => hasGrown(problem, one, nowUnixMs));
 }
