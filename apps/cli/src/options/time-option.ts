@@ -18,30 +18,14 @@ export function timeOf(given: string, nowUnixMs: number): string {
   try {
     if (day === undefined) return new Date(nowUnixMs - (text === 'now' ? 0 : duration(text))).toISOString();
     // `Date` would turn 30 February into a day of March.
-    if (new Date(day).toISOString().startsWith(day)) return new Date(`${day}T${clock}`).toISOString();
+    if (new Date(day).toISOString().startsWith(day))
+      return new Date(`${day}T${clock.replace(/^\d:/, '0$&')}`).toISOString();
   } catch {
     // One message names all forms.
   }
   throw new InvalidArgumentError(
     'Give it a duration (90s, 15m, 2h, 1d, 1w) or a time (03:04, 2026-01-02, "2026-01-02 03:04").',
   );
-}
-
-/** A date with or without a time, or a time of day, which stands for its next occurrence. In Unix milliseconds; null for other text. */
-export function comingTimeOf(given: string, nowUnixMs: number): number | null {
-  const [, hours, minutes, seconds = '0'] = CLOCK.exec(given.trim()) ?? [];
-  if (hours === undefined) {
-    try {
-      return given.includes('-') ? Date.parse(timeOf(given, nowUnixMs)) : null;
-    } catch {
-      return null;
-    }
-  }
-  const now = new Date(nowUnixMs);
-  const on = (day: number): number =>
-    new Date(now.getFullYear(), now.getMonth(), day, Number(hours), Number(minutes), Number(seconds)).getTime();
-  // The current minute is still today.
-  return on(now.getDate()) > nowUnixMs - 60_000 ? on(now.getDate()) : on(now.getDate() + 1);
 }
 
 /** The start of a month and of the next one. */

@@ -28,7 +28,8 @@ export const hanging = ({ columns }: Screen, text: string, first: string, others
     (line, at) => (at === 0 ? first : others) + line,
   );
 
-export const formatMute = ({ untilUnixMs, reason }: Mute): string => `${reason} (until ${formatMoment(untilUnixMs)})`;
+export const formatMute = ({ untilUnixMs, reason }: Mute): string =>
+  `${reason} (until ${formatMoment(untilUnixMs)}, local time)`;
 
 export function problemLines(screen: Screen, problem: Problem, mutes: readonly Mute[], nowUnixMs: number): string[] {
   const { red, yellow, dim, bold } = screen.colours;

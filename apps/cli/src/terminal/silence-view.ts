@@ -1,7 +1,8 @@
 /** Silences in words. Moments are in the zone of this machine, and a schedule in its own. */
 import type { Mute, Problem, Silence, SilenceNote } from '@muster/contracts';
-import { asSentence, capital, formatNames, formatSeconds, hasKey } from '@muster/explain';
+import { asSentence, capital, formatNames, formatSeconds, hasKey, TimeZone } from '@muster/explain';
 import { formatMoment } from './layout.js';
+import { findMachineZone, formatZonedMoment } from './machine-zone.js';
 
 export const formatAuthor = ({ by, reason }: SilenceNote): string => `by ${by}${reason && `: ${reason}`}`;
 
@@ -29,14 +30,21 @@ function whySilenced(note: SilenceNote): string {
 export const formatSubject = ({ key = '', hosts, symptom }: Silence): string =>
   hosts ?? (symptom ? `${symptom.title} (${key})` : key);
 
-/** When it applies. */
-export function formatTerm({ kind, schedule, window, untilUnixMs }: Silence, nowUnixMs: number): string {
+/** When it applies. Each time states its zone. */
+export function formatTerm(silence: Silence, nowUnixMs: number, zone = findMachineZone(nowUnixMs)): string {
+  const { kind, schedule, window, untilUnixMs } = silence;
   if (kind === 'acknowledged') return 'until it closes or worsens';
-  if (window === undefined) return `until it grows${untilUnixMs ? `, or until ${formatMoment(untilUnixMs)}` : ''}`;
-  const [from, until] = [formatMoment(window.fromUnixMs), formatMoment(window.untilUnixMs)];
-  if (schedule === undefined) return `from ${from} until ${until}`;
+  if (window === undefined)
+    return `until it grows${untilUnixMs ? `, or until ${formatZonedMoment(untilUnixMs, zone)}` : ''}`;
+  const delay = window.fromUnixMs > nowUnixMs ? formatSeconds(window.fromUnixMs - nowUnixMs) : undefined;
+  if (schedule === undefined) {
+    const isOneOffset = zone.formatName(window.fromUnixMs) === zone.formatName(window.untilUnixMs);
+    const from = isOneOffset ? zone.formatMoment(window.fromUnixMs) : formatZonedMoment(window.fromUnixMs, zone);
+    return `from ${from} until ${formatZonedMoment(window.untilUnixMs, zone)}`;
+  }
   const { days, time, timeZone } = schedule;
   const every = days === undefined ? 'day' : formatNames(days.map(capital), days.length);
-  const next = window.fromUnixMs > nowUnixMs ? `next in ${formatSeconds(window.fromUnixMs - nowUnixMs)}` : 'under way';
-  return `every ${every} at ${time} (${timeZone}) for ${formatSeconds(window.untilUnixMs - window.fromUnixMs)}, ${next}`;
+  const zoneName = TimeZone.find(timeZone)?.formatName(window.fromUnixMs) ?? timeZone;
+  const length = formatSeconds(window.untilUnixMs - window.fromUnixMs);
+  return `every ${every} at ${time} (${zoneName}) for ${length}, ${delay ? `next in ${delay}` : 'under way'}`;
 }

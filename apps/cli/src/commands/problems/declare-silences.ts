@@ -21,7 +21,7 @@ export function declareSilences(program: Command, context: CliContext, done: (co
     'acknowledged',
     program
       .command('ack')
-      .description('acknowledge a problem: tell the receivers that you have it, and stop its reminders')
+      .description('acknowledge a problem: tell the receivers that you have it, and stop the reminders of Muster')
       .argument('<key>', KEY),
   );
   beginning(
@@ -41,9 +41,9 @@ export function declareSilences(program: Command, context: CliContext, done: (co
       .description('announce work on a service or dependency: what it causes is sent only if it outlasts the work')
       .argument('<key>', 'a service, the address of a dependency such as db:5432, or another key')
       .option('--for <time>', 'how long, such as 30m or 2h (default: 1h)', duration)
-      .option('--at <time>', 'when it begins, such as 02:30 or "2027-03-01 02:30" (default: now)')
-      .option('--every <days>', 'repeat it: day, or days of the week such as sun, mon-fri or mon,thu')
-      .option('--time-zone <zone>', 'with --every: such as Europe/Berlin (default: that of this machine)'),
+      .option('--at <time>', 'when it begins, such as 02:30, "tomorrow 2am" or "2027-03-01 02:30" (default: now)')
+      .option('--every <days>', 'repeat it: day, weekdays, weekends, or days such as sun, mon-fri or mon,thu')
+      .option('--time-zone <zone>', 'the zone of --at, such as Europe/Berlin (default: that of this machine)'),
   );
   withClusterOptions(
     program.command('silences').description('all that is acknowledged, expected, in maintenance, recurring or muted'),
@@ -54,8 +54,9 @@ export function declareSilences(program: Command, context: CliContext, done: (co
     program
       .command('unsilence')
       .description('end a silence')
-      .argument('<id>', 'as `silences` shows it; or a key, name or pattern that has only one silence'),
-  ).action(async (given: string, flags: ClusterFlags) =>
-    done(await (await import('./silence.js')).runUnsilence(context, clusterOptionsOf(flags), given)),
+      .argument('<id>', 'as `silences` shows it; or a key, name or pattern that has only one silence')
+      .option('--all', 'end all silences of that key, name or pattern'),
+  ).action(async (given: string, flags: ClusterFlags & { readonly all?: boolean }) =>
+    done(await (await import('./silence.js')).runUnsilence(context, clusterOptionsOf(flags), given, flags.all)),
   );
 }

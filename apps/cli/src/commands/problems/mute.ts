@@ -1,13 +1,13 @@
 /** `muster mute` and `muster unmute`. */
 import type { MuteResult } from '@muster/contracts';
-import { affectedIn, plain, formatNames } from '@muster/explain';
+import { affectedIn, describeSentAlerts, plain, formatNames } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';
 import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor, userOf } from '../../options/credentials.js';
-import { formatMoment } from '../../terminal/layout.js';
+import { formatZonedMoment } from '../../terminal/machine-zone.js';
 import { quoted } from '../../terminal/quoted.js';
 import { keyToMute, keyToUnmute } from './mute-key.js';
 
@@ -34,13 +34,19 @@ export async function runMute(context: CliContext, options: MuteOptions): Promis
     { key, forMs, reason, by: userOf(context) },
     { token },
   );
-  const { mute, isOpen } = (answer ?? {}) as Partial<MuteResult>;
+  const { mute, isOpen, notifiedReceivers, wasMutedForLonger } = (answer ?? {}) as Partial<MuteResult>;
   if (mute === undefined) throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   else if (mute === null) terminal.print(`${plain(key)} is not muted any more.`);
   else {
     const back = sameCluster(terminal.command, `unmute ${quoted(plain(key))}`, options);
-    terminal.print(`${plain(key)} is muted until ${formatMoment(mute.untilUnixMs)}. \`${back}\` ends that sooner.`);
+    const until = formatZonedMoment(mute.untilUnixMs);
+    terminal.print(
+      wasMutedForLonger
+        ? `${plain(key)} stays muted until ${until}, as it was ${plain(mute.reason)}. To shorten that, run \`${back}\` first.`
+        : `${plain(key)} is muted until ${until}. \`${back}\` ends that sooner.`,
+      ...describeSentAlerts(notifiedReceivers),
+    );
     const open = formatNames(known.problems.map((problem) => plain(problem.key)));
     const causes = known.problems.filter((one) => affectedIn(one, key) !== undefined).map((one) => plain(one.key));
     if (causes.length > 0) terminal.print(`It is affected by ${formatNames(causes)}. A cause has a mute of its own.`);

@@ -1,6 +1,5 @@
 import { Visit } from '../../../testing/visit.js';
 import { EXIT } from '../../exit-codes.js';
-import { comingTimeOf } from '../../options/time-option.js';
 
 const visit = new Visit();
 const key = 'service/web';
@@ -32,9 +31,13 @@ test.each([
   ['expect web --symptom /b --for 1h', { kind: 'expected', key, symptom: 'b1', forMs: 3_600_000, by: 'ada' }],
   ['expect --hosts *.example.com', { hosts: '*.example.com' }],
   ['maintenance db:5432 --at 2030-01-01T01:00+01:00', { key: 'dependency/db:5432', fromUnixMs: Date.UTC(2030, 0) }],
-  ['maintenance web --every Monday,thu --at 2:30', { schedule: { days: ['mon', 'thu'], time: '2:30' } }],
+  ['maintenance web --every Monday,thu --at 2:30', { schedule: { days: ['mon', 'thu'], time: '02:30' } }],
   ['maintenance web --every sat-mon,wed --at 2:30', { schedule: { days: ['sat', 'sun', 'mon', 'wed'] } }],
-  ['maintenance web --every daily --at 2:30', { schedule: { time: '2:30' } }],
+  ['maintenance web --every daily --at 2:30', { schedule: { time: '02:30' } }],
+  [
+    'maintenance web --at 2030-01-01T2:30 --time-zone Asia/Tokyo --for 90min',
+    { fromUnixMs: Date.UTC(2029, 11, 31, 17, 30), forMs: 5_400_000 },
+  ],
   ['unsilence web', { id: silence.id }],
 ])('%s posts its request', async (line, body) => {
   expect(await run(line)).toMatchObject({ code: EXIT.ok, posted: [body] });
@@ -46,7 +49,7 @@ test.each([
   ['maintenance web --at 2h', "'2h' is not a time"],
   ['maintenance web --at 2030-02-30', "'2030-02-30' is not a time"],
   ['maintenance web --every month', "'month' is not a day"],
-  ['maintenance web --at 2:30 --time-zone UTC', '--time-zone needs --every'],
+  ['maintenance web --every day --at 2:30 --time-zone BST', 'Europe/London'],
   ['maintenance web --for 0s', 'from 1s to 30d'],
   ['unsilence mail', "'mail' names no"],
 ])('%s is refused with %s', async (line, text) => {
@@ -68,10 +71,40 @@ test.each([
   });
 });
 
-test('a time of day that has passed is tomorrow', () => {
-  const at = (day: number, hour: number): number => new Date(2027, 0, day, hour).getTime();
-  const times = ['11:00', '12:00', '13:00'].map((time) => comingTimeOf(time, at(31, 12) + 30_000));
-  expect(times).toEqual([at(32, 11), at(31, 12), at(31, 13)]);
+test('the confirmation of a maintenance states its zone, its delay, and how long another one holds', async () => {
+  const window = { fromUnixMs: Date.UTC(2090, 0), untilUnixMs: Date.UTC(2090, 0, 1, 1) };
+  const { text } = await run('maintenance web --at 2090-01-01T09:00 --time-zone Asia/Tokyo', {
+    silence: { ...silence, kind: 'maintenance', window },
+    overlapping: [{ ...silence, id: 'beef', by: 'bob', reason: '' }],
+    coveredUntilUnixMs: Date.UTC(2090, 0, 1, 4),
+  });
+  expect(text.replaceAll('\n', ' ')).toMatch(
+    /from 2090-01-01 09:00:00 until 2090-01-01 10:00:00 \(Asia\/Tokyo, UTC\+09:00\)\. It begins in .* beef by bob\. .* until 2090-01-01 13:00:00 \(Asia/,
+  );
+});
+
+test.each([
+  [{ receivers: [{ name: 'alertmanager' }, { name: 'alive' }] }, 'repeat_interval', 'reminders'],
+  [{ receivers: [{ name: 'alertmanager' }], notifiedReceivers: ['shop/pagerduty'] }, 'PagerDuty', 'Alertmanager'],
+])('with %j, ack speaks of %s and not of %s', async (more, said, unsaid) => {
+  const { text } = await run('ack web', { ...more, silence: { ...silence, kind: 'acknowledged' } });
+  expect([text.includes(said), text.includes(unsaid)]).toEqual([true, false]);
+});
+
+test('a mute says so if a longer one stays', async () => {
+  const mute = { key, untilUnixMs: Date.UTC(2090, 0), reason: 'muted by bob' };
+  const { text } = await run('mute web --for 5m', { mute, isOpen: true, wasMutedForLonger: true });
+  expect(text).toMatch(/stays muted until .*UTC.*\), as it was muted by bob/);
+});
+
+test('a key with two silences ends both only with --all', async () => {
+  const silences = [silence, { ...silence, id: 'beef' }];
+  expect(await run('unsilence web', { silences })).toEqual({
+    code: EXIT.usage,
+    text: expect.stringContaining('beef  expected by ada'),
+    posted: [],
+  });
+  expect((await run('unsilence web --all', { silences })).posted).toMatchObject([{ id: silence.id }, { id: 'beef' }]);
 });
 
 test.each([

@@ -4,7 +4,7 @@ import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
 import { tokenFor } from '../../options/credentials.js';
-import { formatMoment } from '../../terminal/layout.js';
+import { formatZonedMoment } from '../../terminal/machine-zone.js';
 import { formatMute, hanging } from '../../terminal/problem-view.js';
 import { formatAuthor, formatSubject, formatTerm } from '../../terminal/silence-view.js';
 
@@ -19,7 +19,7 @@ export async function runSilences(context: CliContext, options: ClusterOptions):
   ];
   const lines = [
     ...silences.flatMap((one) => {
-      const at = formatMoment(one.createdAtUnixMs);
+      const at = formatZonedMoment(one.createdAtUnixMs);
       const origin = one.kind === 'recurring' ? `last sent ${at}` : `set ${at} ${formatAuthor(one)}`;
       return block(
         `${one.kind}: ${formatSubject(one)}`,
