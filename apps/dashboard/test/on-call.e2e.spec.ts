@@ -46,6 +46,7 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
       }
 
       await click('Acknowledge…');
+      await page.getByText('No receiver is configured').waitFor();
       await page.getByLabel('Note').fill('on it');
       await page.getByLabel('Your name').fill('ada');
       await page.keyboard.press('Enter');
@@ -71,10 +72,23 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
       await page.getByLabel('Reason', { exact: true }).fill('backup');
       await click('Save the maintenance');
       await page.getByText(/Nothing was done.*Europe\/Berln/).waitFor();
+      await page.getByLabel('Time zone').fill('BST');
+      await click('Save the maintenance');
+      await page.getByText(/Nothing was done.*ambiguous.*Europe\/London/).waitFor();
       await page.getByLabel('Time zone').fill('Europe/Berlin');
       await click('Save the maintenance');
       await page.getByText('Every Sun at 02:30 (Europe/Berlin), for 1 h').waitFor();
       await expectAndEnd({ kind: 'maintenance', schedule: { days: ['sun'] } });
+
+      for (const minutes of ['240', '5']) {
+        await click('Maintenance…');
+        await page.getByLabel('Length in minutes').fill(minutes);
+        await page.getByLabel('Reason', { exact: true }).fill('move');
+        await click('Save the maintenance');
+        await page.getByRole('form').waitFor({ state: 'detached' });
+      }
+      await page.getByText(/Another silence holds.* service\/orders is covered until .*\d \(.+\)\./).waitFor();
+      expect(await silences()).toHaveLength(2);
     });
   });
 });

@@ -14,6 +14,9 @@ export const formatClock = (unixMs: number): string => CLOCK.format(unixMs);
 export const formatMinute = (unixMs: number): string => MINUTES.format(unixMs);
 export const formatDay = (unixMs: number): string => DAY.format(unixMs);
 export const formatDayAndMinute = (unixMs: number): string => `${DAY.format(unixMs)}, ${formatMinute(unixMs)}`;
+/** `1 Mar, 02:30 (Europe/Berlin)`, for times that somebody has set, who may be in another zone than the reader. */
+export const formatZonedMinute = (unixMs: number): string =>
+  `${formatDayAndMinute(unixMs)} (${MINUTES.resolvedOptions().timeZone})`;
 export const formatDate = (unixMs: number): string => DATE.format(unixMs);
 export const formatFull = (unixMs: number): string => FULL.format(unixMs);
 

@@ -1,13 +1,13 @@
 /** Mutes a problem for a time, or ends its mute. */
 import type { Mute } from '@muster/contracts';
-import { asSentence } from '@muster/explain';
+import { asSentence, describeSentAlerts } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { useHasQuorum } from '../../data/hooks.js';
 import type { Fault } from '../../data/requests.js';
 import { mute as give, useSession } from '../../data/session.js';
 import { Button, Field } from '../../parts/button.js';
 import { FaultLine } from '../../parts/fault.js';
-import { formatDayAndMinute } from '../../parts/time.js';
+import { formatZonedMinute } from '../../parts/time.js';
 import styles from './page.module.css';
 
 const HOUR_MS = 3_600_000;
@@ -28,9 +28,11 @@ export function Muting({ problemKey, mute, onChange }: MutingProps): ReactNode {
   const hasQuorum = useHasQuorum();
   const [reason, setReason] = useState('');
   const [fault, setFault] = useState<Fault | null>(null);
+  const [warnings, setWarnings] = useState<readonly string[]>([]);
   async function muteFor(forMs: number): Promise<void> {
     const answer = await give(mute?.key ?? problemKey, forMs, reason);
     setFault(answer.kind === 'fault' ? answer : null);
+    setWarnings(answer.kind === 'fault' ? [] : describeSentAlerts(answer.value.notifiedReceivers));
     onChange();
   }
   const choices =
@@ -44,7 +46,7 @@ export function Muting({ problemKey, mute, onChange }: MutingProps): ReactNode {
           ? mayMute
             ? 'A mute hides every problem with this key, even an outage.'
             : ''
-          : `${asSentence(mute.reason)} That ends on ${formatDayAndMinute(mute.untilUnixMs)}.`}
+          : `${asSentence(mute.reason)} That ends on ${formatZonedMinute(mute.untilUnixMs)}. ${warnings.join(' ')}`.trim()}
       </p>
       {mayMute && mute === undefined ? (
         <Field

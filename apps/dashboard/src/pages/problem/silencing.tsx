@@ -1,9 +1,10 @@
 /** What an operator can do about one problem, and what has been done. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
+import { hasKey } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { Section } from '../../parts/page.js';
-import { type Action, SilenceActions } from '../../parts/silences/actions.js';
-import { ExpectedFields, KeyField, MaintenanceFields } from '../../parts/silences/fields.js';
+import { SilenceActions } from '../../parts/silences/actions.js';
+import type { Action } from '../../parts/silences/form.js';
 import { SilenceList } from '../../parts/silences/list.js';
 
 interface SilencingProps {
@@ -16,20 +17,20 @@ export function ProblemActions({ problem, all, onChange }: SilencingProps): Reac
   const { key, service, acknowledged, closedAtUnixMs } = problem;
   const subjectKey = /^(?:service|dependency)\//.test(key) || service === undefined ? key : `service/${service}`;
   const actions: Action[] = [
-    { kind: 'expected', label: 'This is expected', fields: <ExpectedFields of={problem} /> },
-    { kind: 'maintenance', label: 'Maintenance', fields: <MaintenanceFields subjectKey={subjectKey} /> },
+    { kind: 'expected', label: 'This is expected', problem },
+    { kind: 'maintenance', label: 'Maintenance', subjectKey },
   ];
   if (closedAtUnixMs === undefined)
     actions.unshift({
       kind: 'acknowledged',
       label: acknowledged ? 'Take over' : 'Acknowledge',
-      fields: <KeyField of={problem} />,
+      problem,
     });
   return <SilenceActions of={actions} all={all} onChange={onChange} />;
 }
 
 export function ProblemSilences({ problem, all, onChange }: SilencingProps): ReactNode {
-  const own = all.silences?.filter(({ id, key }) => key === problem.key || id === problem.silenced?.id) ?? [];
+  const own = all.silences?.filter(({ id, key = '' }) => hasKey(problem, key) || id === problem.silenced?.id) ?? [];
   return own.length === 0 ? null : (
     <Section title="Silences">
       <SilenceList silences={own} problems={all.problems} onChange={onChange} />

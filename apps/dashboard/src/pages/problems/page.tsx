@@ -7,15 +7,15 @@ import { FaultLine } from '../../parts/fault.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { ClosedProblems, ProblemList } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
-import { type Action, SilenceActions } from '../../parts/silences/actions.js';
-import { ExpectedFields, MaintenanceFields } from '../../parts/silences/fields.js';
+import { SilenceActions } from '../../parts/silences/actions.js';
+import type { Action } from '../../parts/silences/form.js';
 import { SilenceList } from '../../parts/silences/list.js';
 import { HISTORY, HISTORY_EVERY_MS, Noisiest, PastProblems } from './history.js';
 import { headlineOf } from './texts.js';
 
 const ACTIONS: readonly Action[] = [
-  { kind: 'maintenance', label: 'Plan maintenance', fields: <MaintenanceFields /> },
-  { kind: 'expected', label: 'Expect failing hosts', fields: <ExpectedFields /> },
+  { kind: 'maintenance', label: 'Plan maintenance' },
+  { kind: 'expected', label: 'Expect failing hosts' },
 ];
 
 export function ProblemsPage(): ReactNode {

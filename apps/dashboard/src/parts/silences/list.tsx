@@ -7,7 +7,7 @@ import type { Answer, Fault } from '../../data/requests.js';
 import { mute, unsilence, useSession } from '../../data/session.js';
 import { Button } from '../button.js';
 import { FaultLine } from '../fault.js';
-import { formatDayAndMinute } from '../time.js';
+import { formatDayAndMinute, formatZonedMinute } from '../time.js';
 import styles from './silences.module.css';
 import { labelOf, noteOf, periodOf, subjectOf } from './texts.js';
 
@@ -28,7 +28,7 @@ export function SilenceList({ silences, mutes = [], problems, onChange }: ListPr
         <Row key={one.id} kind={one.kind} title={titleOf(one)} end={() => unsilence(one.id)} onChange={onChange}>
           <p>{noteOf(one)}</p>
           <small>
-            {periodOf(one, nowUnixMs + 1000, formatDayAndMinute)} {one.kind === 'recurring' ? 'Last sent' : 'Set'} on{' '}
+            {periodOf(one, nowUnixMs + 1000, formatZonedMinute)} {one.kind === 'recurring' ? 'Last sent' : 'Set'} on{' '}
             {formatDayAndMinute(one.createdAtUnixMs)}.
           </small>
         </Row>
@@ -36,7 +36,7 @@ export function SilenceList({ silences, mutes = [], problems, onChange }: ListPr
       {mutes.map(({ key, reason, untilUnixMs }) => (
         <Row key={key} kind="muted" title={subjectOf(key)} end={() => mute(key, 0, '')} onChange={onChange}>
           <p>{asSentence(reason)}</p>
-          <small>All its problems, until {formatDayAndMinute(untilUnixMs)}.</small>
+          <small>All its problems, until {formatZonedMinute(untilUnixMs)}.</small>
         </Row>
       ))}
     </ul>

@@ -1,5 +1,6 @@
 /** Silences in words. Pure. */
-import type { Silence, SilenceNote } from '@muster/contracts';
+import type { Silence, SilenceNote, SilenceResult } from '@muster/contracts';
+import { describeOverlap, describeSentAlerts } from '@muster/explain';
 
 const LABELS: Readonly<Record<string, string>> = {
   acknowledged: 'Acknowledged',
@@ -15,6 +16,12 @@ export const subjectOf = (key: string): string => key.replace(/^(?:service|depen
 export function noteOf({ kind, by, reason }: SilenceNote): string {
   if (kind === 'recurring') return 'Not sent again, because it recurs';
   return `${kind === 'expected' ? 'Marked as expected' : labelOf(kind)} by ${by}${reason && `: “${reason}”`}`;
+}
+
+/** What the list of silences does not show of one that has just begun. It is empty if there is nothing. */
+export function describeConsequences(result: SilenceResult, formatTime: (unixMs: number) => string): string {
+  if (result.silence.kind === 'acknowledged') return '';
+  return [...describeOverlap(result, formatTime), ...describeSentAlerts(result.notifiedReceivers)].join(' ');
 }
 
 /** When it applies. */
