@@ -1,7 +1,6 @@
 /** `npm run bench -- corpus`: plays or replays pairs, and counts the verdicts. */
 import { readdirSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@muster/base';
 import { programIn } from '@muster/testing';
@@ -9,12 +8,10 @@ import { busyLoops } from '../busy-loops.js';
 import { machineConditions } from '../conditions.js';
 import { printLine } from '../progress.js';
 import type { BenchReport, BenchResult } from '../report.js';
-import type { Application } from './deploy/application.js';
-import { install, packAgent } from './deploy/install.js';
-import { requireServers } from './deploy/servers.js';
 import { APPLICATIONS, type Pair, PAIRS, pairsNamed, QUICK } from './pairs.js';
 import { formatAlert } from './play/latency-peer.js';
 import { printMessage } from './play/watch.js';
+import { abortOnSignals, CACHE, createMutex, folderOf, installAll } from './prepare.js';
 import { requireFleet, runIsolated } from './run-isolated.js';
 import { type PairOptions, runPair } from './run-pair.js';
 import { RECORDINGS, type Run, Runs } from './runs.js';
@@ -32,12 +29,10 @@ export interface CorpusOptions {
   readonly save?: boolean;
 }
 
-const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster', 'corpus');
 const PLAYED = new Runs(join(CACHE, 'runs'), 'gz');
 const COMMITTED = new Runs(join(RECORDINGS, 'current'));
 const NAME_WIDTH = Math.max(...PAIRS.map(({ name }) => name.length));
 
-const folderOf = ({ source }: Application): string => join(CACHE, basename(source));
 const lineOf = (name: string, text: string): string => `${name.padEnd(NAME_WIDTH)}  ${text}`;
 const chosen = (names: readonly string[], { quick }: CorpusOptions): Pair[] =>
   pairsNamed(names).filter(({ name }) => !quick || QUICK.includes(name));
@@ -151,10 +146,8 @@ async function playAll(pairs: readonly Pair[], options: CorpusOptions): Promise<
     throw new Error('The slowdowns need prometheus on the PATH.');
   if (queue.some(({ fault }) => fault.needs?.fleet)) requireFleet();
   if (queue.length > 0) await installAll(queue.map(({ application }) => application));
-  const stopping = new AbortController();
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort());
-  const { signal } = stopping;
-  const shared = { signal, exclusively: mutex(), onMessage: pairs.length === 1 ? printMessage : () => undefined };
+  const signal = abortOnSignals();
+  const shared = { signal, exclusively: createMutex(), onMessage: pairs.length === 1 ? printMessage : () => undefined };
   const work = async (): Promise<void> => {
     for (let pair = queue.shift(); pair !== undefined && !signal.aborted; pair = queue.shift())
       await playOne(pair, { ...shared, folder: folderOf(pair.application) });
@@ -180,22 +173,4 @@ async function playOne(pair: Pair, options: PairOptions): Promise<void> {
   } catch (error) {
     if (!options.signal.aborted) printLine(lineOf(pair.name, `does not count: ${messageOf(error)}`));
   }
-}
-
-async function installAll(applications: readonly Application[]): Promise<void> {
-  requireServers(applications);
-  const agent = await packAgent(join(CACHE, 'packed'));
-  for (const [folder, application] of new Map(applications.map((one) => [folderOf(one), one]))) {
-    printLine(`corpus: installing ${folder}`);
-    await install(application, folder, agent);
-  }
-}
-
-function mutex(): PairOptions['exclusively'] {
-  let last: Promise<unknown> = Promise.resolve();
-  return (start) => {
-    const result = last.then(start);
-    last = result.catch(() => undefined);
-    return result;
-  };
 }

@@ -3,12 +3,12 @@
  * depend on what Muster says, so that later rules find in the recording what today's miss.
  */
 import { readFileSync } from 'node:fs';
-import { hostname, loadavg } from 'node:os';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { gunzipSync } from 'node:zlib';
 import { programOf, Service, SERVER_WAIT_MS, TestServer } from '@muster/test-cluster';
 import { Inbox } from '@muster/testing';
+import type { Application } from './deploy/application.js';
 import { MUSTER_HOST } from './deploy/fleet/fleet.js';
 import { LocalDeployment } from './deploy/local-deployment.js';
 import type { Pair } from './pairs.js';
@@ -16,6 +16,7 @@ import type { Fault, Testbed } from './play/fault.js';
 import { startLatencyPeer } from './play/latency-peer.js';
 import { openWindow, whyNotWorking } from './play/measure.js';
 import { play, startTestbed } from './play/player.js';
+import { Strain, whyStalled } from './play/strain.js';
 import { Watch } from './play/watch.js';
 import type { Run } from './runs.js';
 import type { Truth } from './score/cause.js';
@@ -26,8 +27,6 @@ import { scoreOf } from './score/score.js';
 /** Baselines judge slowdowns only after most of a minute of traffic. */
 const WARM_UP_SECONDS = 60;
 const FAULT_SECONDS = 45;
-/** If this process waits so long for a core, so does the application, and that is a second fault. */
-const STALL_MS_MAX = 2000;
 const WORKS_MS_MAX = 90_000;
 /** Figures cover 10 s, and a closing is sent after 30 s more. A restarted member is also watched for 30 s first. */
 const CLOSING_MS = { min: 45_000, max: 100_000 };
@@ -43,12 +42,36 @@ export interface PairOptions {
 
 /** Rejects if the run does not count. */
 export async function runPair(
-  { application: usual, fault }: Pair,
+  { application, fault }: Pair,
   options: PairOptions,
 ): Promise<{ run: Run; recording: Uint8Array }> {
+  await using cleanup = new AsyncDisposableStack();
+  const { testbed, server } = await setUp(application, fault, options, cleanup);
+  const alertsSince = fault.hasPeer ? await startLatencyPeer(testbed, cleanup) : undefined;
+  const strain = cleanup.use(new Strain());
+  const before = await warmUp(testbed, fault.warmUpSeconds);
+  const { held: during, ...times } = await playMeasured(testbed, fault);
+  const peer = await alertsSince?.(times.beganUnixMs);
+  refuse(whyInvalid(fault.harms, before, during));
+  if (fault.cause !== null) {
+    await recover(testbed);
+    await awaitClosings(testbed);
+  }
+  refuse(whyStalled(strain.stallMs));
+  const truth = truthOf(testbed, fault, times);
+  const score = scoreOf(fault.cause, { truth, before, during }, testbed.watch.messages);
+  return { run: { score, truth, before, during, load: strain.load, peer }, recording: await record(server) };
+}
+
+/** Starts servers, Muster and the application as the fault needs them, and resolves once the application works. */
+export async function setUp(
+  usual: Application,
+  fault: Pick<Fault, 'customers' | 'programs' | 'needs' | 'hasPeer' | 'watchesKafka'>,
+  options: PairOptions,
+  cleanup: AsyncDisposableStack,
+): Promise<{ testbed: Testbed; server: TestServer }> {
   const { folder, signal, onMessage } = options;
   const application = { ...usual, ...fault.customers, programs: fault.programs ?? usual.programs };
-  await using cleanup = new AsyncDisposableStack();
   const inbox = cleanup.adopt(await Inbox.open(), (one) => one.close());
   const server = cleanup.adopt(await TestServer.plan(), (one) => one.close());
   const testbed = await options.exclusively(async () => {
@@ -62,39 +85,28 @@ export async function runPair(
     const watch = await Watch.start({ url: server.url, inbox, onMessage, signal });
     return startTestbed({ application, deployment, watch, providerUrl: deployment.parts.provider?.url }, cleanup);
   });
-  const { watch } = testbed;
   refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
-  const alertsSince = fault.hasPeer ? await startLatencyPeer(testbed, cleanup) : undefined;
+  return { testbed, server };
+}
 
-  const stalls = cleanup.adopt(monitorEventLoopDelay({ resolution: 100 }), (one) => void one.disable());
-  stalls.enable();
-  let load = 0;
-  cleanup.use(setInterval(() => (load = Math.max(load, Number(loadavg()[0]?.toFixed(1)))), 1000));
-  const warmUp = await openWindow(testbed);
-  await watch.wait(1000 * (fault.warmUpSeconds ?? WARM_UP_SECONDS));
-  const before = await warmUp();
-  const { held: during, ...times } = await playMeasured(testbed, fault);
-  const peer = await alertsSince?.(times.beganUnixMs);
-  refuse(whyInvalid(fault.harms, before, during));
-  if (fault.cause !== null) await recover(testbed);
-  const stallMs = Math.round(stalls.max / 1e6);
-  if (stallMs > STALL_MS_MAX)
-    refuse(`the machine stalled for ${stallMs} ms: close other programs, or use fewer --jobs`);
+/** Resolves with how the application does without a fault. */
+export async function warmUp(testbed: Testbed, seconds = WARM_UP_SECONDS): Promise<Window> {
+  const sinceNow = await openWindow(testbed);
+  await testbed.watch.wait(1000 * seconds);
+  return sinceNow();
+}
 
+export function truthOf(testbed: Testbed, fault: Fault, times: Omit<Truth, 'keys'>): Truth {
   const nodeId = fault.program && testbed.deployment.firstOf(fault.program).nodeId;
   const { fleet } = testbed.deployment.parts;
-  const truth = {
-    ...times,
-    nodeId,
-    keys: keysOf(testbed),
-    ...(fleet && { isFleet: true, nodeNames: fleet.nodeNames }),
-  };
-  const score = scoreOf(fault.cause, { truth, before, during }, watch.messages);
-  return { run: { score, truth, before, during, load, peer }, recording: await record(server) };
+  return { ...times, nodeId, keys: keysOf(testbed), ...(fleet && { isFleet: true, nodeNames: fleet.nodeNames }) };
 }
 
 /** What leads up to a fault may do harm too, which is not the fault's. */
-async function playMeasured(testbed: Testbed, fault: Fault): Promise<Omit<Truth, 'keys'> & { readonly held: Window }> {
+export async function playMeasured(
+  testbed: Testbed,
+  fault: Fault,
+): Promise<Omit<Truth, 'keys'> & { readonly held: Window }> {
   const sinceNow = await openWindow(testbed);
   return play(testbed, fault, async () => {
     // Asking an instance that already serves would add a good request to its figures.
@@ -110,13 +122,14 @@ function refuse(reason: string | null): void {
   if (reason !== null) throw new Error(reason);
 }
 
-/** An application that does not recover by itself is restarted, as its operator would do. */
-async function recover(testbed: Testbed): Promise<void> {
-  const { deployment, watch } = testbed;
-  if ((await whyNotWorking(testbed, WORKS_MS_MAX)) !== null) {
-    for (const instance of deployment.instances) await instance.restart().then(() => instance.ready());
-    refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
-  }
+/** An application that does not recover by itself is restarted, as its operator would do. Rejects if that fails too. */
+export async function recover(testbed: Testbed): Promise<void> {
+  if ((await whyNotWorking(testbed, WORKS_MS_MAX)) === null) return;
+  for (const instance of testbed.deployment.instances) await instance.restart().then(() => instance.ready());
+  refuse(await whyNotWorking(testbed, WORKS_MS_MAX));
+}
+
+export async function awaitClosings({ watch }: Testbed): Promise<void> {
   await watch.wait(CLOSING_MS.min);
   await watch.within(CLOSING_MS.max - CLOSING_MS.min, () => watch.isCalm);
 }

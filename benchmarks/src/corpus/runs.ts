@@ -31,7 +31,7 @@ const CODECS = {
   br: { compress: brotliCompressSync, decompress: brotliDecompressSync },
 };
 
-export class Runs {
+export class Runs<Entry = Run> {
   private readonly index: string;
 
   constructor(
@@ -42,12 +42,12 @@ export class Runs {
   }
 
   /** By the name of the pair. */
-  read(): Map<string, Run> {
-    return new Map(existsSync(this.index) ? (objectsIn(readFileSync(this.index)) as [string, Run][]) : []);
+  read(): Map<string, Entry> {
+    return new Map(existsSync(this.index) ? (objectsIn(readFileSync(this.index)) as [string, Entry][]) : []);
   }
 
   /** `recording` is not compressed. Without one, the saved one stays. */
-  save(name: string, run: Run, recording?: Uint8Array): void {
+  save(name: string, run: Entry, recording?: Uint8Array): void {
     mkdirSync(dirname(this.fileOf(name)), { recursive: true });
     if (recording) writeFileSync(this.fileOf(name), CODECS[this.codec].compress(recording));
     this.write([...this.read().set(name, run)]);
@@ -78,7 +78,7 @@ export class Runs {
     return result.messages.map((message) => described(message, (unixMs) => new Date(unixMs).toISOString()));
   }
 
-  private write(entries: readonly [string, Run][]): void {
+  private write(entries: readonly [string, Entry][]): void {
     const lines = entries.map((entry) => `${JSON.stringify(entry)}\n`);
     writeFileSync(`${this.index}.new`, lines.toSorted().join(''));
     renameSync(`${this.index}.new`, this.index);

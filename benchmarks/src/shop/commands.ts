@@ -1,8 +1,15 @@
 /** The benchmarks on the corpus, on `examples/shop`, on slowdowns, and on the recording of incidents. */
 import type { Command } from 'commander';
 import type { CorpusOptions } from '../corpus/corpus.js';
+import type { RowOptions } from '../corpus/row/rows.js';
 import type { BenchReport } from '../report.js';
 import type { IncidentOptions } from './incidents.js';
+
+interface CorpusFlags extends CorpusOptions, RowOptions {
+  readonly inARow?: boolean;
+  readonly list?: boolean;
+  readonly json?: boolean;
+}
 
 export function addShopBenchmarks(
   program: Command,
@@ -16,12 +23,21 @@ export function addShopBenchmarks(
     .option('--list', 'only list the pairs, with their right answers')
     .option('--quick', 'a cross-section')
     .option('--resume', 'leave out the pairs that have a result from an earlier run')
+    .option('--in-a-row', 'play the faults of each named application one after the other, on one Muster')
+    .option('--seed <n>', 'with --in-a-row: decides order and pauses; with --replay too, judges that play', count)
     .option('--replay', 'judge the committed recordings, with no server')
     .option('--save', 'write the recordings and scores that `npm test` checks')
     .option('--jobs <n>', 'pairs at a time', count, 4)
     .option('--busy-loops <n>', 'processes that use up the CPU meanwhile', count)
     .option('--json', 'machine-readable')
-    .action(async (names: string[], options: CorpusOptions & { list?: boolean; json?: boolean }) => {
+    .action(async (names: string[], options: CorpusFlags) => {
+      if (options.inARow) {
+        const { listRows, runRows } = await import('../corpus/row/rows.js');
+        if (options.list) console.log(listRows(names, options).join('\n'));
+        else print(await runRows(names, options), options.json);
+        return;
+      }
+      if (options.seed !== undefined) throw new Error('--seed needs --in-a-row.');
       const { corpus, listPairs } = await import('../corpus/corpus.js');
       if (options.list) console.log(listPairs(names, options).join('\n'));
       else print(await corpus(names, options), options.json);
