@@ -4,7 +4,7 @@ import ts from 'typescript';
 import { importsOf } from './imports.mjs';
 
 const ROOT = 'libs/cores/problems/src/';
-const STAGES = ['input', 'topology', 'symptoms', 'links', 'incidents', 'severity', 'text'];
+const STAGES = ['input', 'topology', 'symptoms', 'links', 'incidents', 'severity', 'verdict', 'text'];
 /** These folders run the stages and keep their results. */
 const DRIVERS = ['state', 'step'];
 /** Turns the prose of released agents and of the agreed state into fields. */

@@ -22,13 +22,9 @@ export { emailOf } from './notify/email.js';
 export { pagerDutyEvents, pagerDutyTest } from './notify/pagerduty.js';
 export { type Routed, Routing, type Selection } from './notify/routing.js';
 export { type Sender, textOf } from './notify/text.js';
-export {
-  identityOf,
-  isOmittedDue,
-  type ProblemNotification,
-  dueNotifications,
-  activeNotifications,
-} from './notify/notifications.js';
+export { identityOf } from './notify/log-entry.js';
+export { type ProblemNotification } from './notify/notification.js';
+export { activeNotifications, dueNotifications, isOmittedDue } from './notify/notifications.js';
 export { NO_BACKOFF, type Backoff, backoffAfter, isDelivered, type Reply } from './notify/backoff.js';
 export { type Attempt, ReceiverLog } from './notify/receiver-log.js';
 export { Recipients } from './notify/recipients.js';

@@ -125,7 +125,8 @@ describe('one cause', () => {
     world.run(90);
     allWell();
     world.run(40);
-    expect(world.sent).toEqual(['opened dependency/db:5432']);
+    expect(world.sent).toEqual(['opened dependency/db:5432', 'reminder dependency/db:5432']);
+    expect(world.messages[1]?.notifications).toMatchObject([{ decision: 'improvement' }]);
   });
 
   test('members that crashed on the database stay with it while it is away, and are told if they stay down after it', () => {

@@ -33,10 +33,16 @@ test('a stuck group names its member and its record, and closes when it moves', 
   expect(world.sent).toEqual(['opened group/orders', 'closed group/orders']);
 });
 
+test('a stuck group that loses its consumers stays open, and is sent again because it needs another repair', () => {
+  const { world, see } = stuck();
+  see([groupIn('unowned')], 600);
+  expect(world.sent).toEqual(['opened group/orders', 'worsened group/orders']);
+  expect(world.open).toMatchObject([{ faultKind: 'group-unowned' }]);
+});
+
 test.each([
   ['not known', null],
   ['unknown', [groupIn('unknown')]],
-  ['without consumers', [groupIn('unowned')]],
   ['paused', [groupIn('paused')]],
   ['called flowing while its records grow old', [groupIn('flowing', { lagSeconds: 40 })]],
 ])('a group that is %s has not been seen to move', (_, groups) => {

@@ -27,15 +27,13 @@ function report(routes: RouteReport[], seconds: number, calls: CallReport[] = []
   world.run(seconds);
 }
 
-test('a new bug beside an old one is sent once, with its route and its error', () => {
+test('a new bug beside an old one is sent with its route and its error, again when it returns, and no more if it flaps', () => {
   report([EXPORT], 600);
-  for (const routes of [
-    [route('GET /checkout', 6, 20, bug('cart.ts:9'))],
-    [],
-    [route('GET /checkout', 6, 20, bug('cart.ts:9'))],
-  ])
-    report([EXPORT, ...routes], 100);
-  expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
+  for (let round = 0; round < 5; round++) {
+    report([EXPORT, route('GET /checkout', 6, 20, bug('cart.ts:9'))], 100);
+    report([EXPORT], 100);
+  }
+  expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop', 'worsened service/shop']);
   expect(world.messages[1]?.notifications[0]?.problem).toMatchObject({
     reason: expect.stringMatching(/GET \/checkout failed 6 of its last 20 .* cart\.ts:9/),
     symptoms: [{ title: 'shop fails GET /export' }, { title: 'shop fails GET /checkout' }],

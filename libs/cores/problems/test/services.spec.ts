@@ -30,6 +30,7 @@ test('a crash is told once within 10 s, with its reason and what to do, and clos
       memberCount: 1,
       downCount: 1,
       fault: 'down',
+      faultKind: 'down',
       impact: 'No request is seen to fail, but web has less reserve.',
       symptoms: [{ id: expect.any(String), title: 'web-2 has crashed' }],
       cause: { kind: 'service', name: 'web' },
@@ -65,7 +66,7 @@ test('a member that returns long after it was replaced is no news', () => {
   expect(world.sent).toEqual([]);
 });
 
-test('a crash loop is one problem, and is told again only when it becomes critical', () => {
+test('a crash loop is one problem, and is told again only when "is back" is no longer true, and when it becomes critical', () => {
   const world = fleet();
   for (let round = 0; round < 10; round++) {
     world.set('web-1', 'DOWN', CRASH, { marks: round > 1 ? ['damped'] : [] });
@@ -77,7 +78,11 @@ test('a crash loop is one problem, and is told again only when it becomes critic
   world.set(['web-2', 'web-3'], 'DOWN', CRASH);
   world.run(100);
   expect(world.open).toMatchObject([{ kind: 'down', severity: 'critical' }]);
-  expect(world.sent).toEqual(['opened service/web', 'worsened service/web']);
+  expect(world.messages.map(({ notifications }) => notifications[0]?.problem.title)).toEqual([
+    'web-1 has failed, and is back',
+    'web-1 has crashed',
+    'web is down: web-1 fails again and again, and 2 members of web have crashed',
+  ]);
 });
 
 test.each([

@@ -146,6 +146,11 @@ export const MARK_LASTS_MS = 60_000;
 export const PROOF_MS = 15_000;
 /** The figures cover 10 s, so they go on rising after the first message though nothing gets worse. */
 export const RISING_MS = { from: 15_000, until: 20_000 };
+/**
+ * Another fault is sent once it has lasted this long. The errors of one fault change as it begins and as it is repaired,
+ * and each of them stays in the figures for 10 s.
+ */
+export const FAULT_LASTS_MS = 15_000;
 /** Trouble that comes and goes waits up to so many times `closeAfterMs`. */
 export const CALM_TIMES_MAX = 20;
 /** The figures of a new incident grow for this long. Only crashes, causes and a higher severity are notified sooner. */

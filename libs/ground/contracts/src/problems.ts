@@ -88,7 +88,7 @@ export type Affected = z.infer<typeof affectedSchema>;
 export const timelineEntrySchema = z.object({
   atUnixMs: z.int().min(0),
   /**
-   * `deployment`, `pod`, `opened`, `changed`, `affected`, `recovering`, `over`, `returned`, `merged`, `outlasting`,
+   * `deployment`, `pod`, `opened`, `changed`, `affected`, `improved`, `recovering`, `over`, `returned`, `merged`, `outlasting`,
    * or `accepted` for a slowdown that closes without having ended. More may be added.
    */
   kind: z.string(),
@@ -154,6 +154,11 @@ export const problemSchema = z.object({
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */
   fault: z.string().optional(),
+  /**
+   * A finer name for the fault, such as `unreachable`, `read-only` or `server-disk-full` where `fault` is `unavailable`.
+   * More may be added. Absent: not known, or sent by a release up to 1.3.
+   */
+  faultKind: z.string().optional(),
   /** What users suffer, or that nobody is seen to: `40% of the requests of checkout fail.` Releases up to 1.2 send none. */
   impact: z.string().optional(),
   /** 10 at most. Absent: none, or sent by a release up to 1.2. */
@@ -277,7 +282,10 @@ export const trialResultSchema = testNotificationResultSchema;
 /** @deprecated Use `TestNotificationResult`. */
 export type TrialResult = TestNotificationResult;
 
-/** `worsened`: it has become critical, or clearly larger. `reminder`: it is still open, or was just acknowledged. */
+/**
+ * `worsened`: it has become critical or clearly larger, or has another fault. `reminder`: it is still open, has improved,
+ * or was just acknowledged.
+ */
 export const problemChangeSchema = z.enum(['opened', 'worsened', 'reminder', 'closed']);
 export type ProblemChange = z.infer<typeof problemChangeSchema>;
 
@@ -289,7 +297,17 @@ export const notificationSchema = z.object({
     cluster: z.string(),
     /** The whole message as plain text. */
     text: z.string(),
-    problems: z.array(problemSchema.extend({ change: problemChangeSchema, link: z.string().nullable() })),
+    problems: z.array(
+      problemSchema.extend({
+        change: problemChangeSchema,
+        /**
+         * The problem is no longer critical, or a part of it is repaired. With `closed`, it goes on as a warning, which
+         * this receiver does not take. Absent: false.
+         */
+        improved: z.literal(true).optional(),
+        link: z.string().nullable(),
+      }),
+    ),
     /** Open problems beyond the limit of 200, which no message lists. Older releases do not send it. */
     omittedCount: z.int().min(0).optional(),
   }),

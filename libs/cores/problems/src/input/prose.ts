@@ -2,8 +2,8 @@
  * Turns sentences into fields. The agreed state and released agents have some facts only as prose, and no later stage
  * reads any. It is frozen: a new fact gets a field in the contracts.
  */
-import type { Failures } from '@muster/contracts';
-import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, stuckHandlerIn } from '@muster/explain';
+import type { ConsumerGroup, Failures } from '@muster/contracts';
+import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, reasonsOf, stuckHandlerIn } from '@muster/explain';
 import { addressIn, type Crashes, isConnectionLost, quotes } from '@muster/reports';
 import type { Watched } from './facts.js';
 
@@ -82,6 +82,9 @@ export const mentionOfCrash = ({ lastWords }: Pick<Crashes, 'lastWords'>): Menti
 
 /** Whether the verdict on a stuck consumer says that its handler does not return. */
 export const isHandlerHeld = ({ reason }: { readonly reason: string }): boolean => stuckHandlerIn(reason) !== undefined;
+/** Whether the group's handler takes so long that Kafka takes its partitions away. */
+export const isHandlerTooSlow = (group: ConsumerGroup): boolean =>
+  stuckHandlerIn(reasonsOf(group)[0] ?? '') === 'outlasts';
 export const mentionOfConsumer = ({ reason }: { readonly reason: string }): Mention => mentionIn(reason);
 
 /** Released agents send the class of an error only before its message, as in `TypeError: …`. Empty if there is none. */

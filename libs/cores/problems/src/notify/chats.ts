@@ -1,5 +1,5 @@
 /** Notifications for chat services. In each format, text of members can neither mention anybody nor disguise a link. */
-import type { ProblemNotification } from './notifications.js';
+import type { ProblemNotification } from './notification.js';
 import { joined, type Paragraph, paragraphsOf, type Sender, FORMATTED_MAX, textOf, truncated } from './text.js';
 
 export type ChatFormat = (notifications: readonly ProblemNotification[], sender: Sender) => object;

@@ -1,6 +1,6 @@
 /** Notifications as an e-mail. It has no HTML part, so what members supply stays text. */
 import { plain } from '@muster/explain';
-import type { ProblemNotification } from './notifications.js';
+import type { ProblemNotification } from './notification.js';
 import { isTest, joined, paragraphsOf, type Sender, truncated } from './text.js';
 
 const SUBJECT_LENGTH_MAX = 200;

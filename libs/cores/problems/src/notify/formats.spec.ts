@@ -1,7 +1,8 @@
 import { notificationSchema, type Problem } from '@muster/contracts';
 import { discordBody, googleChatBody, slackBody, teamsBody } from './chats.js';
 import { alertsBody, omittedAlert, webhookBody } from './formats.js';
-import { isOmittedDue, type ProblemNotification } from './notifications.js';
+import type { ProblemNotification } from './notification.js';
+import { isOmittedDue } from './notifications.js';
 import { pagerDutyEvents } from './pagerduty.js';
 import { type Sender, textOf } from './text.js';
 import { NO_BACKOFF, backoffAfter } from './backoff.js';

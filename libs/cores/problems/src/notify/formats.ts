@@ -1,9 +1,13 @@
 /** Notifications in the formats of a webhook and of Alertmanager. */
-import type { Notification, Severity } from '@muster/contracts';
+import type { Notification, Problem, Severity } from '@muster/contracts';
 import { affectedSentence, impactSentence } from '@muster/explain';
 import { nameIn } from '../input/facts.js';
-import { extentOf } from './escalation.js';
-import type { ProblemNotification } from './notifications.js';
+import { isPage } from '../severity/severity.js';
+import { PAGING } from '../state/conditions.js';
+import { pageOf } from '../state/last-sent.js';
+import { type Extent, isSame, type NotificationLogEntry } from '../state/problem-state.js';
+import { extentAfter, pageAfter } from './log-entry.js';
+import type { ProblemNotification } from './notification.js';
 import {
   acknowledgedSentence,
   isTest,
@@ -26,14 +30,24 @@ export const webhookBody = (notifications: readonly ProblemNotification[], sende
   data: {
     cluster: sender.cluster,
     text: textOf(notifications, sender),
-    problems: notifications.map(({ change, problem }) => ({
-      change,
-      ...shown(problem, sender),
-      link: linkOf(problem, sender),
+    problems: notifications.map((notification) => ({
+      ...webhookProblemOf(notification, sender),
+      link: linkOf(notification.problem, sender),
     })),
     omittedCount: sender.omittedCount,
   },
 });
+
+export function webhookProblemOf(
+  { change, problem, decision }: ProblemNotification,
+  sender: Pick<Sender, 'hasReasons'>,
+): Omit<Notification['data']['problems'][number], 'link'> {
+  const visible = { change, ...shown(problem, sender) };
+  if (decision !== 'improvement') return visible;
+  // Programs find a time in every closing. Here it is the time at which the problem was last critical.
+  const lastCriticalAtUnixMs = problem.conditions?.find(({ id }) => id === PAGING)?.goneAtUnixMs;
+  return { ...visible, improved: true, ...(change === 'closed' && { closedAtUnixMs: lastCriticalAtUnixMs }) };
+}
 
 /** `active`: open problems that are repeated. Labels are an alert's identity, so one that worsens replaces its alert. */
 export function alertsBody(
@@ -43,26 +57,25 @@ export function alertsBody(
 ): object[] {
   const { nowUnixMs } = sender;
   const endedAtUnixMs = nowUnixMs - CLOCK_SKEW_MS_MAX;
-  const repeated = active.filter(
-    ({ problem }) => !notifications.some((one) => one.problem.key === problem.key && one.change !== 'closed'),
-  );
-  const alerts = [...notifications, ...repeated].flatMap((notification) =>
-    subjectsOf(notification).flatMap(({ labels, before, now }) => {
-      const remarks = [standInSentence(notification), acknowledgedSentence(notification)];
-      const alert = { problem: shown(notification.problem, sender), remarks, labels };
-      return [
-        ...(before !== undefined && before !== now
-          ? [{ ...alert, severity: before, endsAtUnixMs: endedAtUnixMs }]
-          : []),
-        ...(now === undefined ? [] : [{ ...alert, severity: now, endsAtUnixMs: nowUnixMs + ALERT_LASTS_MS }]),
-      ];
-    }),
-  );
+  const repeated = active.filter(({ problem }) => !notifications.some((changed) => isSame(changed.problem, problem)));
+  const alerts = [...notifications, ...repeated].flatMap((notification) => {
+    const { problem, lastSent, unconfirmed } = notification;
+    const remarks = [standInSentence(notification), acknowledgedSentence(notification)];
+    const firing = notification.change === 'closed' ? [] : listAlerts(problem, alertStateAfter(notification));
+    const sent = [lastSent, unconfirmed].flatMap((entry) => (entry ? listAlerts(problem, alertStateIn(entry)) : []));
+    const ended = new Map(sent.map((labels) => [JSON.stringify(labels), labels]));
+    for (const labels of firing) ended.delete(JSON.stringify(labels));
+    const alert = { problem: shown(problem, sender), remarks };
+    return [
+      ...Array.from(ended.values(), (labels) => ({ ...alert, labels, endsAtUnixMs: endedAtUnixMs })),
+      ...firing.map((labels) => ({ ...alert, labels, endsAtUnixMs: nowUnixMs + ALERT_LASTS_MS })),
+    ];
+  });
   // Of two alerts with the same labels, the later one counts.
   return alerts
     .sort((a, b) => a.endsAtUnixMs - b.endsAtUnixMs)
-    .map(({ problem, remarks, labels, severity, endsAtUnixMs }) => ({
-      labels: { alertname: 'MusterProblem', cluster: sender.cluster, severity, ...labels },
+    .map(({ problem, remarks, labels, endsAtUnixMs }) => ({
+      labels: { alertname: 'MusterProblem', cluster: sender.cluster, ...labels },
       annotations: {
         summary: problem.title,
         description: [
@@ -81,37 +94,49 @@ export function alertsBody(
     }));
 }
 
-interface Subject {
-  readonly labels: Readonly<Record<string, string | undefined>>;
-  /** The severity of its alert so far, and from now on. */
-  readonly before: Severity | undefined;
-  readonly now: Severity | undefined;
+/** What decides the labels of a problem's alerts. */
+interface AlertState {
+  readonly severity: Severity;
+  readonly page: number | undefined;
+  readonly affected: Extent['affected'];
 }
 
-/**
- * The problem itself, and each service or group that suffers from it. Those have the labels of a problem of their
- * own, so routes and silences apply to them. The callers of a dependency change, so its own alert names no service.
- */
-function subjectsOf({ change, problem, lastSent, audience = [] }: ProblemNotification): Subject[] {
-  const { key, group, zone, severity } = problem;
-  const service = /^(?:dependency|cluster)\//.test(key) ? undefined : problem.service;
-  const unlessClosed = (now: Severity): Severity | undefined => (change === 'closed' ? undefined : now);
-  const before = lastSent?.severity ?? severity;
-  const own = {
-    labels: { problem: key, service, group, zone },
-    before,
-    now: unlessClosed(change === 'worsened' && severity === 'critical' ? severity : before),
+const alertStateIn = (entry: NotificationLogEntry): AlertState => ({
+  severity: entry.severity,
+  page: pageOf(entry),
+  affected: entry.extent?.affected ?? {},
+});
+
+function alertStateAfter(notification: ProblemNotification): AlertState {
+  const { change, problem, lastSent, audience = [], decision } = notification;
+  const isChanged = decision === 'improvement' || (change !== 'reminder' && isPage(problem.severity));
+  return {
+    severity: lastSent === null || isChanged ? problem.severity : lastSent.severity,
+    page: pageAfter(notification),
+    affected: extentAfter(notification, audience).affected,
   };
+}
+
+type Labels = Readonly<Record<string, string | undefined>>;
+
+/**
+ * Lists the alerts of the problem itself, and of each service or group that suffers from it. Those have the labels of
+ * a problem of their own, so routes and silences apply to them. The callers of a dependency change, so its own alert
+ * names no service. Alertmanager notifies only of new labels, so each page after the first has the label `page`.
+ */
+function listAlerts({ key, group, zone, service }: Problem, state: AlertState): Labels[] {
+  const labelsFor = (severity: Severity): Labels =>
+    isPage(severity) && state.page ? { severity, page: String(state.page) } : { severity };
+  const hasService = !/^(?:dependency|cluster)\//.test(key);
+  const own = { ...labelsFor(state.severity), problem: key, service: hasService ? service : undefined, group, zone };
   // A lost zone is one alert, however many services it has.
   if (zone !== undefined || key === 'cluster/silence') return [own];
-  const affected = Object.entries(extentOf(problem, audience, lastSent?.extent).affected).map(([of, now]): Subject => {
-    const sentSeverity = lastSent?.extent?.affected[of];
-    return {
-      labels: { problem: of, [of.startsWith('group/') ? 'group' : 'service']: nameIn(of), cause: key },
-      before: sentSeverity === 'none' ? 'warning' : sentSeverity,
-      now: unlessClosed(now === 'none' ? 'warning' : now),
-    };
-  });
+  const affected = Object.entries(state.affected).map(([affectedKey, severity]) => ({
+    ...labelsFor(severity === 'none' ? 'warning' : severity),
+    problem: affectedKey,
+    [affectedKey.startsWith('group/') ? 'group' : 'service']: nameIn(affectedKey),
+    cause: key,
+  }));
   return [own, ...affected];
 }
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { CRASH, T0, World } from '../../testing/world.js';
 import { edited, OPEN_MAX, plainMutes } from '../state/problem-state.js';
-import { identityOf } from './notifications.js';
+import { identityOf } from './log-entry.js';
 
 function fleet(): World {
   const world = new World();

@@ -4,29 +4,16 @@
  */
 import type { Affected, Problem, ProblemChange } from '@muster/contracts';
 import { SETTLING_MS } from '@muster/reports';
-import {
-  type ProblemState,
-  type ProblemEdit,
-  isSame,
-  muteOf,
-  type NotificationLogEntry,
-} from '../state/problem-state.js';
-import { isPage, rankOf } from '../severity/severity.js';
+import { isPage } from '../severity/severity.js';
+import type { TrackedProblem } from '../state/conditions.js';
+import { readLastSent } from '../state/last-sent.js';
+import { UNCONFIRMED } from '../state/log-name.js';
+import { isSame, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
-import { extentOf, isWorse } from './escalation.js';
-import type { Selection, Unreached } from './routing.js';
-
-export interface ProblemNotification {
-  readonly change: ProblemChange;
-  readonly problem: Problem;
-  /** The last notification about it to this receiver; null for `opened`. */
-  readonly lastSent: NotificationLogEntry | null;
-  /** The affected that are not muted, and have no message of their own. Default: none. */
-  readonly audience?: readonly Affected[];
-  /** What `select` has returned for it. */
-  readonly subjects?: readonly string[];
-  readonly unreached?: readonly Unreached[];
-}
+import { verdictOf, withCurrentSeverity } from '../state/verdict.js';
+import { decideNotification, type Decision } from './decision.js';
+import { isAcknowledgement, type ProblemNotification } from './notification.js';
+import type { Selected, Selection } from './routing.js';
 
 export interface NotifyOptions {
   readonly nowUnixMs: number;
@@ -36,59 +23,52 @@ export interface NotifyOptions {
   readonly repeatMs: number;
   /** The receiver gets an alert for each affected service. Default: false. */
   readonly isRouting?: boolean;
-  /** Decides only who gets an opening: what follows goes to all who got that. Default: the receiver gets everything. */
+  /** Decides who gets an opening. What follows goes to all who got that. Default: the receiver gets everything. */
   readonly select?: Selection | undefined;
 }
 
+/** A notification that is due once `waitedShare` reaches 1. */
+type Pending = ProblemNotification & { readonly waitedShare: number };
+
+/** What one receiver knows of one open problem, and what it may be told. */
+interface Situation {
+  readonly problem: TrackedProblem;
+  readonly lastSent: NotificationLogEntry | null;
+  readonly unconfirmed: NotificationLogEntry | undefined;
+  readonly audience: readonly Affected[];
+  readonly selected: Partial<Selected>;
+  /** A silence or a mute covers the problem. */
+  readonly isHeld: boolean;
+}
+
 const CHANGES: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
-const ALIVE: readonly Problem['kind'][] = ['degraded', 'failing'];
 const OUTLASTING_EVERY_MS = 60_000;
 
 /** Empty until one notification is due. Then it batches those that have waited half their delay. */
-export function dueNotifications(
-  state: ProblemState,
-  receiver: string,
-  { nowUnixMs, waitMs, repeatMs, isRouting = false, select }: NotifyOptions,
-): ProblemNotification[] {
+export function dueNotifications(state: ProblemState, receiver: string, options: NotifyOptions): ProblemNotification[] {
   const told = state.told.filter((entry) => entry.receiver === receiver);
-  const lastSentOf = (problem: Problem): NotificationLogEntry | null => lastSentTo({ told }, receiver, problem);
-  const share = (sinceUnixMs: number, ofMs: number): number => (ofMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / ofMs);
-  const all: (ProblemNotification & { readonly waitedShare: number })[] = [];
-  const isMuted = (key: string): boolean => muteOf(state, key, nowUnixMs) !== undefined;
-  // An affected service whose own problem was sent already has an alert.
-  const sent = new Set(told.map(({ key }) => key));
-  for (const problem of state.open.filter(({ partOf }) => partOf === undefined)) {
-    const lastSent = lastSentOf(problem);
-    const selected = select?.(problem);
-    const { subjects, unreached = [] } = selected ?? {};
-    if (lastSent === null && subjects?.length === 0) continue;
+  const attempted = state.told.filter((entry) => entry.receiver === receiver + UNCONFIRMED);
+  const closings = state.closed.flatMap((problem): Pending | [] => {
+    const unconfirmed = findEntry(attempted, problem);
+    const lastSent = findEntry(told, problem) ?? unconfirmed;
+    return lastSent ? { change: 'closed', problem, lastSent, ...(unconfirmed && { unconfirmed }), waitedShare: 1 } : [];
+  });
+  const isMuted = (key: string): boolean => muteOf(state, key, options.nowUnixMs) !== undefined;
+  const sentKeys = new Set(told.map(({ key }) => key));
+  const closingKeys = new Set(closings.map(({ problem }) => problem.key));
+  // A receiver may take the changes of one message in any order, so an opening waits for the closing of its key.
+  const open = state.open.filter(({ key, partOf }) => partOf === undefined && !closingKeys.has(key));
+  const changes = open.map(withCurrentSeverity).flatMap((problem) => {
+    const [lastSent, unconfirmed] = [findEntry(told, problem) ?? null, findEntry(attempted, problem)];
+    const selected: Partial<Selected> = options.select?.(problem) ?? {};
+    // An affected service whose own problem was sent already has an alert.
     const audience = (problem.affected ?? []).filter(
-      ({ key }) => !isMuted(key) && !sent.has(key) && subjects?.includes(key) !== false,
+      ({ key }) => !isMuted(key) && !sentKeys.has(key) && selected.subjects?.includes(key) !== false,
     );
     const isHeld = problem.silenced !== undefined || isMutedFor(problem, audience, lastSent, isMuted);
-    if (isHeld && !isAcknowledgement({ change: 'reminder', problem, lastSent })) continue;
-    const add = (change: ProblemChange, waitedShare: number): void =>
-      void all.push({ change, problem, lastSent, audience: isHeld ? [] : audience, ...selected, waitedShare });
-    if (lastSent === null) add('opened', share(problem.openedAtUnixMs, openingWaitMsOf(problem, waitMs)));
-    else if (problem.closedAtUnixMs !== undefined) continue;
-    else if (isHeld) add('reminder', 1);
-    else if (isWorse(problem, audience, lastSent, { nowUnixMs, waitMs, isRouting })) add('worsened', 1);
-    else if (unreached.some((one) => one.subjects.some((key) => lastSent.subjects?.includes(key) === false)))
-      add('worsened', 1);
-    else if (problem.acknowledged?.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs) add('reminder', 1);
-    else if (problem.acknowledged !== undefined) continue;
-    else if (
-      problem.timeline?.some(
-        ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= nowUnixMs,
-      )
-    )
-      add('reminder', share(lastSent.atUnixMs, OUTLASTING_EVERY_MS));
-    else if (repeatMs > 0) add('reminder', share(lastSent.atUnixMs, repeatMs));
-  }
-  for (const problem of state.closed) {
-    const lastSent = lastSentOf(problem);
-    if (lastSent !== null) all.push({ change: 'closed', problem, lastSent, waitedShare: 1 });
-  }
+    return findPending({ problem, lastSent, unconfirmed, audience, selected, isHeld }, options) ?? [];
+  });
+  const all = [...changes, ...closings];
   if (!all.some(({ waitedShare }) => waitedShare >= 1)) return [];
   return all
     .filter(({ waitedShare }) => waitedShare >= 0.5)
@@ -96,16 +76,84 @@ export function dueNotifications(
     .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
 }
 
-/** Whether it only says who has the problem. Its `change` is `reminder`, because released receivers know no other. */
-export const isAcknowledgement = ({ change, problem: { acknowledged }, lastSent }: ProblemNotification): boolean =>
-  change === 'reminder' &&
-  lastSent !== null &&
-  acknowledged !== undefined &&
-  acknowledged.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs;
+const findEntry = (entries: readonly NotificationLogEntry[], problem: Problem): NotificationLogEntry | undefined =>
+  entries.find((entry) => isSame(entry, problem));
 
-/** Whether the receiver knows of an acknowledgement that has ended. */
-export const isUnacknowledged = ({ problem, lastSent }: ProblemNotification): boolean =>
-  problem.acknowledged === undefined && lastSent?.acknowledgedAtUnixMs !== undefined;
+const shareOfWait = (sinceUnixMs: number, waitMs: number, { nowUnixMs }: NotifyOptions): number =>
+  waitMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / waitMs;
+
+function pendingOf(situation: Situation, change: ProblemChange, waitedShare = 1): Pending {
+  const { problem, lastSent, unconfirmed, audience, selected, isHeld } = situation;
+  const { takesOnlyPages: _takesOnlyPages, ...routing } = selected;
+  const notification = { change, problem, lastSent, audience: isHeld ? [] : audience, ...routing, waitedShare };
+  return unconfirmed === undefined ? notification : { ...notification, unconfirmed };
+}
+
+function findPending(situation: Situation, options: NotifyOptions): Pending | undefined {
+  const { problem, lastSent, unconfirmed, selected, isHeld } = situation;
+  const isOver = problem.closedAtUnixMs !== undefined;
+  if (lastSent === null) {
+    const isSelected = selected.subjects?.length !== 0 && (isPage(problem.severity) || !selected.takesOnlyPages);
+    if (isSelected && !isHeld) {
+      const waitMs = openingWaitMsOf(problem, options.waitMs);
+      return pendingOf(situation, 'opened', shareOfWait(problem.openedAtUnixMs, waitMs, options));
+    }
+    // An unconfirmed opening is not repeated now, but if it was a page, that page must still be resolved.
+    const isResolved =
+      unconfirmed !== undefined && !isOver && decide(situation, unconfirmed, options) === 'improvement';
+    return isResolved ? findChange({ ...situation, lastSent: unconfirmed }, 'improvement') : undefined;
+  }
+  if (isOver) return undefined;
+  const decision = decide(situation, lastSent, options);
+  // The receiver may have got an unconfirmed attempt, so a difference from that is sent too.
+  const ofAttempt = decision === 'same' && unconfirmed !== undefined ? decide(situation, unconfirmed, options) : 'same';
+  return (
+    findChange(situation, decision) ??
+    findChange({ ...situation, lastSent: unconfirmed ?? lastSent }, ofAttempt) ??
+    findReminder({ ...situation, lastSent }, decision === 'wait' || ofAttempt === 'wait', options)
+  );
+}
+
+function decide({ problem, audience }: Situation, entry: NotificationLogEntry, options: NotifyOptions): Decision {
+  const { nowUnixMs, waitMs, isRouting = false } = options;
+  const context = { nowUnixMs, waitMs, isRouting };
+  return decideNotification(verdictOf(problem, audience), readLastSent(entry, problem), context);
+}
+
+/** Turns a decision into the change that this receiver gets, if a silence lets it through. */
+function findChange(situation: Situation, decision: Decision): Pending | undefined {
+  if (decision === 'same' || decision === 'wait') return undefined;
+  const { problem, lastSent, unconfirmed, selected, isHeld } = situation;
+  const endsPage = isPage(lastSent?.severity) && !isPage(problem.severity);
+  // A silence holds back no end of a page, just as it holds back no closing.
+  if (isHeld && !endsPage) return undefined;
+  if (decision === 'improvement')
+    return { ...pendingOf(situation, endsPage && selected.takesOnlyPages ? 'closed' : 'reminder'), decision };
+  const mayHaveGotClosing = selected.takesOnlyPages && unconfirmed !== undefined && !isPage(unconfirmed.severity);
+  return { ...pendingOf(situation, mayHaveGotClosing ? 'opened' : 'worsened'), decision };
+}
+
+/** Finds what is due although the verdict is the same. While an improvement is awaited, only an acknowledgement is. */
+function findReminder(
+  situation: Situation & { readonly lastSent: NotificationLogEntry },
+  isWaiting: boolean,
+  options: NotifyOptions,
+): Pending | undefined {
+  const { problem, lastSent, selected, isHeld } = situation;
+  const reminder = pendingOf(situation, 'reminder');
+  if (isHeld || isWaiting) return isAcknowledgement(reminder) ? reminder : undefined;
+  const standsInForFurtherTeam = selected.unreached?.some(({ subjects }) =>
+    subjects.some((key) => lastSent.subjects?.includes(key) === false),
+  );
+  if (standsInForFurtherTeam) return { ...pendingOf(situation, 'worsened'), decision: 'update' };
+  if (problem.acknowledged?.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs) return reminder;
+  if (problem.acknowledged !== undefined) return undefined;
+  const outlastsSilence = problem.timeline?.some(
+    ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= options.nowUnixMs,
+  );
+  const everyMs = outlastsSilence ? OUTLASTING_EVERY_MS : options.repeatMs;
+  return everyMs > 0 ? { ...reminder, waitedShare: shareOfWait(lastSent.atUnixMs, everyMs, options) } : undefined;
+}
 
 /**
  * Calls fail a little before enough work does, and a member that has just restarted has made none yet. Such a warning
@@ -142,66 +190,10 @@ export const isOmittedDue = (count: number, last: { readonly count: number; read
   count > last.count && last.agoMs >= OMITTED_EVERY_MS;
 
 /** The open problems that were sent before, for a receiver that needs them resent. */
-export const activeNotifications = (state: ProblemState, receiver: string, select?: Selection): ProblemNotification[] =>
-  state.open.flatMap((problem) => {
-    const lastSent = lastSentTo(state, receiver, problem);
-    return lastSent === null ? [] : [{ change: 'reminder', problem, lastSent, ...select?.(problem) } as const];
+export function activeNotifications(state: ProblemState, receiver: string, select?: Selection): ProblemNotification[] {
+  const told = state.told.filter((entry) => entry.receiver === receiver);
+  return state.open.map(withCurrentSeverity).flatMap((problem) => {
+    const lastSent = findEntry(told, problem);
+    return lastSent === undefined ? [] : [{ change: 'reminder', problem, lastSent, ...select?.(problem) } as const];
   });
-
-const lastSentTo = (
-  state: Pick<ProblemState, 'told'>,
-  receiver: string,
-  problem: Problem,
-): NotificationLogEntry | null =>
-  state.told.find((entry) => entry.receiver === receiver && isSame(entry, problem)) ?? null;
-
-/** An acknowledgement describes no problem, so it leaves the extent that was sent as it is. */
-export function logEntryOf(
-  notification: ProblemNotification,
-  receiver: string,
-  atUnixMs: number,
-): NotificationLogEntry {
-  const { lastSent, problem } = notification;
-  return {
-    ...(lastSent && isAcknowledgement(notification) ? lastSent : describedIn(notification, receiver, atUnixMs)),
-    ...(problem.acknowledged && { acknowledgedAtUnixMs: problem.acknowledged.createdAtUnixMs }),
-  };
 }
-
-const describedIn = (
-  { problem, lastSent, audience = [], subjects }: ProblemNotification,
-  receiver: string,
-  atUnixMs: number,
-): NotificationLogEntry => ({
-  receiver,
-  key: problem.key,
-  openedAtUnixMs: problem.openedAtUnixMs,
-  severity: lastSent && rankOf(lastSent.severity) > rankOf(problem.severity) ? lastSent.severity : problem.severity,
-  ...(ALIVE.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
-  extent: extentOf(problem, audience, lastSent?.extent),
-  ...(subjects && { subjects }),
-  atUnixMs,
-});
-
-/** The edits that record a delivery to a receiver that takes every message at once. */
-export const delivered = (
-  notifications: readonly ProblemNotification[],
-  receiver: string,
-  atUnixMs: number,
-): ProblemEdit[] =>
-  notifications.map((one) => ({
-    kind: one.change === 'closed' ? 'settled' : 'told',
-    told: logEntryOf(one, receiver, atUnixMs),
-  }));
-
-/** The same for every attempt and every leader, and different for any other set of notifications. */
-export const identityOf = (notifications: readonly ProblemNotification[]): string =>
-  JSON.stringify(
-    notifications
-      .map(({ change, problem, lastSent }) =>
-        [change, problem.key, problem.openedAtUnixMs, lastSent?.atUnixMs]
-          .concat(problem.acknowledged?.createdAtUnixMs ?? [])
-          .join(),
-      )
-      .sort(),
-  );

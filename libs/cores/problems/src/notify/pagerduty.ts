@@ -1,7 +1,11 @@
 /** Notifications as events of PagerDuty's Events API v2. */
 import type { Severity } from '@muster/contracts';
 import { affectedSentence } from '@muster/explain';
-import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notifications.js';
+import { isPage } from '../severity/severity.js';
+import { pageOf } from '../state/last-sent.js';
+import type { NotificationLogEntry } from '../state/problem-state.js';
+import { pageAfter } from './log-entry.js';
+import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notification.js';
 import { formatOmitted, linkOf, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
 
 const SUMMARY_LENGTH_MAX = 1024;
@@ -17,26 +21,50 @@ export interface PagerDutyEvent {
 }
 
 /**
- * A second trigger only adds to the log of an alert, and notifies nobody once that is acknowledged. So a warning that
- * becomes critical is replaced by a new alert. A closing resolves both, because a leader may have died before it
- * recorded the second; PagerDuty drops what matches no alert. No event takes an acknowledgement back, so then the alert
- * is resolved and triggered anew.
+ * A second trigger only adds to the log of an alert, and notifies nobody. So each page is a new alert, which replaces
+ * the one before. PagerDuty drops a resolve that matches no alert, so every alert that may be open is resolved. No event
+ * takes an acknowledgement back, so then the alert is resolved and triggered anew.
  */
 export function pagerDutyEvents(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
-  const { change, problem, lastSent } = notification;
+  const { change, problem, lastSent, unconfirmed, decision } = notification;
+  const alertOf = (severity: Severity, page: number | undefined): string =>
+    [sender.cluster, problem.key, problem.openedAtUnixMs, severity, ...(isPage(severity) && page ? [page] : [])].join();
+  const sentAlertOf = (entry: NotificationLogEntry): string => alertOf(entry.severity, pageOf(entry));
+  const pageAlerts = listPossiblePages(notification).map((page) => alertOf('critical', page));
+  if (change === 'closed') return [...pageAlerts, alertOf('warning', undefined)].map(resolve);
+  if (decision === 'improvement' && !isPage(problem.severity)) return pageAlerts.map(resolve);
+  if (lastSent && isAcknowledgement(notification)) return [acknowledge(sentAlertOf(lastSent))];
+  const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
+  const alert = alertOf(severity, pageAfter(notification));
+  const trigger = triggerOf(alert, severity, notification, sender);
+  const events = problem.acknowledged ? [trigger, acknowledge(alert)] : [trigger];
+  const replaced = new Set([lastSent, unconfirmed].flatMap((entry) => (entry ? sentAlertOf(entry) : [])));
+  replaced.delete(alert);
+  if (replaced.size > 0) return [...events, ...Array.from(replaced, resolve)];
+  return isUnacknowledged(notification) ? [resolve(alert), trigger] : events;
+}
+
+const resolve = (alert: string): PagerDutyEvent => ({ alert, event_action: 'resolve' });
+const acknowledge = (alert: string): PagerDutyEvent => ({ alert, event_action: 'acknowledge' });
+
+/** The log keeps only the first of several unconfirmed attempts, and a later one may have been the next page. */
+function listPossiblePages({ lastSent, unconfirmed }: ProblemNotification): number[] {
+  const lastPage = (lastSent && pageOf(lastSent)) ?? 0;
+  const attemptedPage = unconfirmed && pageOf(unconfirmed);
+  return [...new Set(attemptedPage === undefined ? [lastPage] : [lastPage, attemptedPage, lastPage + 1])];
+}
+
+function triggerOf(
+  alert: string,
+  severity: Severity,
+  notification: ProblemNotification,
+  sender: Sender,
+): PagerDutyEvent {
+  const { problem } = notification;
   const visible = shown(problem, sender);
   const { key, openedAtUnixMs, title, reason, advice, service, cause, fault, kind } = visible;
-  const alertOf = (severity: Severity): string => [sender.cluster, key, openedAtUnixMs, severity].join();
-  const resolve = (severity: Severity): PagerDutyEvent => ({ alert: alertOf(severity), event_action: 'resolve' });
-  if (change === 'closed') return [resolve('critical'), resolve('warning')];
-  const acknowledge = (severity: Severity): PagerDutyEvent => ({
-    alert: alertOf(severity),
-    event_action: 'acknowledge',
-  });
-  if (lastSent && isAcknowledgement(notification)) return [acknowledge(lastSent.severity)];
-  const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
-  const trigger: PagerDutyEvent = {
-    alert: alertOf(severity),
+  return {
+    alert,
     event_action: 'trigger',
     client: 'Muster',
     client_url: linkOf(problem, sender) ?? undefined,
@@ -59,9 +87,6 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
       },
     },
   };
-  const events = problem.acknowledged ? [trigger, acknowledge(severity)] : [trigger];
-  if (lastSent !== null && lastSent.severity !== severity) return [...events, resolve(lastSent.severity)];
-  return isUnacknowledged(notification) ? [resolve(severity), trigger] : events;
 }
 
 /** The test alert is resolved at once, so that it does not escalate. */

@@ -1,7 +1,8 @@
 /** One receiver's part of the notification log: what each recipient has got or may have got, and how attempts change it. */
-import { isUnconfirmed, logName, receiverOf, UNCONFIRMED } from '../state/log-name.js';
+import { confirmedName, isUnconfirmed, logName, receiverOf, UNCONFIRMED } from '../state/log-name.js';
 import { isSame, type NotificationLogEntry, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
-import { logEntryOf, type ProblemNotification } from './notifications.js';
+import { logEntryOf } from './log-entry.js';
+import type { ProblemNotification } from './notification.js';
 
 /** One message to some recipients. */
 export interface Attempt {
@@ -36,27 +37,19 @@ export class ReceiverLog {
     return this.entries.some(({ receiver }) => receiver !== this.receiver && receiver !== this.receiver + UNCONFIRMED);
   }
 
-  /**
-   * The state with the log of one recipient, under the name of the receiver. An unconfirmed opening counts only once its
-   * problem has closed. So the opening is repeated until then, and the closing follows in any case.
-   */
+  /** The state with the log of one recipient, under the name of the receiver. */
   stateFor(recipient: string): ProblemState {
     const names = [this.receiver, logName(this.receiver, recipient)];
-    const confirmed = this.entries.filter(({ receiver }) => names.includes(receiver));
-    const unconfirmed = this.entries.filter(
-      (entry) =>
-        isUnconfirmed(entry) &&
-        names.some((name) => entry.receiver === name + UNCONFIRMED) &&
-        this.state.closed.some((problem) => isSame(problem, entry)),
-    );
-    const told = [...confirmed, ...unconfirmed].map((entry) => ({ ...entry, receiver: this.receiver }));
+    const told = this.entries
+      .filter((entry) => names.includes(confirmedName(entry)))
+      .map((entry) => ({ ...entry, receiver: this.receiver + (isUnconfirmed(entry) ? UNCONFIRMED : '') }));
     return { ...this.state, told };
   }
 
   /** To be stored before the message is sent, because its answer or this coordinator may be lost. */
   beforeSending({ notifications, recipients }: Attempt, atUnixMs: number): ProblemEdit[] {
     return notifications
-      .filter(({ change }) => change === 'opened')
+      .filter(({ change, decision }) => change === 'opened' || decision !== undefined)
       .flatMap((notification) => {
         const entry = logEntryOf(notification, this.receiver, atUnixMs);
         const unmarked = recipients.filter((one) => this.entryOf(one, entry, UNCONFIRMED) === undefined);

@@ -1,7 +1,8 @@
 import type { Affected, Problem, Severity } from '@muster/contracts';
 import { CRASH, groupIn, SETTINGS, T0, World } from '../../testing/world.js';
 import { edited, EMPTY_PROBLEM_STATE, type ProblemEdit } from '../state/problem-state.js';
-import { delivered, dueNotifications } from './notifications.js';
+import { delivered } from './log-entry.js';
+import { dueNotifications } from './notifications.js';
 import { type Routed, Routing } from './routing.js';
 
 const named = (name: string, teams: string[], minSeverity: Severity = 'warning'): Routed => ({
@@ -91,13 +92,20 @@ test('a pager gets an opening when the problem becomes critical; until then the 
   expect(close(BILLING)).toEqual(['default closed', 'pager closed']);
 });
 
-test('a problem stays with its team when it eases, and when the members are forgotten', () => {
+test('a problem stays with its team when the members are forgotten', () => {
   const { world, put, close } = company([named('pager', ['pay'], 'critical')]);
   expect(put({ ...BILLING, severity: 'critical' })).toEqual(['pager opened']);
-  expect(put(BILLING)).toEqual([]);
   world.members.clear();
-  expect(put(BILLING)).toEqual([]);
+  expect(put({ ...BILLING, severity: 'critical' })).toEqual([]);
   expect(close(BILLING)).toEqual(['pager closed']);
+});
+
+test('a problem that is no longer critical closes at the pager, and goes to the default as any warning does', () => {
+  const { put, close } = company([named('pager', ['pay'], 'critical')]);
+  expect(put({ ...BILLING, severity: 'critical' })).toEqual(['pager opened']);
+  expect(put(BILLING)).toEqual(['pager closed']);
+  expect(put(BILLING)).toEqual(['default opened']);
+  expect(close(BILLING)).toEqual(['default closed']);
 });
 
 test('a receiver without a team takes nothing away from the default', () => {

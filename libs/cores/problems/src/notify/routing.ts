@@ -5,7 +5,7 @@
 import type { Problem, ReceiverRoute } from '@muster/contracts';
 import { teamsByService } from '@muster/explain';
 import { type Facts, groupKey, nameIn, serviceKey } from '../input/facts.js';
-import { rankOf } from '../severity/severity.js';
+import { isPage, rankOf } from '../severity/severity.js';
 import { receiverOf } from '../state/log-name.js';
 import { isSame, muteOf, type ProblemState } from '../state/problem-state.js';
 
@@ -28,6 +28,8 @@ export interface Selected {
   /** The keys of the subjects for which a receiver gets a problem. Empty: the problem is not for it. */
   readonly subjects: readonly string[];
   readonly unreached?: readonly Unreached[];
+  /** The receiver takes no warnings, so it gets a closing when the problem is no longer critical. */
+  readonly takesOnlyPages?: true;
 }
 
 export type Selection = (problem: Problem) => Selected;
@@ -73,14 +75,15 @@ export class Routing {
     for (const { name, route, failure } of this.receivers) {
       const sent = log.find((entry) => receiverOf(entry) === name);
       if (route === undefined || (sent === undefined && rankOf(problem.severity) < rankOf(route.minSeverity))) continue;
+      const limit = isPage(route.minSeverity) && { takesOnlyPages: true as const };
       if (route.teams.length === 0) {
-        selections.set(name, { subjects: subjects.slice(0, SUBJECTS_MAX) });
+        selections.set(name, { subjects: subjects.slice(0, SUBJECTS_MAX), ...limit });
         continue;
       }
       // A subject stays with the team that was notified of it, also after its last member is forgotten.
       const matching = subjects.filter((key) => teams.get(key)?.some((team) => route.teams.includes(team)));
       const own = [...new Set([...matching, ...(sent?.subjects ?? [])])];
-      selections.set(name, { subjects: own.slice(0, SUBJECTS_MAX) });
+      selections.set(name, { subjects: own.slice(0, SUBJECTS_MAX), ...limit });
       const claimed = sent !== undefined && known.length === 0 ? subjects : own;
       if (failure?.keys.has(problem.key)) failing.push({ receiver: name, fault: failure.fault, subjects: claimed });
       else for (const key of claimed) unclaimed.delete(key);

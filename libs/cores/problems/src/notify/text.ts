@@ -10,10 +10,13 @@ import {
   formatReturns,
   formatSeconds,
 } from '@muster/explain';
+import { isPage } from '../severity/severity.js';
+import { type TrackedProblem, withoutTracking } from '../state/conditions.js';
 import { isSymptomAmong } from '../state/symptom-ids.js';
 import { NO_ZONE } from '../topology/members.js';
 import { OPEN_MAX } from '../state/problem-state.js';
-import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notifications.js';
+import { relapsedAtOf } from './log-entry.js';
+import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notification.js';
 
 export interface Sender {
   readonly cluster: string;
@@ -44,14 +47,12 @@ const SIGNS: Readonly<Record<Severity, string>> = { critical: '🔴 Critical', w
 export const linkOf = ({ key }: Problem, { pageUrl }: Sender): string | null =>
   pageUrl === null ? null : `${pageUrl}/ui/problem?key=${encodeURIComponent(key.toWellFormed())}`;
 
-export const shown = (problem: Problem, { hasReasons }: Sender): Problem =>
-  hasReasons
-    ? problem
-    : {
-        ...problem,
-        reason: '',
-        ...(problem.affected && { affected: problem.affected.map(({ detail: _detail, ...rest }) => rest) }),
-      };
+export function shown(tracked: TrackedProblem, { hasReasons }: Pick<Sender, 'hasReasons'>): Problem {
+  const problem = withoutTracking(tracked);
+  if (hasReasons) return problem;
+  const affected = problem.affected?.map(({ detail: _detail, ...rest }) => rest);
+  return { ...problem, reason: '', ...(affected && { affected }) };
+}
 
 /** A message with nothing to report is a test notification. */
 export const isTest = (notifications: readonly ProblemNotification[], { omittedCount }: Sender): boolean =>
@@ -124,7 +125,7 @@ function newsSentence({ problem: { title, symptoms = [] }, lastSent }: ProblemNo
 
 /** The key ties a closing to its opening, and is what a mute takes. */
 function paragraphOf(notification: ProblemNotification, sender: Sender): Paragraph {
-  const { change, problem, lastSent } = notification;
+  const { change, problem, decision } = notification;
   const { title, earlier, reason, advice, severity, openedAtUnixMs, closedAtUnixMs, partOf } = shown(problem, sender);
   const lasted = formatSeconds((closedAtUnixMs ?? sender.nowUnixMs) - openedAtUnixMs);
   const key = problem.zone === NO_ZONE ? '' : ` (${plain(problem.key)})`;
@@ -132,6 +133,8 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     lines: lines.filter((line) => line !== ''),
     link: linkOf(problem, sender),
   });
+  if (change === 'closed' && decision === 'improvement')
+    return linked(`✅ No longer critical${key}. It goes on as a warning: ${title}`, impactSentence(problem));
   if (change === 'closed' && isAccepted(problem))
     return linked(
       `☑️ Accepted as the new usual after ${lasted}, and still ${problem.kind === 'degraded' ? 'slow' : 'failing as often'}${key}: ${title}`,
@@ -151,18 +154,15 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
       affectedSentence(problem),
       impactSentence(problem),
     );
-  const since = problem.affected === undefined ? '' : ` since ${sender.formatTime(openedAtUnixMs).slice(11, 19)} UTC`;
-  const note = {
-    opened: since,
-    worsened: severity === 'critical' && lastSent?.severity !== severity ? ' now' : ', updated',
-    reminder: `, for ${lasted} now`,
-  }[change];
   const before = earlier === undefined ? '' : `Before that: ${earlier}.`;
   const outlasts = problem.timeline?.findLast(({ text }) => text === AFTER_MAINTENANCE || text === AFTER_EXPECTED);
+  // The returns are those of the earlier fault.
   const again =
-    problem.returns === undefined ? '' : `It comes and goes: it has returned ${formatReturns(problem.returns)}.`;
+    problem.returns === undefined || decision === 'new-fault'
+      ? ''
+      : `It comes and goes: it has returned ${formatReturns(problem.returns)}.`;
   return linked(
-    `${SIGNS[severity]}${note}${key}: ${title}`,
+    `${SIGNS[severity]}${headingNoteOf(notification, lasted, sender)}${key}: ${title}`,
     [
       sender.hasReasons && newsSentence(notification),
       standInSentence(notification),
@@ -178,4 +178,20 @@ function paragraphOf(notification: ProblemNotification, sender: Sender): Paragra
     impactSentence(problem),
     `What to do: ${advice}`,
   );
+}
+
+/** Follows the severity in the heading of an open problem, and says why this message is sent. */
+function headingNoteOf(
+  { change, problem, lastSent, decision }: ProblemNotification,
+  lasted: string,
+  sender: Sender,
+): string {
+  const isCritical = isPage(problem.severity);
+  if (decision === 'improvement')
+    return isCritical === isPage(lastSent?.severity) ? ', partly repaired' : ', no longer critical';
+  if (change === 'reminder') return `, for ${lasted} now`;
+  const hasBecomeCritical = isCritical && (decision === 'now-critical' || !isPage(lastSent?.severity));
+  if (hasBecomeCritical && relapsedAtOf(problem) !== undefined) return ' again';
+  if (change === 'worsened') return hasBecomeCritical ? ' now' : ', updated';
+  return problem.affected === undefined ? '' : ` since ${sender.formatTime(problem.openedAtUnixMs).slice(11, 19)} UTC`;
 }

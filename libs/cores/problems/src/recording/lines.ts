@@ -38,7 +38,7 @@ export type Line =
 /** Titles quote no error, so these are the same in a recording without texts. */
 export const verdictsOf = (edits: readonly ProblemEdit[]): string[] =>
   edits.flatMap((edit) => {
-    if (edit.kind !== 'put') return [];
+    if (edit.kind !== 'put' || edit.isOnlyTracking) return [];
     const { key, severity, title, closedAtUnixMs } = edit.problem;
     return closedAtUnixMs === undefined ? `${severity} (${key}): ${title}` : `over (${key})`;
   });

@@ -1,7 +1,8 @@
 /** Runs the lines of a recording through today's rules. */
-import type { Problem, ProblemChange } from '@muster/contracts';
+import type { Notification, Problem } from '@muster/contracts';
 import { formatCount, formatSeconds } from '@muster/explain';
 import type { Watched } from '../input/facts.js';
+import { webhookProblemOf } from '../notify/formats.js';
 import { type Sender, textOf } from '../notify/text.js';
 import { listed } from '../state/review.js';
 import { MemoryLeader, type Message } from '../step/memory-leader.js';
@@ -36,12 +37,12 @@ export interface ReplayResult {
 export function described(
   { atUnixMs, notifications }: Message,
   formatTime: Sender['formatTime'],
-): { atUnixMs: number; text: string; problems: (Problem & { change: ProblemChange })[] } {
+): { atUnixMs: number; text: string; problems: Omit<Notification['data']['problems'][number], 'link'>[] } {
   const sender = { cluster: 'muster', pageUrl: null, hasReasons: true, omittedCount: 0, formatTime };
   return {
     atUnixMs,
     text: textOf(notifications, { ...sender, nowUnixMs: atUnixMs }),
-    problems: notifications.map(({ change, problem }) => ({ change, ...problem })),
+    problems: notifications.map((notification) => webhookProblemOf(notification, sender)),
   };
 }
 

@@ -17,6 +17,7 @@ export function severityOf({ kind }: Pick<Harm, 'kind'>, service?: Service): Sev
   return HARMS.indexOf(kind) <= HARMS.indexOf('unobserved') ? 'critical' : 'warning';
 }
 
+export const LOWEST_SEVERITY: Severity = 'warning';
 export const rankOf = (severity: string | undefined): number => ['warning', 'critical'].indexOf(severity ?? '');
 export const isPage = (severity: string | undefined): boolean => severity === 'critical';
 
@@ -28,6 +29,8 @@ export interface Rating {
 export interface RatedIncident extends Incident, Rating {
   /** The most harmful first. */
   readonly causes: readonly Cause[];
+  /** The first of `causes`, and those that are as severe by themselves. */
+  readonly severestCauses: readonly Cause[];
   /** By key: what each that has symptoms suffers. */
   readonly ratings: ReadonlyMap<string, Rating>;
 }
@@ -62,15 +65,24 @@ export function rated(incident: Incident, graph: Graph, context: Context): Rated
     causes.length === 1
       ? 0
       : rankOf(worstOf([...ratingsOf([cause], [...graph.symptomsOf([cause])], context).values()]).severity);
-  const sorted = causes.toSorted((a, b) => rankOfCause(b) - rankOfCause(a) || leadOf(a) - leadOf(b));
-  return { ...incident, ...worstOf([...ratings.values()]), causes: sorted, ratings };
+  const ranked = causes
+    .map((cause) => ({ cause, rank: rankOfCause(cause) }))
+    .sort((a, b) => b.rank - a.rank || leadOf(a.cause) - leadOf(b.cause));
+  const sorted = ranked.map(({ cause }) => cause);
+  const severestCauses = ranked.filter(({ rank }) => rank === ranked[0]?.rank).map(({ cause }) => cause);
+  return { ...incident, ...worstOf([...ratings.values()]), causes: sorted, severestCauses, ratings };
 }
 
 function ratingsOf(causes: readonly Cause[], symptoms: readonly Symptom[], context: Context): Map<string, Rating> {
   const { topology } = context;
   const byKey = Map.groupBy(symptoms, ({ key }) => key);
   const harms = new Map(Array.from(byKey, ([key, own]) => [key, harmOf(key, own, context)]));
-  for (const harm of causes.flatMap((cause) => presumedOf(cause, symptoms, context)))
+  const presumed = causes.flatMap((cause) => [
+    ...presumedOf(cause, symptoms, context),
+    // Among several causes, another one may have made the problem critical.
+    ...(causes.length === 1 ? untriedOf(cause, symptoms, context) : []),
+  ]);
+  for (const harm of presumed)
     harms.set(harm.key, { ...harms.get(harm.key), ...worstHarmOf([harms.get(harm.key) ?? harm, harm], harm.key) });
   return new Map(
     Array.from(harms, ([key, harm]) => {
@@ -84,6 +96,21 @@ function ratingsOf(causes: readonly Cause[], symptoms: readonly Symptom[], conte
 
 const jobOwnerOf = ([first]: readonly Symptom[], { topology }: Context): Service | undefined =>
   first?.kind === 'job' ? topology.service(first.job.service) : undefined;
+
+/**
+ * A critical problem stays critical while nothing has been tried since its last failure, because a pause in the traffic
+ * is no repair.
+ */
+function untriedOf({ key }: Cause, symptoms: readonly Symptom[], { past }: Context): Harm[] {
+  const wasCritical = past.problems.some(
+    (problem) => problem.key === key && isPage(problem.severity) && !problem.downCount,
+  );
+  if (!wasCritical) return [];
+  const reports = [...only('calls', symptoms).flatMap(({ calls }) => calls), ...only('work', symptoms)];
+  const isUntried = reports.every(({ n, failures }) => n === 0 && Boolean(failures?.streak));
+  const sufferer = symptoms.find(({ kind }) => kind === 'calls' || kind === 'work');
+  return sufferer !== undefined && reports.length > 0 && isUntried ? [{ kind: 'unobserved', key: sufferer.key }] : [];
+}
 
 /** The harm that no symptom shows: nobody is left to report it, or nobody's work is observed. */
 function presumedOf(cause: Cause, symptoms: readonly Symptom[], { facts, topology }: Context): Harm[] {

@@ -2,10 +2,13 @@
 import type { Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { WORSE_SHARE } from '@muster/reports';
-import { isWorse } from '../notify/escalation.js';
-import { logEntryOf } from '../notify/notifications.js';
+import { findWorsening } from '../notify/decision.js';
+import { logEntryOf } from '../notify/log-entry.js';
+import { isRepairCondition } from '../state/conditions.js';
+import { type LastSent, readLastSent } from '../state/last-sent.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
 import { readSymptom, withRoutesOf } from '../state/symptom-ids.js';
+import { type Verdict, verdictOf } from '../state/verdict.js';
 
 /** The same for the same kind and subject, so that a repeated request replaces its silence. */
 export const idOf = (...parts: readonly unknown[]): string =>
@@ -28,12 +31,36 @@ export function hasSpread({ symptoms = [] }: Problem, silence: StoredSilence): b
 }
 
 /** Other symptoms are no growth of a silence that is about one symptom. */
-export function hasGrown(problem: Problem, { baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {
+export function hasGrown(problem: Problem, { kind, baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {
   // A share above one half cannot double, and must not hide a total outage for good.
   if (symptom && (problem.failedShare ?? 0) >= (baseline?.extent?.failedShare ?? 0) + WORSE_SHARE.more) return true;
+  if (baseline === undefined) return true;
   const compared = symptom === undefined ? problem : { ...problem, symptoms: [] };
-  return (
-    baseline === undefined ||
-    isWorse(compared, problem.affected ?? [], baseline, { nowUnixMs, waitMs: 0, isRouting: false })
-  );
+  const current = verdictOf(compared, problem.affected ?? []);
+  const remembered = readLastSent(baseline, compared);
+  const accepted = kind === 'acknowledged' ? remembered : acceptReturns(remembered, current);
+  return findWorsening(current, accepted, { nowUnixMs, waitMs: 0, isRouting: false }) !== undefined;
+}
+
+/** An acknowledgement ends at a relapse. The other silences cover their trouble however often it returns. */
+const acceptReturns = (remembered: LastSent, { culprit }: Verdict): LastSent => ({
+  ...remembered,
+  known: Object.fromEntries(Object.keys(remembered.known).map((id) => [id, Infinity])),
+  fault: undefined,
+  culprit,
+});
+
+/** Adds the faults of an earlier baseline, so that those of a recurring warning may take turns. */
+export function withEarlierFaults(
+  baseline: NotificationLogEntry,
+  earlier: NotificationLogEntry | undefined,
+): NotificationLogEntry {
+  const { extent, verdict } = baseline;
+  const faults = [...new Set([...(extent?.faults ?? []), ...(earlier?.extent?.faults ?? [])])];
+  const earlierRepairs = Object.entries(earlier?.verdict?.known ?? {}).filter(([id]) => isRepairCondition(id));
+  return {
+    ...baseline,
+    ...(extent && { extent: { ...extent, faults } }),
+    ...(verdict && { verdict: { ...verdict, known: { ...Object.fromEntries(earlierRepairs), ...verdict.known } } }),
+  };
 }

@@ -8,7 +8,7 @@ import { sentAbout } from '../state/log-name.js';
 import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-state.js';
 import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
 import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.js';
-import { baselineOf, idOf, symptomsOf } from './baseline.js';
+import { baselineOf, idOf, symptomsOf, withEarlierFaults } from './baseline.js';
 import { shareKey } from './other-names.js';
 
 /** Long enough for what happens once a week, also if it ends a little later or the clocks have changed. */
@@ -63,9 +63,8 @@ function silencesAfter(problem: Problem, before: readonly StoredSilence[], state
     if (sent === undefined) return last === undefined ? [] : [{ ...last, untilUnixMs }];
     const note = { id, kind: 'recurring', by: 'Muster', reason: '', createdAtUnixMs: sent.atUnixMs };
     const lastedMs = Math.max(closedAtUnixMs - openedAtUnixMs, last?.lastedMs ?? 0);
-    const { extent, ...rest } = baselineOf(problem, sent);
-    const faults = [...new Set([...(extent?.faults ?? []), ...(last?.baseline?.extent?.faults ?? [])])];
-    const baseline = { ...rest, ...(extent && { extent: { ...extent, faults } }), atUnixMs: 0 };
+    const ofThisTime = withEarlierFaults(baselineOf(problem, sent), sent);
+    const baseline = { ...withEarlierFaults(ofThisTime, last?.baseline), atUnixMs: 0 };
     return [{ ...note, key, ...(aliases && { aliases }), ...storeSymptom(symptom), untilUnixMs, lastedMs, baseline }];
   });
 }

@@ -3,9 +3,9 @@ import type { Problem, TimelineEntry } from '@muster/contracts';
 import { rankOf } from '../severity/severity.js';
 import { AFFECTED_MAX } from '../text/affected.js';
 import type { Finding } from '../text/description.js';
-import { isPodFault } from '../text/of-members.js';
 import { SYMPTOMS_MAX } from '../text/symptom-list.js';
 import { affectedEntries } from '../text/timeline.js';
+import { explainsCrash, repairOf } from '../verdict/fault.js';
 import { isSameSymptom, upgradeSymptom, withRoutesOf } from './symptom-ids.js';
 
 const TIMELINE_MAX = 20;
@@ -66,7 +66,7 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
   const isExplained = entries.some(({ kind }) => kind === 'pod') && finding.nodeIds.join() === written.nodeIds.join();
   const kept = {
     ...(isExplained && { reason: finding.reason, advice: finding.advice }),
-    ...(isExplained && isPodFault(finding.fault) && { fault: finding.fault }),
+    ...(isExplained && explainsCrash(finding.fault) && { fault: finding.fault, faultKind: finding.faultKind }),
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
@@ -77,10 +77,16 @@ export function recorded(written: Problem, finding: Finding, nowUnixMs: number):
 }
 
 /** An OOM kill or an eviction is a crash whose reason is known. */
-export const unrefined = (fault: string | undefined): string | undefined => (isPodFault(fault) ? 'down' : fault);
+export const unrefined = (fault: string | undefined): string | undefined => (explainsCrash(fault) ? 'down' : fault);
 
-export const isOtherFault = ({ fault }: Problem, finding: Finding): boolean =>
-  fault !== undefined && finding.fault !== undefined && unrefined(fault) !== unrefined(finding.fault);
+/** Whether the two are known to call for different repairs. A problem of release 1.3 has only the coarser `fault`. */
+export function isOtherFault(problem: Finding, other: Finding): boolean {
+  const [fault, otherFault] =
+    problem.faultKind === undefined || other.faultKind === undefined
+      ? [unrefined(problem.fault), unrefined(other.fault)]
+      : [repairOf(problem.faultKind), repairOf(other.faultKind)];
+  return fault !== undefined && otherFault !== undefined && fault !== otherFault;
+}
 
 /** Whether its members are only SUSPECT. */
 const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;

@@ -6,7 +6,7 @@
  * |---|---|
  * | `email` | the receiver, with all its recipients |
  * | `email#ID` | this recipient, while another one is behind |
- * | `email?`, `email#ID?` | perhaps: an opening was sent, and no answer is recorded |
+ * | `email?`, `email#ID?` | perhaps: an opening or a changed verdict was sent, and no answer is recorded |
  */
 import type { Problem } from '@muster/contracts';
 import { isSame, type NotificationLogEntry, type ProblemState } from './problem-state.js';

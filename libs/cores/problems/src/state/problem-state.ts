@@ -3,7 +3,9 @@
  * A new leader continues from it, so it neither repeats nor forgets a message. Edits are deterministic.
  */
 import type { Mute, PastProblem, Problem, Severity, Silence } from '@muster/contracts';
+import type { TrackedProblem } from './conditions.js';
 import { idsOfSymptom } from './symptom-ids.js';
+import type { SentVerdict } from './verdict.js';
 
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
@@ -11,12 +13,13 @@ export interface NotificationLogEntry {
   readonly receiver: string;
   readonly key: string;
   readonly openedAtUnixMs: number;
-  /** The highest severity that was sent. */
+  /** The severity that was last sent. Releases up to 1.3 keep the highest. */
   readonly severity: Severity;
   /** The members still ran, so a later crash needs a notification. Older releases neither write nor read it. */
   readonly wasAlive?: true;
-  /** The largest extent that was sent. Older releases neither write nor read it. */
+  /** The largest extent that was sent lately. Older releases neither write nor read it. */
   readonly extent?: Extent;
+  readonly verdict?: SentVerdict;
   /** The services and groups for which the receiver was chosen, by key. Only where there are named receivers. */
   readonly subjects?: readonly string[];
   /** The time of the acknowledgement that was sent. Releases up to 1.2 neither write nor read it. */
@@ -76,17 +79,18 @@ export type MuteEntry = Mute | { readonly key: string; readonly silence: StoredS
 
 export interface ProblemState {
   /** Each in its worst form. One with `closedAtUnixMs` is over or merged, and reopens silently if its cause returns soon. */
-  readonly open: readonly Problem[];
+  readonly open: readonly TrackedProblem[];
   /** Newest first. */
-  readonly closed: readonly Problem[];
+  readonly closed: readonly TrackedProblem[];
   readonly mutes: readonly MuteEntry[];
   /** The notification log. Snapshots and entries of the Raft log store it under this key. */
   readonly told: readonly NotificationLogEntry[];
 }
 
 export type ProblemEdit =
-  | { readonly kind: 'put'; readonly problem: Problem }
-  | { readonly kind: 'close'; readonly problem: Problem }
+  /** `isOnlyTracking`: only the problem's conditions have changed, so a recording lists no verdict for it. */
+  | { readonly kind: 'put'; readonly problem: TrackedProblem; readonly isOnlyTracking?: true }
+  | { readonly kind: 'close'; readonly problem: TrackedProblem }
   | { readonly kind: 'mute'; readonly mute: MuteEntry }
   | { readonly kind: 'unmute'; readonly key: string }
   | { readonly kind: 'told'; readonly told: NotificationLogEntry }

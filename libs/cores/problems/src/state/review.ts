@@ -1,23 +1,24 @@
 /** Compares the findings with the problem state: what opens, changes, is over, or closes. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { CALM_TIMES_MAX, RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import type { Outlook } from '../incidents/recovery.js';
 import { rankOf } from '../severity/severity.js';
 import type { Finding } from '../text/description.js';
 import { ACCEPTED, affectedEntries, mergedInto, outlasting, OVER, RETURNED } from '../text/timeline.js';
-import { isOtherFault, recorded, unrefined, withEntries } from './history.js';
-import { confirmedName, isUnconfirmed } from './log-name.js';
+import { repairOf } from '../verdict/fault.js';
 import {
-  type ProblemState,
-  type ProblemEdit,
-  CLOSED_MAX,
-  isSame,
-  type NotificationLogEntry,
-  OPEN_MAX,
-  plainMutes,
-  withNamed,
-} from './problem-state.js';
+  dampedCalmMsOf,
+  repairConditionId,
+  returnWindowMsOf,
+  type TrackedProblem,
+  trackConditions,
+  withoutTracking,
+} from './conditions.js';
+import { isOtherFault, recorded, withEntries } from './history.js';
+import { confirmedName, isUnconfirmed } from './log-name.js';
+import { correctEntry, type UpkeepContext } from './log-upkeep.js';
+import { type ProblemState, type ProblemEdit, CLOSED_MAX, isSame, OPEN_MAX, plainMutes } from './problem-state.js';
 import { isSameSymptom, withRoutesOf } from './symptom-ids.js';
+import { track } from './tracking.js';
 
 export interface Findings extends Pick<Outlook, 'unknown' | 'covering'>, Partial<Pick<Outlook, 'accepted'>> {
   readonly found: readonly Finding[];
@@ -26,17 +27,12 @@ export interface Findings extends Pick<Outlook, 'unknown' | 'covering'>, Partial
 export interface Review {
   readonly edits: readonly ProblemEdit[];
   /** The open problems with their current text. A changed figure alone is not written to the log. */
-  readonly present: readonly Problem[];
+  readonly present: readonly TrackedProblem[];
   /** Problems that found no room in the state. */
   readonly omitted: readonly Problem[];
 }
 
-export interface Reviewing {
-  readonly nowUnixMs: number;
-  /** Since when the leader has evaluated. Default: it has just begun. */
-  readonly sinceUnixMs?: number;
-  /** How long a problem must be over before it closes. */
-  readonly closeAfterMs: number;
+export interface Reviewing extends UpkeepContext {
   /** The names in the notification log that are still configured: those of receivers, and of their recipients. */
   readonly receivers: readonly string[];
 }
@@ -48,42 +44,73 @@ export const openKeys = ({ open }: ProblemState): Set<string> =>
 export function review(
   state: ProblemState,
   findings: Findings,
-  last: readonly Problem[],
+  last: readonly TrackedProblem[],
   reviewing: Reviewing,
 ): Review {
   const { nowUnixMs } = reviewing;
   const found = new Map(findings.found.map((finding) => [finding.key, finding]));
   const edits = upkeep(state, reviewing);
-  const present: Problem[] = [];
+  const present: TrackedProblem[] = [];
   for (const written of state.open) {
     const finding = found.get(written.key);
     found.delete(written.key);
     const isOver = written.closedAtUnixMs !== undefined;
     const partOf = findings.covering.get(written.key);
     // Another fault is no return. It opens its own problem at the next review.
-    if (finding !== undefined && isOver && isNewFault(written, finding, state))
+    if (finding !== undefined && isOver && isUnrelated(written, finding, state, reviewing))
       edits.push({ kind: 'close', problem: written });
     else if (finding !== undefined) {
       const problem = recorded(isOver ? resumed(written, nowUnixMs) : written, finding, nowUnixMs);
-      if (problem !== written) edits.push({ kind: 'put', problem });
-      present.push(continued(problem, finding));
+      const previous = last.find((other) => isSame(other, written));
+      const tracked = track({ written, previous, toStore: problem, current: continued(problem, finding) }, reviewing);
+      if (problem !== written) edits.push({ kind: 'put', problem: tracked.toStore });
+      else if (tracked.hasChanged) edits.push({ kind: 'put', problem: tracked.toStore, isOnlyTracking: true });
+      present.push(tracked.current);
     } else if (partOf !== undefined) edits.push(...merging(written, partOf, nowUnixMs));
     else if (findings.unknown.has(written.key)) present.push(last.find((one) => isSame(one, written)) ?? written);
     else edits.push(...ending(written, state, reviewing, findings.accepted?.has(written.key) ? ACCEPTED : OVER));
   }
-  for (const entry of state.told.filter((one) => !isUnconfirmed(one)))
-    edits.push(...(adoption(entry, present, reviewing) ?? withFullFigures(entry, present, nowUnixMs)));
+  for (const entry of state.told.filter((told) => !isUnconfirmed(told))) {
+    const problem = present.find((candidate) => isSame(candidate, entry));
+    const corrected = problem && correctEntry(entry, problem, reviewing);
+    if (corrected !== undefined) edits.push({ kind: 'told', told: corrected });
+  }
   const fresh = [...found.values()].map((finding) => opened(finding, state, reviewing)).sort(worstFirst);
-  const taken = fresh.slice(0, Math.max(0, OPEN_MAX - state.open.length));
+  const taken = fresh
+    .slice(0, Math.max(0, OPEN_MAX - state.open.length))
+    .map((problem) => ({ ...problem, conditions: trackConditions(undefined, problem, reviewing) }));
   edits.push(...taken.map((problem) => ({ kind: 'put', problem }) as const));
-  return { edits, present: [...present, ...taken], omitted: fresh.slice(taken.length) };
+  return { edits, present: [...present, ...taken], omitted: fresh.slice(taken.length).map(withoutTracking) };
 }
 
-/** Faults that take turns are one trouble that comes and goes. */
-const isNewFault = (written: Problem, finding: Finding, { closed }: ProblemState): boolean =>
-  (written.partOf ?? written.returns) === undefined &&
-  isOtherFault(written, finding) &&
-  unrefined(closed.find(({ key }) => key === written.key)?.fault) !== unrefined(finding.fault);
+/**
+ * Whether the finding has nothing to do with the problem that has just ended under its key. Faults that take turns are
+ * one trouble that comes and goes, so the finding is compared with the recently closed problems of that key too.
+ */
+function isUnrelated(
+  written: TrackedProblem,
+  finding: Finding,
+  { closed }: ProblemState,
+  reviewing: Reviewing,
+): boolean {
+  if (written.partOf !== undefined) return false;
+  const { nowUnixMs, closeAfterMs } = reviewing;
+  const recent = closed.filter(
+    ({ key, closedAtUnixMs = 0 }) => key === written.key && nowUnixMs - closedAtUnixMs < returnWindowMsOf(closeAfterMs),
+  );
+  return [written, ...recent].every((earlier) => isOtherTrouble(earlier, finding));
+}
+
+/** Whether the finding needs a repair that the earlier problem never needed, or shows only errors that it never had. */
+function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
+  const repair = repairOf(finding.faultKind);
+  const neededRepair = repair !== undefined && earlier.conditions?.some(({ id }) => id === repairConditionId(repair));
+  if (isOtherFault(earlier, finding) && !neededRepair) return true;
+  const [before, now] = [earlier.symptoms ?? [], finding.symptoms ?? []];
+  const concernsRoutes = [...before, ...now].some(({ routeIds }) => routeIds !== undefined);
+  const sharesSymptom = now.some((symptom) => before.some((known) => isSameSymptom(symptom, known)));
+  return concernsRoutes && before.length > 0 && now.length > 0 && !sharesSymptom;
+}
 
 /** As many as can close at once. */
 const UNCONFIRMED_CLOSED_MAX = OPEN_MAX;
@@ -102,36 +129,6 @@ function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receiv
       .map(({ key }) => ({ kind: 'unmute', key }) as const),
     ...stale.map((one) => ({ kind: 'settled', told: one }) as const),
   ];
-}
-
-/**
- * For a notification that a release up to 1.2 has sent: takes what this release finds beyond it as known, so that an
- * upgrade sends nothing. It waits until the leader's figures are complete.
- */
-function adoption(
-  entry: NotificationLogEntry,
-  present: readonly Problem[],
-  reviewing: Reviewing,
-): ProblemEdit[] | undefined {
-  const { extent } = entry;
-  const { nowUnixMs, sinceUnixMs = nowUnixMs } = reviewing;
-  if (extent === undefined || extent.symptoms !== undefined || nowUnixMs - sinceUnixMs < UNFOLDING_MS) return undefined;
-  const problem = present.find((one) => isSame(one, entry));
-  const adopted = problem && { ...withNamed(extent, problem), adoptedSeverity: problem.severity };
-  return adopted && [{ kind: 'told', told: { ...entry, extent: adopted } }];
-}
-
-function withFullFigures(entry: NotificationLogEntry, present: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
-  const { extent, atUnixMs } = entry;
-  if (extent === undefined || nowUnixMs - atUnixMs < RISING_MS.from || nowUnixMs - atUnixMs > RISING_MS.until)
-    return [];
-  const { failedShare = 0, memberCount = 0, downCount } = present.find((one) => isSame(one, entry)) ?? {};
-  const full = {
-    failedShare: Math.max(failedShare, extent.failedShare),
-    memberCount: Math.max(downCount ? 0 : memberCount, extent.memberCount),
-  };
-  if (full.failedShare === extent.failedShare && full.memberCount === extent.memberCount) return [];
-  return [{ kind: 'told', told: { ...entry, extent: { ...extent, ...full } } }];
 }
 
 const continued = (
@@ -202,10 +199,7 @@ function calmMsOf(
     (kind === 'failing' || kind === 'down') &&
     downCount === undefined &&
     closedAtUnixMs - openedAtUnixMs < closeAfterMs / 2;
-  return Math.min(
-    CALM_TIMES_MAX * closeAfterMs,
-    Math.max((isBrief ? 2 : 1) * closeAfterMs, 2 * (returns?.pauseMs ?? 0)),
-  );
+  return Math.max((isBrief ? 2 : 1) * closeAfterMs, dampedCalmMsOf(returns?.pauseMs ?? 0, closeAfterMs));
 }
 
 /** The new problem opens after the last problem of that key has closed, so that the two can be told apart. */
@@ -218,7 +212,7 @@ function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAf
     (last.symptoms?.some((symptom) => isSameSymptom(symptom, finding.symptoms?.[0])) ?? last.kind === finding.kind) &&
     (last.downCount === undefined || last.nodeIds.join() === finding.nodeIds.join()) &&
     !isOtherFault(last, finding) &&
-    nowUnixMs - before < (CALM_TIMES_MAX * closeAfterMs) / 2;
+    nowUnixMs - before < returnWindowMsOf(closeAfterMs);
   return withEntries({ ...finding, openedAtUnixMs, ...(isReturn && { returns: returnsAfter(last, nowUnixMs) }) }, [
     { atUnixMs: openedAtUnixMs, kind: 'opened', text: finding.title },
     ...affectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),
@@ -232,7 +226,7 @@ export const worstFirst = (a: Problem, b: Problem): number =>
   (a.key < b.key ? -1 : 1);
 
 /** The state with the current text of its open problems. */
-export const withPresent = (state: ProblemState, present: readonly Problem[]): ProblemState => ({
+export const withPresent = (state: ProblemState, present: readonly TrackedProblem[]): ProblemState => ({
   ...state,
   open: state.open.map((written) => {
     const { closedAtUnixMs, timeline } = written;
@@ -244,7 +238,7 @@ export const withPresent = (state: ProblemState, present: readonly Problem[]): P
 
 /** To a reader, a problem is closed as soon as it is over. */
 export function listed(state: ProblemState, nowUnixMs: number): Pick<ClusterProblems, 'problems' | 'closed' | 'mutes'> {
-  const all = [...state.open, ...state.closed];
+  const all = [...state.open, ...state.closed].map(withoutTracking);
   return {
     problems: all.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined).sort(worstFirst),
     closed: all

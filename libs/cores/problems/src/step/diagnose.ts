@@ -10,8 +10,11 @@ import { rated } from '../severity/severity.js';
 import type { Findings } from '../state/review.js';
 import { symptomsOf } from '../symptoms/symptoms.js';
 import type { Stages } from '../text/explanation.js';
+import type { Finding } from '../text/description.js';
 import { findingOf } from '../text/finding.js';
 import { type Learned, NOTHING_LEARNED, Topology } from '../topology/topology.js';
+import { releasedFaultOf } from '../verdict/fault.js';
+import { type Faults, findFaults } from '../verdict/of-causes.js';
 
 /** What one evaluation hands to the next. A new leader begins without it. */
 export interface Carried {
@@ -37,7 +40,10 @@ export function diagnose(facts: Facts, problems: readonly Problem[], carried = N
   const graph = linked(symptoms, context, addedTime);
   const outlook = outlookOf(incidentsOf(graph, context), graph, context);
   const incidents = outlook.incidents.map((incident) => rated(incident, graph, context));
-  const found = incidents.map((incident) => findingOf(incident, incidents, context));
+  const found = incidents.map((incident) => ({
+    ...findingOf(incident, incidents, context),
+    ...faultFieldsOf(findFaults(incident.severestCauses, facts)),
+  }));
   const { unknown, covering, accepted } = outlook;
   return {
     found,
@@ -46,5 +52,15 @@ export function diagnose(facts: Facts, problems: readonly Problem[], carried = N
     accepted,
     stages: { topology, graph, incidents, found },
     carried: { memory: memoryAfter(outlook, context), learned: topology.learned, verdicts: addedTime.verdicts },
+  };
+}
+
+function faultFieldsOf({ fault, otherFaults, culprit }: Faults): Partial<Finding> {
+  const released = releasedFaultOf(fault);
+  return {
+    ...(released !== undefined && { fault: released }),
+    ...(fault !== undefined && { faultKind: fault }),
+    ...(otherFaults.length > 0 && { otherFaults }),
+    culprit,
   };
 }

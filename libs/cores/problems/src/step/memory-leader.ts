@@ -1,6 +1,8 @@
 /** A leader without I/O: its edits apply at once, and its one receiver takes every message. */
 import type { SilenceRequest, SilenceResult } from '@muster/contracts';
-import { delivered, dueNotifications, type NotifyOptions, type ProblemNotification } from '../notify/notifications.js';
+import { delivered } from '../notify/log-entry.js';
+import type { ProblemNotification } from '../notify/notification.js';
+import { dueNotifications, type NotifyOptions } from '../notify/notifications.js';
 import { withSilences } from '../silences/matching.js';
 import { beginSilence } from '../silences/requests.js';
 import { edited, EMPTY_PROBLEM_STATE, type ProblemEdit, type ProblemState } from '../state/problem-state.js';

@@ -1,5 +1,6 @@
 /** The problems that a reader finds in its view of the members alone, when no coordinator answers. */
 import type { ClusterProblems, ClusterStatus, ConsumerGroup } from '@muster/contracts';
+import { withoutTracking } from '../state/conditions.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
 import { majorityLost } from '../text/of-muster.js';
@@ -22,7 +23,7 @@ export function problemsOfView({ status, groups, nowUnixMs, seenBy }: View): Clu
   const found = diagnose({ ...facts, nowUnixMs, sinceUnixMs: 0 }, []).found.map((finding) => {
     // Without the problem state, only the mark of a stuck member says since when.
     const mark = finding.group === undefined ? undefined : membership[finding.nodeIds[0] ?? '']?.failing;
-    return { ...finding, openedAtUnixMs: mark?.sinceUnixMs ?? finding.openedAtUnixMs };
+    return { ...withoutTracking(finding), openedAtUnixMs: mark?.sinceUnixMs ?? finding.openedAtUnixMs };
   });
   const alone =
     hasQuorum || seenBy === null ? [] : [majorityLost(seenBy, [], Math.max(0, Math.round(nowUnixMs - ageMs)))];

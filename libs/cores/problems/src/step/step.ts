@@ -4,6 +4,7 @@ import { type PodReport, Reports, type StoredBaselines } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { recurringEdits } from '../silences/recurring.js';
 import { upkeep, withLastNotes } from '../silences/upkeep.js';
+import type { TrackedProblem } from '../state/conditions.js';
 import { historyEdits } from '../state/past-problems.js';
 import { edited, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
@@ -38,7 +39,7 @@ export class StepState {
   /** Gets what each stage has made, at every evaluation. */
   onStages: ((stages: Stages) => void) | undefined;
   /** The open problems with their current text. */
-  present: readonly Problem[] = [];
+  present: readonly TrackedProblem[] = [];
   /** Open problems beyond the limit of the problem state. */
   omitted: readonly Problem[] = [];
 

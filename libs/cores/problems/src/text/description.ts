@@ -17,13 +17,15 @@ import type { RatedIncident } from '../severity/severity.js';
 import { type Trait, TRAITS } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import { sharedRolloutOf } from '../topology/rollouts.js';
+import type { Faults } from '../verdict/of-causes.js';
 
 /** A problem as it is now. Its opening is the time at which the facts say that the trouble began. */
-export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'>;
+export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'returns'> &
+  Partial<Omit<Faults, 'fault'>>;
 
 export interface Description extends Pick<
   Finding,
-  'kind' | 'title' | 'reason' | 'advice' | 'cause' | 'fault' | 'timeline' | 'service' | 'group' | 'kafka' | 'zone'
+  'kind' | 'title' | 'reason' | 'advice' | 'cause' | 'timeline' | 'service' | 'group' | 'kafka' | 'zone'
 > {
   /** Those that it is about. Default: none. */
   readonly members?: readonly (Pick<Watched, 'nodeId'> & Partial<Watched>)[];

@@ -1,15 +1,6 @@
 /** Consumer groups, messages without a consumer, and jobs under a lease. */
 import type { ConsumerGroup } from '@muster/contracts';
-import {
-  asSentence,
-  formatCount,
-  formatNames,
-  formatNumber,
-  plain,
-  reasonsOf,
-  stuckHandlerIn,
-  stuckRemedy,
-} from '@muster/explain';
+import { asSentence, formatCount, formatNames, formatNumber, plain, reasonsOf, stuckRemedy } from '@muster/explain';
 import type { Facts, Watched } from '../input/facts.js';
 import type { CauseOf } from '../links/cause.js';
 import { type GroupSymptom, type JobSymptom, membersOf } from '../symptoms/symptom.js';
@@ -47,7 +38,6 @@ function wordsOf({ group, condition }: GroupSymptom): Description {
     title: `${name} is stuck`,
     reason: `${sentenceOf(first, group)} ${reasons.length > 1 ? `${formatCount(reasons.length, 'consumer')} stand still.` : ''}`,
     advice: stuckRemedy(plain(first)),
-    ...(stuckHandlerIn(first) === 'outlasts' && { fault: 'evicted' }),
   };
 }
 
@@ -85,7 +75,6 @@ function queuesOf(member: Watched | undefined, { reports }: Facts): string {
 
 export const unconsumed: Row<CauseOf<'unconsumed'>> = ({ service, symptoms }, { facts }) => ({
   kind: 'too-few',
-  fault: 'unconsumed',
   title: `${service.name} has no consumer left, and messages are still sent to it`,
   reason: `${symptoms[0]?.member.nodeId} was the last to leave, in an orderly way.${queuesOf(symptoms[0]?.member, facts)} The messages come from ${formatNames(symptoms[0]?.senders ?? [])}.`,
   advice: `Start a consumer of ${service.name}, or stop sending these messages.`,

@@ -22,22 +22,15 @@ import { type Description, formatRollout, ofOne, rolloutWordsOf, type Row, title
 import { busiestSentence } from './operations.js';
 import { failedRolloutOf } from '../topology/rollouts.js';
 
-const OOM_KILLED = 'oom-killed';
-const POD_EVICTED = 'pod-evicted';
 const FIX_IT = 'Fix that cause, or it will happen again.';
 
-/** These faults refine `down`. Kubernetes reports them a second or more after the verdict. */
-export const isPodFault = (fault: string | undefined): boolean => fault === OOM_KILLED || fault === POD_EVICTED;
-
-/** What Kubernetes knows of that member's end: as a sentence, as a fault and for the timeline. */
-function podOf(member: Watched | undefined, facts: Facts): Pick<Description, 'reason' | 'fault' | 'timeline'> {
+/** What Kubernetes knows of that member's end, as a sentence and for the timeline. */
+function podOf(member: Watched | undefined, facts: Facts): Pick<Description, 'reason' | 'timeline'> {
   const pod = member && facts.reports?.podOf(member);
   if (member === undefined || pod === undefined) return { reason: '' };
   const text = `${member.nodeId} ended: ${formatPod(pod)}`;
   return {
     reason: podSentenceOf(member, facts.reports),
-    ...(pod.eviction !== undefined && { fault: POD_EVICTED }),
-    ...(pod.isOomKilled && { fault: OOM_KILLED }),
     ...((pod.exitCode ?? pod.eviction) !== undefined && {
       timeline: [{ atUnixMs: timeOf(pod.agoMs, facts), kind: 'pod', text }],
     }),
@@ -87,7 +80,6 @@ export const lost = about<'lost'>(({ first, members, name, facts }) => {
   const pod = podOf(isDown && !isTogether ? first : undefined, facts);
   return {
     kind: 'lost',
-    ...(isDown && { fault: 'down' }),
     verbs: verbs ?? ['is down', 'are down'],
     ...pod,
     reason: `${what} ${isUnexplained ? NO_LAST_WORDS : ''} ${pod.reason}`,
@@ -146,7 +138,6 @@ export const marked = about<'marked'>(({ first, members }) => {
   const isAlike = members.every(({ failing }) => failing?.cause === cause);
   return {
     kind: 'failing',
-    ...(isAlike && cause === 'slow' && { fault: 'slow' }),
     verbs: (isAlike ? MARKS[cause] : undefined) ?? ['is failing', 'are failing'],
     reason: ofOne(first, members, asSentence(detail)),
     advice: adviceFor({ ...first, status: 'DEGRADED' }),
@@ -181,7 +172,6 @@ export const crash: Row<CauseOf<'crash'>> = ({ service, symptoms }, { facts }) =
   const pod = podOf(isAtStart ? undefined : all.find((one) => one.nodeId === nodeId), facts);
   return {
     kind: isAtStart ? 'not-ready' : 'damped',
-    ...(isAtStart && { fault: 'start' }),
     title: `${formatNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${isAtStart ? 'at start' : 'again and again'}${rollout ? ` on the new ${formatRollout(rollout)}` : ''}`,
     ...pod,
     reason: `${nodeIds.length === 1 ? '' : `${nodeId}: `}${asSentence(lastWords)} ${count === 1 ? '' : often} ${pod.reason}`,

@@ -2,7 +2,6 @@
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import { failedShareOf, formatFailure, formatWork, nounsOf, type Rise, worstOf } from '@muster/reports';
 import { nameIn } from '../input/facts.js';
-import { ABSENT_FAULT } from '../input/past.js';
 import type { CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
 import { type AbsentSymptom, ANY_ROUTE, only, type RejectedSymptom, type RiseSymptom } from '../symptoms/symptom.js';
@@ -76,7 +75,6 @@ export const rejected: Row<CauseOf<'rejected'>> = ({ service, symptoms }, contex
   const rollout = rolloutWordsOf(service, service.expected, context);
   return {
     kind: 'failing',
-    fault: 'rejected',
     title: rejectedTitleOf(lead) + rollout.title,
     reason: [
       `In the last ${formatSeconds(sinceMs)}, ${succeeded === 0 ? 'no request' : `only ${formatCount(succeeded, 'request')}`} succeeded, where about ${formatNumber(expected)} usually do.`,
@@ -98,7 +96,6 @@ export const absent: Row<CauseOf<'absent'>> = ({ service, symptoms }, context) =
   const rollout = rolloutWordsOf(service, service.expected, context);
   return {
     kind: 'failing',
-    fault: ABSENT_FAULT,
     cause: { kind: 'entry', name: `the way to ${names}` },
     title: `Requests no longer reach ${names}`,
     reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`}, where it usually gets at least ${formatNumber(expected)}. Its members run, and health probes are not counted. ${rollout.reason}`,

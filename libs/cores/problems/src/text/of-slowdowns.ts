@@ -20,7 +20,6 @@ import {
   type Totals,
 } from '@muster/reports';
 import { nameIn, servicesOf as servicesOfMembers } from '../input/facts.js';
-import { SLOW_FAULT } from '../input/past.js';
 import { type Comparison, growthOf, meanMsOf, per, rateOf, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import type { SlowCause } from '../links/cause.js';
@@ -89,7 +88,6 @@ export const slowdown: Row<SlowCause> = (cause, context, incident) => {
   const isAlone = incident.causes.length === 1;
   return {
     kind: isAlone && failing.length > 0 ? 'failing' : 'degraded',
-    fault: SLOW_FAULT + breakdown.fault,
     ...text,
     reason: `${text.reason} ${isAlone ? routeSentences(byRoute(failing)) : ''}`,
     ...(key.startsWith('service/') ? { service: nameIn(key) } : services.length === 1 && { service: services[0] }),

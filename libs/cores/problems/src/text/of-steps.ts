@@ -12,9 +12,8 @@ function evidenceOf({ key, symptoms }: CauseOf<'dns' | 'egress'>, where: string)
   const calls = own.flatMap((one) => one.calls);
   const hosts = [...new Set(calls.map(({ to }) => hostIn(addressIn(to)?.place ?? to)))].sort();
   const [count, worst] = [sumOf(own, ({ failed, slow }) => failed + slow), worstOf(calls)];
-  const common: Pick<Description, 'kind' | 'fault' | 'reason' | 'members'> = {
+  const common: Pick<Description, 'kind' | 'reason' | 'members'> = {
     kind: 'failing',
-    fault: 'unavailable',
     reason: [
       `${formatCount(count, 'call')} of ${formatNames(servicesOf(calls), 5)} ${count === 1 ? 'has' : 'have'} failed or waited ${where} ${formatNames(hosts)}.`,
       worst && asSentence(`the error: ${formatFailure(worst)}`),

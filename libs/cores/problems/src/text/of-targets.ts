@@ -24,7 +24,6 @@ import {
   worstOf,
 } from '@muster/reports';
 import { freshReportOf, nameIn, timeOf, type Watched } from '../input/facts.js';
-import { ADDRESS_FAULT } from '../input/past.js';
 import type { CauseOf, ServerCause } from '../links/cause.js';
 import type { Context } from '../topology/topology.js';
 import { outboundOf } from '../topology/upstreams.js';
@@ -67,7 +66,6 @@ export const dependencyFails: Row<CauseOf<'dependency'>> = ({ target, isPartial 
   const peers = [...new Set(calls.map(({ from }) => from))].filter((one) => services.includes(one.service));
   return {
     kind: 'failing',
-    fault,
     cause: isPartial ? connection(services, target) : dependency({ scheme, place }),
     title: detail.title ?? headlineOf(target),
     reason: `${detail.title ? `${detail.reason} ${summaryOf(target)}` : `${summaryOf(target)} ${detail.reason}`} ${load.reason} ${serverSentences(target, context)} ${sharedSentence(callersOf(target), peers)}`,
@@ -121,7 +119,6 @@ export const dropped: Row<CauseOf<'dropped'>> = ({ address, crashes }, { facts }
     kind: 'failing',
     cause: dependency(address),
     title: `${nameOf(address)} ${refusal?.what ?? lost}`,
-    ...(refusal && { fault: last.class }),
     reason: `${formatCount(crashes.length, 'member')} crashed on it. ${last.nodeId}: ${asSentence(last.lastWords)}`,
     advice:
       refusal?.advice ??
@@ -155,7 +152,6 @@ export const wrongAddress: Row<CauseOf<'address'>> = (
   const previous = rollbackOf(added);
   return {
     kind: 'failing',
-    fault: ADDRESS_FAULT,
     cause: { kind: 'service', name },
     title: `${name} cannot reach ${nameOf(address)} since its restart`,
     reason: `Before that restart, ${ago} ago, it ${called}. ${differences && `${differences}.`} ${reason}`,
@@ -181,7 +177,6 @@ export const unanswered: Row<CauseOf<'unanswered'>> = ({ service, target }, { fa
   const evicted = last?.status === 'LEFT' ? podSentenceOf(last, facts.reports) : '';
   return {
     kind: 'failing',
-    fault: 'unavailable',
     title: 'no member serves, and it is still called',
     reason: `${summaryOf(target)} ${evicted && `${last?.nodeId}: ${evicted}`}`,
     advice: `Start ${service.name}, or stop calling it.`,

@@ -17,12 +17,11 @@ import {
   failureCountOf,
   formatFailure,
   formatWork,
-  isJob,
   sumOf,
   targetNameOf,
   worstOf,
 } from '@muster/reports';
-import { isBug, placeOf } from '../input/errors.js';
+import { placeOf } from '../input/errors.js';
 import { freshReportOf } from '../input/facts.js';
 import type { Blame, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
@@ -142,12 +141,8 @@ export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) 
   const failure = route === ANY_ROUTE ? undefined : worstOf(worst);
   const who = members.length === 1 && service.expected.length > 1 ? formatNames(idsOf(members)) : service.name;
   const rollout = rolloutWordsOf(service, members, context);
-  // Of a released agent's text, only a bug is certain enough to be news.
-  const isNamed =
-    failure && !['call', 'outlier', 'unknown'].includes(blame) && (failure.class !== undefined || isBug(failure));
   return {
     kind: 'failing',
-    ...(isJob(route) ? { fault: 'job' } : isNamed && { fault: classOf(failure) }),
     title:
       (route === ANY_ROUTE
         ? titleOf(service, members, ['fails its requests', 'fail their requests'])
@@ -170,7 +165,6 @@ export const version: Row<CauseOf<'version'>> = ({ service, version: { rollout, 
   const before = `${blame.previous.failed === 0 ? 'none' : formatNumber(blame.previous.failed)} of ${formatNumber(blame.previous.count)} on ${previous}`;
   return {
     kind: 'failing',
-    ...(worst?.class && { fault: worst.class }),
     cause: { kind: 'version', name },
     title: `${capital(name)} fails ${isAll ? 'more requests' : blame.route}`,
     reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${formatSeconds(agoMs)} ago, ${figures}; ${before}. ${routeSentences(others)}`,
@@ -184,7 +178,6 @@ export const handler: Row<CauseOf<'handler'>> = ({ service, symptoms }) => {
   const [name, members] = [formatWork(symptoms[0]?.route ?? ''), membersOf(symptoms)];
   return {
     kind: 'failing',
-    fault: 'timeout',
     title: `${service.name} does not answer in ${name}`,
     reason: asSentence(
       `${name} has taken messages on ${formatNames(idsOf(members))}, and their senders got no answer in time`,
@@ -210,7 +203,6 @@ export const client: Row<CauseOf<'client'>> = ({ service, symptoms }, context) =
   const rollout = rolloutWordsOf(service, members, context);
   return {
     kind: 'failing',
-    fault,
     title: `${service.name} ${state} ${targetNameOf(failing[0]?.to ?? '')}${rollout.title}`,
     reason: `${formatCount(count, 'call')} on ${formatNames(idsOf(members))} ${what}. ${detailOf(service, { class: fault, via: failing[0]?.to }, context)} ${failures ? asSentence(`the error: ${formatFailure(failures)}`) : ''} ${rollout.reason}`,
     advice: `${rollout.advice} ${ADVICE_BY_CLASS[fault]?.(service.name)}`,

@@ -54,7 +54,9 @@ function fingerprintOf(own: readonly Pick<WorkSymptom, 'route' | 'failures'>[], 
   const known = failure ? classOf(failure) : 'other';
   if (['pool', 'local', 'starved', 'disk'].includes(known)) return { legacy: known };
   const [place, route = ''] = [placeOf(failure), own[0]?.route];
-  if (failure === undefined || place === undefined) return { legacy: [known, isOfAll ? '' : route].join() };
+  // The stable id names the route in any case, so that it stays the same when the share of failures passes one half.
+  if (failure === undefined || place === undefined)
+    return { legacy: [known, isOfAll ? '' : route].join(), bug: { identity: known, route } };
   return { legacy: [known, place].join(), bug: { identity: identifyBug(failure), route } };
 }
 
@@ -101,9 +103,13 @@ export function symptomListOf(
 ): ProblemSymptom[] {
   const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
   const rises = only('rise', incident.symptoms).filter(({ isMaterial }) => isMaterial);
+  const listed = past.problems.find(({ key }) => key === incident.key)?.symptoms ?? [];
+  // A listed route stays listed on less evidence, so that a steady share of failures does not come and go.
+  const staysListed = ({ isMaterial, route }: WorkSymptom): boolean =>
+    isMaterial && listed.some(({ routeIds }) => routeIds?.includes(idOf(route)));
   // Failures that are too few for the last seconds count once they have lasted.
   const isEstablished = (one: WorkSymptom): boolean =>
-    one.isEstablished || rises.some(({ key, route }) => key === one.key && route === one.route);
+    one.isEstablished || staysListed(one) || rises.some(({ key, route }) => key === one.key && route === one.route);
   const all = incident.causes.flatMap((cause, at): Entry[] => {
     const title = descriptions[at]?.title ?? '';
     const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))

@@ -7,6 +7,8 @@ type Entry = Omit<TimelineEntry, 'atUnixMs'>;
 export const OVER: Entry = { kind: 'over', text: 'It is over' };
 export const ACCEPTED: Entry = { kind: 'accepted', text: 'It has lasted, and is accepted as the new usual' };
 export const RETURNED: Entry = { kind: 'returned', text: 'The trouble has returned' };
+export const IMPROVED: Entry = { kind: 'improved', text: 'It is no longer critical' };
+export const RELAPSED: Entry = { kind: 'returned', text: 'It is critical again' };
 export const outlasting = (key: string): Entry => ({ kind: 'outlasting', text: `It lasts beyond ${key}` });
 export const mergedInto = (key: string): Entry => ({ kind: 'merged', text: `It became a part of ${key}` });
 
