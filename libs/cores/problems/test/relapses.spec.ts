@@ -1,0 +1,204 @@
+/**
+ * What a receiver hears when trouble has several steps: a partial repair, a relapse, or another fault behind the first.
+ */
+import type { CallReport, Failures } from '@muster/contracts';
+import { alertsBody, webhookBody } from '../src/notify/formats.js';
+import { identityOf } from '../src/notify/log-entry.js';
+import { pagerDutyEvents } from '../src/notify/pagerduty.js';
+import { type Sender, textOf } from '../src/notify/text.js';
+import { CRASH, World } from '../testing/world.js';
+
+const DATABASE = 'postgres://db:5432';
+const REFUSED = { code: 'ECONNREFUSED', class: 'connect' };
+const READ_ONLY = { code: '25006', class: 'remote' };
+const DISK_FULL = { code: '53100', class: 'remote' };
+
+let world: World;
+beforeEach(() => {
+  world = new World();
+  world.add('shop', 2);
+  world.run(5);
+});
+
+const senderAt = (nowUnixMs: number): Sender => ({
+  cluster: 'test',
+  pageUrl: null,
+  hasReasons: true,
+  omittedCount: 0,
+  nowUnixMs,
+  formatTime: (unixMs) => new Date(unixMs).toISOString(),
+});
+
+const listHeadings = () =>
+  world.messages.map(
+    ({ notifications, atUnixMs }) => /\] \S+ (.*?) \(/.exec(textOf(notifications, senderAt(atUnixMs)))?.[1],
+  );
+
+/** Each line is one message. Alerts are numbered in the order of their first event. */
+function listPagerDutyEvents(): string[] {
+  const alerts: string[] = [];
+  return world.messages.map(({ notifications, atUnixMs }) =>
+    notifications
+      .flatMap((notification) => pagerDutyEvents(notification, senderAt(atUnixMs)))
+      .map(({ alert, event_action }) => {
+        if (!alerts.includes(alert)) alerts.push(alert);
+        return `${event_action} ${alerts.indexOf(alert) + 1}`;
+      })
+      .join(', '),
+  );
+}
+
+function listAlerts(): string[] {
+  return world.messages.map(({ notifications, atUnixMs }) =>
+    (alertsBody(notifications, [], senderAt(atUnixMs)) as { labels: Record<string, string>; endsAt: string }[])
+      .map(({ labels, endsAt }) =>
+        [Date.parse(endsAt) > atUnixMs ? 'fires' : 'ends', labels['severity'], labels['page']]
+          .filter(Boolean)
+          .join(' '),
+      )
+      .join(', '),
+  );
+}
+
+function crashBoth(seconds: number): void {
+  world.set(['shop-1', 'shop-2'], 'DOWN', CRASH);
+  world.run(seconds);
+}
+
+function restartOne(seconds: number): void {
+  world.set('shop-1', 'HEALTHY');
+  world.run(seconds);
+}
+
+function failCalls(error: Partial<Failures>, seconds: number): void {
+  const failures = { failed: 40, streak: 40, streakMs: 8000, lastMs: 0, code: '', ...error };
+  const calls: CallReport[] = [{ to: DATABASE, n: 40, ms: 2, failures }];
+  const routes = [{ route: 'POST /orders', n: 40, failures: { ...failures, via: DATABASE } }];
+  world.report(['shop-1', 'shop-2'], { results: { count: 0, failed: 0, calls, routes } });
+  world.run(seconds);
+}
+
+describe('an outage that returns after a partial repair', () => {
+  beforeEach(() => {
+    crashBoth(60);
+    restartOne(120);
+    crashBoth(10);
+  });
+
+  test('is sent as an improvement, and then as critical again', () => {
+    expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical', 'Critical again']);
+  });
+
+  test('uses only released changes at a webhook, and gives each message an id of its own', () => {
+    const bodies = world.messages.map(({ notifications, atUnixMs }) => webhookBody(notifications, senderAt(atUnixMs)));
+    expect(bodies.map(({ data }) => data.problems.map(({ change, improved }) => [change, improved]))).toEqual([
+      [['opened', undefined]],
+      [['reminder', true]],
+      [['worsened', undefined]],
+    ]);
+    expect(JSON.stringify(bodies)).not.toMatch(/conditions|culprit|otherFaults|peak/);
+    expect(new Set(world.messages.map(({ notifications }) => identityOf(notifications))).size).toBe(3);
+  });
+
+  test('resolves the first page at PagerDuty, and triggers another alert', () => {
+    expect(listPagerDutyEvents()).toEqual(['trigger 1', 'resolve 1', 'trigger 2, resolve 3']);
+  });
+
+  test('fires an alert with new labels at Alertmanager', () => {
+    expect(listAlerts()).toEqual(['fires critical', 'ends critical, fires warning', 'ends warning, fires critical 1']);
+  });
+});
+
+test('an improvement that does not last is not sent, and its page stays open', () => {
+  crashBoth(60);
+  restartOne(20);
+  crashBoth(60);
+  expect(world.sent).toEqual(['opened service/shop']);
+});
+
+test('a new leader pages for a relapse', () => {
+  crashBoth(60);
+  restartOne(120);
+  world.elect();
+  world.run(30);
+  crashBoth(10);
+  expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical', 'Critical again']);
+});
+
+test('a relapse ends the acknowledgement of the first outage', () => {
+  crashBoth(60);
+  world.silence({ kind: 'acknowledged', key: 'service/shop', by: 'ada' }, world.nowUnixMs);
+  restartOne(120);
+  crashBoth(10);
+  expect(listHeadings().at(-1)).toBe('Critical again');
+  expect(listPagerDutyEvents().at(-1)).not.toContain('acknowledge');
+});
+
+test.each([20, 45, 100, 200])('an outage that flaps for an hour, with pauses of %i s, sends few messages', (pause) => {
+  for (let seconds = 0; seconds < 3600; seconds += 40 + pause) {
+    crashBoth(40);
+    restartOne(pause);
+  }
+  expect(world.messages.length).toBeLessThanOrEqual(3);
+  expect(listHeadings().at(-1)).toMatch(/^Critical/);
+});
+
+describe('a database that stops refusing connections', () => {
+  test.each([
+    ['is read-only', READ_ONLY, 'read-only'],
+    ['has a full disk', DISK_FULL, 'server-disk-full'],
+  ])('and %s pages again', (_, error, faultKind) => {
+    failCalls(REFUSED, 60);
+    failCalls(error, 20);
+    expect(world.messages.map(({ notifications }) => notifications[0]?.problem)).toMatchObject([
+      { fault: 'unavailable', faultKind: 'unreachable' },
+      { fault: 'unavailable', faultKind },
+    ]);
+    expect(listPagerDutyEvents()).toEqual(['trigger 1', 'trigger 2, resolve 1']);
+  });
+
+  test('and is read-only for the few seconds of a failover is no news', () => {
+    failCalls(REFUSED, 60);
+    failCalls(READ_ONLY, 8);
+    failCalls(REFUSED, 60);
+    expect(world.sent).toEqual(['opened dependency/db:5432']);
+  });
+});
+
+describe('a problem that release 1.3 has sent', () => {
+  /** Release 1.3 drops the fields that it does not know whenever it writes a problem or an entry of the log. */
+  function storeAsRelease13(): void {
+    const { open, told } = world.state;
+    world.state = {
+      ...world.state,
+      open: open.map(({ conditions: _a, culprit: _b, otherFaults: _c, faultKind: _d, ...problem }) => problem),
+      told: told.map(({ verdict: _verdict, ...entry }) => entry),
+    };
+    world.elect();
+  }
+
+  test('is not sent again, however often the releases take turns as leader', () => {
+    failCalls(REFUSED, 60);
+    for (const seconds of [2, 10, 120, 120]) {
+      storeAsRelease13();
+      world.run(seconds);
+    }
+    expect(world.sent).toEqual(['opened dependency/db:5432']);
+  });
+
+  test('pages for another fault after the upgrade, and resolves the alert that release 1.3 has triggered', () => {
+    failCalls(REFUSED, 60);
+    storeAsRelease13();
+    world.run(30);
+    failCalls(READ_ONLY, 20);
+    expect(listPagerDutyEvents()).toEqual(['trigger 1', 'trigger 2, resolve 1']);
+  });
+
+  test('is sent as improved if its page stayed open after a partial repair', () => {
+    crashBoth(60);
+    restartOne(5);
+    storeAsRelease13();
+    world.run(120);
+    expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical']);
+  });
+});
