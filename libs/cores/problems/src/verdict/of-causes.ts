@@ -1,5 +1,5 @@
 /** Decides what is wrong with each cause of an incident, and what kind of party is to blame for it. */
-import type { Failures } from '@muster/contracts';
+import type { Failures, RouteReport } from '@muster/contracts';
 import {
   ALL_ROUTES,
   classOf,
@@ -116,10 +116,21 @@ function faultOfWork({ routes: [worstRoute = []], blame }: CauseOf<'work'>): Fau
   return failure.class !== undefined || isBug(failure) ? faultOfFailure(failure) : undefined;
 }
 
+/** A small share of failures is seen in turn as a rise and as failing work, so both must name the same fault. */
+function faultOfRise({ key, symptoms, target }: CauseOf<'rise'>): Fault | undefined {
+  const failure = symptoms.find((symptom) => symptom.key === key)?.failures;
+  const isOwnError = target === undefined && failure?.class !== undefined && !failure.via;
+  return isOwnError ? faultOfFailure(failure) : undefined;
+}
+
 function faultOfVersion({ version: { rollout, members } }: CauseOf<'version'>, facts: Facts): Fault | undefined {
-  const blamedRoute = rollout.blame.route;
-  const routes = members.flatMap((member) => freshReportOf(member, facts)?.routes ?? []);
-  const failure = worstOf(routes.filter(({ route }) => blamedRoute === ALL_ROUTES || route === blamedRoute));
+  const reports = members.flatMap((member) => freshReportOf(member, facts) ?? []);
+  const isBlamed = ({ route }: RouteReport): boolean =>
+    rollout.blame.route === ALL_ROUTES || route === rollout.blame.route;
+  // A small share leaves some windows without a failure, and the fault is the same in those.
+  const failure =
+    worstOf(reports.flatMap(({ routes = [] }) => routes.filter(isBlamed))) ??
+    worstOf(reports.flatMap(({ earlierRoutes = [] }) => earlierRoutes.filter(isBlamed)));
   return failure?.class === undefined ? undefined : faultOfFailure(failure);
 }
 
@@ -185,7 +196,7 @@ const RULES: { readonly [K in Cause['kind']]: Rule<CauseOf<K>> } = {
   place: ({ members }) => (members.every(isBack) ? 'recovering' : 'place-lost'),
   check: () => 'check',
   work: faultOfWork,
-  rise: notKnown,
+  rise: faultOfRise,
   rejected: faultOfRejection,
   absent: () => 'no-traffic',
   external: notKnown,
