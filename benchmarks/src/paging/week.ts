@@ -41,7 +41,8 @@ function rowsOf(name: string, { outcomes, noise }: Score): BenchResult[] {
   const ofNoise = [
     count('pages for no incident', noise, ({ isPage, change }) => isPage && change !== 'reminder'),
     count('warnings for no incident', noise, ({ isPage, change }) => !isPage && change !== 'reminder'),
-    count('reminders for no incident', noise, ({ change }) => change === 'reminder'),
+    count('reminders for no incident', noise, ({ change, isImprovement }) => change === 'reminder' && !isImprovement),
+    count('improvements for no incident', noise, ({ isImprovement }) => isImprovement === true),
   ];
   if (outcomes.length === 0) return ofNoise;
   const busy = outcomes
@@ -65,7 +66,7 @@ function printDetails({ events, incidents, alerts }: Week): void {
   const lines = [
     ...alerts.map(
       (one) =>
-        `${formatWeekTime(one.at)} ${noise.includes(one) ? 'NOISE' : '     '} ${one.change} ${one.isPage ? 'page' : 'warning'} ${one.keys[0]}: ${one.title} [${during(one)}]`,
+        `${formatWeekTime(one.at)} ${noise.includes(one) ? 'NOISE' : '     '} ${one.isImprovement ? 'improved' : one.change} ${one.isPage ? 'page' : 'warning'} ${one.keys[0]}: ${one.title} [${during(one)}]`,
     ),
     ...outcomes.map(
       ({ incident: { name, harm, from, until }, harmedPerSecond, sentAfter, pagedAfter, problemCount }) =>

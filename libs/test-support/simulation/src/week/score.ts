@@ -8,6 +8,8 @@ export interface Alert {
   readonly at: number;
   readonly isPage: boolean;
   readonly change: ProblemChange;
+  /** It says that a problem has become milder, or is partly repaired. */
+  readonly isImprovement?: boolean;
   /** The same for all alerts of a problem. */
   readonly id: string;
   /** Its key, and those of the affected. */

@@ -58,14 +58,17 @@ function stepFor({ from, until, harm }: WeekEvent, now: number): number {
 }
 
 const alertsIn = ({ atUnixMs, notifications }: Message): Alert[] =>
-  notifications.map(({ change, problem: { key, openedAtUnixMs, severity, title, service, affected = [] } }) => ({
-    at: (atUnixMs - unixMsOf(0)) / 1000,
-    isPage: severity === 'critical',
-    change,
-    id: `${key} ${openedAtUnixMs}`,
-    keys: [key, ...(service ? [`service/${service}`] : []), ...affected.map((one) => one.key)],
-    title,
-  }));
+  notifications.map(
+    ({ change, decision, problem: { key, openedAtUnixMs, severity, title, service, affected = [] } }) => ({
+      at: (atUnixMs - unixMsOf(0)) / 1000,
+      isPage: severity === 'critical',
+      change,
+      isImprovement: decision === 'improvement',
+      id: `${key} ${openedAtUnixMs}`,
+      keys: [key, ...(service ? [`service/${service}`] : []), ...affected.map((one) => one.key)],
+      title,
+    }),
+  );
 
 export function simulateWeek({ seed, days, hasIncidents, stepSeconds, rates, onBeat, onStages }: WeekOptions): Week {
   const random = new SeededRandom(seed);
