@@ -41,7 +41,8 @@ function checkVerdictsEnd(run: Run, truth: Truth, period: Period): string[] {
 function checkReceiver(run: Run, truth: Truth, period: Period, key: string, receiver: Receiver): string[] {
   const obstacles = [...truth.findOutages(receiver.name), ...truth.findPlannedSilences(unifyKey(key))];
   if (obstacles.some((obstacle) => overlaps(obstacle, { from: period.from + 1, until: period.until }))) return [];
-  const pauseSeconds = truth.measureLongestPause(unifyKey(key), period.from);
+  const wasNoticed = ({ until }: Period): boolean => findVerdict(run, key, until) !== undefined;
+  const pauseSeconds = truth.measureLongestPause(unifyKey(key), period.from, wasNoticed);
   const dampedSeconds =
     pauseSeconds === undefined
       ? 0

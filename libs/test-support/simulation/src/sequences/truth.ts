@@ -94,12 +94,14 @@ export class Truth {
   }
 
   /** The longest time between two spells of one fault, up to then. Undefined if no fault of that key has come back. */
-  measureLongestPause(key: string, second: number): number | undefined {
+  measureLongestPause(key: string, second: number, wasNoticed: (spell: Spell) => boolean): number | undefined {
     const own = this.spells.filter((spell) => spell.from <= second && (spell.key === key || key === SHOP_KEY));
     const pauses = own.flatMap((spell) => {
       const earlier = this.findEarlier(spell);
-      // A smaller spell in between is a pause of the larger fault.
-      const last = earlier.findLast(({ fault }) => measureFault(fault) >= measureFault(spell.fault)) ?? earlier.at(-1);
+      // A spell in between is part of the pause if it was smaller, or too short to be noticed.
+      const endsPause = (other: Spell): boolean =>
+        measureFault(other.fault) >= measureFault(spell.fault) && wasNoticed(other);
+      const last = earlier.findLast(endsPause) ?? earlier.findLast(wasNoticed) ?? earlier.at(-1);
       const hidden = this.findHiding(spell).map(({ from, until }) => until - from);
       return last === undefined ? hidden : [spell.from - last.until, ...hidden];
     });
