@@ -83,7 +83,7 @@ function failOften(all: readonly Figures[], isOpen: boolean): boolean {
 /**
  * Whether the failures have stopped: the window still holds them, but at their rate several more would have followed.
  */
-const hasStopped = (all: readonly Figures[], failed: number): boolean =>
+export const hasStopped = (all: readonly Figures[], failed: number): boolean =>
   all.every(
     ({ failures }) =>
       !failures ||

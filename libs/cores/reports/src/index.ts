@@ -38,6 +38,7 @@ export { formatNearLimit, formatPod } from './text/endings.js';
 export {
   commonest,
   failingAmong,
+  hasStopped,
   failureCountOf,
   type Figures,
   isUnreached,
@@ -50,7 +51,8 @@ export {
 export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { type Rejection } from './outcomes/answers.js';
 export { grownShareOf } from './outcomes/chance.js';
-export { failedShareOf, type Rise } from './outcomes/failure-share.js';
+export type { Rise } from './outcomes/failure-share.js';
+export { failedShareOf } from './outcomes/plateau.js';
 export { type Outcomes } from './outcomes/outcomes.js';
 export { type Absence } from './outcomes/traffic.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';

@@ -37,6 +37,8 @@ export const OUTLIER_TIMES = 10;
 
 /** The log-likelihood ratio from which a count is no chance. Each route is judged every second, so it is high. */
 export const UNLIKELY = 16;
+/** The same for a change of the share of failures. It opens no problem by itself, so it needs less. */
+export const SHARE_CHANGED_FROM = 12;
 /** A share of failures is measured over at least this much time and work. One client's retries fill one or two. */
 export const PERIOD = { ms: 30_000, count: 50 };
 /**
@@ -126,6 +128,8 @@ export const ROLLOUT_GAP_MS = 120_000;
 export const BLAMED_FROM = 100;
 /** Failures of a burst are not independent, so one interval multiplies the ratio by 2.5 at most. */
 export const GAIN_MAX = Math.log(2.5);
+/** The log-likelihood ratio from which failures began before a rollout. It only withholds a blame, so it is low. */
+export const BEGAN_EARLIER_FROM = 5;
 /** The log-likelihood ratio from which a blamed version counts as well again (CUSUM). */
 export const RECOVERED_FROM = 12;
 

@@ -1,10 +1,12 @@
 /** A succession of versions, or of the releases of one track, and how the newest does. Both are called versions here. */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
+import { findChange } from './outcomes/chance.js';
 import { trackOf } from './releases.js';
 import { isInTotals } from './routes.js';
 import {
   ACCEPTED_AFTER_MS,
+  BEGAN_EARLIER_FROM,
   HARM_ACCEPTED_AFTER_MS,
   ORDINARY_SHARE,
   ROLLOUT_GAP_MS,
@@ -110,7 +112,8 @@ export class Rollouts {
     const [previous] = older.sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     if (previous === undefined || newest === this.rollout?.of) return;
     this.interval = intervalFrom(seen.lastSeenMs);
-    this.rollout = { of: newest, previous: previous.version, test: new VersionTest(), history: this.history.splice(0) };
+    const history = omitBeforeChange(this.history.splice(0));
+    this.rollout = { of: newest, previous: previous.version, test: new VersionTest(), history };
   }
 
   /** A blame ends as a rise of failures does. An outage stays a problem by the rules for routes. */
@@ -131,6 +134,7 @@ export class Rollouts {
     if (results.calls?.some(({ n, failures }) => (failures?.failed ?? 0) > ORDINARY_SHARE * n)) return;
     const { interval, rollout } = this;
     const counts = countsBetween(before, results);
+    if (counts.n === 0) return;
     addTo(interval.all, counts);
     if (rollout === null || (nowMs - rollout.of.startedMs > TESTED_MS && rollout.test.blame === null)) return;
     if (this.versionIn(tags) === rollout.previous) addTo(interval.old, counts);
@@ -153,6 +157,12 @@ export class Rollouts {
   }
 }
 
+/** A version is compared with how the old one did last, so that it is not blamed for failures that began before it. */
+function omitBeforeChange(history: readonly Counts[]): Counts[] {
+  const tallies = history.map(({ n, failed }) => ({ count: n, failed: failed.get(ALL_ROUTES) ?? 0 }));
+  return history.slice(findChange(tallies, BEGAN_EARLIER_FROM));
+}
+
 interface Interval {
   readonly fromMs: number;
   readonly all: Counts;
@@ -167,7 +177,9 @@ const intervalFrom = (fromMs: number): Interval => ({ fromMs, all: noCounts(), o
 const NO_FAILURES = new Map<string, number>();
 
 function countsBetween(before: Results, now: Results): Counts {
-  const n = now.count - before.count;
+  // A version that refuses everybody fails nothing, and must not make its successor look bad.
+  const refused = (now.refused ?? 0) - (before.refused ?? 0);
+  const n = Math.max(0, now.count - before.count - refused);
   const all = Math.min(n, now.failed - before.failed);
   if (all <= 0) return { n, failed: NO_FAILURES };
   const failed = new Map([[ALL_ROUTES, all]]);

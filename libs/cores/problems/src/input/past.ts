@@ -1,5 +1,6 @@
 /** What earlier evaluations have found. A new leader has only the open problems. */
 import type { Problem } from '@muster/contracts';
+import { fnv1a } from '@muster/membership';
 import { MARK_LASTS_MS, RECOVERY_MS } from '@muster/reports';
 import type { Facts } from './facts.js';
 
@@ -26,6 +27,9 @@ export const ABSENT_FAULT = 'no-traffic';
 
 export const isSlowdown = ({ fault }: Problem): boolean => fault?.startsWith(SLOW_FAULT) === true;
 export const keysOf = ({ key, affected = [] }: Problem): string[] => [key, ...affected.map((one) => one.key)];
+
+/** The form in which the symptoms of a problem list a route. */
+export const identifyRoute = (route: string): string => fnv1a(route).toString(36);
 
 export class Past implements Memory {
   readonly problems: readonly Problem[];
@@ -57,6 +61,12 @@ export class Past implements Memory {
       this.openAt.set(by, nowUnixMs);
       for (const { key, severity } of affected) if (severity) this.harmed.set(key, { by, atUnixMs: nowUnixMs });
     }
+  }
+
+  /** Whether the open problem of that key says that this route fails. */
+  isReported(key: string, route: string): boolean {
+    const { symptoms = [] } = this.problems.find((problem) => problem.key === key) ?? {};
+    return symptoms.some(({ routeIds }) => routeIds?.includes(identifyRoute(route)));
   }
 
   /** Notes that something is seen now, and returns for how long it has been. */

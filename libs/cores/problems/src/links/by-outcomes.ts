@@ -1,5 +1,5 @@
 /** Explains what only the usual outcomes show. Their figures cover more than the last seconds, so they follow the usual calls. */
-import { MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
+import { type Calls, MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
 import { ABSENT_FAULT } from '../input/past.js';
 import {
@@ -24,6 +24,9 @@ function beyond<T extends Symptom>(from: Symptom, all: readonly T[], graph: Grap
   return all.filter((one) => !upstream.has(one));
 }
 
+/** Calls that are no longer made keep their streak, and explain no present refusal. */
+const isMadeForWork = ({ isBackground, n, overdue }: Calls): boolean => !isBackground && (n > 0 || Boolean(overdue));
+
 /** A service may pass on the refusals of another, or refuse everybody because it cannot look up who they are. */
 export const byRejections: Explainer = (graph, { past, topology }) => {
   const all = graph.unlinked('rejected');
@@ -37,7 +40,7 @@ export const byRejections: Explainer = (graph, { past, topology }) => {
       (it) =>
         it.isFailing &&
         !it.target.isExternal &&
-        it.calls.some(({ isBackground }) => !isBackground) &&
+        it.calls.some(isMadeForWork) &&
         (beganTogether(one, it) || isAffectedBy(it.target.key)),
     );
     if (one.isMaterial || callees.length > 0) graph.link(one, beyond(one, [...callees, ...calls], graph), 'inferred');

@@ -109,7 +109,7 @@ export function harmOf(key: string, symptoms: readonly Symptom[], context: Conte
 
 /** Agents and coordinators count in different windows, so each ratio is of one of them. */
 function failedShareOf(
-  { key, expected }: Service,
+  { key, name, expected }: Service,
   work: readonly WorkSymptom[],
   { facts, past }: Context,
 ): number | undefined {
@@ -121,16 +121,19 @@ function failedShareOf(
   const all = sum(expected.flatMap((one) => freshReportOf(one, facts)?.routes ?? []));
   // The longer window still holds the end of an outage, and that is not the doing of the service's own errors.
   const isBesideOutage = past.harmed.has(key) && work.every(({ failures }) => failures.via === '');
-  return Math.round((100 * failed * own) / (count * Math.max(own, all, isBesideOutage ? failed : 0))) / 100;
+  // A steady share near the limit of harm crosses it in every other window, so the longer measurement counts.
+  const share = facts.reports?.baselines.get(name)?.outcomes.all.failures.estimateShare({ count, failed });
+  const ownPart = own / Math.max(own, all, isBesideOutage ? failed : 0);
+  return Math.round(100 * (share ?? failed / count) * ownPart) / 100;
 }
 
 /** For failures that are too close to the usual to show in a window. */
 function risenShareOf([first]: readonly RiseSymptom[], { reports }: Facts): number | undefined {
-  const rise =
-    first && isInTotals(first.route)
-      ? reports?.baselines.get(first.service.name)?.outcomes.all.failures.rise
-      : undefined;
-  return rise?.isLasting ? Math.round(100 * rise.steadyShare) / 100 : undefined;
+  if (first === undefined || !isInTotals(first.route)) return undefined;
+  const failures = reports?.baselines.get(first.service.name)?.outcomes.all.failures;
+  const rise = failures?.rise;
+  const share = rise?.isLasting ? rise.steadyShare : failures?.ongoing && failures.estimateShare();
+  return share === undefined ? undefined : Math.round(100 * share) / 100;
 }
 
 function harmOfRoute(own: readonly WorkSymptom[]): Harm['kind'] {

@@ -1,5 +1,6 @@
 /** What only the usual outcomes show: a small lasting rise of failures, successes that vanish, and traffic that does. */
 import {
+  ALL_ROUTES,
   CLEAR_SHARE,
   failedShareOf,
   FAILURES_MIN,
@@ -12,29 +13,42 @@ import {
 } from '@muster/reports';
 import { freshReportOf, timeOf } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
+import { ofVersion } from './of-members.js';
 import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type RiseSymptom } from './symptom.js';
 
 /** A few routes show the cause. */
 const ROUTES_MAX = 8;
 
-export function ofRises(service: Service, { facts }: Context): RiseSymptom[] {
+export function ofRises(service: Service, context: Context): RiseSymptom[] {
+  const { facts, past } = context;
   const baselines = facts.reports?.baselines.get(service.name);
   if (baselines === undefined || service.servingCount === 0) return [];
+  const { key } = service;
   const ofAll = baselines.outcomes.all.failures.rise;
+  const blamedRoutes = ofVersion(service, context).map(({ rollout }) => rollout.blame.route);
+  const isBlamed = (route: string): boolean => blamedRoutes.some((blamed) => blamed === route || blamed === ALL_ROUTES);
   // Requests that are spread over many routes are too few on each.
   const riseOf = (name: string, { failures }: Outcomes): Rise | undefined => {
     const { rise, recent, usualShare } = failures;
-    if (rise?.isLasting || ofAll === undefined || !isInTotals(name)) return rise;
+    if (rise?.isLasting) return rise;
+    // A route that was reported for its last seconds stays so while its failures go on, also between two of them.
+    const isFollowed = isRequest(name) && (past.isReported(key, name) || isBlamed(name));
+    const isOwnError = !failures.latestError?.via && !failures.leading?.via;
+    // All requests together show the end of the failures sooner than a quiet route does.
+    const isOver = isInTotals(name) && baselines.outcomes.all.failures.isCalm;
+    const ongoing = isFollowed && isOwnError && !isOver ? failures.ongoing : undefined;
+    if (ongoing !== undefined || ofAll === undefined || !isInTotals(name)) return ongoing ?? rise;
     const isPart =
       failures.isFailingWithin(ofAll.ms) &&
       recent.failed >= FAILURES_MIN &&
       failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
     return isPart ? { ...ofAll, ...recent, usualShare } : rise;
   };
-  const { key } = service;
-  return (ofAll === undefined ? baselines.outcomes.unusual : [...baselines.series.values()])
+  const hasCandidates = ofAll !== undefined || past.open.has(key) || blamedRoutes.length > 0;
+  return (hasCandidates ? [...baselines.series.values()] : baselines.outcomes.unusual)
     .flatMap(({ name: route, outcomes }): RiseSymptom | [] => {
-      const [rise, failures] = [isTarget(route) ? undefined : riseOf(route, outcomes), outcomes.failures.leading];
+      const rise = isTarget(route) ? undefined : riseOf(route, outcomes);
+      const failures = outcomes.failures.leading;
       // Where most fails, the last seconds show it, and they show its end sooner.
       if (rise === undefined || failures === undefined || failedShareOf(rise) > 1 / 2) return [];
       const sinceUnixMs = timeOf(Math.min(rise.ms, ofAll?.ms ?? Infinity), facts);

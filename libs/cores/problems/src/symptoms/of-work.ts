@@ -6,12 +6,14 @@ import {
   failureCountOf,
   FAILURES_MIN,
   type Figures,
+  hasStopped,
   isAwaitedHandler,
   isHandler,
   isInTotals,
   isJob,
   isOfQueue,
   isOfRollout,
+  isRequest,
   MANY_FAILURES,
   MINOR_SHARE,
   ORDINARY_SHARE,
@@ -73,7 +75,8 @@ export function ofWork(service: Service, context: Context): WorkSymptom[] {
     const isLasting =
       failedOf(some) >= MANY_FAILURES.from.share * total && past.lastedMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
     const established = new Set(isLasting ? some : failing(false));
-    const judged = new Set([...established, ...(past.open.has(key) ? some : [])]);
+    const continuing = !isUsual && past.isReported(key, route) ? findContinuing(reports) : [];
+    const judged = new Set([...established, ...(past.open.has(key) ? some : []), ...continuing]);
     const material = new Set(
       withSameVersion(
         reports.filter((one) => judged.has(one) || (marked.has(one) && (!isUsual || one.member.failing?.isTotal))),
@@ -175,6 +178,17 @@ function failingOf(reports: readonly Reported[], figures: readonly Figures[], is
   const highest = highestShareOf(reports);
   // Leave out members that have only ordinary errors.
   return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));
+}
+
+/** A route's own errors that were reported are over when they stop, and not when their share dips by chance. */
+function findContinuing(reports: readonly Reported[]): Reported[] {
+  const own = reports.filter(({ route, failures }) => isRequest(route) && failures.failed > 0 && !failures.via);
+  const failed = sumOf(own, ({ failures }) => failures.failed);
+  // Members that have just replaced the failing ones have had few requests.
+  const hasNoSuccess = failed > 0 && own.every(({ n, failures }) => failures.failed === n);
+  if (!hasNoSuccess && (failed < FAILURES_MIN || hasStopped(own, failed))) return [];
+  const highest = highestShareOf(own);
+  return own.filter((report) => shareOf(report) >= MINOR_SHARE * highest);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Whether the failures of a route in the last seconds are no news: chance, or the retries of one client. */
 import type { RouteReport } from '@muster/contracts';
-import { type Figures, isInTotals, PERIOD, RETRIES } from '@muster/reports';
+import { type Figures, isInTotals, ORDINARY_SHARE, PERIOD, RETRIES } from '@muster/reports';
 import { isBug } from '../input/errors.js';
 import type { Context, Service } from '../topology/topology.js';
 
@@ -28,6 +28,10 @@ export function comparedWithUsual(
   const isKnown = reports.every(({ failures }) => own.failures.isKnown(failures));
   // Retries end soon. What outlasts them is told, a new error sooner, and so is any beside other trouble.
   const mayPass = isOnTop && !past.open.has(key) && (isKnown ? lastedMs < RETRIES.lastingMs : isBrief);
-  const isOfRise = isInTotals(route) && baselines?.outcomes.all.failures.isUsual(figures) === true;
+  // A quiet route may fail much of its work, and hardly move the share of the whole service.
+  const isOfRise =
+    isInTotals(route) &&
+    baselines?.outcomes.all.failures.isUsual(figures) === true &&
+    !own.failures.hasOutgrown(ORDINARY_SHARE);
   return { isUsual: mayPass || isOfRise || own.failures.isUsual(figures), isOnTop };
 }

@@ -3,12 +3,12 @@ import type { ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { classOf, worstOf } from '@muster/reports';
 import { identifyBug, isDefect, placeOf } from '../input/errors.js';
-import type { Past } from '../input/past.js';
+import { identifyRoute, type Past } from '../input/past.js';
 import type { Cause, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { clientFaultOf } from '../symptoms/of-calls.js';
-import { ANY_ROUTE, only, type WorkSymptom } from '../symptoms/symptom.js';
+import { ANY_ROUTE, only, type RiseSymptom, type WorkSymptom } from '../symptoms/symptom.js';
 import { cut, type Description, TITLE_LENGTH_MAX } from './description.js';
 import { rejectedTitleOf, riseTitleOf } from './of-outcomes.js';
 import { routeTitleOf } from './of-work.js';
@@ -67,7 +67,7 @@ export const bugIdIn = (symptomId: string): string => symptomId.split('-')[0] ??
 
 function toSymptom([fingerprint, title, work = []]: Entry): ProblemSymptom {
   const { legacy, bug } = typeof fingerprint === 'string' ? { legacy: fingerprint, bug: undefined } : fingerprint;
-  const routeIds = work.flatMap(({ route }) => (route === ANY_ROUTE ? [] : idOf(route)));
+  const routeIds = work.flatMap(({ route }) => (route === ANY_ROUTE ? [] : identifyRoute(route)));
   if (bug === undefined) return { id: idOf(legacy), title, routeIds };
   return { id: joinBugAndRoute(idOf(bug.identity), idOf(bug.route)), legacyId: idOf(legacy), title, routeIds };
 }
@@ -95,6 +95,10 @@ function rejectionsOf({ key, kind, symptoms }: CauseOf<'rejected'>, title: strin
     : symptoms.map((one) => [[kind, one.route].join(), rejectedTitleOf(one)]);
 }
 
+/** A member's mark outlasts its failures, and few failures may be what is left of other trouble. A defect is neither. */
+const isCurrent = ({ isLeftOver, failures }: WorkSymptom): boolean =>
+  !isLeftOver || (failures.failed > 0 && isDefect(failures));
+
 export function symptomListOf(
   incident: RatedIncident,
   descriptions: readonly Description[],
@@ -106,20 +110,38 @@ export function symptomListOf(
   const listed = past.problems.find(({ key }) => key === incident.key)?.symptoms ?? [];
   // A listed route stays listed on less evidence, so that a steady share of failures does not come and go.
   const staysListed = ({ isMaterial, route }: WorkSymptom): boolean =>
-    isMaterial && listed.some(({ routeIds }) => routeIds?.includes(idOf(route)));
+    isMaterial && listed.some(({ routeIds }) => routeIds?.includes(identifyRoute(route)));
   // Failures that are too few for the last seconds count once they have lasted.
   const isEstablished = (one: WorkSymptom): boolean =>
     one.isEstablished || staysListed(one) || rises.some(({ key, route }) => key === one.key && route === one.route);
+  const toEntry = (own: readonly WorkSymptom[]): Entry[] => {
+    const [{ key, route, service }] = own as [WorkSymptom];
+    const title = routeTitleOf(service.name, own);
+    // A few failures may have any error by chance. The longer measurement knows which one goes on.
+    const rise = rises.find((other) => other.key === key && other.route === route);
+    const isSparse = !own.some((work) => work.isEstablished);
+    if (isSparse && rise !== undefined) return [[fingerprintOf([rise], isOfAll), title, own]];
+    const isChance = isSparse && listed.length > 0 && own.every(({ isLeftOver }) => isLeftOver);
+    return isChance ? [] : [[fingerprintOf(own, isOfAll), title, own]];
+  };
+  const listRoutes = (cause: CauseOf<'work' | 'version'>): Entry[] => {
+    const isListed = (own: readonly WorkSymptom[], place: number): boolean =>
+      cause.kind === 'work'
+        ? place === 0 || own.some(isEstablished)
+        : own.some((work) => isEstablished(work) && isDefect(work.failures));
+    const routes = byRoute(only('work', cause.symptoms).filter(isCurrent)).filter(isListed);
+    if (cause.kind === 'work') return routes.flatMap(toEntry);
+    // A version may fail too few requests for the last seconds to show their error.
+    const isUnshown = ({ key, route, failures }: RiseSymptom): boolean =>
+      key === cause.key && isDefect(failures) && routes.every(([work]) => work?.route !== route);
+    const ofRises = rises
+      .filter(isUnshown)
+      .map((rise): Entry => [fingerprintOf([rise], isOfAll), riseTitleOf(rise), [rise]]);
+    return [...routes.flatMap(toEntry), ...ofRises];
+  };
   const all = incident.causes.flatMap((cause, at): Entry[] => {
     const title = descriptions[at]?.title ?? '';
-    const routes = byRoute(only('work', cause.symptoms).filter((one) => !one.isLeftOver))
-      .filter(
-        (own, place) =>
-          (place === 0 && cause.kind === 'work') ||
-          own.some((one) => isEstablished(one) && (cause.kind === 'work' || isDefect(one.failures))),
-      )
-      .map((own) => [fingerprintOf(own, isOfAll), routeTitleOf(own[0]?.service.name ?? '', own), own] as const);
-    if (cause.kind === 'work' || cause.kind === 'version') return routes;
+    if (cause.kind === 'work' || cause.kind === 'version') return listRoutes(cause);
     if (cause.kind === 'rise' && cause.isUnknown) return [];
     if (cause.kind === 'rise')
       return cause.target

@@ -1,4 +1,5 @@
 /** Whether a count differs from the usual by more than chance. Each ratio is a log-likelihood ratio. */
+import { sumOf } from '../failing.js';
 import { HANDFUL, ORDINARY_SHARE, RISE, UNLIKELY, VANISHED } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
@@ -12,10 +13,32 @@ export const grownShareOf = (usual: number): number =>
     (1 + usual) / 2,
   );
 
+const binomialRatioOf = ({ count, failed }: Tally, share: number): number =>
+  term(failed, share * count) + term(count - failed, (1 - share) * count);
+
+/** How much better two shares explain the two tallies than one share does. */
+export function compareShares(first: Tally, second: Tally): number {
+  const share = (first.failed + second.failed) / (first.count + second.count);
+  return share > 0 && share < 1 ? binomialRatioOf(first, share) + binomialRatioOf(second, share) : 0;
+}
+
+/** Returns the step from which on the share most likely differs, or 0 if no difference reaches that ratio. */
+export function findChange(steps: readonly Tally[], ratioMin: number): number {
+  const [count, failed] = [sumOf(steps, (step) => step.count), sumOf(steps, (step) => step.failed)];
+  const before = { count: 0, failed: 0 };
+  let best = { at: 0, ratio: ratioMin };
+  for (const [at, step] of steps.entries()) {
+    const ratio = at === 0 ? 0 : compareShares(before, { count: count - before.count, failed: failed - before.failed });
+    if (ratio >= best.ratio) best = { at, ratio };
+    before.count += step.count;
+    before.failed += step.failed;
+  }
+  return best.at;
+}
+
 /** By the binomial distribution. */
 export function exceedsShare({ count, failed }: Tally, usual: number): boolean {
-  const ratio = term(failed, usual * count) + term(count - failed, (1 - usual) * count);
-  return failed >= grownShareOf(usual) * count && ratio >= UNLIKELY;
+  return failed >= grownShareOf(usual) * count && binomialRatioOf({ count, failed }, usual) >= UNLIKELY;
 }
 
 export const isFarBelow = (count: number, expected: number): boolean => count < VANISHED.share * expected;

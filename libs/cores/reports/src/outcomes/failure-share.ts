@@ -5,6 +5,7 @@ import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
 import {
   ACCEPTED_AFTER_MS,
   CLEAR_SHARE,
+  FAILURES_MIN,
   HALF_LIFE_MS,
   HARM_ACCEPTED_AFTER_MS,
   LAST_FAILURE_MS,
@@ -13,12 +14,13 @@ import {
   OUTAGE_SHARE,
   PERIOD,
   RISE,
+  SHARE_CHANGED_FROM,
   STOPPED,
 } from '../policy.js';
-import { exceedsShare, grownShareOf } from './chance.js';
+import type { Tally } from '../version-test.js';
+import { compareShares, exceedsShare, grownShareOf } from './chance.js';
 import { LeadingError } from './leading-error.js';
-
-export type Period = Record<'count' | 'failed' | 'ms', number>;
+import { failedShareOf, noPeriod, type Period, Plateau, totalOf } from './plateau.js';
 
 /** What outlives a restart. */
 export interface FailureState {
@@ -36,7 +38,7 @@ export interface FailureState {
 /** The periods since the first high one, together. */
 export interface Rise extends Readonly<Period> {
   readonly usualShare: number;
-  /** The share, but at most that of the median period, so that a short outage among them does not count. */
+  /** The share without the worst burst, so that one outage among them does not count, and recurring failures do. */
   readonly steadyShare: number;
   /** The lowest share of the last few periods. */
   readonly latestShare: number;
@@ -49,28 +51,36 @@ const ERRORS_MAX = 8;
 /** A share that was measured on little work may be too low by so many failures. */
 const UNSEEN_FAILURES = 2;
 
-export const noPeriod = (): Period => ({ count: 0, failed: 0, ms: 0 });
-export const failedShareOf = ({ count, failed }: Omit<Period, 'ms'>): number => (count === 0 ? 0 : failed / count);
-const totalOf = (all: readonly Period[]): Period => ({
-  count: sumOf(all, ({ count }) => count),
-  failed: sumOf(all, ({ failed }) => failed),
-  ms: sumOf(all, ({ ms }) => ms),
-});
 /** Without the line, which the next version moves. */
 const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
   fnv1a([known, code, at.replace(/:\d+/, '')].join());
+
+/** A burst is a run of periods that fail clearly more than `share`. */
+function omitWorstBurst(periods: readonly Period[], share: number): Period[] {
+  let [worst, run]: [Period[], Period[]] = [[], []];
+  for (const period of periods) {
+    run = failedShareOf(period) >= grownShareOf(share) ? [...run, period] : [];
+    if (totalOf(run).failed > totalOf(worst).failed) worst = run;
+  }
+  return periods.filter((period) => !worst.includes(period));
+}
 
 export class FailureShare {
   private sinceFailureMs = 0;
   private sinceFailureCount = 0;
   private readonly ofCurrent = new LeadingError();
   private readonly ofHeld = new LeadingError();
+  /** Each of the last steps with failures has one vote, so that a single other error does not take the lead. */
+  private readonly ofLate = new LeadingError();
   private latest: Failures | undefined;
+  /** The failures since a member has last reported the error of the held periods. */
+  private failedOtherwise = 0;
   /** The error of the last learned period. It may be the start of an incident, until another period is learned. */
   private unconfirmed: number | undefined;
   private current = noPeriod();
   /** During a rise: what has passed since its failures last kept their pace. */
   private lull = noPeriod();
+  private readonly plateau = new Plateau();
 
   /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
   constructor(
@@ -84,7 +94,15 @@ export class FailureShare {
 
   /** The commonest error of late. In a rise each period has one vote, so that a short outage is not taken for its cause. */
   get leading(): Failures | undefined {
-    return (this.state.held.length >= RISE.until ? this.ofHeld.error : undefined) ?? this.ofCurrent.error;
+    const ofHeld = this.state.held.length >= RISE.until ? this.ofHeld.error : undefined;
+    // An error has been replaced once many failures of the present share have had another.
+    const isReplaced = Math.min(this.failedOtherwise, this.plateau.total.failed) >= STOPPED.missing;
+    return ofHeld !== undefined && isReplaced ? this.ofLate.error : (ofHeld ?? this.ofLate.error ?? this.latest);
+  }
+
+  /** The error that a member has last reported. */
+  get latestError(): Failures | undefined {
+    return this.latest;
   }
 
   /** The work that is not learned yet. */
@@ -98,14 +116,54 @@ export class FailureShare {
     if (held.filter((one) => this.isHigh(one)).length < RISE.until) return undefined;
     const [total, shares] = [totalOf(held), held.map(failedShareOf)];
     const median = shares.toSorted((a, b) => a - b)[shares.length >> 1] ?? 0;
+    const presentShare = Math.max(shares.at(-1) ?? 0, failedShareOf(this.plateau.total));
     return {
       ...total,
       usualShare: this.usualShare,
-      steadyShare: Math.min(failedShareOf(total), median),
+      steadyShare: failedShareOf(totalOf(omitWorstBurst(held, Math.min(median, presentShare)))),
       latestShare: Math.min(...shares.slice(-RISE.until)),
       isFromStart: usual.count === 0,
       isLasting: risenMs > 0,
     };
+  }
+
+  /** The work since the share last changed, if that share is high. It shows that failures go on before a rise can. */
+  get ongoing(): Rise | undefined {
+    const { level } = this;
+    // It takes half as much to stay high as to become so.
+    const total = this.plateau.findExcess((level + grownShareOf(level)) / 2);
+    // Single failures with a usual error happen at any time.
+    const failedMin = this.latest !== undefined && this.isKnown(this.latest) ? FAILURES_MIN : 1;
+    if (total.failed < failedMin || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
+    const share = failedShareOf(total);
+    return {
+      count: Math.round(total.count),
+      failed: Math.round(total.failed),
+      ms: Math.round(total.ms),
+      usualShare: this.usualShare,
+      steadyShare: share,
+      latestShare: share,
+      isFromStart: this.state.usual.count === 0,
+      isLasting: true,
+    };
+  }
+
+  /** Whether nothing has failed since the share last fell. */
+  get isCalm(): boolean {
+    return this.plateau.findExcess(0).failed === 0;
+  }
+
+  /** The share since it last changed, unless that is too short a time or the members' last seconds contradict it. */
+  estimateShare(window: Tally = noPeriod()): number | undefined {
+    const { total } = this.plateau;
+    const isMeasured = total.ms >= PERIOD.ms && total.count >= PERIOD.count;
+    return isMeasured && compareShares(total, window) < SHARE_CHANGED_FROM ? failedShareOf(total) : undefined;
+  }
+
+  /** Whether users suffer from a share that has clearly grown beyond this one. One window may be too short to show it. */
+  hasOutgrown(share: number): boolean {
+    const { total } = this.plateau;
+    return failedShareOf(total) >= ORDINARY_SHARE && exceedsShare(total, share);
   }
 
   /** Whether it has failed within that time, and too little has succeeded since to show that this is over. */
@@ -119,6 +177,7 @@ export class FailureShare {
   note(failures: Failures): void {
     this.ofCurrent.vote(failures, failures.failed);
     this.latest = failures;
+    if (this.ofHeld.isLeading(failures)) this.failedOtherwise = 0;
   }
 
   isKnown(failure: Failures): boolean {
@@ -129,8 +188,8 @@ export class FailureShare {
   isUsual(all: readonly Figures[]): boolean {
     const { rise } = this;
     // A small rise is told as such, and must not page for its worst ten seconds.
-    const risenShare =
-      rise?.isLasting && rise.steadyShare < ORDINARY_SHARE ? Math.min(failedShareOf(rise), ORDINARY_SHARE) : 0;
+    const risenShare = rise?.isLasting && rise.steadyShare < ORDINARY_SHARE ? rise.steadyShare : 0;
+    if (this.hasOutgrown(risenShare || this.level)) return false;
     const exceeds = (failed: number, count: number): boolean =>
       exceedsShare({ failed, count }, risenShare || this.level);
     const isChance = (failures: Failures, n: number): boolean =>
@@ -162,9 +221,11 @@ export class FailureShare {
     current.count += count;
     current.failed += failed;
     current.ms += ms;
+    this.plateau.advance({ count, failed, ms });
     this.sinceFailureMs = failed > 0 ? 0 : this.sinceFailureMs + ms;
     this.sinceFailureCount = failed > 0 ? 0 : this.sinceFailureCount + count;
-    if (state.risenMs > 0 && this.hasStopped({ count, failed, ms })) this.endRise();
+    this.followErrors(failed);
+    if (state.held.length > 0 && this.hasStopped({ count, failed, ms })) this.endTrouble();
     if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
     this.current = noPeriod();
     this.ofHeld.decay(state.held.length === 0 ? 0 : 1 - 1 / RISE.of);
@@ -183,6 +244,15 @@ export class FailureShare {
     }
     if (state.held.filter((one) => this.isHigh(one)).length >= RISE.from) state.risenMs = totalOf(state.held).ms;
     return false;
+  }
+
+  private followErrors(failed: number): void {
+    const { ofLate, latest } = this;
+    this.failedOtherwise += failed;
+    if (failed === 0 || latest === undefined) return;
+    const isFirstOfPlateau = this.plateau.total.failed <= failed;
+    ofLate.decay(isFirstOfPlateau ? 0 : 1 - 1 / STOPPED.missing);
+    ofLate.vote(latest, 1);
   }
 
   /** A chronic error comes and goes. It is news again only beyond what was told, unless it has been mended meanwhile. */
@@ -219,6 +289,14 @@ export class FailureShare {
     const missing = CLEAR_SHARE * failedShareOf(totalOf(this.state.held)) * lull.count - lull.failed;
     this.lull = missing > 0 ? lull : noPeriod();
     return missing >= STOPPED.missing && lull.ms >= WINDOW_MS;
+  }
+
+  /** An outage that is over is no part of a later rise, so that it is not blamed for that one. */
+  private endTrouble(): void {
+    const { state } = this;
+    if (state.risenMs > 0) return this.endRise();
+    if (failedShareOf(totalOf(state.held)) < MANY_FAILURES.from.share) return;
+    [state.held, this.current, this.lull] = [[], noPeriod(), noPeriod()];
   }
 
   private endRise(): void {

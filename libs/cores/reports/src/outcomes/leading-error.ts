@@ -5,9 +5,13 @@ export class LeadingError {
   error: Failures | undefined;
   private votes = 0;
 
-  vote(failures: Failures, weight: number): void {
+  isLeading({ code, at, via }: Failures): boolean {
     const { error } = this;
-    const isSame = error?.code === failures.code && error.at === failures.at && error.via === failures.via;
+    return error !== undefined && error.code === code && error.at === at && error.via === via;
+  }
+
+  vote(failures: Failures, weight: number): void {
+    const isSame = this.isLeading(failures);
     const votes = this.votes + (isSame ? weight : -weight);
     if (isSame || votes < 0) this.error = failures;
     this.votes = Math.abs(votes);
