@@ -14,6 +14,7 @@ import {
   formatSeconds,
 } from '@muster/explain';
 import { formatMoment, wrap } from './layout.js';
+import { formatZonedMoment } from './machine-zone.js';
 import { noteSentences } from './silence-view.js';
 import type { Terminal } from './terminal.js';
 
@@ -29,7 +30,7 @@ export const hanging = ({ columns }: Screen, text: string, first: string, others
   );
 
 export const formatMute = ({ untilUnixMs, reason }: Mute): string =>
-  `${reason} (until ${formatMoment(untilUnixMs)}, local time)`;
+  `${reason}, until ${formatZonedMoment(untilUnixMs)}`;
 
 export function problemLines(screen: Screen, problem: Problem, mutes: readonly Mute[], nowUnixMs: number): string[] {
   const { red, yellow, dim, bold } = screen.colours;

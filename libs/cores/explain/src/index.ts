@@ -3,6 +3,7 @@ export {
   asSentence,
   capital,
   plain,
+  withStop,
   formatCount,
   formatDuration,
   formatNames,

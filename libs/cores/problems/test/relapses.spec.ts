@@ -1,12 +1,16 @@
 /**
  * What a receiver hears when trouble has several steps: a partial repair, a relapse, or another fault behind the first.
+ *
+ * @slow
  */
 import type { CallReport, Failures } from '@muster/contracts';
 import { alertsBody, webhookBody } from '../src/notify/formats.js';
 import { identityOf } from '../src/notify/log-entry.js';
+import { dueNotifications } from '../src/notify/notifications.js';
 import { pagerDutyEvents } from '../src/notify/pagerduty.js';
 import { type Sender, textOf } from '../src/notify/text.js';
-import { CRASH, World } from '../testing/world.js';
+import { withSilences } from '../src/silences/matching.js';
+import { CRASH, SETTINGS, World } from '../testing/world.js';
 
 const DATABASE = 'postgres://db:5432';
 const REFUSED = { code: 'ECONNREFUSED', class: 'connect' };
@@ -134,6 +138,92 @@ test('a relapse ends the acknowledgement of the first outage', () => {
   expect(listPagerDutyEvents().at(-1)).not.toContain('acknowledge');
 });
 
+describe('an acknowledged outage that has returned once before', () => {
+  const acknowledge = () => world.silence({ kind: 'acknowledged', key: 'service/shop', by: 'ada' }, world.nowUnixMs);
+  const repair = (nodeIds: string[], seconds: number): void => {
+    world.set(nodeIds, 'HEALTHY');
+    world.run(seconds);
+  };
+
+  test.each([
+    ['full', ['shop-1', 'shop-2']],
+    ['partial', ['shop-1']],
+  ])('pages when it returns after a %s repair whose good news is still held back', (_, nodeIds) => {
+    crashBoth(40);
+    repair(nodeIds, 70);
+    crashBoth(20);
+    acknowledge();
+    world.run(5);
+    repair(nodeIds, 60);
+    expect(listHeadings().at(-1)).toBe('Acknowledged by ada');
+    crashBoth(10);
+    expect(listHeadings().slice(-2)).toEqual(['Acknowledged by ada', 'Critical again']);
+    expect(listPagerDutyEvents().at(-1)).toMatch(/^trigger \d, resolve \d$/);
+  });
+
+  test('stops paging once it is acknowledged as flapping', () => {
+    for (let round = 0; round < 12; round++) {
+      crashBoth(20);
+      acknowledge();
+      world.run(5);
+      repair(['shop-1'], 60);
+    }
+    expect(listHeadings().filter((heading) => heading?.startsWith('Critical')).length).toBeLessThanOrEqual(4);
+  });
+});
+
+describe('a bug on a route', () => {
+  const failing = (route: string, at: string) => ({
+    route,
+    n: 20,
+    failures: {
+      failed: 20,
+      streak: 20,
+      streakMs: 9000,
+      lastMs: 0,
+      code: '500',
+      via: '',
+      class: 'bug',
+      error: 'TypeError',
+      at,
+    },
+  });
+  const totals = { count: 0, failed: 0 };
+  /** Each member serves ten requests a second. All fail while a route does. */
+  const report = (routes: ReturnType<typeof failing>[], seconds: number): void => {
+    for (let second = 0; second < seconds; second++) {
+      Object.assign(totals, { count: totals.count + 10, failed: totals.failed + (routes.length > 0 ? 10 : 0) });
+      world.report(['shop-1', 'shop-2'], { results: { ...totals, routes } });
+      world.run(1);
+    }
+  };
+
+  test('is not sent again when it is repaired, and only the totals still hold its failures', () => {
+    report([failing('GET /a', 'a (a.js:1)')], 100);
+    report([], 60);
+    expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
+  });
+
+  test('is not called repaired when another one takes its place', () => {
+    report([failing('GET /a', 'a (a.js:1)'), failing('GET /b', 'b (b.js:1)')], 70);
+    report([failing('GET /a', 'b (b.js:1)'), failing('GET /b', 'b (b.js:1)')], 70);
+    expect(listHeadings()).toEqual(['Critical', 'Critical, updated']);
+  });
+
+  test('is named in the page, although the title names an older one', () => {
+    report([failing('GET /a', 'a (a.js:1)')], 70);
+    report([failing('GET /a', 'a (a.js:1)'), failing('GET /b', 'b (b.js:1)')], 10);
+    const {
+      notifications: [page],
+      atUnixMs,
+    } = world.messages.at(-1)!;
+    expect(listHeadings().at(-1)).toBe('Critical, another fault');
+    expect(pagerDutyEvents(page!, senderAt(atUnixMs))[0]?.payload).toMatchObject({
+      summary: 'shop fails GET /a. New: shop fails GET /b.',
+    });
+  });
+});
+
 test.each([20, 45, 100, 200])('an outage that flaps for an hour, with pauses of %i s, sends few messages', (pause) => {
   for (let seconds = 0; seconds < 3600; seconds += 40 + pause) {
     crashBoth(40);
@@ -155,6 +245,15 @@ describe('a database that stops refusing connections', () => {
       { fault: 'unavailable', faultKind },
     ]);
     expect(listPagerDutyEvents()).toEqual(['trigger 1', 'trigger 2, resolve 1']);
+  });
+
+  test('and is read-only is not called acknowledged by a message that leaves before the next tick', () => {
+    failCalls(REFUSED, 60);
+    world.silence({ kind: 'acknowledged', key: 'dependency/db:5432', by: 'ada' }, world.nowUnixMs);
+    failCalls(READ_ONLY, 15);
+    const nowUnixMs = world.nowUnixMs + 1000;
+    const due = dueNotifications(withSilences(world.current, nowUnixMs), 'r', { ...SETTINGS, nowUnixMs });
+    expect(due.map(({ decision, problem }) => [decision, problem.acknowledged])).toEqual([['new-fault', undefined]]);
   });
 
   test('and is read-only for the few seconds of a failover is no news', () => {

@@ -155,6 +155,8 @@ export const RISING_MS = { from: 15_000, until: 20_000 };
  * and each of them stays in the figures for 10 s.
  */
 export const FAULT_LASTS_MS = 15_000;
+/** Trouble that has returned so often is known to flap, and whoever acknowledges it then takes its further returns too. */
+export const FLAPS_FROM_RETURNS = 2;
 /** Trouble that comes and goes waits up to so many times `closeAfterMs`. */
 export const CALM_TIMES_MAX = 20;
 /** The figures of a new incident grow for this long. Only crashes, causes and a higher severity are notified sooner. */

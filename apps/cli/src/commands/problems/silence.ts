@@ -77,7 +77,9 @@ export async function runUnsilence(
   for (const { id } of named ?? [{ id: given }]) results.push(await post(context, options, 'unsilence', { id }));
   const stillOpen = [...new Set(results.flatMap(({ keys }) => keys))];
   return print(context, options, isForAll ? results : results[0], [
-    ...results.map(({ silence }) => `Ended the silence (${silence.kind}) of ${formatSubject(silence)}.`),
+    ...results.map(
+      ({ silence }) => `Ended the silence ${plain(silence.id)} (${silence.kind}) of ${formatSubject(silence)}.`,
+    ),
     ...results.slice(-1).flatMap((last) => describeOverlap(last, formatZonedMoment)),
     ...(isMuted
       ? [

@@ -38,12 +38,17 @@ export function decideNotification(current: Verdict, lastSent: LastSent, context
   const worsening = findWorsening(current, lastSent, context);
   if (worsening !== undefined) return worsening;
   if (mayHaveNewFault(current, lastSent)) return 'wait';
-  return isPartlyRepaired(current, lastSent) ? 'improvement' : 'same';
+  if (!isPartlyRepaired(current, lastSent)) return 'same';
+  // One error may only have taken the place of another, and that is no good news.
+  const { failedShare } = current.size;
+  const failsAsMuch = failedShare > 0 && failedShare >= (lastSent.size?.failedShare ?? Infinity);
+  return failsAsMuch ? 'update' : 'improvement';
 }
 
 /** Silences use this half of the rule to find out whether their problem has outgrown them. */
 export function findWorsening(current: Verdict, lastSent: LastSent, context: DecisionContext): Worsening | undefined {
-  if (isPage(current.severity) && isNews(PAGING, current, lastSent)) return 'now-critical';
+  const hasBecomeCritical = isNews(PAGING, current, lastSent) || hasReturnedSinceAcknowledgement(current, lastSent);
+  if (isPage(current.severity) && hasBecomeCritical) return 'now-critical';
   if (hasNewFault(current, lastSent, context)) return 'new-fault';
   const isUpdate =
     haveRunningMembersFailed(current, lastSent) ||
@@ -59,6 +64,12 @@ function isNews(conditionId: string, { standing }: Verdict, { known }: LastSent)
   const sinceUnixMs = standing[conditionId];
   return sinceUnixMs !== undefined && sinceUnixMs > (known[conditionId] ?? -Infinity);
 }
+
+/** A damped return relies on the page that is still open, and an acknowledged page no longer calls anybody. */
+const hasReturnedSinceAcknowledgement = (
+  { dampedReturnAtUnixMs = -Infinity }: Verdict,
+  { acknowledgedAtUnixMs = Infinity }: LastSent,
+): boolean => dampedReturnAtUnixMs > acknowledgedAtUnixMs;
 
 /** The errors of one fault change while it begins and while it is repaired, so another fault must last to count. */
 function hasLasted(conditionId: string, { standing }: Verdict, { nowUnixMs }: DecisionContext): boolean {
@@ -152,10 +163,14 @@ function hasGrown(current: Verdict, lastSent: LastSent, context: DecisionContext
   if (msSince(lastSent, context) >= context.waitMs && haveManyMoreGoneDown(current.size, sentSize)) return true;
   // The figures of new trouble grow for a while, although nothing gets worse.
   if (msSince(lastSent, context) < UNFOLDING_MS) return false;
+  // After a repair, the totals still hold failures for some seconds, and no route explains them any more.
+  const isNewSymptom = (conditionId: string): boolean =>
+    isNews(conditionId, current, lastSent) &&
+    (current.culprit !== 'unknown' || hasLasted(conditionId, current, context));
   return (
     hasSizeGrown(current.size, sentSize) ||
     current.affected.some(({ key, severity }) => severity !== undefined && sentAffected[key] === undefined) ||
-    current.symptoms.some(({ conditionId }) => isNews(conditionId, current, lastSent))
+    current.symptoms.some(({ conditionId }) => isNewSymptom(conditionId))
   );
 }
 

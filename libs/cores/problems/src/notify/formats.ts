@@ -12,6 +12,7 @@ import {
   acknowledgedSentence,
   isTest,
   linkOf,
+  newsSentence,
   type Sender,
   shown,
   formatOmitted,
@@ -60,7 +61,8 @@ export function alertsBody(
   const repeated = active.filter(({ problem }) => !notifications.some((changed) => isSame(changed.problem, problem)));
   const alerts = [...notifications, ...repeated].flatMap((notification) => {
     const { problem, lastSent, unconfirmed } = notification;
-    const remarks = [standInSentence(notification), acknowledgedSentence(notification)];
+    const news = sender.hasReasons && notification.change === 'worsened' && newsSentence(notification);
+    const remarks = [news, standInSentence(notification), acknowledgedSentence(notification)];
     const firing = notification.change === 'closed' ? [] : listAlerts(problem, alertStateAfter(notification));
     const sent = [lastSent, unconfirmed].flatMap((entry) => (entry ? listAlerts(problem, alertStateIn(entry)) : []));
     const ended = new Map(sent.map((labels) => [JSON.stringify(labels), labels]));

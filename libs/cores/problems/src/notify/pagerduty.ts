@@ -6,7 +6,7 @@ import { pageOf } from '../state/last-sent.js';
 import type { NotificationLogEntry } from '../state/problem-state.js';
 import { pageAfter } from './log-entry.js';
 import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notification.js';
-import { formatOmitted, linkOf, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
+import { formatOmitted, linkOf, newsSentence, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
 
 const SUMMARY_LENGTH_MAX = 1024;
 const NAME_LENGTH_MAX = 255;
@@ -63,13 +63,14 @@ function triggerOf(
   const { problem } = notification;
   const visible = shown(problem, sender);
   const { key, openedAtUnixMs, title, reason, advice, service, cause, fault, kind } = visible;
+  const news = sender.hasReasons && newsSentence(notification);
   return {
     alert,
     event_action: 'trigger',
     client: 'Muster',
     client_url: linkOf(problem, sender) ?? undefined,
     payload: {
-      summary: truncated(title, SUMMARY_LENGTH_MAX),
+      summary: truncated(news ? `${title}. ${news}` : title, SUMMARY_LENGTH_MAX),
       source: truncated(cause?.name || key, NAME_LENGTH_MAX),
       severity,
       timestamp: sender.formatTime(openedAtUnixMs),

@@ -117,7 +117,7 @@ function restOf(changeCount: number, omittedCount: number): string | null {
 }
 
 /** The title names the worst symptom, which the reader may know already. */
-function newsSentence({ problem: { title, symptoms = [] }, lastSent }: ProblemNotification): string {
+export function newsSentence({ problem: { title, symptoms = [] }, lastSent }: ProblemNotification): string {
   const sentIds = lastSent?.extent?.symptoms;
   const news = sentIds && symptoms.find((symptom) => !isSymptomAmong(symptom, sentIds));
   return news === undefined || title.startsWith(news.title) ? '' : `New: ${plain(news.title)}.`;
@@ -191,7 +191,9 @@ function headingNoteOf(
     return isCritical === isPage(lastSent?.severity) ? ', partly repaired' : ', no longer critical';
   if (change === 'reminder') return `, for ${lasted} now`;
   const hasBecomeCritical = isCritical && (decision === 'now-critical' || !isPage(lastSent?.severity));
-  if (hasBecomeCritical && relapsedAtOf(problem) !== undefined) return ' again';
+  const wasCriticalBefore = relapsedAtOf(problem) !== undefined || isPage(lastSent?.severity);
+  if (hasBecomeCritical && wasCriticalBefore) return ' again';
+  if (change === 'worsened' && decision === 'new-fault' && !hasBecomeCritical) return ', another fault';
   if (change === 'worsened') return hasBecomeCritical ? ' now' : ', updated';
   return problem.affected === undefined ? '' : ` since ${sender.formatTime(problem.openedAtUnixMs).slice(11, 19)} UTC`;
 }

@@ -31,14 +31,18 @@ export function hasSpread({ symptoms = [] }: Problem, silence: StoredSilence): b
 }
 
 /** Other symptoms are no growth of a silence that is about one symptom. */
-export function hasGrown(problem: Problem, { kind, baseline, symptom }: StoredSilence, nowUnixMs: number): boolean {
+export function hasGrown(problem: Problem, silence: StoredSilence, nowUnixMs: number): boolean {
+  const { kind, baseline, symptom, createdAtUnixMs } = silence;
   // A share above one half cannot double, and must not hide a total outage for good.
   if (symptom && (problem.failedShare ?? 0) >= (baseline?.extent?.failedShare ?? 0) + WORSE_SHARE.more) return true;
   if (baseline === undefined) return true;
   const compared = symptom === undefined ? problem : { ...problem, symptoms: [] };
   const current = verdictOf(compared, problem.affected ?? []);
   const remembered = readLastSent(baseline, compared);
-  const accepted = kind === 'acknowledged' ? remembered : acceptReturns(remembered, current);
+  const accepted =
+    kind === 'acknowledged'
+      ? { ...remembered, acknowledgedAtUnixMs: createdAtUnixMs }
+      : acceptReturns(remembered, current);
   return findWorsening(current, accepted, { nowUnixMs, waitMs: 0, isRouting: false }) !== undefined;
 }
 
@@ -46,6 +50,7 @@ export function hasGrown(problem: Problem, { kind, baseline, symptom }: StoredSi
 const acceptReturns = (remembered: LastSent, { culprit }: Verdict): LastSent => ({
   ...remembered,
   known: Object.fromEntries(Object.keys(remembered.known).map((id) => [id, Infinity])),
+  acknowledgedAtUnixMs: undefined,
   fault: undefined,
   culprit,
 });

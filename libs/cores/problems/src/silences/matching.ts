@@ -30,8 +30,10 @@ export const noted = ({ acknowledged: _by, silenced: _as, ...problem }: Problem,
 
 export function notesOn(problem: Problem, state: ProblemState, nowUnixMs: number): Notes {
   const [acknowledged, silenced] = [acknowledgementOf(problem, state), silencesOf(problem, state, nowUnixMs)[0]];
+  // An outgrown acknowledgement is removed by the next tick, and the message about the growth may leave before that.
+  const isAcknowledged = acknowledged !== undefined && !hasGrown(problem, acknowledged, nowUnixMs);
   return {
-    ...(acknowledged && { acknowledged: noteOf(acknowledged) }),
+    ...(isAcknowledged && { acknowledged: noteOf(acknowledged) }),
     ...(silenced && { silenced: noteOf(silenced) }),
   };
 }

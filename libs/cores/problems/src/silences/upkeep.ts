@@ -37,7 +37,7 @@ export const withLastNotes = (edits: readonly ProblemEdit[], before: Moment): Pr
     const { problem } = edit;
     const last = before.present.find((one) => isSame(one, problem)) ?? problem;
     const notes = problem.closedAtUnixMs === undefined ? {} : notesOn(last, before.state, before.nowUnixMs);
-    return { kind: 'put', problem: noted(problem, notes) };
+    return { ...edit, problem: noted(problem, notes) };
   });
 
 export const upkeep = (moment: Moment): ProblemEdit[] =>

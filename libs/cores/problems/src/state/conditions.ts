@@ -7,7 +7,7 @@
  * condition that flaps soon stands for good, and causes no more messages.
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
-import { CALM_TIMES_MAX, FAULT_LASTS_MS } from '@muster/reports';
+import { CALM_TIMES_MAX, FAULT_LASTS_MS, FLAPS_FROM_RETURNS } from '@muster/reports';
 import { isPage } from '../severity/severity.js';
 import { type Repair, repairOf } from '../verdict/fault.js';
 import type { Culprit, Faults } from '../verdict/of-causes.js';
@@ -23,6 +23,11 @@ export interface Condition {
   readonly hasEnded?: true;
   /** Its longest recent pause. It is absent if the condition has never ended and begun anew. */
   readonly pauseMs?: number;
+  /**
+   * How often the problem has become critical again while its good news was held back, and when it last did. Only the
+   * condition `paging` has it, and the count stops once the problem is known to flap.
+   */
+  readonly dampedReturns?: { readonly count: number; readonly atUnixMs: number };
   /** For a symptom, all ids that it has had. They change with its routes and with the line of its error. */
   readonly symptomIds?: readonly string[];
 }
@@ -91,7 +96,7 @@ export function trackConditions(
     const symptomIds = seen.get(condition.id);
     return symptomIds === undefined
       ? missCondition(condition, tracking)
-      : seeCondition(condition, symptomIds, tracking);
+      : seeCondition(countDampedReturn(condition, problem, tracking), symptomIds, tracking);
   });
   const sinceUnixMs = before === undefined ? problem.openedAtUnixMs : tracking.nowUnixMs;
   const begun = [...seen]
@@ -115,6 +120,17 @@ function listSeen(problem: TrackedProblem, conditions: readonly Condition[]): Ma
   return seen;
 }
 
+/** A return that is damped begins no condition anew. It is counted, because it must still end an acknowledgement. */
+function countDampedReturn(condition: Condition, problem: TrackedProblem, tracking: Tracking): Condition {
+  const { nowUnixMs, closeAfterMs, unseenSinceUnixMs = nowUnixMs } = tracking;
+  const { id, hasEnded, dampedReturns, goneAtUnixMs = unseenSinceUnixMs } = condition;
+  const isDampedReturn = id === PAGING && !hasEnded && nowUnixMs - goneAtUnixMs >= closeAfterMs;
+  // The problem's own returns include this one, and those from before it opened.
+  const count = Math.max((dampedReturns?.count ?? 0) + 1, problem.returns?.count ?? 0);
+  if (!isDampedReturn || count > FLAPS_FROM_RETURNS) return condition;
+  return { ...condition, dampedReturns: { count, atUnixMs: nowUnixMs } };
+}
+
 function seeCondition(condition: Condition, symptomIds: readonly string[], tracking: Tracking): Condition {
   const { goneAtUnixMs, hasEnded, ...standing } = condition;
   if (goneAtUnixMs === undefined) return withSymptomIds(condition, symptomIds);
@@ -122,8 +138,9 @@ function seeCondition(condition: Condition, symptomIds: readonly string[], track
   const { nowUnixMs, closeAfterMs } = tracking;
   const pauseMs = Math.round(Math.abs(nowUnixMs - goneAtUnixMs));
   const isFlapping = pauseMs < returnWindowMsOf(closeAfterMs);
+  const { dampedReturns: _dampedReturns, ...withoutReturns } = standing;
   const begunAnew = {
-    ...standing,
+    ...(isFlapping ? standing : withoutReturns),
     // The clock may have been set back, and a later beginning must still have a later time.
     sinceUnixMs: Math.max(nowUnixMs, condition.sinceUnixMs + 1),
     pauseMs: isFlapping ? Math.max(pauseMs, condition.pauseMs ?? 0) : 0,
@@ -179,11 +196,15 @@ export const storedConditions = (conditions: readonly Condition[]): Condition[] 
     return condition.hasEnded ? condition : standing;
   });
 
-/** Whether a condition has begun or ended, or a symptom has a further id. */
+/** Whether a condition has begun, ended or returned, or a symptom has a further id. */
 export const haveConditionsChanged = (stored: readonly Condition[] | undefined, now: readonly Condition[]): boolean =>
   stored?.length !== now.length ||
-  now.some(({ id, sinceUnixMs, hasEnded, symptomIds }, index) => {
+  now.some(({ id, sinceUnixMs, hasEnded, dampedReturns, symptomIds }, index) => {
     const before = stored[index];
     const isSame = before?.id === id && before.sinceUnixMs === sinceUnixMs && before.hasEnded === hasEnded;
-    return !isSame || before.symptomIds?.join() !== symptomIds?.join();
+    return (
+      !isSame ||
+      before.dampedReturns?.count !== dampedReturns?.count ||
+      before.symptomIds?.join() !== symptomIds?.join()
+    );
   });

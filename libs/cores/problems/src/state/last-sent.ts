@@ -14,6 +14,8 @@ import { recordVerdict, type SentVerdict, verdictOf } from './verdict.js';
 export interface LastSent extends SentVerdict {
   readonly atUnixMs: number;
   readonly severity: Severity;
+  /** When somebody took the problem, if the receiver knows that. */
+  readonly acknowledgedAtUnixMs: number | undefined;
   readonly hasCause: boolean;
   readonly wereMembersRunning: boolean;
   /** The values of the field `fault` in all messages about this problem. */
@@ -28,12 +30,13 @@ export const isOfRelease12 = ({ extent }: NotificationLogEntry): boolean =>
   extent !== undefined && extent.symptoms === undefined;
 
 export function readLastSent(entry: NotificationLogEntry, problem: TrackedProblem): LastSent {
-  const { atUnixMs, severity, wasAlive = false, extent } = entry;
+  const { atUnixMs, severity, acknowledgedAtUnixMs, wasAlive = false, extent } = entry;
   const hasDetails = extent?.symptoms !== undefined;
   return {
     ...(entry.verdict ?? assumeSentVerdict(entry, problem)),
     atUnixMs,
     severity,
+    acknowledgedAtUnixMs,
     hasCause: !hasDetails || extent.hasCause || (entry.verdict?.culprit ?? 'unknown') !== 'unknown',
     wereMembersRunning: wasAlive,
     releasedFaults: hasDetails ? (extent.faults ?? []) : [problem.fault ?? ''],

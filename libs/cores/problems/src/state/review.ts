@@ -1,5 +1,6 @@
 /** Compares the findings with the problem state: what opens, changes, is over, or closes. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
+import { WINDOW_MS } from '@muster/reports';
 import type { Outlook } from '../incidents/recovery.js';
 import { rankOf } from '../severity/severity.js';
 import type { Finding } from '../text/description.js';
@@ -149,10 +150,12 @@ const returnsAfter = ({ returns, closedAtUnixMs = 0 }: Problem, nowUnixMs: numbe
 });
 
 function resumed(written: Problem, atUnixMs: number): Problem {
-  const { closedAtUnixMs: _, partOf, ...problem } = written;
-  return partOf === undefined
-    ? withEntries({ ...problem, returns: returnsAfter(written, atUnixMs) }, [{ atUnixMs, ...RETURNED }])
-    : withEntries(problem, [{ atUnixMs, ...outlasting(partOf) }]);
+  const { closedAtUnixMs = atUnixMs, partOf, ...problem } = written;
+  if (partOf !== undefined) return withEntries(problem, [{ atUnixMs, ...outlasting(partOf) }]);
+  // After so short a pause the figures still hold the earlier errors, so they cannot show that the same fault is back.
+  const isReturn = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
+  const returned = isReturn ? { ...problem, returns: returnsAfter(written, atUnixMs) } : problem;
+  return withEntries(returned, [{ atUnixMs, ...RETURNED }]);
 }
 
 /** A merged problem stays in the state, so that no closing is sent while its trouble lasts. */

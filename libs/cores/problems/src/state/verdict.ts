@@ -38,6 +38,8 @@ export interface Verdict {
   readonly affected: readonly Pick<Affected, 'key' | 'severity'>[];
   /** The conditions that have not ended, also those that are not seen at this moment. */
   readonly standing: Beginnings;
+  /** When it last became critical again although no good news had been sent. It is absent if it never did. */
+  readonly dampedReturnAtUnixMs: number | undefined;
 }
 
 /** The part of a verdict that a receiver's log keeps. Releases up to 1.3 neither write nor read it. */
@@ -68,6 +70,7 @@ export function verdictOf(problem: TrackedProblem, affected: Verdict['affected']
     })),
     size: sizeOf(problem),
     affected,
+    dampedReturnAtUnixMs: conditions.find(({ id }) => id === PAGING)?.dampedReturns?.atUnixMs,
   };
   // A problem that an older release has stored has no conditions until it is evaluated again.
   const standing =
