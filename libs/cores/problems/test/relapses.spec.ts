@@ -8,8 +8,10 @@ import { alertsBody, webhookBody } from '../src/notify/formats.js';
 import { identityOf } from '../src/notify/log-entry.js';
 import { dueNotifications } from '../src/notify/notifications.js';
 import { pagerDutyEvents } from '../src/notify/pagerduty.js';
+import { ReceiverLog } from '../src/notify/receiver-log.js';
 import { type Sender, textOf } from '../src/notify/text.js';
 import { withSilences } from '../src/silences/matching.js';
+import { edited } from '../src/state/problem-state.js';
 import { CRASH, SETTINGS, World } from '../testing/world.js';
 
 const DATABASE = 'postgres://db:5432';
@@ -254,6 +256,31 @@ describe('a database that stops refusing connections', () => {
     const nowUnixMs = world.nowUnixMs + 1000;
     const due = dueNotifications(withSilences(world.current, nowUnixMs), 'r', { ...SETTINGS, nowUnixMs });
     expect(due.map(({ decision, problem }) => [decision, problem.acknowledged])).toEqual([['new-fault', undefined]]);
+  });
+
+  test('pages for each further fault while the answers of PagerDuty are lost, and resolves every page', () => {
+    world.isReceiverUp = false;
+    const attempts: string[][] = [];
+    for (const error of [REFUSED, REFUSED, READ_ONLY, READ_ONLY, DISK_FULL]) {
+      failCalls(error, 40);
+      const { current, nowUnixMs } = world;
+      const notifications = dueNotifications(current, 'r', { ...SETTINGS, nowUnixMs });
+      const edits = new ReceiverLog(current, 'r', ['']).beforeSending({ notifications, recipients: [''] }, nowUnixMs);
+      world.state = edited(world.state, edits);
+      const events = pagerDutyEvents(notifications[0]!, senderAt(nowUnixMs));
+      attempts.push([
+        identityOf(notifications),
+        ...events.map(({ alert, event_action }) => `${event_action} ${alert.split(',')[4] ?? 0}`),
+      ]);
+    }
+    expect(attempts.map(([, ...events]) => events.join(', '))).toEqual([
+      'trigger 0',
+      'trigger 0',
+      'trigger 1, resolve 0',
+      'trigger 1, resolve 0',
+      'trigger 2, resolve 1, resolve 0',
+    ]);
+    expect(new Set(attempts.map(([identity]) => identity)).size).toBe(3);
   });
 
   test('and is read-only for the few seconds of a failover is no news', () => {

@@ -24,6 +24,10 @@ export type Worsening = 'now-critical' | 'new-fault' | 'update';
  */
 export type Decision = Worsening | 'improvement' | 'wait' | 'same';
 
+/** Whether the decision calls somebody, given that the problem is critical. */
+export const isPaging = (decision: Decision | undefined): boolean =>
+  decision === 'now-critical' || decision === 'new-fault';
+
 export interface DecisionContext {
   readonly nowUnixMs: number;
   /** The least time between two messages about details, so that those which arrive together share one. */
@@ -89,12 +93,23 @@ function hasNewFault(current: Verdict, lastSent: LastSent, context: DecisionCont
   if (hasCrashed || crashesAtStart) return true;
   // The routes that one fault breaks are noticed one by one, so those of the first seconds share a message.
   if (hasNewError(current, lastSent) && msSince(lastSent, context) >= RISING_MS.until) return true;
-  return listNewRepairs(current, lastSent).some((repair) => hasLasted(repairConditionId(repair), current, context));
+  const signs = [...listNewRepairs(current, lastSent).map(repairConditionId), ...listUnexplained(current, lastSent)];
+  return signs.some((conditionId) => hasLasted(conditionId, current, context));
+}
+
+/** Lists the leading symptom if it is new and has no known repair. The repair that was sent does not cover it. */
+function listUnexplained(current: Verdict, lastSent: LastSent): string[] {
+  const conditionId = current.symptoms[0]?.conditionId;
+  const isUnexplained = leadingRepairOf(current) === undefined && current.fault !== 'recovering';
+  if (conditionId === undefined || !isUnexplained || lastSent.repairs.length === 0) return [];
+  return isNews(conditionId, current, lastSent) ? [conditionId] : [];
 }
 
 /** Whether there is a sign of another fault, however recent. */
 const mayHaveNewFault = (current: Verdict, lastSent: LastSent): boolean =>
-  hasNewError(current, lastSent) || listNewRepairs(current, lastSent).length > 0;
+  hasNewError(current, lastSent) ||
+  listNewRepairs(current, lastSent).length > 0 ||
+  listUnexplained(current, lastSent).length > 0;
 
 function hasNewError(current: Verdict, lastSent: LastSent): boolean {
   // The first message may come before its error is listed as a symptom.

@@ -6,6 +6,7 @@ import { largerOf, sizeOf } from '../state/growth.js';
 import { pageOf, readLastSent } from '../state/last-sent.js';
 import { type Extent, type NotificationLogEntry, type ProblemEdit, withNamed } from '../state/problem-state.js';
 import { recordVerdict, verdictOf } from '../state/verdict.js';
+import { isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
 
 const KINDS_OF_RUNNING_MEMBERS: readonly Problem['kind'][] = ['degraded', 'failing'];
@@ -61,12 +62,24 @@ export function extentAfter(
  * Returns the number of the latest page once this notification has arrived. A pager drops an alert that it knows, so
  * each page of a problem has a number of its own. Every attempt and every leader computes the same one.
  */
-export function pageAfter({ change, problem, lastSent, decision }: ProblemNotification): number | undefined {
+export function pageAfter(notification: ProblemNotification): number | undefined {
+  const { change, problem, lastSent, unconfirmed, supersedesAttempt, decision } = notification;
   const lastPage = lastSent === null ? undefined : pageOf(lastSent);
-  const isNewPage = change === 'opened' || decision === 'now-critical' || decision === 'new-fault';
+  const isNewPage = change === 'opened' || isPaging(decision);
   if (!isNewPage || !isPage(problem.severity)) return lastPage;
   // A receiver that takes only pages has no entry after an improvement, so its numbers go on from the relapse's time.
-  return lastPage === undefined ? (relapsedAtOf(problem) ?? 0) : lastPage + 1;
+  const nextPage = lastPage === undefined ? (relapsedAtOf(problem) ?? 0) : lastPage + 1;
+  const attemptedPage = unconfirmed && pageOf(unconfirmed);
+  return attemptedPage === undefined ? nextPage : Math.max(nextPage, attemptedPage + (supersedesAttempt ? 1 : 0));
+}
+
+/** A receiver that never answers gets no more than this many resolves for the pages that it may have got. */
+const ATTEMPTED_PAGES_MAX = 5;
+
+/** Lists the pages that an unconfirmed entry stands for, the latest last. */
+export function listAttemptedPages(unconfirmed: NotificationLogEntry | undefined): number[] {
+  const page = unconfirmed && pageOf(unconfirmed);
+  return page === undefined ? [] : [...(unconfirmed?.verdict?.supersededPages ?? []), page].slice(-ATTEMPTED_PAGES_MAX);
 }
 
 /** When the problem last became critical again after an improvement, or undefined if it never did. */
@@ -88,17 +101,21 @@ export const delivered = (
 export const identityOf = (notifications: readonly ProblemNotification[]): string =>
   JSON.stringify(notifications.map((notification) => listIdentifyingParts(notification).join()).sort());
 
-/** The last three parts are absent from ordinary notifications, whose identity is the same in every release. */
+/** The further parts are absent from ordinary notifications, whose identity is the same in every release. */
 function listIdentifyingParts(notification: ProblemNotification): unknown[] {
   const { change, problem, lastSent, unconfirmed, decision } = notification;
+  const followsUnconfirmedPage =
+    change !== 'closed' && (notification.supersedesAttempt || unconfirmed?.verdict?.supersededPages !== undefined);
   const saysOtherThanLastAttempt =
     change !== 'closed' &&
+    !notification.supersedesAttempt &&
     unconfirmed?.verdict !== undefined &&
     (unconfirmed.severity !== problem.severity || unconfirmed.verdict.fault !== problem.faultKind);
   const further = [
     problem.acknowledged?.createdAtUnixMs,
     relapsedAtOf(problem),
     decision === 'improvement' ? decision : undefined,
+    followsUnconfirmedPage ? `page ${pageAfter(notification)}` : undefined,
     saysOtherThanLastAttempt ? `${problem.severity}/${problem.faultKind}` : undefined,
   ];
   return [

@@ -12,6 +12,8 @@ export interface ProblemNotification {
   readonly lastSent: NotificationLogEntry | null;
   /** An earlier attempt that may have arrived, although no answer is recorded. */
   readonly unconfirmed?: NotificationLogEntry;
+  /** The verdict would page a receiver that has got that attempt. */
+  readonly supersedesAttempt?: true;
   /** How the verdict differs from the one last sent. It is absent for openings, reminders, and the final closing. */
   readonly decision?: Worsening | 'improvement';
   /** The affected that are not muted, and have no message of their own. Default: none. */

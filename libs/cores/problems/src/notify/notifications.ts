@@ -11,7 +11,7 @@ import { UNCONFIRMED } from '../state/log-name.js';
 import { isSame, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
 import { verdictOf, withCurrentSeverity } from '../state/verdict.js';
-import { decideNotification, type Decision } from './decision.js';
+import { decideNotification, type Decision, isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
 import type { Selected, Selection } from './routing.js';
 
@@ -66,7 +66,11 @@ export function dueNotifications(state: ProblemState, receiver: string, options:
       ({ key }) => !isMuted(key) && !sentKeys.has(key) && selected.subjects?.includes(key) !== false,
     );
     const isHeld = problem.silenced !== undefined || isMutedFor(problem, audience, lastSent, isMuted);
-    return findPending({ problem, lastSent, unconfirmed, audience, selected, isHeld }, options) ?? [];
+    const situation = { problem, lastSent, unconfirmed, audience, selected, isHeld };
+    const pending = findPending(situation, options);
+    if (pending === undefined) return [];
+    const supersedesAttempt = unconfirmed !== undefined && isPaging(decide(situation, unconfirmed, options));
+    return supersedesAttempt ? { ...pending, supersedesAttempt } : pending;
   });
   const all = [...changes, ...closings];
   if (!all.some(({ waitedShare }) => waitedShare >= 1)) return [];

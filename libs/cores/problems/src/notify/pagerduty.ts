@@ -4,7 +4,7 @@ import { affectedSentence } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
 import { pageOf } from '../state/last-sent.js';
 import type { NotificationLogEntry } from '../state/problem-state.js';
-import { pageAfter } from './log-entry.js';
+import { listAttemptedPages, pageAfter } from './log-entry.js';
 import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notification.js';
 import { formatOmitted, linkOf, newsSentence, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
 
@@ -39,6 +39,7 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
   const trigger = triggerOf(alert, severity, notification, sender);
   const events = problem.acknowledged ? [trigger, acknowledge(alert)] : [trigger];
   const replaced = new Set([lastSent, unconfirmed].flatMap((entry) => (entry ? sentAlertOf(entry) : [])));
+  for (const page of listAttemptedPages(unconfirmed)) replaced.add(alertOf('critical', page));
   replaced.delete(alert);
   if (replaced.size > 0) return [...events, ...Array.from(replaced, resolve)];
   return isUnacknowledged(notification) ? [resolve(alert), trigger] : events;
@@ -47,11 +48,8 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
 const resolve = (alert: string): PagerDutyEvent => ({ alert, event_action: 'resolve' });
 const acknowledge = (alert: string): PagerDutyEvent => ({ alert, event_action: 'acknowledge' });
 
-/** The log keeps only the first of several unconfirmed attempts, and a later one may have been the next page. */
 function listPossiblePages({ lastSent, unconfirmed }: ProblemNotification): number[] {
-  const lastPage = (lastSent && pageOf(lastSent)) ?? 0;
-  const attemptedPage = unconfirmed && pageOf(unconfirmed);
-  return [...new Set(attemptedPage === undefined ? [lastPage] : [lastPage, attemptedPage, lastPage + 1])];
+  return [...new Set([(lastSent && pageOf(lastSent)) ?? 0, ...listAttemptedPages(unconfirmed)])];
 }
 
 function triggerOf(

@@ -1,7 +1,7 @@
 /** One receiver's part of the notification log: what each recipient has got or may have got, and how attempts change it. */
 import { confirmedName, isUnconfirmed, logName, receiverOf, UNCONFIRMED } from '../state/log-name.js';
 import { isSame, type NotificationLogEntry, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
-import { logEntryOf } from './log-entry.js';
+import { listAttemptedPages, logEntryOf } from './log-entry.js';
 import type { ProblemNotification } from './notification.js';
 
 /** One message to some recipients. */
@@ -52,6 +52,10 @@ export class ReceiverLog {
       .filter(({ change, decision }) => change === 'opened' || decision !== undefined)
       .flatMap((notification) => {
         const entry = logEntryOf(notification, this.receiver, atUnixMs);
+        if (notification.supersedesAttempt && entry.verdict !== undefined) {
+          const verdict = { ...entry.verdict, supersededPages: listAttemptedPages(notification.unconfirmed) };
+          return this.assign(entry, UNCONFIRMED, recipients, { ...entry, verdict });
+        }
         const unmarked = recipients.filter((one) => this.entryOf(one, entry, UNCONFIRMED) === undefined);
         return this.assign(entry, UNCONFIRMED, unmarked, entry);
       });

@@ -20,8 +20,11 @@ export const haveManyMoreGoneDown = (now: Size, before: Size): boolean =>
 
 /** Each figure must grow both by a factor and by an amount, because small figures double by chance. */
 export function hasSizeGrown(now: Size, before: Size): boolean {
+  // A verdict that names no members, as that on a rise, says nothing about their number.
   const hasMoreMembers =
-    now.memberCount >= MEMBER_TIMES * before.memberCount && now.memberCount > before.memberCount + 1;
+    before.memberCount > 0 &&
+    now.memberCount >= MEMBER_TIMES * before.memberCount &&
+    now.memberCount > before.memberCount + 1;
   const hasHigherShare =
     now.failedShare >= WORSE_SHARE.times * before.failedShare &&
     now.failedShare >= before.failedShare + WORSE_SHARE.more;

@@ -54,6 +54,8 @@ export interface SentVerdict {
   readonly known: Beginnings;
   /** Tells the problem's pages apart at PagerDuty and Alertmanager. The first is 0, and a warning has none yet. */
   readonly page?: number | undefined;
+  /** Only in an unconfirmed entry: the pages of earlier unconfirmed attempts, whose alerts may still be open. */
+  readonly supersededPages?: readonly number[];
 }
 
 export function verdictOf(problem: TrackedProblem, affected: Verdict['affected']): Verdict {
