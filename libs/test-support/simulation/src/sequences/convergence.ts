@@ -75,11 +75,12 @@ function isSameVerdict(shown: Shown | undefined, verdict: (Problem & Shown) | un
   if (shown === undefined || verdict === undefined) return shown === verdict;
   const agreesIn = (field: 'fault' | 'faultKind'): boolean => !(field in shown) || shown[field] === verdict[field];
   // The title of a dependency names its fault. Other titles also count members and routes.
-  const agreesInTitle = unifyKey(verdict.key) !== DATABASE_KEY || omitAddress(shown) === omitAddress(verdict);
+  const agreesInTitle = unifyKey(verdict.key) !== DATABASE_KEY || nameFaultIn(shown) === nameFaultIn(verdict);
   return shown.severity === verdict.severity && agreesIn('fault') && agreesIn('faultKind') && agreesInTitle;
 }
 
-const omitAddress = ({ title }: Shown): string => title.replace(/\S+:5432/, '');
+/** A title may go on with a second cause, and the fault is that of the first. */
+const nameFaultIn = ({ title }: Shown): string => title.replace(/\S+:5432/, '').replace(/, and .*/, '');
 
 export const formatShown = (shown: Shown | undefined): string =>
   shown === undefined ? 'no problem' : `${shown.severity} "${shown.title}"${shown.fault ? ` (${shown.fault})` : ''}`;

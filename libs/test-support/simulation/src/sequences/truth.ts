@@ -90,6 +90,9 @@ export class Truth {
   countReturns(second: number): number {
     const begun = this.spells.filter(({ from }) => from <= second);
     const repeated = begun.filter((spell) => this.findEarlier(spell).length > 0);
+    // A slow and a frozen database call for the same repair, so one after the other is a return.
+    const late = begun.filter(({ fault }) => fault.kind === 'database' && ['slow', 'frozen'].includes(fault.condition));
+    repeated.push(...late.slice(1).filter((spell) => !repeated.includes(spell)));
     return repeated.length + begun.flatMap((spell) => this.findHiding(spell)).length;
   }
 
