@@ -52,6 +52,7 @@ export { classOf, isConnectionLost, quotes } from './legacy.js';
 export { type Rejection } from './outcomes/answers.js';
 export { grownShareOf } from './outcomes/chance.js';
 export type { Rise } from './outcomes/failure-share.js';
+export { exceedsCount } from './outcomes/chance.js';
 export { failedShareOf } from './outcomes/plateau.js';
 export { type Outcomes } from './outcomes/outcomes.js';
 export { type Absence } from './outcomes/traffic.js';

@@ -1,4 +1,5 @@
 /** The one rule of settling: how long a cause waits for better evidence before it is a problem. */
+import type { Problem } from '@muster/contracts';
 import { FAILURES_MIN, isJob, LEVELS, RECOVERY_MS, SETTLING_MS, SLOW_LASTING_MS, SUSPECT_MS } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
 import { lastWordsOf, mentionIn } from '../input/prose.js';
@@ -15,7 +16,7 @@ export function isSettled(cause: Cause, material: readonly Symptom[], graph: Gra
   const isSlow = material.every((one) => one.kind === 'slow');
   if (cause.kind === 'slow' && isSlow)
     return (
-      past.problems.some(({ key }) => key === cause.key && past.slow.has(key)) ||
+      past.problems.some((problem) => problem.key === cause.key && isKnownToBeSlow(problem, context)) ||
       material.some((one) => hasLasted(one, cause, graph))
     );
   // A reader without reports evaluates once.
@@ -29,6 +30,10 @@ export function isSettled(cause: Cause, material: readonly Symptom[], graph: Gra
     work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
   return waitMs === 0 || (past.lastedMs(`cause/${cause.key}`) >= waitMs && isGoingOn);
 }
+
+/** A server whose answers were late a moment ago is still in the same trouble, so its slowdown need not last first. */
+const isKnownToBeSlow = ({ key, faultKind }: Problem, { past }: Context): boolean =>
+  past.slow.has(key) || faultKind === 'unresponsive';
 
 function waitMsOf(cause: Cause, material: readonly Symptom[], graph: Graph, context: Context): number {
   const { harmed, open } = context.past;

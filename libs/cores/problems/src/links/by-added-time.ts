@@ -1,6 +1,7 @@
 /** Links slow work to where its added time goes, and the failures that a slowdown brings about to that slowdown. */
 import {
   DRASTIC,
+  exceedsCount,
   GROWN_TIMES,
   isAwaitedHandler,
   LEVELS,
@@ -119,7 +120,9 @@ export class AddedTimeExplainer {
     if (found === undefined) return undefined;
     const [time, rate] = [growthOf(found.load, meanMsOf), growthOf(found.load, rateOf)];
     const isSlower = slow.length > 0 || time >= Math.max(GROWN_TIMES, rate);
-    const fault = rate > 1 + ORDINARY_SHARE ? 'traffic' : 'unknown';
+    const { n } = found.load.now;
+    const hasMoreRecords = rate > 1 + ORDINARY_SHARE && exceedsCount(n, n / rate);
+    const fault = hasMoreRecords ? 'traffic' : 'unknown';
     const symptom = graph.add(slowSince(service, found.sinceMs, context));
     graph.link(lag, [symptom], 'added-time');
     // Working off a backlog looks like more traffic, so the first verdict stays.

@@ -54,7 +54,11 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
 function causesOf(key: string, own: readonly Symptom[], graph: Graph, context: Context): Cause[] {
   const [version] = only('version', own);
   const ofVersion = only('work', own).filter(({ member }) => version?.members.includes(member));
-  const rest = own.filter((one) => one.kind !== 'work' || !ofVersion.includes(one));
+  // The other members of a service with a bad version still have their ordinary errors.
+  const ofOthers = only('work', own).filter((work) => !ofVersion.includes(work));
+  const areOthersWell =
+    version !== undefined && failedOf(ofOthers) < FAILURES_MIN && !ofOthers.some(({ isStuck }) => isStuck);
+  const rest = own.filter((symptom) => symptom.kind !== 'work' || (ofOthers.includes(symptom) && !areOthersWell));
   return [...Map.groupBy(rest, kindOf)].map(([kind, all]) => {
     const symptoms = all.some(({ isMaterial }) => isMaterial) ? all.filter(({ isMaterial }) => isMaterial) : all;
     const service = context.topology.serviceAt(key);

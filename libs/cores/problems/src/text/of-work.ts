@@ -134,12 +134,22 @@ function detailOf(
     : '';
 }
 
+/** A few failures may all fall on one member. That member is not named if another has lately had the same error. */
+function isAloneByChance([work]: readonly WorkSymptom[], { facts }: Context): boolean {
+  if (work === undefined || work.isEstablished || placeOf(work.failures) === undefined) return false;
+  return work.service.expected
+    .flatMap((member) => (member === work.member ? [] : (freshReportOf(member, facts) ?? [])))
+    .flatMap(({ routes, earlierRoutes }) => [...routes, ...earlierRoutes])
+    .some(({ route, failures }) => route === work.route && placeOf(failures) === placeOf(work.failures));
+}
+
 export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) => {
   const [worst = []] = routes;
   const members = membersOf(routes.flat());
   const route = worst[0]?.route ?? ANY_ROUTE;
   const failure = route === ANY_ROUTE ? undefined : worstOf(worst);
-  const who = members.length === 1 && service.expected.length > 1 ? formatNames(idsOf(members)) : service.name;
+  const isOfOneMember = members.length === 1 && service.expected.length > 1 && !isAloneByChance(worst, context);
+  const who = isOfOneMember ? formatNames(idsOf(members)) : service.name;
   const rollout = rolloutWordsOf(service, members, context);
   return {
     kind: 'failing',

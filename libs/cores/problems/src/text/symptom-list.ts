@@ -1,14 +1,15 @@
 /** The symptoms that a problem lists. Those with one cause share an id, and a new id is news. */
 import type { ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
-import { classOf, worstOf } from '@muster/reports';
+import { classOf, FAILURES_MIN, worstOf } from '@muster/reports';
 import { identifyBug, isDefect, placeOf } from '../input/errors.js';
 import { identifyRoute, type Past } from '../input/past.js';
 import type { Cause, CauseOf } from '../links/cause.js';
 import { byRoute } from '../links/own-work.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { clientFaultOf } from '../symptoms/of-calls.js';
-import { ANY_ROUTE, only, type RiseSymptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { failedOf } from '../symptoms/of-work.js';
+import { ANY_ROUTE, only, type RiseSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import { cut, type Description, TITLE_LENGTH_MAX } from './description.js';
 import { rejectedTitleOf, riseTitleOf } from './of-outcomes.js';
 import { routeTitleOf } from './of-work.js';
@@ -99,6 +100,13 @@ function rejectionsOf({ key, kind, symptoms }: CauseOf<'rejected'>, title: strin
 const isCurrent = ({ isLeftOver, failures }: WorkSymptom): boolean =>
   !isLeftOver || (failures.failed > 0 && isDefect(failures));
 
+/** Whether the members report different errors for a route, and too few failures have the leading one. */
+function isErrorInDoubt(own: readonly WorkSymptom[]): boolean {
+  const place = placeOf(worstOf(own));
+  const same = own.filter(({ failures }) => placeOf(failures) === place);
+  return same.length < own.length && failedOf(same) < FAILURES_MIN;
+}
+
 export function symptomListOf(
   incident: RatedIncident,
   descriptions: readonly Description[],
@@ -107,6 +115,11 @@ export function symptomListOf(
 ): ProblemSymptom[] {
   const isOfAll = (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2;
   const rises = only('rise', incident.symptoms).filter(({ isMaterial }) => isMaterial);
+  const blamedRises = only(
+    'rise',
+    incident.causes.flatMap(({ symptoms }): readonly Symptom[] => symptoms),
+  );
+  const linkedRises = rises.filter((rise) => !blamedRises.includes(rise));
   const listed = past.problems.find(({ key }) => key === incident.key)?.symptoms ?? [];
   // A listed route stays listed on less evidence, so that a steady share of failures does not come and go.
   const staysListed = ({ isMaterial, route }: WorkSymptom): boolean =>
@@ -119,10 +132,10 @@ export function symptomListOf(
     const title = routeTitleOf(service.name, own);
     // A few failures may have any error by chance. The longer measurement knows which one goes on.
     const rise = rises.find((other) => other.key === key && other.route === route);
-    const isSparse = !own.some((work) => work.isEstablished);
+    const isSparse = !own.some((work) => work.isEstablished) || isErrorInDoubt(own);
     if (isSparse && rise !== undefined) return [[fingerprintOf([rise], isOfAll), title, own]];
-    const isChance = isSparse && listed.length > 0 && own.every(({ isLeftOver }) => isLeftOver);
-    return isChance ? [] : [[fingerprintOf(own, isOfAll), title, own]];
+    const isChance = isErrorInDoubt(own) || own.every(({ isLeftOver }) => isLeftOver);
+    return isChance && listed.length > 0 ? [] : [[fingerprintOf(own, isOfAll), title, own]];
   };
   const listRoutes = (cause: CauseOf<'work' | 'version'>): Entry[] => {
     const isListed = (own: readonly WorkSymptom[], place: number): boolean =>
@@ -130,11 +143,10 @@ export function symptomListOf(
         ? place === 0 || own.some(isEstablished)
         : own.some((work) => isEstablished(work) && isDefect(work.failures));
     const routes = byRoute(only('work', cause.symptoms).filter(isCurrent)).filter(isListed);
-    if (cause.kind === 'work') return routes.flatMap(toEntry);
-    // A version may fail too few requests for the last seconds to show their error.
+    // A route may fail too few requests for the last seconds to show their error.
     const isUnshown = ({ key, route, failures }: RiseSymptom): boolean =>
       key === cause.key && isDefect(failures) && routes.every(([work]) => work?.route !== route);
-    const ofRises = rises
+    const ofRises = linkedRises
       .filter(isUnshown)
       .map((rise): Entry => [fingerprintOf([rise], isOfAll), riseTitleOf(rise), [rise]]);
     return [...routes.flatMap(toEntry), ...ofRises];

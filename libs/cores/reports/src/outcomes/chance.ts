@@ -43,8 +43,10 @@ export function exceedsShare({ count, failed }: Tally, usual: number): boolean {
 
 export const isFarBelow = (count: number, expected: number): boolean => count < VANISHED.share * expected;
 
-/** Both by the Poisson distribution. The first only confirms other evidence, and so needs less. */
+/** All by the Poisson distribution. The first two only confirm other evidence, and so need less. */
 export const fallsShort = (count: number, expected: number): boolean =>
   count < expected && shortfallOf(count, expected) >= HANDFUL;
+export const exceedsCount = (count: number, expected: number): boolean =>
+  count > expected && shortfallOf(count, expected) >= HANDFUL;
 export const hasVanished = (count: number, expected: number): boolean =>
   isFarBelow(count, expected) && shortfallOf(count, expected) >= UNLIKELY;

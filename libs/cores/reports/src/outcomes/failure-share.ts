@@ -68,6 +68,7 @@ function omitWorstBurst(periods: readonly Period[], share: number): Period[] {
 export class FailureShare {
   private sinceFailureMs = 0;
   private sinceFailureCount = 0;
+  private readonly ofStep = new LeadingError();
   private readonly ofCurrent = new LeadingError();
   private readonly ofHeld = new LeadingError();
   /** Each of the last steps with failures has one vote, so that a single other error does not take the lead. */
@@ -80,6 +81,8 @@ export class FailureShare {
   private current = noPeriod();
   /** During a rise: what has passed since its failures last kept their pace. */
   private lull = noPeriod();
+  /** The pace that a lull is measured against. The periods of the lull itself would lower it, and delay the end. */
+  private shareBeforeLull = 0;
   private readonly plateau = new Plateau();
 
   /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
@@ -176,6 +179,7 @@ export class FailureShare {
   /** Takes the commonest error of a member's last seconds. */
   note(failures: Failures): void {
     this.ofCurrent.vote(failures, failures.failed);
+    this.ofStep.vote(failures, failures.failed);
     this.latest = failures;
     if (this.ofHeld.isLeading(failures)) this.failedOtherwise = 0;
   }
@@ -225,12 +229,14 @@ export class FailureShare {
     this.sinceFailureMs = failed > 0 ? 0 : this.sinceFailureMs + ms;
     this.sinceFailureCount = failed > 0 ? 0 : this.sinceFailureCount + count;
     this.followErrors(failed);
+    this.ofStep.decay(0);
     if (state.held.length > 0 && this.hasStopped({ count, failed, ms })) this.endTrouble();
     if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
     this.current = noPeriod();
     this.ofHeld.decay(state.held.length === 0 ? 0 : 1 - 1 / RISE.of);
     if (current.failed > 0 && this.ofCurrent.error) this.ofHeld.vote(this.ofCurrent.error, 1);
     this.ofCurrent.decay(0);
+    if (state.held.length === 0) this.lull = noPeriod();
     state.held.push(current);
     if (state.risenMs > 0) return this.followRise(current);
     for (
@@ -247,12 +253,12 @@ export class FailureShare {
   }
 
   private followErrors(failed: number): void {
-    const { ofLate, latest } = this;
+    const { ofLate, ofStep } = this;
     this.failedOtherwise += failed;
-    if (failed === 0 || latest === undefined) return;
+    if (failed === 0 || ofStep.error === undefined) return;
     const isFirstOfPlateau = this.plateau.total.failed <= failed;
     ofLate.decay(isFirstOfPlateau ? 0 : 1 - 1 / STOPPED.missing);
-    ofLate.vote(latest, 1);
+    ofLate.vote(ofStep.error, 1);
   }
 
   /** A chronic error comes and goes. It is news again only beyond what was told, unless it has been mended meanwhile. */
@@ -285,8 +291,9 @@ export class FailureShare {
 
   /** Periods are too long to show the end of a large rise in time. */
   private hasStopped(step: Period): boolean {
+    if (this.lull.count === 0) this.shareBeforeLull = failedShareOf(totalOf(this.state.held));
     const lull = totalOf([this.lull, step]);
-    const missing = CLEAR_SHARE * failedShareOf(totalOf(this.state.held)) * lull.count - lull.failed;
+    const missing = CLEAR_SHARE * this.shareBeforeLull * lull.count - lull.failed;
     this.lull = missing > 0 ? lull : noPeriod();
     return missing >= STOPPED.missing && lull.ms >= WINDOW_MS;
   }
