@@ -226,3 +226,8 @@ test.each([
 ])('a count of %i after one of %i, %d ms ago, is due: %s', (count, before, agoMs, isDue) => {
   expect(isOmittedDue(count, { count: before, agoMs })).toBe(isDue);
 });
+
+test('a closing after an unconfirmed attempt ends the alerts of both severities', () => {
+  const alerts = alertsBody([{ ...closed, unconfirmed: lastSent }], [], sender) as { labels: { severity: string } }[];
+  expect(alerts.map(({ labels }) => labels.severity)).toEqual(['warning', 'critical']);
+});

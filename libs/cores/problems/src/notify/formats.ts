@@ -6,7 +6,7 @@ import { isPage } from '../severity/severity.js';
 import { PAGING } from '../state/conditions.js';
 import { pageOf } from '../state/last-sent.js';
 import { type Extent, isSame, type NotificationLogEntry } from '../state/problem-state.js';
-import { extentAfter, pageAfter } from './log-entry.js';
+import { extentAfter, listAttemptedPages, pageAfter } from './log-entry.js';
 import type { ProblemNotification } from './notification.js';
 import {
   acknowledgedSentence,
@@ -60,11 +60,12 @@ export function alertsBody(
   const endedAtUnixMs = nowUnixMs - CLOCK_SKEW_MS_MAX;
   const repeated = active.filter(({ problem }) => !notifications.some((changed) => isSame(changed.problem, problem)));
   const alerts = [...notifications, ...repeated].flatMap((notification) => {
-    const { problem, lastSent, unconfirmed } = notification;
+    const { problem, lastSent } = notification;
     const news = sender.hasReasons && notification.change === 'worsened' && newsSentence(notification);
     const remarks = [news, standInSentence(notification), acknowledgedSentence(notification)];
     const firing = notification.change === 'closed' ? [] : listAlerts(problem, alertStateAfter(notification));
-    const sent = [lastSent, unconfirmed].flatMap((entry) => (entry ? listAlerts(problem, alertStateIn(entry)) : []));
+    const states = [...(lastSent ? [alertStateIn(lastSent)] : []), ...listAttemptedStates(notification)];
+    const sent = states.flatMap((state) => listAlerts(problem, state));
     const ended = new Map(sent.map((labels) => [JSON.stringify(labels), labels]));
     for (const labels of firing) ended.delete(JSON.stringify(labels));
     const alert = { problem: shown(problem, sender), remarks };
@@ -108,6 +109,20 @@ const alertStateIn = (entry: NotificationLogEntry): AlertState => ({
   page: pageOf(entry),
   affected: entry.extent?.affected ?? {},
 });
+
+/** The log keeps few of several unconfirmed attempts. The others may have had another severity, or more affected. */
+function listAttemptedStates({ change, problem, unconfirmed }: ProblemNotification): AlertState[] {
+  if (unconfirmed === undefined) return [];
+  const attempted = alertStateIn(unconfirmed);
+  if (change !== 'closed') return [attempted];
+  const keys = [...Object.keys(attempted.affected), ...(problem.affected ?? []).map(({ key }) => key)];
+  const allAt = (severity: Severity, page?: number): AlertState => ({
+    severity,
+    page,
+    affected: Object.fromEntries(keys.map((key) => [key, severity])),
+  });
+  return [allAt('warning'), ...[0, ...listAttemptedPages(unconfirmed)].map((page) => allAt('critical', page))];
+}
 
 function alertStateAfter(notification: ProblemNotification): AlertState {
   const { change, problem, lastSent, audience = [], decision } = notification;
