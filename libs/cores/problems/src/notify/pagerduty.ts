@@ -32,7 +32,9 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
   const sentAlertOf = (entry: NotificationLogEntry): string => alertOf(entry.severity, pageOf(entry));
   const pageAlerts = listPossiblePages(notification).map((page) => alertOf('critical', page));
   if (change === 'closed') return [...pageAlerts, alertOf('warning', undefined)].map(resolve);
-  if (decision === 'improvement' && !isPage(problem.severity)) return pageAlerts.map(resolve);
+  // A warning that follows a page gets no alert, because a new alert would notify somebody of good news.
+  const wasPaged = [lastSent, unconfirmed].some((entry) => entry && pageOf(entry) !== undefined);
+  if (decision === 'improvement' && !isPage(problem.severity) && wasPaged) return pageAlerts.map(resolve);
   if (lastSent && isAcknowledgement(notification)) return [acknowledge(sentAlertOf(lastSent))];
   const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
   const alert = alertOf(severity, pageAfter(notification));

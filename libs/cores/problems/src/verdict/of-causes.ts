@@ -47,24 +47,12 @@ export function findFaults(causes: readonly Cause[], facts: Facts): Faults {
 
 function culpritOf(cause: Cause): Culprit {
   if (cause.isUnknown) return 'unknown';
-  switch (cause.kind) {
-    case 'connection':
-    case 'restart':
-      return 'way';
-    case 'dependency':
-      return cause.isPartial ? 'way' : 'source';
-    case 'zone':
-      return cause.zone === null || cause.zone === NO_ZONE ? 'unknown' : 'source';
-    case 'slow':
-      if (cause.rollout !== undefined) return 'source';
-      return cause.breakdown.fault === 'unknown'
-        ? 'unknown'
-        : cause.breakdown.fault === 'connection'
-          ? 'way'
-          : 'source';
-    default:
-      return 'source';
-  }
+  if (cause.kind === 'connection' || cause.kind === 'restart') return 'way';
+  if (cause.kind === 'dependency') return cause.isPartial ? 'way' : 'source';
+  if (cause.kind === 'zone') return cause.zone === null || cause.zone === NO_ZONE ? 'unknown' : 'source';
+  if (cause.kind !== 'slow' || cause.rollout !== undefined) return 'source';
+  if (cause.breakdown.fault === 'unknown') return 'unknown';
+  return cause.breakdown.fault === 'connection' ? 'way' : 'source';
 }
 
 const SERVER_FAULTS: Readonly<Record<ServerError, Fault>> = {
@@ -129,8 +117,8 @@ function faultOfVersion({ version: { rollout, members } }: CauseOf<'version'>, f
     rollout.blame.route === ALL_ROUTES || route === rollout.blame.route;
   // A small share leaves some windows without a failure, and the fault is the same in those.
   const failure =
-    worstOf(reports.flatMap(({ routes = [] }) => routes.filter(isBlamed))) ??
-    worstOf(reports.flatMap(({ earlierRoutes = [] }) => earlierRoutes.filter(isBlamed)));
+    worstOf(reports.flatMap(({ routes }) => routes.filter(isBlamed))) ??
+    worstOf(reports.flatMap(({ earlierRoutes }) => earlierRoutes.filter(isBlamed)));
   return failure?.class === undefined ? undefined : faultOfFailure(failure);
 }
 
