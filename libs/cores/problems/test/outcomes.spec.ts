@@ -308,4 +308,15 @@ describe('the share of failures', () => {
     world.run(240, 5);
     expect(titles(world)).toEqual(['critical: shop fails GET /old']);
   });
+
+  test('is not taken for a lasting one while one client retries on a quiet route every half hour', () => {
+    const world = shop({ 'GET /a': { 200: 2 }, 'GET /old': { 200: 0.02 } }, HOUR);
+    for (let round = 0; round < 6; round++) {
+      world.change('shop', { 'GET /old': { 200: 0.02, 500: 0.6, failure: bug('old') } });
+      world.run(60, 5);
+      expect(world.open.filter(({ severity }) => severity === 'critical')).toEqual([]);
+      world.change('shop', { 'GET /old': { 200: 0.02 } });
+      world.run(HOUR / 2, 20);
+    }
+  });
 });

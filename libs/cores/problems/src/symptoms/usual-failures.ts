@@ -1,6 +1,6 @@
 /** Whether the failures of a route in the last seconds are no news: chance, or the retries of one client. */
 import type { RouteReport } from '@muster/contracts';
-import { type Figures, isInTotals, ORDINARY_SHARE, PERIOD, RETRIES, WINDOW_MS } from '@muster/reports';
+import { type Figures, isInTotals, ORDINARY_SHARE, PERIOD, RETRIES } from '@muster/reports';
 import { isBug } from '../input/errors.js';
 import type { Context, Service } from '../topology/topology.js';
 
@@ -24,9 +24,7 @@ export function comparedWithUsual(
   const lastMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
   const lastedMs = past.lastedMs(`failing/${key}/${route}`) - lastMs;
   const isBrief = lastedMs < PERIOD.ms;
-  // Retries may be few in one window by chance, so they must look like the usual traffic for a whole further window.
-  const isLikeUsualTraffic = !own.isOnTop(figures, false) && past.lastedMs(`like-usual/${key}/${route}`) >= WINDOW_MS;
-  const isOnTop = reports.every(isThrown) && own.isOnTop(figures, isBrief || !isLikeUsualTraffic);
+  const isOnTop = reports.every(isThrown) && own.isOnTop(figures, isBrief);
   const isKnown = reports.every(({ failures }) => own.failures.isKnown(failures));
   // Retries end soon. What outlasts them is told, a new error sooner, and so is any beside other trouble.
   const mayPass = isOnTop && !past.open.has(key) && (isKnown ? lastedMs < RETRIES.lastingMs : isBrief);

@@ -45,7 +45,9 @@ export class Outcomes {
     const [count, failed] = [sumOf(all, ({ n }) => n), sumOf(all, ({ failures }) => failures?.failed)];
     const expected = answers.expectedIn(WINDOW_MS);
     // Failures that last lower the successes that are expected.
-    const isLasting = (this.failures.rise?.latestShare ?? 0) >= MANY_FAILURES.from.share;
+    // On a quiet route, each of some separate bursts makes a period high, so the present share must have lasted too.
+    const lastingShare = Math.min(this.failures.rise?.latestShare ?? 0, this.failures.estimateShare() ?? 0);
+    const isLasting = lastingShare >= MANY_FAILURES.from.share;
     if (expected === 0 || Math.max(expected, failed) > RETRIES.countMax || isLasting) return false;
     const streaksMs = all.flatMap(({ failures }) =>
       failures ? Math.min(failures.streakMs, answers.quietMs) - failures.lastMs : [],
