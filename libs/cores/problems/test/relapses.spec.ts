@@ -122,6 +122,14 @@ test('an improvement that does not last is not sent, and its page stays open', (
   expect(world.sent).toEqual(['opened service/shop']);
 });
 
+test('an acknowledgement announces no improvement that has not lasted yet', () => {
+  crashBoth(60);
+  restartOne(10);
+  world.silence({ kind: 'acknowledged', key: 'service/shop', by: 'ada' }, world.nowUnixMs);
+  world.run(2);
+  expect(world.messages[1]?.notifications).toMatchObject([{ change: 'reminder', problem: { severity: 'critical' } }]);
+});
+
 test('a new leader pages for a relapse', () => {
   crashBoth(60);
   restartOne(120);

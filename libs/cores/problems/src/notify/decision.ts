@@ -183,7 +183,7 @@ function hasGrown(current: Verdict, lastSent: LastSent, context: DecisionContext
     isNews(conditionId, current, lastSent) &&
     (current.culprit !== 'unknown' || hasLasted(conditionId, current, context));
   return (
-    hasSizeGrown(current.size, sentSize) ||
+    hasSizeGrown({ ...current.size, failedShare: current.lastingShare }, sentSize) ||
     current.affected.some(({ key, severity }) => severity !== undefined && sentAffected[key] === undefined) ||
     current.symptoms.some(({ conditionId }) => isNewSymptom(conditionId))
   );

@@ -145,7 +145,11 @@ function findReminder(
 ): Pending | undefined {
   const { problem, lastSent, selected, isHeld } = situation;
   const reminder = pendingOf(situation, 'reminder');
-  if (isHeld || isWaiting) return isAcknowledgement(reminder) ? reminder : undefined;
+  if (isHeld || isWaiting) {
+    // An acknowledgement must not announce an improvement that has not lasted yet.
+    const severity = isPage(lastSent.severity) ? lastSent.severity : problem.severity;
+    return isAcknowledgement(reminder) ? { ...reminder, problem: { ...problem, severity } } : undefined;
+  }
   const standsInForFurtherTeam = selected.unreached?.some(({ subjects }) =>
     subjects.some((key) => lastSent.subjects?.includes(key) === false),
   );

@@ -4,7 +4,7 @@ import { fnv1a } from '@muster/membership';
 import { WORSE_SHARE } from '@muster/reports';
 import { findWorsening } from '../notify/decision.js';
 import { logEntryOf } from '../notify/log-entry.js';
-import { isRepairCondition } from '../state/conditions.js';
+import { isRepairCondition, lastingShareOf } from '../state/conditions.js';
 import { type LastSent, readLastSent } from '../state/last-sent.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
 import { readSymptom, withRoutesOf } from '../state/symptom-ids.js';
@@ -34,7 +34,7 @@ export function hasSpread({ symptoms = [] }: Problem, silence: StoredSilence): b
 export function hasGrown(problem: Problem, silence: StoredSilence, nowUnixMs: number): boolean {
   const { kind, baseline, symptom, createdAtUnixMs } = silence;
   // A share above one half cannot double, and must not hide a total outage for good.
-  if (symptom && (problem.failedShare ?? 0) >= (baseline?.extent?.failedShare ?? 0) + WORSE_SHARE.more) return true;
+  if (symptom && lastingShareOf(problem) >= (baseline?.extent?.failedShare ?? 0) + WORSE_SHARE.more) return true;
   if (baseline === undefined) return true;
   const compared = symptom === undefined ? problem : { ...problem, symptoms: [] };
   const current = verdictOf(compared, problem.affected ?? []);

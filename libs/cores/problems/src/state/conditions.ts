@@ -11,7 +11,7 @@ import { CALM_TIMES_MAX, FAULT_LASTS_MS, FLAPS_FROM_RETURNS } from '@muster/repo
 import { isPage } from '../severity/severity.js';
 import { type Repair, repairOf } from '../verdict/fault.js';
 import type { Culprit, Faults } from '../verdict/of-causes.js';
-import type { Size } from './growth.js';
+import type { ShareSample, Size } from './growth.js';
 import { idsOfSymptom, isSymptomAmong } from './symptom-ids.js';
 
 export interface Condition {
@@ -37,11 +37,18 @@ export interface TrackedProblem extends Problem, Partial<Omit<Faults, 'fault'>> 
   readonly conditions?: readonly Condition[];
   /** Its largest size in the current period of some minutes. Only the leader knows it, and does not store it. */
   readonly peak?: { readonly sinceUnixMs: number; readonly untilUnixMs: number; readonly size: Size };
+  /** Its shares of failures in the last seconds. Only the leader knows them. */
+  readonly recentShares?: readonly ShareSample[];
 }
+
+/** Only a share that has lasted counts as growth, because it jumps for a moment when members are replaced. */
+export const lastingShareOf = ({ failedShare = 0, recentShares = [] }: TrackedProblem): number =>
+  Math.min(failedShare, ...recentShares.map(({ share }) => share));
 
 export const withoutTracking = ({
   conditions: _conditions,
   peak: _peak,
+  recentShares: _recentShares,
   otherFaults: _otherFaults,
   culprit: _culprit,
   ...problem

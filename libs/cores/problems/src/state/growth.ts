@@ -1,6 +1,6 @@
 /** Decides whether the size of a problem has clearly grown. Factors keep a spreading fault to a few messages. */
 import type { Problem } from '@muster/contracts';
-import { DOWN_TIMES, MEMBER_TIMES, WORSE_SHARE } from '@muster/reports';
+import { DOWN_TIMES, MEMBER_TIMES, WINDOW_MS, WORSE_SHARE } from '@muster/reports';
 
 export interface Size {
   readonly memberCount: number;
@@ -29,6 +29,19 @@ export function hasSizeGrown(now: Size, before: Size): boolean {
     now.failedShare >= WORSE_SHARE.times * before.failedShare &&
     now.failedShare >= before.failedShare + WORSE_SHARE.more;
   return hasMoreMembers || hasHigherShare;
+}
+
+/** The share of failures at one evaluation. */
+export interface ShareSample {
+  readonly atUnixMs: number;
+  readonly share: number;
+}
+
+/** Adds the current share, and keeps the samples that are needed to cover one window of the figures. */
+export function addShareSample(samples: readonly ShareSample[], current: ShareSample): ShareSample[] {
+  const past = samples.filter(({ atUnixMs }) => atUnixMs < current.atUnixMs);
+  const firstNeeded = past.findLastIndex(({ atUnixMs }) => current.atUnixMs - atUnixMs >= WINDOW_MS);
+  return [...past.slice(Math.max(0, firstNeeded)), current];
 }
 
 export const largerOf = (a: Size, b: Size): Size => ({

@@ -110,7 +110,11 @@ function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
   const [before, now] = [earlier.symptoms ?? [], finding.symptoms ?? []];
   const concernsRoutes = [...before, ...now].some(({ routeIds }) => routeIds !== undefined);
   const sharesSymptom = now.some((symptom) => before.some((known) => isSameSymptom(symptom, known)));
-  return concernsRoutes && before.length > 0 && now.length > 0 && !sharesSymptom;
+  // A slowdown without a known repair cannot be compared by its fault, so its symptoms decide.
+  const wasUnexplained =
+    earlier.faultKind !== undefined && earlier.faultKind !== 'recovering' && repairOf(earlier.faultKind) === undefined;
+  const hasFirstRepair = wasUnexplained && repair !== undefined && !neededRepair;
+  return (concernsRoutes || hasFirstRepair) && before.length > 0 && now.length > 0 && !sharesSymptom;
 }
 
 /** As many as can close at once. */

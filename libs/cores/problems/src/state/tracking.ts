@@ -1,6 +1,7 @@
 /** Carries the conditions of an open problem through one review, and notes its improvements and relapses. */
 import { IMPROVED, RELAPSED } from '../text/timeline.js';
 import { haveConditionsChanged, storedConditions, trackConditions, type TrackedProblem } from './conditions.js';
+import { addShareSample } from './growth.js';
 import { withEntries } from './history.js';
 import { trackPeak, type UpkeepContext } from './log-upkeep.js';
 import { hasImproved } from './verdict.js';
@@ -37,6 +38,10 @@ export function track({ written, previous, toStore, current }: Forms, context: U
       ...(noted.timeline && { timeline: noted.timeline }),
       conditions,
       peak: trackPeak(previous, current, context),
+      recentShares: addShareSample(previous?.recentShares ?? [], {
+        atUnixMs: nowUnixMs,
+        share: current.failedShare ?? 0,
+      }),
     },
     hasChanged: haveConditionsChanged(written.conditions, tracked.conditions),
   };

@@ -6,6 +6,7 @@ import type { Culprit } from '../verdict/of-causes.js';
 import {
   culpritConditionId,
   culpritOf,
+  lastingShareOf,
   PAGING,
   repairConditionId,
   repairsOf,
@@ -34,6 +35,8 @@ export interface Verdict {
   /** The leading symptom comes first. */
   readonly symptoms: readonly VerdictSymptom[];
   readonly size: Size;
+  /** The least share of failures in the last seconds. */
+  readonly lastingShare: number;
   /** The affected services and groups that concern this receiver. */
   readonly affected: readonly Pick<Affected, 'key' | 'severity'>[];
   /** The conditions that have not ended, also those that are not seen at this moment. */
@@ -71,6 +74,7 @@ export function verdictOf(problem: TrackedProblem, affected: Verdict['affected']
       isOfRoutes: symptom.routeIds !== undefined,
     })),
     size: sizeOf(problem),
+    lastingShare: lastingShareOf(problem),
     affected,
     dampedReturnAtUnixMs: conditions.find(({ id }) => id === PAGING)?.dampedReturns?.atUnixMs,
   };

@@ -1,7 +1,7 @@
 /** Fixed seeds. `npm run simulate -- sequences` plays any number, and shrinks one with `--trace`. */
 import { simulateSequence } from './simulate-sequence.js';
 
-const SEEDS = { first: 701, count: 140, inOneTest: 20 };
+const SEEDS = { first: 701, count: 200, inOneTest: 20 };
 const TEST_MS_MAX = 60_000;
 const firstSeeds = Array.from({ length: SEEDS.count / SEEDS.inOneTest }, (_, at) => SEEDS.first + at * SEEDS.inOneTest);
 
@@ -16,3 +16,14 @@ test.each(firstSeeds)(
   },
   TEST_MS_MAX,
 );
+
+test.each([
+  ['a release makes the share of failures jump for a moment', 100_459],
+  ['a release follows an expected bug of a new version', 100_349],
+  ['an acknowledgement arrives just before an improvement', 101_129],
+  ['refusals follow a slowdown without a known cause', 101_520],
+  ['the fault changes while the answers of PagerDuty are lost', 433],
+  ['a problem ends while the answers of Alertmanager are lost', 1289],
+])('no property is broken when %s', (_, seed) => {
+  expect(simulateSequence({ seed, isTraced: false }).violations).toEqual([]);
+});
