@@ -32,7 +32,11 @@ test(
     expect((await cluster.untilNotified('opened', 'zone/zone-b')).title).toBe('All 100 members of zone-b are down');
     await cluster.gather(members);
     await cluster.untilNotified('closed', 'zone/zone-b');
-    expect(cluster.messages.map((told) => told.map(({ key }) => key))).toEqual([['zone/zone-b'], ['zone/zone-b']]);
+    // Without a wait before closings, even the moment in which the zone only recovers counts as a lasting improvement.
+    const changes = cluster.messages.map((told) =>
+      told.map(({ key, change, improved }) => `${improved ? 'improved' : change} ${key}`).join(),
+    );
+    expect(changes.join(', ')).toMatch(/^opened zone\/zone-b, (improved zone\/zone-b, )?closed zone\/zone-b$/);
     cluster.group.pauseBus();
     opened.push(() => cluster.group.resumeBus());
     expect((await cluster.untilNotified('opened', 'cluster/bus')).severity).toBe('critical');
