@@ -97,12 +97,14 @@ function hasNewFault(current: Verdict, lastSent: LastSent, context: DecisionCont
   return signs.some((conditionId) => hasLasted(conditionId, current, context));
 }
 
-/** Lists the leading symptom if it is new and has no known repair. The repair that was sent does not cover it. */
+/** Lists the new symptoms of causes that have no known repair. The repair that was sent does not cover those. */
 function listUnexplained(current: Verdict, lastSent: LastSent): string[] {
-  const conditionId = current.symptoms[0]?.conditionId;
-  const isUnexplained = leadingRepairOf(current) === undefined && current.fault !== 'recovering';
-  if (conditionId === undefined || !isUnexplained || lastSent.repairs.length === 0) return [];
-  return isNews(conditionId, current, lastSent) ? [conditionId] : [];
+  if (lastSent.repairs.length === 0) return [];
+  const isLeadUnexplained = leadingRepairOf(current) === undefined && current.fault !== 'recovering';
+  return current.symptoms
+    .filter(({ isOfRoutes }, place) => (place === 0 ? isLeadUnexplained : current.hasUnexplainedOther && !isOfRoutes))
+    .map(({ conditionId }) => conditionId)
+    .filter((conditionId) => isNews(conditionId, current, lastSent));
 }
 
 /** Whether there is a sign of another fault, however recent. */

@@ -31,6 +31,8 @@ export interface Verdict {
   readonly fault: Fault | undefined;
   /** What all its causes call for. */
   readonly repairs: readonly Repair[];
+  /** Whether a further cause is as severe as the leading one, and calls for no known repair. */
+  readonly hasUnexplainedOther: boolean;
   readonly culprit: Culprit;
   /** The leading symptom comes first. */
   readonly symptoms: readonly VerdictSymptom[];
@@ -62,12 +64,13 @@ export interface SentVerdict {
 }
 
 export function verdictOf(problem: TrackedProblem, affected: Verdict['affected']): Verdict {
-  const { key, severity, faultKind, symptoms = [], conditions = [] } = problem;
+  const { key, severity, faultKind, otherFaults = [], symptoms = [], conditions = [] } = problem;
   const verdict = {
     key,
     severity,
     fault: isFault(faultKind) ? faultKind : undefined,
     repairs: repairsOf(problem),
+    hasUnexplainedOther: otherFaults.some((other) => other !== 'recovering' && repairOf(other) === undefined),
     culprit: culpritOf(problem),
     symptoms: symptoms.map((symptom) => ({
       conditionId: symptomConditionId(symptom, conditions),

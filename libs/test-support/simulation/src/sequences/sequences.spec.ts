@@ -22,6 +22,7 @@ test.each([
   ['a release follows an expected bug of a new version', 100_349],
   ['an acknowledgement arrives just before an improvement', 101_129],
   ['refusals follow a slowdown without a known cause', 101_520],
+  ['one route becomes very slow while another has a bug', 201_736],
   ['the fault changes while the answers of PagerDuty are lost', 433],
   ['a problem ends while the answers of Alertmanager are lost', 1289],
 ])('no property is broken when %s', (_, seed) => {
