@@ -1,7 +1,8 @@
 /** A succession of versions, or of the releases of one track, and how the newest does. Both are called versions here. */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { findChange } from './outcomes/chance.js';
+import { sumOf } from './failing.js';
+import { compareShares, findChange } from './outcomes/chance.js';
 import { trackOf } from './releases.js';
 import { isInTotals } from './routes.js';
 import {
@@ -15,7 +16,7 @@ import {
   WARM_MS,
 } from './policy.js';
 import { ageMsOf } from './starts.js';
-import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest } from './version-test.js';
+import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest, type Tally } from './version-test.js';
 
 export interface Rollout {
   readonly version: string;
@@ -38,6 +39,8 @@ interface Seen {
 }
 
 const INTERVAL_MS = 2000;
+/** A burst of one second shows in so many intervals, because the heartbeats of members come at different times. */
+const BURST_INTERVALS = 2;
 /** Intervals from before a rollout. Each stands in for the old version once, after that is gone. */
 const HISTORY_MAX = 90;
 const VERSIONS_MAX = 8;
@@ -160,7 +163,20 @@ export class Rollouts {
 /** A version is compared with how the old one did last, so that it is not blamed for failures that began before it. */
 function omitBeforeChange(history: readonly Counts[]): Counts[] {
   const tallies = history.map(({ n, failed }) => ({ count: n, failed: failed.get(ALL_ROUTES) ?? 0 }));
-  return history.slice(findChange(tallies, BEGAN_EARLIER_FROM));
+  const changedAt = findChange(tallies, BEGAN_EARLIER_FROM);
+  // One burst of errors is no change, and would leave too little history to judge any version by.
+  const withoutBurst = tallies
+    .slice(changedAt)
+    .sort((a, b) => b.failed / b.count - a.failed / a.count)
+    .slice(BURST_INTERVALS);
+  const hasChanged =
+    withoutBurst.length > 0 &&
+    compareShares(addUp(tallies.slice(0, changedAt)), addUp(withoutBurst)) >= BEGAN_EARLIER_FROM;
+  return history.slice(hasChanged ? changedAt : 0);
+}
+
+function addUp(tallies: readonly Tally[]): Tally {
+  return { count: sumOf(tallies, ({ count }) => count), failed: sumOf(tallies, ({ failed }) => failed) };
 }
 
 interface Interval {

@@ -11,7 +11,8 @@ test.each([64, 154, 479])('both faults of seed %i are told', (seed) => {
   expect(simulateIncident(seed, 2)).toMatchObject({ isEachReported: true });
 });
 
-test.each([1, 2, 3])('rollout %i is blamed for a bug, and not for cold starts and a sick member', (seed) => {
+// A burst of errors comes shortly before the rollouts 1, 4 and 9.
+test.each([1, 2, 3, 4, 9])('rollout %i is blamed for a bug, and not for cold starts and a sick member', (seed) => {
   expect([simulateRollout(seed, 0.3), simulateRollout(seed, 0)]).toEqual([expect.any(Number), null]);
 });
 
