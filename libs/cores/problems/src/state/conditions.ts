@@ -131,7 +131,8 @@ function listSeen(problem: TrackedProblem, conditions: readonly Condition[]): Ma
 function countDampedReturn(condition: Condition, problem: TrackedProblem, tracking: Tracking): Condition {
   const { nowUnixMs, closeAfterMs, unseenSinceUnixMs = nowUnixMs } = tracking;
   const { id, hasEnded, dampedReturns, goneAtUnixMs = unseenSinceUnixMs } = condition;
-  const isDampedReturn = id === PAGING && !hasEnded && nowUnixMs - goneAtUnixMs >= closeAfterMs;
+  const goneMs = nowUnixMs - goneAtUnixMs;
+  const isDampedReturn = id === PAGING && !hasEnded && goneMs > 0 && goneMs >= closeAfterMs;
   // The problem's own returns include this one, and those from before it opened.
   const count = Math.max((dampedReturns?.count ?? 0) + 1, problem.returns?.count ?? 0);
   if (!isDampedReturn || count > FLAPS_FROM_RETURNS) return condition;
