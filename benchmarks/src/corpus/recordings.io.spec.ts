@@ -6,28 +6,16 @@
  */
 import { globSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { withoutTexts } from '@muster/problems';
 import { PAIRS, pairsNamed } from './pairs.js';
 import { RECORDINGS, Runs } from './runs.js';
-import type { Message } from './score/messages.js';
 import { scoreOf } from './score/score.js';
-
-const replays = new Map<string, Message[]>();
-
-/** Two tests judge the same replay. */
-function messagesOf(runs: Runs, name: string): Message[] {
-  const key = join(runs.folder, name);
-  const messages = replays.get(key) ?? runs.replay(name);
-  replays.set(key, messages);
-  return messages;
-}
 
 describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
   const runs = new Runs(join(RECORDINGS, set));
 
   test.each([...runs.read()])('%s has its known score', (name, run) => {
     const { verdict, falseAlarms, problems, severity, later, closed, seconds } = run.score;
-    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, messagesOf(runs, name));
+    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, runs.replay(name));
     expect(replayed).toMatchObject({ verdict, falseAlarms, problems, later, closed });
     expect(replayed.severity?.verdict).toBe(severity?.verdict);
     expect(replayed.lacks).toEqual(run.score.lacks);
@@ -35,19 +23,6 @@ describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
     // A replay sends at its ticks, which are a second apart.
     expect(replayed.seconds ?? 0).toBeLessThanOrEqual((seconds ?? 0) + 1);
   });
-});
-
-describe('where the agent has classified the failures', () => {
-  const runs = new Runs(join(RECORDINGS, 'current'));
-  const causesOf = (messages: Message[]) =>
-    new Set(messages.flatMap(({ problems }) => problems.map(({ cause }) => `${cause?.kind} ${cause?.name}`)));
-
-  test.each([...runs.read().keys()].filter((name) => runs.recordingOf(name).includes('"class":')))(
-    '%s has the same causes without the texts of errors',
-    (name) => {
-      expect(causesOf(runs.replay(name, withoutTexts))).toEqual(causesOf(messagesOf(runs, name)));
-    },
-  );
 });
 
 test('every pair has a recording', () => {

@@ -1,0 +1,16 @@
+/** Where the agent has classified the failures, no cause may depend on the wording of an error. */
+import { join } from 'node:path';
+import { withoutTexts } from '@muster/problems';
+import { RECORDINGS, Runs } from './runs.js';
+import type { Message } from './score/messages.js';
+
+const runs = new Runs(join(RECORDINGS, 'current'));
+const causesOf = (messages: Message[]) =>
+  new Set(messages.flatMap(({ problems }) => problems.map(({ cause }) => `${cause?.kind} ${cause?.name}`)));
+
+test.each([...runs.read().keys()].filter((name) => runs.recordingOf(name).includes('"class":')))(
+  '%s has the same causes without the texts of errors',
+  (name) => {
+    expect(causesOf(runs.replay(name, withoutTexts))).toEqual(causesOf(runs.replay(name)));
+  },
+);
