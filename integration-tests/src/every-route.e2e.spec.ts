@@ -394,8 +394,16 @@ describe.each([
     for (const service of SERVICES)
       for (const route of await routesThatShow(urls[service], SECRETS)) shown.push(`${service} ${route}`);
     expect(shown).toEqual(['coordinator /raft/snapshot operator']);
-    for (const command of ['status', 'problems', 'events'])
-      expect(await cluster.muster(tokenOf('viewer'), command, '--json')).not.toMatch(SECRETS);
+    // On a busy machine a member may be DEGRADED. The commands then print their whole answer, and exit with 4.
+    const answerOfUnhealthy = (error: Error & { code?: number; stdout: string }): string => {
+      if (error.code !== 4) throw error;
+      return error.stdout;
+    };
+    for (const command of ['status', 'problems', 'events']) {
+      const answer = await cluster.muster(tokenOf('viewer'), command, '--json').catch(answerOfUnhealthy);
+      expect(answer).toMatch(/\S/);
+      expect(answer).not.toMatch(SECRETS);
+    }
     const backUp = (role: string) => cluster.muster(tokenOf(role), 'backup', `${role}.gz`).catch(String);
     const [refused, listing] = [await backUp('viewer'), await backUp('operator')];
     expect([refused, listing]).toEqual([expect.stringContaining('operator'), expect.stringContaining('Saved')]);
