@@ -365,11 +365,11 @@ for (const { name, what, perSecond, seconds } of [
 
 program
   .command('gray')
-  .description('one of four instances lives and serves badly; HAProxy and nginx beside')
-  .option('--seconds <n>', 'duration of each fault', count, 30)
+  .description('one instance lives and serves badly; HAProxy and nginx beside')
+  .option('--seconds <n>', 'duration of each fault (default: 30, or 15 at low rates)', count)
   .option('--only <text>', 'only the faults with this in their name, such as 400', '')
   .option('--json', 'machine-readable')
-  .action(async ({ json, ...options }: { json: boolean; seconds: number; only: string }) =>
+  .action(async ({ json, ...options }: { json: boolean; seconds?: number; only: string }) =>
     print(await (await import('./gateway/gray.js')).gray(options), json),
   );
 

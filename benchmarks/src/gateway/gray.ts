@@ -1,4 +1,4 @@
-/** What callers notice when one of four instances lives and serves badly, through our gateway, HAProxy and nginx. */
+/** What callers notice when one instance lives and serves badly, through our gateway, HAProxy and nginx. */
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -12,15 +12,44 @@ import type { BenchReport, BenchResult } from '../report.js';
 import { load } from './load.js';
 import { judgingPeers } from './peers.js';
 
-const FAULTS = ['answers 500', 'fails a third', 'needs 400 ms', 'fails a critical check'] as const;
-type Fault = (typeof FAULTS)[number];
+/** A service whose first instance gets a fault. */
+interface Fault {
+  readonly name: string;
+  readonly instanceCount: number;
+  readonly perSecond: number;
+  readonly seconds: number;
+  /** The time that a healthy instance needs. Milliseconds. */
+  readonly usualMs: number;
+  /** The faulty instance answers this status at once, for this share of its requests. */
+  readonly answers?: { readonly status: number; readonly share: number };
+  readonly isSlow?: true;
+  readonly failsCheck?: true;
+}
+
+const ONE_OF_FOUR = { instanceCount: 4, perSecond: 100, seconds: 30, usualMs: 5 };
+const FEW_REQUESTS = { perSecond: 20, seconds: 15 };
+const always = (status: number): Pick<Fault, 'answers'> => ({ answers: { status, share: 1 } });
+const FAULTS: readonly Fault[] = [
+  { name: 'answers 500', ...ONE_OF_FOUR, ...always(500) },
+  { name: 'fails a third', ...ONE_OF_FOUR, answers: { status: 500, share: 1 / 3 } },
+  { name: 'needs 400 ms', ...ONE_OF_FOUR, isSlow: true },
+  { name: 'fails a critical check', ...ONE_OF_FOUR, ...always(500), failsCheck: true },
+  { name: 'one of three answers 429', ...FEW_REQUESTS, instanceCount: 3, usualMs: 20, ...always(429) },
+  { name: 'one of three answers 401', ...FEW_REQUESTS, instanceCount: 3, usualMs: 20, ...always(401) },
+  {
+    name: 'one of two answers 500, its peer needs 100 ms',
+    ...FEW_REQUESTS,
+    instanceCount: 2,
+    usualMs: 100,
+    ...always(500),
+  },
+];
 const PORT_OFFSET = 7000;
 const COORDINATORS = [8081, 8181, 8281].map((port) => `http://127.0.0.1:${port + PORT_OFFSET}`);
-const PER_SECOND = 100;
 const WARM_SECONDS = 3;
 const SLOW_MS = 400;
 
-/** One proxy with four instances of its own, of which the first gets the fault. */
+/** One proxy with instances of its own, of which the first gets the fault. */
 interface Side {
   readonly name: string;
   readonly url: string;
@@ -34,7 +63,8 @@ interface Stage {
   readonly closing: (() => unknown)[];
   /** Requests that met the fault, by instance. Unlike the callers' waits, a busy machine does not add to them. */
   readonly hits: Map<string, number>;
-  fault: Fault | null;
+  readonly fault: Fault;
+  hasBegun: boolean;
 }
 
 const serviceOf = (fault: Fault, retries: boolean): string =>
@@ -44,7 +74,8 @@ export async function gray({
   seconds,
   only,
 }: {
-  readonly seconds: number;
+  /** Replaces the duration of each fault. */
+  readonly seconds?: number | undefined;
   readonly only: string;
 }): Promise<BenchReport> {
   const conditions = machineConditions();
@@ -63,18 +94,18 @@ export async function gray({
   const results: BenchResult[] = [];
   try {
     await cluster.allHealthy(4);
-    for (const fault of FAULTS.filter((name) => name.includes(only)))
-      results.push(...(await row(cluster, fault, seconds)));
+    for (const fault of FAULTS.filter(({ name }) => name.includes(only)))
+      results.push(...(await row(cluster, fault, seconds ?? fault.seconds)));
   } finally {
     await cluster.stop();
     rmSync(folder, { recursive: true, force: true });
   }
-  const traffic = `${PER_SECOND} GETs a second for ${seconds} s to each proxy, all at the same time; instances need 5 ms`;
+  const traffic = 'GETs at a steady rate to each proxy, all at the same time';
   return { bench: 'gray', conditions: { ...conditions, load: traffic }, results };
 }
 
 async function row(cluster: LocalCluster, fault: Fault, seconds: number): Promise<BenchResult[]> {
-  const stage: Stage = { cluster, closing: [], hits: new Map(), fault: null };
+  const stage: Stage = { cluster, closing: [], hits: new Map(), fault, hasBegun: false };
   try {
     const sides: Side[] = [];
     for (const retries of [false, true]) sides.push(...(await sidesOf(stage, serviceOf(fault, retries), retries)));
@@ -83,10 +114,10 @@ async function row(cluster: LocalCluster, fault: Fault, seconds: number): Promis
       const well = members.filter(
         ({ service, status }) => service.startsWith(serviceOf(fault, false)) && status === 'HEALTHY',
       );
-      return well.length === 8 ? true : undefined;
+      return well.length === 2 * fault.instanceCount ? true : undefined;
     });
-    await Promise.all(sides.map(({ url }) => load(url, PER_SECOND, WARM_SECONDS)));
-    stage.fault = fault;
+    await Promise.all(sides.map(({ url }) => load(url, fault.perSecond, WARM_SECONDS)));
+    stage.hasBegun = true;
     const rows = await Promise.all(sides.map((side) => measure(stage, side, fault, seconds)));
     return rows.flat();
   } finally {
@@ -104,10 +135,10 @@ async function measure(
   const isNamed = async (): Promise<number | undefined> =>
     (await cluster.status()).membership[nodeId ?? '']?.failing ? performance.now() - startedMs : undefined;
   const [answers, namedMs] = await Promise.all([
-    load(url, PER_SECOND, seconds),
+    load(url, fault.perSecond, seconds),
     nodeId === null ? null : until('it is marked', seconds * 1000, isNamed).catch(() => null),
   ]);
-  const of = { case: `${fault}: ${name}`, n: answers.length, unit: 'count' };
+  const of = { case: `${fault.name}: ${name}`, n: answers.length, unit: 'count' };
   const results: BenchResult[] = [
     { ...of, metric: 'reached the faulty instance', value: hits.get(victim) ?? 0 },
     { ...of, metric: 'failed', value: answers.filter((answer) => answer.fault !== '').length },
@@ -124,8 +155,9 @@ async function measure(
 
 async function sidesOf(stage: Stage, service: string, retries: boolean): Promise<Side[]> {
   const how = retries ? 'with retries' : 'without retries';
-  const four = (): Promise<string[]> => Promise.all([0, 1, 2, 3].map((at) => instance(stage, at === 0)));
-  const ours = await four();
+  const startInstances = (): Promise<string[]> =>
+    Promise.all(Array.from({ length: stage.fault.instanceCount }, (_, index) => instance(stage, index === 0)));
+  const ours = await startInstances();
   for (const [at, host] of ours.entries()) {
     const agent = new Agent({
       service,
@@ -134,7 +166,11 @@ async function sidesOf(stage: Stage, service: string, retries: boolean): Promise
       coordinators: COORDINATORS,
     });
     const options = { critical: true };
-    agent.registerCheck('database', () => ({ ok: at > 0 || stage.fault !== 'fails a critical check' }), options);
+    agent.registerCheck(
+      'database',
+      () => ({ ok: at > 0 || !stage.hasBegun || stage.fault.failsCheck !== true }),
+      options,
+    );
     stage.closing.push(() => agent.leave());
     await agent.start();
   }
@@ -147,7 +183,7 @@ async function sidesOf(stage: Stage, service: string, retries: boolean): Promise
     },
   ];
   for (const peer of judgingPeers(retries).filter((one) => one.version() !== null)) {
-    const hosts = await four();
+    const hosts = await startInstances();
     const { url, stop } = await peer.start(hosts);
     stage.closing.push(stop);
     sides.push({ name: `${peer.name} ${peer.version()}, ${how}`, url, victim: hosts[0] ?? '', nodeId: null });
@@ -155,16 +191,15 @@ async function sidesOf(stage: Stage, service: string, retries: boolean): Promise
   return sides;
 }
 
-/** Returns its host and port. `/health` fails only with the critical check, and then requests fail too. */
+/** Returns its host and port. `/health` fails only with the critical check. */
 async function instance(stage: Stage, isVictim: boolean): Promise<string> {
+  const { answers, isSlow, failsCheck, usualMs } = stage.fault;
   const server = createServer(({ url }, response) => {
-    const fault = isVictim ? stage.fault : null;
-    if (fault !== null && url !== '/health') stage.hits.set(host, (stage.hits.get(host) ?? 0) + 1);
-    if (fault === 'fails a critical check') response.writeHead(500).end();
-    else if (url === '/health') response.end();
-    else if (fault === 'answers 500' || (fault === 'fails a third' && Math.random() < 1 / 3))
-      response.writeHead(500).end();
-    else setTimeout(() => response.end('ok'), fault === 'needs 400 ms' ? SLOW_MS : 5);
+    const isFaulty = isVictim && stage.hasBegun;
+    if (url === '/health') return void response.writeHead(isFaulty && failsCheck ? 500 : 200).end();
+    if (isFaulty) stage.hits.set(host, (stage.hits.get(host) ?? 0) + 1);
+    if (isFaulty && answers !== undefined && Math.random() < answers.share) response.writeHead(answers.status).end();
+    else setTimeout(() => response.end('ok'), isFaulty && isSlow ? SLOW_MS : usualMs);
   });
   stage.closing.push(() => server.close().closeAllConnections());
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -27,6 +27,7 @@ const routesSchema = z.object({
       incarnation: z.int(),
       service: z.string(),
       tier: z.string(),
+      isThrottling: z.literal(true).optional(),
       weight: z.number(),
       inflight: z.int(),
       lasting: z.int(),

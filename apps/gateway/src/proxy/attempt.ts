@@ -10,6 +10,7 @@ import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { unmappedIp } from '@muster/base';
 import type { Span } from '@muster/base';
+import type { Transfer } from '@muster/routing';
 import type { Dispatcher } from 'undici';
 import { withoutOwnCookies } from '../access/own-cookies.js';
 import type { AttemptInput, AttemptResult } from './attempt-types.js';
@@ -21,7 +22,7 @@ import type { RequestContext } from './request-context.js';
 import { hasBody, RequestBody } from './request-body.js';
 import { endSpan, startSpan, tracedHeaders } from './trace-attempt.js';
 
-export interface Attempt {
+export interface Attempt extends Transfer {
   readonly result: Promise<AttemptResult>;
   /** True until response headers arrive or the attempt ends. */
   readonly isWaiting: boolean;
@@ -83,6 +84,8 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   /** The whole response has arrived, so a later failure of the connection does not matter. */
   private isComplete = false;
   private isDrainAwaited = false;
+  /** Counts the head and each piece of the response. */
+  private receivedCount = 0;
   /** The announced length of the response's body; NaN without one. Bytes. */
   private bodyBytes = Number.NaN;
   /** A short body that arrived in one piece, as Latin-1 text. */
@@ -134,6 +137,18 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     this.controller?.abort(new Error(fault));
   }
 
+  /** An upload counts too, because the gateway reads it only as fast as the member's connection takes it. */
+  progress(): number | null {
+    return this.controller?.paused === true ? null : this.receivedCount + this.input.context.request.socket.bytesRead;
+  }
+
+  cut(fault: string): void {
+    if (this.isSettled || this.isComplete) return;
+    const error = new Error(fault);
+    this.onResponseError(null, error);
+    this.controller?.abort(error);
+  }
+
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.controller = controller;
     if (this.isClientGone) controller.abort(new Error('the client went away'));
@@ -161,6 +176,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
     headers: IncomingHttpHeaders,
     statusMessage?: string,
   ): void {
+    this.receivedCount += 1;
     // 103 and its like are hints; the answer is still to come.
     if (statusCode < 200) return;
     const { context, member, httpUrl, onHead } = this.input;
@@ -194,6 +210,7 @@ class StreamingHandler implements Dispatcher.DispatchHandler, Attempt {
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
+    this.receivedCount += 1;
     // The end follows at once. Given a last piece as text, Node sends head and body in one plain write.
     if (chunk.length === this.bodyBytes && chunk.length <= SHORT_BODY_BYTES) {
       this.wholeBody = chunk.toString('latin1');

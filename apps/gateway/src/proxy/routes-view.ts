@@ -17,10 +17,12 @@ export interface RouteView extends TagRule {
 }
 
 export interface MemberView
-  extends Omit<RoutingState, 'tier' | 'isStalled' | 'isHalfOpen'>, Omit<OutcomeCounts, 'service'> {
+  extends Omit<RoutingState, 'tier' | 'isStalled' | 'isHalfOpen' | 'isThrottling'>, Omit<OutcomeCounts, 'service'> {
   readonly service: string;
   /** `routable` gets requests. Any other value says why the member is avoided. */
   readonly tier: string;
+  /** Present while the member gets fewer requests, because it answers 429 more often than its peers. */
+  readonly isThrottling?: true;
 }
 
 export interface RoutesView {
@@ -69,18 +71,21 @@ export function routesView(
         })),
     ],
     members: services.flatMap(({ service, routingStates }) =>
-      routingStates.map(({ isStalled, isHalfOpen, tier, weight, latencyMs, ...routingState }): MemberView => {
-        const counts = countsByNode.get(routingState.nodeId);
-        return {
-          ...NOTHING_YET,
-          ...(counts?.incarnation === routingState.incarnation ? counts : {}),
-          ...routingState,
-          service,
-          tier: isStalled ? 'stalled' : isHalfOpen && tier === 'routable' ? 'trial' : (tier ?? 'left'),
-          weight: rounded(weight),
-          latencyMs: rounded(latencyMs),
-        };
-      }),
+      routingStates.map(
+        ({ isStalled, isHalfOpen, isThrottling, tier, weight, latencyMs, ...routingState }): MemberView => {
+          const counts = countsByNode.get(routingState.nodeId);
+          return {
+            ...NOTHING_YET,
+            ...(counts?.incarnation === routingState.incarnation ? counts : {}),
+            ...routingState,
+            service,
+            tier: isStalled ? 'stalled' : isHalfOpen && tier === 'routable' ? 'trial' : (tier ?? 'left'),
+            ...(isThrottling && { isThrottling }),
+            weight: rounded(weight),
+            latencyMs: rounded(latencyMs),
+          };
+        },
+      ),
     ),
   };
 }

@@ -16,6 +16,8 @@ import {
   type Tier,
   Tries,
   PendingAttempts,
+  TRANSFER_CHECK_MS,
+  Transfers,
   VIEW_CURRENT_MS,
 } from '@muster/routing';
 import type { buildConnector } from 'undici';
@@ -72,6 +74,8 @@ export class Sender {
   private readonly pools: Pools;
   private readonly routers: ServiceRouters;
   private readonly waiting = new PendingAttempts();
+  private readonly transfers = new Transfers();
+  private strandedTimer: NodeJS.Timeout | undefined;
   private lookout: NodeJS.Timeout | null = null;
   private polledMs = performance.now();
   private doubtsItselfUntilMs = 0;
@@ -91,6 +95,8 @@ export class Sender {
     this.pools.keepOnly(memberOf);
     this.outcomes.keepOnly(memberOf);
     this.waiting.update(members, braked);
+    this.transfers.update(members);
+    this.watchStranded();
   }
 
   /** Whether members expose the service by a tag. */
@@ -148,7 +154,7 @@ export class Sender {
       if (member === null) break;
       if (tier !== 'routable') this.metrics().lastResort.inc({ service, tier });
       context.triedCount = tries.count;
-      const [startedMs, caller] = [performance.now(), affinity?.key];
+      const [startedMs, caller, isResent] = [performance.now(), affinity?.key, tries.isResent];
       const onHead = (status: number): boolean => {
         const nowMs = performance.now();
         router.responded({ nodeId, incarnation, nowMs, latencyMs: nowMs - startedMs, status, caller });
@@ -165,10 +171,12 @@ export class Sender {
         onHead,
       });
       const release = this.watch(context, running, chosen, tries);
+      const forgetTransfer = this.transfers.add(chosen, running);
       const result = await running.result;
       release();
+      forgetTransfer();
       const [nowMs, status] = [performance.now(), 'statusCode' in result ? result.statusCode : undefined];
-      router.finished({ nodeId, incarnation, outcome: outcomeOf(result), nowMs, status, caller });
+      router.finished({ nodeId, incarnation, outcome: outcomeOf(result), nowMs, status, caller, isResent });
       this.note(member, result);
       if (result.kind === 'upgraded') return { ...result, member, tier };
       if (!('fault' in result)) return result;
@@ -232,6 +240,16 @@ export class Sender {
     if (nowMs < this.doubtsItselfUntilMs) return;
     const fault = 'it accepts requests but no longer answers them';
     for (const nodeId of this.routers.stalled(nowMs)) this.waiting.callOff(nodeId, { isFault: true, fault });
+  }
+
+  /** The timer runs only while a member that is DOWN has transfers. */
+  private watchStranded(): void {
+    if (this.strandedTimer !== undefined || !this.transfers.hasStranded) return;
+    this.strandedTimer = setTimeout(() => {
+      this.strandedTimer = undefined;
+      this.transfers.check();
+      this.watchStranded();
+    }, TRANSFER_CHECK_MS).unref();
   }
 
   private stopPolling(): void {

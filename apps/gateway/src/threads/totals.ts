@@ -29,6 +29,7 @@ const added = (one: MemberView, other: MemberView): MemberView => ({
   answered: one.answered + other.answered,
   errors: one.errors + other.errors,
   trouble: one.trouble ?? other.trouble,
+  ...(other.isThrottling && { isThrottling: true }),
   unreachable: one.unreachable + other.unreachable,
   broken: one.broken + other.broken,
   silent: one.silent + other.silent,

@@ -7,7 +7,7 @@
  */
 import type { RoutingConfig } from './config.js';
 import type { ServiceResults } from './service-results.js';
-import { failedShare, type Figures, Span, type Tally } from './tally.js';
+import { failedShare, type Figures, Span, successShare, type Tally } from './tally.js';
 
 /** Logarithm of the likelihood ratio that takes a member out: e^25 is about 10^11. */
 const EVIDENCE_MIN = 25;
@@ -15,6 +15,12 @@ const EVIDENCE_MIN = 25;
 const SHARE_MIN = 0.1;
 const RATIO_MIN = 2;
 const FAILED_MIN = 5;
+/** Evidence up to this strength is common among equal members, and moves no traffic. */
+const EVIDENCE_BY_CHANCE = 2;
+/** A suspect keeps this share of its requests, because they are needed to reach a verdict soon. */
+const SUSPECT_SHARE_MIN = 0.25;
+/** The share of a member that is proven to fail, and whose suspicion is too young for a verdict. */
+const PROVEN_SHARE = 0.05;
 /** Members notice a common outage at slightly different times. Milliseconds. */
 const SUSPICION_MS_MIN = 500;
 /** Evidence that ends the half-open state: 12 answers in a row after total failure, 20 after a third. */
@@ -29,6 +35,8 @@ const OUTRIGHT_MS_MIN = 1000;
 const RECOVERED_FROM = 10;
 /** Bound callers whose failure is remembered. */
 const CALLERS_MAX = 64;
+
+type Result = 'success' | 'refusal' | 'failure';
 
 interface Suspicion {
   readonly span: Span;
@@ -56,6 +64,8 @@ export class ErrorWatch {
   private verdict: Verdict | null = null;
   private outright: { readonly span: Span; count: number; failed: number; figures: Figures | null } | null = null;
   private readonly callers = new Set<string>();
+  /** The member fails, but its peers refuse so much that it still serves a larger share of its requests. */
+  private doPeersRefuseMore = false;
   private pauses = 0;
   private answersInARow = 0;
   private failedAtMs = Number.NEGATIVE_INFINITY;
@@ -71,7 +81,10 @@ export class ErrorWatch {
     return this.suspicion === null && this.verdict === null && this.outright === null;
   }
 
-  get share(): number {
+  /** Share of its usual requests that the member gets, apart from test requests. 0..1. */
+  share(nowMs: number): number {
+    if (this.isQuiet || this.doPeersRefuseMore) return 1;
+    if (this.isHalfOpen(nowMs)) return 0;
     return this.suspicion === null ? 1 : this.suspectShare;
   }
 
@@ -79,9 +92,10 @@ export class ErrorWatch {
     return this.verdict !== null;
   }
 
-  /** A pause does not hold while the others fail about as much. */
+  /** A pause does not hold while the others fail about as much, or refuse even more. */
   isPaused(nowMs: number): boolean {
-    return this.verdict !== null && nowMs < this.verdict.pausedUntilMs && !this.doPeersFailToo(this.verdict);
+    if (this.verdict === null || nowMs >= this.verdict.pausedUntilMs) return false;
+    return !this.doPeersFailToo(this.verdict) && !this.doPeersRefuseMore;
   }
 
   isHalfOpen(nowMs: number): boolean {
@@ -89,14 +103,17 @@ export class ErrorWatch {
   }
 
   /** `caller`: set if the request was bound to this member. One such caller's failures are one piece of evidence. */
-  note(isFailure: boolean, nowMs: number, caller: string | null): void {
+  note(result: Result, nowMs: number, caller: string | null): void {
+    const isFailure = result === 'failure';
     if (isFailure || !this.isQuiet) this.expire(nowMs);
     if (isFailure && this.isRepeated(caller)) return;
     if (isFailure) this.open(nowMs);
     this.suspicion?.span.advance(nowMs);
     this.verdict?.span.advance(nowMs);
     this.outright?.span.advance(nowMs);
-    this.count(isFailure);
+    this.count(result);
+    const span = this.verdict?.span ?? this.suspicion?.span;
+    this.doPeersRefuseMore = span !== undefined && isServingMoreThanPeers(span.figures(nowMs));
     if (this.outright !== null) this.judgeOutright(this.outright, isFailure, nowMs);
     const isFirstCaller = caller !== null && this.callers.size < 2;
     if (this.verdict === null) this.service.noteResult(isFailure && !isFirstCaller);
@@ -133,14 +150,10 @@ export class ErrorWatch {
     if (this.verdict === null) this.suspicion ??= { span: span(), count: 0, failed: 0, expected: 0, peerCount: -1 };
   }
 
-  private count(isFailure: boolean): void {
-    const { own, service } = this;
-    own.count += 1;
-    service.tally.count += 1;
-    this.answersInARow = isFailure ? 0 : this.answersInARow + 1;
-    if (!isFailure) return;
-    own.failed += 1;
-    service.tally.failed += 1;
+  private count(result: Result): void {
+    this.answersInARow = result === 'failure' ? 0 : this.answersInARow + 1;
+    addResult(this.own, result);
+    addResult(this.service.tally, result);
   }
 
   private judgeOutright(outright: NonNullable<ErrorWatch['outright']>, isFailure: boolean, nowMs: number): void {
@@ -165,9 +178,9 @@ export class ErrorWatch {
     const share = suspicion.failed / suspicion.count;
     const peerShare = Math.max(failedShare(peers), Math.min(suspicion.expected, peers.failed) / suspicion.count);
     if (share < SHARE_MIN || share < RATIO_MIN * peerShare) return void (this.suspicion = null);
-    const isProven =
-      suspicion.failed >= FAILED_MIN && evidence(suspicion.count, share, peers.count, peerShare) >= EVIDENCE_MIN;
-    this.suspectShare = isProven ? 0.05 : Math.max(0.25, 2 ** (1 - suspicion.failed));
+    const strength = evidence(suspicion.count, share, peers.count, peerShare);
+    const isProven = suspicion.failed >= FAILED_MIN && strength >= EVIDENCE_MIN;
+    this.suspectShare = isProven ? PROVEN_SHARE : computeSuspectShare(suspicion.failed, strength);
     if (!isProven || !isFailure || nowMs - suspicion.span.sinceMs < SUSPICION_MS_MIN) return;
     this.suspicion = null;
     this.pause((this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, halfOpenScore: 0 }), nowMs);
@@ -198,8 +211,27 @@ export class ErrorWatch {
   }
 }
 
+function addResult(tally: Tally, result: Result): void {
+  tally.count += 1;
+  if (result === 'failure') tally.failed += 1;
+  if (result === 'refusal') tally.refused += 1;
+}
+
+const isServingMoreThanPeers = ({ own, peers }: Figures): boolean =>
+  peers.refused > 0 && successShare(own) > successShare(peers);
+
+/**
+ * Each failure after the first halves a suspect's share, as far as the evidence bears that out. Failures that are as
+ * common at its peers are weak evidence, so requests that fail everywhere move little traffic.
+ */
+function computeSuspectShare(failedCount: number, strength: number): number {
+  const halvings = Math.max(0, Math.min(failedCount - 1, strength - EVIDENCE_BY_CHANCE));
+  return Math.max(SUSPECT_SHARE_MIN, 2 ** -halvings);
+}
+
 /** Logarithm of how much likelier two samples are with a share of failures each than with a common one. */
 function evidence(count: number, share: number, peerCount: number, peerShare: number): number {
+  if (peerCount === 0) return 0;
   const common = (count * share + peerCount * peerShare) / (count + peerCount);
   return count * divergence(share, common) + peerCount * divergence(peerShare, common);
 }

@@ -11,3 +11,4 @@ export { type Chosen, type Moment, Tries } from './tries.js';
 export { type Doubt, isLivenessInDoubt, PendingAttempts, VIEW_CURRENT_MS } from './pending-attempts.js';
 export { isContent, isPreferred, type WatchCandidate, type WatchCurrent } from './watch-choice.js';
 export { Selection, formatRule, type TagRule } from './selection.js';
+export { type Transfer, TRANSFER_CHECK_MS, Transfers } from './transfers.js';

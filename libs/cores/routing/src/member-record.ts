@@ -28,6 +28,8 @@ export class MemberRecord {
   private readonly latency = new Latency();
   private readonly confirmed = new ConfirmedLatency();
   private failuresInARow = 0;
+  /** Of the failures in a row, those in which the member took a request and broke off. */
+  private breaksInARow = 0;
   private failedAtMs = Number.NEGATIVE_INFINITY;
   private failingSinceMs = Number.NEGATIVE_INFINITY;
   /** It could not be reached, while another member answered. So the caller's own network is not the cause. */
@@ -51,10 +53,13 @@ export class MemberRecord {
     this.unanswered += 1;
   }
 
-  /** The response headers arrived, `latencyMs` after the request was sent. A fast error does not lower the latency. */
-  responded(latencyMs: number, nowMs: number, config: RoutingConfig, isError: boolean): void {
+  /**
+   * The response headers arrived, `latencyMs` after the request was sent. A quick error or refusal does not lower the
+   * latency, because it does not show how fast the member does its work.
+   */
+  responded(latencyMs: number, nowMs: number, config: RoutingConfig, isUnsuccessful: boolean): void {
     this.unanswered = 0;
-    if (isError && latencyMs <= this.latencyMs(nowMs, config)) return;
+    if (isUnsuccessful && latencyMs <= this.latencyMs(nowMs, config)) return;
     this.latency.observe(latencyMs, nowMs, config.latencyMemoryMs);
     this.confirmed.observe(latencyMs, nowMs, config.latencyMemoryMs);
   }
@@ -65,18 +70,29 @@ export class MemberRecord {
     this.unanswered = Math.min(this.unanswered, this.inflight);
     switch (outcome) {
       case 'answered':
-        this.failuresInARow = 0;
-        this.ejections = 0;
-        this.ejectedUntilMs = Number.NEGATIVE_INFINITY;
+        this.forgetFailures();
         break;
       case 'unreachable':
       case 'broken':
         this.failed(nowMs, config);
+        if (outcome === 'broken') this.breaksInARow += 1;
         this.isUnreachableAlone = outcome === 'unreachable' && anyResponseMs > this.failingSinceMs;
         break;
       case 'abandoned':
         break;
     }
+  }
+
+  /** The member has broken off every request since its last answer, and could always be reached. */
+  get hasOnlyBrokenOff(): boolean {
+    return this.breaksInARow > 0 && this.breaksInARow === this.failuresInARow;
+  }
+
+  forgetFailures(): void {
+    this.failuresInARow = 0;
+    this.breaksInARow = 0;
+    this.ejections = 0;
+    this.ejectedUntilMs = Number.NEGATIVE_INFINITY;
   }
 
   /** End of the requested ejection; in the past if there is none. */
@@ -89,6 +105,8 @@ export class MemberRecord {
    * members, one that fails gets every 17th request after three failures. An unreachable one also backs off.
    */
   trust(): number {
+    // A single break costs nothing, because the request may be its cause.
+    if (this.failuresInARow === 1 && this.hasOnlyBrokenOff) return 1;
     return 1 / (1 + Math.min(this.failuresInARow, 8)) ** 2;
   }
 

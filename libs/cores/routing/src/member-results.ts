@@ -1,4 +1,5 @@
 /** What the results of one member's requests say about it, in comparison to its peers. */
+import { AnswerShares, isSuccessStatus } from './answer-shares.js';
 import type { RoutingConfig } from './config.js';
 import { ErrorWatch } from './error-watch.js';
 import type { ServiceResults } from './service-results.js';
@@ -16,7 +17,7 @@ export interface Finding {
   readonly failed: number;
   /** The status of its latest failure; absent if that request got no response. */
   readonly status?: number;
-  /** Mean of the answers that were no failure; 0 without any. Milliseconds. */
+  /** Mean of the successful answers; 0 without any. Milliseconds. */
   readonly latencyMs: number;
   readonly peers: {
     readonly members: number;
@@ -26,7 +27,7 @@ export interface Finding {
   };
 }
 
-/** 4xx is the caller's fault. */
+/** A refusal (4xx) is no failure of the member, because the caller may be at fault. */
 export const isFailureStatus = (status: number): boolean => status >= 500;
 
 /** A test request without a result blocks the next one this long. Milliseconds. */
@@ -35,6 +36,7 @@ const TEST_REQUEST_MS_MAX = 2000;
 export class MemberResults {
   readonly errors: ErrorWatch;
   readonly slowness: SlowWatch;
+  readonly answers = new AnswerShares();
   private status: number | null = null;
   private nextTestRequestMs = Number.NEGATIVE_INFINITY;
 
@@ -53,7 +55,9 @@ export class MemberResults {
     const isFailure = status === null || isFailureStatus(status);
     if (isFailure) this.status = status;
     this.nextTestRequestMs = Number.NEGATIVE_INFINITY;
-    this.errors.note(isFailure, nowMs, caller);
+    this.errors.note(isFailure ? 'failure' : isSuccessStatus(status) ? 'success' : 'refusal', nowMs, caller);
+    // A bound caller stays at one member, so its refusals would make that member look worse than its peers.
+    if (caller === null) this.answers.note(status, nowMs);
   }
 
   expire(nowMs: number): void {
@@ -71,7 +75,7 @@ export class MemberResults {
 
   /** Share of its usual requests that it gets, apart from test requests, while others have room. 0..1. */
   share(nowMs: number): number {
-    return this.errors.isHalfOpen(nowMs) || this.slowness.finding() !== null ? 0 : this.errors.share;
+    return this.slowness.finding() === null ? this.errors.share(nowMs) : 0;
   }
 
   finding(nodeId: string, incarnation: number, members: number): Finding | null {

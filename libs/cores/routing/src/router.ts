@@ -4,16 +4,19 @@
  * Draws two members by weight and takes the one with less work per weight, which spreads load without herding. If their
  * latencies differ clearly, it takes the one likely to answer first. New members start with a small weight. Members in
  * the caller's zone come first while they have room. Under a brake, the caller's own request outcomes decide. Members
- * that fail or are slow in comparison to their peers get test requests only. Pure: time and randomness are parameters,
- * and the caller reports each outcome.
+ * that fail or are slow in comparison to their peers get test requests only, and those that answer 429 more often get
+ * fewer requests. Pure: time and randomness are parameters, and the caller reports each outcome.
  */
 import { type Affinity, boundMember } from './affinity.js';
+import { isSuccessStatus } from './answer-shares.js';
 import { type Candidate, type Tier, tierOf, TIERS, weightOf } from './candidate.js';
 import { type Random, ROUTING_DEFAULTS, type RoutingConfig } from './config.js';
 import { MemberRecord, type Outcome } from './member-record.js';
-import { type Finding, isFailureStatus, MemberResults } from './member-results.js';
+import { type Finding, MemberResults } from './member-results.js';
 import { ServiceResults } from './service-results.js';
 import { Shortlist } from './shortlist.js';
+import { computeKeptShares } from './throttling.js';
+import { drawFraction, drawTwo, type Weighted } from './two-choices.js';
 
 export interface ChooseRequest {
   readonly nowMs: number;
@@ -44,6 +47,8 @@ export interface RequestResult extends RequestTo {
   readonly status?: number | undefined;
   /** The key of its affinity, if it had one. */
   readonly caller?: string | undefined;
+  /** Another member has had this request before. Default false. */
+  readonly isResent?: boolean | undefined;
 }
 
 export type Choice =
@@ -70,25 +75,23 @@ export interface RoutingState {
   readonly trouble: Finding['why'] | null;
   /** Half-open: the member gets single test requests to show that it has recovered. */
   readonly isHalfOpen: boolean;
+  /** The member gets fewer requests, because it answers 429 more often than its peers. */
+  readonly isThrottling: boolean;
 }
 
-interface Weighted {
-  readonly candidate: Candidate;
-  readonly record: MemberRecord;
-  /** The weight without slow start. */
-  readonly capacity: number;
-  readonly weight: number;
-}
-
-const DRAW_STEPS = 2 ** 30;
 /** From this many members on, the choice is made among a sample. */
 const SHORTLIST_FROM = 32;
 /** At most one in this many requests is a test request. */
 const TEST_REQUEST_EVERY = 4;
+/** How long it is remembered that requests make working members break off. Milliseconds. */
+const BREAKING_REQUEST_MEMORY_MS = 30_000;
+/** A member is shown as throttling while it keeps at most this share of its requests. */
+const SHOWN_AS_THROTTLING_SHARE = 0.75;
 const NOBODY: ReadonlySet<string> = new Set();
 
 export class Router {
   private candidates: readonly Candidate[] = [];
+  private routableCount = 0;
   private braked: ReadonlySet<string> = new Set();
   private readonly records = new Map<string, MemberRecord>();
   private readonly service = new ServiceResults();
@@ -99,6 +102,8 @@ export class Router {
   private shortlist: Shortlist | null = null;
   /** When any member last began a response. */
   private lastResponseMs = Number.NEGATIVE_INFINITY;
+  /** Until this time, requests are known to exist on which a working member breaks off. */
+  private requestsBreakUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly config: RoutingConfig = ROUTING_DEFAULTS) {}
 
@@ -113,6 +118,7 @@ export class Router {
   ): void {
     const sinceMs = this.candidates.length === 0 ? Number.NEGATIVE_INFINITY : nowMs;
     this.candidates = members;
+    this.routableCount = members.filter((member) => tierOf(member) === 'routable').length;
     this.shortlist = null;
     this.braked = braked;
     this.byId = new Map(members.map((member) => [member.nodeId, member]));
@@ -139,7 +145,12 @@ export class Router {
       const isOverrun = tier === 'routable' && !inTier.some((one) => this.hasRoom(one));
       const chosen =
         affinity === null
-          ? this.pick(isOverrun ? [...inTier, ...(tiers.get('braked') ?? [])] : inTier, request, random)
+          ? this.pick(
+              isOverrun ? [...inTier, ...(tiers.get('braked') ?? [])] : inTier,
+              this.routableCount,
+              request,
+              random,
+            )
           : boundMember(
               inTier.map(({ candidate }) => candidate),
               affinity,
@@ -166,10 +177,10 @@ export class Router {
     this.lastResponseMs = nowMs;
     const record = this.recordOf(answer);
     if (record === null) return;
-    const isError = isFailureStatus(status);
-    record.responded(latencyMs, nowMs, this.config, isError);
+    const isSuccess = isSuccessStatus(status);
+    record.responded(latencyMs, nowMs, this.config, !isSuccess);
     // A bound caller may send slow requests only, such as long polls.
-    if (!isError && answer.caller === undefined) record.results.slowness.note(latencyMs, nowMs);
+    if (isSuccess && answer.caller === undefined) record.results.slowness.note(latencyMs, nowMs);
   }
 
   /** Counts a long-lived connection as opened (1) or closed (-1). */
@@ -190,8 +201,13 @@ export class Router {
     const { nodeId, outcome, nowMs, status = 200, caller = null } = request;
     const record = this.recordOf(request);
     if (record === null) return;
-    record.finished(outcome, nowMs, this.lastResponseMs, this.config);
-    if (outcome === 'answered' || outcome === 'broken')
+    const isResent = request.isResent === true;
+    if (outcome === 'answered' && record.hasOnlyBrokenOff) this.noteBreakingRequest(nowMs);
+    const isBreakExcused = outcome === 'broken' && (isResent || nowMs < this.requestsBreakUntilMs);
+    record.finished(isBreakExcused ? 'abandoned' : outcome, nowMs, this.lastResponseMs, this.config);
+    // Members are compared by first attempts alone. Retries are the requests that have failed elsewhere, so they would
+    // make a healthy member look worse than its peers.
+    if (!isResent && (outcome === 'answered' || outcome === 'broken'))
       record.results.note(outcome === 'broken' ? null : status, nowMs, caller);
     if (!record.results.isQuiet) this.doubted.set(nodeId, record);
   }
@@ -239,6 +255,7 @@ export class Router {
   routingStates(nowMs: number): readonly RoutingState[] {
     const troubles = new Map(this.findings(nowMs).map(({ nodeId, why }) => [nodeId, why]));
     const ejected = this.ejected(nowMs);
+    const throttling = this.findThrottling(nowMs);
     return this.candidates.map((candidate) => {
       const { record, weight } = this.weigh(candidate, nowMs);
       return {
@@ -252,8 +269,19 @@ export class Router {
         isStalled: this.isStalled(record, nowMs),
         trouble: troubles.get(candidate.nodeId) ?? null,
         isHalfOpen: record.results.share(nowMs) === 0,
+        isThrottling: throttling.has(candidate.nodeId),
       };
     });
+  }
+
+  /**
+   * A member that broke off a request and answers the next one works, so some requests make working members break off.
+   * For a while, a break then counts like an error status: only against a member that has more of them than its peers.
+   */
+  private noteBreakingRequest(nowMs: number): void {
+    if (nowMs >= this.requestsBreakUntilMs)
+      for (const record of this.records.values()) if (record.hasOnlyBrokenOff) record.forgetFailures();
+    this.requestsBreakUntilMs = nowMs + BREAKING_REQUEST_MEMORY_MS;
   }
 
   private newRecord(incarnation: number, sinceMs?: number): MemberRecord {
@@ -284,11 +312,38 @@ export class Router {
     return null;
   }
 
-  private pick(all: readonly Weighted[], request: ChooseRequest, random: Random): Candidate | null {
+  /** `consideredCount` is the number of routable members from which `all` were selected. */
+  private pick(
+    all: readonly Weighted[],
+    consideredCount: number,
+    request: ChooseRequest,
+    random: Random,
+  ): Candidate | null {
     const reachable = all.filter(({ record }) => !record.isBackingOff(request.nowMs, this.config));
     const usable = reachable.length > 0 ? reachable : all;
     const trusted = this.doubted.size === 0 ? usable : this.thinned(usable, request.nowMs, random);
-    return this.drawTwo(this.preferZone(trusted, request.zone), request, random);
+    const willing = this.spareThrottling(trusted, request.nowMs, random);
+    const avoidedShare = Math.max(0, 1 - willing.length / consideredCount);
+    const occasion = { nowMs: request.nowMs, isLasting: request.isLasting === true, avoidedShare };
+    return drawTwo(this.preferZone(willing, request.zone), occasion, random, this.config);
+  }
+
+  /** Leaves members that answer 429 more often than their peers out of some choices, while the peers have room. */
+  private spareThrottling(all: readonly Weighted[], nowMs: number, random: Random): readonly Weighted[] {
+    if (all.every(({ record }) => record.results.answers.throttledShare(nowMs) === 0)) return all;
+    const keptShares = computeKeptShares(all.map(({ record }) => record.results.answers.refusals(nowMs)));
+    const point = drawFraction(random);
+    const kept = all.filter((_, index) => (keptShares[index] ?? 1) > point);
+    return kept.some((member) => this.hasRoom(member)) ? kept : all;
+  }
+
+  private findThrottling(nowMs: number): ReadonlySet<string> {
+    const routable = this.candidates.filter((candidate) => tierOf(candidate) === 'routable');
+    const keptShares = computeKeptShares(
+      routable.map((candidate) => this.weigh(candidate, nowMs).record.results.answers.refusals(nowMs)),
+    );
+    const spared = routable.filter((_, index) => (keptShares[index] ?? 1) <= SHOWN_AS_THROTTLING_SHARE);
+    return new Set(spared.map(({ nodeId }) => nodeId));
   }
 
   /**
@@ -298,7 +353,7 @@ export class Router {
   private thinned(all: readonly Weighted[], nowMs: number, random: Random): readonly Weighted[] {
     const best = all.reduce((most, { record }) => Math.max(most, record.results.share(nowMs)), 0);
     if (best === 0) return all;
-    const point = (random.nextInt(DRAW_STEPS) / DRAW_STEPS) * best;
+    const point = drawFraction(random) * best;
     const kept = all.filter(({ record }) => record.results.share(nowMs) > point);
     if (kept.some((one) => this.hasRoom(one))) return kept;
     return all.filter(({ record: { results } }) => results.errors.isQuiet || results.share(nowMs) > point);
@@ -309,12 +364,12 @@ export class Router {
     if (this.candidates.length < SHORTLIST_FROM) return null;
     const { zone, tried, nowMs } = request;
     if (this.shortlist?.zone !== zone) this.shortlist = new Shortlist(this.candidates, zone);
-    const usable = this.shortlist
-      .draw(random)
+    const sample = this.shortlist.draw(random);
+    const usable = sample
       .filter((candidate) => !tried.has(candidate.nodeId) && this.ejectionEndMs(candidate) <= nowMs)
       .map((candidate) => this.weigh(candidate, nowMs))
       .filter(({ record }) => !record.results.errors.isPaused(nowMs));
-    return usable.some((one) => this.hasRoom(one)) ? this.pick(usable, request, random) : null;
+    return usable.some((one) => this.hasRoom(one)) ? this.pick(usable, sample.length, request, random) : null;
   }
 
   private byTier(candidates: readonly Candidate[], nowMs: number): ReadonlyMap<Tier, readonly Weighted[]> {
@@ -367,27 +422,6 @@ export class Router {
     return { candidate, record, capacity, weight: capacity * record.ramp(nowMs, this.config) };
   }
 
-  /** Equal load leaves the first draw in place: an idle cluster is used in proportion to weight. */
-  private drawTwo(weighted: readonly Weighted[], request: ChooseRequest, random: Random): Candidate | null {
-    const first = draw(weighted, random);
-    if (first === null) return null;
-    const second = draw(weighted, random, first);
-    if (second === null) return first.candidate;
-    return this.isBetter(second, first, request) ? second.candidate : first.candidate;
-  }
-
-  private isBetter(one: Weighted, other: Weighted, { nowMs, isLasting }: ChooseRequest): boolean {
-    const workOf = ({ record, weight }: Weighted): number =>
-      (record.inflight + (isLasting === true ? record.lasting : 0)) / weight;
-    const delayMs = one.record.delayMs(nowMs, this.config);
-    const otherDelayMs = other.record.delayMs(nowMs, this.config);
-    const { latencyRatioMin } = this.config;
-    if (delayMs <= otherDelayMs * latencyRatioMin && otherDelayMs <= delayMs * latencyRatioMin)
-      return workOf(one) < workOf(other);
-    // Compare expected waits: each request in flight adds its delay.
-    return (workOf(one) + 1) * delayMs < (workOf(other) + 1) * otherDelayMs;
-  }
-
   /** Null for an incarnation that is gone. */
   private recordOf({ nodeId, incarnation }: Omit<RequestTo, 'nowMs'>): MemberRecord | null {
     const record = this.records.get(nodeId);
@@ -397,18 +431,3 @@ export class Router {
 
 const bestWeight = (weighted: readonly Weighted[]): number =>
   weighted.reduce((best, { weight }) => Math.max(best, weight), 0);
-
-/** A weighted random pick other than `except`; null if there is none. */
-function draw(weighted: readonly Weighted[], random: Random, except: Weighted | null = null): Weighted | null {
-  let total = 0;
-  for (const one of weighted) if (one !== except) total += one.weight;
-  let point = (random.nextInt(DRAW_STEPS) / DRAW_STEPS) * total;
-  let last: Weighted | null = null;
-  for (const one of weighted) {
-    if (one === except) continue;
-    point -= one.weight;
-    if (point < 0) return one;
-    last = one;
-  }
-  return last;
-}

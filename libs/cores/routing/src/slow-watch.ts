@@ -46,7 +46,7 @@ export class SlowWatch {
     return this.rounds >= CONFIRM_FROM && this.rounds < CONFIRM_UNTIL;
   }
 
-  /** Takes an answer that was no failure. */
+  /** Takes a successful answer. */
   note(latencyMs: number, nowMs: number): void {
     const isSlow = this.service.noteLatency(latencyMs);
     if (this.span !== null) this.expire(nowMs);

@@ -3,24 +3,30 @@
 export interface Tally {
   count: number;
   failed: number;
+  /** Answers with a status of 4xx. */
+  refused: number;
   /** Answers that were slow for this service. */
   slow: number;
-  /** Answers that were no failure, and the sum of their latencies. */
+  /** Successful answers, and the sum of their latencies. */
   timed: number;
   latencySumMs: number;
 }
 
-export const emptyTally = (): Tally => ({ count: 0, failed: 0, slow: 0, timed: 0, latencySumMs: 0 });
+export const emptyTally = (): Tally => ({ count: 0, failed: 0, refused: 0, slow: 0, timed: 0, latencySumMs: 0 });
 
 export const minus = (one: Tally, other: Tally): Tally => ({
   count: one.count - other.count,
   failed: one.failed - other.failed,
+  refused: one.refused - other.refused,
   slow: one.slow - other.slow,
   timed: one.timed - other.timed,
   latencySumMs: Math.max(0, one.latencySumMs - other.latencySumMs),
 });
 
 export const failedShare = ({ count, failed }: Tally): number => (count === 0 ? 0 : failed / count);
+
+export const successShare = ({ count, failed, refused }: Tally): number =>
+  count === 0 ? 0 : (count - failed - refused) / count;
 
 export interface Figures {
   readonly windowMs: number;

@@ -55,6 +55,11 @@ export class Tries {
     return this.tried.size;
   }
 
+  /** Whether another member has had the request before the current attempt. Read it when the attempt begins. */
+  get isResent(): boolean {
+    return this.tried.size - this.unreached > 1;
+  }
+
   /** Null when nobody is left that is worth a try. */
   next(moment: Moment): Chosen | null {
     const chosen = this.findMember(moment);

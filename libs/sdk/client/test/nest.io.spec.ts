@@ -10,7 +10,7 @@ import {
   RpcException,
   Transport,
 } from '@nestjs/microservices';
-import { firstValueFrom, lastValueFrom, of, toArray } from 'rxjs';
+import { firstValueFrom, lastValueFrom, NEVER, of, startWith, tap, toArray } from 'rxjs';
 import { clientOf, closeAll, later } from '../testing/cluster.js';
 import { FakeWatchServer, memberAt } from '../testing/fake-watch-server.js';
 
@@ -35,6 +35,11 @@ async function serviceOn(port: number): Promise<{ service: INestMicroservice; se
     wait() {
       seen.push('wait');
       return new Promise(() => {});
+    }
+
+    @MessagePattern('invoice.follow')
+    follow() {
+      return NEVER.pipe(startWith('first'));
     }
 
     @EventPattern('invoice.paid')
@@ -101,3 +106,19 @@ test('a microservice without HTTP is reached at the address that it announces', 
   expect(await firstValueFrom(client.send('invoice.get', 7))).toEqual({ id: 7, port });
   await expect(clientOf(watchServer.url).service('billing').fetch('/')).rejects.toMatchObject({ code: 'NO_MEMBER' });
 });
+
+test('DOWN ends an unanswered message and a stream of answers that has fallen silent', async () => {
+  const port = await freePort();
+  const { seen } = await serviceOn(port);
+  const facts = { httpUrl: null, tags: { 'rpc-url': `tcp://127.0.0.1:${port}` } };
+  const watchServer = await FakeWatchServer.start([memberAt('http://127.0.0.1:1', facts)]);
+  later(() => watchServer.close());
+  const client = clientOf(watchServer.url).service('billing').nestClient(ClientTCP, {});
+  later(() => client.close());
+  const waiting = failureOf(firstValueFrom(client.send('invoice.wait', {})));
+  const following = failureOf(lastValueFrom(client.send('invoice.follow', {}).pipe(tap((line) => seen.push(line)))));
+  await until('both are under way', () => seen.length === 2);
+  watchServer.set([memberAt('http://127.0.0.1:1', { ...facts, status: 'DOWN' })]);
+  expect(await waiting).toMatchObject({ code: 'MEMBER_FAILED', message: expect.stringContaining('did not answer') });
+  expect(await following).toMatchObject({ code: 'MEMBER_FAILED', message: expect.stringContaining('did not finish') });
+}, 20_000);

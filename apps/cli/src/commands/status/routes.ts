@@ -32,6 +32,7 @@ interface Member {
   /** Answers with 5xx. Absent from older gateways. */
   readonly errors?: number;
   readonly trouble?: string | null;
+  readonly isThrottling?: boolean;
   readonly unreachable: number;
   readonly broken: number;
   readonly silent: number;
@@ -82,7 +83,8 @@ export async function runRoutes(context: CliContext, options: ClusterOptions): P
       ],
       members.map((member) => {
         const failed = member.unreachable + member.broken + member.silent + (member.errors ?? 0);
-        const use = member.trouble ? `${member.tier} (${member.trouble})` : member.tier;
+        const trouble = member.trouble ?? (member.isThrottling === true ? 'answers 429' : null);
+        const use = trouble ? `${member.tier} (${trouble})` : member.tier;
         const { lastFault } = member;
         return [
           member.nodeId,

@@ -11,6 +11,7 @@ import type { RetryPolicy } from '@muster/routing';
 import type { Connections } from '../http/connections.js';
 import type { Body } from './body.js';
 import type { AttemptResult, Carrier, Doubt, Running } from './carrier.js';
+import { cutOff } from './refusals.js';
 import { pathAt } from './target.js';
 
 export interface Outgoing {
@@ -35,6 +36,7 @@ export const httpCarrier = (
   begin: (instance, onHead) =>
     new Attempt({
       outgoing: { ...outgoing, path: pathAt(instance, outgoing.path) },
+      nodeId: instance.nodeId,
       url: instance.url,
       connections,
       onHead,
@@ -43,6 +45,7 @@ export const httpCarrier = (
 
 interface AttemptOptions {
   readonly outgoing: Outgoing;
+  readonly nodeId: string;
   /** Where the instance answers. */
   readonly url: string;
   readonly connections: Connections;
@@ -67,6 +70,9 @@ const PAUSE_MS_MAX = 300_000;
 export class Attempt implements Running<HttpAnswer> {
   readonly result: Promise<AttemptResult<HttpAnswer>>;
   wasSent = false;
+  streamEnd: Promise<void> | null = null;
+  /** The answer, if it was handed over as a stream. */
+  private stream: IncomingMessage | null = null;
   private readonly request: ClientRequest;
   private settle: (result: AttemptResult<HttpAnswer>) => void = () => {};
   private isSettled = false;
@@ -104,6 +110,18 @@ export class Attempt implements Running<HttpAnswer> {
     this.request.destroy();
   }
 
+  progress(): number | null {
+    if (this.stream !== null && (this.stream.readableLength > 0 || this.stream.complete)) return null;
+    const { socket } = this.request;
+    return socket === null ? 0 : socket.bytesRead + socket.bytesWritten;
+  }
+
+  cut(fault: string): void {
+    if (this.stream !== null) return void this.stream.destroy(cutOff(this.options.nodeId, fault));
+    this.finish({ kind: 'failed', wasSent: this.wasSent, fault });
+    this.request.destroy();
+  }
+
   private connecting(socket: Socket & { readonly secureConnecting?: boolean }): void {
     const isOpen = !socket.connecting && socket.secureConnecting !== true;
     if (this.request.reusedSocket || isOpen) return this.connected();
@@ -132,6 +150,8 @@ export class Attempt implements Running<HttpAnswer> {
     if (this.isSettled) return void answer.destroy();
     if (!isShort(this.options.outgoing.method, answer)) {
       answer.setTimeout(PAUSE_MS_MAX, () => answer.destroy(new Error(`the answer paused for ${PAUSE_MS_MAX} ms`)));
+      this.stream = answer;
+      this.streamEnd = new Promise((resolve) => answer.once('close', resolve));
       return this.finish({ kind: 'answered', answer: { head: answer, body: answer } });
     }
     const pieces: Buffer[] = [];

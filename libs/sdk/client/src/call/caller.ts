@@ -13,6 +13,8 @@ import {
   TIERS,
   Tries,
   PendingAttempts,
+  TRANSFER_CHECK_MS,
+  Transfers,
   VIEW_CURRENT_MS,
 } from '@muster/routing';
 import type { Settings } from '../options.js';
@@ -52,6 +54,8 @@ export interface CallerOptions {
 export class Caller {
   private readonly services = new Services();
   private readonly waiting = new PendingAttempts();
+  private readonly transfers = new Transfers();
+  private strandedTimer: NodeJS.Timeout | undefined;
   private lookout: NodeJS.Timeout | null = null;
   private polledMs = 0;
   private doubtsItselfUntilMs = 0;
@@ -65,6 +69,18 @@ export class Caller {
     for (const callee of this.awaitedUntilMs.keys())
       if (this.usable(callee).length > 0) this.awaitedUntilMs.delete(callee);
     if (!this.waiting.isEmpty) this.waiting.update([...view.members.values()], view.braked);
+    this.transfers.update(view.members.values());
+    this.watchStranded();
+  }
+
+  /** The timer runs only while an instance that is DOWN has transfers. */
+  private watchStranded(): void {
+    if (this.strandedTimer !== undefined || !this.transfers.hasStranded) return;
+    this.strandedTimer = setTimeout(() => {
+      this.strandedTimer = undefined;
+      this.transfers.check();
+      this.watchStranded();
+    }, TRANSFER_CHECK_MS).unref();
   }
 
   private moment(): Moment {
@@ -199,6 +215,7 @@ export class Caller {
     const { route, instance, chosen, carrier, limits } = plan;
     const { nodeId, incarnation } = chosen;
     const { router } = route;
+    const { isResent } = plan.tries;
     const startedMs = performance.now();
     let status = 200;
     const onHead = (given = 200): void => {
@@ -210,9 +227,12 @@ export class Caller {
     router.started(nodeId, startedMs);
     limits.hold(attempt);
     const release = this.watch(plan, attempt);
+    const forgetTransfer = this.transfers.add(chosen, attempt);
     const result = await attempt.result;
     release();
-    router.finished({ nodeId, incarnation, nowMs: performance.now(), outcome: outcomeOf(result), status });
+    if (attempt.streamEnd === null) forgetTransfer();
+    else void attempt.streamEnd.then(forgetTransfer);
+    router.finished({ nodeId, incarnation, nowMs: performance.now(), outcome: outcomeOf(result), status, isResent });
     return { result, status };
   }
 

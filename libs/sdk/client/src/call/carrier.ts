@@ -2,7 +2,7 @@
  * The transport of one request: the client's own HTTP, or a library of the application. `Caller` picks instances and
  * retries for all transports.
  */
-import type { RetryPolicy } from '@muster/routing';
+import type { RetryPolicy, Transfer } from '@muster/routing';
 import type { Instance } from '../view/instance.js';
 
 export interface Carrier<T> {
@@ -20,8 +20,10 @@ export interface Carrier<T> {
 }
 
 /** One attempt under way. */
-export interface Running<T> {
+export interface Running<T> extends Transfer {
   readonly result: Promise<AttemptResult<T>>;
+  /** Read after the result. Resolves when an answer that is still arriving has ended; null if nothing more arrives. */
+  readonly streamEnd: Promise<void> | null;
   /** The request had begun to go out: the instance may act on it. */
   readonly wasSent: boolean;
   /** Does nothing once there is a result. */

@@ -18,6 +18,10 @@ export function unanswered(service: string, count: number, nodeId: string, last:
   return new ClientError('NO_MEMBER', `${who} be reached (${nodeId}: ${fault})`);
 }
 
+/** For the reader of an answer that had begun. */
+export const cutOff = (nodeId: string, fault: string): ClientError =>
+  new ClientError('MEMBER_FAILED', `${nodeId} did not finish its answer (${fault}).`);
+
 export const late = (nodeId: string, result: Failure, timeoutMs: number): ClientError =>
   new ClientError('MEMBER_TIMEOUT', `${nodeId} did not answer within ${timeoutMs} ms.${warningFor(result)}`);
 

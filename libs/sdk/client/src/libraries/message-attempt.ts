@@ -1,5 +1,6 @@
 /** One message of NestJS on its way to one instance, over a connection that is shared by all messages to it. */
 import type { AttemptResult, Doubt, Running } from '../call/carrier.js';
+import { cutOff } from '../call/refusals.js';
 
 export interface MessageAnswer {
   readonly err?: unknown;
@@ -20,6 +21,7 @@ export interface MessageClient {
 export type Deliver = (client: MessageClient, onAnswer: OnAnswer) => () => void;
 
 export interface MessageAttemptOptions {
+  readonly nodeId: string;
   readonly client: MessageClient;
   readonly deliver: Deliver;
   /** Called for each answer of the instance. */
@@ -35,6 +37,9 @@ const LOST = 'Connection closed';
 export class MessageAttempt implements Running<true> {
   readonly result: Promise<AttemptResult<true>>;
   wasSent = false;
+  streamEnd: Promise<void> | null = null;
+  private endStream = (): void => {};
+  private answerCount = 0;
   private settle: (result: AttemptResult<true>) => void = () => {};
   private state: 'running' | 'answered' | 'over' = 'running';
   private forget = (): void => {};
@@ -63,9 +68,21 @@ export class MessageAttempt implements Running<true> {
     this.settle({ kind: 'called-off', wasSent: this.wasSent, isFault, fault });
   }
 
+  progress(): number {
+    return this.answerCount;
+  }
+
+  cut(fault: string): void {
+    const hasAnswered = this.state === 'answered';
+    this.failed(fault);
+    this.end();
+    if (hasAnswered) this.options.onAnswer({ err: cutOff(this.options.nodeId, fault) });
+  }
+
   /** Stops listening for answers. */
   end(): void {
     this.state = 'over';
+    this.endStream();
     this.forget();
   }
 
@@ -81,9 +98,12 @@ export class MessageAttempt implements Running<true> {
     if (this.state === 'running') {
       if (answer.err instanceof Error && answer.err.message === LOST) return this.failed('the connection was lost');
       this.state = 'answered';
+      this.streamEnd = new Promise((resolve) => (this.endStream = resolve));
       this.options.onHead();
       this.settle({ kind: 'answered', answer: true });
     }
+    this.answerCount += 1;
+    if (answer.isDisposed === true || answer.err !== undefined) this.endStream();
     this.options.onAnswer(answer);
   }
 

@@ -42,7 +42,7 @@ export function nestClientOf<C extends TcpClientClass>(
     let latest: MessageAttempt | null = null;
     const begin = (instance: Instance, onHead: () => void): MessageAttempt => {
       const client = connections.to(instance, caller.instancesOf(callee.service));
-      return (latest = new MessageAttempt({ client, deliver, onAnswer, onHead }));
+      return (latest = new MessageAttempt({ nodeId: instance.nodeId, client, deliver, onAnswer, onHead }));
     };
     // A message may not be idempotent, so it is retried only if it was not sent.
     const carrier = { method: 'POST', isMessage: true, isBodyUsed: () => false, begin };
@@ -68,7 +68,7 @@ export function nestClientOf<C extends TcpClientClass>(
     override dispatchEvent(packet: object): Promise<void> {
       const deliver: Deliver = (client, respond) => {
         client.dispatchEvent(packet).then(
-          () => respond({}),
+          () => respond({ isDisposed: true }),
           (err: unknown) => respond({ err }),
         );
         return () => {};

@@ -61,23 +61,33 @@ async function send(callee: Callee, request: Intercepted, { caller, timeoutMs }:
 }
 
 function carrierOf(dispatch: Dispatch, options: DispatchOptions): Carrier<Exchange> {
-  let isBodyUsed = false;
-  const body = isOnce(options.body) ? whenRead(options.body, () => (isBodyUsed = true)) : options.body;
+  let readCount = 0;
+  const body = isOnce(options.body) ? whenRead(options.body, () => (readCount += 1)) : options.body;
   return {
     method: options.method,
     policy: options,
     discard: (exchange) => exchange.discard(),
-    isBodyUsed: () => isBodyUsed,
+    isBodyUsed: () => readCount > 0,
     begin: (instance, onHead) =>
-      new Exchange(dispatch, { ...options, body, origin: instance.url, path: pathAt(instance, options.path) }, onHead),
+      new Exchange(
+        dispatch,
+        { ...options, body, origin: instance.url, path: pathAt(instance, options.path) },
+        { nodeId: instance.nodeId, onHead, countUploaded: () => readCount },
+      ),
   };
 }
 
-/** Hides a stream until undici reads it, because undici would destroy it if connecting fails. */
+/**
+ * Hides a stream until undici reads it, because undici would destroy it if connecting fails. `onRead` is called when
+ * reading begins, and for each piece.
+ */
 const whenRead = (body: AsyncIterable<unknown>, onRead: () => void): AsyncIterable<unknown> => ({
-  [Symbol.asyncIterator]() {
+  async *[Symbol.asyncIterator]() {
     onRead();
-    return body[Symbol.asyncIterator]();
+    for await (const piece of body) {
+      onRead();
+      yield piece;
+    }
   },
 });
 

@@ -1,0 +1,78 @@
+/** Draws two members by weight, and takes the one that is likely to serve the request sooner. */
+import type { Candidate } from './candidate.js';
+import type { Random, RoutingConfig } from './config.js';
+import type { MemberRecord } from './member-record.js';
+
+export interface Weighted {
+  readonly candidate: Candidate;
+  readonly record: MemberRecord;
+  /** The weight without slow start. */
+  readonly capacity: number;
+  readonly weight: number;
+}
+
+interface Occasion {
+  readonly nowMs: number;
+  /** The connection is long-lived, so other such connections count as work. */
+  readonly isLasting: boolean;
+  /** The share of the service's members that are left out of this choice. 0..1. */
+  readonly avoidedShare: number;
+}
+
+const DRAW_STEPS = 2 ** 30;
+/** A member succeeds less than another if its share of successes is below this fraction of the other's. */
+const SUCCESS_RATIO_MIN = 0.9;
+
+/** Returns a number from 0 to below 1. */
+export const drawFraction = (random: Random): number => random.nextInt(DRAW_STEPS) / DRAW_STEPS;
+
+/** Equal load leaves the first draw in place, so an idle cluster is used in proportion to weight. */
+export function drawTwo(
+  members: readonly Weighted[],
+  occasion: Occasion,
+  random: Random,
+  config: RoutingConfig,
+): Candidate | null {
+  const first = drawOne(members, random);
+  if (first === null) return null;
+  const second = drawOne(members, random, first);
+  if (second === null) return first.candidate;
+  const { nowMs, avoidedShare } = occasion;
+  // A member that refuses or fails at once always looks idle and fast. It gets no more than round robin would give it:
+  // it never wins as the second draw, and it passes on what it would inherit from members that are avoided.
+  if (succeedsLess(second, first, nowMs)) return first.candidate;
+  const isPassedOn = avoidedShare > 0 && succeedsLess(first, second, nowMs) && drawFraction(random) < avoidedShare;
+  return isPassedOn || isSooner(second, first, occasion, config) ? second.candidate : first.candidate;
+}
+
+function succeedsLess(member: Weighted, rival: Weighted, nowMs: number): boolean {
+  const ownShare = member.record.results.answers.unsuccessfulShare(nowMs);
+  if (ownShare === 0) return false;
+  return 1 - ownShare < SUCCESS_RATIO_MIN * (1 - rival.record.results.answers.unsuccessfulShare(nowMs));
+}
+
+function isSooner(member: Weighted, rival: Weighted, { nowMs, isLasting }: Occasion, config: RoutingConfig): boolean {
+  const workPerWeight = ({ record, weight }: Weighted): number =>
+    (record.inflight + (isLasting ? record.lasting : 0)) / weight;
+  const delayMs = member.record.delayMs(nowMs, config);
+  const rivalDelayMs = rival.record.delayMs(nowMs, config);
+  const areDelaysAlike = Math.max(delayMs, rivalDelayMs) <= Math.min(delayMs, rivalDelayMs) * config.latencyRatioMin;
+  if (areDelaysAlike) return workPerWeight(member) < workPerWeight(rival);
+  // Each request in flight adds the member's delay to the expected wait.
+  return (workPerWeight(member) + 1) * delayMs < (workPerWeight(rival) + 1) * rivalDelayMs;
+}
+
+/** Returns a weighted random member other than `except`, or null if there is none. */
+function drawOne(members: readonly Weighted[], random: Random, except: Weighted | null = null): Weighted | null {
+  let total = 0;
+  for (const member of members) if (member !== except) total += member.weight;
+  let point = drawFraction(random) * total;
+  let last: Weighted | null = null;
+  for (const member of members) {
+    if (member === except) continue;
+    point -= member.weight;
+    if (point < 0) return member;
+    last = member;
+  }
+  return last;
+}

@@ -1,0 +1,30 @@
+/** What must hold for every mix, in comparison to round robin. */
+import { drawMix, type Mix } from './mix.js';
+import { playMix } from './play-mix.js';
+
+/** The router draws at random, so it may complete this share of the good requests less than round robin. */
+const LOSS_MAX = 0.05;
+/** A healthy member's good requests may differ by this share from the mean of the healthy members. */
+const IMBALANCE_MAX = 0.5;
+
+/** Returns one line for each property that the mix of a seed breaks. */
+export function listBrokenProperties(seed: number): string[] {
+  const mix = drawMix(seed);
+  const routed = playMix(mix, 'router');
+  const inTurn = playMix(mix, 'round-robin');
+  const broken: string[] = [];
+  if (inTurn.completedCount - routed.completedCount > LOSS_MAX * routed.goodCount)
+    broken.push(`the router completes ${routed.completedCount} requests, and round robin ${inTurn.completedCount}`);
+  const healthyLoads = routed.goodByMember.filter((_, index) => mix.members[index]?.behaviour === 'healthy');
+  const meanLoad = healthyLoads.reduce((sum, load) => sum + load, 0) / healthyLoads.length;
+  if (healthyLoads.some((load) => Math.abs(load - meanLoad) > IMBALANCE_MAX * meanLoad))
+    broken.push(`healthy members get ${healthyLoads.join(', ')} requests`);
+  for (const index of routed.named)
+    if (neverFails(mix, index)) broken.push(`member ${index} is named, although it never fails and is not slow`);
+  return broken.map((line) => `seed ${seed}: ${line}, in ${JSON.stringify(mix)}`);
+}
+
+function neverFails({ members, badKind, badShare }: Mix, index: number): boolean {
+  const hasFailingRequests = badShare > 0 && (badKind === 'error' || badKind === 'drop');
+  return !hasFailingRequests && ['healthy', 'refusing', 'throttling'].includes(members[index]?.behaviour ?? '');
+}
