@@ -20,7 +20,7 @@ export interface Carrier<T> {
 }
 
 /** One attempt under way. */
-export interface Running<T> extends Transfer {
+export interface Running<T> {
   readonly result: Promise<AttemptResult<T>>;
   /** Read after the result. Resolves when an answer that is still arriving has ended; null if nothing more arrives. */
   readonly streamEnd: Promise<void> | null;
@@ -28,6 +28,9 @@ export interface Running<T> extends Transfer {
   readonly wasSent: boolean;
   /** Does nothing once there is a result. */
   callOff(doubt: Doubt): void;
+  readonly progress: Transfer['progress'];
+  /** Unlike `callOff`, it also ends an answer that has begun. */
+  readonly cut: Transfer['cut'];
 }
 
 /** Why an attempt is cancelled. `isFault`: this client itself saw the instance fail. */
