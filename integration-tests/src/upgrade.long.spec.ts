@@ -30,8 +30,8 @@ const TEST_MS = 600_000;
 const ELECTION_MS = 500;
 /** Each release with the state version that it reads, and its words for a newer store, if there is one. */
 const RELEASES = [
-  [FIRST_RELEASE, 1, 'it has format 4, this build reads format 1: start the build that wrote it'],
-  [SECOND_RELEASE, 2, 'the agreed state has version 4, and this release reads it up to version 2'],
+  [FIRST_RELEASE, 1, 'it has format 5, this build reads format 1: start the build that wrote it'],
+  [SECOND_RELEASE, 2, 'the agreed state has version 5, and this release reads it up to version 2'],
   [THIRD_RELEASE, 4, null],
   [FOURTH_RELEASE, 4, null],
   [FIFTH_RELEASE, 4, null],
@@ -190,7 +190,7 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
           await fleet.group.start(seat);
           await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
           expect(seat.output).toContain(refusal);
-          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 4');
+          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 5');
         });
         await upgraded(seat);
       },

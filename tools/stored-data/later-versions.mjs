@@ -1,7 +1,8 @@
-/** What state versions 3 and 4 add: the mark `failing`, checked members, problems, and leases. */
+/** What state versions 3 to 5 add: the mark `failing`, checked members, problems, leases, and taken addresses. */
 import { profileOf } from './membership.mjs';
 
 const HOUR_MS = 3_600_000;
+const ADDRESSES_FROM = 5;
 const CHECK = {
   intervalMs: 5000,
   timeoutMs: 2000,
@@ -19,6 +20,16 @@ export function liveOn(log, proposer, name) {
   registrations(proposer, name);
   problems(proposer, name);
   leases(log, proposer, name);
+  if (log.release.versionMax >= ADDRESSES_FROM) addresses(proposer, name);
+}
+
+/** Two services die behind one address, and a third takes it. */
+function addresses(proposer, name) {
+  const httpUrl = `http://${name}.example:3000`;
+  const sharing = ['billing', 'search'];
+  for (const service of sharing) proposer.healthy(`${name}-${service}`, { service, httpUrl });
+  for (const service of sharing) proposer.judge(`${name}-${service}`, 'down', { silenceMs: 0, failure: 'crashed' });
+  proposer.healthy(`${name}-admin`, { service: 'admin', httpUrl });
 }
 
 function marks(proposer, name) {

@@ -397,7 +397,7 @@ describe('a saved state', () => {
     });
     expect(await restore(5)).toMatchObject({
       code: 400,
-      body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 4: restore it with') },
+      body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 5: restore it with') },
     });
     for (const nodeId of ['c1', 'c2', 'c3']) at(nodeId).cluster.membership.raise(2);
     expect(await restore(2)).toMatchObject({ code: 200, body: { members: 1 } });

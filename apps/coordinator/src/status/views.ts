@@ -238,6 +238,7 @@ export class Views {
       marks: record.marks,
       ...(record.failing === undefined ? {} : { failing: record.failing }),
       ...(record.isReplaced === undefined ? {} : { isReplaced: record.isReplaced }),
+      ...(record.addressTakenBy === undefined ? {} : { addressTakenBy: record.addressTakenBy }),
       ...(record.checked === undefined ? {} : { checked: record.checked }),
       changedAtUnixMs: record.changedAtUnixMs,
       index: record.index,

@@ -63,8 +63,8 @@ test('one that was founded with an older build is raised by order, once each mem
   await until('all know where c is now', () =>
     [...all.running.values()].every(({ group }) => group.status().peers.some(({ httpUrl }) => httpUrl === door.url)),
   );
-  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 1, stateVersion: 4 });
-  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 4, stateVersion: 4 });
+  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 1, stateVersion: 5 });
+  expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 5, stateVersion: 5 });
   await allHave(4);
 });
 
@@ -75,7 +75,7 @@ test('an older build does not start on the store of a newer state, says what to 
   await all.stop('c');
   const before = readFileSync(all.storeOf('c'));
   await expect(all.start('c', OLD)).rejects.toThrow(
-    /raft\.db cannot be opened: the agreed state has version 4, and this release reads it up to version 1: start the newer release again/,
+    /raft\.db cannot be opened: the agreed state has version 5, and this release reads it up to version 1: start the newer release again/,
   );
   expect(readFileSync(all.storeOf('c')).equals(before)).toBe(true);
   const back = await all.start('c');
@@ -86,7 +86,7 @@ test('an older build does not start on the store of a newer state, says what to 
 test('an older build is not taken into a group with a newer state, and both sides say why', async () => {
   await three([]);
   await allHave(4);
-  const reason = "'d' reads the agreed state up to version 1, and the group has version 4";
+  const reason = "'d' reads the agreed state up to version 1, and the group has version 5";
   const d = await all.start('d', OLD);
   await until('it says so', () => d.group.status().detail.includes(reason));
   const leader = await all.leader();

@@ -3,6 +3,7 @@
  * proposal, or the reason why one is withheld, or neither if nothing needs to change.
  */
 import { HOLDS_FROM, isGone } from '@muster/membership';
+import { whyChecksAreVoid } from './checked.js';
 import { decide, decideMark, type Proposal } from './decide.js';
 import type { Now } from './input.js';
 import type { KnownFacts } from './known-facts.js';
@@ -45,6 +46,11 @@ export function assess(
   const proposal =
     mark ?? decide({ member, observation, finding, isBelieved: !isDamped && !isLateBeat && !isUnsteady });
   if (proposal !== null) return { proposal, withheld: null };
+  const whyVoid = whyChecksAreVoid(member);
+  if (whyVoid !== null) {
+    const detail = `${whyVoid}: its checks count again once it is registered again`;
+    return { proposal, withheld: { cause: 'unconfirmed', detail, isRoutine: true } };
+  }
   if (finding.kind === 'well') {
     const isKept = (isDamped || isUnsteady) && decide({ member, observation, finding, isBelieved: true }) !== null;
     if (!isKept) return { proposal, withheld: null };

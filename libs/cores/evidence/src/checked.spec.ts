@@ -90,3 +90,62 @@ test('it is deregistered once it has been DOWN for removeAfterMs', () => {
   expect(until(world, 'web-1', 'LEFT', 120_000)).toBeGreaterThan(59_000);
   expect(recordOf(world)?.status).toBe('LEFT');
 });
+
+describe('another service at its address', () => {
+  function register(world: World, nodeId: string, service: string): void {
+    const request = registrationSchema.parse({ nodeId, service, address: 'http://web-1' });
+    const registered = registeredOf(request, { source: 'api', isAuthenticated: false });
+    world.apply({ kind: 'register', term: 1, atUnixMs: world.now.unixMs, reason: 'registered', ...registered });
+    read(world, nodeId, passing);
+  }
+
+  /** web-1 has just stopped answering. */
+  function afterLoss(contact: CheckReading['contact']): World {
+    const { world } = cluster();
+    world.membership.raise(5);
+    read(world, 'web-1', lost(contact));
+    world.runUntil(world.nowMs + 1000);
+    return world;
+  }
+
+  /** The statuses of web-1 while its check passes for 40 s. */
+  function statusesWhilePassing(world: World): string[] {
+    const statuses = Array.from({ length: 40 }, () => {
+      read(world, 'web-1', passing);
+      world.runUntil(world.nowMs + 1000);
+      return world.status('web-1');
+    });
+    return [...new Set(statuses)];
+  }
+
+  test.each(['refused', 'silent'] as const)('keeps it DOWN after a %s check, until it registers again', (contact) => {
+    const world = afterLoss(contact);
+    register(world, 'admin-1', 'admin');
+    expect(statusesWhilePassing(world)).toEqual(['DOWN']);
+    expect(world.observer.why('web-1', world.now)?.withheld).toContain('its address now belongs to admin-1');
+    register(world, 'web-1', 'web');
+    expect(statusesWhilePassing(world).at(-1)).toBe('HEALTHY');
+  });
+
+  test.each(['refused', 'silent'] as const)(
+    'ends at once a return from a %s check that it caused before it joined',
+    (contact) => {
+      const world = afterLoss(contact);
+      read(world, 'web-1', passing);
+      world.runUntil(world.nowMs + 2000);
+      expect(['JOINING', 'HEALTHY']).toContain(world.status('web-1'));
+      register(world, 'admin-1', 'admin');
+      expect(until(world, 'web-1', 'DOWN', 5000)).toBeLessThan(300);
+      expect(statusesWhilePassing(world)).toEqual(['DOWN']);
+    },
+  );
+
+  test('holds it back only while it lives, and its last answers do not count afterwards', () => {
+    const world = afterLoss('refused');
+    register(world, 'admin-1', 'admin');
+    statusesWhilePassing(world);
+    read(world, 'admin-1', lost('refused'));
+    expect(until(world, 'web-1', 'JOINING', 4000)).toBe(Infinity);
+    expect(statusesWhilePassing(world).at(-1)).toBe('HEALTHY');
+  });
+});

@@ -4,7 +4,7 @@
  */
 import { type CheckReading, isUnanswered } from '@muster/checks';
 import type { Vitals } from '@muster/contracts';
-import type { Member } from '@muster/membership';
+import { isCheckedByUrl, type Member } from '@muster/membership';
 import type { NodeFacts } from './node-facts.js';
 import type { ObserverRules } from './rules.js';
 import { type Finding, type Observation, WELL } from './observation.js';
@@ -57,6 +57,13 @@ export function findingOfChecks(
     case 'silent':
       return { kind: 'silent', observers: [], reason: detail, withheld };
   }
+}
+
+/** Why the member's checks prove nothing, as another service answers them; null if they count. */
+export function whyChecksAreVoid(member: Member | undefined): string | null {
+  const taker = member?.record.addressTakenBy;
+  if (member === undefined || taker === undefined || !isCheckedByUrl(member)) return null;
+  return `its address now belongs to ${taker}, a member of another service`;
 }
 
 /** Whether it has been DOWN for as long as its registration allows. */

@@ -263,6 +263,9 @@ export class Facts {
       case 'updated': {
         const node = this.nodes.get(change.member.nodeId);
         if (node !== undefined) node.isProfileAgreed = false;
+        // Answers from the time in which its address was taken must not bring a checked member back.
+        if (node !== undefined && node.reading !== null && change.member.status === 'DOWN')
+          node.seq = this.options.membership.member(node.nodeId)?.seq ?? node.seq;
         return;
       }
       case 'brake':

@@ -1,5 +1,5 @@
 /** Collects what counts for or against one node, and has it judged. Changes nothing. */
-import { findingOfChecks } from './checked.js';
+import { findingOfChecks, whyChecksAreVoid } from './checked.js';
 import { gossipHoldMs, heldByGossip } from './gossip-evidence.js';
 import type { KnownInvestigation } from './investigation.js';
 import { type Evidence, judge } from './judge.js';
@@ -10,7 +10,7 @@ import { answeredOf } from './probe-history.js';
 import type { ObserverOptions } from './rules.js';
 import { type Finding, type Observation, WELL } from './observation.js';
 
-type Options = Pick<ObserverOptions, 'nodeId' | 'rules'>;
+type Options = Pick<ObserverOptions, 'nodeId' | 'rules' | 'membership'>;
 
 /** The current finding for one node. `observation` must be from the same moment. */
 export function findingOf(
@@ -21,7 +21,12 @@ export function findingOf(
   nowMs: number,
 ): Finding {
   if (node.nodeId === options.nodeId) return WELL;
-  if (node.reading !== null) return findingOfChecks(node.reading, observation, options.rules);
+  if (node.reading !== null) {
+    const reason = whyChecksAreVoid(options.membership.member(node.nodeId));
+    return reason === null
+      ? findingOfChecks(node.reading, observation, options.rules)
+      : { kind: 'crashed', observers: [], reason };
+  }
   const investigation = facts.investigations.get(node.nodeId);
   if (investigation === undefined && mainLoopStallMs(node, nowMs) === 0 && observation.stage === 'alive') return WELL;
   const finding = judge(evidenceAbout(node, observation, facts, options.nodeId, nowMs), options.rules, nowMs);

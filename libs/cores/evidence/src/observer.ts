@@ -253,6 +253,7 @@ export class Observer {
     const { membership } = this.options;
     const record = membership.member(node.nodeId)?.record;
     if (record?.incarnation !== node.incarnation || record.status !== node.health.grade) return false;
+    if (record.addressTakenBy !== undefined) return false;
     return isSameFault(record.failing ?? null, node.fault) || !hasMarks(membership);
   }
 
@@ -299,6 +300,10 @@ export class Observer {
   private changed(change: Change, now: Now): void {
     this.facts.changed(change, now.ms);
     if (change.kind === 'brake') this.refusals.clear();
+    if (change.kind === 'updated' && change.member.addressTakenBy !== undefined) {
+      const node = this.facts.nodes.get(change.member.nodeId);
+      if (node !== undefined && node.reading !== null) this.consider(node, now);
+    }
     if (change.kind === 'removed') {
       this.forget(change.nodeId);
       this.verdicts.forget(change.nodeId);

@@ -131,3 +131,15 @@ export interface PublishedCommand {
 }
 
 export type Command = SingleCommand | ManyCommand | PublishedCommand;
+
+/** Commands that remove a member from its brakes. */
+export const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set([
+  'join',
+  'clear',
+  'down',
+  'leave',
+  'left',
+  'evict',
+  'register',
+  'deregister',
+]);

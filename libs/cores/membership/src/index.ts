@@ -1,4 +1,5 @@
 export { accountOf, recordFactsOf } from './account.js';
+export { isCheckedByUrl } from './address-rule.js';
 export { type Change, type OfServices } from './change.js';
 export {
   type Command,

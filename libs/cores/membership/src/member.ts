@@ -43,6 +43,18 @@ export interface Member {
   readonly registration?: Registration;
   /** The member itself asked for its cordon, and may end it. */
   readonly isInMaintenance?: true;
+  /** Only for a member with an address. From state version 5 on. */
+  readonly tenancy?: Tenancy;
+}
+
+/** Since when, and with whom, a member has its address. */
+export interface Tenancy {
+  /** When it announced the address. Agreed time, milliseconds. */
+  readonly sinceMs: number;
+  /** Other services that were alive at the address together with its own. */
+  readonly sharedWith: readonly string[];
+  /** When its checks last ended a SUSPECT or DOWN. Agreed time, milliseconds. */
+  readonly returnedAtMs?: number;
 }
 
 /** The part of a registration that readers do not see: checks may hold secrets. */

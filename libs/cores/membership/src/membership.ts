@@ -4,20 +4,23 @@
  * log. The history is also the outbox: changes after the published cursor are still to be published.
  */
 import type { Brake } from '@muster/contracts';
+import { AddressBook } from './address-book.js';
+import { ADDRESS_RULE_FROM } from './address-rule.js';
 import { afterFailure } from './admission.js';
 import { AgreedClock } from './agreed-clock.js';
 import { Brakes, type Turn } from './brakes.js';
 import type { Change, OfServices, Unnumbered } from './change.js';
-import type {
-  BrakeCommand,
-  Command,
-  FailureClass,
-  MemberCommand,
-  NoteCommand,
-  OperatorCommand,
-  RegistrationCommand,
-  ReleaseCommand,
-  SingleCommand,
+import {
+  type BrakeCommand,
+  type Command,
+  type FailureClass,
+  LEAVES_BRAKE,
+  type MemberCommand,
+  type NoteCommand,
+  type OperatorCommand,
+  type RegistrationCommand,
+  type ReleaseCommand,
+  type SingleCommand,
 } from './command.js';
 import { HOLDS_FROM, unknownKindIn } from './command-versions.js';
 import { type DampingView, penaltyAt, reusableAtMs } from './damping.js';
@@ -44,20 +47,9 @@ export interface Entry {
 type ActionCommand = OperatorCommand | NoteCommand | RegistrationCommand;
 type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
-/** Commands that remove a member from its brakes. */
-const LEAVES_BRAKE: ReadonlySet<SingleCommand['kind']> = new Set([
-  'join',
-  'clear',
-  'down',
-  'leave',
-  'left',
-  'evict',
-  'register',
-  'deregister',
-]);
-
 export class Membership {
   private readonly members = new Map<string, Member>();
+  private readonly addresses = new AddressBook(this.members);
   private readonly services: ServiceTally;
   private readonly brakesHeld: Brakes;
   private readonly clock: AgreedClock;
@@ -73,7 +65,12 @@ export class Membership {
   private strengths = new Map<string, number>();
 
   /** `rules` hold until others are agreed; a snapshot brings its own. */
-  constructor(rules: MembershipRules, snapshot?: MembershipSnapshot | MembershipSnapshotV1) {
+  constructor(
+    rules: MembershipRules,
+    snapshot?: MembershipSnapshot | MembershipSnapshotV1,
+    /** The state version from which addresses can be taken. Lower it only where no replica applies the same entries. */
+    private readonly addressRuleFrom = ADDRESS_RULE_FROM,
+  ) {
     const state = snapshot === undefined ? undefined : upgraded(snapshot, rules);
     this.agreedRules = state?.rules ?? rules;
     this.brakesHeld = new Brakes(state?.brakes);
@@ -82,6 +79,7 @@ export class Membership {
     this.services = new ServiceTally(state?.members.map(({ record }) => record));
     if (state === undefined) return;
     for (const member of state.members) this.members.set(member.record.nodeId, member);
+    for (const member of state.members) this.addresses.replace(undefined, member);
     this.version = state.stateVersion ?? 1;
     this.rulesIndex = state.rulesIndex;
     this.lastIndex = state.index;
@@ -269,7 +267,22 @@ export class Membership {
     return { kind: 'noted' };
   }
 
+  /** Applies a command, and then what follows from it for the members at the same address. */
   private applyOne(command: SingleCommand, seenTerm: number, term: number): SingleOutcome {
+    if (!('nodeId' in command) || this.version < this.addressRuleFrom) return this.applyAlone(command, seenTerm, term);
+    const before = this.member(command.nodeId);
+    const outcome = this.applyAlone(command, seenTerm, term);
+    if (outcome.kind !== 'changed') return outcome;
+    const step = { command, before, after: this.member(command.nodeId), nowMs: this.clock.nowMs };
+    const updates = this.addresses.revisionsAfter(step).flatMap(({ member, reason }) => {
+      const record = reason === null ? member.record : { ...member.record, index: this.lastIndex, term };
+      this.members.set(record.nodeId, { ...member, record });
+      return reason === null ? [] : [this.number({ kind: 'updated', member: record, reason }, command.atUnixMs)];
+    });
+    return { ...outcome, also: [...outcome.also, ...updates] };
+  }
+
+  private applyAlone(command: SingleCommand, seenTerm: number, term: number): SingleOutcome {
     const stale = rejectIfStale(seenTerm, term);
     if (stale !== null) return stale;
     const { version } = this;
@@ -360,6 +373,7 @@ export class Membership {
   /** Sets or removes a member, and returns what that does to the state of services. */
   private store(nodeId: string, member: Member | undefined): OfServices {
     const services = this.services.replace(this.members.get(nodeId)?.record, member?.record);
+    this.addresses.replace(this.members.get(nodeId), member);
     if (member === undefined) this.members.delete(nodeId);
     else this.members.set(nodeId, member);
     return this.version < 3 || services.length === 0 ? {} : { services };

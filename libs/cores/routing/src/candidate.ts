@@ -8,6 +8,7 @@ import type { Failing, MemberMark, MemberStatusView } from '@muster/contracts';
 export type Candidate = Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'status' | 'healthScore' | 'zone'> & {
   readonly marks: readonly MemberMark[];
   readonly failing?: Pick<Failing, 'isOut'> | undefined;
+  readonly addressTakenBy?: string | undefined;
 };
 
 /**
@@ -34,9 +35,12 @@ export type Tier = (typeof TIERS)[number];
 const WEIGHT_MIN = 0.05;
 
 /**
- * Null for a member that has left and never gets a request. `isBraked`: a brake protects it from being declared dead.
+ * Null for a member that never gets a request: it has left, or its address leads to another service. `isBraked`: a brake
+ * protects it from being declared dead.
  */
-export function tierOf({ status, marks, failing }: Candidate, isBraked = false): Exclude<Tier, 'ejected'> | null {
+export function tierOf(candidate: Candidate, isBraked = false): Exclude<Tier, 'ejected'> | null {
+  const { status, marks, failing } = candidate;
+  if (hasLostAddress(candidate)) return null;
   switch (status) {
     case 'HEALTHY':
     case 'DEGRADED':
@@ -52,6 +56,10 @@ export function tierOf({ status, marks, failing }: Candidate, isBraked = false):
       return null;
   }
 }
+
+/** The status counts too, because an older gateway that keeps the members leaves the field on one that has recovered. */
+const hasLostAddress = ({ status, addressTakenBy }: Candidate): boolean =>
+  addressTakenBy !== undefined && (status === 'SUSPECT' || status === 'DOWN' || status === 'LEAVING');
 
 /** Of several marks the worst counts. */
 function tierOfMarks(marks: Candidate['marks']): 'leaving' | 'cordoned' | 'damped' | null {

@@ -71,7 +71,8 @@ export class AgreedMembers {
   }
 
   private applied(commands: readonly SingleCommand[]): { next: Membership; outcomes: readonly SingleOutcome[] } {
-    const next = new Membership(this.rules, this.current.snapshot());
+    // Only this gateway applies the entry, so the rule about addresses need not wait for a newer state version.
+    const next = new Membership(this.rules, this.current.snapshot(), this.current.stateVersion);
     if (commands.length === 0) return { next, outcomes: [] };
     const atUnixMs = commands[0]?.atUnixMs ?? 0;
     const command = { kind: 'many', term: TERM, atUnixMs, commands } as const;

@@ -69,6 +69,11 @@ export const memberRecordSchema = z.object({
    * The member is DOWN, and its service has as many HEALTHY members as before. From version 3 of the agreed state on.
    */
   isReplaced: z.boolean().optional(),
+  /**
+   * The node id of a newer member of another service that announces this member's address, while this one is out of
+   * service. From version 5 of the agreed state on.
+   */
+  addressTakenBy: nodeIdSchema.optional(),
   /** The member has no agent, and coordinators check it. From version 3 of the agreed state on. */
   checked: checkedSchema.optional(),
   /** Wall time of the change to this status, by the coordinator that proposed it. Milliseconds since 1970. */

@@ -20,6 +20,8 @@ export interface Instance {
   readonly marks: readonly MemberMark[];
   /** Present while it is alive and does not do its job. `isOut`: this client calls it only if no other is left. */
   readonly failing?: Pick<Failing, 'cause' | 'detail' | 'isOut'>;
+  /** The member of another service that has its address now. While this is set, the instance is not called. */
+  readonly addressTakenBy?: string;
 }
 
 /** The address that a member announced with the tag `rpc-url`; null if it has none with a port. */

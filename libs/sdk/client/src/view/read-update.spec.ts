@@ -60,3 +60,9 @@ test.each([
   const failing = { cause, detail: 'why', isOut, isTotal: true, sinceUnixMs: 1 };
   expect(read({ failing })).toMatchObject({ member: { failing: { cause, detail: 'why', isOut: isOutHere } } });
 });
+
+test('it is read who has taken the address of a member, so that the router leaves that member out', () => {
+  const taken = { ...member, status: 'SUSPECT', addressTakenBy: 'admin-1' };
+  const message = briefMessageSchema.parse({ kind: 'member', ...at, from: null, member: taken });
+  expect(readUpdate(JSON.stringify(message))).toMatchObject({ member: { addressTakenBy: 'admin-1' } });
+});

@@ -108,6 +108,7 @@ function readMember(value: unknown): Member | null {
     healthScore: count(healthScore),
     marks: list(marks).filter((mark): mark is MemberMark => typeof mark === 'string' && Object.hasOwn(MARKS, mark)),
     ...failingOf(asFields(from['failing'])),
+    ...(typeof from['addressTakenBy'] === 'string' && { addressTakenBy: from['addressTakenBy'] }),
   };
 }
 

@@ -1,0 +1,38 @@
+import { membershipRules, type SingleCommand } from '@muster/membership';
+import type { SharedStore } from '@muster/shared-store';
+import { AgreedMembers } from './agreed-members.js';
+
+/** A store of one value, for gateways that take turns. */
+function storeInMemory(): SharedStore {
+  let held: { value: string; version: string } | undefined;
+  const store: Pick<SharedStore, 'get' | 'put' | 'versionOf'> = {
+    get: () => Promise.resolve(held),
+    versionOf: () => Promise.resolve(held?.version),
+    put: (_, value) => {
+      held = { value, version: `${Number(held?.version ?? 0) + 1}` };
+      return Promise.resolve(held.version);
+    },
+  };
+  return store as SharedStore;
+}
+
+const about = (service: string, atUnixMs: number) =>
+  ({ nodeId: `${service}-1`, incarnation: 1, seq: 1, term: 1, atUnixMs, reason: 'seen' }) as const;
+
+function join(service: string, atUnixMs: number): SingleCommand {
+  const place = { zone: 'east', httpUrl: 'http://10.0.0.7:3000', probeUrl: null };
+  const profile = { service, tags: {}, resources: { cores: 1, memoryBytes: 1 }, ...place };
+  return { ...about(service, atUnixMs), kind: 'join', profile };
+}
+
+test('gateways agree that the address of a dead member is taken, and keep their state version', async () => {
+  const store = storeInMemory();
+  const gateway = () => new AgreedMembers(store, membershipRules({ stabilisationMs: 0 }), () => {});
+  const [first, second] = [gateway(), gateway()];
+  await first.propose(() => [join('billing', 1000)]);
+  await first.propose(() => [{ ...about('billing', 2000), kind: 'down', silenceMs: 0, failure: 'crashed' }]);
+  await second.propose(() => [join('admin', 3000)]);
+  await first.refresh();
+  expect(first.membership.member('billing-1')?.record.addressTakenBy).toBe('admin-1');
+  expect(first.membership.stateVersion).toBe(2);
+});
