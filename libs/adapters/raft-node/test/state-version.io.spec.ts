@@ -39,7 +39,7 @@ const hindrance = (): Promise<string> =>
 
 test('a group that is founded by builds that read the newest version begins with it', async () => {
   await three([]);
-  await allHave(4);
+  await allHave(5);
 });
 
 test('one that was founded with an older build is raised by order, once each member reads that', async () => {
@@ -65,12 +65,12 @@ test('one that was founded with an older build is raised by order, once each mem
   );
   expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 1, stateVersion: 5 });
   expect(await all.atLeader(({ group }) => group.upgrade())).toEqual({ from: 5, stateVersion: 5 });
-  await allHave(4);
+  await allHave(5);
 });
 
 test('an older build does not start on the store of a newer state, says what to start instead, and leaves it as it is', async () => {
   await three([]);
-  await allHave(4);
+  await allHave(5);
   await all.commit('x');
   await all.stop('c');
   const before = readFileSync(all.storeOf('c'));
@@ -85,7 +85,7 @@ test('an older build does not start on the store of a newer state, says what to 
 
 test('an older build is not taken into a group with a newer state, and both sides say why', async () => {
   await three([]);
-  await allHave(4);
+  await allHave(5);
   const reason = "'d' reads the agreed state up to version 1, and the group has version 5";
   const d = await all.start('d', OLD);
   await until('it says so', () => d.group.status().detail.includes(reason));

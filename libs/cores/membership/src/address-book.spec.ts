@@ -41,7 +41,7 @@ class Cluster {
   apply(draft: SingleCommand) {
     this.membership = new Membership(rules, JSON.parse(JSON.stringify(this.membership.snapshot())));
     const outcome = applying(this.membership).apply({ ...draft, atUnixMs: (this.nowUnixMs += 1000) });
-    expect(outcome).toMatchObject({ kind: 'changed' });
+    if (outcome.kind !== 'changed') throw new Error(`${draft.kind} changed nothing: ${JSON.stringify(outcome)}`);
     return changesOf(outcome);
   }
 

@@ -1,15 +1,15 @@
 import { membershipRules, type SingleCommand } from '@muster/membership';
-import type { SharedStore } from '@muster/shared-store';
+import type { SharedStore, StoredValue } from '@muster/shared-store';
 import { AgreedMembers } from './agreed-members.js';
 
 /** A store of one value, for gateways that take turns. */
 function storeInMemory(): SharedStore {
-  let held: { value: string; version: string } | undefined;
+  let held: StoredValue | undefined;
   const store: Pick<SharedStore, 'get' | 'put' | 'versionOf'> = {
     get: () => Promise.resolve(held),
     versionOf: () => Promise.resolve(held?.version),
     put: (_, value) => {
-      held = { value, version: `${Number(held?.version ?? 0) + 1}` };
+      held = { value, version: `${Number(held?.version ?? 0) + 1}`, ageMs: 0, ttlMs: null };
       return Promise.resolve(held.version);
     },
   };
