@@ -7,7 +7,8 @@ export const TEST_SUPPORT = 'test-support';
 
 /** The only imports within a floor. */
 const WITHIN_FLOOR = {
-  config: ['net'],
+  net: ['base'],
+  config: ['base', 'net'],
   'raft-group': ['raft'],
   history: ['membership'],
   checks: ['membership'],

@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { savedText } from '@muster/base';
 
 const FILE_NAME = 'secret';
 const SECRET_BYTES = 32;
@@ -16,7 +17,7 @@ export const secretFileOf = (home: string): string => join(home, FILE_NAME);
 /** Null if the file is unreadable or the secret is too short. */
 export function readSecret(home: string): string | null {
   try {
-    const secret = readFileSync(secretFileOf(home), 'utf8').trim();
+    const secret = savedText(readFileSync(secretFileOf(home))).trim();
     return secret.length < LENGTH_MIN ? null : secret;
   } catch {
     return null;

@@ -1,7 +1,7 @@
 /** Finds an operator's credentials, and asks for confirmation of irreversible actions. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { messageOf } from '@muster/base';
+import { messageOf, savedText } from '@muster/base';
 import { listedLines, variableOf } from '@muster/config';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
@@ -45,7 +45,7 @@ const firstSecret = (text: string): string => listedLines(text)[0]?.text ?? '';
 
 function fileText(cwd: string, option: string, file: string): string {
   try {
-    return readFileSync(resolve(cwd, file), 'utf8').trim();
+    return savedText(readFileSync(resolve(cwd, file))).trim();
   } catch (error) {
     throw new CliError(EXIT.usage, `${option} ${file} cannot be read: ${messageOf(error)}`);
   }

@@ -9,7 +9,7 @@ import { kafkaOptions, type KafkaSettings } from './service-bus.js';
 const plain: KafkaSettings = { prefix: '', compression: 'none' };
 const folder = mkdtempSync(join(tmpdir(), 'muster-secrets-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const fileWith = (content: string): string => {
+const fileWith = (content: string | Uint8Array): string => {
   const file = join(folder, 'secret');
   writeFileSync(file, content);
   return file;
@@ -33,6 +33,10 @@ describe('the settings of a service', () => {
     const { sasl } = kafkaOptions({ ...plain, username: 'muster', passwordFile });
     if (sasl?.mechanism !== 'plain' || typeof sasl.password !== 'function') throw new Error('no log-in by password');
     expect(sasl.password()).toBe('monday');
+    for (const saved of ['\uFEFFmonday\r\n', 'monday\r', Buffer.from('\uFEFFmonday\r\n', 'utf16le')]) {
+      fileWith(saved);
+      expect(sasl.password()).toBe('monday');
+    }
     fileWith('tuesday ');
     expect(sasl.password()).toBe('tuesday ');
   });

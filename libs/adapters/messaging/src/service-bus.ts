@@ -4,7 +4,7 @@
  * Secrets in files are read at every log-in, so that a new one needs no restart.
  */
 import { readFileSync } from 'node:fs';
-import type { Tracer } from '@muster/base';
+import { savedText, type Tracer } from '@muster/base';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { Registry } from 'prom-client';
 import { createMessageBus, parseBusUrl } from './create-message-bus.js';
@@ -92,7 +92,7 @@ function saslOf(settings: KafkaSettings): KafkaSasl | undefined {
 function secretIn(setting: string, file: string): () => string {
   const read = (): string => {
     try {
-      return readFileSync(file, 'utf8').replace(/\r?\n$/, '');
+      return savedText(readFileSync(file)).replace(/\n$/, '');
     } catch (error) {
       throw new Error(`${setting} cannot be read: ${(error as Error).message}`, { cause: error });
     }

@@ -3,6 +3,7 @@ export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
 export { isHarmlessWord } from './harmless-words.js';
 export { jsonIn } from './json-in.js';
 export { LogThrottle } from './log-throttle.js';
+export { savedText, withLineFeeds } from './saved-text.js';
 export { TickTimer, untilTickMs } from './shared-ticks.js';
 export { onTimers, sleepOn, systemTimers, type Timer, TIMERS, type Timers, timersIn } from './timers.js';
 export {

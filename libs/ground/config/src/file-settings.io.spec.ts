@@ -34,9 +34,18 @@ test.each([
     'through anchors',
     'x-slow: &slow { timeoutMs: 20000 }\nfailure: { <<: *slow }\ngossip.fanout: 4\nphi.threshold: 6\n',
   ],
+  ['with CR alone', CLEAN.replaceAll('\n', '\r')],
+  ['with CR alone, below a comment', `# Production\n${CLEAN}`.replaceAll('\n', '\r')],
   ...WIDE.map((bytes): [string, Uint8Array] => [`in UTF-16 that begins with ${bytes.toString('hex', 0, 2)}`, bytes]),
 ])('settings written %s are those of the clean form', (_, content) => {
   expect(load(content)).toEqual(load(CLEAN));
+});
+
+test('text that a caller has read itself may end its lines in CR alone, and faults name the right line', () => {
+  const loadText = (text: string): unknown =>
+    loadConfig(z.strictObject(sections), { env: { MUSTER_CONFIG: path }, readFile: () => text });
+  expect(loadText(`# Production\n${CLEAN}`.replaceAll('\n', '\r'))).toEqual(load(CLEAN));
+  expect(() => loadText('# Production\rphi:\r\tthreshold: 6\r')).toThrow('line 3: indent with blanks');
 });
 
 test('a service skips the sections of others below cluster, too', () => {

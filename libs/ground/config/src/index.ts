@@ -25,4 +25,4 @@ export { type ReadDocument, readDocument } from './read-document.js';
 export { WatchedText, type WatchedTextOptions } from './watched-text.js';
 export { withoutSecrets, withoutSecretsInProse } from './without-secrets.js';
 export { httpSection, LOG_SETTING_LEVELS, sections } from './sections.js';
-export { savedText } from './saved-text.js';
+export { savedText } from '@muster/base';

@@ -5,6 +5,7 @@
  * environment comes in, the file is read by the given function.
  */
 import { readFileSync } from 'node:fs';
+import { savedText } from '@muster/base';
 import type { z } from 'zod';
 import { ConfigError } from './config-error.js';
 import { didYouMean } from './did-you-mean.js';
@@ -15,7 +16,6 @@ import { isToolVariable, KNOWN_SECTIONS } from './known-names.js';
 import { choicesOf, envName, type Leaf, leavesOf, sectionsOf } from './leaf.js';
 import { filled } from './placeholders.js';
 import { RELATIONS } from './relations.js';
-import { savedText } from './saved-text.js';
 import { withoutNamedSecrets } from './without-secrets.js';
 import { ruleOf, shown } from './wording.js';
 import { readYaml } from './yaml-document.js';

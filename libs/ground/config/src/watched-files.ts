@@ -4,7 +4,7 @@
  */
 import { type BigIntStats, readFileSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
-import { savedText } from './saved-text.js';
+import { savedText } from '@muster/base';
 
 export interface WatchedFilesOptions<T> {
   readonly paths: readonly string[];

@@ -3,6 +3,7 @@
  * The parser's errors and warnings quote the text at fault, which may be a password, so none of them leaves this file.
  */
 import { createRequire } from 'node:module';
+import { withLineFeeds } from '@muster/base';
 import type { Document, ErrorCode, LineCounter } from 'yaml';
 
 export type ReadYaml =
@@ -40,7 +41,13 @@ export const yamlLibrary = (): typeof import('yaml') => createRequire(import.met
 export function readYaml(text: string, { isKnown = () => true, ...options }: Options = {}): ReadYaml {
   const yaml = yamlLibrary();
   const lines = new yaml.LineCounter();
-  const document = yaml.parseDocument(text, { ...options, lineCounter: lines, logLevel: 'error', merge: true });
+  // The parser takes no CR for a line break, so a comment in the first line would swallow the whole text.
+  const document = yaml.parseDocument(withLineFeeds(text), {
+    ...options,
+    lineCounter: lines,
+    logLevel: 'error',
+    merge: true,
+  });
   const faults = document.errors.length > 0 ? syntaxFaults(document) : swallowedValues(document);
   const problems = faults.map(([offset, rule]) => `line ${lines.linePos(offset).line}: ${rule}`);
   if (problems.length > 0) return { kind: 'unreadable', problems: [...new Set(problems)] };

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { SecureContext } from 'node:tls';
+import { savedText } from '@muster/base';
 
 export interface PemTexts {
   readonly ca?: string;
@@ -13,7 +14,7 @@ export interface PemTexts {
 export function readPem(path: string, setting: string): string {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = savedText(readFileSync(path));
   } catch (error) {
     throw new Error(`${setting} ${path} cannot be read: ${(error as Error).message}`, { cause: error });
   }

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openStore, type SharedStore } from '@muster/shared-store';
@@ -94,4 +94,12 @@ test('edits at the same time all last, and the file keeps its mode', async () =>
   const read = readUsers(readFileSync(path, 'utf8'));
   expect(read.kind === 'users' && read.users.map(({ name }) => name).toSorted()).toEqual(['a', 'b', 'c', 'd']);
   expect(statSync(path).mode & 0o777).toBe(0o600);
+});
+
+test('an edit keeps the users of a file that was saved in UTF-16', async () => {
+  const path = join(folder, 'wide-users');
+  const viewer = (name: string): User => ({ name, role: 'viewer', proof: digestOfKey(name) });
+  writeFileSync(path, `\uFEFF${withUser('', viewer('a')).replaceAll('\n', '\r\n')}`, 'utf16le');
+  await editUsers(path, (text) => withUser(text, viewer('b')));
+  expect(readUsers(readFileSync(path, 'utf8'))).toMatchObject({ kind: 'users', users: [viewer('a'), viewer('b')] });
 });

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { chmod, chown, mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { savedText } from '@muster/base';
 import { FileLock } from '@muster/sqlite-files';
 
 /** Longest wait for another editor's lock. Milliseconds. */
@@ -45,7 +46,7 @@ async function replace(path: string, text: string): Promise<void> {
 }
 
 export async function textOf(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+  return readFile(path).then(savedText, (error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return '';
     throw error;
   });

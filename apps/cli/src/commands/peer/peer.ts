@@ -1,7 +1,7 @@
 /** `muster peer`: runs a peer in a thread of this process, and shows what it says. */
 import { existsSync, readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { jsonIn, messageOf } from '@muster/base';
+import { jsonIn, messageOf, savedText } from '@muster/base';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { formatClock } from '../../terminal/layout.js';
@@ -113,7 +113,7 @@ function tagOf(text: string): readonly [name: string, value: string] {
 function readKeyring(file: string): string[] {
   let keys: unknown;
   try {
-    const text = readFileSync(file, 'utf8').trim();
+    const text = savedText(readFileSync(file)).trim();
     // The errors of `JSON.parse` would quote the keys.
     keys = text.startsWith('[') ? jsonIn(text) : text.split(/\s+/).filter((line) => line !== '');
   } catch (error) {

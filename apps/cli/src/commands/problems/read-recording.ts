@@ -68,9 +68,9 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string
   let rest = '';
   for await (const piece of bytes) {
     // Windows PowerShell writes UTF-16 for `>`.
-    decoder ??= new TextDecoder(piece[0] === 0xff ? 'utf-16le' : 'utf-8');
-    const lines = decoder.decode(piece, { stream: true }).split('\n');
-    lines[0] = rest + lines[0];
+    decoder ??= new TextDecoder(piece[0] === 0xff ? 'utf-16le' : piece[0] === 0xfe ? 'utf-16be' : 'utf-8');
+    // A CR at the end of a piece waits for the next one, which may begin with its LF.
+    const lines = (rest + decoder.decode(piece, { stream: true })).split(/\r\n|\r(?!$)|\n/);
     rest = lines.pop() ?? '';
     if (rest.length > LINE_LENGTH_MAX) throw new Error(`a line has over ${LINE_LENGTH_MAX} characters`);
     yield* lines;

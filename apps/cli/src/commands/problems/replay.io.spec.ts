@@ -22,6 +22,8 @@ function replay(content: string | Uint8Array, ...flags: string[]) {
 test.each([
   ['as it was saved', SAVED],
   ['unpacked', TEXT],
+  ['saved with CR alone', Buffer.from(TEXT.replaceAll('\n', '\r'))],
+  ['saved in UTF-16BE', Buffer.from(`\uFEFF${TEXT}`, 'utf16le').swap16()],
   ['unpacked by PowerShell', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
   ['from an editor on Windows', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}\r\n`],
 ])('a recording %s gives its messages', async (_, content) => {

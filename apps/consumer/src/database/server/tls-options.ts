@@ -1,6 +1,7 @@
 /** Turns what the URL asks of TLS into options of the driver; reads the certificates that it names. */
 import { readFileSync } from 'node:fs';
 import tls from 'node:tls';
+import { savedText } from '@muster/base';
 import type { Encryption, ServerUrl } from './server-url.js';
 
 type Ssl = boolean | tls.ConnectionOptions | undefined;
@@ -27,7 +28,7 @@ const authorities = (file: string): string | string[] =>
 
 function textOf(option: string, file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return savedText(readFileSync(file));
   } catch (cause) {
     throw new Error(
       `${option}=${file} in database.url cannot be read: ${cause instanceof Error ? cause.message : ''}`,

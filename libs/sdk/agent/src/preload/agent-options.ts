@@ -1,6 +1,6 @@
 /** Turns the settings of the preload into options of an agent: reads the files that they name, and finds coordinators. */
 import { readFileSync } from 'node:fs';
-import { messageOf } from '@muster/base';
+import { messageOf, savedText } from '@muster/base';
 import { discover } from '../lane/discovery.js';
 import { type PreloadedOptions, SEEDS } from '../identity/preloaded.js';
 import { safely } from '../hooks/guards.js';
@@ -55,7 +55,7 @@ function ownNamespace(): string | undefined {
 
 function textOf(variable: string, file: string | undefined): string | undefined {
   try {
-    return file === undefined ? undefined : readFileSync(file, 'utf8').trim() || undefined;
+    return file === undefined ? undefined : savedText(readFileSync(file)).trim() || undefined;
   } catch (error) {
     throw new Error(`${variable} cannot be read: ${messageOf(error)}`, { cause: error });
   }

@@ -53,6 +53,12 @@ test.each<[string, (bytes: Buffer) => Uint8Array | string, RegExp]>([
   ['lacks its last line', edited(/\{"sha256".*\n/, ''), /its end is missing/],
   ['was written twice', (bytes) => Buffer.concat([bytes, bytes]), /goes on after/],
   ['is of a later release', edited(/"v":1/, '"v":2'), /has format 2/],
+  ['got other line ends', edited(/\n/g, '\r\n'), /changed its encoding or line ends/],
+  [
+    'was unpacked by PowerShell',
+    (bytes) => Buffer.from(`\uFEFF${gunzipSync(bytes).toString()}`, 'utf16le'),
+    /changed its encoding or line ends/,
+  ],
   ['is plain text', () => 'hello, world', /is not a backup/],
   ['is another gzip file', () => gzipSync('hello'), /is not a backup/],
 ])('a file that %s is refused', async (_, change, message) => {

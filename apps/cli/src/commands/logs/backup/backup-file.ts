@@ -127,6 +127,8 @@ async function* linesOf(path: string): AsyncGenerator<string> {
   let rest: string | null = null;
   try {
     for await (const chunk of await textOf(path)) {
+      if (rest === null && isSavedByEditor(chunk))
+        throw damaged(path, 'an editor or shell has changed its encoding or line ends');
       if (rest === null && !BEGINNING.startsWith(chunk.slice(0, BEGINNING.length))) throw foreign(path);
       const lines = chunk.split('\n');
       lines[0] = (rest ?? '') + lines[0];
@@ -139,6 +141,12 @@ async function* linesOf(path: string): AsyncGenerator<string> {
     if (!code.startsWith('Z_')) throw new CliError(EXIT.usage, `${path} cannot be read: ${message}`);
     throw damaged(path, code === 'Z_BUF_ERROR' ? 'its end is missing' : `gzip reports "${message}"`);
   }
+}
+
+/** The checksum covers the exact bytes. A backup has no byte order mark, NUL or CR, because JSON escapes them. */
+function isSavedByEditor(firstChunk: string): boolean {
+  const asWritten = firstChunk.replaceAll(/^[\uFEFF\uFFFD]+|[\0\r]/g, '');
+  return asWritten !== firstChunk && asWritten.startsWith(BEGINNING);
 }
 
 /** Browsers and people unpack such files, so the gzip is optional. */

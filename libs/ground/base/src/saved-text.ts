@@ -1,11 +1,13 @@
 /**
  * Decodes a file that a person saved: UTF-8, or the UTF-16 that PowerShell and Notepad write, with or without a byte
- * order mark.
+ * order mark. Every line of the result ends in LF, whether it ended in LF, CRLF or CR.
  */
 
 export function savedText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  return withLineFeeds(new TextDecoder(encodingOf(bytes)).decode(bytes));
 }
+
+export const withLineFeeds = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 
 /** Without a byte order mark, the first character is taken to be ASCII, as in YAML 1.2, section 5.2. */
 function encodingOf([first, second]: Uint8Array): string {
