@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT, scratchFolder, Service, until } from '@muster/test-cluster';
+import { programOf, ROOT, scratchFolder, Service, until } from '@muster/test-cluster';
 import { SECURED_USERS, startSecuredKafka } from '@muster/test-servers';
 import { freePort } from '@muster/testing';
 import kafkajs, { type Admin } from 'kafkajs';
@@ -154,6 +154,36 @@ describe('services that have the rights of the manual', () => {
         const metrics = await (await fetch(`${urls['coordinator']}/metrics`)).text();
         return Number(/received_total\{lane="bus"\} (\d+)/.exec(metrics)?.[1]) > 10 ? true : undefined;
       });
+      for (const service of services) expect(await readiness(service)).toMatchObject({ status: 'ready' });
+    },
+    4 * START_MS,
+  );
+
+  test(
+    'have muster doctor report a deleted topic of members, and fill it once it is created again',
+    async () => {
+      const topic = `${PREFIX}cluster.membership`;
+      const runDoctor = async (): Promise<string> => {
+        const doctor = Service.start('doctor', [programOf('cli'), 'doctor', '--url', urls['coordinator'] ?? ''], {});
+        await doctor.succeeds(START_MS);
+        return doctor.output;
+      };
+      await admin.deleteTopics({ topics: [topic] });
+      await until('the report', START_MS, async () =>
+        (await runDoctor()).includes('cluster.membership is missing') ? true : undefined,
+      );
+      const command = await until('the command in the log', START_MS, () => {
+        const warning = running[0]?.output.split('\n').find((line) => line.includes('cannot be prepared'));
+        return Promise.resolve(/kafka-topics\.sh[^"]*/.exec(warning ?? '')?.[0]);
+      });
+      await createTopic(admin, command);
+      await until('all members in the topic', 60_000, async () => {
+        const [partition] = await admin.fetchTopicOffsets(topic);
+        return Number(partition?.high) >= services.length ? true : undefined;
+      });
+      await until('the report to end', START_MS, async () =>
+        (await runDoctor()).includes('is missing') ? undefined : true,
+      );
       for (const service of services) expect(await readiness(service)).toMatchObject({ status: 'ready' });
     },
     4 * START_MS,

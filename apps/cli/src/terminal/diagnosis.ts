@@ -36,6 +36,7 @@ export function diagnose(
     ...ofPorts(reports.filter(({ member }) => status.hasQuorum && isServing(member))),
     ...ofClocks(reports),
     ...ofDisks(reports),
+    ...ofMissingTopics(reports),
     ...ofTopics(reports),
     ...ofReplicas(reports),
     ...ofLag(reports),
@@ -201,6 +202,17 @@ function ofDisks(reports: readonly SelfReport[]): Finding[] {
       'disk',
       `${nodeId} has only ${formatBytes(value)} free`,
       'free space in its node.dataDir: it stops when the disk is full',
+    ),
+  );
+}
+
+function ofMissingTopics(reports: readonly SelfReport[]): Finding[] {
+  const missing = samplesIn(reports, 'messaging_topic_missing').filter(({ value }) => value > 0);
+  return [...Map.groupBy(missing, (sample) => labelOf(sample, 'topic'))].map(([topic, samples]) =>
+    wrong(
+      'topics',
+      `${topic} is missing, or hidden from ${nodesOf(samples)}`,
+      'create it with the command in the log of that service, or check its ACLs: docs/operating/kafka.md#topics',
     ),
   );
 }

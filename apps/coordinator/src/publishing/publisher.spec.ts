@@ -5,6 +5,8 @@ import {
   EVENTS_TOPIC,
   MEMBERSHIP_TOPIC,
   type OutgoingRecord,
+  type PartitionOffsets,
+  type TopicPartition,
 } from '@muster/contracts';
 import {
   type Command,
@@ -382,4 +384,52 @@ test('many changes go out in calls that fit one request to Kafka, and none follo
   await turns(20);
   expect([calls.length, failures(), cluster.membership.outboxLength]).toEqual([2, 1, 2000]);
   expect(Math.max(...calls)).toBeLessThan(600 * 1024);
+});
+
+/** A bus whose topic of members can be emptied, and that tells its offsets as Kafka does. */
+class BusWithOffsets extends MemoryBus {
+  canTellOffsets = true;
+  offsetReadCount = 0;
+
+  recreateMembershipTopic(): void {
+    const kept = this.published.filter(({ topic }) => topic !== MEMBERSHIP_TOPIC.name);
+    this.published.splice(0, Infinity, ...kept);
+  }
+
+  partitionOffsets({ topic }: TopicPartition): Promise<PartitionOffsets> {
+    this.offsetReadCount += 1;
+    if (!this.canTellOffsets) return Promise.reject(new Error('no such topic'));
+    return Promise.resolve({ start: 0n, end: BigInt(this.records(topic).length) });
+  }
+}
+
+const memberKeysIn = (bus: MemoryBus) => bus.records(MEMBERSHIP_TOPIC.name).map(({ key }) => key);
+
+test('a topic that is recreated while nothing changes is complete after 10 s, without a new event or log entry', async () => {
+  const bus = new BusWithOffsets();
+  const { timers, cluster, log, join1, events, failures } = publishing(bus);
+  for (const nodeId of ['a', 'b']) await cluster.propose(join1(nodeId));
+  await turns(20);
+  await timers.advance(25_000);
+  const before = { events: events(), index: log.index };
+  bus.recreateMembershipTopic();
+  bus.canTellOffsets = false;
+  await timers.advance(60_000);
+  bus.canTellOffsets = true;
+  await timers.advance(10_000);
+  expect(memberKeysIn(bus)).toEqual(['a', 'b']);
+  expect({ events: events(), index: log.index }).toEqual(before);
+  expect(failures()).toBe(0);
+});
+
+test('coordinators that start on another bus publish all members there, and then only read offsets', async () => {
+  const first = publishing();
+  for (const nodeId of ['a', 'b']) await first.cluster.propose(first.join1(nodeId));
+  await turns(20);
+  const bus = new BusWithOffsets();
+  const { timers, events } = publishing(bus, new TestTimers(), {}, first.cluster.membership.snapshot());
+  await timers.advance(10_000);
+  expect(memberKeysIn(bus)).toEqual(['a', 'b']);
+  await timers.advance(600_000);
+  expect([memberKeysIn(bus), events(), bus.offsetReadCount]).toEqual([['a', 'b'], [], 61]);
 });

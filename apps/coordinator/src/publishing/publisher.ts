@@ -2,7 +2,7 @@
  * Publishes the agreed changes of the membership on the bus. What to publish, and in which order, is decided by
  * `Publishing` of `membership`; this file encodes and sends it.
  */
-import type { Timers } from '@muster/base';
+import type { Timer, Timers } from '@muster/base';
 import { clusterEvent } from '@muster/cluster-api';
 import {
   encodeClusterEvent,
@@ -13,6 +13,7 @@ import {
   MEMBERSHIP_TOPIC,
   type MessageBus,
   type OutgoingRecord,
+  type PartitionOffsets,
 } from '@muster/contracts';
 import { type Change, type PublishedCommand, Publishing, type SendingTask } from '@muster/membership';
 import { PublishingLoop } from '@muster/replicated-log';
@@ -26,6 +27,8 @@ import type { CoordinatorMetrics } from '../metrics/metrics.js';
 const CALL = { recordsMax: 500, bytesMax: 512 * 1024 };
 /** When stopping, how often to check whether everything is published. Milliseconds. */
 const POLL_MS = 20;
+/** How often the leader checks that the topic of members is complete. Milliseconds. */
+const CHECK_EVERY_MS = 10_000;
 
 /** All changes use one partition, however many the topics have, because they have one order. */
 const PARTITION = 0;
@@ -35,20 +38,24 @@ const EVENT_HEADERS = { 'content-type': 'application/cloudevents+json' } as cons
 
 export interface PublisherOptions {
   readonly cluster: Cluster;
-  readonly bus: Pick<MessageBus, 'publish'>;
+  readonly bus: Pick<MessageBus, 'publish' | 'partitionOffsets'>;
   readonly timers: Timers;
   readonly metrics: Pick<CoordinatorMetrics, 'changesPublished' | 'publishFailed'>;
   readonly logger: Logger;
 }
 
 export class Publisher {
+  private readonly plan: Publishing;
   private readonly loop: PublishingLoop<SendingTask, PublishedCommand>;
+  private checks: Timer | null = null;
+  private isStopping = false;
   private stopListening: () => void = () => undefined;
 
   constructor(private readonly options: PublisherOptions) {
     const { cluster } = options;
+    this.plan = new Publishing(() => ({ membership: cluster.membership, leaderState: cluster.leaderState() }));
     this.loop = new PublishingLoop<SendingTask, PublishedCommand>({
-      plan: new Publishing(() => ({ membership: cluster.membership, leaderState: cluster.leaderState() })),
+      plan: this.plan,
       timers: options.timers,
       send: (task) => this.send(task),
       propose: (command) => cluster.propose(command),
@@ -59,7 +66,11 @@ export class Publisher {
   start(): void {
     const { cluster } = this.options;
     this.stopListening = cluster.listen(() => this.loop.wake());
-    cluster.onLeaderState(() => this.loop.hurry());
+    cluster.onLeaderState(() => {
+      this.scheduleChecks();
+      this.loop.hurry();
+    });
+    this.scheduleChecks();
     this.loop.wake();
   }
 
@@ -67,11 +78,27 @@ export class Publisher {
   async stop(limitMs: number): Promise<void> {
     const { timers, cluster } = this.options;
     const deadlineMs = timers.nowMs() + limitMs;
+    this.isStopping = true;
+    this.checks?.cancel();
     this.loop.hurry();
     while (cluster.leaderState().isLeader && cluster.membership.outboxLength > 0 && timers.nowMs() < deadlineMs)
       await new Promise<void>((resolve) => timers.wakeAfter(POLL_MS, resolve));
     this.loop.stop();
     this.stopListening();
+  }
+
+  /** The timer runs only while this coordinator leads. */
+  private scheduleChecks(): void {
+    const { cluster, timers } = this.options;
+    if (this.isStopping || !cluster.leaderState().isLeader) {
+      this.checks?.cancel();
+      this.checks = null;
+      return;
+    }
+    this.checks ??= timers.every(CHECK_EVERY_MS, () => {
+      this.plan.requestCheck();
+      this.loop.wake();
+    });
   }
 
   private failed(error: unknown, isFirst: boolean): void {
@@ -96,6 +123,25 @@ export class Publisher {
           { dropped: task.dropped, members: task.members.length },
           'events were lost because the bus was unavailable for too long, or too slow; the state of every member was published again',
         );
+      case 'republish':
+        await this.inOrder(MEMBERSHIP_TOPIC.name, task.members, recordOf);
+        return logger[task.reason === 'new-leader' ? 'debug' : 'warn'](
+          { topic: MEMBERSHIP_TOPIC.name, members: task.members.length, reason: task.reason },
+          'the topic may have lacked records; the state of every member was published again',
+        );
+      case 'check':
+        return this.plan.checked(await this.readOffsets());
+    }
+  }
+
+  /** Null if the bus cannot tell them. That is no failure of publishing, so it delays no change by a pause. */
+  private async readOffsets(): Promise<PartitionOffsets | null> {
+    const { bus, logger } = this.options;
+    try {
+      return (await bus.partitionOffsets?.({ topic: MEMBERSHIP_TOPIC.name, partition: PARTITION })) ?? null;
+    } catch (error) {
+      logger.debug({ error: String(error) }, 'the offsets of the topic of members cannot be read now');
+      return null;
     }
   }
 

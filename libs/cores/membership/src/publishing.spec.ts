@@ -24,6 +24,9 @@ function formatted(task: PublishingTask): string {
   switch (task.kind) {
     case 'changes':
       return `changes ${task.changes.map(({ index, ordinal }) => `${index}.${ordinal}`).join(' ')}`;
+    case 'check':
+      return 'check';
+    case 'republish':
     case 'members':
       return `members ${task.members.map(({ nodeId }) => nodeId).join(' ')}`;
     case 'propose':

@@ -5,16 +5,21 @@
  * There is one task at a time, and its result gives the next one. This class sends nothing and holds no timer:
  * `PublishingLoop` of `replicated-log` performs the tasks.
  */
-import type { MemberRecord } from '@muster/contracts';
+import type { MemberRecord, PartitionOffsets } from '@muster/contracts';
 import type { Change } from './change.js';
 import type { PublishedCommand } from './command.js';
 import type { Membership } from './membership.js';
+import { type RepublishReason, TopicCompleteness } from './topic-completeness.js';
 
 export type SendingTask =
   /** Publish these changes, which are whole entries of the log. */
   | { readonly kind: 'changes'; readonly changes: readonly Change[] }
   /** Publish the records of all members, because so many changes were dropped from a full outbox. */
-  | { readonly kind: 'members'; readonly members: readonly MemberRecord[]; readonly dropped: number };
+  | { readonly kind: 'members'; readonly members: readonly MemberRecord[]; readonly dropped: number }
+  /** Publish these records again, because the topic of members may lack them. */
+  | { readonly kind: 'republish'; readonly members: readonly MemberRecord[]; readonly reason: RepublishReason }
+  /** Read the offsets of the topic of members, and pass them to `checked`. */
+  | { readonly kind: 'check'; readonly term: number };
 
 export type PublishingTask =
   | SendingTask
@@ -50,12 +55,25 @@ export class Publishing {
   private acknowledgedIndex = 0;
   /** Dropped changes that were made up for by republishing all members. Count. */
   private droppedSeen = 0;
+  private readonly topic = new TopicCompleteness();
+  private isCheckDue = false;
 
   constructor(private readonly view: () => PublishingView) {}
 
   /** Something was agreed on. Returns the next task; null if there is none, or one is under way. */
   wake(): PublishingTask | null {
     return this.underway === null ? this.next() : null;
+  }
+
+  /** Makes a check of the topic the next task, if we lead. Call periodically, and `wake` after it. */
+  requestCheck(): void {
+    this.isCheckDue = this.view().leaderState.isLeader;
+  }
+
+  /** The result of the check under way; null if the bus could not tell the offsets. Call before `done`. */
+  checked(offsets: PartitionOffsets | null): void {
+    this.isCheckDue = false;
+    if (this.underway?.kind === 'check') this.topic.check(this.underway.term, offsets);
   }
 
   /** Ends the back-off. Call when leadership changes, and at shutdown. */
@@ -69,6 +87,11 @@ export class Publishing {
   done(): PublishingTask | null {
     const { underway } = this;
     this.underway = null;
+    this.topic.noteAcknowledged(recordCountOf(underway));
+    if (underway?.kind === 'republish') {
+      this.topic.noteRepublished();
+      this.failures = 0;
+    }
     if (underway?.kind === 'members') this.droppedSeen += underway.dropped;
     if (underway?.kind === 'changes') {
       this.acknowledgedIndex = underway.changes.at(-1)?.index ?? this.acknowledgedIndex;
@@ -79,6 +102,7 @@ export class Publishing {
 
   /** The current task failed, or its outcome is unknown. Returns a pause, or null if we no longer lead. */
   failed(): Extract<PublishingTask, { kind: 'pause' }> | null {
+    this.topic.noteUnconfirmed(recordCountOf(this.underway));
     this.underway = null;
     if (!this.view().leaderState.isLeader) return null;
     const pauseMs = Math.min(PAUSE_MS_MIN * 2 ** this.failures, PAUSE_MS_MAX);
@@ -91,7 +115,11 @@ export class Publishing {
   private next(): PublishingTask | null {
     const { membership, leaderState } = this.view();
     if (!leaderState.isLeader) return null;
-    this.underway = this.cursor(membership, leaderState.term) ?? this.changes(membership);
+    this.underway =
+      this.cursor(membership, leaderState.term) ??
+      this.check(leaderState.term) ??
+      this.republish(membership) ??
+      this.changes(membership);
     return this.underway;
   }
 
@@ -100,6 +128,23 @@ export class Publishing {
     return this.acknowledgedIndex > publishedIndex
       ? { kind: 'propose', command: { kind: 'published', term, upToIndex: this.acknowledgedIndex } }
       : null;
+  }
+
+  private check(term: number): PublishingTask | null {
+    return this.isCheckDue ? { kind: 'check', term } : null;
+  }
+
+  /**
+   * A member whose latest change is still to be published is left to that change. Otherwise its newest record would
+   * come before its older ones, and before its event. After a failure the changes go first, because their events can
+   * be published even while the topic of members is missing.
+   */
+  private republish(membership: PublishingView['membership']): PublishingTask | null {
+    const reason = this.topic.republishReason;
+    const mustChangesGoFirst = this.failures > 0 && membership.outboxLength > 0;
+    if (reason === null || mustChangesGoFirst) return null;
+    const records = Array.from(membership.all(), ({ record }) => record);
+    return { kind: 'republish', members: records.filter(({ index }) => index <= membership.publishedIndex), reason };
   }
 
   /**
@@ -116,4 +161,10 @@ export class Publishing {
     if (dropped === 0) return { kind: 'changes', changes };
     return { kind: 'members', members: [...membership.all()].map(({ record }) => record), dropped };
   }
+}
+
+/** How many records the task writes to the topic of members. A brake is in the record of no member. */
+function recordCountOf(task: PublishingTask | null): number {
+  if (task?.kind === 'changes') return task.changes.filter(({ kind }) => kind !== 'brake').length;
+  return task?.kind === 'members' || task?.kind === 'republish' ? task.members.length : 0;
 }

@@ -265,6 +265,7 @@ export {
   type OutgoingRecord,
   partitionKey,
   type RecordBatch,
+  type PartitionOffsets,
   RetryLater,
   type SubscribeOptions,
   type Subscription,

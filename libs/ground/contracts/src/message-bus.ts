@@ -30,6 +30,13 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
+export interface PartitionOffsets {
+  /** Records below this offset were deleted. */
+  readonly start: bigint;
+  /** Offset that the next record will get. */
+  readonly end: bigint;
+}
+
 export interface RecordBatch extends TopicPartition {
   /** In offset order, at least one. */
   readonly records: readonly BusRecord[];
@@ -124,6 +131,8 @@ export interface MessageBus {
   ensureTopics(topics: readonly TopicSpec[]): Promise<void>;
   /** Partitions that a topic has now. Absent where topics always have as many as their specification says. */
   partitionCount?(topic: string): Promise<number>;
+  /** Needs no more than the right to write to the topic. Absent on the embedded bus, which cannot delete topics. */
+  partitionOffsets?(at: TopicPartition): Promise<PartitionOffsets>;
   /**
    * Resolves when all in-sync replicas have every record. Rejects with a `BusError`; its `retriable` says whether the
    * same call may work later. Rejects at once with `BUS_BACKPRESSURE` when too much is waiting, and with `BUS_DOWN`

@@ -13,7 +13,7 @@ interface Pause {
 }
 
 interface Sending {
-  readonly kind: 'changes' | 'members';
+  readonly kind: 'changes' | 'members' | 'republish' | 'check';
 }
 
 type Task<S extends Sending, C> = S | Pause | { readonly kind: 'propose'; readonly command: C };

@@ -116,6 +116,10 @@ test.each([
     { metrics: 'messaging_topic_replicas_missing{topic="logs.records"} 2' },
     /✗ topics +too few replicas .*logs\.records/,
   ],
+  [
+    { metrics: 'messaging_topic_missing{topic="cluster.membership"} 1' },
+    /✗ topics +cluster\.membership is missing, or hidden from .*→ create it/,
+  ],
   [{ metrics: 'coordinator_agent_refused{address="10.0.0.7"} 1' }, /✗ access +agents at 10\.0\.0\.7 are refused/],
   [{ isExposed: true }, /✗ access .*→ set tokens/],
 ])('%j is told with what to do', async (facts, line) => {

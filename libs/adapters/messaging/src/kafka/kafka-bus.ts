@@ -1,4 +1,5 @@
 /** `MessageBus` over Kafka: puts link, publisher, topics and subscriptions together. */
+import { systemTimers } from '@muster/base';
 import {
   BusError,
   type BusRecord,
@@ -6,6 +7,7 @@ import {
   deadLetterTopic,
   type MessageBus,
   type OutgoingRecord,
+  type PartitionOffsets,
   type SubscribeOptions,
   type Subscription,
   type TopicPartition,
@@ -19,7 +21,8 @@ import { busErrorOf } from './kafka-errors.js';
 import { KafkaLink } from './kafka-link.js';
 import { KafkaPublisher } from './kafka-publisher.js';
 import { KafkaSubscription } from './kafka-subscription.js';
-import { ensureKafkaTopics } from './topics/kafka-topics.js';
+import { ensureKafkaTopics, topicExists } from './topics/kafka-topics.js';
+import { MissingTopics } from './topics/missing-topics.js';
 import { ReplicaWatch } from './topics/replica-watch.js';
 
 /** What the headers of a dead letter may add to a record of the largest size. Bytes. */
@@ -31,6 +34,7 @@ export class KafkaBus implements MessageBus {
   readonly #link: KafkaLink;
   readonly #publisher: KafkaPublisher;
   readonly #replicas: ReplicaWatch;
+  readonly #missingTopics: MissingTopics;
   readonly #subscriptions = new Set<KafkaSubscription>();
   readonly #deadLetterTopics = new Map<string, Promise<void>>();
   #isClosed = false;
@@ -42,7 +46,14 @@ export class KafkaBus implements MessageBus {
     this.#link = new KafkaLink(brokers, settings, (state) => this.#onChange(state));
     this.#publisher = new KafkaPublisher(this.#link, this.#metrics);
     this.#replicas = new ReplicaWatch(this.#link);
+    this.#missingTopics = new MissingTopics({
+      exists: (name) => topicExists(this.#link, name),
+      prepare: async (topic) => this.#replicas.watch(await ensureKafkaTopics(this.#link, [topic])),
+      timers: systemTimers,
+      logger: settings.logger,
+    });
     this.#metrics.observe({
+      topicsMissing: () => this.#missingTopics.byTopic(),
       replicasMissing: () => this.#replicas.missing(),
       isUp: () => this.#link.isUp(),
       queued: () => this.#publisher.queued,
@@ -56,6 +67,7 @@ export class KafkaBus implements MessageBus {
     const names = topics.map(({ name }) => name);
     try {
       this.#replicas.watch(await ensureKafkaTopics(this.#link, topics));
+      this.#missingTopics.watch(topics);
       this.#link.refusals.clear('create', names);
     } catch (error) {
       const { retriable, message } = busErrorOf(error, 'preparing topics');
@@ -66,6 +78,14 @@ export class KafkaBus implements MessageBus {
 
   partitionCount(topic: string): Promise<number> {
     return this.#publisher.counts.of(topic);
+  }
+
+  async partitionOffsets({ topic, partition }: TopicPartition): Promise<PartitionOffsets> {
+    const doing = `reading the offsets of '${topic}'`;
+    const partitions = await this.#link.withAdmin(doing, (admin) => admin.fetchTopicOffsets(topic), 'offsets');
+    const found = partitions.find((offsets) => offsets.partition === partition);
+    if (found === undefined) throw new BusError('BUS_FAILED', false, `${doing}: it has no partition ${partition}`);
+    return { start: BigInt(found.low), end: BigInt(found.high) };
   }
 
   publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {
@@ -94,6 +114,7 @@ export class KafkaBus implements MessageBus {
     this.#isClosed = true;
     await this.#publisher.close();
     this.#replicas.close();
+    this.#missingTopics.close();
     this.#link.close();
   }
 

@@ -2,7 +2,7 @@
  * Tracks whether Kafka is reachable: one small request every few seconds, more often while there is trouble. It is up
  * as long as any broker answers.
  *
- * Owns the admin client, and creates separate clients for producers and consumers. Each starts at a broker that
+ * Owns the admin clients, and creates separate clients for producers and consumers. Each starts at a broker that
  * answers, and loses its connections to a broker that Kafka no longer lists.
  */
 import { type BackOff, jitteredBackOffMs, withinMsOrThrow } from '@muster/base';
@@ -35,6 +35,13 @@ interface AdminClient {
   readonly admin: Admin;
 }
 
+/**
+ * An admin client of kafkajs remembers each topic whose offsets it has read, and fails most requests once that topic
+ * is deleted. So topics are created by a client that never reads offsets, and the client that follows the offsets of
+ * written topics is replaced after a failure.
+ */
+type AdminPurpose = 'general' | 'topics' | 'offsets';
+
 interface Retry {
   readonly initialRetryTime: number;
   readonly maxRetryTime: number;
@@ -51,7 +58,7 @@ export class KafkaLink {
   readonly #logIn: Pick<KafkaConfig, 'sasl'>;
   readonly #probes: BrokerProbes;
   readonly #clients = new Set<FencedClient>();
-  #admin: Promise<AdminClient> | null = null;
+  readonly #admins = new Map<AdminPurpose, Promise<AdminClient>>();
   /** Monotonic. */
   #troubleEndsMs = 0;
   #isClosed = false;
@@ -139,12 +146,14 @@ export class KafkaLink {
     return this.#client(null, retry, (address) => roster.lost.has(address));
   }
 
-  /** Runs `work` on the administrative client, no longer than a request may take. Rejects with a `BusError`. */
-  async withAdmin<T>(doing: string, work: (admin: Admin) => Promise<T>): Promise<T> {
+  /** Runs `work` on an administrative client, no longer than a request may take. Rejects with a `BusError`. */
+  async withAdmin<T>(doing: string, work: (admin: Admin) => Promise<T>, purpose: AdminPurpose = 'general'): Promise<T> {
     await this.untilUp();
+    const opened = this.#admins.get(purpose) ?? this.#openAdmin();
+    this.#admins.set(purpose, opened);
     try {
       return await withinMsOrThrow(
-        (this.#admin ??= this.#openAdmin()).then(async ({ admin }) => {
+        opened.then(async ({ admin }) => {
           await admin.connect();
           return work(admin);
         }),
@@ -153,6 +162,7 @@ export class KafkaLink {
       );
     } catch (error) {
       this.suspect();
+      if (purpose === 'offsets') this.#dropAdmin(purpose);
       throw busErrorOf(error, doing);
     }
   }
@@ -228,8 +238,12 @@ export class KafkaLink {
   }
 
   #drop(): void {
-    const dropped = this.#admin;
-    this.#admin = null;
+    for (const purpose of this.#admins.keys()) this.#dropAdmin(purpose);
+  }
+
+  #dropAdmin(purpose: AdminPurpose): void {
+    const dropped = this.#admins.get(purpose);
+    this.#admins.delete(purpose);
     dropped
       ?.then(({ admin, client }) => {
         admin.disconnect().catch(() => undefined);

@@ -30,6 +30,8 @@ export interface LiveState {
   clockAheadMs?(): number | null;
   /** For each topic, how many more replicas it should have. */
   replicasMissing?(): ReadonlyMap<string, number>;
+  /** For each topic that this process has prepared, whether it is missing now. */
+  topicsMissing?(): ReadonlyMap<string, boolean>;
 }
 
 const nothing = (): void => undefined;
@@ -135,6 +137,10 @@ function observeLive(registry: Registry, live: LiveState, own: (name: string) =>
   if (live.replicasMissing !== undefined)
     gauge('messaging_topic_replicas_missing', 'How many more replicas the topic should have', ['topic'], (it) => {
       for (const [topic, count] of live.replicasMissing?.() ?? []) it.set({ topic: own(topic) }, count);
+    });
+  if (live.topicsMissing !== undefined)
+    gauge('messaging_topic_missing', '1 while a topic that this process uses does not exist', ['topic'], (it) => {
+      for (const [topic, isMissing] of live.topicsMissing?.() ?? []) it.set({ topic: own(topic) }, isMissing ? 1 : 0);
     });
   gauge(
     'messaging_consumer_lag_records',

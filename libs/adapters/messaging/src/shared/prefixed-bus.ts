@@ -7,6 +7,7 @@ import {
   type MessageBus,
   type OutgoingRecord,
   partitionKey,
+  type PartitionOffsets,
   type RecordBatch,
   type SubscribeOptions,
   type Subscription,
@@ -17,10 +18,15 @@ import {
 type Whole = MessageBus & Required<Pick<MessageBus, 'partitionCount'>>;
 
 export class PrefixedBus implements MessageBus {
+  readonly partitionOffsets?: (at: TopicPartition) => Promise<PartitionOffsets>;
+
   constructor(
     private readonly bus: Whole,
     private readonly prefix: string,
-  ) {}
+  ) {
+    const read = bus.partitionOffsets?.bind(bus);
+    if (read !== undefined) this.partitionOffsets = (at) => read({ ...at, topic: this.#wire(at.topic) });
+  }
 
   get kind(): MessageBus['kind'] {
     return this.bus.kind;

@@ -9,9 +9,11 @@ import {
   HEARTBEATS_TOPIC,
   type MessageBus,
   type OutgoingRecord,
+  type PartitionOffsets,
   type RecordBatch,
   type SubscribeOptions,
   type Subscription,
+  type TopicPartition,
   type TopicSpec,
 } from '@muster/contracts';
 
@@ -21,6 +23,7 @@ const TRACES_PER_BATCH_MAX = 128;
 export class TracedBus implements MessageBus {
   readonly kind: MessageBus['kind'];
   readonly partitionCount?: (topic: string) => Promise<number>;
+  readonly partitionOffsets?: (at: TopicPartition) => Promise<PartitionOffsets>;
   /** Called for each traced record with a key, before its batch is handled. */
   onReceived: (topic: string, key: string, span: Span) => void = () => undefined;
 
@@ -30,6 +33,7 @@ export class TracedBus implements MessageBus {
   ) {
     this.kind = bus.kind;
     if (bus.partitionCount !== undefined) this.partitionCount = bus.partitionCount.bind(bus);
+    if (bus.partitionOffsets !== undefined) this.partitionOffsets = bus.partitionOffsets.bind(bus);
   }
 
   publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {

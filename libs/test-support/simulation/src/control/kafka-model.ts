@@ -63,6 +63,7 @@ export class KafkaModel {
 
   /** What a client sees: an acknowledgement, or a timeout. */
   async send(task: SendingTask, timers: Timers): Promise<void> {
+    if (task.kind === 'check') throw new Error('the simulation requests no check of the topic');
     const afterMs = task.kind === 'changes' ? this.publish(task.changes) : this.publishMembers(task.members);
     await timers.sleep(afterMs ?? PUBLISH_MS_MAX);
     if (afterMs === null) throw new Error('Kafka did not acknowledge');

@@ -21,7 +21,13 @@ interface InnerBroker {
 }
 
 interface InnerCluster {
-  readonly brokerPool: { createBroker: (options: object) => InnerBroker; readonly seedBroker: InnerBroker };
+  readonly brokerPool: {
+    createBroker: (options: object) => InnerBroker;
+    readonly seedBroker: InnerBroker;
+    readonly metadata: object | null;
+    refreshMetadata(topics: readonly string[]): Promise<void>;
+  };
+  metadata: (request?: { readonly topics?: readonly string[] }) => Promise<object | null>;
   findGroupCoordinator: (group: object) => Promise<InnerBroker>;
   findControllerBroker: () => Promise<InnerBroker>;
   refreshMetadata(): Promise<void>;
@@ -69,6 +75,7 @@ export function correctClusters(kafka: Kafka, isLost: (address: string) => boole
     const find = cluster.findGroupCoordinator.bind(cluster);
     cluster.findGroupCoordinator = async (group) => replacedWhenLost(await find(group), isLost);
     chooseControllerAnew(cluster);
+    revealMetadataErrors(cluster);
     return cluster;
   };
   Reflect.set(kafka, key, corrected);
@@ -108,6 +115,20 @@ function chooseControllerAnew(cluster: InnerCluster): void {
     if (isRepeated) await cluster.refreshMetadata();
     isRepeated = true;
     return find();
+  };
+}
+
+/**
+ * For a topic in its cache, kafkajs swallows the brokers' errors and returns null, so a deleted topic would end in a
+ * `TypeError`. Refreshing the cache throws the real error.
+ */
+function revealMetadataErrors(cluster: InnerCluster): void {
+  const ask = cluster.metadata.bind(cluster);
+  cluster.metadata = async (request) => {
+    const answer = await ask(request);
+    if (answer !== null) return answer;
+    await cluster.brokerPool.refreshMetadata(request?.topics ?? []);
+    return cluster.brokerPool.metadata;
   };
 }
 

@@ -29,8 +29,7 @@ const warned = new WeakMap<KafkaLink, Set<string>>();
 export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicSpec[]): Promise<ExistingTopic[]> {
   if (topics.length === 0) return [];
   const listed = new Set<string>();
-  for (const { name } of topics)
-    if (await link.withAdmin(`looking for '${name}'`, (admin) => exists(admin, name))) listed.add(name);
+  for (const { name } of topics) if (await topicExists(link, name)) listed.add(name);
   const brokers = link.brokerFacts();
   const missing = topics.filter((topic) => !listed.has(topic.name));
   if (missing.length > 0) await create(link, missing, brokers);
@@ -45,6 +44,13 @@ export async function ensureKafkaTopics(link: KafkaLink, topics: readonly TopicS
   }
   return [...existing.values()];
 }
+
+const withTopicAdmin = <T>(link: KafkaLink, doing: string, work: (admin: Admin) => Promise<T>): Promise<T> =>
+  link.withAdmin(doing, work, 'topics');
+
+/** False also for a topic that this process may not see. */
+export const topicExists = (link: KafkaLink, name: string): Promise<boolean> =>
+  withTopicAdmin(link, `looking for '${name}'`, (admin) => exists(admin, name));
 
 /** Asks by name: a list of all topics fails while any topic of anybody lacks a leader. */
 async function exists(admin: Admin, name: string): Promise<boolean> {
@@ -99,7 +105,7 @@ async function tryToCreate(
         })),
       })
       .catch((error: unknown) => error);
-  const outcome = await link.withAdmin(`creating ${topics.map(({ name }) => name).join(', ')}`, work);
+  const outcome = await withTopicAdmin(link, `creating ${topics.map(({ name }) => name).join(', ')}`, work);
   if (!(outcome instanceof Error)) return new Map();
   const faults = errorsOf(outcome).map((error) => ({ topic: (error as { topic?: string }).topic, ...named(error) }));
   if (faults.some(({ topic }) => topic === undefined)) throw outcome;
@@ -130,7 +136,7 @@ async function complete(link: KafkaLink, topic: TopicSpec, found: ExistingTopic)
   const own = [...found.settings].filter(([, { isOwn }]) => isOwn).map(([name, { value }]) => [name, value] as const);
   const configEntries = [...own, ...Object.entries(missing)].map(([name, value]) => ({ name, value }));
   try {
-    await link.withAdmin(`setting ${Object.keys(missing).join(', ')} of '${topic.name}'`, (admin) =>
+    await withTopicAdmin(link, `setting ${Object.keys(missing).join(', ')} of '${topic.name}'`, (admin) =>
       admin.alterConfigs({
         validateOnly: false,
         resources: [{ type: ConfigResourceTypes.TOPIC, name: topic.name, configEntries }],
@@ -160,7 +166,7 @@ async function describe(link: KafkaLink, topics: readonly TopicSpec[]): Promise<
   const names = topics.map(({ name }) => name);
   const dueMs = performance.now() + link.settings.requestTimeoutMs;
   for (;;) {
-    const found = await link.withAdmin('reading the shape of topics', (admin) => readyTopics(admin, names));
+    const found = await withTopicAdmin(link, 'reading the shape of topics', (admin) => readyTopics(admin, names));
     if (found !== null) {
       const settings = await settingsOf(link, names);
       return new Map(found.map((it) => [it.name, existingTopic(it, settings?.get(it.name) ?? null)]));
@@ -211,7 +217,7 @@ async function settingsOf(
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, TopicSetting>> | null> {
   const { ConfigResourceTypes } = await link.library();
   try {
-    const { resources } = await link.withAdmin('reading the settings of topics', (admin) =>
+    const { resources } = await withTopicAdmin(link, 'reading the settings of topics', (admin) =>
       admin.describeConfigs({
         includeSynonyms: false,
         resources: names.map((name) => ({ type: ConfigResourceTypes.TOPIC, name })),
