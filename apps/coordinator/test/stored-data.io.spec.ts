@@ -32,8 +32,8 @@ interface Expected {
   readonly leases?: LeasesSnapshot;
 }
 
-/** The set of format 4 holds the coordinator's stores alone. */
-describe.each([...STORED_SETS, 4])('the set %s', (set) => {
+/** The sets of formats 4 and 5 hold the coordinator's stores alone. */
+describe.each([...STORED_SETS, 4, 5])('the set %s', (set) => {
   const expected = expectedOf<Expected>(set, 'raft');
   /** Different from the agreed rules: reading stored data must not depend on local settings. */
   const rules = membershipRules({ stabilisationMs: 1 });
