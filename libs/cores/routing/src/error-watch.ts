@@ -19,8 +19,9 @@ const FAILED_MIN = 5;
 const EVIDENCE_BY_CHANCE = 2;
 /** A suspect keeps this share of its requests, because they are needed to reach a verdict soon. */
 const SUSPECT_SHARE_MIN = 0.25;
-/** The share of a member that is proven to fail, and whose suspicion is too young for a verdict. */
-const PROVEN_SHARE = 0.05;
+/** The share of a suspect from which no further result is needed now. Above 0, so that it serves if no peer can. */
+const LEAST_SHARE = 0.05;
+const PEER_RESULTS_PER_FAILURE = 12;
 /** Members notice a common outage at slightly different times. Milliseconds. */
 const SUSPICION_MS_MIN = 500;
 /** Evidence that ends the half-open state: 12 answers in a row after total failure, 20 after a third. */
@@ -85,7 +86,11 @@ export class ErrorWatch {
   share(nowMs: number): number {
     if (this.isQuiet || this.doPeersRefuseMore) return 1;
     if (this.isHalfOpen(nowMs)) return 0;
-    return this.suspicion === null ? 1 : this.suspectShare;
+    if (this.suspicion === null) return 1;
+    // A failure proves more the more results of peers lie before it, so a clear suspect waits for some after each.
+    const isClearSuspect = this.suspectShare <= SUSPECT_SHARE_MIN;
+    const peerResultsSinceFailure = this.countPeerResults() - this.suspicion.peerCount;
+    return isClearSuspect && peerResultsSinceFailure < PEER_RESULTS_PER_FAILURE ? LEAST_SHARE : this.suspectShare;
   }
 
   get isOut(): boolean {
@@ -133,6 +138,10 @@ export class ErrorWatch {
     if (nowMs - this.failedAtMs >= 2 * FORGET_MS) this.pauses = 0;
   }
 
+  private countPeerResults(): number {
+    return this.service.tally.count - this.own.count;
+  }
+
   private isRepeated(caller: string | null): boolean {
     if (this.isQuiet) this.callers.clear();
     if (caller === null) return false;
@@ -167,7 +176,7 @@ export class ErrorWatch {
   }
 
   private judgeSuspicion(suspicion: Suspicion, isFailure: boolean, nowMs: number): void {
-    const peerCount = this.service.tally.count - this.own.count;
+    const peerCount = this.countPeerResults();
     // Failures without a result of a peer between them may have one cause, which the peers have yet to show.
     if (isFailure && peerCount === suspicion.peerCount) return;
     const figures = suspicion.span.figures(nowMs);
@@ -180,7 +189,7 @@ export class ErrorWatch {
     if (share < SHARE_MIN || share < RATIO_MIN * peerShare) return void (this.suspicion = null);
     const strength = evidence(suspicion.count, share, peers.count, peerShare);
     const isProven = suspicion.failed >= FAILED_MIN && strength >= EVIDENCE_MIN;
-    this.suspectShare = isProven ? PROVEN_SHARE : computeSuspectShare(suspicion.failed, strength);
+    this.suspectShare = isProven ? LEAST_SHARE : computeSuspectShare(suspicion.failed, strength);
     if (!isProven || !isFailure || nowMs - suspicion.span.sinceMs < SUSPICION_MS_MIN) return;
     this.suspicion = null;
     this.pause((this.verdict = { span: suspicion.span, share, figures, pausedUntilMs: 0, halfOpenScore: 0 }), nowMs);

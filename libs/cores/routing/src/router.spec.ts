@@ -309,6 +309,13 @@ describe('a member that cannot be reached, and cannot be ejected', () => {
   });
 });
 
+test('a member that refuses gets no more than its turn, also while its peers weigh less', () => {
+  const router = routerOf(member('a'), member('b', { status: 'JOINING' }), member('c', { status: 'JOINING' }));
+  for (let count = 0; count < 5; count++)
+    router.finished({ nodeId: 'a', incarnation: 1, outcome: 'answered', status: 401, nowMs: 0 });
+  expect(shares(router)['a']).toBeCloseTo(1 / 3, 1);
+});
+
 test('an idle cluster is used in proportion to health', () => {
   const got = shares(
     routerOf(

@@ -323,8 +323,7 @@ export class Router {
     const usable = reachable.length > 0 ? reachable : all;
     const trusted = this.doubted.size === 0 ? usable : this.thinned(usable, request.nowMs, random);
     const willing = this.spareThrottling(trusted, request.nowMs, random);
-    const avoidedShare = Math.max(0, 1 - willing.length / consideredCount);
-    const occasion = { nowMs: request.nowMs, isLasting: request.isLasting === true, avoidedShare };
+    const occasion = { nowMs: request.nowMs, isLasting: request.isLasting === true, memberCount: consideredCount };
     return drawTwo(this.preferZone(willing, request.zone), occasion, random, this.config);
   }
 

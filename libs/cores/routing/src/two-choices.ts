@@ -15,8 +15,8 @@ interface Occasion {
   readonly nowMs: number;
   /** The connection is long-lived, so other such connections count as work. */
   readonly isLasting: boolean;
-  /** The share of the service's members that are left out of this choice. 0..1. */
-  readonly avoidedShare: number;
+  /** The number of members among which round robin would choose, including those that the router avoids. */
+  readonly memberCount: number;
 }
 
 const DRAW_STEPS = 2 ** 30;
@@ -37,11 +37,12 @@ export function drawTwo(
   if (first === null) return null;
   const second = drawOne(members, random, first);
   if (second === null) return first.candidate;
-  const { nowMs, avoidedShare } = occasion;
+  const { nowMs, memberCount } = occasion;
   // A member that refuses or fails at once always looks idle and fast. It gets no more than round robin would give it:
-  // it never wins as the second draw, and it passes on what it would inherit from members that are avoided.
+  // it never wins as the second draw, and passes on what it gains from peers that are avoided or weigh less.
   if (succeedsLess(second, first, nowMs)) return first.candidate;
-  const isPassedOn = avoidedShare > 0 && succeedsLess(first, second, nowMs) && drawFraction(random) < avoidedShare;
+  const isPassedOn =
+    succeedsLess(first, second, nowMs) && drawFraction(random) * first.weight > sumWeights(members) / memberCount;
   return isPassedOn || isSooner(second, first, occasion, config) ? second.candidate : first.candidate;
 }
 
@@ -64,9 +65,7 @@ function isSooner(member: Weighted, rival: Weighted, { nowMs, isLasting }: Occas
 
 /** Returns a weighted random member other than `except`, or null if there is none. */
 function drawOne(members: readonly Weighted[], random: Random, except: Weighted | null = null): Weighted | null {
-  let total = 0;
-  for (const member of members) if (member !== except) total += member.weight;
-  let point = drawFraction(random) * total;
+  let point = drawFraction(random) * sumWeights(members, except);
   let last: Weighted | null = null;
   for (const member of members) {
     if (member === except) continue;
@@ -75,4 +74,10 @@ function drawOne(members: readonly Weighted[], random: Random, except: Weighted 
     last = member;
   }
   return last;
+}
+
+function sumWeights(members: readonly Weighted[], except: Weighted | null = null): number {
+  let total = 0;
+  for (const member of members) if (member !== except) total += member.weight;
+  return total;
 }

@@ -4,6 +4,11 @@ import { playMix } from './play-mix.js';
 
 /** The router draws at random, so it may complete this share of the good requests less than round robin. */
 const LOSS_MAX = 0.05;
+/**
+ * The limit where every member has a fault. The router then prefers refusals to dropped connections, although a retry
+ * may rescue a dropped request and not a refused one.
+ */
+const LOSS_WITHOUT_HEALTHY_MAX = 0.1;
 /** A healthy member's good requests may differ by this share from the mean of the healthy members. */
 const IMBALANCE_MAX = 0.5;
 
@@ -13,7 +18,8 @@ export function listBrokenProperties(seed: number): string[] {
   const routed = playMix(mix, 'router');
   const inTurn = playMix(mix, 'round-robin');
   const broken: string[] = [];
-  if (inTurn.completedCount - routed.completedCount > LOSS_MAX * routed.goodCount)
+  const lossMax = mix.members.some(({ behaviour }) => behaviour === 'healthy') ? LOSS_MAX : LOSS_WITHOUT_HEALTHY_MAX;
+  if (inTurn.completedCount - routed.completedCount > lossMax * routed.goodCount)
     broken.push(`the router completes ${routed.completedCount} requests, and round robin ${inTurn.completedCount}`);
   const healthyLoads = routed.goodByMember.filter((_, index) => mix.members[index]?.behaviour === 'healthy');
   const meanLoad = healthyLoads.reduce((sum, load) => sum + load, 0) / healthyLoads.length;
