@@ -23,7 +23,7 @@ export function unanswered({ fault, isTimeout }: { readonly fault: string; reado
     code: 'MEMBER_FAILED',
     message: fault.includes('UND_ERR_HEADERS_OVERFLOW')
       ? `the headers of the member's answer exceed the limit of ${RESPONSE_HEADERS_MAX} bytes (${fault}).${warning}`
-      : `the member broke off before it answered (${fault}).${warning}`,
+      : `the member gave no answer (${fault}).${warning}`,
   };
 }
 
