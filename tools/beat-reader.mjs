@@ -11,7 +11,7 @@ import { join, relative, resolve } from 'node:path';
 import { beatSchema } from '@muster/contracts';
 
 const root = resolve(import.meta.dirname, '..');
-const target = join(root, 'libs', 'ground', 'contracts', 'src', 'beat-reader.ts');
+const target = join(root, 'libs', 'common', 'contracts', 'src', 'beat-reader.ts');
 const { z } = createRequire(target)('zod');
 
 /** Fields with rules in code, which a JSON Schema does not show. `plain-values.ts` checks them. */

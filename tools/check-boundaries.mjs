@@ -1,6 +1,6 @@
 /**
- * Checks imports between projects and folders, single homes, the purity of cores, and the stages of the
- * diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
+ * Checks imports between projects and folders, single homes, the purity of cores, the readability of
+ * functions, and the stages of the diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
  * Run by `npm run boundaries` and by `npm test`.
  */
 import { spawnSync } from 'node:child_process';
@@ -11,11 +11,12 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { FileImports } from './boundaries/cycles.mjs';
 import { diagnosisFaultsIn, textExportsOf } from './boundaries/diagnosis.mjs';
-import { floorOf, FLOORS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/floors.mjs';
+import { layerOf, LAYERS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/layers.mjs';
 import { FolderImports } from './boundaries/folders.mjs';
 import { straysIn, straysInTest } from './boundaries/homes.mjs';
 import { importsOf } from './boundaries/imports.mjs';
 import { impuritiesIn } from './boundaries/purity.mjs';
+import { findUnreadable } from './boundaries/readability.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 /** Public modules beside an index, for code that most users of the package must not load. */
@@ -69,7 +70,7 @@ const packageName = (specifier) => /^(@[^/]*\/)?[^/]*/.exec(specifier)[0];
 
 function checkImports(project, where, source, projects) {
   const isTest = isTestCode(where);
-  const isProduct = !isTest && project.floor !== TEST_SUPPORT;
+  const isProduct = !isTest && project.layer !== TEST_SUPPORT;
   for (const stray of (isProduct ? straysIn : straysInTest)(where, source.text)) problem(`${where}: ${stray}`);
   for (const { specifier, typeOnly } of importsOf(source)) {
     if (specifier.startsWith('.')) {
@@ -77,7 +78,7 @@ function checkImports(project, where, source, projects) {
       continue;
     }
     if (isNodeModule(specifier)) {
-      if (project.floor === 'cores' && !isTest) problem(`${where}: a core must not import '${specifier}'`);
+      if (project.layer === 'cores' && !isTest) problem(`${where}: a core must not import '${specifier}'`);
       continue;
     }
     const name = packageName(specifier);
@@ -90,8 +91,8 @@ function checkImports(project, where, source, projects) {
     }
     const isDeclared = project.declared.has(name) || (isTest && rootDev.has(name));
     if (!isDeclared) problem(`${where}: imports '${name}' without declaring it in ${project.root}/package.json`);
-    if (target === undefined && PACKAGES[project.floor]?.includes(name) === false && !isTest)
-      problem(`${where}: a project in ${project.floor} must not import '${name}'`);
+    if (target === undefined && PACKAGES[project.layer]?.includes(name) === false && !isTest)
+      problem(`${where}: a project in ${project.layer} must not import '${name}'`);
     if (name === 'kafkajs' && !where.startsWith(KAFKA_DOOR) && where !== AGENT_DOOR && isProduct)
       problem(`${where}: the Kafka client is named under ${KAFKA_DOOR} only`);
   }
@@ -104,13 +105,13 @@ const projects = Object.entries(graph.nodes)
   .filter(([, node]) => node.data.root !== '.')
   .map(([name, node]) => {
     const manifest = JSON.parse(readFileSync(join(root, node.data.root, 'package.json'), 'utf8'));
-    const floor = floorOf(node.data.root);
-    if (![...FLOORS, TEST_SUPPORT].includes(floor)) problem(`${node.data.root}: ${floor} is no floor`);
+    const layer = layerOf(node.data.root);
+    if (![...LAYERS, TEST_SUPPORT].includes(layer)) problem(`${node.data.root}: ${layer} is no layer`);
     return {
       name,
       root: node.data.root,
       shortName: name.replace('@muster/', ''),
-      floor,
+      layer,
       manifest,
       declared: new Set(Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })),
     };
@@ -143,7 +144,8 @@ for (const project of projects) {
     const source = parsed(path);
     const where = path.slice(root.length + 1);
     checkImports(project, where, source, byName);
-    if (project.floor !== 'cores' || isTestCode(where)) continue;
+    for (const { line, text } of findUnreadable(where, source, isTestCode(where))) problem(`${where}:${line}: ${text}`);
+    if (project.layer !== 'cores' || isTestCode(where)) continue;
     for (const { line, text } of diagnosisFaultsIn(where, source, reportTexts)) problem(`${where}:${line}: ${text}`);
     for (const { name, line } of impuritiesIn(source))
       problem(

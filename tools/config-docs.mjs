@@ -12,7 +12,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const load = (path) => import(pathToFileURL(join(root, path)).href);
 
-const { describeConfig, KNOWN_SECTIONS } = await load('libs/ground/config/dist/index.js');
+const { describeConfig, KNOWN_SECTIONS } = await load('libs/common/config/dist/index.js');
 
 /** [{ service, settings }] of every app with a config.ts, which exports its schema as `<app>Schema`. */
 async function services() {
@@ -55,7 +55,7 @@ function check(setting, first, service) {
     problems.push(`${key} (${service}) has a unit in its name and none in .meta({ unit })`);
   if (!KNOWN_SECTIONS.includes(section))
     problems.push(
-      `section ${section} (${service}) is missing in libs/ground/config/src/known-names.ts: other services would refuse a file that has it`,
+      `section ${section} (${service}) is missing in libs/common/config/src/known-names.ts: other services would refuse a file that has it`,
     );
   if (JSON.stringify(meta) !== JSON.stringify(first.meta) || kind !== first.kind)
     problems.push(`${key} means something else in ${service} than in another service`);
@@ -102,7 +102,7 @@ ${[...settings.values()].map(row).join('\n')}
 const sections = collect();
 for (const section of KNOWN_SECTIONS.filter((name) => !sections.has(name)))
   problems.push(
-    `section ${section} in libs/ground/config/src/known-names.ts belongs to no service: misspelt settings in it would pass unseen`,
+    `section ${section} in libs/common/config/src/known-names.ts belongs to no service: misspelt settings in it would pass unseen`,
   );
 const order = [...sections.keys()].sort((a, b) => KNOWN_SECTIONS.indexOf(a) - KNOWN_SECTIONS.indexOf(b));
 const text = `<!-- Written by tools/config-docs.mjs from the schemas; change those, then run: npm run docs:config -->

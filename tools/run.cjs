@@ -418,7 +418,7 @@ switch (wanted) {
     });
     break;
   case '--generate':
-    prepare([path.join('libs', 'ground', 'contracts')], function () {
+    prepare([path.join('libs', 'common', 'contracts')], function () {
       run(path.join('tools', 'beat-reader.mjs'), rest);
     });
     break;

@@ -16,7 +16,7 @@ export interface SessionsOptions {
   readonly processes: number;
 }
 
-const LOAD = join(ROOT, 'libs', 'parts', 'sessions', 'testing', 'load.ts');
+const LOAD = join(ROOT, 'libs', 'platform', 'sessions', 'testing', 'load.ts');
 /** One session for all writers, then a realistic number of signed-in users. */
 const SESSION_COUNTS = [1, 100];
 

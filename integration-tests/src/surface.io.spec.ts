@@ -64,7 +64,7 @@ test('what is taken from a build is found, each by its name', async () => {
     'readonly zone?: string | undefined;',
     'readonly zone: string;',
   );
-  change(copy, 'libs/ground/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
+  change(copy, 'libs/common/contracts/dist/log-record.js', 'producerId: z', 'producer: z');
   change(copy, 'apps/cli/dist/commands/local/declare.js', `.option('--fresh',`, `.option('--anew',`);
   change(copy, 'apps/consumer/dist/config.js', 'default(8)', 'default(9)');
   change(

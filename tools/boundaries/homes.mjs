@@ -1,6 +1,6 @@
 /** Subjects that are implemented in one place, their home. Product code elsewhere must not match their pattern. */
 
-const NET = 'libs/ground/net/';
+const NET = 'libs/common/net/';
 /** The web page, which runs in a browser. */
 const PAGE = 'apps/dashboard/';
 
@@ -10,7 +10,7 @@ const HOMES = [
     subject: 'an HTTP request by node:http',
     pattern: /import \{[^}]*\b(request|get)\b[^}]*\} from 'node:https?'|\('node:https?'\)/,
     // The relay passes requests between threads of one process.
-    homes: [NET, 'libs/parts/service-host/src/threads/relay.ts'],
+    homes: [NET, 'libs/platform/service-host/src/threads/relay.ts'],
   },
   {
     subject: 'an HTTP request by fetch',
@@ -36,13 +36,13 @@ const HOMES = [
   {
     subject: 'a lock through SQLite',
     pattern: /DatabaseSync\([^)]*lock/,
-    homes: ['libs/ground/sqlite-files/'],
+    homes: ['libs/common/sqlite-files/'],
   },
   {
     subject: 'the message of a thrown value',
     pattern: /(\w+) instanceof Error \? \1\.message : String\(/,
-    // These cannot import the rest of the ground floor.
-    homes: ['libs/ground/base/', 'libs/ground/', 'libs/cores/', PAGE],
+    // These cannot import the rest of the common layer.
+    homes: ['libs/common/base/', 'libs/common/', 'libs/cores/', PAGE],
   },
   { subject: 'a private path of a library', pattern: /from '(undici|fastify|prom-client)\/lib\//, homes: [] },
 ];

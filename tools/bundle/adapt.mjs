@@ -17,7 +17,7 @@ const MOVED = {
 const REPLACED = {
   'apps/cli/dist/commands/run/preload-option.js':
     "import { join } from 'node:path'; export const preloadOption = () => `--require ${JSON.stringify(join(import.meta.dirname, 'register.cjs'))}`;",
-  'libs/parts/service-host/dist/openapi/api-docs-assets.js':
+  'libs/platform/service-host/dist/openapi/api-docs-assets.js':
     "import { join } from 'node:path'; export const assetsFolder = () => join(import.meta.dirname, 'swagger-ui');",
   'libs/adapters/messaging/dist/kafka/internals/quicken-kafkajs.js': 'export const quickenKafkajs = () => undefined;',
 };

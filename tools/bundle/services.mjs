@@ -98,7 +98,9 @@ function writePrograms(folder, entries) {
 }
 
 function copyParts(root, folder) {
-  const swagger = createRequire(join(root, 'libs', 'parts', 'service-host', 'package.json')).resolve('@nestjs/swagger');
+  const swagger = createRequire(join(root, 'libs', 'platform', 'service-host', 'package.json')).resolve(
+    '@nestjs/swagger',
+  );
   const assets = dirname(createRequire(swagger).resolve('swagger-ui-dist/package.json'));
   for (const part of SWAGGER_PARTS) cpSync(join(assets, part), join(folder, 'swagger-ui', part));
   const page = join(root, 'apps', 'dashboard', 'dist', 'web');

@@ -17,7 +17,7 @@ export function kindsIn(release, file) {
   return [...new Set([...unions].flatMap(([, union]) => union.match(/[a-z-]+/g)))];
 }
 
-/** The path of a file in a release. `libs/NAME/…` is found on whichever floor that library lies. */
+/** The path of a file in a release. `libs/NAME/…` is found in whichever layer that library lies. */
 export function inRelease(release, file) {
   const [, library, rest] = /^libs\/([^/]+)\/(.*)/.exec(file) ?? [];
   return library === undefined ? join(release, file) : join(libraryFolder(release, library), rest);

@@ -8,7 +8,7 @@ const run = contractFixture();
 const PACKAGES = `zod@4.6.7 zod3@npm:zod@3.25.76 joi@18.3.2 yup@1.7.1 ajv@8.21.0 class-validator@0.15.1 valibot@1.6.0
   express-validator@7.3.2 superstruct@2.0.2 mongoose@9.13.7 mongoose7@npm:mongoose@7.8.7 sequelize@6.37.8 pg@8.23.1
   typeorm@1.1.1 fastify@5.12.10`.split(/\s+/);
-const BASE = fileURLToPath(new URL('../../../../ground/base/dist/index.js', import.meta.url));
+const BASE = fileURLToPath(new URL('../../../../common/base/dist/index.js', import.meta.url));
 const VALUES = `const text = '12 Madeup Lane (Sampletown), "Flat" Lovelace', year = 1984, born = new Date('1984-03-07');`;
 const PRIVATE = /Madeup|Sampletown|Flat|Lovelace|1984/;
 

@@ -1,0 +1,41 @@
+/** Which project may import which (ADR 014). */
+
+/** From the bottom up. A library lies in `libs/LAYER`, and imports from lower layers. */
+export const LAYERS = ['common', 'cores', 'adapters', 'platform', 'features', 'sdk', 'apps'];
+/** Beside the layers: it may import any library, and only tests may import it. */
+export const TEST_SUPPORT = 'test-support';
+
+/** The only imports within a layer. */
+const WITHIN_LAYER = {
+  net: ['base'],
+  config: ['base', 'net'],
+  'raft-group': ['raft'],
+  history: ['membership'],
+  checks: ['membership'],
+  reports: ['explain', 'membership'],
+  problems: ['explain', 'membership', 'reports'],
+  'backend-membership': ['cluster-api'],
+  sightings: ['evidence', 'explain', 'health-score', 'membership'],
+  evidence: ['checks', 'explain', 'failure-detector', 'health-score', 'membership'],
+};
+/** npm packages that a layer may import. Other layers may import any that they declare. */
+export const PACKAGES = { common: ['zod', 'yaml'], cores: [] };
+
+/** `folder` is relative to the root. Benchmarks and integration tests count as test support. */
+export function layerOf(folder) {
+  const [top, second] = folder.split('/');
+  return top === 'libs' ? second : top === 'apps' ? top : TEST_SUPPORT;
+}
+
+/** Why `project` must not import `target`; null if it may. */
+export function whyForbidden(project, target, { isTest, typeOnly }) {
+  if (target.layer === 'apps') return 'nothing imports an app';
+  if (target.layer === TEST_SUPPORT)
+    return isTest || project.layer === TEST_SUPPORT ? null : 'only tests import test support';
+  if (project.layer === TEST_SUPPORT || WITHIN_LAYER[project.shortName]?.includes(target.shortName)) return null;
+  if (LAYERS.indexOf(target.layer) >= LAYERS.indexOf(project.layer))
+    return `a project in ${project.layer} imports only from lower layers, and that one lies in ${target.layer}`;
+  if (project.layer !== 'cores' || isTest) return null;
+  if (target.shortName !== 'contracts') return 'a core imports only from the contracts';
+  return typeOnly ? null : "a core takes only types from the contracts: write 'import type'";
+}
