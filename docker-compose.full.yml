@@ -29,7 +29,7 @@ services:
 
   loki:
     <<: *tool
-    image: grafana/loki:3.5.5
+    image: grafana/loki:3.7.8
     command:
       - -config.file=/etc/loki/local-config.yaml
       - -store.retention=7d
@@ -38,7 +38,8 @@ services:
       - -reporting.enabled=false
     ports: ['${LOKI_BIND:-127.0.0.1}:${LOKI_PORT:-3100}:3100']
     volumes: ['loki-data:/loki']
-    healthcheck: { <<: *check, test: [CMD, wget, -q, -O, /dev/null, 'http://127.0.0.1:3100/ready'] }
+    # The image has no shell and no wget, so Loki's own program asks whether the server is ready.
+    healthcheck: { <<: *check, test: [CMD, /usr/bin/loki, -health, '-health.url=http://127.0.0.1:3100/ready'] }
 
   alertmanager:
     <<: *tool

@@ -148,6 +148,7 @@ services:
       <<: *environment
       MUSTER_HTTP_PORT: 8082
       MUSTER_PRODUCER_RATE_PER_SECOND: ${MUSTER_PRODUCER_RATE_PER_SECOND:-5}
+    deploy: { replicas: 2 }
     volumes: ['gossip-secrets:/run/muster/gossip:ro']
     depends_on:
       secrets: { condition: service_completed_successfully }
@@ -224,7 +225,7 @@ services:
       }
 
   kafka:
-    image: apache/kafka:4.1.0
+    image: apache/kafka:4.3.2
     restart: unless-stopped
     stop_grace_period: 30s
     mem_limit: 1g
@@ -318,7 +319,7 @@ services:
       }
 
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.5
     restart: unless-stopped
     stop_grace_period: 20s
     mem_limit: 512m
@@ -345,7 +346,7 @@ services:
       }
 
   grafana:
-    image: grafana/grafana:12.1.1
+    image: grafana/grafana:12.4.11
     restart: unless-stopped
     stop_grace_period: 10s
     mem_limit: 512m

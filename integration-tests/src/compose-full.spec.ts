@@ -28,6 +28,11 @@ test('the added tools ask for no password, so only this machine reaches them', (
     expect(port).toMatch(/^\$\{\w+:-127\.0\.0\.1\}:/);
 });
 
+test('the health check of Loki runs the only program in its image', () => {
+  const { loki } = read('docker-compose.full.yml').services;
+  expect(loki).toHaveProperty('healthcheck.test', expect.arrayContaining(['CMD', '/usr/bin/loki', '-health']));
+});
+
 test('Grafana keeps the data sources of the plain stack', () => {
   const { datasources } = read('docker/grafana/provisioning/datasources/prometheus.yml');
   expect(read('docker/full/datasources/all.yml').datasources).toEqual(expect.arrayContaining(datasources));

@@ -84,6 +84,10 @@ describe('A11: the compose stack', () => {
     for (const name of ['consumer', 'gateway']) expect(compose.services[name]).toHaveProperty('deploy.replicas', 2);
   });
 
+  test('producers come in a pair, so that load-test.sh has one to kill', () => {
+    expect(compose.services['producer']).toHaveProperty('deploy.replicas', 2);
+  });
+
   test('only gateways are open to other machines unless it is said', () => {
     const ports = services.flatMap(([, service]) => service.ports ?? []);
     expect(
@@ -143,6 +147,14 @@ describe('A11: the compose stack', () => {
     expect(pulled.filter((image) => !/:v?\d+(\.\d+)*(-alpine)?$/.test(image))).toEqual([]);
     expect(SERVER_KINDS.map((kind) => compose.services[kind]?.image)).toEqual(SERVER_KINDS.map((kind) => IMAGES[kind]));
   });
+
+  test.each(['kubernetes/chart/values.yaml', 'examples/shop/kubernetes/servers.yaml'])(
+    '%s names the same Kafka',
+    (name) => {
+      const images = readFileSync(repositoryFile(name), 'utf8').match(/apache\/kafka:\S+/g);
+      expect(images).toEqual([compose.services['kafka']?.image]);
+    },
+  );
 
   test('every MUSTER_ variable is a setting that is documented', () => {
     const documented = readFileSync(repositoryFile('docs/reference/configuration.md'), 'utf8');

@@ -184,5 +184,5 @@ monitoring:
   dashboards: { enabled: false, labels: { grafana_dashboard: '1' }, annotations: {} }
 
 trial:
-  kafkaImage: apache/kafka:4.1.0
+  kafkaImage: apache/kafka:4.3.2
   redisImage: redis:8-alpine

@@ -59,7 +59,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: kafka
-          image: apache/kafka:4.1.0
+          image: apache/kafka:4.3.2
           env:
             - { name: KAFKA_NODE_ID, value: '1' }
             - { name: KAFKA_PROCESS_ROLES, value: 'broker,controller' }

@@ -11,7 +11,7 @@ import { TestProcess, programIn } from '@muster/testing';
 import type { SearchOptions } from './found-server.js';
 
 /** The broker that the compose file runs, too. */
-export const KAFKA_VERSION = '4.1.0';
+export const KAFKA_VERSION = '4.3.2';
 /** Binds the logging that Kafka ships (slf4j 1.7, log4j 2) so that a broker can say why it did not start. */
 const LOG4J_VERSION = '2.24.3';
 const SCALA_VERSION = '2.13';
