@@ -11,9 +11,11 @@
 #   MUSTER_CWD           the folder where `npm start` or `muster up` was called (this repository)
 #   DOWN_MS_MAX          promised time from the kill to DOWN (15000)
 #   AVAILABILITY_MIN     promised share of requests that succeed, in percent (99)
+#   MUSTER_STABILISATION_PERIOD_MS   what the cluster was started with (30000)
 #
-# Kills a producer when there are two or more (its siblings must take over), else a bare node; else nothing is killed,
-# because stopping the only member of a service proves nothing: try `npm start -- --producers 2` or `--scale producer=3`.
+# Kills one of the producers, whose siblings must take over, starts it again, and ends only when it is back in service.
+# `npm start` and docker compose both run two producers; one that is still joining is waited for. With a single producer
+# it kills a bare node instead, or nobody, because the loss of the only producer would just stop all writes.
 # If a promise is broken while the machine has no CPU to spare, the last line says so.
 # Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
@@ -34,22 +36,44 @@ done
 down_ms_max=${DOWN_MS_MAX:-15000}
 availability_min=${AVAILABILITY_MIN:-99}
 
+# Sets `victim`, which stays empty if no member can be spared.
+await_victim() {
+  local verdict detail reported='' deadline=$((SECONDS + ADMISSION_MS_MAX / 1000))
+  while true; do
+    read -r verdict detail < <(status | "$NODE" "$here/lib/load-victim.mjs" 2>/dev/null || echo 'wait the gateway does not answer')
+    [ "$verdict" = wait ] || break
+    [ "$SECONDS" -lt "$deadline" ] || broken "no member could be killed within $((ADMISSION_MS_MAX / 1000)) s: $detail"
+    [ "$detail" = "$reported" ] || note "waiting before the load begins: $detail"
+    reported=$detail
+    sleep 1
+  done
+  victim=$detail
+}
+
+# Waits until the killed member is back in service, so that the next script finds a whole cluster.
+await_return() {
+  local seen
+  title "Return of $victim"
+  case $(member_status "$victim") in
+    HEALTHY | DEGRADED) ;;
+    *) note 'waiting for its stabilisation period, which is longer if it failed before' ;;
+  esac
+  seen=$(probe follow "$BASE_URL" "$victim" --until HEALTHY,DEGRADED --within "$ADMISSION_MS_MAX" 2>/dev/null) ||
+    broken "$victim is still $(json d.status <<<"$seen") $((ADMISSION_MS_MAX / 1000)) s after the load"
+  kept "$(json "'$victim is ' + d.status + '; ' + d.seen.at(-1).healthyNodes + ' of ' + d.seen.at(-1).totalNodes + ' members are HEALTHY'" <<<"$seen")"
+}
+
 require_cluster
+victim=''
+if $with_kill; then await_victim; fi
+[ -z "$victim" ] || require_control
+
 title "Load: $rate requests/s for $duration_s s"
+if $with_kill && [ -z "$victim" ]; then note 'nobody is killed: that takes two running producers (see --help)'; fi
 work=$(mktemp -d)
 load_pid=''
 stopped=''
 trap '[ -z "$load_pid" ] || kill "$load_pid" 2>/dev/null || true; [ -z "$stopped" ] || start_node "$stopped" || true; rm -rf "$work"' EXIT
-
-victim=''
-if $with_kill; then
-  victim=$(status | json "(() => {
-    const healthy = Object.values(d.membership).filter((m) => m.status === 'HEALTHY');
-    const producers = healthy.filter((m) => m.service === 'producer');
-    return (producers.length > 1 ? producers.at(-1) : healthy.find((m) => m.service === 'node'))?.nodeId ?? '';
-  })()")
-  if [ -z "$victim" ]; then note 'nobody is killed: no service has a member to spare (see --help)'; else require_control; fi
-fi
 
 "$NODE" "$here/lib/make-load.mjs" "$BASE_URL" --for $((duration_s * 1000)) --rate "$rate" >"$work/load.json" &
 load_pid=$!
@@ -69,11 +93,19 @@ while kill -0 "$load_pid" 2>/dev/null; do
   kill -0 "$load_pid" 2>/dev/null || break
   note "$(status | json "(() => {
     const worst = Object.values(d.membership).filter((m) => !['LEFT', 'DOWN'].includes(m.status)).sort((a, b) => a.healthScore - b.healthScore)[0];
-    return d.healthyNodes + ' of ' + d.totalNodes + ' HEALTHY; lowest score ' + Math.round(worst.healthScore) + ', of ' + worst.nodeId + ' (' + worst.status + ')';
+    // totalNodes leaves out members that are DOWN, so the killed one is named.
+    const killed = d.membership['$victim'];
+    return d.healthyNodes + ' of ' + d.totalNodes + ' live members HEALTHY; lowest score ' + Math.round(worst.healthScore) + ', of ' + worst.nodeId + ' (' + worst.status + ')' +
+      (killed && killed.status !== 'HEALTHY' ? '; the killed one is ' + killed.status : '');
   })()" || echo 'the gateway did not answer')"
 done
 wait "$load_pid" || broken 'the load could not be made'
 load_pid=''
 
 printf '{"load":%s,"detection":%s,"stopped":"%s","downMsMax":%s,"availabilityMin":%s}' "$(cat "$work/load.json")" "$detection" "$stopped" "$down_ms_max" "$availability_min" | "$NODE" "$here/lib/load-report.mjs" || exit "$EXIT_BROKEN"
-title 'Every promise was kept.'
+if [ -n "$victim" ]; then
+  await_return
+  title 'Every promise was kept.'
+else
+  title 'Every promise was kept. Nobody was killed, so detection was not measured.'
+fi

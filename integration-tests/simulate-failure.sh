@@ -95,7 +95,7 @@ for ((run = 1; run <= runs; run++)); do
   down_ms=$(printf '%s' "$seen" | json 'd.seen.at(-1).atMs')
   suspect_ms=$(printf '%s' "$seen" | json "(d.seen.find((s) => s.status === 'SUSPECT') ?? {}).atMs ?? null")
   [ "$down_ms" -le "$down_ms_max" ] || broken "DOWN after $(seconds "$down_ms"), promised within $(seconds "$down_ms_max")"
-  if [ "$suspect_ms" = null ]; then kept "no SUSPECT on the way: a process that is proven gone needs none"; else kept "SUSPECT after $(seconds "$suspect_ms")"; fi
+  if [ "$suspect_ms" = null ]; then kept "SUSPECT was not seen: it went straight to DOWN"; else kept "SUSPECT after $(seconds "$suspect_ms")"; fi
   kept "DOWN after $(seconds "$down_ms") (promised within $(seconds "$down_ms_max"))"
 
   live=$(status | json "Object.values(d.membership).filter((m) => !['DOWN', 'LEFT'].includes(m.status)).map((m) => m.nodeId).join(' ')")
@@ -123,11 +123,9 @@ done
 title 'Stabilisation'
 stabilised=()
 for victim in "${!rejoined_at[@]}"; do
-  # A first failure costs one period; each one before it, seen by this script or not, doubles that, up to 16 periods.
-  limit_ms=$((stabilisation_ms * 17 + 15000))
   note "$victim: HEALTHY is expected after $(seconds "$stabilisation_ms"), later when it failed before"
-  seen=$(probe follow "$BASE_URL" "$victim" --until HEALTHY --within "$limit_ms" --since "${rejoined_at[$victim]}") ||
-    broken "$victim is $(printf '%s' "$seen" | json 'd.status') and not HEALTHY, $(seconds "$limit_ms") later"
+  seen=$(probe follow "$BASE_URL" "$victim" --until HEALTHY --within "$ADMISSION_MS_MAX" --since "${rejoined_at[$victim]}") ||
+    broken "$victim is $(printf '%s' "$seen" | json 'd.status') and not HEALTHY, $(seconds "$ADMISSION_MS_MAX") later"
   took_ms=$(printf '%s' "$seen" | json "d.seen.at(-1).changedAtUnixMs - ${rejoined_at[$victim]}")
   [ "$took_ms" -ge $((stabilisation_ms - AGREEMENT_MS)) ] || broken "$victim was HEALTHY again after $(seconds "$took_ms"), before the stabilisation period of $(seconds "$stabilisation_ms") was over"
   kept "$victim HEALTHY $(seconds "$took_ms") after it rejoined"

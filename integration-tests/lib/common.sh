@@ -13,6 +13,10 @@ readonly root
 BASE_URL=${BASE_URL:-http://127.0.0.1:8080}
 BASE_URL=${BASE_URL%/}
 
+# The longest wait from JOINING to HEALTHY. A first failure costs one stabilisation period, and each earlier failure
+# doubles that, up to 16 periods.
+readonly ADMISSION_MS_MAX=$((${MUSTER_STABILISATION_PERIOD_MS:-30000} * 17 + 15000))
+
 # Node for reading JSON: the project's own, else whatever is there.
 NODE=$root/node_modules/.bin/node
 [ -x "$NODE" ] || NODE=$(ls "$root"/node_modules/node-*/bin/node 2>/dev/null | head -n 1 || true)

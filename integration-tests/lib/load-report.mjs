@@ -6,7 +6,8 @@ import { readFileSync } from 'node:fs';
 
 const { load, detection, stopped, downMsMax, availabilityMin } = JSON.parse(readFileSync(0, 'utf8'));
 const NAME_WIDTH = 30;
-const VALUE_WIDTH = 26;
+const VALUE_WIDTH = 28;
+const BAD_SECONDS_SHOWN = 20;
 /** A machine whose cores are busy for this share of the time has none to spare. */
 const SATURATED = 0.95;
 const broken = [];
@@ -57,7 +58,7 @@ if (detection !== null) {
   const suspect = detection.seen.find(({ status }) => status === 'SUSPECT');
   const down = detection.seen.at(-1);
   if (down !== undefined)
-    row('SUSPECT after the kill', suspect === undefined ? 'not needed: proven gone' : ms(suspect.atMs));
+    row('SUSPECT after the kill', suspect === undefined ? 'not seen: straight to DOWN' : ms(suspect.atMs));
   row('DOWN after the kill', down ? ms(down.atMs) : 'not seen', `<= ${downMsMax} ms`, down?.atMs <= downMsMax);
 }
 if (stopped) row(`start of ${stopped}`, 'failed', 'succeeds', false);
@@ -68,10 +69,17 @@ if (load.cpu.length > 0) {
 }
 console.log('');
 row('health scores', 'min / mean', 'statuses seen');
-for (const [nodeId, { min, mean, statuses }] of Object.entries(load.scores))
-  row(`  ${nodeId}`, `${min} / ${mean}`, statuses.join(' → '));
-if (load.badSeconds.length > 0)
-  console.log(`\n    requests failed in these seconds of the load: ${load.badSeconds.slice(0, 20).join(', ')}`);
+for (const [nodeId, { min, mean, statuses }] of Object.entries(load.scores)) {
+  const hadLeftBefore = statuses.every((status) => status === 'LEFT');
+  if (!hadLeftBefore) row(`  ${nodeId}`, `${min} / ${mean}`, statuses.join(' → '));
+}
+if (load.badSeconds.length > 0) {
+  const moreCount = load.badSeconds.length - BAD_SECONDS_SHOWN;
+  const seconds = load.badSeconds.slice(0, BAD_SECONDS_SHOWN).join(', ');
+  console.log(
+    `\n    requests failed in these seconds of the load: ${seconds}${moreCount > 0 ? ` and ${moreCount} more` : ''}`,
+  );
+}
 for (const [why, count] of Object.entries(load.failures)) console.log(`    ${count} x ${why}`);
 for (const line of broken) console.error(`\n  ✗ ${line}`);
 // A lack of CPU explains late and refused answers, but no lost record.

@@ -13,6 +13,7 @@ const SAMPLE_EVERY_MS = 1000;
 const STORED_MS_MAX = 60_000;
 const FAILURES_SHOWN = 10;
 const SOURCES = 16;
+const ANSWER_LENGTH_MAX = 240;
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -40,6 +41,7 @@ const post = (sequence) =>
     message: `record ${sequence} of the load test`,
   });
 const get = () => ask(`${baseUrl}/api/logs?service=${service}&limit=5`);
+const shorten = (text) => (text.length > ANSWER_LENGTH_MAX ? `${text.slice(0, ANSWER_LENGTH_MAX)}…` : text);
 
 async function fire(kind, sequence) {
   inFlight++;
@@ -47,7 +49,7 @@ async function fire(kind, sequence) {
   let why = null;
   try {
     const { code, text } = await (kind === 'post' ? post(sequence) : get());
-    if (code < 200 || code > 299) why = `${kind.toUpperCase()} answered ${code}: ${text.slice(0, 160)}`;
+    if (code < 200 || code > 299) why = `${kind.toUpperCase()} answered ${code}: ${shorten(text)}`;
     else if (kind === 'post') accepted += JSON.parse(text).accepted;
   } catch (error) {
     why = `${kind.toUpperCase()} failed: ${error.message}`;

@@ -42,3 +42,20 @@ test.each<[string, object, object, number, boolean]>([
   expect(stdout).toContain('health scores');
   expect([status, stderr.includes(LIMIT)]).toEqual([code, isLimit]);
 });
+
+test('the table says only what was seen, and leaves out members that had left before the load', () => {
+  const scores = {
+    'producer-old': { min: 0, mean: 0, statuses: ['LEFT'] },
+    'producer-new': { min: 0, mean: 70, statuses: ['HEALTHY', 'DOWN'] },
+  };
+  const input = JSON.stringify({
+    load: { ...WELL, scores, badSeconds: Array.from({ length: 23 }, (_, second) => second) },
+    detection: { seen: [{ status: 'DOWN', atMs: 3440 }] },
+    downMsMax: 15_000,
+    availabilityMin: 99,
+  });
+  const { stdout } = spawnSync(process.execPath, [REPORT], { input, encoding: 'utf8' });
+  expect(stdout).toMatch(/SUSPECT after the kill +not seen[^]*DOWN after the kill +3440 ms[^]*producer-new/);
+  expect(stdout).toContain('18, 19 and 3 more');
+  expect(stdout).not.toContain('producer-old');
+});
