@@ -248,7 +248,8 @@ services:
       KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 1
       KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 1
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-      KAFKA_HEAP_OPTS: -Xms256m -Xmx512m
+      # Only the quick compiler runs, because the optimising one competes with the services for CPU after every start.
+      KAFKA_HEAP_OPTS: -Xms256m -Xmx512m -XX:TieredStopAtLevel=1
     ports: ['${KAFKA_BIND:-127.0.0.1}:${KAFKA_PORT:-9092}:9094']
     volumes: ['kafka-data:/var/lib/kafka/data']
     # The port opens when the broker serves; a check by Kafka's own tools would start a JVM every time.

@@ -5,7 +5,7 @@
 #   integration-tests/load-test.sh [--duration SECONDS] [--rate N] [--no-kill]
 #
 #   --duration SECONDS   how long to make load (60)
-#   --rate N             requests per second, half of them writes (50)
+#   --rate N             requests per second, half of them writes (20, which leaves two cores room for the restart)
 #   --no-kill            do not kill a node meanwhile
 #   BASE_URL             the gateway (http://127.0.0.1:8080)
 #   MUSTER_CWD           the folder where `npm start` or `muster up` was called (this repository)
@@ -14,7 +14,7 @@
 #   MUSTER_STABILISATION_PERIOD_MS   what the cluster was started with (30000)
 #
 # Kills one of the producers, whose siblings must take over, starts it again, and ends only when it is back in service.
-# `npm start` and docker compose both run two producers; one that is still joining is waited for. With a single producer
+# `npm start` and docker compose both run two producers; members that are still joining are waited for. With a single producer
 # it kills a bare node instead, or nobody, because the loss of the only producer would just stop all writes.
 # If a promise is broken while the machine has no CPU to spare, the last line says so.
 # Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
@@ -22,7 +22,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
 duration_s=60
-rate=50
+rate=20
 with_kill=true
 while [ $# -gt 0 ]; do
   case $1 in

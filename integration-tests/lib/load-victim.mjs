@@ -22,5 +22,9 @@ function chooseAmong(members, countMin) {
   return `wait ${expected.map(({ nodeId, status }) => `${nodeId} is ${status}`).join(', ')}`;
 }
 
+// The load passes through these services, so a member of theirs that is not admitted yet would distort the result.
+const joining = ['gateway', 'consumer'].flatMap(membersOf).find(({ status }) => status === 'JOINING');
+
 if (!hasQuorum) console.log('wait the cluster has no quorum');
+else if (joining !== undefined) console.log(`wait ${joining.nodeId} is JOINING`);
 else console.log(chooseAmong(membersOf('producer'), 2) ?? chooseAmong(membersOf('node'), 1) ?? 'none');

@@ -20,6 +20,11 @@ test.each<[string, Record<string, string>, string]>([
     { 'producer-a': 'JOINING', 'producer-b': 'HEALTHY', 'node-1': 'HEALTHY' },
     'wait producer-a is JOINING',
   ],
+  [
+    'a consumer that is joining is waited for',
+    { 'producer-a': 'HEALTHY', 'producer-b': 'HEALTHY', 'consumer-a': 'JOINING' },
+    'wait consumer-a is JOINING',
+  ],
   ['the last living producer is spared', { 'producer-a': 'DOWN', 'producer-b': 'HEALTHY' }, 'none'],
   ['a single producer is not waited for', { 'producer-a': 'LEFT', 'producer-b': 'JOINING' }, 'none'],
   ['a bare node is killed instead of it', { 'producer-a': 'HEALTHY', 'node-1': 'HEALTHY' }, 'kill node-1'],
