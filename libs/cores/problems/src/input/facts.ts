@@ -1,64 +1,68 @@
-/** What a coordinator knows at one moment: the input of the diagnosis. */
+/**
+ * Declares the input of the diagnosis, which is everything that a coordinator knows about the cluster at one moment.
+ */
 import type { Brake, ConsumerGroup, JobFailure, MemberRecord } from '@muster/contracts';
 import type { Report, ReportsView } from '@muster/reports';
 
+/** A member of the cluster, as the diagnosis sees it. */
 export interface Watched extends Omit<MemberRecord, 'v'> {
-  /** When it last failed. Absent: never, or not known. */
+  /** The time of the member's last failure. The field is absent if no failure is known. */
   readonly failedAtUnixMs?: number | undefined;
 }
 
-/** Something that does not answer. */
+/** An outage is a period in which a Kafka or the coordinator's bus does not answer. */
 export interface Outage {
   readonly sinceUnixMs: number;
   readonly detail: string;
 }
 
-/** The work under a lease, as its instances report it. */
+/** A job is work that runs under a lease, so that only one member of the service runs the work at a time. */
 export interface Job {
   readonly service: string;
   readonly name: string;
-  /** The latest series of failed runs, unless a run has succeeded since. */
+  /** The latest series of failed runs. The field is null if no run has failed, or if a later run has succeeded. */
   readonly failure: (JobFailure & { readonly nodeId: string }) | null;
-  /** The holder's runs succeed. */
+  /** True if the job's runs succeed on the member that holds the lease. */
   readonly isWell: boolean;
   readonly holder: string | null;
-  /** Some member serves that could run it. */
+  /** True if at least one serving member could run the job. */
   readonly hasFitCandidate: boolean;
 }
 
-/** A job whose runs are processes of their own. It is well if its last run has succeeded. */
+/** A script is a job that starts a new process for each run. A script is well if its last run has succeeded. */
 export type Script = Omit<Job, 'holder' | 'hasFitCandidate'>;
 
 export interface Facts {
   readonly nowUnixMs: number;
-  /** Since when these facts have been watched. A new leader starts afresh. */
+  /** The time at which the coordinator began to collect these facts. The time is reset when a new leader takes over. */
   readonly sinceUnixMs: number;
   readonly members: readonly Watched[];
-  /** Only coordinators have them. */
+  /** The figures that members send in their heartbeats. The field is absent outside of a coordinator. */
   readonly reports?: ReportsView;
   readonly brakes: readonly Brake[];
-  /** Null while they are not known. */
+  /** The Kafka consumer groups, or null while the groups are not known. */
   readonly groups: readonly ConsumerGroup[] | null;
-  /** Only the leading coordinator knows them. */
+  /** The jobs that run under a lease. Only the leading coordinator knows the jobs. */
   readonly jobs?: readonly Job[];
   readonly scripts?: readonly Script[];
-  /** The Kafkas whose groups are watched, and which do not answer. */
+  /** The watched Kafka clusters that do not answer at the moment. */
   readonly kafkas: readonly (Outage & { readonly name: string })[];
-  /** Null while the coordinator's own bus works. */
+  /** The outage of the coordinator's own message bus, or null while the bus works. */
   readonly bus: (Outage & { readonly wasUp: boolean; readonly isKafka: boolean }) | null;
-  /** Set while the coordinator has long been behind: its event loop stalls, or the bus delivers late. */
+  /** This field is set while the coordinator has long been behind, because its event loop stalls or its bus is late. */
   readonly backlog?: { readonly cause: 'stalls' | 'bus'; readonly forMs: number } | null;
-  /** The least number of members, by service. It overrides the tag. */
+  /** The configured minimum number of members for each service. The setting overrides the members' `minMembers` tag. */
   readonly minMembers: Readonly<Record<string, number>>;
-  /** By `HOST:PORT`: the service behind it, or another `HOST:PORT` of the same dependency. */
+  /** Maps a `HOST:PORT` to the service behind that address, or to another `HOST:PORT` of the same dependency. */
   readonly aliases?: Readonly<Record<string, string>>;
-  /** How long a state is tolerated that rollouts and bursts of load pass through. */
+  /** How long the diagnosis tolerates a bad state that also occurs briefly during rollouts and bursts of load. */
   readonly graceMs: number;
 }
 
-/** Nothing for a member that is gone, or whose figures are old. */
+/** Returns the member's report, or undefined if the member is down, has left, or has only outdated figures. */
 export function freshReportOf(member: Watched, { reports }: Pick<Facts, 'reports'>): Report | undefined {
-  const report = member.status === 'DOWN' || member.status === 'LEFT' ? undefined : reports?.of(member);
+  const isGone = member.status === 'DOWN' || member.status === 'LEFT';
+  const report = isGone ? undefined : reports?.of(member);
   return report?.isStale === false ? report : undefined;
 }
 
@@ -67,13 +71,16 @@ export const groupKey = ({ group }: ConsumerGroup): string => `group/${group}`;
 export const MAJORITY_KEY = 'cluster/majority';
 export const BUS_KEY = 'cluster/bus';
 export const DNS_KEY = 'dependency/dns';
+
+/** Returns the part of a problem key after the first slash, such as `orders` for `service/orders`. */
 export const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
 
+/** Returns the names of the services that the members belong to, sorted and without duplicates. */
 export const servicesOf = (members: readonly Pick<Watched, 'service'>[]): string[] =>
   [...new Set(members.map(({ service }) => service))].sort();
 
 export const earliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
 export const latest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));
 
-/** The Unix time of something that happened so long ago. */
+/** Converts the age of an event into the Unix time of the event. */
 export const timeOf = (agoMs: number, { nowUnixMs }: Pick<Facts, 'nowUnixMs'>): number => Math.round(nowUnixMs - agoMs);

@@ -1,33 +1,35 @@
 /**
- * Turns sentences into fields. The agreed state and released agents have some facts only as prose, and no later stage
- * reads any. It is frozen: a new fact gets a field in the contracts.
+ * Extracts fields from sentences. The stored state and released agents provide some facts only as text, and this file
+ * is the only place in the diagnosis that reads such text. Give a new fact a field in the contracts instead of a parser
+ * here.
  */
-import type { ConsumerGroup, Failures } from '@muster/contracts';
+import type { ConsumerGroup, Failures, Problem } from '@muster/contracts';
 import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, reasonsOf, stuckHandlerIn } from '@muster/explain';
 import { addressIn, type Crashes, isConnectionLost, quotes } from '@muster/reports';
 import type { Watched } from './facts.js';
 
-/** How a member was lost: `ended`, `frozen`, `silent`, `ordered` by an operator, and so on. */
+/** Returns the way in which a member was lost, such as `ended`, `frozen`, `silent`, or `ordered` by an operator. */
 export const lossOf = ({ reason }: Watched): ReturnType<typeof causeOf>['kind'] => causeOf(reason).kind;
 
-/** The member runs again after a failure, and has not been admitted yet. */
+/** True if the member runs again after a failure, and has not been admitted to the cluster yet. */
 export const isBack = ({ status, reason }: Watched): boolean =>
   status === 'JOINING' && /^(back after DOWN|restarted without a word|beats again after)/.test(reason);
 
-/** For a member that is back. False if it was only taken for dead. */
+/** True if a member that is back has a new process. False if the old process was wrongly declared dead. */
 export const wasRestarted = ({ reason }: Watched): boolean => !reason.startsWith('beats again');
 
-/** Empty if it has none. */
+/** Returns the member's last words, which are the error with which its process ended, or else an empty string. */
 export const lastWordsOf = ({ reason }: Watched): string => lastWordsIn(reason);
 
-export const checkOf = ({ failing, status }: Watched): string | undefined =>
+/** Returns the name of the health check that the member fails. Returns undefined for a member that is down. */
+export const readFailedCheck = ({ failing, status }: Watched): string | undefined =>
   failing?.cause === 'check' && status !== 'DOWN' ? failedCheckIn(failing.detail) : undefined;
 
-/** Its health score is low because of requests that have failed. */
+/** True if failed requests are the reason for the member's low health score. */
 export const isScoredForFailures = ({ reason }: Watched): boolean => isOfFailedRequests(reason);
 
-/** The product names by which drivers and people refer to the server behind a URL. */
-const PRODUCTS: readonly (readonly [url: RegExp, text: RegExp])[] = [
+/** Each row pairs the URLs of a product with the words that error messages use for that product. */
+const PRODUCTS: readonly (readonly [url: RegExp, words: RegExp])[] = [
   [/^postgres:|:5432$/, /\bpg\b|postgres|typeorm|prisma|\bdb\b|database|terminating connection/i],
   [/:(?:3306|1433)$/, /sql|maria|tedious|typeorm|prisma|\bdb\b|database/i],
   [/:27017$/, /mongo|\bdb\b|database/i],
@@ -36,38 +38,43 @@ const PRODUCTS: readonly (readonly [url: RegExp, text: RegExp])[] = [
   [/:5672$/, /amqp|rabbit|broker/i],
 ];
 const ADDRESS = /(?:[a-z\d][\w.-]{0,252}|::1):\d{2,5}\b/gi;
+/** Matches a source position such as `main.js:41`, which would otherwise be mistaken for a host and a port. */
 const SOURCE_LINE = /\.[cm]?[jt]sx?:|^\d+:/;
+const STARTS_WITH_IPV4 = /^[\d.]+:/;
 
-const portOf = (place: string): string => place.slice(place.lastIndexOf(':'));
+const extractPort = (place: string): string => place.slice(place.lastIndexOf(':'));
 
-/** What last words, the error of a check or the verdict on a consumer refer to. */
+/**
+ * A mention describes which server an error text refers to. The text comes from a crash, a check or a stuck consumer.
+ */
 export interface Mention {
-  /** The first `HOST:PORT` in it. */
+  /** The first `HOST:PORT` in the error text. */
   readonly place: string | undefined;
-  /** Equal for errors that have one address, or differ only in their numbers. */
+  /** Two error texts have the same fingerprint if they name the same address, or differ only in their numbers. */
   readonly fingerprint: string;
   readonly isOfConnection: boolean;
-  /** The one of these URLs that it refers to. */
+  /** Returns the URL that the error text refers to, or undefined if no single URL of the list fits. */
   readonly among: (urls: readonly string[]) => string | undefined;
-  /** Whether it contains the error with which these calls fail. */
+  /** True if the error text contains the error of the given failures. */
   readonly repeats: (failures: Failures | undefined) => boolean;
 }
 
 export function mentionIn(text = ''): Mention {
   const places = (text.match(ADDRESS) ?? [])
-    .filter((one) => !SOURCE_LINE.test(one))
-    .flatMap((one) => addressIn(`tcp://${one.replace('::1', 'localhost')}`)?.place ?? []);
-  // Errors quote the resolved address, so sometimes only the port matches.
-  const fits = (url: string): boolean =>
-    places.length > 0
-      ? places.some((place) => /^[\d.]+:/.test(place) && portOf(place) === portOf(url))
-      : PRODUCTS.some(([isOf, isNamed]) => isOf.test(url) && isNamed.test(text));
+    .filter((match) => !SOURCE_LINE.test(match))
+    .flatMap((match) => addressIn(`tcp://${match.replace('::1', 'localhost')}`)?.place ?? []);
+  // An IP address in the text fits every URL with the same port, because errors quote the resolved address, not the
+  // name.
+  const fitsByPort = (url: string): boolean =>
+    places.some((place) => STARTS_WITH_IPV4.test(place) && extractPort(place) === extractPort(url));
+  const fitsByProduct = (url: string): boolean =>
+    PRODUCTS.some(([productUrl, productWords]) => productUrl.test(url) && productWords.test(text));
   return {
     place: places[0],
     fingerprint: places[0] ?? text.replace(/\d+/g, ''),
     isOfConnection: isConnectionLost(text),
     among(urls) {
-      const fitting = new Set(urls.filter(fits));
+      const fitting = new Set(urls.filter(places.length > 0 ? fitsByPort : fitsByProduct));
       const exact = urls.find((url) => places.includes(addressIn(url)?.place ?? ''));
       return exact ?? (fitting.size === 1 ? [...fitting][0] : undefined);
     },
@@ -75,26 +82,33 @@ export function mentionIn(text = ''): Mention {
   };
 }
 
-/** Equal for members whose checks fail in the same words. */
-export const checkErrorIdOf = ({ failing }: Watched): string | undefined => failing?.detail;
-export const mentionOfCheck = ({ failing }: Watched): Mention => mentionIn(failing?.detail);
-export const mentionOfCrash = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => mentionIn(lastWords);
+/** Returns an id that is equal for members whose health checks fail with the same text. */
+export const identifyCheckError = ({ failing }: Watched): string | undefined => failing?.detail;
+export const parseCheckError = ({ failing }: Watched): Mention => mentionIn(failing?.detail);
+export const parseLastWords = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => mentionIn(lastWords);
+export const parseConsumerReason = ({ reason }: { readonly reason: string }): Mention => mentionIn(reason);
 
-/** Whether the verdict on a stuck consumer says that its handler does not return. */
+/** True if the stated reason for a stuck consumer is that its message handler does not return. */
 export const isHandlerHeld = ({ reason }: { readonly reason: string }): boolean => stuckHandlerIn(reason) !== undefined;
-/** Whether the group's handler takes so long that Kafka takes its partitions away. */
+
+/** True if the group's message handler takes so long that Kafka takes the consumer's partitions away. */
 export const isHandlerTooSlow = (group: ConsumerGroup): boolean =>
   stuckHandlerIn(reasonsOf(group)[0] ?? '') === 'outlasts';
-export const mentionOfConsumer = ({ reason }: { readonly reason: string }): Mention => mentionIn(reason);
 
-/** Released agents send the class of an error only before its message, as in `TypeError: …`. Empty if there is none. */
+/**
+ * True if the name of the problem's cause ends with the given `HOST:PORT`, as `Kafka at broker:9092` does. A stored
+ * problem has no other field that says which of several brokers the problem is named after.
+ */
+export const isCauseNamedAfter = ({ cause }: Problem, place: string): boolean => cause?.name.endsWith(place) === true;
+
+/** Returns the class name at the start of an error message, such as `TypeError`, or else an empty string. */
 export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string =>
   /^[\w$]+(?=:|$)/.exec(error)?.[0] ?? '';
 
-/** The error of an agent up to 1.1, which sends no class. */
-export const unclassifiedErrorOf = (failures: Failures): string | undefined =>
+/** Returns the error message only if the failure has no class. Agents up to version 1.1 send no class. */
+export const readUnclassifiedError = (failures: Failures): string | undefined =>
   failures.class === undefined ? failures.error : undefined;
 
-/** Whether such an agent's route has failed with the error of these calls. */
-export const repeatsError = (ofRoute: Failures, ofCalls: Failures | undefined): boolean =>
-  quotes(unclassifiedErrorOf(ofRoute), ofCalls);
+/** True if a route's error message quotes the error of the calls. This works only for agents that send no class. */
+export const repeatsError = (routeFailures: Failures, callFailures: Failures | undefined): boolean =>
+  quotes(readUnclassifiedError(routeFailures), callFailures);

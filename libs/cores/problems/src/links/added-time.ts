@@ -1,4 +1,8 @@
-/** Where the added time of slow work goes, inside its own service. */
+/**
+ * Decides where slow work spends its added time, from the figures of its own service. The added time is how much longer
+ * the work takes than the same work usually would. A busy event loop is checked first, because it makes every call look
+ * slow. Then the calls are checked, and last the connection pool.
+ */
 import {
   addTotals,
   addUse,
@@ -16,129 +20,176 @@ import {
   type Use,
 } from '@muster/reports';
 
+/** Pairs the current figures with the usual figures. */
 export type Comparison<T = Totals> = Readonly<Record<'now' | 'usual', T>>;
 
+/**
+ * Says why work is slow.
+ * - `target`: a called service or server answers slowly.
+ * - `connection`: calls are slow although their target is quick.
+ * - `calls`: the work makes more calls than usual.
+ * - `pool`: the work waits for a free connection.
+ * - `cpu` and `gc`: the process spends more time on computing, or on garbage collection.
+ * - `starved`: the process is ready to run, but gets no CPU.
+ * - `traffic`: more work arrives than usual.
+ */
 export type Fault = 'target' | 'connection' | 'calls' | 'pool' | 'cpu' | 'gc' | 'starved' | 'traffic' | 'unknown';
 
+/** A wait compares the current and the usual calls that some work makes to one target. */
 export interface Wait extends Comparison<Use> {
   readonly target: Target;
-  /** The work that makes these calls. */
+  /** The number of requests, messages and jobs that make these calls. */
   readonly workCount: number;
   readonly addedMs: number;
 }
 
 export interface AddedTime {
   readonly fault: Fault;
-  /** For each millisecond of one process, like all sums here. */
+  /** The extra time that the work takes, in milliseconds per millisecond in which one process runs. */
   readonly addedMs: number;
-  /** The calls on which most of it is spent. */
+  /** The calls on which the work spends the largest part of its added time. */
   readonly wait?: Wait;
-  /** The event loop stands still without using the CPU. */
+  /** True if the event loop is blocked without using the CPU, as in a synchronous read. */
   readonly isBlocked?: boolean;
 }
 
+type FindTarget = (url: string) => Target | undefined;
+
+/** Divides the part by the whole, and returns 0 if the whole is 0. */
 export const per = (part: number, whole: number): number => (whole > 0 ? part / whole : 0);
-/** 1 where the usual is not known. */
-export const growthOf = <T>({ now, usual }: Comparison<T>, of: (one: T) => number): number =>
-  per(of(now), of(usual)) || 1;
+
+/** Returns the factor by which a measure has grown over its usual value, or 1 if either value is zero. */
+export const growthOf = <T>({ now, usual }: Comparison<T>, measure: (figures: T) => number): number =>
+  per(measure(now), measure(usual)) || 1;
 export const rateOf = ({ n, spanMs }: Totals): number => per(n, spanMs);
 export const meanMsOf = ({ ms, n }: Pick<Totals, 'ms' | 'n'>): number => per(ms, n);
-const threadMsOf = ({ cpuMs, runQueueMs }: Totals): number => cpuMs + runQueueMs;
-export const threadShareOf = (one: Totals): number => per(threadMsOf(one), one.spanMs);
+const computeThreadMs = ({ cpuMs, runQueueMs }: Totals): number => cpuMs + runQueueMs;
 
-/** What the work takes in a millisecond, and what the same work would usually take. */
-function normalized(all: readonly Comparison[]): Comparison {
+/** Returns the share of the time in which the main thread was running or waiting for a CPU. */
+export const computeThreadShare = (totals: Totals): number => per(computeThreadMs(totals), totals.spanMs);
+
+/**
+ * Sums up the figures per millisecond. The usual figures are scaled to the current amount of work, so that both
+ * compare.
+ */
+function normalize(comparisons: readonly Comparison[]): Comparison {
   const sum = { now: noTotals(), usual: noTotals() };
-  for (const { now, usual } of all.filter((one) => one.usual.n > 0)) {
+  for (const { now, usual } of comparisons.filter((comparison) => comparison.usual.n > 0)) {
     addTotals(sum.now, now, per(1, now.spanMs));
     addTotals(sum.usual, usual, rateOf(now) / usual.n);
   }
   return sum;
 }
 
-/** The demand on a resource is a product, and the factor that has grown most is the cause. */
-function largest(factors: readonly (readonly [Fault, number])[]): Fault | undefined {
-  const [fault, times] = factors.reduce((a, b) => (b[1] > a[1] ? b : a));
-  return times >= GROWN_TIMES ? fault : undefined;
+/** Returns the fault whose growth factor is the largest, or undefined if none of the factors has clearly grown. */
+function findMostGrown(factors: readonly (readonly [fault: Fault, growth: number])[]): Fault | undefined {
+  const [fault, growth] = factors.reduce((a, b) => (b[1] > a[1] ? b : a));
+  return growth >= GROWN_TIMES ? fault : undefined;
 }
 
-/** `load`: all work of the same processes. `rate`: how much of it comes in a millisecond. */
-export function addedTimeOf(
+/**
+ * Finds the reason for the added time of the slow work. `load` covers all work of the same processes, and `rate` is the
+ * number of requests, messages and jobs that one such process gets per millisecond.
+ */
+export function analyzeAddedTime(
   slow: readonly Comparison[],
   load: Comparison,
   rate: Comparison<number>,
-  targetAt: (url: string) => Target | undefined,
+  findTarget: FindTarget,
 ): AddedTime {
-  const [work, all] = [normalized(slow), normalized([load])];
-  const addedMs = work.now.ms - work.usual.ms;
-  // More requests to one costly route hardly show in the count of all.
-  const usualMs = Math.max(
-    concurrencyOf(load.usual),
-    sumOf(slow, ({ usual }) => concurrencyOf(usual)),
-  );
-  const traffic = Math.max(growthOf(rate, Number), per(work.usual.ms, usualMs));
-  const isBusy = work.now.busyMs - work.usual.busyMs >= BUSY_SHARE * addedMs;
-  // A thread that has been woken, and gets no CPU, still counts as idle.
-  const isQueued = all.now.runQueueMs - all.usual.runQueueMs >= BUSY_SHARE * Math.min(1, addedMs);
-  const ofLoop = isBusy || isQueued ? ofEventLoop(load, traffic, addedMs) : undefined;
-  if (ofLoop !== undefined && isBusy) return ofLoop;
-  // Without a context, the calls of the whole process stand in for those of the work.
-  const waits = waitsOf(slow.every(({ now, usual }) => now.uses && usual.uses) ? work : all, targetAt);
+  const slowWork = normalize(slow);
+  const allWork = normalize([load]);
+  const addedMs = slowWork.now.ms - slowWork.usual.ms;
+  // Traffic is also measured by the time that it costs, because more requests to one costly route hardly change the
+  // count.
+  const usualSlowConcurrency = sumOf(slow, ({ usual }) => concurrencyOf(usual));
+  const usualConcurrency = Math.max(concurrencyOf(load.usual), usualSlowConcurrency);
+  const trafficGrowth = Math.max(growthOf(rate, Number), per(slowWork.usual.ms, usualConcurrency));
+
+  const isLoopBusy = slowWork.now.busyMs - slowWork.usual.busyMs >= BUSY_SHARE * addedMs;
+  // Waiting for a CPU is checked separately, because the event loop counts as idle during that wait.
+  const waitsForCpu = allWork.now.runQueueMs - allWork.usual.runQueueMs >= BUSY_SHARE * Math.min(1, addedMs);
+  const inEventLoop = isLoopBusy || waitsForCpu ? analyzeEventLoop(load, trafficGrowth, addedMs) : undefined;
+  if (inEventLoop !== undefined && isLoopBusy) return inEventLoop;
+  // If the agent cannot tell which work makes which calls, the calls of the whole process are used instead.
+  const hasCallsByWork = slow.every(({ now, usual }) => now.uses && usual.uses);
+  const waits = listWaits(hasCallsByWork ? slowWork : allWork, findTarget);
+  if (inEventLoop?.fault === 'starved' && computeThreadShare(load.now) > 1 / 2) return inEventLoop;
+
   const [wait] = waits;
-  if (ofLoop?.fault === 'starved' && threadShareOf(load.now) > 1 / 2) return ofLoop;
-  // One slow database may delay the work both directly and through a service that it calls.
-  const waitedMs = sumOf(waits, (one) => (one.addedMs >= CLEAR_SHARE * addedMs ? one.addedMs : 0));
+  // All large waits are added up, because one slow database may delay the work both directly and through another
+  // service.
+  const waitedMs = sumOf(waits, (other) => (other.addedMs >= CLEAR_SHARE * addedMs ? other.addedMs : 0));
   if (wait === undefined || waitedMs < addedMs / 2)
-    return { fault: traffic >= SURGE_TIMES ? 'traffic' : 'unknown', addedMs };
+    return { fault: trafficGrowth >= SURGE_TIMES ? 'traffic' : 'unknown', addedMs };
+  const fault = findFaultOfCalls(wait, trafficGrowth);
+  if (fault !== 'pool') return { fault, addedMs, wait };
+  return { addedMs, ...analyzePool(wait, listWaits(allWork, findTarget), trafficGrowth) };
+}
+
+function findFaultOfCalls(wait: Wait, trafficGrowth: number): Fault {
   const { now, usual } = wait;
-  const calls = usual.n > 0 ? now.n / usual.n : Infinity;
-  const server = growthOf(wait, meanMsOf);
-  if (traffic >= Math.max(SURGE_TIMES, calls)) return { fault: 'traffic', addedMs, wait };
-  if (now.poolMs - usual.poolMs <= now.ms - usual.ms)
-    return { fault: calls > Math.max(server, GROWN_TIMES) ? 'calls' : 'target', addedMs, wait };
-  return { addedMs, ...ofPool(wait, waitsOf(all, targetAt), traffic) };
+  const callCountGrowth = usual.n > 0 ? now.n / usual.n : Infinity;
+  if (trafficGrowth >= Math.max(SURGE_TIMES, callCountGrowth)) return 'traffic';
+  const isMostlyAtServer = now.poolMs - usual.poolMs <= now.ms - usual.ms;
+  if (!isMostlyAtServer) return 'pool';
+  return callCountGrowth > Math.max(growthOf(wait, meanMsOf), GROWN_TIMES) ? 'calls' : 'target';
 }
 
-function ofEventLoop(load: Comparison, traffic: number, addedMs: number): AddedTime | undefined {
+/** Finds out why the event loop is busy. Returns undefined if the busy loop does not explain the added time. */
+function analyzeEventLoop(load: Comparison, trafficGrowth: number, addedMs: number): AddedTime | undefined {
   const { now, usual } = load;
-  if (threadShareOf(now) < CLEAR_SHARE * Math.min(1, addedMs)) return { fault: 'unknown', addedMs, isBlocked: true };
-  const own = per(now.gcMs, threadMsOf(now)) > 1 / 2 ? 'gc' : 'cpu';
-  const fault = largest([
-    [own, growthOf(load, ({ cpuMs, n }) => per(cpuMs, n))],
-    ['starved', growthOf(load, (one) => per(threadMsOf(one), one.cpuMs))],
-    ['traffic', traffic],
+  const isBlocked = computeThreadShare(now) < CLEAR_SHARE * Math.min(1, addedMs);
+  if (isBlocked) return { fault: 'unknown', addedMs, isBlocked };
+  const ownFault = per(now.gcMs, computeThreadMs(now)) > 1 / 2 ? 'gc' : 'cpu';
+  const fault = findMostGrown([
+    [ownFault, growthOf(load, ({ cpuMs, n }) => per(cpuMs, n))],
+    ['starved', growthOf(load, (totals) => per(computeThreadMs(totals), totals.cpuMs))],
+    ['traffic', trafficGrowth],
   ]);
-  // A loop that is always this busy is also busy while work waits for something else.
-  return fault === undefined && threadShareOf(usual) > 1 / 2 ? undefined : { fault: fault ?? own, addedMs };
+  // An event loop that is always this busy explains nothing, because the work may be waiting for something else.
+  if (fault === undefined && computeThreadShare(usual) > 1 / 2) return undefined;
+  return { fault: fault ?? ownFault, addedMs };
 }
 
-/** Any work of the process may be holding the connections, so its calls count as a whole. */
-function ofPool(wait: Wait, ofProcess: readonly Wait[], traffic: number): Pick<AddedTime, 'fault' | 'wait'> {
-  const own = ofProcess.find(({ target }) => target === wait.target) ?? wait;
-  const keepsOneBusy = ({ now }: Wait): boolean => now.ms > 1 / 2;
-  const fault = largest([
-    ['traffic', traffic],
-    ['calls', keepsOneBusy(own) ? growthOf(own, ({ n }) => n) : 1],
-    ['target', keepsOneBusy(own) ? growthOf(own, meanMsOf) : 1],
+/** True if, on average, the calls keep a connection busy for more than half of the time. */
+const keepsConnectionBusy = ({ now }: Wait): boolean => now.ms > 1 / 2;
+
+/**
+ * Finds out why a pool is exhausted. All calls of the process are examined, because any work may hold the connections.
+ */
+function analyzePool(
+  wait: Wait,
+  processWaits: readonly Wait[],
+  trafficGrowth: number,
+): Pick<AddedTime, 'fault' | 'wait'> {
+  const poolCalls = processWaits.find(({ target }) => target === wait.target) ?? wait;
+  const fault = findMostGrown([
+    ['traffic', trafficGrowth],
+    ['calls', keepsConnectionBusy(poolCalls) ? growthOf(poolCalls, ({ n }) => n) : 1],
+    ['target', keepsConnectionBusy(poolCalls) ? growthOf(poolCalls, meanMsOf) : 1],
   ]);
-  if (fault !== undefined) return { fault, wait: { ...own, addedMs: wait.addedMs } };
-  // A transaction keeps its connection while it waits for another target.
-  const other = ofProcess.find((one) => keepsOneBusy(one) && growthOf(one, meanMsOf) >= SLOW_FROM.normal.times);
-  return other === undefined ? { fault: 'pool', wait } : { fault: 'target', wait: other };
+  if (fault !== undefined) return { fault, wait: { ...poolCalls, addedMs: wait.addedMs } };
+  // Another slow target is blamed before the pool, because a transaction keeps its connection while it calls that
+  // target.
+  const slowTarget = processWaits.find(
+    (other) => keepsConnectionBusy(other) && growthOf(other, meanMsOf) >= SLOW_FROM.normal.times,
+  );
+  return slowTarget === undefined ? { fault: 'pool', wait } : { fault: 'target', wait: slowTarget };
 }
 
-/** The one with the most added time first. The members of a service count as one target. */
-function waitsOf(work: Comparison, targetAt: (url: string) => Target | undefined): Wait[] {
-  const byTarget = new Map<Target, Comparison<Use>>();
+/** Returns one wait for each target, with the most added time first. All members of a called service are one target. */
+function listWaits(work: Comparison, findTarget: FindTarget): Wait[] {
+  const callsByTarget = new Map<Target, Comparison<Use>>();
   for (const side of ['now', 'usual'] as const)
     for (const use of work[side].uses ?? []) {
-      const target = targetAt(use.to);
+      const target = findTarget(use.to);
       if (target === undefined) continue;
-      const sums = byTarget.get(target) ?? { now: noUse(use.to), usual: noUse(use.to) };
+      const sums = callsByTarget.get(target) ?? { now: noUse(use.to), usual: noUse(use.to) };
       addUse(sums[side], use);
-      byTarget.set(target, sums);
+      callsByTarget.set(target, sums);
     }
-  return Array.from(byTarget, ([target, { now, usual }]) => ({
+  return Array.from(callsByTarget, ([target, { now, usual }]) => ({
     target,
     now,
     usual,

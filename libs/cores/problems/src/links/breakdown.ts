@@ -1,73 +1,93 @@
-/** Where the added time of some work of one service goes, with the figures and members that this rests on. */
+/**
+ * Selects the members and the periods whose figures describe a slowdown, and has `added-time.ts` analyse those figures.
+ */
 import { concurrencyOf, GROWN_TIMES, isHandler, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { type AddedTime, addedTimeOf, type Comparison, growthOf, meanMsOf, per, rateOf } from './added-time.js';
+import { type AddedTime, analyzeAddedTime, type Comparison, growthOf, meanMsOf, per, rateOf } from './added-time.js';
 
+/** A breakdown says where some work of one service spends its added time, and holds the figures behind that result. */
 export interface Breakdown extends AddedTime {
   readonly service: Service;
-  /** The one with the most added time first. Empty if none of its work is slow enough by itself. */
+  /** The slow routes, with the most added time first. The list is empty if no single route is slow enough to count. */
   readonly slow: readonly SlowWork[];
   readonly sinceMs: number;
+  /** The current and the usual figures of all work on the slow members. */
   readonly load: Comparison;
-  /** Of all work of one such member, per millisecond. */
+  /** The number of requests, messages and jobs that one slow member gets per millisecond, now and usually. */
   readonly rate: Comparison<number>;
+  /** The members on which the work is slow. */
   readonly members: readonly Watched[];
+  /** The members that do the same work without being slow. */
   readonly peers: readonly Watched[];
 }
 
-const addedOf = ({ now, usual }: Comparison): number => concurrencyOf(now) - rateOf(now) * meanMsOf(usual);
+const computeAddedMs = ({ now, usual }: Comparison): number => concurrencyOf(now) - rateOf(now) * meanMsOf(usual);
 
-/** `sinceMs` counts where no work is given. Undefined for a service that has no baselines, or does not run. */
-export function breakdownOf(
+/**
+ * Analyses the given slow work of a service. With an empty list, all work since `sinceMs` is analysed instead. Returns
+ * undefined if the service has no baselines or no running member.
+ */
+export function computeBreakdown(
   service: Service,
-  given: readonly SlowWork[],
+  slowWork: readonly SlowWork[],
   sinceMs: number,
   { facts, topology }: Context,
 ): Breakdown | undefined {
   const baselines = facts.reports?.baselines.get(service.name);
-  const all = service.all.filter(({ status }) => status !== 'LEFT' && status !== 'DOWN');
-  if (facts.reports === undefined || baselines === undefined || all.length === 0) return undefined;
-  const { nowMs } = facts.reports;
-  const slow = given.toSorted((a, b) => addedOf(b) - addedOf(a));
+  const running = service.all.filter(({ status }) => status !== 'LEFT' && status !== 'DOWN');
+  if (facts.reports === undefined || baselines === undefined || running.length === 0) return undefined;
+  const slow = slowWork.toSorted((a, b) => computeAddedMs(b) - computeAddedMs(a));
   const [worst] = slow;
-  const fromMs = worst?.sinceMs ?? sinceMs;
+  const beganMs = worst?.sinceMs ?? sinceMs;
   const peerIds = new Set(worst?.peerIds);
-  const nodeIds = new Set(slow.flatMap((one) => one.nodeIds).filter((nodeId) => !peerIds.has(nodeId)));
-  const recentMs = Math.min(
-    nowMs - SLOW_INTERVALS.ms,
-    Math.max(fromMs + SLOW_INTERVALS.ms, nowMs - SLOW_WINDOW.ms / 2),
-  );
-  const recent = baselines.load.since(recentMs, worst && nodeIds);
+  const slowIds = new Set(slow.flatMap(({ nodeIds }) => nodeIds).filter((nodeId) => !peerIds.has(nodeId)));
+  const measuredIds = worst && slowIds;
+  const recentMs = chooseRecentStart(beganMs, facts.reports.nowMs);
+  const recent = baselines.load.since(recentMs, measuredIds);
   const load = {
-    // A busy event loop misses reports.
-    now: recent.n > 0 ? recent : baselines.load.since(fromMs, worst && nodeIds),
-    usual: worst?.isAgainstPeers ? baselines.load.since(recentMs, peerIds) : baselines.load.before(fromMs),
+    // If there are no recent figures, the whole slowdown is used, because a process with a busy event loop skips
+    // reports.
+    now: recent.n > 0 ? recent : baselines.load.since(beganMs, measuredIds),
+    usual: worst?.isAgainstPeers ? baselines.load.since(recentMs, peerIds) : baselines.load.before(beganMs),
   };
-  // The usual load is the mean of all members, also of those that never do this work, such as a server's quiet workers.
-  const rateAmong = (ids?: ReadonlySet<string>): number => rateOf(baselines.load.since(recentMs, ids));
-  const skew = worst && !worst.isAgainstPeers ? per(rateAmong(new Set([...nodeIds, ...peerIds])), rateAmong()) : 1;
-  const rate = { now: rateOf(load.now), usual: rateOf(load.usual) * Math.max(1, skew) };
+  // The usual rate is scaled up to the members that do this work, because the baseline averages over all members, which
+  // may include idle workers.
+  const measureRate = (nodeIds?: ReadonlySet<string>): number => rateOf(baselines.load.since(recentMs, nodeIds));
+  const scale = worst && !worst.isAgainstPeers ? per(measureRate(new Set([...slowIds, ...peerIds])), measureRate()) : 1;
+  const rate = { now: rateOf(load.now), usual: rateOf(load.usual) * Math.max(1, scale) };
   return {
-    ...addedTimeOf(worst ? slow : [load], load, rate, (url) => topology.targetAt(url, service)),
+    ...analyzeAddedTime(worst ? slow : [load], load, rate, (url) => topology.targetAt(url, service)),
     service,
     slow,
-    sinceMs: fromMs,
+    sinceMs: beganMs,
     load,
     rate,
-    members: worst ? all.filter(({ nodeId }) => nodeIds.has(nodeId)) : all,
-    peers: all.filter(({ nodeId }) => peerIds.has(nodeId)),
+    members: worst ? running.filter(({ nodeId }) => slowIds.has(nodeId)) : running,
+    peers: running.filter(({ nodeId }) => peerIds.has(nodeId)),
   };
 }
 
-/** Long polls take longer when there is less to say, and then fewer of them come: as many wait as before. */
-export const isLongPoll = ({ fault, isBlocked, slow }: Breakdown): boolean =>
-  fault === 'unknown' &&
-  !isBlocked &&
-  slow.length > 0 &&
-  slow.every(
-    (one) =>
-      !isHandler(one.name) &&
-      (growthOf(one, rateOf) < 1 / 2 ||
-        (growthOf(one, meanMsOf) >= GROWN_TIMES && growthOf(one, concurrencyOf) < GROWN_TIMES)),
-  );
+/**
+ * Returns the start of the period whose figures count as current. The period covers the last 10 to 30 seconds, and
+ * leaves out the first 10 seconds of the slowdown where that is possible.
+ */
+function chooseRecentStart(beganMs: number, nowMs: number): number {
+  const preferredMs = Math.max(beganMs + SLOW_INTERVALS.ms, nowMs - SLOW_WINDOW.ms / 2);
+  return Math.min(nowMs - SLOW_INTERVALS.ms, preferredMs);
+}
+
+/**
+ * True if the slow routes behave like long polls, which is no slowdown. When there is less news, each poll takes longer
+ * and fewer polls arrive, so that the number of waiting requests stays the same.
+ */
+export function isLongPoll({ fault, isBlocked, slow }: Breakdown): boolean {
+  return fault === 'unknown' && !isBlocked && slow.length > 0 && slow.every(behavesLikeLongPoll);
+}
+
+function behavesLikeLongPoll(work: SlowWork): boolean {
+  const hasRateHalved = growthOf(work, rateOf) < 1 / 2;
+  const isSlowerWithoutPilingUp =
+    growthOf(work, meanMsOf) >= GROWN_TIMES && growthOf(work, concurrencyOf) < GROWN_TIMES;
+  return !isHandler(work.name) && (hasRateHalved || isSlowerWithoutPilingUp);
+}

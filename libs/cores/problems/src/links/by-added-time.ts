@@ -1,248 +1,223 @@
-/** Links slow work to where its added time goes, and the failures that a slowdown brings about to that slowdown. */
+/**
+ * Links slow work to where its added time is spent.
+ *
+ * Each slow route, lagging group and suddenly overloaded service first gets a verdict. A verdict that points to another
+ * service is followed into that service, until the chain ends. The ends of the chains become causes. While a slowdown
+ * is open, its previous verdict stays until a different verdict has lasted for a while.
+ */
 import {
   DRASTIC,
   exceedsCount,
   GROWN_TIMES,
   isAwaitedHandler,
-  LEVELS,
   ORDINARY_SHARE,
   OTHER_CAUSE_MS,
   SLOW_INTERVALS,
   SLOW_WINDOW,
-  worstOf,
 } from '@muster/reports';
-import { hasWaited, isDefect } from '../input/errors.js';
-import { lossOf } from '../input/prose.js';
-import { isAfterFailure, slowSince, slowWorkOf } from '../symptoms/of-slow-work.js';
+import { buildSlowSymptom, isAfterFailure, isMedianSlow, slowWorkOf } from '../symptoms/of-slow-work.js';
 import { type GroupSymptom, only, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 import { growthOf, meanMsOf, rateOf } from './added-time.js';
-import { type Breakdown, breakdownOf, isLongPoll } from './breakdown.js';
-import type { SlowCause } from './cause.js';
+import { type Breakdown, computeBreakdown, isLongPoll } from './breakdown.js';
 import type { Explainer, Graph } from './graph.js';
-import { isBatch, starvedHostOf, type Verdict, verdictOf } from './slow-verdict.js';
+import { blameSlowdowns, type JudgedSlowdown, linkConsequences } from './slow-causes.js';
+import { isBatch, judgeSlowdown, type SlowVerdict } from './slow-verdict.js';
 
-/** By service, route or group: the verdict of the last evaluation, and when the figures have last supported it. */
-export type Verdicts = ReadonlyMap<string, Verdict & { readonly confirmedAtUnixMs: number }>;
+/** Holds a verdict together with the last time at which the figures supported that verdict. */
+type ConfirmedVerdict = SlowVerdict & { readonly confirmedAtUnixMs: number };
 
-interface Judged extends Verdict {
-  readonly symptom: SlowSymptom;
-  readonly alone?: Breakdown;
-  /** Set for a service that is judged only because this work of a caller is slow. */
-  readonly origin?: Breakdown;
-  readonly isOfLag?: boolean;
-}
+/** Maps the id of each slow service, route or group to its verdict. One evaluation passes this map to the next. */
+export type Verdicts = ReadonlyMap<string, ConfirmedVerdict>;
 
-const causeOf = ({ key, breakdown, rollout }: Verdict): string => [key, breakdown.fault, rollout?.version].join();
-/** With these faults, the process itself holds up its calls. */
-const OF_PROCESS = ['cpu', 'gc', 'starved', 'traffic'];
+const identifyCause = ({ key, breakdown, rollout }: SlowVerdict): string =>
+  [key, breakdown.fault, rollout?.version].join();
 
-/** Serves one evaluation. */
+/** Explains the slowdowns of one evaluation. Create a new instance for each evaluation, with the previous verdicts. */
 export class AddedTimeExplainer {
-  readonly verdicts = new Map<string, Verdict & { readonly confirmedAtUnixMs: number }>();
+  readonly verdicts = new Map<string, ConfirmedVerdict>();
 
-  constructor(private readonly before: Verdicts) {}
+  constructor(private readonly previousVerdicts: Verdicts) {}
 
   readonly explain: Explainer = (graph, context) => {
-    const ofRoutes = Array.from(
-      Map.groupBy(graph.unlinked('slow'), ({ service }) => service),
-      ([service, own]) => this.ofRoutes(service, own, context),
-    ).flat();
+    const slowByService = Map.groupBy(graph.unlinked('slow'), ({ service }) => service);
+    const slowdowns = [...slowByService].flatMap(([service, symptoms]) => this.judgeRoutes(service, symptoms, context));
     const lagging = graph.unlinked('group').filter(({ condition }) => condition === 'lags');
-    const all = [...ofRoutes, ...lagging.flatMap((one) => this.ofLag(one, graph, context) ?? [])];
-    all.push(...this.ofSuddenLoad(all, graph, context));
-    const ends = this.follow(all, graph, context);
-    blameAll(ends, graph, context);
-    for (const one of all) claimFailures(one, graph, context);
+    slowdowns.push(...lagging.flatMap((lag) => this.judgeLag(lag, graph, context) ?? []));
+    slowdowns.push(...this.judgeSuddenOverloads(slowdowns, graph, context));
+    const chainEnds = this.followChains(slowdowns, graph, context);
+    blameSlowdowns(chainEnds, graph, context);
+    for (const slowdown of slowdowns) linkConsequences(slowdown, graph, context);
   };
 
-  /** As a slowdown ends its figures mislead, so another cause of an open one must hold for a while of slow work. */
-  private settled(
+  /**
+   * Judges a breakdown, but returns the previous verdict of an open slowdown until a different verdict has lasted for a
+   * while. The figures mislead as a slowdown ends, so time without slow work does not count towards that wait.
+   */
+  private settleVerdict(
     id: string,
     breakdown: Breakdown,
     context: Context,
     { keptMs = OTHER_CAUSE_MS, origin = breakdown } = {},
-  ): Verdict {
+  ): SlowVerdict {
     const { past, facts } = context;
-    const [last, verdict] = [this.before.get(id), verdictOf(breakdown, context)];
-    const { nowMs = 0 } = facts.reports ?? {};
+    const previous = this.previousVerdicts.get(id);
+    const verdict = judgeSlowdown(breakdown, context);
+    const nowMs = facts.reports?.nowMs ?? 0;
     const quietMs = origin.slow.length === 0 ? 0 : nowMs - Math.max(...origin.slow.map(({ lastMs }) => lastMs));
-    // Chance decides between two paths to one cause, so the last verdict may long be unconfirmed, and still right.
-    const heldMs = past.lastedMs(`cause/${id}/${causeOf(verdict)}`) - quietMs;
-    const isDoubted =
-      last !== undefined &&
-      [breakdown, origin].some(({ service }) => past.slow.has(service.key)) &&
-      causeOf(last) !== causeOf(verdict) &&
-      (verdict.breakdown.fault === 'unknown' ||
-        heldMs < SLOW_INTERVALS.ms ||
-        past.agoMs(last.confirmedAtUnixMs) - quietMs < keptMs);
-    this.verdicts.set(id, isDoubted ? last : { ...verdict, confirmedAtUnixMs: facts.nowUnixMs });
-    return isDoubted ? last : verdict;
+    // A new verdict must also last without a break. When two paths lead to one cause, chance picks the path, so the
+    // previous verdict can be right although it has not been confirmed for long.
+    const hasLasted = past.lastedMs(`cause/${id}/${identifyCause(verdict)}`) - quietMs >= SLOW_INTERVALS.ms;
+    const isOpen = [breakdown, origin].some(({ service }) => past.slow.has(service.key));
+    if (previous !== undefined && isOpen && identifyCause(previous) !== identifyCause(verdict)) {
+      const isPreviousRecent = past.agoMs(previous.confirmedAtUnixMs) - quietMs < keptMs;
+      if (verdict.breakdown.fault === 'unknown' || !hasLasted || isPreviousRecent) {
+        this.verdicts.set(id, previous);
+        return previous;
+      }
+    }
+    this.verdicts.set(id, { ...verdict, confirmedAtUnixMs: facts.nowUnixMs });
+    return verdict;
   }
 
-  /** The routes of a service are judged together, which evens out chance, unless they wait for different targets. */
-  private ofRoutes(service: Service, symptoms: readonly SlowSymptom[], context: Context): Judged[] {
+  /**
+   * Judges the slow routes of a service together, because combined figures vary less. A route gets its own verdict only
+   * if the route waits for a different target than the service as a whole.
+   */
+  private judgeRoutes(service: Service, symptoms: readonly SlowSymptom[], context: Context): JudgedSlowdown[] {
     const isOpen = context.past.slow.has(service.key);
-    const each = symptoms.flatMap((symptom) => {
-      const alone = breakdownOf(service, [symptom.work ?? []].flat(), symptom.sinceMs, context);
+    const routes = symptoms.flatMap((symptom) => {
+      const alone = computeBreakdown(service, symptom.work ? [symptom.work] : [], symptom.sinceMs, context);
       return alone === undefined || (isLongPoll(alone) && !isOpen) ? [] : { symptom, alone };
     });
-    const all = each.flatMap(({ alone }) => alone.slow);
-    // A batch or a tail may have been slow for long, and for a reason of its own.
-    const main = all.filter((one) => one.level === LEVELS[0] && !isBatch(one));
-    const whole = all[0] && breakdownOf(service, main.length > 0 ? main : all, all[0].sinceMs, context);
+    const slowWork = routes.flatMap(({ alone }) => alone.slow);
+    if (slowWork[0] === undefined) return [];
+    // Batches and routes with only a slow tail are left out if possible, because they may be slow for unrelated
+    // reasons.
+    const mainWork = slowWork.filter((work) => isMedianSlow(work) && !isBatch(work));
+    const whole = computeBreakdown(service, mainWork.length > 0 ? mainWork : slowWork, slowWork[0].sinceMs, context);
     if (whole === undefined) return [];
-    const verdict = this.settled(service.key, whole, context);
-    const { fault, wait } = verdict.breakdown;
-    return each.map(({ symptom, alone }) => {
-      const target = alone.fault === 'target' ? alone.wait?.target.key : undefined;
-      const isApart =
-        target !== undefined && target !== wait?.target.key && ['target', 'connection', 'unknown'].includes(fault);
+
+    const verdict = this.settleVerdict(service.key, whole, context);
+    return routes.map(({ symptom, alone }) => {
       const id = `${service.key} ${symptom.work?.name}`;
-      if (!isApart) this.verdicts.set(id, { ...verdict, confirmedAtUnixMs: context.facts.nowUnixMs });
-      return { symptom, alone, ...(isApart ? this.settled(id, alone, context) : verdict) };
+      if (waitsForOtherTarget(alone, verdict.breakdown))
+        return { symptom, alone, ...this.settleVerdict(id, alone, context) };
+      this.verdicts.set(id, { ...verdict, confirmedAtUnixMs: context.facts.nowUnixMs });
+      return { symptom, alone, ...verdict };
     });
   }
 
-  /** A consumer falls behind because each record takes longer, or else because more of them come. */
-  private ofLag(lag: GroupSymptom, graph: Graph, context: Context): Judged | undefined {
+  /** Decides whether a consumer group falls behind because each record takes longer, or because more records arrive. */
+  private judgeLag(lag: GroupSymptom, graph: Graph, context: Context): JudgedSlowdown | undefined {
     const { facts, past, topology } = context;
     const service = topology.consumerOf(lag.group);
     if (service === undefined || facts.reports?.baselines.get(service.name)?.isOff !== false) return undefined;
-    const slow = slowWorkOf(service, facts).filter(({ name }) => isAwaitedHandler(name));
-    // The lag had grown for about a minute when its trend showed.
-    const found = breakdownOf(
-      service,
-      slow,
-      facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - SLOW_WINDOW.ms,
-      context,
-    );
-    if (found === undefined) return undefined;
-    const [time, rate] = [growthOf(found.load, meanMsOf), growthOf(found.load, rateOf)];
-    const isSlower = slow.length > 0 || time >= Math.max(GROWN_TIMES, rate);
-    const { n } = found.load.now;
-    const hasMoreRecords = rate > 1 + ORDINARY_SHARE && exceedsCount(n, n / rate);
+    const slowHandlers = slowWorkOf(service, facts).filter(({ name }) => isAwaitedHandler(name));
+    // The start is moved back by about a minute, because the lag had been growing for that long before its trend
+    // showed.
+    const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - SLOW_WINDOW.ms;
+    const measured = computeBreakdown(service, slowHandlers, sinceMs, context);
+    if (measured === undefined) return undefined;
+
+    const rateGrowth = growthOf(measured.load, rateOf);
+    const isSlower = slowHandlers.length > 0 || growthOf(measured.load, meanMsOf) >= Math.max(GROWN_TIMES, rateGrowth);
+    const recordCount = measured.load.now.n;
+    const hasMoreRecords = rateGrowth > 1 + ORDINARY_SHARE && exceedsCount(recordCount, recordCount / rateGrowth);
     const fault = hasMoreRecords ? 'traffic' : 'unknown';
-    const symptom = graph.add(slowSince(service, found.sinceMs, context));
+    const breakdown: Breakdown = isSlower ? measured : { ...measured, fault, wait: undefined, isBlocked: false };
+    const symptom = graph.add(buildSlowSymptom(service, measured.sinceMs, context));
     graph.link(lag, [symptom], 'added-time');
-    // Working off a backlog looks like more traffic, so the first verdict stays.
-    const breakdown: Breakdown = isSlower ? found : { ...found, fault, wait: undefined, isBlocked: false };
-    return { symptom, isOfLag: true, ...this.settled(lag.key, breakdown, context, { keptMs: Infinity }) };
+    // The first verdict on a lag is kept for good, because catching up on the backlog would later look like more
+    // traffic.
+    return { symptom, isOfLag: true, ...this.settleVerdict(lag.key, breakdown, context, { keptMs: Infinity }) };
   }
 
-  /** Callers may give up before any route has been slow for long enough. Then all work must be drastically slow. */
-  private ofSuddenLoad(known: readonly Judged[], graph: Graph, context: Context): Judged[] {
+  /**
+   * Judges services whose requests time out before any route has been slow for long enough to have a symptom. Such a
+   * service counts as slow only if its work as a whole has become drastically slower.
+   */
+  private judgeSuddenOverloads(judged: readonly JudgedSlowdown[], graph: Graph, context: Context): JudgedSlowdown[] {
     const { reports } = context.facts;
+    if (reports === undefined) return [];
     const timeouts = graph
       .unlinked('work')
       .filter(({ isMaterial, failures }) => isMaterial && failures.class === 'timeout');
     return [...new Set(timeouts.map(({ service }) => service))].flatMap((service) => {
-      const baselines = reports?.baselines.get(service.name);
-      if (!reports || !baselines || baselines.isOff || known.some(({ symptom }) => symptom.service === service))
-        return [];
-      // The work that a failure elsewhere has held up ends all at once when that is over.
+      const baselines = reports.baselines.get(service.name);
+      if (!baselines || baselines.isOff || judged.some(({ symptom }) => symptom.service === service)) return [];
+      // Skip a service that a failure elsewhere has held up, because its waiting work ends all at once and looks slow.
       if (isAfterFailure(service, context) && context.past.heldUp.get(service.key)?.by !== service.key) return [];
-      const found = breakdownOf(service, baselines.slow, reports.nowMs - SLOW_WINDOW.ms / 2, context);
-      if (found === undefined || growthOf(found.load, meanMsOf) < DRASTIC.times) return [];
-      return {
-        symptom: graph.add(slowSince(service, found.sinceMs, context)),
-        ...this.settled(service.key, found, context),
-      };
+      const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - SLOW_WINDOW.ms / 2, context);
+      if (breakdown === undefined || growthOf(breakdown.load, meanMsOf) < DRASTIC.times) return [];
+      const symptom = graph.add(buildSlowSymptom(service, breakdown.sinceMs, context));
+      return { symptom, ...this.settleVerdict(service.key, breakdown, context) };
     });
   }
 
-  /** Links those whose time is spent in another service, or at a server that fails. Returns the others. */
-  private follow(all: Judged[], graph: Graph, context: Context): Judged[] {
-    const ends: Judged[] = [];
-    for (const one of all) {
-      const { symptom, callee, key, breakdown, alone, origin = alone } = one;
-      const atStep = only('calls', graph.on(symptom.key)).find(
-        (it) => it.target.key === breakdown.wait?.target.key && graph.from(it)[0]?.basis === 'shared-step',
-      );
-      let next: Symptom | undefined = atStep ?? only('dependency', graph.materialOn(key))[0];
-      if (callee !== undefined) {
-        const own = all.filter((it) => it.symptom.key === key && !it.isOfLag);
-        next = own.find((it) => it.symptom.work?.name === callee.slow[0]?.name)?.symptom;
-        if (next === undefined) {
-          const derived = graph.add(slowSince(context.topology.service(callee.service.name), callee.sinceMs, context));
-          all.push({ symptom: derived, origin, ...this.settled(key, callee, context, { origin }) });
-          next = derived;
-        }
+  /**
+   * Links each slowdown whose time is spent in another service or at a failing server, and returns the other slowdowns.
+   * The given list grows during the loop, because each called service that has no verdict yet is appended.
+   */
+  private followChains(slowdowns: JudgedSlowdown[], graph: Graph, context: Context): JudgedSlowdown[] {
+    const chainEnds: JudgedSlowdown[] = [];
+    for (const slowdown of slowdowns) {
+      const { symptom, callee, breakdown, alone } = slowdown;
+      const next =
+        callee === undefined
+          ? findFailureAtTarget(slowdown, graph)
+          : this.findOrAddCallee(slowdown, callee, slowdowns, graph, context);
+      if (next === undefined) {
+        chainEnds.push(slowdown);
+      } else if (graph.symptomsOf([symptom]).has(next)) {
+        // If services wait for each other in a circle, the chain ends here with an unknown fault.
+        const unknown: Breakdown = { ...breakdown, fault: 'unknown' };
+        chainEnds.push({ ...slowdown, key: symptom.key, callee: undefined, breakdown: unknown });
+      } else {
+        graph.link(symptom, [next], 'added-time', { breakdown, alone });
       }
-      if (next === undefined) ends.push(one);
-      // Services that wait for each other show no cause.
-      else if (graph.symptomsOf([symptom]).has(next))
-        ends.push({ ...one, key: symptom.key, callee: undefined, breakdown: { ...breakdown, fault: 'unknown' } });
-      else graph.link(symptom, [next], 'added-time', { breakdown, alone });
     }
-    return ends;
+    return chainEnds;
   }
-}
 
-/** One cause for all that are slow in the same way under one key. Services that starve on one host share it. */
-function blameAll(ends: readonly Judged[], graph: Graph, { past }: Context): void {
-  const placed = [...Map.groupBy(ends, starvedHostOf)].flatMap(([key, own]) =>
-    key === undefined || (!past.open.has(key) && own.every((one) => one.key === own[0]?.key))
-      ? own
-      : own.map((one) => ({ ...one, key })),
-  );
-  const wayOf = ({ key, breakdown }: Judged): string => (key.startsWith('dependency/') ? key : key + breakdown.fault);
-  for (const own of Map.groupBy(placed, wayOf).values()) {
-    const { key, rollout, others, breakdown } = own.reduce((a, b) =>
-      b.breakdown.slow.length > a.breakdown.slow.length ? b : a,
+  /**
+   * Returns the slow symptom of the called service. If there is none, adds a symptom and appends its verdict to the
+   * list.
+   */
+  private findOrAddCallee(
+    caller: JudgedSlowdown,
+    callee: Breakdown,
+    slowdowns: JudgedSlowdown[],
+    graph: Graph,
+    context: Context,
+  ): SlowSymptom {
+    const existing = slowdowns.find(
+      ({ symptom, isOfLag }) => symptom.key === caller.key && !isOfLag && symptom.work?.name === callee.slow[0]?.name,
     );
-    // The same delay for several callers lies in the server.
-    const isShared =
-      key.startsWith('dependency/') && own.some((one) => one.breakdown.service.key !== breakdown.service.key);
-    const cause: SlowCause = {
-      kind: 'slow',
-      key,
-      symptoms: own.map(({ symptom }) => symptom),
-      breakdown: isShared ? { ...breakdown, fault: 'target' } : breakdown,
-      rollout,
-      others,
-      members: [...new Map(own.flatMap((one) => one.breakdown.members).map((one) => [one.nodeId, one])).values()],
-      isOnlyLag:
-        own.every((one) => one.isOfLag) &&
-        breakdown.slow.length === 0 &&
-        ['traffic', 'unknown'].includes(breakdown.fault),
-    };
-    graph.causes.push(cause);
-    for (const one of own)
-      graph.link(one.symptom, [cause], 'added-time', { breakdown: one.breakdown, alone: one.alone });
+    if (existing !== undefined) return existing.symptom;
+    const origin = caller.origin ?? caller.alone;
+    const symptom = graph.add(buildSlowSymptom(context.topology.service(callee.service.name), callee.sinceMs, context));
+    slowdowns.push({ symptom, origin, ...this.settleVerdict(caller.key, callee, context, { origin }) });
+    return symptom;
   }
 }
 
 /**
- * Callers give up on work that is only slow. Once a slowdown is open, what begins to fail later is its consequence,
- * except for a defect. If the process itself is overloaded, so are the calls that only it has to wait for.
+ * True if one route waits for a different target than its whole service, and the service's own load is not the fault.
  */
-function claimFailures({ symptom, key, breakdown: { fault } }: Judged, graph: Graph, { past }: Context): void {
-  const isOpen = past.slow.has(symptom.key);
-  const isOverloaded = isOpen && OF_PROCESS.includes(fault);
-  const isPlaced = isOpen || (key === symptom.key && fault !== 'connection');
-  const follows = (one: Symptom): boolean => {
-    if (fault === 'unknown' || !isPlaced) return false;
-    if (one.kind === 'member') return isOverloaded && lossOf(one.member) === 'frozen';
-    if (one.kind === 'client') return isOpen && one.failures?.class !== 'local';
-    if (one.kind === 'work')
-      return isOverloaded
-        ? !isDefect(one.failures) && one.sinceUnixMs >= symptom.sinceUnixMs
-        : isOpen
-          ? hasWaited(one.failures)
-          : one.failures.class === 'timeout';
-    if (
-      one.kind !== 'calls' ||
-      !isOverloaded ||
-      one.target.failing.some(({ from }) => from.service !== one.service.name)
-    )
-      return false;
-    const failure = worstOf(one.calls);
-    return (
-      (failure === undefined || hasWaited(failure)) &&
-      (one.target.service === null || graph.materialOn(one.target.key).length === 0)
-    );
-  };
-  for (const one of graph.on(symptom.key))
-    if (graph.isUnlinked(one) && follows(one)) graph.link(one, [symptom], 'consequence');
+function waitsForOtherTarget(route: Breakdown, whole: Breakdown): boolean {
+  const targetKey = route.fault === 'target' ? route.wait?.target.key : undefined;
+  const isOtherTarget = targetKey !== undefined && targetKey !== whole.wait?.target.key;
+  return isOtherTarget && ['target', 'connection', 'unknown'].includes(whole.fault);
+}
+
+/**
+ * Returns a failure that explains the slow calls: either the calls fail in DNS or at a proxy, or their dependency
+ * fails.
+ */
+function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph: Graph): Symptom | undefined {
+  const failingAtStep = only('calls', graph.on(symptom.key)).find(
+    (calls) => calls.target.key === breakdown.wait?.target.key && graph.from(calls)[0]?.basis === 'shared-step',
+  );
+  return failingAtStep ?? only('dependency', graph.materialOn(key))[0];
 }

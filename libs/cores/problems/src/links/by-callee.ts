@@ -1,5 +1,10 @@
-/** Links the calls to a service to what is wrong there. Where nothing is, the callers' word is all there is. */
+/**
+ * Explains failing calls to another service, which is called the callee. The calls are linked to the callee's own
+ * symptoms if those fit. If the callee shows no fitting symptom, a cause is built from the reports of the callers
+ * alone.
+ */
 import {
+  type Calls,
   CLEAR_SHARE,
   FAILURES_MIN,
   HANDFUL,
@@ -13,149 +18,205 @@ import {
 } from '@muster/reports';
 import { isErrorStatus } from '../input/errors.js';
 import { freshReportOf } from '../input/facts.js';
-import { failedCallsOf } from '../symptoms/of-calls.js';
-import { type CallsSymptom, only, type Symptom } from '../symptoms/symptom.js';
+import { countRecentFailures } from '../symptoms/of-calls.js';
+import { type CallsSymptom, only, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import { isAnswering } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
-import { isHarmful, notableCalls } from './by-calls.js';
+import { groupNotableCalls, isHarmful } from './by-calls.js';
 import type { CalleeKind } from './cause.js';
-import type { Explainer, Graph } from './graph.js';
+import type { Graph } from './graph.js';
 
-const isOfMessages = ({ calls }: CallsSymptom): boolean => calls.some(({ to }) => isDestination(to));
-const badOf = ({ failed, slow }: CallsSymptom): number => failed + slow;
+/** Symptoms of these kinds mean that a service accepts connections, but fails requests. */
+const FAILED_REQUEST_KINDS: readonly Symptom['kind'][] = ['work', 'client', 'version', 'rejected'];
+/** Symptoms of these kinds mean that a service lacks members that could answer. */
+const MISSING_MEMBER_KINDS: readonly Symptom['kind'][] = ['crash', 'shortage', 'unconsumed'];
 
-export const byCallee: Explainer = (graph, { topology }) => {
-  const stopped = only('group', graph.symptoms).filter(
+const isSentThroughBroker = ({ calls }: CallsSymptom): boolean => calls.some(({ to }) => isDestination(to));
+const countBadCalls = ({ failed, slow }: CallsSymptom): number => failed + slow;
+
+export function explainByCallee(graph: Graph, { topology }: Context): void {
+  const stoppedGroups = only('group', graph.symptoms).filter(
     ({ condition }) => condition !== 'lags' && condition !== 'unfed',
   );
-  for (const [target, callers] of Map.groupBy(notableCalls(graph), (one) => one.target)) {
+  for (const [target, callers] of groupNotableCalls(graph)) {
     if (target.service === null) continue;
     const callee = topology.service(target.service);
-    const groups = stopped.filter(({ group }) => topology.consumerOf(group) === callee);
-    for (const calls of callers) graph.link(calls, troubleOfCallee(calls, callers, callee, graph, groups), 'call');
+    const groups = stoppedGroups.filter(({ group }) => topology.consumerOf(group) === callee);
+    for (const calls of callers) graph.link(calls, findCalleeTrouble(calls, callers, callee, graph, groups), 'call');
   }
-};
+}
 
-/** The symptoms of a service, or of its stopped `groups`, that explain the `calls` of one of its callers. */
-export function troubleOfCallee(
+/**
+ * Returns the symptoms of a called service that explain the failing `calls` of one caller. `callers` holds the failing
+ * calls of all callers, and `stoppedGroups` holds the service's consumer groups that make no progress.
+ */
+export function findCalleeTrouble(
   calls: CallsSymptom,
   callers: readonly CallsSymptom[],
   callee: Service,
   graph: Graph,
-  groups: readonly Symptom[] = [],
+  stoppedGroups: readonly Symptom[] = [],
 ): Symptom[] {
-  const passed = only('calls', graph.on(callee.key)).filter((inner) => isPassedOn(inner, calls, graph));
-  const own = graph
+  const passedOn = only('calls', graph.on(callee.key)).filter((inner) => isPassedOnTo(inner, calls, graph));
+  const hasOtherExplanation = passedOn.length > 0;
+  const answersWithPassedErrors = hasOtherExplanation && callee.expected.some(isAnswering);
+  const material = graph
     .materialOn(callee.key)
-    .filter((one) => accountsFor(one, calls, passed.length > 0 && callee.expected.some(isAnswering)));
-  const found = [...own, ...(isOfMessages(calls) ? groups : [])];
-  return [...(found.length > 0 ? found : confirming(calls, callers, callee, graph, passed.length > 0)), ...passed];
+    .filter((symptom) => accountsFor(symptom, calls, answersWithPassedErrors));
+  const strong = [...material, ...(isSentThroughBroker(calls) ? stoppedGroups : [])];
+  const own = strong.length > 0 ? strong : findConfirmation(calls, callers, callee, graph, hasOtherExplanation);
+  return [...own, ...passedOn];
 }
 
-/** Whether the calls of a service (`inner`) explain the calls to it. */
-function isPassedOn(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): boolean {
-  const isEnough = inner.isFailing || inner.isBlocking || badOf(inner) >= MINOR_SHARE * badOf(outer);
-  return !outer.isUnconnected && isEnough && (isHarmful(inner, graph) || (inner.isWaiting && outer.isWaiting));
+/**
+ * True if the failing calls that a service makes (`inner`) explain the failing calls that the service receives
+ * (`outer`).
+ */
+function isPassedOnTo(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): boolean {
+  if (outer.isUnconnected) return false;
+  const areEnough = inner.isFailing || inner.isBlocking || countBadCalls(inner) >= MINOR_SHARE * countBadCalls(outer);
+  const areBothWaiting = inner.isWaiting && outer.isWaiting;
+  return areEnough && (isHarmful(inner, graph) || areBothWaiting);
 }
 
-function accountsFor(symptom: Symptom, { isUnconnected, calls, target }: CallsSymptom, isExplained: boolean): boolean {
-  // A service that only fails requests still accepts connections.
-  if (['work', 'client', 'version', 'rejected'].includes(symptom.kind))
-    return !isUnconnected || target.excused.length > 0;
-  if (
-    symptom.kind === 'member'
-      ? symptom.condition === 'weak'
-      : !['crash', 'shortage', 'unconsumed'].includes(symptom.kind)
-  )
+/** True if a material symptom of the called service fits the way in which the calls fail. */
+function accountsFor(symptom: Symptom, caller: CallsSymptom, hasOtherExplanation: boolean): boolean {
+  // Failing requests do not explain refused connections, unless some calls went to a member that was away.
+  if (FAILED_REQUEST_KINDS.includes(symptom.kind)) return !caller.isUnconnected || caller.target.excused.length > 0;
+  if (symptom.kind === 'member') {
+    if (symptom.condition === 'weak') return false;
+    if (symptom.condition === 'marked') return true;
+  } else if (!MISSING_MEMBER_KINDS.includes(symptom.kind)) {
     return false;
-  // A member that is away answers nothing, so it does not account for error statuses that have another explanation.
-  const failure = worstOf(calls);
-  const isAway = symptom.kind !== 'member' || symptom.condition !== 'marked';
-  return !(isAway && isExplained && (failure === undefined || isErrorStatus(failure)));
+  }
+  // A missing member sends no answers, so it is not blamed for error statuses or slow calls that have another
+  // explanation.
+  const failure = worstOf(caller.calls);
+  const isSlowOrErrorStatus = failure === undefined || isErrorStatus(failure);
+  return !(hasOtherExplanation && isSlowOrErrorStatus);
 }
 
-/** What would be no problem alone confirms the callers: a suspect, half as many failures as theirs, or a handler that waits. */
-function confirming(
+/**
+ * Returns minor symptoms of the called service that confirm what its callers report. Such a symptom is a member that
+ * may be away, a refusal with the same status, failing work in fitting numbers, or a message handler that does not
+ * return.
+ */
+function findConfirmation(
   calls: CallsSymptom,
   callers: readonly CallsSymptom[],
   callee: Service,
   graph: Graph,
-  isExplained: boolean,
+  hasOtherExplanation: boolean,
 ): Symptom[] {
-  const all = graph.on(callee.key);
-  const away = all.filter(
-    (one) => one.kind === 'shortage' || (one.kind === 'member' && ['suspect', 'back'].includes(one.condition)),
-  );
-  if ((away.length > 0 && !isExplained) || calls.isUnconnected) return away;
-  const rejected = only('rejected', all).filter(({ status }) => String(status) === worstOf(calls.calls)?.code);
+  const symptoms = graph.on(callee.key);
+  const away = symptoms.filter(suggestsMissingMember);
+  if ((away.length > 0 && !hasOtherExplanation) || calls.isUnconnected) return away;
+  const rejected = only('rejected', symptoms).filter(({ status }) => String(status) === worstOf(calls.calls)?.code);
   if (rejected.length > 0) return rejected;
-  const work = only('work', all).filter(graph.isUnlinked);
-  const theirs = sumOf(callers, (one) => one.slow + sumOf(one.calls, (it) => it.failures?.failed || failedCallsOf(it)));
-  const isOfHandler =
-    isOfMessages(calls) &&
-    work.some(({ route, failures }) => isHandler(route) && failures.streak >= FAILURES_MIN && failures.failed > 0);
-  // A service that reports the very status which its callers get needs no handful.
-  const isSame = work.some(({ failures }) => failures.code === worstOf(calls.calls)?.code);
-  if (isOfHandler || sumOf(work, failedCallsOf) >= Math.max(isSame ? FAILURES_MIN : HANDFUL, theirs / 2)) return work;
-  return isOfMessages(calls) && calls.isWaiting && !isExplained ? only('handler', all) : [];
+  const work = only('work', symptoms).filter(graph.isUnlinked);
+  if (isConfirmedByWork(calls, callers, work)) return work;
+  const awaitsReply = isSentThroughBroker(calls) && calls.isWaiting;
+  return awaitsReply && !hasOtherExplanation ? only('handler', symptoms) : [];
 }
 
-export const byCallers: Explainer = (graph, context) => {
-  for (const [whole, all] of Map.groupBy(notableCalls(graph), (one) => one.target)) {
-    const evidence = whole.service === null ? undefined : evidenceAgainst(whole, all, graph);
+const suggestsMissingMember = (symptom: Symptom): boolean =>
+  symptom.kind === 'shortage' || (symptom.kind === 'member' && ['suspect', 'back'].includes(symptom.condition));
+
+/**
+ * True if the called service fails at least half as much work as its callers see fail, or if its handler keeps failing.
+ */
+function isConfirmedByWork(
+  calls: CallsSymptom,
+  callers: readonly CallsSymptom[],
+  work: readonly WorkSymptom[],
+): boolean {
+  const isFailingHandler = ({ route, failures }: WorkSymptom): boolean =>
+    isHandler(route) && failures.streak >= FAILURES_MIN && failures.failed > 0;
+  if (isSentThroughBroker(calls) && work.some(isFailingHandler)) return true;
+  const countFailed = (report: Calls): number => report.failures?.failed || countRecentFailures(report);
+  const callersBadCount = sumOf(callers, (caller) => caller.slow + sumOf(caller.calls, countFailed));
+  // Fewer failures suffice if the called service reports exactly the status that its callers receive.
+  const hasSameCode = work.some(({ failures }) => failures.code === worstOf(calls.calls)?.code);
+  const leastCount = hasSameCode ? FAILURES_MIN : HANDFUL;
+  return sumOf(work, countRecentFailures) >= Math.max(leastCount, callersBadCount / 2);
+}
+
+/**
+ * Builds a cause from the reports of the callers, for failing calls to a service that shows no fitting symptom itself.
+ */
+export function explainByCallers(graph: Graph, context: Context): void {
+  for (const [target, callers] of groupNotableCalls(graph)) {
+    if (target.service === null) continue;
+    const evidence = collectEvidence(target, callers, graph);
     if (evidence === undefined) continue;
-    const { symptoms, target } = evidence;
-    const callee = context.topology.service(whole.service ?? '');
-    const kind = kindOf(symptoms, target, callee);
-    const service = kind === 'connection' ? (symptoms[0]?.service ?? callee) : callee;
-    const isUnknown =
-      kind === 'messages' || (['callers', 'connection'].includes(kind) && mayPassOn(evidence, callee, context));
+    const callee = context.topology.service(target.service);
+    const kind = chooseCalleeKind(evidence, callee);
+    const service = kind === 'connection' ? (evidence.symptoms[0]?.service ?? callee) : callee;
+    const restsOnCallersAlone = kind === 'callers' || kind === 'connection';
+    const isUnknown = kind === 'messages' || (restsOnCallersAlone && mayPassOnFailure(evidence, callee, context));
     graph.blame({ kind, key: service.key, service, ...evidence, isUnknown }, 'call');
   }
-};
+}
 
-function kindOf(callers: readonly CallsSymptom[], { failing, excused }: Target, callee: Service): CalleeKind {
-  const isUnconnected = callers.every((one) => one.isUnconnected);
-  if (!callee.expected.some(isAnswering) && callers.some((one) => one.isFailing)) return 'unanswered';
-  if (isUnconnected && failing.every((one) => excused.includes(one))) return 'restart';
-  if (!isUnconnected && callers.some(isOfMessages)) return 'messages';
+function chooseCalleeKind({ symptoms: callers, target }: Evidence, callee: Service): CalleeKind {
+  const areAllUnconnected = callers.every(({ isUnconnected }) => isUnconnected);
+  if (!callee.expected.some(isAnswering) && callers.some(({ isFailing }) => isFailing)) return 'unanswered';
+  if (areAllUnconnected && target.failing.every((report) => target.excused.includes(report))) return 'restart';
+  if (!areAllUnconnected && callers.some(isSentThroughBroker)) return 'messages';
   return callers.length > 1 ? 'callers' : 'connection';
 }
 
-/** An error status, or a service that reports no calls, may only pass on the failure of something that is not seen. */
-const mayPassOn = ({ symptoms, target }: Evidence, { all }: Service, { facts }: Context): boolean =>
-  isErrorStatus(worstOf(target.failing)) ||
-  (all.every((one) => !freshReportOf(one, facts)?.calls.length) && !symptoms.every((one) => one.isUnconnected));
+/**
+ * True if the called service may only pass on a failure that Muster cannot see. That is possible if the callers receive
+ * an error status, or if they do connect and the called service reports no calls of its own.
+ */
+function mayPassOnFailure({ symptoms, target }: Evidence, callee: Service, { facts }: Context): boolean {
+  if (isErrorStatus(worstOf(target.failing))) return true;
+  const reportsNoCalls = callee.all.every((member) => !freshReportOf(member, facts)?.calls.length);
+  return reportsNoCalls && !symptoms.every(({ isUnconnected }) => isUnconnected);
+}
 
+/** Holds the failing calls that count against a target. */
 export interface Evidence {
   readonly symptoms: readonly CallsSymptom[];
-  /** With their calls as `failing`. */
+  /** A copy of the target whose field `failing` holds exactly the calls of this evidence. */
   readonly target: Target;
+  /** The number of failures that point to the target. The weight is infinite if the evidence needs no count. */
   readonly weight: number;
 }
 
-/** The calls that speak against a target. Undefined if they are too few, or have ended. */
-export function evidenceAgainst(target: Target, all: readonly CallsSymptom[], graph: Graph): Evidence | undefined {
-  // Callers that have only ordinary errors are left out. One failure in one call is not the highest share.
-  const shareOf = (one: CallsSymptom): number => badOf(one) / (one.count + HANDFUL);
-  const highest = Math.max(...all.map(shareOf));
-  const symptoms = all.filter((one) => shareOf(one) >= CLEAR_SHARE * highest);
+/**
+ * Collects the failing calls that count against a target. Returns undefined if the failures are too few, or have ended.
+ */
+export function collectEvidence(target: Target, callers: readonly CallsSymptom[], graph: Graph): Evidence | undefined {
+  // Add 5 to the divisor, so that 1 failure of 1 call does not count as 100%.
+  const computeBadShare = (caller: CallsSymptom): number => countBadCalls(caller) / (caller.count + HANDFUL);
+  // A caller with a far lower failure share than the worst caller has only ordinary errors, and is left out.
+  const highestShare = Math.max(...callers.map(computeBadShare));
+  const symptoms = callers.filter((caller) => computeBadShare(caller) >= CLEAR_SHARE * highestShare);
   const failing = symptoms.flatMap(({ calls }) => calls);
-  const weight = sumOf(symptoms, (one) => {
-    const links = graph.into(one);
-    const work = sumOf(links, ({ from, basis }) =>
-      from.kind === 'work' && basis === 'same-work' ? from.failures.failed : 0,
-    );
-    return one.isBlocking || links.some(({ basis }) => basis === 'named') ? Infinity : Math.max(badOf(one), work);
-  });
-  // The figures still hold failures that have ended, such as those of a restart.
-  const isOver =
-    !symptoms.some(({ isWaiting }) => isWaiting) &&
-    failing.every(
-      (one) =>
-        one.failures === undefined ||
-        (one.failures.streak === 0 && (target.excused.includes(one) || one.failures.lastMs > SETTLING_MS)),
-    );
+  const weight = sumOf(symptoms, (caller) => weighCalls(caller, graph));
+  const isOver = !symptoms.some(({ isWaiting }) => isWaiting) && failing.every((report) => haveEnded(report, target));
+  if (weight < FAILURES_MIN || isOver) return undefined;
   const calls = [...new Set([...target.calls, ...failing])];
-  return weight < FAILURES_MIN || isOver ? undefined : { symptoms, weight, target: { ...target, calls, failing } };
+  return { symptoms, weight, target: { ...target, calls, failing } };
+}
+
+/**
+ * Counts the failures behind the calls. Calls that block a handler or make a health check fail have infinite weight.
+ */
+function weighCalls(calls: CallsSymptom, graph: Graph): number {
+  const links = graph.into(calls);
+  if (calls.isBlocking || links.some(({ basis }) => basis === 'named')) return Infinity;
+  const failedWorkCount = sumOf(links, ({ from, basis }) =>
+    from.kind === 'work' && basis === 'same-work' ? from.failures.failed : 0,
+  );
+  return Math.max(countBadCalls(calls), failedWorkCount);
+}
+
+/** True if the calls succeed again, although their figures still hold failures, as they do just after a restart. */
+function haveEnded(report: Calls, target: Target): boolean {
+  const { failures } = report;
+  if (failures === undefined) return true;
+  return failures.streak === 0 && (target.excused.includes(report) || failures.lastMs > SETTLING_MS);
 }

@@ -1,48 +1,73 @@
 /**
- * Links failing work to the calls of the same member on which it fails. Each member speaks only for itself, so one that
- * lies about its calls cannot explain away the failures of another.
+ * Links failing work to the calls on which the work fails. Work is linked only to calls of the same member, so that a
+ * member with false reports cannot explain away the failures of another member.
  */
-import { FAILURES_MIN, sumOf } from '@muster/reports';
+import { FAILURES_MIN, sumOf, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
-import { failedCallsOf, slowCallsOf } from '../symptoms/of-calls.js';
+import { countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
 import { type CallsSymptom, only, type WorkSymptom } from '../symptoms/symptom.js';
-import type { Basis, Explainer, Graph, MemberCalls } from './graph.js';
-import { inferredFor } from './inferred.js';
+import type { Context } from '../topology/topology.js';
+import type { Basis, Graph, MemberCalls } from './graph.js';
+import { inferFailedCalls } from './inferred.js';
 
-export const byCalls: Explainer = (graph, { past }) => {
-  const isTroubled = (key: string): boolean => past.open.has(key) || graph.materialOn(key).length > 0;
-  const claims = graph.unlinked('work').flatMap((work) => {
-    const [basis, all] = accountingFor(work, graph, isTroubled);
-    return [...new Set(all.map(({ symptom }) => symptom))].map((calls) => ({ work, calls, basis }));
-  });
-  for (const [calls, own] of Map.groupBy(claims, (one) => one.calls)) {
-    // Every system has single errors, and they pass along calls too.
-    if (!isTroubled(calls.key) && sumOf(own, ({ work }) => failedCallsOf(work)) < FAILURES_MIN) continue;
-    for (const { work, basis } of own) graph.link(work, [calls], basis);
-  }
-  for (const symptom of graph.unlinked('member')) {
-    const { failing, nodeId } = symptom.member;
-    const waiting = graph.callsOf(nodeId).filter((one) => one.symptom.isWaiting && slowCallsOf(one.calls) > 0);
-    if (symptom.condition === 'marked' && failing?.cause === 'slow')
-      graph.link(symptom, [...new Set(waiting.map((one) => one.symptom))], 'inferred');
-  }
-};
-
-/** What the agent has observed overrules what the figures suggest. */
-function accountingFor(work: WorkSymptom, graph: Graph, isTroubled: (key: string) => boolean): [Basis, MemberCalls[]] {
-  const { failures, member } = work;
-  const own = isOwnFault(failures) ? [] : graph.callsOf(member.nodeId);
-  if (failures.via && failures.class !== 'pool')
-    return ['same-work', own.filter(({ calls }) => calls.to === failures.via)];
-  // It may still wait for a call of other work, or fail at a circuit breaker.
-  const shared = own.filter(({ calls }) => failures.via === undefined || !calls.isBackground);
-  return ['inferred', inferredFor(work, only('work', graph.ofMember(member.nodeId)), shared, isTroubled)];
+export function explainByCalls(graph: Graph, context: Context): void {
+  linkFailingWork(graph, context);
+  linkSlowMembers(graph);
 }
 
-/** Whether something of the caller fails because of these calls. */
+function linkFailingWork(graph: Graph, { past }: Context): void {
+  const hasTrouble = (key: string): boolean => past.open.has(key) || graph.materialOn(key).length > 0;
+  const candidates = graph.unlinked('work').flatMap((work) => {
+    const { basis, failedCalls } = findFailedCalls(work, graph, hasTrouble);
+    return [...new Set(failedCalls.map(({ symptom }) => symptom))].map((calls) => ({ work, calls, basis }));
+  });
+  for (const [calls, links] of Map.groupBy(candidates, (candidate) => candidate.calls)) {
+    // Isolated failures of an otherwise healthy service are not linked, because every system has a few failing calls.
+    const failedCount = sumOf(links, ({ work }) => countRecentFailures(work));
+    if (!hasTrouble(calls.key) && failedCount < FAILURES_MIN) continue;
+    for (const { work, basis } of links) graph.link(work, [calls], basis);
+  }
+}
+
+/** Links each member that is marked as slow to the slow calls that the member waits for. */
+function linkSlowMembers(graph: Graph): void {
+  for (const marked of graph.unlinked('member')) {
+    const { failing, nodeId } = marked.member;
+    if (marked.condition !== 'marked' || failing?.cause !== 'slow') continue;
+    const waiting = graph
+      .callsOf(nodeId)
+      .filter(({ symptom, calls }) => symptom.isWaiting && countSlowCalls(calls) > 0);
+    graph.link(marked, [...new Set(waiting.map(({ symptom }) => symptom))], 'inferred');
+  }
+}
+
+/**
+ * Returns the calls on which the work fails. The calls are guessed from figures only if the agent has not observed
+ * them.
+ */
+function findFailedCalls(
+  work: WorkSymptom,
+  graph: Graph,
+  hasTrouble: (key: string) => boolean,
+): { basis: Basis; failedCalls: MemberCalls[] } {
+  const { failures, member } = work;
+  const memberCalls = isOwnFault(failures) ? [] : graph.callsOf(member.nodeId);
+  if (failures.via && failures.class !== 'pool')
+    return { basis: 'same-work', failedCalls: memberCalls.filter(({ calls }) => calls.to === failures.via) };
+  // Work that failed on none of its own calls may still wait for a call of other work, or fail at a circuit breaker.
+  // Background calls are ruled out in that case, because no request makes them.
+  const candidates = memberCalls.filter(({ calls }) => failures.via === undefined || !calls.isBackground);
+  const memberRoutes = only('work', graph.ofMember(member.nodeId));
+  return { basis: 'inferred', failedCalls: inferFailedCalls(work, memberRoutes, candidates, hasTrouble) };
+}
+
+/** True if the calls explain a symptom other than further calls, such as a failing route or a failing health check. */
 export const isHarmful = (calls: CallsSymptom, graph: Graph): boolean =>
   graph.into(calls).some(({ from }) => from.kind !== 'calls');
 
-/** The calls that are worth following: they fail, keep work waiting, or make something fail. */
-export const notableCalls = (graph: Graph): CallsSymptom[] =>
-  graph.unlinked('calls').filter((one) => one.isFailing || one.isWaiting || isHarmful(one, graph));
+/** Returns the unexplained calls that are notable, which means that they fail, keep work waiting, or do other harm. */
+export const listNotableCalls = (graph: Graph): CallsSymptom[] =>
+  graph.unlinked('calls').filter((calls) => calls.isFailing || calls.isWaiting || isHarmful(calls, graph));
+
+export const groupNotableCalls = (graph: Graph): Map<Target, CallsSymptom[]> =>
+  Map.groupBy(listNotableCalls(graph), ({ target }) => target);

@@ -1,52 +1,77 @@
-/** Within one service, links what merely follows from another of its symptoms. */
+/**
+ * Links a symptom to another symptom of the same service if the first is only a side effect, as a loss is of a crash.
+ */
 import { isDefect } from '../input/errors.js';
-import type { Condition, Symptom } from '../symptoms/symptom.js';
-import type { Explainer, Graph } from './graph.js';
+import type { Condition, MemberSymptom, Symptom } from '../symptoms/symptom.js';
+import type { Graph } from './graph.js';
 
-const has = (one: Symptom, ...conditions: Condition[]): boolean =>
-  one.kind === 'member' && conditions.includes(one.condition);
-const isLoss = (one: Symptom): boolean => one.kind === 'crash' || has(one, 'down', 'damped', 'stalls');
-/** It says only that a member is slow, runs badly or may be gone. */
-const isVague = (one: Symptom): boolean =>
-  one.kind === 'member' &&
-  (has(one, 'weak', 'suspect') || (has(one, 'marked') && one.member.failing?.cause === 'slow'));
+/**
+ * Symptoms of these kinds say nothing about the health of a member, so they cannot explain a slow or suspect member.
+ */
+const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = ['calls', 'shortage', 'rise', 'external', 'absent'];
 
-export const byConsequence: Explainer = (graph) => {
-  const { symptoms } = graph;
-  const byKey = Map.groupBy(
-    symptoms.filter(({ isMaterial }) => isMaterial),
-    ({ key }) => key,
-  );
-  for (const symptom of symptoms.filter(graph.isUnlinked))
-    graph.link(symptom, [causeOf(symptom, byKey.get(symptom.key) ?? [], graph) ?? []].flat(), 'consequence');
-};
+const hasCondition = (symptom: Symptom, ...conditions: Condition[]): boolean =>
+  symptom.kind === 'member' && conditions.includes(symptom.condition);
 
-/** `all`: the material symptoms of its service. */
-function causeOf(symptom: Symptom, all: readonly Symptom[], graph: Graph): Symptom | undefined {
-  if (symptom.kind === 'shortage')
-    return (
-      all.find((one) => isLoss(one) || has(one, 'marked', 'back')) ??
-      graph.on(symptom.key).find((one) => one.kind === 'work' && one.isMaterial && one.member.failing)
-    );
+const isLoss = (symptom: Symptom): boolean =>
+  symptom.kind === 'crash' || hasCondition(symptom, 'down', 'damped', 'stalls');
+
+/** True if the symptom says only that a member is slow, has a low health score or may be lost, without saying why. */
+function isVague(symptom: Symptom): boolean {
+  if (symptom.kind !== 'member') return false;
+  const isMarkedSlow = symptom.condition === 'marked' && symptom.member.failing?.cause === 'slow';
+  return isMarkedSlow || hasCondition(symptom, 'weak', 'suspect');
+}
+
+export function explainByConsequence(graph: Graph): void {
+  const material = graph.symptoms.filter(({ isMaterial }) => isMaterial);
+  const materialByKey = Map.groupBy(material, ({ key }) => key);
+  for (const symptom of graph.symptoms.filter(graph.isUnlinked)) {
+    const origin = findOrigin(symptom, materialByKey.get(symptom.key) ?? [], graph);
+    if (origin !== undefined) graph.link(symptom, [origin], 'consequence');
+  }
+}
+
+/**
+ * Returns the symptom from which the given symptom follows. `inService` holds the material symptoms of the same
+ * service.
+ */
+function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Graph): Symptom | undefined {
+  if (symptom.kind === 'shortage') return findOriginOfShortage(inService);
   if (!('member' in symptom)) return undefined;
-  const { nodeId } = symptom.member;
-  const same = graph.ofMember(nodeId).filter(({ isMaterial }) => isMaterial);
-  const limit = same.find(({ kind }) => kind === 'limit');
-  const state = same.find((one) => has(one, 'marked', 'damped', 'stalls') && !isVague(one));
-  if (symptom.kind === 'limit') return same.find((one) => has(one, 'down', 'damped'));
-  if (symptom.kind === 'client') return state;
-  if (symptom.kind === 'work')
-    return isDefect(symptom.failures) ? undefined : (state ?? all.find(({ kind }) => kind === 'client') ?? limit);
-  if (symptom.kind !== 'member' || (has(symptom, 'marked', 'not-ready') && !isVague(symptom))) return undefined;
-  const crash = all.find((one) => one.kind === 'crash' && one.crash.nodeId === nodeId);
-  // With a nearly full heap, garbage collection stalls the process.
-  if (isLoss(symptom)) return crash ?? (has(symptom, 'stalls') ? limit : undefined);
+  const onMember = graph.ofMember(symptom.member.nodeId).filter(({ isMaterial }) => isMaterial);
+  if (symptom.kind === 'limit') return onMember.find((other) => hasCondition(other, 'down', 'damped'));
+  const limit = onMember.find(({ kind }) => kind === 'limit');
+  if (symptom.kind === 'member') return findOriginOfCondition(symptom, inService, limit);
+
+  const badCondition = onMember.find((other) => hasCondition(other, 'marked', 'damped', 'stalls') && !isVague(other));
+  if (symptom.kind === 'client') return badCondition;
+  if (symptom.kind !== 'work' || isDefect(symptom.failures)) return undefined;
+  return badCondition ?? inService.find(({ kind }) => kind === 'client') ?? limit;
+}
+
+/**
+ * Returns a symptom that explains why a service has too few members: a member that is lost, or that is marked as
+ * failing.
+ */
+function findOriginOfShortage(inService: readonly Symptom[]): Symptom | undefined {
   return (
-    crash ??
-    all.find((one) =>
-      isVague(symptom)
-        ? !isVague(one) && !['calls', 'shortage', 'rise', 'external', 'absent'].includes(one.kind)
-        : isLoss(one),
-    )
+    inService.find((symptom) => isLoss(symptom) || hasCondition(symptom, 'marked', 'back')) ??
+    inService.find((symptom) => symptom.kind === 'work' && symptom.member.failing)
   );
+}
+
+function findOriginOfCondition(
+  symptom: MemberSymptom,
+  inService: readonly Symptom[],
+  limit: Symptom | undefined,
+): Symptom | undefined {
+  if (hasCondition(symptom, 'marked', 'not-ready') && !isVague(symptom)) return undefined;
+  const crash = inService.find((other) => other.kind === 'crash' && other.crash.nodeId === symptom.member.nodeId);
+  if (crash !== undefined) return crash;
+  // A stalling member is linked to its resource limit, because garbage collection stalls a process whose heap is full.
+  if (symptom.condition === 'stalls') return limit;
+  if (isLoss(symptom)) return undefined;
+  if (isVague(symptom)) return inService.find((other) => !isVague(other) && !UNRELATED_TO_HEALTH.includes(other.kind));
+  return inService.find(isLoss);
 }

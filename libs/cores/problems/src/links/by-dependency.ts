@@ -1,175 +1,113 @@
-/** Blames a server that is no member: it, the way to it, or the caller that has its address wrong. */
-import {
-  addressIn,
-  classOf,
-  CRASH_RECENT_MS,
-  type NewAddress,
-  productOf,
-  replacedBy,
-  servicesOf,
-  stateOf,
-  type Target,
-  TOGETHER_MS,
-  worstOf,
-} from '@muster/reports';
-import { BUS_KEY, earliest, nameIn } from '../input/facts.js';
+/**
+ * Blames a dependency, which is a server that is not a member. Each troubled dependency first gets a candidate cause.
+ * The candidate is replaced if its callers have a wrong address. Candidates are merged if they are brokers of one
+ * Kafka, or names of one HTTP server. All other candidates are blamed as they are.
+ */
+import { addressIn, CRASH_RECENT_MS, stateOf, type Target, worstOf } from '@muster/reports';
 import { type CallsSymptom, type DependencySymptom, only, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
-import { evidenceAgainst } from './by-callee.js';
-import { notableCalls } from './by-calls.js';
-import { works } from './by-names.js';
+import { blameKafkaBrokers } from './by-brokers.js';
+import { collectEvidence } from './by-callee.js';
+import { listNotableCalls } from './by-calls.js';
+import { isWorkingDespiteCrashes } from './by-names.js';
+import { findWrongAddressCauses } from './by-new-address.js';
 import { isPoolerError } from './by-pooler.js';
 import { blameVirtualHosts } from './by-virtual-hosts.js';
-import type { AddressCause, ServerCause } from './cause.js';
-import type { Explainer, Graph } from './graph.js';
+import type { ServerCause } from './cause.js';
+import type { Graph } from './graph.js';
 
-/** With these classes of failure, a server has answered. */
-const REACHED = new Set<string | undefined>(['auth', 'overload', 'remote']);
+const SOCKET_ERROR_CODE = /^E[A-Z_]+$/;
 
-export const byDependency: Explainer = (graph, context) => {
-  const byTarget = Map.groupBy(notableCalls(graph), ({ target }) => target.key);
-  const servers = graph.unlinked('dependency').flatMap((symptom) => {
-    const callers = byTarget.get(symptom.key) ?? [];
-    for (const one of callers) graph.link(one, [symptom], 'call');
-    if (!symptom.isMaterial || callers.some(({ isFailing }) => isFailing))
-      return serverOf(symptom, callers, graph, context) ?? [];
-    // All calls that fail there have another explanation.
-    const explained = only('calls', graph.symptoms).filter((one) => one.isFailing && one.target === symptom.target);
-    graph.link(symptom, explained, 'consequence');
+export function explainByDependency(graph: Graph, context: Context): void {
+  const servers: ServerCause[] = [];
+  for (const candidate of linkCallsToDependencies(graph, context)) {
+    const addressCauses = findWrongAddressCauses(candidate, graph, context);
+    for (const cause of addressCauses) graph.blame(cause, 'call');
+    if (addressCauses.length === 0) servers.push(candidate);
+  }
+  const merged = [...blameKafkaBrokers(servers, graph, context), ...blameVirtualHosts(servers, graph, context)];
+  for (const server of servers) if (!merged.includes(server)) graph.blame(server, 'call');
+}
+
+/**
+ * Links the remaining failing calls to their dependencies, and returns a candidate cause for each dependency to blame.
+ */
+function linkCallsToDependencies(graph: Graph, context: Context): ServerCause[] {
+  const callersByKey = Map.groupBy(listNotableCalls(graph), ({ target }) => target.key);
+  return graph.unlinked('dependency').flatMap((dependency) => {
+    const callers = callersByKey.get(dependency.key) ?? [];
+    for (const caller of callers) graph.link(caller, [dependency], 'call');
+    const areAllFailuresExplained = dependency.isMaterial && !callers.some(({ isFailing }) => isFailing);
+    if (!areAllFailuresExplained) return buildServerCause(dependency, callers, graph, context) ?? [];
+    // A dependency is not blamed if all its failing calls already have another explanation. It follows those calls
+    // instead.
+    const explainedCalls = only('calls', graph.symptoms).filter(
+      ({ isFailing, target }) => isFailing && target === dependency.target,
+    );
+    graph.link(dependency, explainedCalls, 'consequence');
     return [];
   });
-  const rest = servers.filter((server) => {
-    const causes = newAddressesOf(server, graph, context);
-    for (const cause of causes) graph.blame(cause, 'call');
-    return causes.length === 0;
-  });
-  const brokers = blameKafka(
-    rest.filter((one) => productOfServer(one) === 'Kafka'),
-    graph,
-    context,
-  );
-  const joined = [...brokers, ...blameVirtualHosts(rest, graph, context)];
-  for (const server of rest) if (!joined.includes(server)) graph.blame(server, 'call');
-};
+}
 
-export const productOfServer = (cause: ServerCause): string =>
-  productOf(cause.kind === 'dropped' ? cause.address : { scheme: cause.target.scheme, place: nameIn(cause.key) });
-
-function serverOf(
-  symptom: DependencySymptom,
+/**
+ * Builds the cause for a dependency from failing calls or from crashes. Returns undefined if the evidence is too weak.
+ */
+function buildServerCause(
+  dependency: DependencySymptom,
   callers: readonly CallsSymptom[],
   graph: Graph,
   context: Context,
 ): ServerCause | undefined {
-  const { key, target, url, isMaterial } = symptom;
-  const common = { key, symptoms: [symptom] };
-  const blaming = (failing: Target, weight?: number): ServerCause => ({
+  const { key, target, url, isMaterial } = dependency;
+  const buildFromCalls = (failingTarget: Target, weight?: number): ServerCause => ({
     kind: 'dependency',
-    ...common,
-    target: failing,
+    key,
+    symptoms: [dependency],
+    target: failingTarget,
     weight,
-    isPartial: stateOf(failing).isPartial,
-    isUnknown: mayPassOn(failing, graph, context),
+    isPartial: stateOf(failingTarget).isPartial,
+    isUnknown: mayPassOnFailure(failingTarget, graph, context),
   });
   if (isMaterial && target !== undefined) {
-    const names = new Set(callers.map(({ service }) => service.name));
-    return blaming({ ...target, failing: target.failing.filter(({ from }) => names.has(from.service)) });
+    const callerNames = new Set(callers.map(({ service }) => service.name));
+    return buildFromCalls({ ...target, failing: target.failing.filter(({ from }) => callerNames.has(from.service)) });
   }
-  const crashes = only(
-    'crash',
-    graph.into(symptom).map(({ from }) => from),
-  );
-  const last = crashes.at(-1)?.crash;
-  const isWorking = works(target, crashes);
-  if (last !== undefined && (isWorking || callers.length === 0)) {
+
+  const crashes = only('crash', graph.listDirectEffects(dependency));
+  const lastCrash = crashes.at(-1)?.crash;
+  const isWorking = isWorkingDespiteCrashes(target, crashes);
+  if (lastCrash !== undefined && (isWorking || callers.length === 0)) {
     const address = addressIn(url ?? target?.calls[0]?.to ?? '');
-    const isOver = (isWorking && context.past.open.has(key)) || (last.lastAgoMs > CRASH_RECENT_MS && !last.isAtStart);
-    return address === null || isOver ? undefined : { kind: 'dropped', ...common, address, crashes };
+    const hasRecovered = isWorking && context.past.open.has(key);
+    const isCrashOld = lastCrash.lastAgoMs > CRASH_RECENT_MS && !lastCrash.isAtStart;
+    if (address === null || hasRecovered || isCrashOld) return undefined;
+    return { kind: 'dropped', key, symptoms: [dependency], address, crashes };
   }
-  const evidence = target && evidenceAgainst(target, callers, graph);
-  return evidence && blaming(evidence.target, last === undefined ? evidence.weight : Infinity);
+  const evidence = target && collectEvidence(target, callers, graph);
+  return evidence && buildFromCalls(evidence.target, lastCrash === undefined ? evidence.weight : Infinity);
 }
 
 /**
- * A proxy says that the trouble lies behind it. A pooler or an internal HTTP server may pass on that of another
- * incident, and the end of that one proves nothing.
+ * True if the target answers with errors that may come from a server behind the target, as a pooler or HTTP server can.
  */
-function mayPassOn(target: Target, graph: Graph, { past }: Context): boolean {
-  const isHop = (one: Target): boolean =>
-    isPoolerError(one) || (one.scheme === 'http' && !/^E[A-Z_]+$/.test(worstOf(one.failing)?.code ?? ''));
-  const isOther = (one: Symptom): boolean =>
-    one.kind === 'dependency'
-      ? one.target !== undefined && !isHop(one.target)
-      : graph.isUnlinked(one) && (one.kind === 'work' || (one.kind === 'member' && one.service.servingCount === 0));
+const mayBeIntermediary = (target: Target): boolean =>
+  isPoolerError(target) || (target.scheme === 'http' && !SOCKET_ERROR_CODE.test(worstOf(target.failing)?.code ?? ''));
+
+/**
+ * True if the target may only pass on a failure from elsewhere, so that the cause counts as unknown. HTTP 502 and 504
+ * always mean that. Other errors of an intermediary mean that while something else in the cluster fails too.
+ */
+function mayPassOnFailure(target: Target, graph: Graph, { past }: Context): boolean {
+  if (/^50[24]$/.test(worstOf(target.failing)?.code ?? '')) return true;
+  if (!mayBeIntermediary(target)) return false;
+  // A cause that was unknown stays unknown, because the end of the other failure does not prove the target guilty.
   const wasInDoubt = past.problems.some(({ key, cause }) => key === target.key && cause?.kind === 'unknown');
-  return (
-    /^50[24]$/.test(worstOf(target.failing)?.code ?? '') ||
-    (isHop(target) && (wasInDoubt || graph.symptoms.some((one) => one.isMaterial && isOther(one))))
-  );
+  return wasInDoubt || graph.symptoms.some((symptom) => symptom.isMaterial && isPossibleOrigin(symptom, graph));
 }
 
-/** Empty unless the address is new to every service that fails on it. */
-function newAddressesOf(server: ServerCause, graph: Graph, context: Context): AddressCause[] {
-  const { key, symptoms } = server;
-  const calls = only('dependency', symptoms)[0]?.target?.calls ?? [];
-  const troubled = calls.filter(({ failures, overdue, slow }) => failures ?? overdue ?? slow);
-  const crashes = only(
-    'crash',
-    [...graph.symptomsOf(symptoms)].filter((one) => graph.from(one)[0]?.to.key === key),
-  );
-  const worst = worstOf(troubled);
-  if (REACHED.has(worst ? classOf(worst) : crashes.at(-1)?.crash.class)) return [];
-  const members = [...troubled.map(({ from }) => from), ...crashes.map(({ crash }) => crash)];
-  // A service that has long used it, and is idle now, may just not have noticed an outage.
-  const suspects = calls.some(({ n, old, failures }) => n > 0 && !old && !failures) ? [] : servicesOf(calls);
-  if ([...suspects, ...members.map((one) => one.service)].some((name) => !newAddressOf(name, key, context))) return [];
-  return [...Map.groupBy(members, (one) => one.service)].flatMap(([name, own]): AddressCause | [] => {
-    const [service, added] = [context.topology.service(name), newAddressOf(name, key, context)];
-    const nodeIds = [...new Set(own.map(({ nodeId }) => nodeId))];
-    return added
-      ? { kind: 'address', key: service.key, service, symptoms, weight: server.weight, server, added, nodeIds }
-      : [];
-  });
-}
-
-function newAddressOf(name: string, key: string, { facts, past, topology }: Context): NewAddress | undefined {
-  const added = facts.reports?.startsOf(name)?.newAddresses.get(nameIn(key));
-  // The figures hold its failures for a while after its first answer.
-  const isOpen = past.open.has(key) && past.open.has(topology.service(name).key);
-  if (added === undefined || (added.answeredMs !== undefined && !isOpen)) return undefined;
-  const { address, before } = added;
-  const former = replacedBy(address, added).map(({ place }) => place);
-  // During an outage, a client may know the same cluster by another of its hosts.
-  const failed = [before.crashedOn, ...(before.calls ?? []).map(({ to, failures }) => (failures?.streak ? to : ''))];
-  if (failed.some((url = '') => former.includes(addressIn(url)?.place ?? ''))) return undefined;
-  // An HTTP address may come from data, as that of a webhook does.
-  const isOfData = address.scheme.startsWith('http') && former.length !== 1 && !address.place.startsWith('localhost:');
-  return isOfData ? undefined : added;
-}
-
-/** Without a cluster id, a Kafka is named after the broker reached first. So those that fail together are one. Returns them. */
-function blameKafka(all: readonly ServerCause[], graph: Graph, { past, topology }: Context): readonly ServerCause[] {
-  const earlier = past.problems.find(({ cause }) => cause?.kind === 'dependency' && cause.product === 'Kafka');
-  const wasNamed = ({ key }: ServerCause): number => Number(earlier?.cause?.name.endsWith(nameIn(key)) === true);
-  const [first, ...others] = all.toSorted((a, b) => wasNamed(b) - wasNamed(a));
-  if (first === undefined) return [];
-  const sinceOf = ({ symptoms }: ServerCause): number => earliest(symptoms.map((one) => one.sinceUnixMs));
-  const isTogether = (sinceUnixMs: number): boolean =>
-    Math.abs(sinceUnixMs - (earlier?.openedAtUnixMs ?? sinceOf(first))) <= TOGETHER_MS;
-  const wasAffected = ({ symptoms }: ServerCause): boolean =>
-    symptoms
-      .flatMap((one) => graph.into(one))
-      .every(({ from }) => earlier?.affected?.some(({ key }) => key === from.key));
-  const hasId = (one: ServerCause): boolean =>
-    one.kind === 'dependency' && one.target.calls.some((calls) => topology.clusterOf(calls) !== undefined);
-  const unsure = others.filter((one) => !hasId(one) || !hasId(first));
-  const servers = [first, ...unsure.filter((one) => isTogether(sinceOf(one)) || wasAffected(one))] as const;
-  const own = [...graph.unlinked('bus').filter(({ outage }) => outage.isKafka), ...graph.unlinked('kafka')].filter(
-    ({ sinceUnixMs }) => isTogether(sinceUnixMs),
-  );
-  const isBus = own.some(({ kind }) => kind === 'bus');
-  const key = earlier?.key ?? (isBus ? BUS_KEY : first.key);
-  const symptoms = [...servers.flatMap((one) => one.symptoms), ...own];
-  graph.blame({ kind: 'brokers', key, symptoms, servers, isBus, weight: first.weight }, 'call');
-  return servers;
+/** True if the symptom could be the origin of a failure that an intermediary passes on. */
+function isPossibleOrigin(symptom: Symptom, graph: Graph): boolean {
+  if (symptom.kind === 'dependency') return symptom.target !== undefined && !mayBeIntermediary(symptom.target);
+  const isServiceDown = symptom.kind === 'member' && symptom.service.servingCount === 0;
+  return graph.isUnlinked(symptom) && (symptom.kind === 'work' || isServiceDown);
 }

@@ -1,28 +1,31 @@
-/** Blames the external hosts of a service together. One that used to work, and on which alone its work fails, is left to `byDependency`. */
+/** Gives one cause to all failing external hosts of a service, such as the webhook receivers of its customers. */
 import { HANDFUL, sumOf } from '@muster/reports';
 import { failedOf } from '../symptoms/of-work.js';
 import { type CallsSymptom, only } from '../symptoms/symptom.js';
-import type { Explainer } from './graph.js';
+import type { Context } from '../topology/topology.js';
+import type { Graph } from './graph.js';
 
-export const byExternalHosts: Explainer = (graph, { facts }) => {
-  for (const symptom of graph.unlinked('external')) {
-    const { key, service, calls, isMaterial } = symptom;
-    const series = facts.reports?.baselines.get(service.name)?.series;
-    const isLone = (one: CallsSymptom): boolean => {
-      const work = only(
-        'work',
-        graph.into(one).map(({ from }) => from),
-      );
-      const hasWorked = sumOf(one.calls, ({ to }) => series?.get(to)?.usual.n) >= HANDFUL;
-      // A route that is spread over many hosts goes on succeeding with the others.
-      return (
-        !isMaterial &&
-        hasWorked &&
-        work.some(({ failures }) => failures.streak >= HANDFUL) &&
-        one.failed + one.slow > failedOf(work) / 2
-      );
-    };
-    for (const one of calls) if (graph.isUnlinked(one) && !isLone(one)) graph.link(one, [symptom], 'call');
-    graph.blame({ kind: 'external', key, service, symptoms: [symptom] }, 'call');
+export function explainByExternalHosts(graph: Graph, context: Context): void {
+  for (const external of graph.unlinked('external')) {
+    const { key, service, isMaterial } = external;
+    for (const calls of external.calls) {
+      if (!graph.isUnlinked(calls)) continue;
+      if (isMaterial || !isEssentialHost(calls, graph, context)) graph.link(calls, [external], 'call');
+    }
+    graph.blame({ kind: 'external', key, service, symptoms: [external] }, 'call');
   }
-};
+}
+
+/**
+ * True if the host used to work, and some route now fails mainly on this host. Such a host is treated as a dependency.
+ */
+function isEssentialHost(calls: CallsSymptom, graph: Graph, { facts }: Context): boolean {
+  const series = facts.reports?.baselines.get(calls.service.name)?.series;
+  const hasWorked = sumOf(calls.calls, ({ to }) => series?.get(to)?.usual.n) >= HANDFUL;
+  const failingWork = only('work', graph.listDirectEffects(calls));
+  // The route must fail several times in a row, because a route that uses many hosts still succeeds with the other
+  // hosts.
+  const hasStreak = failingWork.some(({ failures }) => failures.streak >= HANDFUL);
+  const causesMostFailures = calls.failed + calls.slow > failedOf(failingWork) / 2;
+  return hasWorked && hasStreak && causesMostFailures;
+}

@@ -1,4 +1,7 @@
-/** Links crashes and failing checks to the server or service that they name. */
+/**
+ * Links crashes and failing health checks to the server or service that their errors name. The error with which a
+ * process has crashed is called its last words.
+ */
 import {
   addressIn,
   ANSWERS_AGE_MS,
@@ -11,152 +14,198 @@ import {
   TOGETHER_MS,
 } from '@muster/reports';
 import { type Facts, serviceKey, type Watched } from '../input/facts.js';
-import { checkErrorIdOf, checkOf, lastWordsOf, mentionIn, mentionOfCheck, mentionOfCrash } from '../input/prose.js';
-import { callCountOf, failedCallsOf, slowCallsOf } from '../symptoms/of-calls.js';
-import { type CrashSymptom, only, type Symptom } from '../symptoms/symptom.js';
+import {
+  identifyCheckError,
+  lastWordsOf,
+  mentionIn,
+  parseCheckError,
+  parseLastWords,
+  readFailedCheck,
+} from '../input/prose.js';
+import { countCalls, countFailedOrSlowCalls } from '../symptoms/of-calls.js';
+import { type Condition, type CrashSymptom, only, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
-import type { Explainer, Graph } from './graph.js';
+import type { Graph } from './graph.js';
 
-/** The text decides only where the agent could not link the error, as in a bundle, or without the preload before its start. */
-export const mayBeOfServer = (crash: Crashes): boolean =>
-  crash.via
-    ? ['connect', 'timeout', 'auth', 'overload'].includes(crash.class ?? '')
-    : crash.isDeliberate === true || (crash.class !== 'bug' && mentionOfCrash(crash).isOfConnection);
+/**
+ * A member with one of these conditions is running, so an earlier crash of the member does not explain the condition.
+ */
+const RUNNING_CONDITIONS: readonly Condition[] = ['marked', 'weak', 'not-ready'];
 
-/** A crash counts until its member serves again, or fails in another way. */
+/**
+ * True if a server may have caused the crash. The error text is consulted only if the agent could not tie the error to
+ * a call, which happens in bundled programs and in programs that start without the agent's preload.
+ */
+export function mayBeOfServer(crash: Crashes): boolean {
+  if (crash.via) return ['connect', 'timeout', 'auth', 'overload'].includes(crash.class ?? '');
+  return crash.isDeliberate === true || (crash.class !== 'bug' && parseLastWords(crash).isOfConnection);
+}
+
+/**
+ * True if the crash still explains the state of its member. That ends when the member serves again or fails
+ * differently.
+ */
 function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolean {
   const { nodeId, isAtStart, lastAgoMs, via } = crash;
-  const member = service.all.find((one) => one.nodeId === nodeId);
+  // A crash of the listed process is always current, because its exit report may arrive before the member is marked
+  // down.
+  const isOfListedProcess = lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
+  if (isAtStart || isOfListedProcess) return true;
+  const member = service.all.find((candidate) => candidate.nodeId === nodeId);
   const words = member?.status === 'DOWN' ? lastWordsOf(member) : reports?.earlierLastWords(nodeId);
-  // The exit report may come after the verdict, or before it.
-  const isOfThisProcess = lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
-  return isAtStart || isOfThisProcess || (via || crash.isDeliberate ? Boolean(words) : mentionIn(words).isOfConnection);
+  return via || crash.isDeliberate ? Boolean(words) : mentionIn(words).isOfConnection;
 }
 
-/** `known`: the URLs that are called or checked. */
-function urlNamedBy({ crash }: CrashSymptom, known: readonly string[]): string | undefined {
+/**
+ * Returns the URL of the server that a crash names. A matching URL from `knownUrls` is preferred to the literal
+ * address.
+ */
+function findNamedUrl({ crash }: CrashSymptom, knownUrls: readonly string[]): string | undefined {
   const { via, targets } = crash;
-  if (via) return known.find((one) => (addressIn(one)?.place ?? one) === addressIn(via)?.place) ?? via;
-  const { among, place } = mentionOfCrash(crash);
-  return among(targets) ?? among(known) ?? (place && `tcp://${place}`);
+  if (via) return knownUrls.find((url) => (addressIn(url)?.place ?? url) === addressIn(via)?.place) ?? via;
+  const mention = parseLastWords(crash);
+  return mention.among(targets) ?? mention.among(knownUrls) ?? (mention.place && `tcp://${mention.place}`);
 }
 
-/** Programs exit when a server that they need is away. Returns the only one of its servers that has failed just before. */
-function urlFailingWith(
+/**
+ * Guesses why a program has exited without an error, because many programs exit when a server that they need is away.
+ * Returns a URL if exactly one of the program's non-HTTP dependencies began to fail shortly before the exit.
+ */
+function findUrlFailedBeforeExit(
   { crash, service, sinceUnixMs }: CrashSymptom,
   graph: Graph,
   { past, topology }: Context,
 ): string | undefined {
-  const failing = crash.targets.filter((url) => {
+  const failedUrls = crash.targets.filter((url) => {
     const key = topology.targetAt(url, service)?.key ?? '';
-    const problem = past.problems.find(
-      (one) => one.key === key && one.affected?.some((it) => it.key === serviceKey(crash.service)),
+    if (!key.startsWith('dependency/') || url.startsWith('http')) return false;
+    const openProblem = past.problems.find(
+      (problem) => problem.key === key && problem.affected?.some((victim) => victim.key === serviceKey(crash.service)),
     );
-    const [symptom] = only('dependency', graph.materialOn(key));
-    const beganUnixMs = problem?.openedAtUnixMs ?? symptom?.sinceUnixMs ?? Infinity;
-    return (
-      key.startsWith('dependency/') &&
-      !url.startsWith('http') &&
-      sinceUnixMs - beganUnixMs > -SETTLING_MS &&
-      sinceUnixMs - beganUnixMs < TOGETHER_MS
-    );
+    const [dependency] = only('dependency', graph.materialOn(key));
+    const exitDelayMs = sinceUnixMs - (openProblem?.openedAtUnixMs ?? dependency?.sinceUnixMs ?? Infinity);
+    return exitDelayMs > -SETTLING_MS && exitDelayMs < TOGETHER_MS;
   });
-  return failing.length === 1 ? failing[0] : undefined;
+  return failedUrls.length === 1 ? failedUrls[0] : undefined;
 }
 
-/** Whether the target works: a caller has had answers since these crashes began, and no caller fails. */
-export const works = (target: Target | undefined, crashes: readonly CrashSymptom[]): boolean =>
-  crashes.some(({ crash }) => (crash.isAtStart ? crash.firstAgoMs : crash.lastAgoMs) >= ANSWERS_AGE_MS) &&
-  target?.failing.length === 0 &&
-  target.calls.some(({ n, old, failures }) => n > (failures?.failed ?? 0) && !old && !failures?.streak);
+/** True if some caller has had answers from the target since the crashes began, and no caller fails on the target. */
+export function isWorkingDespiteCrashes(target: Target | undefined, crashes: readonly CrashSymptom[]): boolean {
+  if (target === undefined || target.failing.length > 0) return false;
+  const areAnswersNewer = crashes.some(
+    ({ crash }) => (crash.isAtStart ? crash.firstAgoMs : crash.lastAgoMs) >= ANSWERS_AGE_MS,
+  );
+  const hasAnswers = target.calls.some(
+    ({ n, old, failures }) => n > (failures?.failed ?? 0) && !old && !failures?.streak,
+  );
+  return areAnswersNewer && hasAnswers;
+}
 
-export const byLastWords: Explainer = (graph, context) => {
-  const { facts, topology } = context;
-  const crashes = graph.unlinked('crash').filter((one) => mayBeOfServer(one.crash) && isCurrent(one, facts));
-  if (crashes.length === 0) return;
-  const keys = topology.keysByUrl();
-  const known = [...new Set([...keys.keys(), ...crashes.flatMap(({ crash }) => crash.targets)])];
-  const named = crashes.flatMap((symptom) => {
-    const url =
-      (symptom.crash.isDeliberate ? urlFailingWith(symptom, graph, context) : urlNamedBy(symptom, known)) ?? '';
-    const key =
-      topology.targetAt(url, symptom.service)?.key ?? keys.get(url) ?? topology.keyOfUnknown(url, symptom.service);
-    return key === undefined || key === symptom.key ? [] : { symptom, url, key };
-  });
-  for (const [key, own] of Map.groupBy(named, (one) => one.key)) {
-    const url = own.at(-1)?.url ?? '';
-    const target = topology.targets.find((one) => one.key === key);
-    for (const symptom of confirmed(
-      Array.from(own, (one) => one.symptom),
-      key,
-      target,
-      graph,
-      context,
-    )) {
+export function explainByLastWords(graph: Graph, context: Context): void {
+  for (const [key, named] of Map.groupBy(listNamedServers(graph, context), (server) => server.key)) {
+    const url = named.at(-1)?.url ?? '';
+    const target = context.topology.targets.find((candidate) => candidate.key === key);
+    const crashes = named.map(({ symptom }) => symptom);
+    for (const symptom of selectBlamableCrashes(crashes, key, target, graph, context)) {
       if (key.startsWith('dependency/') && graph.on(key).length === 0)
         graph.add({ kind: 'dependency', key, target, url, isMaterial: false, sinceUnixMs: symptom.sinceUnixMs });
-      graph.link(symptom, standingFor(key, graph), symptom.crash.isDeliberate ? 'inferred' : 'named');
-      for (const one of only('member', graph.ofMember(symptom.crash.nodeId)))
-        if (!['marked', 'weak', 'not-ready'].includes(one.condition) && !graph.isUnlinked(symptom))
-          graph.link(one, [symptom], 'consequence');
+      graph.link(symptom, listLinkableSymptoms(key, graph), symptom.crash.isDeliberate ? 'inferred' : 'named');
+      if (!graph.isUnlinked(symptom)) linkMemberToCrash(symptom, graph);
     }
   }
-};
+}
 
 /**
- * The crashes that may be blamed on what they name. A single process that loses a connection is at fault itself. So is
- * one that stays down, or keeps crashing, while others use that server.
+ * Returns each current crash that points to a server or to another service, with the URL and the key that it points to.
  */
-function confirmed(
-  own: CrashSymptom[],
+function listNamedServers(graph: Graph, context: Context): { symptom: CrashSymptom; url: string; key: string }[] {
+  const { facts, topology } = context;
+  const crashes = graph
+    .unlinked('crash')
+    .filter((symptom) => mayBeOfServer(symptom.crash) && isCurrent(symptom, facts));
+  if (crashes.length === 0) return [];
+  const keysByUrl = topology.keysByUrl();
+  const knownUrls = [...new Set([...keysByUrl.keys(), ...crashes.flatMap(({ crash }) => crash.targets)])];
+  return crashes.flatMap((symptom) => {
+    const { crash, service } = symptom;
+    const found = crash.isDeliberate
+      ? findUrlFailedBeforeExit(symptom, graph, context)
+      : findNamedUrl(symptom, knownUrls);
+    const url = found ?? '';
+    const key = topology.targetAt(url, service)?.key ?? keysByUrl.get(url) ?? topology.keyOfUnknown(url, service);
+    return key === undefined || key === symptom.key ? [] : { symptom, url, key };
+  });
+}
+
+function linkMemberToCrash(crashSymptom: CrashSymptom, graph: Graph): void {
+  for (const symptom of only('member', graph.ofMember(crashSymptom.crash.nodeId)))
+    if (!RUNNING_CONDITIONS.includes(symptom.condition)) graph.link(symptom, [crashSymptom], 'consequence');
+}
+
+/** Returns those of the crashes that may be blamed on the server or service that they name. */
+function selectBlamableCrashes(
+  crashes: CrashSymptom[],
   key: string,
   target: Target | undefined,
   graph: Graph,
   { past }: Context,
 ): CrashSymptom[] {
-  if (graph.materialOn(key).length > 0) return own;
-  const recent = own.filter(({ crash }) => crash.lastAgoMs < CRASH_RECENT_MS);
-  if (!past.open.has(key) && (recent.length < 2 || key.startsWith('service/'))) return [];
-  if (!works(target, own)) return own;
+  if (graph.materialOn(key).length > 0) return crashes;
+  // Crashes alone open a problem only for a dependency, and only if at least two processes have crashed recently. A
+  // single process that crashes on a lost connection is at fault itself.
+  const recentCount = crashes.filter(({ crash }) => crash.lastAgoMs < CRASH_RECENT_MS).length;
+  const canOpenProblem = recentCount >= 2 && !key.startsWith('service/');
+  if (!past.open.has(key) && !canOpenProblem) return [];
+  if (!isWorkingDespiteCrashes(target, crashes)) return crashes;
+  // Once the server works for other callers, a process that stays down or keeps crashing at its start is at fault
+  // itself.
   const isDown = (nodeId: string): boolean =>
-    only('member', graph.ofMember(nodeId)).some((one) => one.member.status === 'DOWN');
-  return own.filter(({ crash }) => !crash.isAtStart && (!isDown(crash.nodeId) || crash.lastAgoMs < RESTART_MS));
+    only('member', graph.ofMember(nodeId)).some(({ member }) => member.status === 'DOWN');
+  const staysDown = ({ nodeId, lastAgoMs }: Crashes): boolean => isDown(nodeId) && lastAgoMs >= RESTART_MS;
+  return crashes.filter(({ crash }) => !crash.isAtStart && !staysDown(crash));
 }
 
-const standingFor = (key: string, graph: Graph): Symptom[] =>
+/** Returns the symptoms of a dependency or service that can explain a crash or a failing check. Slowness cannot. */
+const listLinkableSymptoms = (key: string, graph: Graph): Symptom[] =>
   graph.on(key).filter(({ kind, isMaterial }) => kind === 'dependency' || (isMaterial && kind !== 'slow'));
 
-/** A check belongs to the call on which it fails. Without one, to what it mentions, if that is fully down. */
-export const byChecks: Explainer = (graph, { facts, topology }) => {
-  const failing = graph.unlinked('member').filter(({ member }) => checkOf(member) !== undefined);
+/**
+ * Links a failing health check to the call on which the check fails. If there is no such call, the check is linked to
+ * the server or service that its error or its name refers to, provided that this server or service is completely down.
+ */
+export function explainByChecks(graph: Graph, { facts, topology }: Context): void {
+  const failing = graph.unlinked('member').filter(({ member }) => readFailedCheck(member) !== undefined);
   if (failing.length === 0) return;
-  const keys = topology.keysByUrl();
-  const urls = [...keys.keys()];
+  const keysByUrl = topology.keysByUrl();
+  const knownUrls = [...keysByUrl.keys()];
   const isDown = (key: string): boolean =>
-    graph.materialOn(key).length > 0 && !(topology.serviceAt(key)?.servingCount ?? 0);
-  for (const [, own] of Map.groupBy(failing, ({ member }) => checkErrorIdOf(member))) {
-    const mentioned = own[0] && keys.get(mentionOfCheck(own[0].member).among(urls) ?? '');
-    for (const symptom of own) {
-      const calls = callsOfCheck(symptom.member, graph, facts);
-      const key = [mentioned ?? '', serviceKey(checkOf(symptom.member) ?? '')].find(
-        (one) => one !== symptom.key && isDown(one),
-      );
-      graph.link(symptom, calls ? [calls] : standingFor(key ?? '', graph), 'named');
+    graph.materialOn(key).length > 0 && (topology.serviceAt(key)?.servingCount ?? 0) === 0;
+  for (const sameError of Map.groupBy(failing, ({ member }) => identifyCheckError(member)).values()) {
+    const [first] = sameError;
+    const keyInError = first && keysByUrl.get(parseCheckError(first.member).among(knownUrls) ?? '');
+    for (const symptom of sameError) {
+      const calls = findCallsOfCheck(symptom.member, graph, facts);
+      const keyInName = serviceKey(readFailedCheck(symptom.member) ?? '');
+      const downKey = [keyInError ?? '', keyInName].find((key) => key !== symptom.key && isDown(key));
+      graph.link(symptom, calls ? [calls] : listLinkableSymptoms(downKey ?? '', graph), 'named');
     }
   }
-};
+}
 
-function callsOfCheck(member: Watched, graph: Graph, { reports }: Facts): Symptom | undefined {
-  const own = graph
+/**
+ * Returns the member's failing calls that its health check fails on, as the agent has observed or as the error
+ * suggests.
+ */
+function findCallsOfCheck(member: Watched, graph: Graph, { reports }: Facts): Symptom | undefined {
+  const troubled = graph
     .callsOf(member.nodeId)
-    .filter(
-      ({ calls }) =>
-        calls.failures?.streak || failedCallsOf(calls) + slowCallsOf(calls) >= CLEAR_SHARE * callCountOf(calls),
-    );
-  const { among, repeats } = mentionOfCheck(member);
+    .filter(({ calls }) => calls.failures?.streak || countFailedOrSlowCalls(calls) >= CLEAR_SHARE * countCalls(calls));
+  const troubledUrls = troubled.map(({ calls }) => calls.to);
+  const mention = parseCheckError(member);
+  const observedUrl = reports?.of(member)?.failedChecks.find(({ via }) => troubledUrls.some((url) => url === via))?.via;
   const url =
-    reports?.of(member)?.failedChecks.find(({ via }) => own.some(({ calls }) => calls.to === via))?.via ??
-    own.find(({ calls }) => repeats(calls.failures))?.calls.to ??
-    among(own.map(({ calls }) => calls.to));
-  return own.find(({ calls }) => calls.to === url)?.symptom;
+    observedUrl ??
+    troubled.find(({ calls }) => mention.repeats(calls.failures))?.calls.to ??
+    mention.among(troubledUrls);
+  return troubled.find(({ calls }) => calls.to === url)?.symptom;
 }

@@ -1,134 +1,180 @@
-/** Explains what only the usual outcomes show. Their figures cover more than the last seconds, so they follow the usual calls. */
+/**
+ * Explains the symptoms that show only against a service's usual outcomes: refusals, rises of failures, and lost
+ * traffic.
+ */
 import { type Calls, MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
 import { ABSENT_FAULT } from '../input/past.js';
 import {
   type AbsentSymptom,
   ANY_ROUTE,
+  type CallsSymptom,
   only,
   type RiseSymptom,
   type Symptom,
   type WorkSymptom,
 } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
-import type { Basis, Explainer, Graph } from './graph.js';
+import type { Basis, Graph } from './graph.js';
 
-const FAILURES: readonly Symptom['kind'][] = ['dependency', 'work', 'version', 'rejected', 'crash'];
+/** A material symptom of one of these kinds at a called target can explain a rise of failures in the caller. */
+const FAILURE_KINDS: readonly Symptom['kind'][] = ['dependency', 'work', 'version', 'rejected', 'crash'];
 
 const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
-const rateOf = ({ rise }: RiseSymptom): number => rise.failed / rise.ms;
+const computeFailureRate = ({ rise }: RiseSymptom): number => rise.failed / rise.ms;
 
-/** Those to which a link closes no cycle. */
-function beyond<T extends Symptom>(from: Symptom, all: readonly T[], graph: Graph): T[] {
-  const upstream = graph.symptomsOf([from]).add(from);
-  return all.filter((one) => !upstream.has(one));
+/** Returns the candidates that the symptom can be linked to without creating a circle of links. */
+function excludeCycles<T extends Symptom>(from: Symptom, candidates: readonly T[], graph: Graph): T[] {
+  const effects = graph.symptomsOf([from]).add(from);
+  return candidates.filter((candidate) => !effects.has(candidate));
 }
 
-/** Calls that are no longer made keep their streak, and explain no present refusal. */
+/**
+ * True if requests are making these calls now. Calls that have stopped keep their failure streak, but explain nothing.
+ */
 const isMadeForWork = ({ isBackground, n, overdue }: Calls): boolean => !isBackground && (n > 0 || Boolean(overdue));
 
-/** A service may pass on the refusals of another, or refuse everybody because it cannot look up who they are. */
-export const byRejections: Explainer = (graph, { past, topology }) => {
-  const all = graph.unlinked('rejected');
-  for (const one of all) {
-    const isAffectedBy = (key: string): boolean => past.harmed.get(one.key)?.by === key;
-    const callees = all.filter(
+/**
+ * Links the refusals of a service to a called service that refuses too, or to failing calls. A service may pass on the
+ * refusals of another service, or may refuse all users because the lookup of their sessions fails.
+ */
+export function explainRejections(graph: Graph, { past, topology }: Context): void {
+  const rejections = graph.unlinked('rejected');
+  for (const rejection of rejections) {
+    const { key } = rejection;
+    const refusingCallees = rejections.filter(
       (other) =>
-        other.key !== one.key && beganTogether(one, other) && topology.usualCallersOf(other.service).has(one.key),
+        other.key !== key && beganTogether(rejection, other) && topology.usualCallersOf(other.service).has(key),
     );
-    const calls = only('calls', graph.on(one.key)).filter(
-      (it) =>
-        it.isFailing &&
-        !it.target.isExternal &&
-        it.calls.some(isMadeForWork) &&
-        (beganTogether(one, it) || isAffectedBy(it.target.key)),
-    );
-    if (one.isMaterial || callees.length > 0) graph.link(one, beyond(one, [...callees, ...calls], graph), 'inferred');
+    const couldExplain = (calls: CallsSymptom): boolean => {
+      const isNeededAndFailing = calls.isFailing && !calls.target.isExternal && calls.calls.some(isMadeForWork);
+      return isNeededAndFailing && (beganTogether(rejection, calls) || past.harmed.get(key)?.by === calls.target.key);
+    };
+    const failingCalls = only('calls', graph.on(key)).filter(couldExplain);
+    if (rejection.isMaterial || refusingCallees.length > 0)
+      graph.link(rejection, excludeCycles(rejection, [...refusingCallees, ...failingCalls], graph), 'inferred');
   }
-};
-
-/** Follows the call on which the work mostly fails. The service or server at which the rises end is blamed. */
-export const byRises: Explainer = (graph, { topology }) => {
-  const targetOf = ({ failures, service }: RiseSymptom): Target | undefined =>
-    failures.via && !isOwnFault(failures) && failures.class !== 'pool'
-      ? topology.targetAt(failures.via, service)
-      : undefined;
-  const rises = new Set(graph.unlinked('rise').filter(({ isMaterial }) => isMaterial));
-  for (const one of rises) {
-    const [basis, next] = behind(one, targetOf(one), graph);
-    graph.link(one, next, basis);
-    // With little traffic, the last seconds often show the failing work and too few of its calls.
-    const isPart = ({ route, failures, isLeftOver }: WorkSymptom): boolean =>
-      route === ANY_ROUTE
-        ? isLeftOver === true
-        : basis !== 'consequence' && route === one.route && failures.via === one.failures.via;
-    for (const work of only('work', graph.materialOn(one.key)).filter(isPart)) graph.link(work, [one], 'same-work');
-    for (const further of only('rise', next)) rises.add(further);
-  }
-  // A caller's rise may count minutes later. Listed from the start, it is no news then.
-  for (const one of graph.unlinked('rise').filter((it) => !rises.has(it)))
-    graph.link(
-      one,
-      [...rises].filter(({ key }) => key === targetOf(one)?.key),
-      'same-work',
-    );
-  const blamedOf = (one: RiseSymptom): Target | undefined => [targetOf(one)].find((target) => !target?.isExternal);
-  for (const [key, symptoms] of Map.groupBy([...rises].filter(graph.isUnlinked), (one) => (blamedOf(one) ?? one).key)) {
-    const target = symptoms.some((one) => one.key === key) ? undefined : symptoms.map(blamedOf)[0];
-    // A service that reports nothing of the kind may not be the one that fails these calls.
-    graph.blame(
-      { kind: 'rise', key, symptoms, target, isUnknown: Boolean(target?.service) },
-      target ? 'same-work' : 'own',
-    );
-  }
-};
-
-/** What the last seconds show of the same trouble comes first, because they say more about it. */
-function behind(rise: RiseSymptom, target: Target | undefined, graph: Graph): [Basis, Symptom[]] {
-  const { key, route, failures } = rise;
-  const same = graph.on(key).filter((one) => {
-    if (one.kind === 'calls') return one.isFailing && one.target === target;
-    if (one.kind === 'work')
-      return one.isMaterial && one.route === route && (target === undefined || hasWaited(failures));
-    return one.kind === 'client' ? one.to === failures.via : one.kind === 'version';
-  });
-  if (same.length > 0) return ['consequence', same];
-  if (target?.isExternal) return ['same-work', only('external', graph.on(key))];
-  const there = graph
-    .on(target?.key ?? '')
-    .filter((one) =>
-      one.kind === 'rise' ? rateOf(one) >= MINOR_SHARE * rateOf(rise) : one.isMaterial && FAILURES.includes(one.kind),
-    );
-  return ['same-work', beyond(rise, there, graph)];
 }
 
-/** Entries that lose their requests together have one cause in front of them, and so have all services that they call. */
-export const byEntry: Explainer = (graph, context) => {
-  const all = graph.unlinked('absent');
-  for (const one of all) {
-    const callers = all.filter(({ key }) => context.topology.usualCallersOf(one.service).has(key));
-    if (one.isEntry) graph.link(one, outagesBefore(one, graph, context).slice(0, 1), 'inferred');
-    else graph.link(one, beyond(one, callers, graph), 'call');
+/**
+ * Follows each rise of failures along the call on which the route mostly fails, and blames the place where the rises
+ * end.
+ */
+export function explainRises(graph: Graph, context: Context): void {
+  // This set grows during the loop, because a rise that explains another rise is followed too.
+  const followed = new Set(graph.unlinked('rise').filter(({ isMaterial }) => isMaterial));
+  for (const rise of followed) {
+    const { basis, reasons } = findReasonsForRise(rise, findFailingTarget(rise, context), graph);
+    graph.link(rise, reasons, basis);
+    // The route's latest failures are linked to its rise, because with little traffic too few of the failing calls
+    // show.
+    const isPartOfRise = ({ route, failures, isLeftOver }: WorkSymptom): boolean => {
+      if (route === ANY_ROUTE) return isLeftOver === true;
+      return basis !== 'consequence' && route === rise.route && failures.via === rise.failures.via;
+    };
+    for (const work of only('work', graph.materialOn(rise.key)).filter(isPartOfRise))
+      graph.link(work, [rise], 'same-work');
+    for (const further of only('rise', reasons)) followed.add(further);
   }
-  const rankOf = ({ key, share }: AbsentSymptom): number => share + Number(isToldAbsent(key, context));
-  const entries = all.filter(({ isEntry }) => isEntry).sort((a, b) => rankOf(b) - rankOf(a));
+  // A caller's rise is linked before it is material, so that the caller does not cause a second notification minutes
+  // later.
+  for (const early of graph.unlinked('rise').filter((rise) => !followed.has(rise))) {
+    const risesAtTarget = [...followed].filter(({ key }) => key === findFailingTarget(early, context)?.key);
+    graph.link(early, risesAtTarget, 'same-work');
+  }
+  blameRises([...followed].filter(graph.isUnlinked), graph, context);
+}
+
+/** Returns the target of the call on which the route mostly fails, unless the failure is the service's own fault. */
+function findFailingTarget({ failures, service }: RiseSymptom, { topology }: Context): Target | undefined {
+  if (!failures.via || isOwnFault(failures) || failures.class === 'pool') return undefined;
+  return topology.targetAt(failures.via, service);
+}
+
+/**
+ * Blames each unexplained rise on the target of its failing calls. Without such a target, the service itself is blamed.
+ */
+function blameRises(rises: readonly RiseSymptom[], graph: Graph, context: Context): void {
+  const findBlamedTarget = (rise: RiseSymptom): Target | undefined => {
+    const target = findFailingTarget(rise, context);
+    return target?.isExternal ? undefined : target;
+  };
+  for (const [key, symptoms] of Map.groupBy(rises, (rise) => (findBlamedTarget(rise) ?? rise).key)) {
+    const hasOwnRise = symptoms.some((rise) => rise.key === key);
+    const target = hasOwnRise ? undefined : symptoms.map(findBlamedTarget)[0];
+    // The cause is unknown if the called service reports no rise itself, because something in between may fail the
+    // calls.
+    const isUnknown = Boolean(target?.service);
+    graph.blame({ kind: 'rise', key, symptoms, target, isUnknown }, target ? 'same-work' : 'own');
+  }
+}
+
+/**
+ * Returns the symptoms that explain a rise of failures. A symptom of the same trouble from the last seconds is
+ * preferred, because such a symptom has more detail. Otherwise the failures at the called target are returned.
+ */
+function findReasonsForRise(
+  rise: RiseSymptom,
+  target: Target | undefined,
+  graph: Graph,
+): { basis: Basis; reasons: Symptom[] } {
+  const sameTrouble = graph.on(rise.key).filter((symptom) => isSameTrouble(symptom, rise, target));
+  if (sameTrouble.length > 0) return { basis: 'consequence', reasons: sameTrouble };
+  if (target?.isExternal) return { basis: 'same-work', reasons: only('external', graph.on(rise.key)) };
+  const atTarget = graph.on(target?.key ?? '').filter((symptom) => {
+    if (symptom.kind === 'rise') return computeFailureRate(symptom) >= MINOR_SHARE * computeFailureRate(rise);
+    return symptom.isMaterial && FAILURE_KINDS.includes(symptom.kind);
+  });
+  return { basis: 'same-work', reasons: excludeCycles(rise, atTarget, graph) };
+}
+
+function isSameTrouble(symptom: Symptom, { route, failures }: RiseSymptom, target: Target | undefined): boolean {
+  if (symptom.kind === 'calls') return symptom.isFailing && symptom.target === target;
+  if (symptom.kind === 'work')
+    return symptom.isMaterial && symptom.route === route && (target === undefined || hasWaited(failures));
+  if (symptom.kind === 'client') return symptom.to === failures.via;
+  return symptom.kind === 'version';
+}
+
+/**
+ * Explains traffic that has stopped. An internal service is linked to its callers that have lost their traffic too.
+ * Public services that lose their traffic together get one cause, because the fault probably lies in front of them all.
+ */
+export function explainAbsentTraffic(graph: Graph, context: Context): void {
+  const absences = graph.unlinked('absent');
+  for (const absence of absences) {
+    const callers = absences.filter(({ key }) => context.topology.usualCallersOf(absence.service).has(key));
+    if (absence.isEntry) graph.link(absence, findSimultaneousOutages(absence, graph, context).slice(0, 1), 'inferred');
+    else graph.link(absence, excludeCycles(absence, callers, graph), 'call');
+  }
+  // The cause takes the key of the service whose lost traffic is already reported, or else of the busiest service.
+  const rank = ({ key, share }: AbsentSymptom): number => share + (isReportedAbsent(key, context) ? 1 : 0);
+  const entries = absences.filter(({ isEntry }) => isEntry).sort((a, b) => rank(b) - rank(a));
   for (const first of entries) {
     if (!first.isMaterial || !graph.isUnlinked(first)) continue;
-    const symptoms = entries.filter((one) => graph.isUnlinked(one) && beganTogether(first, one));
+    const symptoms = entries.filter((entry) => graph.isUnlinked(entry) && beganTogether(first, entry));
     const { key, service } = symptoms[0] ?? first;
     graph.blame({ kind: 'absent', key, service, symptoms }, 'inferred');
   }
-};
+}
 
-const isToldAbsent = (key: string, { past }: Context): boolean =>
-  past.problems.some((one) => one.key === key && one.fault === ABSENT_FAULT);
+const isReportedAbsent = (key: string, { past }: Context): boolean =>
+  past.problems.some((problem) => problem.key === key && problem.fault === ABSENT_FAULT);
 
-/** Users get no further than a service that is down, also where no call leads from there to this one. */
-function outagesBefore(absent: AbsentSymptom, graph: Graph, context: Context): Symptom[] {
-  if (isToldAbsent(absent.key, context)) return [];
-  const isOutage = (one: Symptom): boolean =>
-    one.kind === 'rejected' ||
-    (one.kind === 'work' && one.failures.failed > one.n / 2 && one.failures.failed >= MANY_FAILURES.from.count) ||
-    ((one.kind === 'member' || one.kind === 'crash') && one.service.servingCount === 0);
-  return graph.symptoms.filter((one) => one.isMaterial && isOutage(one) && beganTogether(absent, one));
+/**
+ * Returns the outages that began when a public service lost its traffic. No call needs to connect the two services,
+ * because users who are stopped by one broken service never reach the next service.
+ */
+function findSimultaneousOutages(absence: AbsentSymptom, graph: Graph, context: Context): Symptom[] {
+  if (isReportedAbsent(absence.key, context)) return [];
+  return graph.symptoms.filter((symptom) => symptom.isMaterial && isOutage(symptom) && beganTogether(absence, symptom));
+}
+
+function isOutage(symptom: Symptom): boolean {
+  if (symptom.kind === 'work') {
+    const { failed } = symptom.failures;
+    return failed > symptom.n / 2 && failed >= MANY_FAILURES.from.count;
+  }
+  if (symptom.kind === 'member' || symptom.kind === 'crash') return symptom.service.servingCount === 0;
+  return symptom.kind === 'rejected';
 }

@@ -1,110 +1,125 @@
-/** Members of several services that fail together: on one host, in one zone, or at one check. */
+/**
+ * Gives one cause to members of several services that fail together in the same place, which is a host or a zone, or
+ * that fail the same health check.
+ */
 import { MINOR_SHARE, sumOf, TOGETHER_MIN, TOGETHER_MS } from '@muster/reports';
 import { earliest, latest, servicesOf, type Watched } from '../input/facts.js';
-import { checkOf, isBack, lastWordsOf, mentionOfCheck } from '../input/prose.js';
-import { membersOf, type Symptom } from '../symptoms/symptom.js';
+import { isBack, lastWordsOf, parseCheckError, readFailedCheck } from '../input/prose.js';
+import { type CallsSymptom, membersOf, type Symptom } from '../symptoms/symptom.js';
 import { TRAITS } from '../topology/members.js';
-import type { Topology } from '../topology/topology.js';
-import type { Explainer, Graph } from './graph.js';
+import type { Context, Topology } from '../topology/topology.js';
+import type { PlaceCause } from './cause.js';
+import type { Graph } from './graph.js';
 
+/** Returns a list with the time at which the member's trouble began, or an empty list for a healthy member. */
 export const troubledSinceOf = ({ failing, status, changedAtUnixMs }: Watched): number[] =>
   status === 'HEALTHY' && failing === undefined ? [] : [failing?.sinceUnixMs ?? changedAtUnixMs];
 
-/** A process that has said why it ended did not lose its host. */
+/**
+ * True if the member is suspect, or is down without having reported an error. Only such a member may have lost its
+ * host.
+ */
 export const isLostSilently = (member: Watched): boolean =>
   member.status === 'SUSPECT' || (member.status === 'DOWN' && lastWordsOf(member) === '');
 
-function isTogether(members: readonly Watched[]): boolean {
-  const times = members.flatMap(troubledSinceOf);
-  return times.length === 0 || latest(times) - earliest(times) <= TOGETHER_MS;
+const isLostOrBack = (member: Watched): boolean => isLostSilently(member) || isBack(member);
+
+function didTroubleBeginTogether(members: readonly Watched[]): boolean {
+  const startTimes = members.flatMap(troubledSinceOf);
+  return startTimes.length === 0 || latest(startTimes) - earliest(startTimes) <= TOGETHER_MS;
 }
 
-/** The members that are lost or marked for no known reason, or that fail to call a dependency. */
-function troubledIn(graph: Graph): Set<Watched> {
-  const unwell = membersOf([
-    ...graph.unlinked('member'),
-    ...graph.unlinked('work').filter((one) => one.isMaterial),
-  ]).filter((one) => isLostSilently(one) || isBack(one) || one.failing !== undefined);
-  const failing = graph.unlinked('dependency').flatMap(({ target }) => target?.failing.map(({ from }) => from) ?? []);
-  const callers = failing.filter(({ nodeId }) =>
-    graph.callsOf(nodeId).some(({ symptom }) => graph.isUnlinked(symptom)),
-  );
-  return new Set([...unwell, ...callers]);
+export function explainBySharedPlace(graph: Graph, context: Context): void {
+  blamePlaces('host', graph, context);
+  blamePlaces('zone', graph, context);
 }
 
-export const bySharedPlace: Explainer = (graph, { past, topology }) => {
-  for (const trait of ['host', 'zone'] as const) {
-    const troubled = troubledIn(graph);
-    const byService = Map.groupBy(troubled, ({ service }) => service);
-    let places: Map<string | undefined, Watched[]> | undefined;
-    for (const [value, members] of Map.groupBy(troubled, TRAITS[trait])) {
-      const [key, services] = [`${trait}/${value}`, servicesOf(members)];
-      const isOpen = past.open.has(key);
-      if (value === undefined || (!isOpen && services.length < 2)) continue;
-      // Lost zones have their own rule.
-      if (
-        trait === 'zone' &&
-        (members.every((one) => isLostSilently(one) || isBack(one)) || graph.causes.some((one) => one.key === key))
-      )
-        continue;
-      places ??= Map.groupBy(
-        topology.services.flatMap(({ expected }) => expected),
-        TRAITS[trait],
-      );
-      const here = places.get(value) ?? [];
-      const isBlamed = isOpen
-        ? members.length > 1 || members.some(isBack)
-        : isToBlame(members, here, byService, topology);
-      if (!isBlamed) continue;
-      const symptoms = symptomsAt(members, graph);
-      graph.blame({ kind: 'place', key, trait, value, members, memberCount: here.length, symptoms }, 'shared-place');
-    }
+function blamePlaces(trait: PlaceCause['trait'], graph: Graph, { past, topology }: Context): void {
+  const troubled = findTroubledMembers(graph);
+  const troubledByService = Map.groupBy(troubled, ({ service }) => service);
+  let membersByPlace: Map<string | undefined, Watched[]> | undefined;
+  for (const [value, members] of Map.groupBy(troubled, TRAITS[trait])) {
+    const key = `${trait}/${value}`;
+    const isOpen = past.open.has(key);
+    if (value === undefined || (!isOpen && servicesOf(members).length < 2)) continue;
+    // A zone whose members are lost is skipped here, because `explainByZone` decides about lost zones.
+    if (trait === 'zone' && (members.every(isLostOrBack) || graph.causes.some((cause) => cause.key === key))) continue;
+    membersByPlace ??= Map.groupBy(listExpectedMembers(topology), TRAITS[trait]);
+    const residents = membersByPlace.get(value) ?? [];
+    const isBlamed = isOpen
+      ? members.length > 1 || members.some(isBack)
+      : isPlaceToBlame(members, residents, troubledByService, topology);
+    if (!isBlamed) continue;
+    const symptoms = collectSymptoms(members, graph);
+    graph.blame({ kind: 'place', key, trait, value, members, memberCount: residents.length, symptoms }, 'shared-place');
   }
-};
+}
 
-/** Whether most members of the place fail, and the same services are well elsewhere. `troubled` is by service. */
-function isToBlame(
-  members: readonly Watched[],
-  here: readonly Watched[],
-  troubled: ReadonlyMap<string, readonly Watched[]>,
+const listExpectedMembers = ({ services }: Topology): Watched[] => services.flatMap(({ expected }) => expected);
+
+/** Returns the members that are lost or marked as failing for no known reason, or whose calls to a dependency fail. */
+function findTroubledMembers(graph: Graph): Set<Watched> {
+  const unexplained = [...graph.unlinked('member'), ...graph.unlinked('work').filter(({ isMaterial }) => isMaterial)];
+  const unwell = membersOf(unexplained).filter((member) => isLostOrBack(member) || member.failing !== undefined);
+  const failingCallers = graph
+    .unlinked('dependency')
+    .flatMap(({ target }) => target?.failing.map(({ from }) => from) ?? [])
+    .filter(({ nodeId }) => graph.callsOf(nodeId).some(({ symptom }) => graph.isUnlinked(symptom)));
+  return new Set([...unwell, ...failingCallers]);
+}
+
+/**
+ * True if most members in a place began to fail together, while the same services are healthy elsewhere. `troubled`
+ * holds the failing members in the place, and `residents` holds all members in the place.
+ */
+function isPlaceToBlame(
+  troubled: readonly Watched[],
+  residents: readonly Watched[],
+  troubledByService: ReadonlyMap<string, readonly Watched[]>,
   topology: Topology,
 ): boolean {
-  const isGone = members.length === here.length && members.every(isLostSilently);
-  if ((members.length < TOGETHER_MIN && !isGone) || members.length <= here.length / 2 || !isTogether(members))
-    return false;
-  if (members.every((one) => one.status === 'SUSPECT' || isBack(one))) return false;
-  const services = servicesOf(members);
-  const all = sumOf(services, (name) => topology.service(name).expected.length);
-  const elsewhere = all - here.filter(({ service }) => services.includes(service)).length;
-  const failing = sumOf(
-    services,
-    (name) => (isGone ? troubled.get(name)?.filter(isLostSilently) : troubled.get(name))?.length,
-  );
-  return elsewhere >= (isGone ? 1 : 2) && failing - members.length <= MINOR_SHARE * elsewhere;
+  const isWhollyLost = troubled.length === residents.length && troubled.every(isLostSilently);
+  const areEnough = (troubled.length >= TOGETHER_MIN || isWhollyLost) && troubled.length > residents.length / 2;
+  if (!areEnough || !didTroubleBeginTogether(troubled)) return false;
+  if (troubled.every((member) => member.status === 'SUSPECT' || isBack(member))) return false;
+
+  const services = servicesOf(troubled);
+  const memberCount = sumOf(services, (name) => topology.service(name).expected.length);
+  const elsewhereCount = memberCount - residents.filter(({ service }) => services.includes(service)).length;
+  const troubledCount = sumOf(services, (name) => {
+    const members = troubledByService.get(name) ?? [];
+    return isWhollyLost ? members.filter(isLostSilently).length : members.length;
+  });
+  const hasEnoughToCompare = elsewhereCount >= (isWhollyLost ? 1 : 2);
+  return hasEnoughToCompare && troubledCount - troubled.length <= MINOR_SHARE * elsewhereCount;
 }
 
-/** Their own, and the calls that fail only there. */
-function symptomsAt(members: readonly Watched[], graph: Graph): Symptom[] {
+/** Returns the unexplained symptoms of the members, including the symptoms of calls that fail only on these members. */
+function collectSymptoms(members: readonly Watched[], graph: Graph): Symptom[] {
   const nodeIds = new Set(members.map(({ nodeId }) => nodeId));
-  const calls = [...nodeIds]
+  const failsOnlyHere = ({ calls, target, isFailing }: CallsSymptom): boolean =>
+    calls.every((report) => nodeIds.has(report.from.nodeId) || (isFailing && !target.failing.includes(report)));
+  const callSymptoms = [...nodeIds]
     .flatMap((nodeId) => graph.callsOf(nodeId).map(({ symptom }) => symptom))
-    .filter(({ calls: all, target, isFailing }) =>
-      all.every((one) => nodeIds.has(one.from.nodeId) || (isFailing && !target.failing.includes(one))),
-    );
-  return [...[...nodeIds].flatMap((nodeId) => graph.ofMember(nodeId)), ...new Set(calls)].filter(graph.isUnlinked);
+    .filter(failsOnlyHere);
+  const memberSymptoms = [...nodeIds].flatMap((nodeId) => graph.ofMember(nodeId));
+  return [...memberSymptoms, ...new Set(callSymptoms)].filter(graph.isUnlinked);
 }
 
-/** Checks with the same name are unrelated if they give different addresses or errors, or if coordinators run them. */
-export const bySharedCheck: Explainer = (graph, { past }) => {
-  for (const [check, symptoms] of Map.groupBy(graph.unlinked('member'), ({ member }) => checkOf(member))) {
+/** Blames a health check that began to fail in several services at the same time, and with the same error. */
+export function explainBySharedCheck(graph: Graph, { past }: Context): void {
+  for (const [check, symptoms] of Map.groupBy(graph.unlinked('member'), ({ member }) => readFailedCheck(member))) {
+    if (check === undefined) continue;
     const key = `check/${check}`;
-    const members = check === undefined ? [] : membersOf(symptoms);
-    const started = members.filter(({ status, checked }) => status !== 'JOINING' && checked === undefined);
-    if (check === undefined || servicesOf(started).length < 2) continue;
-    const places = new Set(members.flatMap((one) => mentionOfCheck(one).place ?? []));
-    const errors = Map.groupBy(started, (one) => mentionOfCheck(one).fingerprint);
-    const isAlike = places.size <= 1 && [...errors.values()].some((some) => servicesOf(some).length > 1);
-    if (past.open.has(key) || (isAlike && isTogether(started)))
-      graph.blame({ kind: 'check', key, check, symptoms }, 'shared-place');
+    const members = membersOf(symptoms);
+    // Members that are still starting, and members whose checks a coordinator runs, are no evidence of a shared fault.
+    const witnesses = members.filter(({ status, checked }) => status !== 'JOINING' && checked === undefined);
+    if (servicesOf(witnesses).length < 2) continue;
+    // Checks with the same name are unrelated if their errors name different addresses, or differ in every service.
+    const namedPlaces = new Set(members.flatMap((member) => parseCheckError(member).place ?? []));
+    const witnessesByError = Map.groupBy(witnesses, (member) => parseCheckError(member).fingerprint);
+    const isErrorShared = [...witnessesByError.values()].some((sameError) => servicesOf(sameError).length > 1);
+    const isSameFault = namedPlaces.size <= 1 && isErrorShared && didTroubleBeginTogether(witnesses);
+    if (past.open.has(key) || isSameFault) graph.blame({ kind: 'check', key, check, symptoms }, 'shared-place');
   }
-};
+}

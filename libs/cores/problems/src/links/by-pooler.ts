@@ -1,33 +1,36 @@
-/** Links the errors that a pooler gives in its own name to the one database that has gone away at that moment. */
+/**
+ * Links the errors of a connection pooler, such as PgBouncer, to the database behind the pooler. The link is made if
+ * exactly one database of the same protocol became unreachable when the pooler's errors began.
+ */
 import { hostIn, SETTLING_MS, systemOf, type Target, worstOf } from '@muster/reports';
 import { earliest } from '../input/facts.js';
 import { type CallsSymptom, only } from '../symptoms/symptom.js';
 import { isLoopback } from '../topology/hosts.js';
-import { notableCalls } from './by-calls.js';
-import type { Explainer } from './graph.js';
+import type { Context } from '../topology/topology.js';
+import { groupNotableCalls } from './by-calls.js';
+import type { Graph } from './graph.js';
 
+/** True if the calls to the target fail with the error code that a pooler uses for its own errors. */
 export function isPoolerError({ scheme, calls }: Target): boolean {
   const code = worstOf(calls)?.code;
   return code !== undefined && code === systemOf(scheme)?.poolerCode;
 }
 
-const sinceOf = (all: readonly CallsSymptom[]): number => earliest(all.map(({ sinceUnixMs }) => sinceUnixMs));
+const findStart = (callers: readonly CallsSymptom[]): number => earliest(callers.map(({ sinceUnixMs }) => sinceUnixMs));
 
-export const byPooler: Explainer = (graph, { past }) => {
-  const all = [...Map.groupBy(notableCalls(graph), ({ target }) => target)];
-  for (const [pooler, callers] of all.filter(([target]) => isPoolerError(target))) {
-    const gone = all.filter(([{ key, scheme, place }, direct]) => {
-      const wasTied = past.problems.some((one) => one.key === key && one.dependencies?.includes(pooler.key));
-      const isTogether = wasTied || Math.abs(sinceOf(direct) - sinceOf(callers)) <= SETTLING_MS;
-      return (
-        key !== pooler.key &&
-        !isLoopback(hostIn(place)) &&
-        scheme === pooler.scheme &&
-        isTogether &&
-        direct.some((one) => one.isUnconnected)
+export function explainByPooler(graph: Graph, { past }: Context): void {
+  const callersByTarget = [...groupNotableCalls(graph)];
+  for (const [pooler, poolerCallers] of callersByTarget.filter(([target]) => isPoolerError(target))) {
+    const lostDatabases = callersByTarget.filter(([{ key, scheme, place }, directCallers]) => {
+      const couldBeBehindPooler = key !== pooler.key && scheme === pooler.scheme && !isLoopback(hostIn(place));
+      if (!couldBeBehindPooler || !directCallers.some(({ isUnconnected }) => isUnconnected)) return false;
+      const wasLinked = past.problems.some(
+        (problem) => problem.key === key && problem.dependencies?.includes(pooler.key),
       );
+      return wasLinked || Math.abs(findStart(directCallers) - findStart(poolerCallers)) <= SETTLING_MS;
     });
-    const servers = gone.length === 1 ? gone.flatMap(([{ key }]) => only('dependency', graph.on(key))) : [];
-    for (const one of callers) graph.link(one, servers, 'upstream');
+    if (lostDatabases.length !== 1) continue;
+    const databaseSymptoms = lostDatabases.flatMap(([{ key }]) => only('dependency', graph.on(key)));
+    for (const caller of poolerCallers) graph.link(caller, databaseSymptoms, 'upstream');
   }
-};
+}

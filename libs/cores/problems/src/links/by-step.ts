@@ -1,57 +1,72 @@
-/** Calls that fail at a step which they share say nothing about their targets: they blame DNS, or the egress proxy. */
+/**
+ * Blames DNS or an egress proxy for calls that fail at that step. Such calls never reach their targets, so they are no
+ * evidence against the targets.
+ */
 import { namespaceIn } from '@muster/membership';
 import { addressIn, hostIn, isPrivateName, stepOf, type Target, worstOf } from '@muster/reports';
 import { DNS_KEY } from '../input/facts.js';
 import type { CallsSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { outboundOf } from '../topology/upstreams.js';
-import { notableCalls } from './by-calls.js';
-import type { Explainer } from './graph.js';
+import { listNotableCalls } from './by-calls.js';
+import type { Graph } from './graph.js';
 
-export const byStep: Explainer = (graph, context) => {
-  const notable = new Set(notableCalls(graph));
-  for (const [key, own] of Map.groupBy(graph.unlinked('calls'), (one) => keyOfStep(one, context))) {
+export function explainBySharedStep(graph: Graph, context: Context): void {
+  const notable = new Set(listNotableCalls(graph));
+  for (const [key, failingAtStep] of Map.groupBy(graph.unlinked('calls'), (calls) => findStepKey(calls, context))) {
     if (key === undefined) continue;
-    // Some of the customers' hosts are always broken.
-    const witnesses = own.filter(({ target }) => !target.isExternal);
-    const isShared =
-      context.past.open.has(key) ||
-      new Set(witnesses.flatMap(({ target }) => (key === DNS_KEY && mayBeContainer(target) ? [] : ownerOf(target))))
-        .size > 1 ||
-      witnesses.some((one) => (key === DNS_KEY ? isOwnName(one) : one.isUnconnected));
-    if (!isShared || !witnesses.some((one) => notable.has(one))) continue;
-    // The connections to a proxy may be reported as well.
-    const symptoms = [...new Set([...own, ...graph.unlinked('calls').filter(({ target }) => target.key === key)])];
+    // Calls to external hosts are no evidence against DNS or a proxy, because some of those hosts are always broken.
+    const witnesses = failingAtStep.filter(({ target }) => !target.isExternal);
+    const isStepBroken = key === DNS_KEY ? isDnsBroken : isProxyBroken;
+    const isBlamed = context.past.open.has(key) || isStepBroken(witnesses);
+    if (!isBlamed || !witnesses.some((calls) => notable.has(calls))) continue;
+    // The cause also takes the calls whose target is the proxy itself, because an agent may report those separately.
+    const callsToProxy = graph.unlinked('calls').filter(({ target }) => target.key === key);
+    const symptoms = [...new Set([...failingAtStep, ...callsToProxy])];
     graph.blame({ kind: key === DNS_KEY ? 'dns' : 'egress', key, symptoms }, 'shared-step');
   }
-};
+}
 
-/** Outside Kubernetes, the lookups of several stopped containers fail as they do without DNS. */
-const mayBeContainer = ({ place }: Target): boolean => !hostIn(place).includes('.');
-
-/** The names of one vendor share its name servers and its network. */
-const ownerOf = (target: Target): string =>
-  hostIn(target.place)
-    .split('.')
-    .slice(isPrivateName(target) ? 0 : -2)
-    .join('.');
-
-function keyOfStep({ calls, target }: CallsSymptom, { facts, topology }: Context): string | undefined {
+/** Returns the key of DNS or of the egress proxy if the calls fail at that step, and undefined otherwise. */
+function findStepKey({ calls, target }: CallsSymptom, { facts, topology }: Context): string | undefined {
   const step = stepOf(calls);
   if (step === 'proxy') {
-    const [proxy] = calls.flatMap((one) => outboundOf(one, facts)?.proxy ?? []);
+    const [proxy] = calls.flatMap((report) => outboundOf(report, facts)?.proxy ?? []);
     const place = proxy && addressIn(`tcp://${proxy}`)?.place;
     return place ? `dependency/${place}` : undefined;
   }
-  // "No such name" is an answer. Docker passes the name of a stopped container on to a resolver that may give none.
-  const isGone = worstOf(calls)?.code === 'ENOTFOUND' || topology.serviceAt(target.key)?.servingCount === 0;
-  return step === 'lookup' && !isGone ? DNS_KEY : undefined;
+  // DNS is not blamed for "no such name", because that is a valid answer. DNS is not blamed for a stopped service
+  // either, because Docker forwards the name of a stopped container to an outside resolver that may not answer.
+  const isNameGone = worstOf(calls)?.code === 'ENOTFOUND' || topology.serviceAt(target.key)?.servingCount === 0;
+  return step === 'lookup' && !isNameGone ? DNS_KEY : undefined;
 }
 
-/** The resolver knows this name by itself, so nobody else's name server can be at fault. */
-const isOwnName = ({ target, calls }: CallsSymptom): boolean =>
-  target.service !== null ||
-  calls.some(({ from, to }) => {
+/** True if lookups fail for the names of several owners, or for a name that the cluster's own resolver must know. */
+function isDnsBroken(witnesses: readonly CallsSymptom[]): boolean {
+  // Names without a dot are not counted as owners, because stopped Docker containers make such lookups fail too.
+  const withDomain = witnesses.filter(({ target }) => hostIn(target.place).includes('.'));
+  return hasSeveralOwners(withDomain) || witnesses.some(isInternalName);
+}
+
+const isProxyBroken = (witnesses: readonly CallsSymptom[]): boolean =>
+  hasSeveralOwners(witnesses) || witnesses.some(({ isUnconnected }) => isUnconnected);
+
+const hasSeveralOwners = (witnesses: readonly CallsSymptom[]): boolean =>
+  new Set(witnesses.map(({ target }) => identifyOwner(target))).size > 1;
+
+/**
+ * Returns the last two labels of a public host, or the whole of a private host. One vendor's hosts can fail together.
+ */
+function identifyOwner(target: Target): string {
+  const host = hostIn(target.place);
+  return isPrivateName(target) ? host : host.split('.').slice(-2).join('.');
+}
+
+/** True if the cluster's own resolver answers for the called name, so that no outside name server can be at fault. */
+function isInternalName({ target, calls }: CallsSymptom): boolean {
+  if (target.service !== null) return true;
+  return calls.some(({ from, to }) => {
     const address = addressIn(to);
     return namespaceIn(from.tags) !== undefined && address !== null && isPrivateName(address);
   });
+}

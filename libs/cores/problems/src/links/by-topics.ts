@@ -1,78 +1,98 @@
-/** Trouble that passes through Kafka: to a group whose handlers fail, to the readers of a topic, and to those who await a reply. */
+/**
+ * Explains trouble that passes through Kafka: a group that is stuck because its handlers fail on a call, a group whose
+ * topic receives no records, and requests that get no reply.
+ */
+import type { ConsumerGroup } from '@muster/contracts';
 import { FAILURES_MIN, isHandler } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
 import { type Facts, freshReportOf, groupKey } from '../input/facts.js';
-import { isHandlerHeld, mentionOfConsumer } from '../input/prose.js';
-import { slowCallsOf } from '../symptoms/of-calls.js';
-import { only } from '../symptoms/symptom.js';
-import type { Explainer, Graph, MemberCalls } from './graph.js';
+import { isHandlerHeld, parseConsumerReason } from '../input/prose.js';
+import { countSlowCalls } from '../symptoms/of-calls.js';
+import { only, type Symptom } from '../symptoms/symptom.js';
+import type { Context } from '../topology/topology.js';
+import type { Graph, MemberCalls } from './graph.js';
 
-/** NestJS answers a request on `orders.get` on `orders.get.reply`. */
-const REPLY = '.reply';
+/** NestJS adds this suffix to a topic for the replies. A request on `orders.get` is answered on `orders.get.reply`. */
+const REPLY_SUFFIX = '.reply';
 
-/** Only calls that hold up all stuck consumers explain their group: a poison record is a separate fault. */
-export const byStuckGroups: Explainer = (graph, { facts }) => {
-  for (const symptom of graph.unlinked('group').filter(({ condition }) => condition === 'stuck')) {
-    const causes = (symptom.group.reasons ?? []).map((consumer) =>
-      graph.callsOf(consumer.nodeId ?? '').find((one) => holdsUp(one, consumer, graph, facts)),
+/**
+ * Links a stuck group to failing calls, but only if calls hold up every stuck consumer of the group. A consumer that is
+ * stuck for another reason, such as a poison record, is a separate fault that must still be reported.
+ */
+export function explainStuckGroups(graph: Graph, { facts }: Context): void {
+  for (const stuck of graph.unlinked('group').filter(({ condition }) => condition === 'stuck')) {
+    const blockingCalls = (stuck.group.reasons ?? []).map((consumer) =>
+      graph.callsOf(consumer.nodeId ?? '').find((calls) => holdsUpConsumer(calls, consumer, graph, facts)),
     );
-    const [first] = causes;
-    if (first !== undefined && !causes.includes(undefined)) graph.link(symptom, [first.symptom], 'call');
+    const [first] = blockingCalls;
+    if (first !== undefined && !blockingCalls.includes(undefined)) graph.link(stuck, [first.symptom], 'call');
   }
-};
-
-function holdsUp({ symptom, calls }: MemberCalls, consumer: { reason: string }, graph: Graph, facts: Facts): boolean {
-  const { waiting = [], routes = [] } = freshReportOf(calls.from, facts) ?? {};
-  const waits = waiting.filter(({ route, via }) => isHandler(route) && via !== undefined);
-  if (waits.some(({ via }) => via === calls.to)) return symptom.isWaiting || symptom.isFailing;
-  const failing = routes.filter(({ route, failures }) => isHandler(route) && failures.via !== undefined);
-  const isExplained = graph.into(symptom).some(({ from }) => from.kind === 'work' && isHandler(from.route));
-  // A member that is back after a crash consumes already, and has no symptoms of its work yet.
-  const failsOnIt = failing.some(
-    ({ failures }) => failures.via === calls.to && failures.streak >= FAILURES_MIN && !isOwnFault(failures),
-  );
-  if (waits.length + failing.length > 0) return isExplained || failsOnIt || symptom.isBlocking;
-  // The agent has not followed the calls of this handler.
-  return isHandlerHeld(consumer)
-    ? symptom.isWaiting && slowCallsOf(calls) > 0
-    : isExplained || (symptom.isFailing && mentionOfConsumer(consumer).repeats(calls.failures));
 }
 
-/** The readers of a topic miss the records that cannot be sent to it. */
-export const byUnfedGroups: Explainer = (graph, { facts }) => {
+function holdsUpConsumer(
+  { symptom, calls }: MemberCalls,
+  consumer: { reason: string },
+  graph: Graph,
+  facts: Facts,
+): boolean {
+  const { waiting = [], routes = [] } = freshReportOf(calls.from, facts) ?? {};
+  const waitingHandlers = waiting.filter(({ route, via }) => isHandler(route) && via !== undefined);
+  if (waitingHandlers.some(({ via }) => via === calls.to)) return symptom.isWaiting || symptom.isFailing;
+  const failingHandlers = routes.filter(({ route, failures }) => isHandler(route) && failures.via !== undefined);
+  const hasLinkedHandler = graph.into(symptom).some(({ from }) => from.kind === 'work' && isHandler(from.route));
+  const areHandlerCallsObserved = waitingHandlers.length + failingHandlers.length > 0;
+  if (areHandlerCallsObserved) {
+    // The report is read directly too, because a member that has just restarted consumes before its work gets symptoms.
+    const failsOnTheseCalls = failingHandlers.some(
+      ({ failures }) => failures.via === calls.to && failures.streak >= FAILURES_MIN && !isOwnFault(failures),
+    );
+    return hasLinkedHandler || failsOnTheseCalls || symptom.isBlocking;
+  }
+  if (isHandlerHeld(consumer)) return symptom.isWaiting && countSlowCalls(calls) > 0;
+  return hasLinkedHandler || (symptom.isFailing && parseConsumerReason(consumer).repeats(calls.failures));
+}
+
+/** Adds a symptom for each group that reads a topic to which sends fail, so that the group is listed as affected. */
+export function explainUnfedGroups(graph: Graph, { facts }: Context): void {
   for (const { calls, isFailing, target, sinceUnixMs } of only('calls', graph.symptoms)) {
     const topic = isFailing ? calls.find(({ failures }) => failures?.topic)?.failures?.topic : undefined;
-    for (const group of facts.groups?.filter(({ topics }) => topic !== undefined && topics?.includes(topic)) ?? []) {
-      const unfed = graph.add({
-        kind: 'group',
-        condition: 'unfed',
-        key: groupKey(group),
-        group,
-        sinceUnixMs,
-        isMaterial: false,
-      });
+    if (topic === undefined) continue;
+    const readers = (facts.groups ?? []).filter(({ topics }) => topics?.includes(topic));
+    for (const group of readers) {
+      const key = groupKey(group);
+      const unfed = graph.add({ kind: 'group', condition: 'unfed', key, group, sinceUnixMs, isMaterial: false });
       graph.link(unfed, only('dependency', graph.on(target.key)), 'topic', { topic });
     }
   }
-};
+}
 
-/** Requests that time out in a service whose requests over Kafka nobody answers, where its agent has not linked them. */
-export const byReplies: Explainer = (graph, { facts, topology }) => {
-  const askers = facts.groups?.filter(({ topics }) => topics?.some((topic) => topic.endsWith(REPLY))) ?? [];
-  for (const silent of askers.length === 0 ? [] : (facts.groups ?? [])) {
-    const service = topology.consumerOf(silent);
-    const lost =
-      service?.servingCount === 0
-        ? graph.materialOn(service.key).filter((one) => one.kind === 'member' || one.kind === 'crash')
-        : [];
-    const causes =
-      lost.length > 0
-        ? lost
-        : only('group', graph.materialOn(groupKey(silent))).filter((one) => one.condition !== 'lags');
-    for (const asking of askers) {
-      const topic = silent.topics?.find((one) => asking.topics?.includes(one + REPLY));
-      for (const work of only('work', topic === undefined ? [] : graph.on(topology.consumerOf(asking)?.key ?? '')))
-        if (hasWaited(work.failures) && !work.failures.via) graph.link(work, causes, 'topic', { topic });
+/**
+ * Links the timeouts of a service that sends requests over Kafka to the stopped consumer that should reply. This
+ * applies only to timeouts for which the agent has not observed a call.
+ */
+export function explainMissingReplies(graph: Graph, context: Context): void {
+  const groups = context.facts.groups ?? [];
+  const requesters = groups.filter(({ topics }) => topics?.some((topic) => topic.endsWith(REPLY_SUFFIX)));
+  if (requesters.length === 0) return;
+  for (const responder of groups) {
+    const reasons = findReasonsForSilence(responder, graph, context);
+    for (const requester of requesters) {
+      const topic = responder.topics?.find((requestTopic) => requester.topics?.includes(requestTopic + REPLY_SUFFIX));
+      if (topic === undefined) continue;
+      for (const work of only('work', graph.on(context.topology.consumerOf(requester)?.key ?? '')))
+        if (hasWaited(work.failures) && !work.failures.via) graph.link(work, reasons, 'topic', { topic });
     }
   }
-};
+}
+
+/**
+ * Returns the symptoms that explain why a group sends no replies: its service is down, or else the group has stopped.
+ */
+function findReasonsForSilence(group: ConsumerGroup, graph: Graph, { topology }: Context): Symptom[] {
+  const service = topology.consumerOf(group);
+  if (service?.servingCount === 0) {
+    const losses = graph.materialOn(service.key).filter(({ kind }) => kind === 'member' || kind === 'crash');
+    if (losses.length > 0) return losses;
+  }
+  return only('group', graph.materialOn(groupKey(group))).filter(({ condition }) => condition !== 'lags');
+}

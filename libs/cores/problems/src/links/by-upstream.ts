@@ -1,117 +1,167 @@
-/** Links the calls to a server without an agent to a service behind it, where the times and the counts agree. */
+/**
+ * Links failing calls to a server without an agent, such as a proxy, to a troubled service behind that server. Such a
+ * service is called an upstream. A link is made only if both sides began to fail together, and in similar numbers.
+ */
 import { HANDFUL, SAME_COUNT_SHARE, SETTLING_MS, sumOf, type Target, TOGETHER_MS, worstOf } from '@muster/reports';
 import { isGatewayStatus } from '../input/errors.js';
-import { freshReportOf, latest } from '../input/facts.js';
+import { freshReportOf, latest, type Watched } from '../input/facts.js';
 import { keysOf } from '../input/past.js';
 import { type CallsSymptom, only, type Symptom } from '../symptoms/symptom.js';
 import { isAnswering } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { UpstreamEvidence } from '../topology/upstreams.js';
-import { troubleOfCallee } from './by-callee.js';
-import { notableCalls } from './by-calls.js';
-import type { Explainer, Graph } from './graph.js';
+import { findCalleeTrouble } from './by-callee.js';
+import { groupNotableCalls } from './by-calls.js';
+import type { Graph } from './graph.js';
 
-/** A server, the calls that fail there, and a service that may be behind it. */
+/** A path is one possible explanation: the callers fail at the target because of the service behind the target. */
 interface Path {
   readonly target: Target;
   readonly callers: readonly CallsSymptom[];
   readonly service: Service;
   readonly knownBy: UpstreamEvidence;
-  /** What is wrong with that service. */
+  /** The symptoms of the upstream service that could explain the failing calls. */
   readonly trouble: readonly Symptom[];
 }
 
-export const byUpstream: Explainer = (graph, context) => {
-  const { topology } = context;
-  for (const [target, all] of Map.groupBy(notableCalls(graph), (one) => one.target))
-    // Two services may call different upstreams of one proxy, so each is also tried by itself.
-    for (const callers of all.length > 1 ? [all, ...all.map((one) => [one])] : [all]) {
+/**
+ * Counts the trouble of a service that its direct callers do not account for, and that may so have come through a
+ * proxy.
+ */
+interface Unaccounted {
+  /** The number of requests that the service fails or keeps waiting. */
+  readonly failed: number;
+  /** The number of requests that the service's lost members used to receive. */
+  readonly missed: number;
+}
+
+const REFUSAL_CODE = /^(?:4\d\d|throttled)$/;
+
+export function explainByUpstream(graph: Graph, context: Context): void {
+  for (const [target, allCallers] of groupNotableCalls(graph)) {
+    // The callers are tried together and then one by one, because they may use different upstreams of the same proxy.
+    const attempts = allCallers.length > 1 ? [allCallers, ...allCallers.map((caller) => [caller])] : [allCallers];
+    for (const callers of attempts) {
       if (!callers.every(graph.isUnlinked)) continue;
-      const paths = [...topology.upstreamsOf(target)].flatMap(([name, knownBy]): Path | [] => {
-        const service = topology.service(name);
-        const found = new Set(callers.flatMap((one) => troubleOfCallee(one, callers, service, graph)));
-        if (callers.some(({ key }) => key === service.key) || (found.size === 0 && !isGone(service))) return [];
-        // Those who suffer from these calls are not their cause.
-        const victims = graph.symptomsOf(callers);
-        const path = { target, callers, service, knownBy, trouble: [...found] };
-        return !path.trouble.some((one) => victims.has(one)) && isTied(path, graph, context) ? path : [];
-      });
-      const known = paths.filter(({ knownBy }) => knownBy !== 'stranger');
-      for (const path of known.length > 0 ? known : paths) link(path, graph);
+      const paths = findPaths(target, callers, graph, context);
+      const wellKnownPaths = paths.filter(({ knownBy }) => knownBy !== 'stranger');
+      for (const path of wellKnownPaths.length > 0 ? wellKnownPaths : paths) linkPath(path, graph);
     }
-};
+  }
+}
+
+function findPaths(target: Target, callers: readonly CallsSymptom[], graph: Graph, context: Context): Path[] {
+  const { topology } = context;
+  return [...topology.upstreamsOf(target)].flatMap(([name, knownBy]): Path | [] => {
+    const service = topology.service(name);
+    if (callers.some(({ key }) => key === service.key)) return [];
+    const trouble = [...new Set(callers.flatMap((caller) => findCalleeTrouble(caller, callers, service, graph)))];
+    if (trouble.length === 0 && !isGone(service)) return [];
+    // A service whose trouble is a result of these failing calls cannot also be their cause.
+    const effects = graph.symptomsOf(callers);
+    if (trouble.some((symptom) => effects.has(symptom))) return [];
+    const path = { target, callers, service, knownBy, trouble };
+    return isPlausible(path) && doFiguresAgree(path, graph, context) ? path : [];
+  });
+}
 
 const isGone = ({ expected }: Service): boolean => !expected.some(isAnswering);
 
-function link({ target, callers, service, trouble }: Path, graph: Graph): void {
-  for (const one of callers) graph.link(one, trouble, 'upstream');
+function linkPath({ target, callers, service, trouble }: Path, graph: Graph): void {
+  for (const caller of callers) graph.link(caller, trouble, 'upstream');
   if (trouble.length > 0) return;
-  const failing = { ...target, failing: callers.flatMap(({ calls }) => calls) };
-  graph.blame({ kind: 'unanswered', key: service.key, service, symptoms: callers, target: failing }, 'upstream');
+  const failingTarget = { ...target, failing: callers.flatMap(({ calls }) => calls) };
+  graph.blame({ kind: 'unanswered', key: service.key, service, symptoms: callers, target: failingTarget }, 'upstream');
 }
 
-function isTied(path: Path, graph: Graph, context: Context): boolean {
-  const { target, callers, service, knownBy, trouble } = path;
-  // A virtual IP refuses connections when no pod is left. A proxy that refuses them is down itself.
-  if (callers.every(({ isUnconnected }) => isUnconnected) && !(knownBy === 'name' && isGone(service))) return false;
-  const calls = callers.flatMap((one) => one.calls);
-  // A server that refuses its callers passes on no failure. A service that has left in good order has shown none.
-  if (/^(?:4\d\d|throttled)$/.test(worstOf(calls)?.code ?? '') || (knownBy === 'stranger' && trouble.length === 0))
-    return false;
-  const [bad, count] = [badOf(callers), sumOf(callers, (one) => one.count)];
-  const { failed, missed } = unaccountedOf(service, graph, context);
-  const wasTied = context.past.problems.some(
-    (one) =>
-      one.dependencies?.includes(target.key) && [service, ...callers].every(({ key }) => keysOf(one).includes(key)),
-  );
-  if (wasTied) return isGone(service) || failed + missed >= bad / 2;
-  const isWaiting = callers.some((one) => one.isWaiting);
-  const withinMs = knownBy === 'stranger' && !isWaiting ? SETTLING_MS : TOGETHER_MS;
-  if (failed + missed < bad / 2 || gapMsOf(path, context) > withinMs) return false;
-  if (knownBy !== 'stranger') return true;
-  const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= SAME_COUNT_SHARE * Math.max(count, HANDFUL);
-  if (missed > failed) return isGatewayStatus(worstOf(calls)) || isSame(missed, count);
-  // The two sides call a request slow at different ages.
-  return isWaiting ? failed <= 2 * bad : isSame(failed, bad);
+/** True if the callers' errors are of a kind that the upstream service could have caused. */
+function isPlausible({ callers, service, knownBy, trouble }: Path): boolean {
+  // Refused connections mean that the proxy itself is down. The exception is the virtual IP of a service, which refuses
+  // connections when the service has no pod left.
+  const isEmptyVirtualIp = knownBy === 'name' && isGone(service);
+  if (callers.every(({ isUnconnected }) => isUnconnected) && !isEmptyVirtualIp) return false;
+  // A 4xx status or throttling is the server's own refusal, and not a failure that the server passes on.
+  if (REFUSAL_CODE.test(worstOf(callers.flatMap(({ calls }) => calls))?.code ?? '')) return false;
+  // A service that is only guessed to be behind the server must show trouble, because it may have been shut down on
+  // purpose.
+  return knownBy !== 'stranger' || trouble.length > 0;
 }
 
-/** In the last window. */
-const badOf = (all: readonly CallsSymptom[]): number =>
-  sumOf(all, ({ slow, calls }) => slow + sumOf(calls, ({ failures }) => failures?.failed));
+/** True if the failures on both sides of the server began at about the same time, and fit in number. */
+function doFiguresAgree(path: Path, graph: Graph, context: Context): boolean {
+  const { callers, service, knownBy } = path;
+  const badCount = countBadCalls(callers);
+  const unaccounted = countUnaccounted(service, graph, context);
+  const coversHalf = unaccounted.failed + unaccounted.missed >= badCount / 2;
+  if (isInOpenProblem(path, context)) return isGone(service) || coversHalf;
+  const isGuessed = knownBy === 'stranger';
+  const toleranceMs = isGuessed && !callers.some(({ isWaiting }) => isWaiting) ? SETTLING_MS : TOGETHER_MS;
+  if (!coversHalf || measureStartGapMs(path, context) > toleranceMs) return false;
+  return !isGuessed || doCountsMatch(callers, unaccounted);
+}
 
-/** The requests that come from no member, and that the service fails, or that its lost members used to get. */
-function unaccountedOf(service: Service, graph: Graph, context: Context): Record<'failed' | 'missed', number> {
-  const { facts } = context;
-  const own = graph.on(service.key);
-  const direct = only('calls', graph.symptoms).filter(({ target }) => target.key === service.key);
-  const waiting = service.expected.flatMap((one) => freshReportOf(one, facts)?.waiting ?? []);
-  const failed = Math.max(
-    sumOf(only('work', own), ({ failures }) => failures.failed) + sumOf(waiting, ({ n }) => n),
-    badOf(only('calls', own).filter(({ isWaiting }) => isWaiting)),
+/** True if an open problem already joins the server, its callers and the upstream service. */
+function isInOpenProblem({ target, callers, service }: Path, { past }: Context): boolean {
+  return past.problems.some(
+    (problem) =>
+      problem.dependencies?.includes(target.key) &&
+      [service, ...callers].every(({ key }) => keysOf(problem).includes(key)),
   );
-  const lastUnixMs = lastChangeOf(service);
-  const lost = service.all.filter((one) => !isAnswering(one) && lastUnixMs - one.changedAtUnixMs < TOGETHER_MS);
-  const missed = sumOf(lost, (one) =>
-    isGone(service) || one.status !== 'LEFT' ? facts.reports?.of(one)?.requests.count : 0,
+}
+
+/**
+ * True if both sides count nearly the same requests. This stricter test applies to an upstream that is only guessed.
+ */
+function doCountsMatch(callers: readonly CallsSymptom[], { failed, missed }: Unaccounted): boolean {
+  const badCount = countBadCalls(callers);
+  const callCount = sumOf(callers, ({ count }) => count);
+  const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= SAME_COUNT_SHARE * Math.max(callCount, HANDFUL);
+  if (missed > failed)
+    return isGatewayStatus(worstOf(callers.flatMap(({ calls }) => calls))) || isSame(missed, callCount);
+  // Counts of waiting calls may differ by a factor of two, because the two sides call a request slow at different ages.
+  return callers.some(({ isWaiting }) => isWaiting) ? failed <= 2 * badCount : isSame(failed, badCount);
+}
+
+/** Counts the calls that are slow, or that have failed in the last report window. */
+const countBadCalls = (callers: readonly CallsSymptom[]): number =>
+  sumOf(callers, ({ slow, calls }) => slow + sumOf(calls, ({ failures }) => failures?.failed));
+
+function countUnaccounted(service: Service, graph: Graph, { facts }: Context): Unaccounted {
+  const symptoms = graph.on(service.key);
+  const waitingWork = service.expected.flatMap((member) => freshReportOf(member, facts)?.waiting ?? []);
+  const badWorkCount =
+    sumOf(only('work', symptoms), ({ failures }) => failures.failed) + sumOf(waitingWork, ({ n }) => n);
+  const waitingCallCount = countBadCalls(only('calls', symptoms).filter(({ isWaiting }) => isWaiting));
+
+  const lastChangeUnixMs = findLastChange(service);
+  const isRecentlyLost = (member: Watched): boolean =>
+    !isAnswering(member) && lastChangeUnixMs - member.changedAtUnixMs < TOGETHER_MS;
+  const missedCount = sumOf(service.all.filter(isRecentlyLost), (member) =>
+    isGone(service) || member.status !== 'LEFT' ? facts.reports?.of(member)?.requests.count : 0,
   );
+
+  const directCallers = only('calls', graph.symptoms).filter(({ target }) => target.key === service.key);
   return {
-    failed: Math.max(0, failed - badOf(direct)),
-    missed: Math.max(0, missed - sumOf(direct, (one) => one.count)),
+    failed: Math.max(0, Math.max(badWorkCount, waitingCallCount) - countBadCalls(directCallers)),
+    missed: Math.max(0, missedCount - sumOf(directCallers, ({ count }) => count)),
   };
 }
 
-const lastChangeOf = ({ all }: Service): number => latest([0, ...all.map((one) => one.changedAtUnixMs)]);
+const findLastChange = (service: Service): number =>
+  latest([0, ...service.all.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
 
-/** Between the beginnings on both sides. Failures that come and go show theirs only in their problem. */
-function gapMsOf({ target, callers, service, trouble }: Path, { past }: Context): number {
-  const beganAt = (key: string, times: readonly number[]): number =>
-    Math.min(...times, past.problems.find((one) => one.key === key)?.openedAtUnixMs ?? Infinity);
-  const near = beganAt(
-    target.key,
-    callers.map((one) => one.sinceUnixMs),
-  );
-  const far = trouble.map((one) =>
-    one.kind === 'work' && one.failures.streak < HANDFUL ? beganAt(service.key, [one.sinceUnixMs]) : one.sinceUnixMs,
-  );
-  return Math.min(...(far.length > 0 ? far : [lastChangeOf(service)]).map((one) => Math.abs(one - near)));
+/**
+ * Returns the time between the start of the callers' failures and the nearest start of trouble in the upstream service.
+ */
+function measureStartGapMs({ target, callers, service, trouble }: Path, { past }: Context): number {
+  // The opening time of a problem also counts as a start, because intermittent failures do not show when they began.
+  const findOpenedAt = (key: string): number =>
+    past.problems.find((problem) => problem.key === key)?.openedAtUnixMs ?? Infinity;
+  const callersStart = Math.min(...callers.map(({ sinceUnixMs }) => sinceUnixMs), findOpenedAt(target.key));
+  const troubleStarts = trouble.map((symptom) => {
+    const isIntermittent = symptom.kind === 'work' && symptom.failures.streak < HANDFUL;
+    return isIntermittent ? Math.min(symptom.sinceUnixMs, findOpenedAt(service.key)) : symptom.sinceUnixMs;
+  });
+  const upstreamStarts = troubleStarts.length > 0 ? troubleStarts : [findLastChange(service)];
+  return Math.min(...upstreamStarts.map((start) => Math.abs(start - callersStart)));
 }

@@ -1,69 +1,85 @@
-/** Many members that are lost together have one cause: their zone, or whatever all zones share. */
+/**
+ * Gives one cause to many members that are lost together. The cause is their zone, or the whole cluster if the members
+ * of several zones fall silent at once. A brake, which holds back mass verdicts of DOWN, is evidence of such a loss.
+ */
 import { isOwnService } from '@muster/explain';
 import { LOST_SHARE, TOGETHER_MIN } from '@muster/reports';
-import { servicesOf, type Watched } from '../input/facts.js';
+import { type Facts, servicesOf, type Watched } from '../input/facts.js';
 import { isBack, lastWordsOf, lossOf } from '../input/prose.js';
 import { isServing } from '../topology/members.js';
+import type { Context } from '../topology/topology.js';
 import type { ZoneCause } from './cause.js';
-import type { Explainer } from './graph.js';
+import type { Graph } from './graph.js';
 
-const keyOf = (zone: string | null): string => (zone === null ? 'cluster/silence' : `zone/${zone}`);
-
+/** Describes the members of one zone. If the field `zone` is null, the value describes the whole cluster. */
 type Zone = Pick<ZoneCause, 'zone' | 'members' | 'lost' | 'back'>;
 
-const zoneOf = (zone: string | null, members: readonly Watched[]): Zone => ({
-  zone,
-  members,
-  lost: members.filter(({ status }) => status === 'DOWN' || status === 'SUSPECT'),
-  back: members.filter(isBack),
-});
+const buildZoneKey = ({ zone }: Zone): string => (zone === null ? 'cluster/silence' : `zone/${zone}`);
+const isDownOrSuspect = ({ status }: Watched): boolean => status === 'DOWN' || status === 'SUSPECT';
+const isSilent = (member: Watched): boolean => isDownOrSuspect(member) && lossOf(member) === 'silent';
 
-const isUnheard = (member: Watched): boolean =>
-  (member.status === 'DOWN' || member.status === 'SUSPECT') && lossOf(member) === 'silent';
+function describeZone(zone: string | null, members: readonly Watched[]): Zone {
+  return { zone, members, lost: members.filter(isDownOrSuspect), back: members.filter(isBack) };
+}
 
-export const byZone: Explainer = (graph, { facts, past, topology }) => {
+export function explainByZone(graph: Graph, { facts, past, topology }: Context): void {
   if (!graph.symptoms.some(({ kind }) => kind === 'member')) return;
-  const expected = topology.services.flatMap((one) => one.expected);
-  const zones = Array.from(
-    Map.groupBy(expected, ({ zone }) => zone),
-    ([zone, own]) => zoneOf(zone, own),
-  );
-  const held = new Set(facts.brakes.flatMap(({ nodeIds }) => nodeIds));
-  const braked = new Set(expected.filter(({ nodeId }) => held.has(nodeId)).map(({ zone }) => zone));
-  // A problem of the kind `failing` under that key is of a shared place.
-  const isOpen = ({ zone }: Zone): boolean =>
-    past.problems.some(({ key, kind }) => key === keyOf(zone) && kind !== 'failing');
-  const watched = expected.filter(({ service }) => !isOwnService(service));
-  const isCutOff = watched.length > 1 && watched.every(isUnheard);
-  // A small fleet sets off no brake.
-  const isAllLost = isCutOff && servicesOf(watched).length > 1 && watched.some(({ status }) => status === 'DOWN');
-  const isSpread = watched.some(({ zone }) => zone !== watched[0]?.zone);
+  const expected = topology.services.flatMap((service) => service.expected);
+  const membersByZone = Map.groupBy(expected, ({ zone }) => zone);
+  const zones = Array.from(membersByZone, ([zone, members]) => describeZone(zone, members));
+  const brakedZones = findBrakedZones(expected, facts);
+  // A zone's problem of the kind `failing` is ignored here, because that problem is about failing members, not lost
+  // ones.
+  const isOpen = (zone: Zone): boolean =>
+    past.problems.some(({ key, kind }) => key === buildZoneKey(zone) && kind !== 'failing');
+  const applications = expected.filter(({ service }) => !isOwnService(service));
+  const isCutOff = applications.length > 1 && applications.every(isSilent);
+  // The loss of all members is detected without a brake too, because a small cluster is too small to trigger a brake.
+  const isAllLost =
+    isCutOff && servicesOf(applications).length > 1 && applications.some(({ status }) => status === 'DOWN');
   const blame = (zone: Zone, isBraked: boolean): void => {
     const symptoms = [...zone.lost, ...zone.back]
       .flatMap(({ nodeId }) => graph.ofMember(nodeId))
       .filter(graph.isUnlinked);
-    graph.blame({ kind: 'zone', key: keyOf(zone.zone), symptoms, ...zone, isBraked, isCutOff }, 'shared-place');
+    graph.blame({ kind: 'zone', key: buildZoneKey(zone), symptoms, ...zone, isBraked, isCutOff }, 'shared-place');
   };
-  const all = zoneOf(null, expected);
-  const isSilent = braked.size > 1 && facts.brakes.some(({ zone }) => zone === null);
-  if (isSilent || (isAllLost && isSpread && !zones.some(isOpen)) || (isOpen(all) && isStillLost(all)))
-    return blame(all, isSilent);
+
+  const cluster = describeZone(null, expected);
+  const isClusterBraked = brakedZones.size > 1 && facts.brakes.some(({ zone }) => zone === null);
+  const hasSeveralZones = applications.some(({ zone }) => zone !== applications[0]?.zone);
+  const areAllZonesNewlyLost = isAllLost && hasSeveralZones && !zones.some(isOpen);
+  if (isClusterBraked || areAllZonesNewlyLost || (isOpen(cluster) && isStillLost(cluster))) {
+    blame(cluster, isClusterBraked);
+    return;
+  }
   for (const zone of zones) {
-    const isBraked = braked.has(zone.zone ?? '') && zone.lost.length > 0;
-    if (isBraked || (isAllLost && zone.lost.length > 0) || (isOpen(zone) ? isStillLost(zone) : isLost(zone, zones)))
+    const hasLostMembers = zone.lost.length > 0;
+    const isBraked = hasLostMembers && brakedZones.has(zone.zone ?? '');
+    const isLostWithAll = hasLostMembers && isAllLost;
+    if (isBraked || isLostWithAll || (isOpen(zone) ? isStillLost(zone) : isNewlyLost(zone, zones)))
       blame(zone, isBraked);
   }
-};
-
-/** One service that fails everywhere is no fault of a zone, however many of the zone's members it has. */
-function isLost(zone: Zone, zones: readonly Zone[]): boolean {
-  // A process that has said why it ended did not lose its host.
-  const down = zone.lost.filter((one) => one.status === 'DOWN' && lastWordsOf(one) === '');
-  if (down.length < TOGETHER_MIN || down.length <= LOST_SHARE.from * zone.members.length) return false;
-  const services = new Set(down.map(({ service }) => service));
-  const elsewhere = zones.flatMap((other) => (other === zone ? [] : other.members.filter(isServing)));
-  return services.size > 1 ? elsewhere.length > 0 : elsewhere.some(({ service }) => services.has(service));
 }
 
+function findBrakedZones(members: readonly Watched[], { brakes }: Facts): Set<string> {
+  const heldIds = new Set(brakes.flatMap(({ nodeIds }) => nodeIds));
+  return new Set(members.filter(({ nodeId }) => heldIds.has(nodeId)).map(({ zone }) => zone));
+}
+
+/** True if most members of the zone are down, while members in other zones still serve. */
+function isNewlyLost(zone: Zone, zones: readonly Zone[]): boolean {
+  // A member that reported an error before it ended is not counted, because its host was still working.
+  const down = zone.lost.filter((member) => member.status === 'DOWN' && lastWordsOf(member) === '');
+  if (down.length < TOGETHER_MIN || down.length <= LOST_SHARE.from * zone.members.length) return false;
+  const lostServices = new Set(down.map(({ service }) => service));
+  const servingElsewhere = zones.flatMap((other) => (other === zone ? [] : other.members.filter(isServing)));
+  if (lostServices.size > 1) return servingElsewhere.length > 0;
+  // If only one service is lost, that service must serve in another zone. Otherwise the service itself is at fault.
+  return servingElsewhere.some(({ service }) => lostServices.has(service));
+}
+
+/**
+ * True if the open problem of a zone must stay open, because members are still returning or too many are still lost.
+ */
 const isStillLost = ({ members, lost, back }: Zone): boolean =>
   back.length > 0 || lost.length > Math.max(1, LOST_SHARE.until * members.length);

@@ -1,4 +1,4 @@
-/** Symptoms, and the links that explainers have made between them and to causes. */
+/** Holds the symptoms of one evaluation, and the links that explainers make from symptoms to symptoms and to causes. */
 import type { Calls } from '@muster/reports';
 import { type CallsSymptom, only, type Symptom, type SymptomOf } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -6,10 +6,18 @@ import type { Breakdown } from './breakdown.js';
 import type { Cause } from './cause.js';
 
 /**
- * `same-work`: the agent saw the work fail on that call. `inferred`: the figures suggest it. `call`: one calls the other.
- * `named`: last words or a check name it. `topic`: they meet in a Kafka topic. `shared-place`: a host, zone or check.
- * `shared-step`: the calls fail in the lookup, or at one proxy. `upstream`: a server without an agent passes it on.
- * `added-time`: the time is spent there. `consequence`: it follows from the other. `own`: nothing else explains it.
+ * The basis of a link names the evidence for that link.
+ * - `same-work`: the agent saw the work fail on that call.
+ * - `inferred`: only the figures suggest the link.
+ * - `call`: one side calls the other side.
+ * - `named`: the error of a crash or of a health check names the other side.
+ * - `topic`: both sides use the same Kafka topic.
+ * - `shared-place`: the members share a host, a zone or a health check.
+ * - `shared-step`: the calls fail in the DNS lookup, or at the same proxy.
+ * - `upstream`: a server without an agent passes the failure on.
+ * - `added-time`: the slow work spends its added time there.
+ * - `consequence`: the symptom is a side effect of the other symptom.
+ * - `own`: nothing else explains the symptom.
  */
 export type Basis =
   | 'same-work'
@@ -26,73 +34,83 @@ export type Basis =
 
 export type Node = Symptom | Cause;
 
-/** Says that `from` is there because of `to`. */
+/** A link says that the symptom `from` exists because of the symptom or cause `to`. */
 export interface Link {
   readonly from: Symptom;
   readonly to: Node;
   readonly basis: Basis;
-  /** With `added-time`: where the time of the service goes, and where that of this route alone does. */
+  /** On an `added-time` link, this field says where the slow routes of the service together spend their added time. */
   readonly breakdown?: Breakdown;
+  /** On an `added-time` link, this field says where the symptom's single route spends its added time. */
   readonly alone?: Breakdown;
   readonly topic?: string;
 }
 
-/** What one member reports of the calls in a symptom. */
+/** Pairs the call report of one member with the symptom that the report is part of. */
 export interface MemberCalls {
   readonly symptom: CallsSymptom;
   readonly calls: Calls;
 }
 
-/** Adds links and causes. It changes and removes none, and most take only the symptoms that have no link yet. */
+/**
+ * An explainer adds links and causes to the graph, and never removes any. Most explainers take only unlinked symptoms.
+ */
 export type Explainer = (graph: Graph, context: Context) => void;
+
+/** A phase is a list of related explainers, which run in the order of the list. */
+export type Phase = readonly Explainer[];
 
 export const isCause = (node: Node): node is Cause => 'symptoms' in node;
 
-function append<K, V>(map: Map<K, V[]>, key: K, value: V): void {
-  if (map.get(key)?.push(value) === undefined) map.set(key, [value]);
+function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
 }
 
 export class Graph {
   readonly symptoms: Symptom[] = [];
   readonly links: Link[] = [];
   readonly causes: Cause[] = [];
-  private readonly byKey = new Map<string, Symptom[]>();
-  private readonly byNodeId = new Map<string, Symptom[]>();
+  private readonly symptomsByKey = new Map<string, Symptom[]>();
+  private readonly symptomsByNodeId = new Map<string, Symptom[]>();
   private readonly callsByNodeId = new Map<string, MemberCalls[]>();
   private readonly outgoing = new Map<Symptom, Link[]>();
   private readonly incoming = new Map<Node, Link[]>();
 
   constructor(symptoms: readonly Symptom[]) {
-    for (const one of symptoms) this.add(one);
+    for (const symptom of symptoms) this.add(symptom);
   }
 
-  /** An explainer adds a symptom that shows only to those who look for it. It is never material. */
+  /** Adds a symptom to the graph. An explainer may add a symptom that it discovers, but never a material symptom. */
   add<T extends Symptom>(symptom: T): T {
     this.symptoms.push(symptom);
-    append(this.byKey, symptom.key, symptom);
-    if ('member' in symptom) append(this.byNodeId, symptom.member.nodeId, symptom);
+    append(this.symptomsByKey, symptom.key, symptom);
+    if ('member' in symptom) append(this.symptomsByNodeId, symptom.member.nodeId, symptom);
     if (symptom.kind === 'calls')
       for (const calls of symptom.calls) append(this.callsByNodeId, calls.from.nodeId, { symptom, calls });
     return symptom;
   }
 
-  link(from: Symptom, targets: readonly Node[], basis: Basis, more?: Omit<Link, 'from' | 'to' | 'basis'>): void {
+  /** Links a symptom to each of the targets. With an empty list of targets, the symptom stays unlinked. */
+  link(from: Symptom, targets: readonly Node[], basis: Basis, details?: Omit<Link, 'from' | 'to' | 'basis'>): void {
     for (const to of targets) {
-      const link = { from, to, basis, ...more };
+      const link = { from, to, basis, ...details };
       this.links.push(link);
       append(this.outgoing, from, link);
       append(this.incoming, to, link);
     }
   }
 
-  /** Ends the chains of its symptoms. */
+  /** Adds a cause to the graph, and links each symptom of the cause to the cause. */
   blame(cause: Cause, basis: Basis): void {
     this.causes.push(cause);
-    for (const one of cause.symptoms) this.link(one, [cause], basis);
+    for (const symptom of cause.symptoms) this.link(symptom, [cause], basis);
   }
 
+  /** Returns the symptoms of the service, dependency or group that has the given key. */
   on(key: string): readonly Symptom[] {
-    return this.byKey.get(key) ?? [];
+    return this.symptomsByKey.get(key) ?? [];
   }
 
   materialOn(key: string): Symptom[] {
@@ -100,9 +118,10 @@ export class Graph {
   }
 
   ofMember(nodeId: string): readonly Symptom[] {
-    return this.byNodeId.get(nodeId) ?? [];
+    return this.symptomsByNodeId.get(nodeId) ?? [];
   }
 
+  /** Returns the reports of a member's calls that fail or wait. */
   callsOf(nodeId: string): readonly MemberCalls[] {
     return this.callsByNodeId.get(nodeId) ?? [];
   }
@@ -115,13 +134,21 @@ export class Graph {
     return this.incoming.get(node) ?? [];
   }
 
+  /** Returns the symptoms that have a direct link to the node. */
+  listDirectEffects(node: Node): Symptom[] {
+    return this.into(node).map(({ from }) => from);
+  }
+
+  /** True if no link starts at the symptom, which means that nothing explains the symptom yet. */
   readonly isUnlinked = (symptom: Symptom): boolean => !this.outgoing.has(symptom);
 
   unlinked<K extends Symptom['kind']>(kind: K): SymptomOf<K>[] {
     return only(kind, this.symptoms).filter(this.isUnlinked);
   }
 
-  /** The one walk: all links that lead to these nodes, the nearest first. */
+  /**
+   * Returns all links that lead to the given nodes, directly or through other symptoms, with the nearest links first.
+   */
   upstreamOf(nodes: readonly Node[]): Link[] {
     const links: Link[] = [];
     const queue = new Set(nodes);
@@ -133,7 +160,7 @@ export class Graph {
     return links;
   }
 
-  /** The symptoms that lead to these nodes, the nearest first. */
+  /** Returns all symptoms that the given nodes explain, directly or indirectly, with the nearest symptoms first. */
   symptomsOf(nodes: readonly Node[]): Set<Symptom> {
     return new Set(this.upstreamOf(nodes).map(({ from }) => from));
   }

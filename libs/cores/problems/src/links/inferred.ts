@@ -1,69 +1,118 @@
 /**
- * Guesses from figures which calls a route has failed on, where its agent has seen no link: agents up to 1.1, swallowed
- * errors before Node 24, and work behind a circuit breaker. It is frozen: a wrong link is mended in the agent.
+ * Guesses from the figures which calls a route has failed on, when the agent has not observed that. This is needed for
+ * agents up to version 1.1, for swallowed errors before Node 24, and for work behind a circuit breaker.
+ *
+ * Do not extend these guesses. To correct a wrong link, make the agent report the right link.
  */
+import type { Failures } from '@muster/contracts';
 import { type Calls, CLEAR_SHARE, failureCountOf, ORDINARY_SHARE, sumOf, WINDOW_MS } from '@muster/reports';
 import { hasWaited, isBug, isErrorStatus, isPassedOn } from '../input/errors.js';
-import { repeatsError, unclassifiedErrorOf } from '../input/prose.js';
-import { callCountOf, failedCallsOf, slowCallsOf } from '../symptoms/of-calls.js';
+import { readUnclassifiedError, repeatsError } from '../input/prose.js';
+import { countCalls, countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
 import type { WorkSymptom } from '../symptoms/symptom.js';
 import type { MemberCalls } from './graph.js';
 
-/** The calls must fail at least half as often as the route, or all of them must: a circuit breaker lets few through. */
-export function inferredFor(
-  route: WorkSymptom,
-  all: readonly WorkSymptom[],
-  own: readonly MemberCalls[],
-  isTroubled: (key: string) => boolean,
-): MemberCalls[] {
-  const { failures } = route;
-  const [isWait, isCall] = [hasWaited(failures), hasWaited(failures) || isPassedOn(failures)];
-  const failed = failures.failed || failureCountOf(failures);
-  const mayHaveWaited =
-    isWait || failures.error === undefined || (failures.class === 'other' && failures.via === undefined);
-  const badOf = ({ calls }: MemberCalls): number => failedCallsOf(calls) + (mayHaveWaited ? slowCallsOf(calls) : 0);
-  const fitting = own.filter((one) => {
-    const { symptom, calls } = one;
-    if (badOf(one) === 0) return false;
-    const isConfirmed = isTroubled(symptom.target.key) || symptom.isFailing || (calls.failures?.streak ?? 0) >= 3;
-    const share = isConfirmed ? 1 : badOf(one) / callCountOf(calls);
-    if (repeatsError(failures, calls.failures)) return share >= ORDINARY_SHARE;
-    // A call that fails at once keeps nobody waiting.
-    if (isWait && slowCallsOf(calls) === 0 && calls.ms < 100 && !(calls.failures && hasWaited(calls.failures)))
-      return false;
-    if (isCall) return share >= ORDINARY_SHARE || (symptom.target.service !== null && badOf(one) >= failed);
-    const isEnough =
-      share >= 1 / 2 || (badOf(one) >= 0.8 * failed && (share >= ORDINARY_SHARE || symptom.target.service !== null));
-    return isEnough && beganTogether(route, calls) && (!isBug(failures) || isUncheckedAnswer(route, calls));
-  });
-  const quoted = fitting.filter(({ calls }) => repeatsError(failures, calls.failures));
-  const best = quoted.length > 0 ? quoted : fitting;
-  const bad = sumOf(best, badOf);
-  // An application's own error message needs a failed call for nearly every request that ends with it.
-  const isOwnError = !isCall && quoted.length === 0 && failures.error !== undefined;
-  if (isOwnError && bad < 0.8 * sumOf(all, (one) => (isAlike(one, route) ? one.failures.failed : 0)) - 2) return [];
-  if (bad < failed / 2) return best.filter(({ symptom, calls }) => symptom.isFailing && isTotal(calls));
-  return best.filter((one) => badOf(one) >= Math.min(CLEAR_SHARE * failed, bad / best.length));
-}
+/** This many failures in a row count as a streak, and no longer as chance. */
+const STREAK_MIN = 3;
+/**
+ * Calls explain nearly all failures of a route if the number of bad calls reaches this share of the route's failures.
+ */
+const NEARLY_ALL_SHARE = 0.8;
+/** Calls with a mean duration below this limit are too quick to have made a request time out. */
+const QUICK_CALL_MS = 100;
 
-const isAlike = ({ failures: a }: WorkSymptom, { failures: b }: WorkSymptom): boolean =>
-  a.class === undefined
-    ? unclassifiedErrorOf(a) === unclassifiedErrorOf(b)
-    : a.class === b.class && a.code === b.code && a.at === b.at;
-
-const isTotal = ({ n, failures }: Pick<Calls, 'n' | 'failures'>): boolean => (failures?.streak ?? 0) >= Math.max(3, n);
+const countWindowFailures = (failures: Failures): number => failures.failed || failureCountOf(failures);
+const looksLikeCallFailure = (failures: Failures): boolean => hasWaited(failures) || isPassedOn(failures);
 
 /**
- * Whether route and calls began to fail at about the same time. Only a streak has a known start, and a rarely used
- * route shows its failures late.
+ * Returns the calls of a member that probably make the route fail. `memberRoutes` holds all failing routes of the
+ * member, and `hasTrouble` says whether a target is already known to be in trouble.
  */
-function beganTogether(route: WorkSymptom, calls: Calls): boolean {
-  const { streak, streakMs, failed } = route.failures;
-  if (calls.failures === undefined || streak < Math.max(3, failed) || calls.failures.streak < calls.failures.failed)
-    return true;
-  return Math.abs(streakMs - calls.failures.streakMs) <= WINDOW_MS + (5 * streakMs) / streak;
+export function inferFailedCalls(
+  route: WorkSymptom,
+  memberRoutes: readonly WorkSymptom[],
+  memberCalls: readonly MemberCalls[],
+  hasTrouble: (key: string) => boolean,
+): MemberCalls[] {
+  const { failures } = route;
+  const fitting = memberCalls.filter((candidate) => couldExplain(candidate, route, hasTrouble));
+  const quoted = fitting.filter(({ calls }) => repeatsError(failures, calls.failures));
+  const best = quoted.length > 0 ? quoted : fitting;
+  const badCount = sumOf(best, ({ calls }) => countBadCalls(calls, failures));
+  // An error message of the application itself is linked to calls only if nearly every such error has a failed call.
+  const isOwnError = !looksLikeCallFailure(failures) && quoted.length === 0 && failures.error !== undefined;
+  if (isOwnError && badCount < NEARLY_ALL_SHARE * countSameErrors(route, memberRoutes) - 2) return [];
+  // Calls that fail less than half as often as the route count only if all of them fail, as behind a circuit breaker.
+  const failedCount = countWindowFailures(failures);
+  if (badCount < failedCount / 2) return best.filter(({ symptom, calls }) => symptom.isFailing && doAllFail(calls));
+  const leastCount = Math.min(CLEAR_SHARE * failedCount, badCount / best.length);
+  return best.filter(({ calls }) => countBadCalls(calls, failures) >= leastCount);
 }
 
-/** `fetch` does not throw for an error status, so a program that reads the body anyway fails once for each such answer. */
+/**
+ * Counts the calls that could have made the route fail. Slow calls count only if the route may have failed by waiting.
+ */
+function countBadCalls(calls: Calls, routeFailures: Failures): number {
+  const isUnspecific =
+    routeFailures.error === undefined || (routeFailures.class === 'other' && routeFailures.via === undefined);
+  const mayHaveWaited = hasWaited(routeFailures) || isUnspecific;
+  return countRecentFailures(calls) + (mayHaveWaited ? countSlowCalls(calls) : 0);
+}
+
+/** True if the calls fail often enough, and in the right way, to be a reason for the failures of the route. */
+function couldExplain(
+  { symptom, calls }: MemberCalls,
+  route: WorkSymptom,
+  hasTrouble: (key: string) => boolean,
+): boolean {
+  const { failures } = route;
+  const badCount = countBadCalls(calls, failures);
+  if (badCount === 0) return false;
+  const isConfirmed =
+    hasTrouble(symptom.target.key) || symptom.isFailing || (calls.failures?.streak ?? 0) >= STREAK_MIN;
+  const badShare = isConfirmed ? 1 : badCount / countCalls(calls);
+  const isAboveOrdinary = badShare >= ORDINARY_SHARE;
+  if (repeatsError(failures, calls.failures)) return isAboveOrdinary;
+  // Calls that fail at once cannot explain a route that times out.
+  if (hasWaited(failures) && doFailAtOnce(calls)) return false;
+
+  const failedCount = countWindowFailures(failures);
+  const isToService = symptom.target.service !== null;
+  if (looksLikeCallFailure(failures)) return isAboveOrdinary || (isToService && badCount >= failedCount);
+  const coversNearlyAll = badCount >= NEARLY_ALL_SHARE * failedCount;
+  const isEnough = badShare >= 1 / 2 || (coversNearlyAll && (isAboveOrdinary || isToService));
+  return isEnough && mayHaveBegunTogether(route, calls) && (!isBug(failures) || isUncheckedAnswer(route, calls));
+}
+
+function doFailAtOnce(calls: Calls): boolean {
+  const haveTimedOut = calls.failures !== undefined && hasWaited(calls.failures);
+  return countSlowCalls(calls) === 0 && calls.ms < QUICK_CALL_MS && !haveTimedOut;
+}
+
+const doAllFail = ({ n, failures }: Calls): boolean => (failures?.streak ?? 0) >= Math.max(STREAK_MIN, n);
+
+const countSameErrors = (route: WorkSymptom, memberRoutes: readonly WorkSymptom[]): number =>
+  sumOf(memberRoutes, ({ failures }) => (isSameError(failures, route.failures) ? failures.failed : 0));
+
+function isSameError(a: Failures, b: Failures): boolean {
+  if (a.class === undefined) return readUnclassifiedError(a) === readUnclassifiedError(b);
+  return a.class === b.class && a.code === b.code && a.at === b.at;
+}
+
+/** False only if the route and the calls are known to have begun failing at clearly different times. */
+function mayHaveBegunTogether(route: WorkSymptom, { failures: callFailures }: Calls): boolean {
+  const { streak, streakMs, failed } = route.failures;
+  // The start of the failures is known only if all failures are part of one unbroken streak.
+  const isRouteStartKnown = streak >= Math.max(STREAK_MIN, failed);
+  if (!isRouteStartKnown || callFailures === undefined || callFailures.streak < callFailures.failed) return true;
+  // The tolerance grows by five times the gap between two requests, because a rarely used route shows failures late.
+  const toleranceMs = WINDOW_MS + (5 * streakMs) / streak;
+  return Math.abs(streakMs - callFailures.streakMs) <= toleranceMs;
+}
+
+/**
+ * True if the route fails once for each error status that the calls receive. `fetch` does not throw for an error
+ * status, so a program that reads the body without checking the status fails with what looks like its own bug.
+ */
 const isUncheckedAnswer = ({ failures }: WorkSymptom, calls: Calls): boolean =>
   isErrorStatus(calls.failures) && Math.abs(failures.failed - (calls.failures?.failed ?? 0)) <= failures.failed / 20;

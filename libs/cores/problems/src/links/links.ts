@@ -1,52 +1,39 @@
-/** Runs the explainers. What an agent has observed comes before what figures suggest, and a service is blamed last. */
+/**
+ * Builds the graph from symptoms to causes by running the explainers, phase by phase.
+ *
+ * Most explainers take only symptoms that have no link yet, so the first explanation of a symptom wins. The phases
+ * therefore run from the most direct evidence to the weakest, and a service itself is blamed last. Each file in
+ * `phases/` says what its phase explains, and why the phase runs before the next.
+ */
 import type { Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
-import { AddedTimeExplainer } from './by-added-time.js';
-import { byCallee, byCallers } from './by-callee.js';
-import { byCalls } from './by-calls.js';
-import { byConsequence } from './by-consequence.js';
-import { byDependency } from './by-dependency.js';
-import { byExternalHosts } from './by-external-hosts.js';
-import { byChecks, byLastWords } from './by-names.js';
-import { byEntry, byRejections, byRises } from './by-outcomes.js';
-import { bySharedCheck, bySharedPlace } from './by-place.js';
-import { byPooler } from './by-pooler.js';
-import { byStep } from './by-step.js';
-import { byReplies, byStuckGroups, byUnfedGroups } from './by-topics.js';
-import { byUpstream } from './by-upstream.js';
-import { byZone } from './by-zone.js';
-import { type Explainer, Graph } from './graph.js';
-import { byCycle, byOwnFault } from './own.js';
+import type { AddedTimeExplainer } from './by-added-time.js';
+import { Graph, type Phase } from './graph.js';
+import { CALLED_TARGETS } from './phases/called-targets.js';
+import { FAILING_WORK } from './phases/failing-work.js';
+import { LOST_MEMBERS } from './phases/lost-members.js';
+import { OWN_FAULTS } from './phases/own-faults.js';
+import { SHARED_INFRASTRUCTURE } from './phases/shared-infrastructure.js';
+import { buildSlowdownsPhase } from './phases/slowdowns.js';
 
 export function linked(symptoms: readonly Symptom[], context: Context, addedTime: AddedTimeExplainer): Graph {
   const graph = new Graph(symptoms);
-  const explainers: readonly Explainer[] = [
-    byLastWords,
-    byChecks,
-    byZone,
-    byCalls,
-    byRejections,
-    byRises,
-    byEntry,
-    byReplies,
-    byStuckGroups,
-    byUnfedGroups,
-    byStep,
-    bySharedPlace,
-    bySharedCheck,
-    addedTime.explain,
-    byCallee,
-    byUpstream,
-    byPooler,
-    byCallers,
-    byExternalHosts,
-    byDependency,
-    byConsequence,
-    byOwnFault,
-    byCycle,
+  if (!symptoms.some(needsExplanation)) return graph;
+  const phases: readonly Phase[] = [
+    LOST_MEMBERS,
+    FAILING_WORK,
+    SHARED_INFRASTRUCTURE,
+    buildSlowdownsPhase(addedTime),
+    CALLED_TARGETS,
+    OWN_FAULTS,
   ];
-  // Every system has single errors, and they need no explanation. Suspects may be material together.
-  if (symptoms.some((one) => one.isMaterial || one.kind === 'member' || one.kind === 'crash'))
-    for (const explain of explainers) explain(graph, context);
+  for (const phase of phases) for (const explain of phase) explain(graph, context);
   return graph;
 }
+
+/**
+ * True if the symptom could lead to a problem, which isolated errors cannot. Symptoms of members and crashes always
+ * qualify, because several of them can form a problem together even if none is material alone.
+ */
+const needsExplanation = ({ isMaterial, kind }: Symptom): boolean =>
+  isMaterial || kind === 'member' || kind === 'crash';

@@ -1,103 +1,125 @@
-/** Whether the trouble of a database lies in the operations on one table, or in all of them. */
+/**
+ * Decides whether a database has trouble with the operations on one table, or with all operations. An operation is a
+ * verb with a table, such as `SELECT orders`, or a command alone.
+ */
 import type { TroubledOperation } from '@muster/contracts';
 import { type Calls, CLEAR_SHARE, GROWN_TIMES, HANDFUL, stateOf, sumOf, type Target } from '@muster/reports';
 import { type Facts, freshReportOf } from '../input/facts.js';
 import { meanMsOf } from './added-time.js';
 
-/** Whose work it is. */
+/** Names the service that runs an operation, and the route if the route is known. */
 export interface Owned {
   readonly service: string;
   readonly route?: string | undefined;
 }
 
-/** The recent calls of one operation, in all members of a service. */
+/**
+ * Holds the number and the total duration of the recent calls of one operation, summed over the members of a service.
+ */
 export interface Timed extends Owned, Readonly<Record<'n' | 'ms', number>> {
   readonly of: string;
-  /** Only if it takes clearly longer now. */
+  /** The usual duration of one call. The field is set only if the operation takes clearly longer now. */
   readonly usualMs: number | undefined;
 }
 
+/**
+ * Describes the calls that wait or fail at a database. A waiting call is overtaken once a later call gets its answer.
+ */
 export interface Stall {
-  /** By operation and service, the commonest first. */
+  /** Has one entry for each operation and service. The entry with the most waiting and failed calls comes first. */
   readonly operations: readonly (TroubledOperation & Owned)[];
-  /** Set if most of them are on this table, and the server has answered later calls. */
+  /** The table that seems locked. The field is set if most waiting calls are on this table and were overtaken. */
   readonly table: string | undefined;
-  /** Most of them were overtaken, or other services get their answers. */
+  /**
+   * True if the server still answers: either most waiting calls were overtaken, or other services get their answers.
+   */
   readonly isServerAlive: boolean;
 }
 
 export const tableOf = (operation: string): string | undefined => operation.split(' ')[1];
-const keyOf = ({ service, of }: Pick<Timed, 'service' | 'of'>): string => `${service} ${of}`;
-const troubleOf = ({ waiting, failed }: TroubledOperation): number => waiting + failed;
+const identifyOperation = ({ service, of }: Pick<Timed, 'service' | 'of'>): string => `${service} ${of}`;
+const countTroubled = ({ waiting, failed }: TroubledOperation): number => waiting + failed;
 
 export function stallOf(target: Target): Stall {
-  const all = target.calls
-    .flatMap(({ troubled = [], from }) => troubled.map((one) => ({ ...one, service: from.service })))
+  const oldestFirst = target.calls
+    .flatMap(({ troubled = [], from }) => troubled.map((operation) => ({ ...operation, service: from.service })))
     .sort((a, b) => b.ms - a.ms);
-  const operations = [...Map.groupBy(all, keyOf).values()]
-    .flatMap((own) => {
-      const sum = (field: 'waiting' | 'overtaken' | 'failed'): number => sumOf(own, (one) => one[field]);
-      return own[0]?.of
-        ? { ...own[0], waiting: sum('waiting'), overtaken: sum('overtaken'), failed: sum('failed') }
-        : [];
+  const operations = [...Map.groupBy(oldestFirst, identifyOperation).values()]
+    .flatMap((reports) => {
+      const [oldest] = reports;
+      if (!oldest?.of) return [];
+      const sum = (field: 'waiting' | 'overtaken' | 'failed'): number => sumOf(reports, (report) => report[field]);
+      return { ...oldest, waiting: sum('waiting'), overtaken: sum('overtaken'), failed: sum('failed') };
     })
-    .sort((a, b) => troubleOf(b) - troubleOf(a));
-  const waitingCount = sumOf(all, ({ waiting }) => waiting);
-  const areMostOvertaken = (own: readonly TroubledOperation[]): boolean =>
-    2 * sumOf(own, ({ overtaken }) => overtaken) > waitingCount;
-  const [table] = [...Map.groupBy(operations, ({ of }) => tableOf(of))].find(([, own]) => areMostOvertaken(own)) ?? [];
-  return { operations, table, isServerAlive: areMostOvertaken(all) || stateOf(target).isPartial };
+    .sort((a, b) => countTroubled(b) - countTroubled(a));
+  const waitingCount = sumOf(oldestFirst, ({ waiting }) => waiting);
+  const areMostOvertaken = (reports: readonly TroubledOperation[]): boolean =>
+    2 * sumOf(reports, ({ overtaken }) => overtaken) > waitingCount;
+  const operationsByTable = Map.groupBy(operations, ({ of }) => tableOf(of));
+  const [table] = [...operationsByTable].find(([, onTable]) => areMostOvertaken(onTable)) ?? [];
+  return { operations, table, isServerAlive: areMostOvertaken(oldestFirst) || stateOf(target).isPartial };
 }
 
-/** The one with the most time first. */
+/** Sums up the timed operations behind the given calls. The operation with the largest total time comes first. */
 export function timedOf(calls: readonly Calls[], facts: Facts): Timed[] {
-  const all = calls
+  const longestFirst = calls
     .flatMap(({ from, to }) => {
-      const { top = [] } = freshReportOf(from, facts)?.operations?.targets.find((one) => one.to === to) ?? {};
-      return top.map((one) => ({ ...one, service: from.service }));
+      const { top = [] } = freshReportOf(from, facts)?.operations?.targets.find((target) => target.to === to) ?? {};
+      return top.map((operation) => ({ ...operation, service: from.service }));
     })
     .sort((a, b) => b.ms - a.ms);
-  return [...Map.groupBy(all, keyOf).values()]
-    .flatMap((own) => {
-      const [n, ms] = [sumOf(own, (one) => one.n), sumOf(own, (one) => one.ms)];
-      const usualMs = sumOf(own, (one) => one.n * (one.usualMs ?? meanMsOf(one)));
-      return own[0] ? { ...own[0], n, ms, usualMs: ms > GROWN_TIMES * usualMs ? usualMs / n : undefined } : [];
+  return [...Map.groupBy(longestFirst, identifyOperation).values()]
+    .flatMap((reports) => {
+      const [longest] = reports;
+      const n = sumOf(reports, (report) => report.n);
+      const ms = sumOf(reports, (report) => report.ms);
+      const usualTotalMs = sumOf(reports, (report) => report.n * (report.usualMs ?? meanMsOf(report)));
+      const usualMs = ms > GROWN_TIMES * usualTotalMs ? usualTotalMs / n : undefined;
+      return longest ? { ...longest, n, ms, usualMs } : [];
     })
     .sort((a, b) => b.ms - a.ms);
 }
 
 export interface SlowOperation {
   readonly slow: Timed;
-  /** The mean of those on other tables. */
+  /** The mean duration of the quick operations on other tables. */
   readonly quickMs: number;
 }
 
 /**
- * The operation that is slow while most of those on other tables take less than `limitMs`. One that has always taken so
- * long counts only if it is of `routes`, because it may be as new as their slowdown.
+ * Returns the operation that takes longer than `limitMs`, if most operations on other tables stay within that limit.
  */
 export function slowOperationOf(
-  all: readonly Timed[],
+  operations: readonly Timed[],
   limitMs: number,
-  routes: readonly string[],
+  slowRoutes: readonly string[],
 ): SlowOperation | undefined {
-  const slower = all.filter(
-    (one) => meanMsOf(one) > limitMs && (one.usualMs !== undefined || routes.includes(one.route ?? '')),
-  );
-  const [slow] = slower;
+  const isQuick = (operation: Timed): boolean => meanMsOf(operation) <= limitMs;
+  // An operation that has always been slow counts only if a slow route runs it, because the operation may be new there.
+  const mayBeNew = ({ usualMs, route = '' }: Timed): boolean => usualMs !== undefined || slowRoutes.includes(route);
+  const slowOperations = operations.filter((operation) => !isQuick(operation) && mayBeNew(operation));
+  const [slow] = slowOperations;
   if (!slow?.of) return undefined;
-  // Unless its service gets some quick answers, the delay may lie on the way to the server.
-  if (all.every((one) => one.service !== slow.service || meanMsOf(one) > limitMs)) return undefined;
-  const isOwn = ({ of }: Timed): boolean => (tableOf(of) ?? of) === (tableOf(slow.of) ?? slow.of);
-  // An overloaded server still answers BEGIN at once.
-  const others = all.filter((one) => !isOwn(one) && (tableOf(one.of) !== undefined || tableOf(slow.of) === undefined));
-  const quick = others.filter((one) => meanMsOf(one) <= limitMs);
-  const count = sumOf(quick, ({ n }) => n);
-  const isAlone = sumOf(slower, (one) => (isOwn(one) ? 0 : one.ms)) < CLEAR_SHARE * sumOf(slower, ({ ms }) => ms);
-  if (!isAlone || count < Math.max(HANDFUL, sumOf(others, ({ n }) => n) / 2)) return undefined;
-  return { slow, quickMs: sumOf(quick, ({ ms }) => ms) / count };
+  // The same service must get some quick answers, because otherwise the delay may be in the network to the server.
+  if (!operations.some((operation) => operation.service === slow.service && isQuick(operation))) return undefined;
+
+  const slowTable = tableOf(slow.of);
+  const isOnSlowTable = ({ of }: Timed): boolean => (tableOf(of) ?? of) === (slowTable ?? slow.of);
+  // A query is compared only with operations that have a table, because even an overloaded server answers BEGIN at
+  // once.
+  const isComparable = ({ of }: Timed): boolean => tableOf(of) !== undefined || slowTable === undefined;
+  const others = operations.filter((operation) => !isOnSlowTable(operation) && isComparable(operation));
+  const quick = others.filter(isQuick);
+  const quickCount = sumOf(quick, ({ n }) => n);
+  const slowElsewhereMs = sumOf(slowOperations, (operation) => (isOnSlowTable(operation) ? 0 : operation.ms));
+  const isOnlySlowTable = slowElsewhereMs < CLEAR_SHARE * sumOf(slowOperations, ({ ms }) => ms);
+  const areMostOthersQuick = quickCount >= Math.max(HANDFUL, sumOf(others, ({ n }) => n) / 2);
+  if (!isOnlySlowTable || !areMostOthersQuick) return undefined;
+  return { slow, quickMs: sumOf(quick, ({ ms }) => ms) / quickCount };
 }
 
-/** The operation that takes most of the time of these calls. */
-export const mostOf = (all: readonly Timed[]): Timed | undefined =>
-  all.find((one) => one.of !== '' && 2 * one.ms > sumOf(all, ({ ms }) => ms));
+/** Returns the named operation that takes more than half of the total time of all the operations. */
+export function mostOf(operations: readonly Timed[]): Timed | undefined {
+  const totalMs = sumOf(operations, ({ ms }) => ms);
+  return operations.find(({ of, ms }) => of !== '' && 2 * ms > totalMs);
+}

@@ -1,4 +1,4 @@
-/** Whether a service is to blame for work that fails on none of its calls. */
+/** Decides how much is known about failing work that no call explains, and whether the service itself is to blame. */
 import type { Failures } from '@muster/contracts';
 import { classOf, CLEAR_SHARE, isHandler, isJob, OUTLIER_TIMES, sumOf, type Tally, worstOf } from '@muster/reports';
 import { isPassedOn } from '../input/errors.js';
@@ -10,65 +10,83 @@ import type { Context, Service } from '../topology/topology.js';
 import type { Blame, WorkCause } from './cause.js';
 import type { Graph } from './graph.js';
 
-/** The worst route first. A scheduled job fails until its next run, and must not lead meanwhile. */
+/** A failure of one of these classes says by itself what is wrong in the service. */
+const SELF_EXPLAINING_CLASSES = ['schema', 'pool', 'local', 'starved', 'disk'];
+
+/**
+ * Groups symptoms by route, with the route that has the most failures first. Scheduled jobs and unnamed routes come
+ * last. A failed job counts as failing until its next run, and must not outrank the routes that fail now.
+ */
 export function byRoute(symptoms: readonly WorkSymptom[]): WorkSymptom[][] {
-  const rankOf = ([first]: readonly WorkSymptom[]): number =>
-    Number(isJob(first?.route ?? '') || first?.route === ANY_ROUTE);
-  return [...Map.groupBy(symptoms, ({ route }) => route).values()].sort(
-    (a, b) => rankOf(a) - rankOf(b) || failedOf(b) - failedOf(a),
-  );
+  const comesLast = ([first]: readonly WorkSymptom[]): boolean =>
+    isJob(first?.route ?? '') || first?.route === ANY_ROUTE;
+  return [...Map.groupBy(symptoms, ({ route }) => route).values()].sort((a, b) => {
+    if (comesLast(a) !== comesLast(b)) return comesLast(a) ? 1 : -1;
+    return failedOf(b) - failedOf(a);
+  });
 }
 
-export function workCauseOf(
+export function buildWorkCause(
   service: Service,
   symptoms: readonly WorkSymptom[],
   graph: Graph,
   { facts }: Context,
 ): WorkCause {
-  const all = byRoute(symptoms);
-  const routes = symptoms.some(({ isMaterial }) => isMaterial) ? all : all.slice(0, 1);
-  const route = routes[0]?.[0]?.route ?? ANY_ROUTE;
-  const failure = route === ANY_ROUTE ? undefined : worstOf(routes[0] ?? []);
+  const allRoutes = byRoute(symptoms);
+  const routes = symptoms.some(({ isMaterial }) => isMaterial) ? allRoutes : allRoutes.slice(0, 1);
+  const worstRoute = routes[0]?.[0]?.route ?? ANY_ROUTE;
+  const failure = worstRoute === ANY_ROUTE ? undefined : worstOf(routes[0] ?? []);
   const members = membersOf(routes.flat());
   const unexplained = only('work', graph.on(service.key)).filter(graph.isUnlinked);
   const blame =
-    blameOf(members, route, failure, facts) ??
+    (failure && findBlame(failure, worstRoute, members, facts)) ??
     (areOutliers(members, service, unexplained, failure?.streakMs ?? 0, facts) ? 'outlier' : 'unknown');
-  // Work that is linked fails on calls which lead to no cause.
-  const isUnknown = !symptoms.some(graph.isUnlinked) || blame === 'call' || blame === 'unknown';
+  // The cause is unknown if all the work is already linked to calls, because those calls have led to no cause.
+  const isAllLinked = !symptoms.some(graph.isUnlinked);
+  const isUnknown = isAllLinked || blame === 'call' || blame === 'unknown';
   return { kind: 'work', key: service.key, service, symptoms, routes, blame, isUnknown };
 }
 
-function blameOf(
-  members: readonly Watched[],
-  route: string,
-  failure: Failures | undefined,
-  facts: Facts,
-): Blame | undefined {
-  if (failure?.code === 'unsubscribed') return 'unsubscribed';
-  if (failure && ['schema', 'pool', 'local', 'starved', 'disk'].includes(classOf(failure))) return 'class';
-  if (failure?.via) return 'call';
-  const calls = members.flatMap((one) => freshReportOf(one, facts)?.calls ?? []);
-  // An error that the service's own code has not thrown may be that of a driver whose calls are not observed.
-  const mayBeOfDriver =
-    failure?.class === 'other' && failure.at === undefined && calls.some(({ to }) => to.startsWith('tcp:'));
-  if (failure?.error !== undefined && !isPassedOn(failure) && !mayBeOfDriver) return 'error';
-  const isAllSeen =
-    members.every((one) => freshReportOf(one, facts)) &&
-    calls.every(
-      ({ to, slow, failures, isBackground }) =>
-        !isUntimed(to, failure) && (isBackground || !(slow || failures?.streak)),
-    );
-  if (isAllSeen && (failure?.code === 'hung' || failure?.code === 'abandoned')) return 'hang';
-  // A consumer's connection to its broker is often unobserved, and its agent would have named a silent server.
-  return failure?.code === 'hung' && (isHandler(route) || isJob(route)) ? 'silence' : undefined;
+/** Returns what the failure itself reveals about the fault, or undefined if the failure reveals nothing. */
+function findBlame(failure: Failures, route: string, members: readonly Watched[], facts: Facts): Blame | undefined {
+  if (failure.code === 'unsubscribed') return 'unsubscribed';
+  if (SELF_EXPLAINING_CLASSES.includes(classOf(failure))) return 'class';
+  if (failure.via) return 'call';
+  if (isThrownByService(failure, members, facts)) return 'error';
+  const isHung = failure.code === 'hung';
+  if ((isHung || failure.code === 'abandoned') && areAllCallsSeenWell(failure, members, facts)) return 'hang';
+  // A hung handler or job is blamed even if some calls are not observed. A consumer's connection to its broker is often
+  // unobserved, and the agent would have named an observed server that gives no answer.
+  return isHung && (isHandler(route) || isJob(route)) ? 'silence' : undefined;
 }
 
-/** Of a driver that is not observed only the connections are seen. Older agents do not see the wait for a reply either. */
-const isUntimed = (to: string, failure: Failures | undefined): boolean =>
-  failure?.class === undefined ? !/^(?:https?|postgres|redis):/.test(to) : to.startsWith('tcp:');
+function isThrownByService(failure: Failures, members: readonly Watched[], facts: Facts): boolean {
+  if (failure.error === undefined || isPassedOn(failure)) return false;
+  // An error without a place in the service's code may come from a driver of which the agent sees only TCP connections.
+  const hasUnobservedDriver = (member: Watched): boolean =>
+    freshReportOf(member, facts)?.calls.some(({ to }) => to.startsWith('tcp:')) === true;
+  const mayComeFromDriver = failure.class === 'other' && failure.at === undefined && members.some(hasUnobservedDriver);
+  return !mayComeFromDriver;
+}
 
-/** Whether the other members of the service answer what these fail. One that gets no requests proves nothing. */
+/** True if the agents time every call of the members, and no call that work could wait for is slow or failing. */
+function areAllCallsSeenWell(failure: Failures, members: readonly Watched[], facts: Facts): boolean {
+  return members.every((member) =>
+    freshReportOf(member, facts)?.calls.every(({ to, slow, failures, isBackground }) => {
+      const isTroubled = Boolean(slow || failures?.streak);
+      return isTimed(to, failure) && (isBackground || !isTroubled);
+    }),
+  );
+}
+
+/**
+ * True if the agent measures how long calls to the URL wait for a reply. Current agents measure everything except plain
+ * TCP. Older agents, whose failures have no class, measure only HTTP, PostgreSQL and Redis.
+ */
+const isTimed = (url: string, failure: Failures): boolean =>
+  failure.class === undefined ? /^(?:https?|postgres|redis):/.test(url) : !url.startsWith('tcp:');
+
+/** True if the given members fail requests that the other members of their service answer successfully. */
 function areOutliers(
   members: readonly Watched[],
   { expected }: Service,
@@ -76,27 +94,33 @@ function areOutliers(
   streakMs: number,
   facts: Facts,
 ): boolean {
-  const tallyOf = (some: readonly Watched[], withinMs?: number): Tally => {
-    const { count, failed } = requestsOf(some, facts, withinMs);
-    const own = new Set(some);
-    return {
-      count,
-      failed: Math.min(
-        failed,
-        sumOf(unexplained, (one) => (own.has(one.member) ? one.failures.failed : 0)),
-      ),
-    };
+  const others = expected.filter((member) => !members.includes(member));
+  if (!others.some((other) => isPeer(other, members))) return false;
+  const elsewhere = countUnexplainedFailures(others, unexplained, facts);
+  // Peers without requests prove nothing while the failing members do get requests. The failing members may have no
+  // requests either, because callers pause a member that fails.
+  const areOnlyPeersIdle = elsewhere.count === 0 && requestsOf(members, facts).count > 0;
+  if (elsewhere.failed === 0 && !areOnlyPeersIdle && members.every(({ failing }) => failing?.isTotal)) return true;
+
+  const standsOutWithin = (withinMs: number): boolean => {
+    const { count, failed } = countUnexplainedFailures(members, unexplained, facts, withinMs);
+    const expectedElsewhere = (requestsOf(others, facts, withinMs).count * failed) / Math.max(1, count);
+    return failed >= CLEAR_SHARE * count && expectedElsewhere >= OUTLIER_TIMES * (1 + elsewhere.failed);
   };
-  const others = expected.filter((one) => !members.includes(one));
-  const elsewhere = tallyOf(others);
-  if (!others.some((one) => isPeer(one, members))) return false;
-  // Callers pause a member that fails, so it may have no figures now.
-  const isIdle = elsewhere.count === 0 && requestsOf(members, facts).count > 0;
-  if (elsewhere.failed === 0 && !isIdle && members.every(({ failing }) => failing?.isTotal)) return true;
-  // While they avoid it, most of its figures are successes from before its streak.
-  return [Infinity, streakMs].some((withinMs) => {
-    const { count, failed } = tallyOf(members, withinMs);
-    const expectedThere = (requestsOf(others, facts, withinMs).count * failed) / Math.max(1, count);
-    return failed >= CLEAR_SHARE * count && expectedThere >= OUTLIER_TIMES * (1 + elsewhere.failed);
-  });
+  // The period of the failure streak is also judged alone, because a member that callers avoid mostly has old
+  // successes.
+  return standsOutWithin(Infinity) || standsOutWithin(streakMs);
+}
+
+/** Counts the requests of the members, and those of their failures that no link explains. */
+function countUnexplainedFailures(
+  members: readonly Watched[],
+  unexplained: readonly WorkSymptom[],
+  facts: Facts,
+  withinMs?: number,
+): Tally {
+  const { count, failed } = requestsOf(members, facts, withinMs);
+  const counted = new Set(members);
+  const unexplainedCount = sumOf(unexplained, ({ member, failures }) => (counted.has(member) ? failures.failed : 0));
+  return { count, failed: Math.min(failed, unexplainedCount) };
 }

@@ -1,103 +1,127 @@
-/** What nothing else explains stays with its service. */
+/**
+ * Gives a cause to the symptoms that nothing else explains. Such a symptom is blamed on its own service, group or job.
+ * If links run in a circle, the services in the circle get one cause together.
+ */
 import { FAILURES_MIN } from '@muster/reports';
 import { failedOf } from '../symptoms/of-work.js';
-import { only, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { isSlowness, only, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Cause } from './cause.js';
-import { type Explainer, type Graph, isCause } from './graph.js';
-import { workCauseOf } from './own-work.js';
+import { type Graph, isCause } from './graph.js';
+import { buildWorkCause } from './own-work.js';
 
-/** These say where to look, and are never a cause themselves. */
-const isPointer = (one: Symptom): boolean =>
-  ['calls', 'dependency', 'slow'].includes(one.kind) || (one.kind === 'group' && one.condition === 'lags');
+/** True for symptoms that only point to trouble elsewhere, such as failing calls. They never become an own fault. */
+const isPointer = (symptom: Symptom): boolean =>
+  symptom.kind === 'calls' || symptom.kind === 'dependency' || isSlowness(symptom);
 
-const kindOf = (one: Symptom): string =>
-  one.kind !== 'member' ? one.kind : one.condition === 'down' || one.condition === 'suspect' ? 'lost' : one.condition;
-
-export const byOwnFault: Explainer = (graph, context) => {
-  const candidates = graph.symptoms.filter(
-    (one) => !isPointer(one) && (one.isMaterial || (graph.isUnlinked(one) && graph.into(one).length > 0)),
-  );
-  const explained = graph.symptomsOf([...graph.causes, ...candidates]);
-  const rest = candidates.filter((one) => !explained.has(one) && !isLeftOver(one, graph, context));
-  // A route that fails for a known cause also has its ordinary errors.
-  const routeOf = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
-  const known = new Set(
-    only('work', [...explained])
-      .filter((one) => one.isMaterial)
-      .map(routeOf),
-  );
-  const few = new Set<Symptom>(
-    [...Map.groupBy(only('work', rest), routeOf)].flatMap(([route, own]) =>
-      known.has(route) && failedOf(own) < FAILURES_MIN ? own : [],
-    ),
-  );
-  const ends = rest.filter((one) => !few.has(one));
-  for (const [key, own] of Map.groupBy(ends, (one) => one.key))
-    for (const cause of causesOf(key, own, graph, context)) graph.blame(cause, 'own');
-};
-
-/** What remains of a failure is no new one. A member that is still down when the others recover is. */
-function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context): boolean {
-  const { by } = past.harmed.get(symptom.key) ?? {};
-  if (by === undefined) return false;
-  if (symptom.kind === 'work' && graph.isUnlinked(symptom)) {
-    // Its calls are well again and it has succeeded since, but its window still holds the failures.
-    const { via, streak } = symptom.failures;
-    if (via && streak === 0 && topology.targetAt(via, symptom.service)?.key === by) return true;
-  }
-  if (symptom.kind === 'work' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
-  const isDown = symptom.kind === 'member' && symptom.member.status === 'DOWN';
-  return !isDown || past.problems.some(({ key, kind }) => key === by && kind !== 'back');
+/**
+ * Returns the kind of cause that an unexplained symptom becomes. The cause is named after the symptom or its condition.
+ */
+function findCauseKind(symptom: Symptom): string {
+  if (symptom.kind !== 'member') return symptom.kind;
+  return symptom.condition === 'down' || symptom.condition === 'suspect' ? 'lost' : symptom.condition;
 }
 
-function causesOf(key: string, own: readonly Symptom[], graph: Graph, context: Context): Cause[] {
-  const [version] = only('version', own);
-  const ofVersion = only('work', own).filter(({ member }) => version?.members.includes(member));
-  // The other members of a service with a bad version still have their ordinary errors.
-  const ofOthers = only('work', own).filter((work) => !ofVersion.includes(work));
+export function explainByOwnFault(graph: Graph, context: Context): void {
+  const isEndOfChain = (symptom: Symptom): boolean => graph.isUnlinked(symptom) && graph.into(symptom).length > 0;
+  const candidates = graph.symptoms.filter(
+    (symptom) => !isPointer(symptom) && (symptom.isMaterial || isEndOfChain(symptom)),
+  );
+  const explained = graph.symptomsOf([...graph.causes, ...candidates]);
+  const unexplained = candidates.filter((symptom) => !explained.has(symptom) && !isLeftOver(symptom, graph, context));
+  const ordinaryErrors = findOrdinaryErrors(unexplained, explained);
+  const blamed = unexplained.filter((symptom) => !ordinaryErrors.has(symptom));
+  for (const [key, symptoms] of Map.groupBy(blamed, (symptom) => symptom.key))
+    for (const cause of buildOwnCauses(key, symptoms, graph, context)) graph.blame(cause, 'own');
+}
+
+/**
+ * Returns the few unexplained failures of routes that mainly fail for a known cause. Such failures are the route's
+ * ordinary errors, and must not become a second cause.
+ */
+function findOrdinaryErrors(unexplained: readonly Symptom[], explained: ReadonlySet<Symptom>): Set<Symptom> {
+  const identifyRoute = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
+  const explainedWork = only('work', [...explained]).filter(({ isMaterial }) => isMaterial);
+  const explainedRoutes = new Set(explainedWork.map(identifyRoute));
+  return new Set(
+    [...Map.groupBy(only('work', unexplained), identifyRoute)].flatMap(([route, work]) =>
+      explainedRoutes.has(route) && failedOf(work) < FAILURES_MIN ? work : [],
+    ),
+  );
+}
+
+/** True if the symptom only remains from a problem that has recently harmed its service, and so is not a new fault. */
+function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context): boolean {
+  const harmingKey = past.harmed.get(symptom.key)?.by;
+  if (harmingKey === undefined) return false;
+  if (symptom.kind === 'work' && graph.isUnlinked(symptom)) {
+    // A route is left over if it failed on calls to the problem's target and has succeeded since. The old failures stay
+    // in the route's figures for a few more seconds.
+    const { via, streak } = symptom.failures;
+    if (via && streak === 0 && topology.targetAt(via, symptom.service)?.key === harmingKey) return true;
+  }
+  if (symptom.kind === 'work' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
+  // A member that is still down after the cause has ended is a new fault, because the member should have recovered too.
+  const isDown = symptom.kind === 'member' && symptom.member.status === 'DOWN';
+  return !isDown || past.problems.some(({ key, kind }) => key === harmingKey && kind !== 'back');
+}
+
+/**
+ * Builds one cause for each kind of symptom under one key. A failing version also takes the failing work of its
+ * members.
+ */
+function buildOwnCauses(key: string, ownSymptoms: readonly Symptom[], graph: Graph, context: Context): Cause[] {
+  const [version] = only('version', ownSymptoms);
+  const work = only('work', ownSymptoms);
+  const versionWork = work.filter(({ member }) => version?.members.includes(member));
+  const otherWork = work.filter((symptom) => !versionWork.includes(symptom));
+  // Beside a failing version, a few failures on members of other versions are ordinary errors, and get no cause.
   const areOthersWell =
-    version !== undefined && failedOf(ofOthers) < FAILURES_MIN && !ofOthers.some(({ isStuck }) => isStuck);
-  const rest = own.filter((symptom) => symptom.kind !== 'work' || (ofOthers.includes(symptom) && !areOthersWell));
-  return [...Map.groupBy(rest, kindOf)].map(([kind, all]) => {
-    const symptoms = all.some(({ isMaterial }) => isMaterial) ? all.filter(({ isMaterial }) => isMaterial) : all;
+    version !== undefined && failedOf(otherWork) < FAILURES_MIN && !otherWork.some(({ isStuck }) => isStuck);
+  const remaining = ownSymptoms.filter(
+    (symptom) => symptom.kind !== 'work' || (otherWork.includes(symptom) && !areOthersWell),
+  );
+  return [...Map.groupBy(remaining, findCauseKind)].map(([kind, sameKind]) => {
+    const material = sameKind.filter(({ isMaterial }) => isMaterial);
+    const symptoms = material.length > 0 ? material : sameKind;
     const service = context.topology.serviceAt(key);
-    if (kind === 'work' && service) return workCauseOf(service, only('work', symptoms), graph, context);
-    // What they are linked to leads to no cause.
+    if (kind === 'work' && service) return buildWorkCause(service, only('work', symptoms), graph, context);
+    // The cause is unknown if all its symptoms already have links, because those links have led to no cause.
     const isUnknown = !symptoms.some(graph.isUnlinked);
-    // Each of the remaining kinds of cause is named after its symptoms.
-    const more = kind === 'version' && { version, symptoms: [...symptoms, ...ofVersion] };
-    return { kind, key, service, symptoms, isUnknown, ...more } as Cause;
+    const versionFields = kind === 'version' && { version, symptoms: [...symptoms, ...versionWork] };
+    return { kind, key, service, symptoms, isUnknown, ...versionFields } as Cause;
   });
 }
 
-/** Services that blame each other have no end to their chain. Their problem keeps the key that it has. */
-export const byCycle: Explainer = (graph, context) => {
+/** Gives a cause to services that blame each other in a circle, because their chain of links has no end. */
+export function explainByCycle(graph: Graph, context: Context): void {
   let explained = graph.symptomsOf(graph.causes);
-  for (const start of graph.symptoms.filter((one) => one.isMaterial && one.kind !== 'slow')) {
-    const cycle = explained.has(start) ? [] : cycleFrom(start, graph);
-    const own = only('calls', cycle).length > 1 ? cycle : cycle.filter((one) => !isPointer(one));
-    const keys = own.map(({ key }) => key).sort();
-    const key = keys.find((one) => context.past.open.has(one)) ?? keys[0];
-    if (key === undefined) continue;
-    const symptoms = only('calls', cycle);
-    // Checks and last words may name each other too. Then one of the services stands for all.
-    const causes: Cause[] =
-      symptoms.length > 1
-        ? [{ kind: 'cycle', key, symptoms, isUnknown: true }]
-        : causesOf(
-            key,
-            own.filter((one) => one.key === key),
-            graph,
-            context,
-          );
+  for (const start of graph.symptoms.filter(({ isMaterial, kind }) => isMaterial && kind !== 'slow')) {
+    if (explained.has(start)) continue;
+    const causes = buildCycleCauses(findCycle(start, graph), graph, context);
     for (const cause of causes) graph.blame(cause, 'own');
-    explained = graph.symptomsOf(graph.causes);
+    if (causes.length > 0) explained = graph.symptomsOf(graph.causes);
   }
-};
+}
 
-/** Empty if the chain of first links ends. */
-function cycleFrom(start: Symptom, graph: Graph): Symptom[] {
+function buildCycleCauses(cycle: readonly Symptom[], graph: Graph, context: Context): Cause[] {
+  const calls = only('calls', cycle);
+  const isCycleOfCalls = calls.length > 1;
+  const candidates = isCycleOfCalls ? cycle : cycle.filter((symptom) => !isPointer(symptom));
+  // A key that already has an open problem is preferred, so that the problem does not move to another service.
+  const keys = candidates.map(({ key }) => key).sort();
+  const key = keys.find((candidate) => context.past.open.has(candidate)) ?? keys[0];
+  if (key === undefined) return [];
+  if (isCycleOfCalls) return [{ kind: 'cycle', key, symptoms: calls, isUnknown: true }];
+  // If the errors of health checks or crashes name each other in a circle, one of the services is blamed for all.
+  const blamed = candidates.filter((symptom) => symptom.key === key);
+  return buildOwnCauses(key, blamed, graph, context);
+}
+
+/**
+ * Follows the first link of each symptom, and returns the symptoms that form a circle. Returns none if the chain ends.
+ */
+function findCycle(start: Symptom, graph: Graph): Symptom[] {
   const path = [start];
   for (let next = graph.from(start)[0]?.to; next && !isCause(next); next = graph.from(next)[0]?.to) {
     if (path.includes(next)) return path.slice(path.indexOf(next));

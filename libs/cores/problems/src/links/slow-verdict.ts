@@ -1,4 +1,8 @@
-/** Who is to blame for the added time of one service: a service that it calls, a server, the way to it, a version, or itself. */
+/**
+ * Decides who is to blame for the added time of one service. If the time is spent on calls, the blame goes to the
+ * called service, to the called server, or to the connection. Otherwise the blame goes to the service or to its new
+ * version.
+ */
 import {
   BUSY_SHARE,
   CLEAR_SHARE,
@@ -8,6 +12,7 @@ import {
   isJob,
   isOfQueue,
   isOfRollout,
+  type Rollout,
   type SlowWork,
   sumOf,
   trackOf,
@@ -15,106 +20,156 @@ import {
 } from '@muster/reports';
 import { slowWorkOf } from '../symptoms/of-slow-work.js';
 import { TRAITS } from '../topology/members.js';
-import type { Context, Service } from '../topology/topology.js';
-import { growthOf, meanMsOf, threadShareOf, type Wait } from './added-time.js';
-import { type Breakdown, breakdownOf, isLongPoll } from './breakdown.js';
-import type { SlowCause } from './cause.js';
 import { sharedRolloutOf } from '../topology/rollouts.js';
+import type { Context, Service } from '../topology/topology.js';
+import { computeThreadShare, growthOf, meanMsOf, type Wait } from './added-time.js';
+import { type Breakdown, computeBreakdown, isLongPoll } from './breakdown.js';
+import type { SlowCause } from './cause.js';
 
-export interface Verdict extends Pick<SlowCause, 'key' | 'breakdown' | 'rollout' | 'others'> {
-  /** Set if the time is spent in that service. `key` is then the service's. */
+/**
+ * A slow verdict names the service or dependency, by its `key`, that is responsible for the slow work of one service.
+ */
+export interface SlowVerdict extends Pick<SlowCause, 'key' | 'breakdown' | 'rollout' | 'others'> {
+  /** The breakdown of the called service, if the added time is spent there. The field `key` then names that service. */
   readonly callee?: Breakdown;
 }
 
-/** Nobody waits for it, and it may have more to do for a while. */
+type OtherCallers = NonNullable<SlowVerdict['others']>;
+
+/** True for scheduled jobs and jobs from a queue. Nobody waits for such work, and its amount may vary for a while. */
 export const isBatch = ({ name }: SlowWork): boolean => isJob(name) || isOfQueue(name);
 
-export function verdictOf(given: Breakdown, context: Context): Verdict {
-  const { wait, fault, service } = given;
-  const ending = (breakdown: Breakdown, key = service.key, others?: Verdict['others']): Verdict => {
-    const rollout = others?.slow.length ? undefined : blamedRollout(breakdown, context);
-    return { key: rollout ? service.key : key, breakdown, rollout, others };
-  };
-  // More traffic for a service that is already slow is no second cause.
-  const isQueued =
-    fault === 'traffic' && typeof wait?.target.service === 'string' && context.past.slow.has(wait.target.key);
-  if (wait === undefined || (fault !== 'target' && !isQueued)) return ending(given);
-  const { key } = wait.target;
-  const called = context.topology.serviceAt(key);
-  if (called === service) return ending({ ...given, fault: 'unknown' });
-  const callee = called && calleeOf(called, given, context);
-  if (callee && accountsFor(callee, given, wait))
-    return { key, breakdown: given, callee, rollout: undefined, others: undefined };
-  if (isQueued) return ending(given);
-  const upstream = slowUpstreamOf(given, wait, context);
-  if (upstream)
-    return { key: upstream.service.key, breakdown: given, callee: upstream, rollout: undefined, others: undefined };
-  const others = othersOf(given, wait);
-  if (callee) return ending({ ...given, fault: 'connection' }, others.slow.length > 0 ? key : undefined, others);
-  const isOwnWay = others.slow.length === 0 && sumOf(others.quick, ({ n }) => n) >= HANDFUL;
-  return ending(isOwnWay ? { ...given, fault: 'connection' } : given, key, others);
+export function judgeSlowdown(breakdown: Breakdown, context: Context): SlowVerdict {
+  const { wait, fault, service } = breakdown;
+  if (wait === undefined) return buildFinalVerdict(breakdown, context);
+  const { target } = wait;
+  // Extra traffic is not a second cause if the traffic waits for a service that already has an open slowdown.
+  const waitsForOpenSlowdown = fault === 'traffic' && target.service !== null && context.past.slow.has(target.key);
+  if (fault !== 'target' && !waitsForOpenSlowdown) return buildFinalVerdict(breakdown, context);
+
+  const calledService = context.topology.serviceAt(target.key);
+  if (calledService === service) return buildFinalVerdict({ ...breakdown, fault: 'unknown' }, context);
+  const callee = calledService && computeCalleeBreakdown(calledService, breakdown, context);
+  if (callee && accountsForWait(callee, breakdown, wait)) return buildCalleeVerdict(target.key, breakdown, callee);
+  if (waitsForOpenSlowdown) return buildFinalVerdict(breakdown, context);
+  const upstream = findSlowUpstream(breakdown, wait, context);
+  if (upstream) return buildCalleeVerdict(upstream.service.key, breakdown, upstream);
+  return judgeTargetOrConnection(breakdown, wait, callee !== undefined, context);
 }
 
-/** A service that is known to be behind that server, and accounts for the time. */
-function slowUpstreamOf(given: Breakdown, wait: Wait, context: Context): Breakdown | undefined {
+/** Decides between the target and the connection to the target, when no slow service accounts for the added time. */
+function judgeTargetOrConnection(
+  breakdown: Breakdown,
+  wait: Wait,
+  isCalleeQuick: boolean,
+  context: Context,
+): SlowVerdict {
+  const others = classifyOtherCallers(breakdown, wait);
+  const areOthersSlow = others.slow.length > 0;
+  const asConnection: Breakdown = { ...breakdown, fault: 'connection' };
+  if (isCalleeQuick) {
+    const key = areOthersSlow ? wait.target.key : breakdown.service.key;
+    return buildFinalVerdict(asConnection, context, key, others);
+  }
+  const areOthersQuick = !areOthersSlow && sumOf(others.quick, ({ n }) => n) >= HANDFUL;
+  return buildFinalVerdict(areOthersQuick ? asConnection : breakdown, context, wait.target.key, others);
+}
+
+function buildCalleeVerdict(key: string, breakdown: Breakdown, callee: Breakdown): SlowVerdict {
+  return { key, breakdown, callee, rollout: undefined, others: undefined };
+}
+
+/**
+ * Builds a verdict that leads to no further service. A slower new version takes the blame, unless others are slow too.
+ */
+function buildFinalVerdict(
+  breakdown: Breakdown,
+  context: Context,
+  key = breakdown.service.key,
+  others?: OtherCallers,
+): SlowVerdict {
+  const rollout = others?.slow.length ? undefined : findSlowerRollout(breakdown, context);
+  return { key: rollout ? breakdown.service.key : key, breakdown, rollout, others };
+}
+
+/**
+ * Returns the breakdown of a service that is known to be behind the slow server, and that accounts for the added time.
+ */
+function findSlowUpstream(caller: Breakdown, wait: Wait, context: Context): Breakdown | undefined {
   const { topology } = context;
   for (const [name, knownBy] of topology.upstreamsOf(wait.target)) {
-    const found = knownBy === 'stranger' ? undefined : calleeOf(topology.service(name), given, context);
-    // Its own callers may be behind the same proxy.
-    const isVictim = [wait.target.key, given.service.key].includes(found?.wait?.target.key ?? '');
-    if (found && !isVictim && name !== given.service.name && accountsFor(found, given, wait)) return found;
+    if (knownBy === 'stranger') continue;
+    const upstream = computeCalleeBreakdown(topology.service(name), caller, context);
+    if (upstream === undefined || name === caller.service.name) continue;
+    // A service that itself waits for the proxy or for the caller is only affected, although it is behind the same
+    // proxy.
+    const isVictim = [wait.target.key, caller.service.key].includes(upstream.wait?.target.key ?? '');
+    if (!isVictim && accountsForWait(upstream, caller, wait)) return upstream;
   }
   return undefined;
 }
 
-/** Undefined if its work is not timed. */
-function calleeOf(service: Service, { sinceMs }: Breakdown, context: Context): Breakdown | undefined {
-  const slow = slowWorkOf(service, context.facts).filter((one) => {
-    const alone = isBatch(one) ? undefined : breakdownOf(service, [one], sinceMs, context);
+/** Returns the breakdown of a called service, without batches and long polls, or undefined if its work is not timed. */
+function computeCalleeBreakdown(service: Service, { sinceMs }: Breakdown, context: Context): Breakdown | undefined {
+  const slowWork = slowWorkOf(service, context.facts).filter((work) => {
+    const alone = isBatch(work) ? undefined : computeBreakdown(service, [work], sinceMs, context);
     return alone !== undefined && !isLongPoll(alone);
   });
-  const callee = breakdownOf(service, slow, sinceMs, context);
+  const callee = computeBreakdown(service, slowWork, sinceMs, context);
   return callee !== undefined && callee.load.now.n > 0 && callee.load.usual.n > 0 ? callee : undefined;
 }
 
-/** Work queues in front of a saturated event loop or consumer, where only its caller sees that time. */
-function accountsFor({ addedMs, members, load }: Breakdown, caller: Breakdown, wait: Wait): boolean {
-  const isSaturated =
-    Math.max(threadShareOf(load.now), concurrencyOf(load.now) * members.length) >= BUSY_SHARE &&
-    growthOf(load, concurrencyOf) >= GROWN_TIMES;
-  return isSaturated || addedMs * members.length >= CLEAR_SHARE * wait.addedMs * caller.members.length;
+/**
+ * True if the called service explains the caller's wait. A saturated service always does, because requests queue up in
+ * front of the service, and only the caller can measure that time.
+ */
+function accountsForWait({ addedMs, members, load }: Breakdown, caller: Breakdown, wait: Wait): boolean {
+  const utilization = Math.max(computeThreadShare(load.now), concurrencyOf(load.now) * members.length);
+  const isSaturated = utilization >= BUSY_SHARE && growthOf(load, concurrencyOf) >= GROWN_TIMES;
+  const addsEnoughTime = addedMs * members.length >= CLEAR_SHARE * wait.addedMs * caller.members.length;
+  return isSaturated || addsEnoughTime;
 }
 
-/** A caller whose calls take far less than what is added here does not meet the same delay. */
+/**
+ * Returns the call duration above which a caller counts as having the same delay: the usual plus part of the added
+ * time.
+ */
 export const delayedFromMs = ({ now, usual }: Wait): number =>
   meanMsOf(usual) + CLEAR_SHARE * (meanMsOf(now) - meanMsOf(usual));
 
-function othersOf({ members }: Breakdown, wait: Wait): NonNullable<Verdict['others']> {
-  const [{ target }, limitMs] = [wait, delayedFromMs(wait)];
-  const own = new Set(members.map(({ nodeId }) => nodeId));
-  const delayed = target.calls.filter(({ from, ms }) => own.has(from.nodeId) && ms > limitMs);
-  const calls = witnessesOf(target.calls, delayed).filter(
-    ({ from, to, n }) => n > 0 && !own.has(from.nodeId) && !to.startsWith('tcp:'),
+/** Divides the calls that other members make to the same servers into slow calls and quick calls. */
+function classifyOtherCallers({ members }: Breakdown, wait: Wait): OtherCallers {
+  const { target } = wait;
+  const limitMs = delayedFromMs(wait);
+  const slowNodeIds = new Set(members.map(({ nodeId }) => nodeId));
+  const delayed = target.calls.filter(({ from, ms }) => slowNodeIds.has(from.nodeId) && ms > limitMs);
+  const otherCalls = witnessesOf(target.calls, delayed).filter(
+    ({ from, to, n }) => n > 0 && !slowNodeIds.has(from.nodeId) && !to.startsWith('tcp:'),
   );
-  const { slow = [], quick = [] } = Object.groupBy(calls, ({ ms }) => (ms > limitMs ? 'slow' : 'quick'));
+  const { slow = [], quick = [] } = Object.groupBy(otherCalls, ({ ms }) => (ms > limitMs ? 'slow' : 'quick'));
   return { slow, quick };
 }
 
-/** A version is slower if it was so from its first work on, or if only the members of other versions are quick. */
-function blamedRollout(
+/**
+ * Returns the rollout to blame for a slowdown. A new version is blamed if it has been slow since its first request, or
+ * if several of its members are slow while members of an older version are quick.
+ */
+function findSlowerRollout(
   { service, fault, slow: [worst], members, peers }: Breakdown,
   { facts }: Context,
-): Verdict['rollout'] {
+): Rollout | undefined {
   const rollout = sharedRolloutOf(service.name, members, facts);
   if (rollout === undefined || worst === undefined || fault === 'traffic' || fault === 'starved') return undefined;
-  if (members.length === 0 || peers.some((one) => isOfRollout(one, rollout))) return undefined;
-  const older = peers.filter(({ tags }) => rollout.track === undefined || trackOf(tags) === rollout.track);
-  const isSinceRollout = worst.isSinceStart && (facts.reports?.nowMs ?? 0) - worst.sinceMs <= rollout.agoMs;
-  return isSinceRollout || (members.length > 1 && older.length > 0) ? rollout : undefined;
+  const hasQuickMember = peers.some((peer) => isOfRollout(peer, rollout));
+  if (members.length === 0 || hasQuickMember) return undefined;
+  const hasOlderPeer = peers.some(({ tags }) => rollout.track === undefined || trackOf(tags) === rollout.track);
+  const isSlowSinceRollout = worst.isSinceStart && (facts.reports?.nowMs ?? 0) - worst.sinceMs <= rollout.agoMs;
+  return isSlowSinceRollout || (members.length > 1 && hasOlderPeer) ? rollout : undefined;
 }
 
-/** Undefined unless its members starve on one host. */
-export function starvedHostOf({ breakdown: { fault, members } }: Verdict): string | undefined {
-  const hosts = new Set(members.map((one) => TRAITS.host(one) ?? 'localhost'));
-  return fault === 'starved' && hosts.size === 1 ? `host/${[...hosts][0]}` : undefined;
+/** Returns the key of a host if the slow members get too little CPU, and all of them run on that host. */
+export function findStarvedHostKey({ breakdown: { fault, members } }: SlowVerdict): string | undefined {
+  if (fault !== 'starved') return undefined;
+  const hosts = new Set(members.map((member) => TRAITS.host(member) ?? 'localhost'));
+  return hosts.size === 1 ? `host/${[...hosts][0]}` : undefined;
 }

@@ -1,73 +1,100 @@
-/** Who may hold what others wait for. Clients cannot see a server's locks or load, so a suspect changes no cause. */
+/**
+ * Finds a suspect, which is the transaction, route or service that may hold what other work waits for. A suspect is
+ * only a hint and never changes the cause, because agents cannot see the locks or the load inside a server.
+ */
 import type { Holder, OpenTransaction, Usage } from '@muster/contracts';
 import { type Calls, demandOf, servicesOf, sumOf, type Target, TOGETHER_MS, WINDOW_MS } from '@muster/reports';
 import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
 import { type Stall, tableOf } from './operations.js';
 
+/** A blocker is an open transaction that may hold a lock, together with its operation on the locked table. */
 export type Blocker = OpenTransaction & { readonly from: Calls['from']; readonly operation: string };
 
-/** Members report at different moments. */
+/** Ages from different members are compared with this tolerance, because the members report at different moments. */
 const SKEW_MS = 2000;
-const isRead = ({ operation }: Blocker): number => Number(/^SELECT \S+$/.test(operation));
+const PLAIN_READ = /^SELECT \S+$/;
 const WRITE = /^(?:INSERT|UPDATE|DELETE|MERGE|REPLACE)/;
 
-/** A transaction that has used the table, is older than the waits for it, and is not among them. */
-export function blockerOf(
-  { calls }: Target,
-  { operations, table = tableOf(operations[0]?.of ?? '') }: Stall,
-): Blocker | undefined {
-  const isOfTable = (operation = ''): boolean => table !== undefined && tableOf(operation) === table;
-  const waitedMs = Math.max(...operations.map(({ of, ms }) => (isOfTable(of) ? ms : 0)));
-  // A reader holds up only a change of the table, and then everything waits behind that.
-  const areWrites = operations.every(({ of }) => !isOfTable(of) || WRITE.test(of));
-  return calls
-    .flatMap(({ from, transactions = [] }) =>
-      transactions
-        .filter(({ ms, running }) => ms + SKEW_MS >= waitedMs && !isOfTable(running))
-        .flatMap((one) => one.operations.filter(isOfTable).map((operation) => ({ ...one, from, operation }))),
-    )
-    .filter((one) => !areWrites || !isRead(one))
-    .sort((a, b) => isRead(a) - isRead(b) || b.ms - a.ms)[0];
+const isRead = ({ operation }: Blocker): boolean => PLAIN_READ.test(operation);
+
+/** Sorts possible blockers so that writing transactions come before reading transactions, and older before newer. */
+function compareBlockers(a: Blocker, b: Blocker): number {
+  if (isRead(a) !== isRead(b)) return isRead(a) ? 1 : -1;
+  return b.ms - a.ms;
 }
 
-/** The route that holds the most connections of these pools. */
+/**
+ * Returns an open transaction that has used the stalled table, began before the waits, and does not wait there itself.
+ */
+export function blockerOf({ calls }: Target, stall: Stall): Blocker | undefined {
+  const { operations } = stall;
+  const table = stall.table ?? tableOf(operations[0]?.of ?? '');
+  const usesTable = (operation = ''): boolean => table !== undefined && tableOf(operation) === table;
+  const longestWaitMs = Math.max(...operations.map(({ of, ms }) => (usesTable(of) ? ms : 0)));
+  const candidates = calls.flatMap(({ from, transactions = [] }) =>
+    transactions
+      .filter(({ ms, running }) => ms + SKEW_MS >= longestWaitMs && !usesTable(running))
+      .flatMap((open) => open.operations.filter(usesTable).map((operation) => ({ ...open, from, operation }))),
+  );
+  // A reading transaction is no suspect if only writes wait. A reader blocks only a schema change, and then reads wait
+  // too.
+  const doOnlyWritesWait = operations.every(({ of }) => !usesTable(of) || WRITE.test(of));
+  return candidates.filter((blocker) => !doOnlyWritesWait || !isRead(blocker)).sort(compareBlockers)[0];
+}
+
+/** Returns the route that holds the most connections, summed over the connection pools in the given call reports. */
 export function holderOf(calls: readonly Calls[]): Holder | undefined {
-  const all = calls.flatMap(({ holders = [] }) => holders).sort((a, b) => b.ms - a.ms);
-  const of = sumOf(calls, ({ holders }) => holders?.[0]?.of);
-  return [...Map.groupBy(all, ({ route }) => route).values()]
-    .flatMap((own) => {
-      const sum = (field: 'n' | 'idle' | 'ended'): number => sumOf(own, (one) => one[field]);
-      return own[0] ? { ...own[0], of, n: sum('n'), idle: sum('idle'), ended: sum('ended') } : [];
+  const oldestFirst = calls.flatMap(({ holders = [] }) => holders).sort((a, b) => b.ms - a.ms);
+  const inUseCount = sumOf(calls, ({ holders }) => holders?.[0]?.of);
+  return [...Map.groupBy(oldestFirst, ({ route }) => route).values()]
+    .flatMap((holders) => {
+      const [oldest] = holders;
+      const sum = (field: 'n' | 'idle' | 'ended'): number => sumOf(holders, (holder) => holder[field]);
+      return oldest ? { ...oldest, of: inUseCount, n: sum('n'), idle: sum('idle'), ended: sum('ended') } : [];
     })
     .sort((a, b) => b.n - a.n)[0];
 }
 
-/** Calls in a window. */
-export interface Overloader extends Readonly<Record<'now' | 'before' | 'ofOthers', number>> {
+/** An overloader is a service whose calls to a server have jumped. All three counts are calls in one report window. */
+export interface Overloader {
   readonly service: string;
+  readonly now: number;
+  readonly before: number;
+  /** The number of calls that all other services make to the server. */
+  readonly ofOthers: number;
 }
 
-/** The one service whose calls had jumped when the trouble began, by more than all others make. */
-export function overloaderOf({ calls }: Target, agoMs: number, facts: Facts): Overloader | undefined {
-  const beganMs = (facts.reports?.nowMs ?? 0) - agoMs;
-  const jumped = calls.flatMap((one) => {
-    const jump = freshReportOf(one.from, facts)?.jumps?.of(one.to);
-    // A jump takes up to a window to show.
-    return jump && jump.atMs <= beganMs + WINDOW_MS && jump.atMs >= beganMs - TOGETHER_MS ? { ...one, ...jump } : [];
+/**
+ * Returns the only service whose calls to the target jumped when the trouble began. The added calls must outnumber the
+ * calls of all other services together.
+ */
+export function overloaderOf({ calls }: Target, beganAgoMs: number, facts: Facts): Overloader | undefined {
+  const beganMs = (facts.reports?.nowMs ?? 0) - beganAgoMs;
+  const jumped = calls.flatMap((report) => {
+    const jump = freshReportOf(report.from, facts)?.jumps?.of(report.to);
+    if (!jump) return [];
+    // A jump still counts if it is seen up to one window after the trouble began, because a jump takes that long to
+    // show.
+    const isAtStartOfTrouble = jump.atMs <= beganMs + WINDOW_MS && jump.atMs >= beganMs - TOGETHER_MS;
+    return isAtStartOfTrouble ? { ...report, ...jump } : [];
   });
-  const [service, another] = servicesOf(jumped);
-  if (service === undefined || another !== undefined || servicesOf(calls).length < 2) return undefined;
-  const now = sumOf(calls, (one) => (one.from.service === service ? demandOf(one) : 0));
-  const [added, ofOthers] = [sumOf(jumped, (one) => demandOf(one) - one.before), sumOf(calls, demandOf) - now];
+  const [service, otherService] = servicesOf(jumped);
+  if (service === undefined || otherService !== undefined || servicesOf(calls).length < 2) return undefined;
+  const now = sumOf(calls, (report) => (report.from.service === service ? demandOf(report) : 0));
+  const added = sumOf(jumped, (report) => demandOf(report) - report.before);
+  const ofOthers = sumOf(calls, demandOf) - now;
   return added > ofOthers ? { service, now, before: now - added, ofOthers } : undefined;
 }
 
-/** The route whose own code takes most of the time in which these event loops are busy. */
+/** Returns the route whose own code takes more than half of the time in which the members' event loops are busy. */
 export function busiestOf(members: readonly Watched[], facts: Facts): Usage['busiest'] {
-  const all = members.flatMap((one) => facts.reports?.of(one)?.busiest ?? []);
-  const busyMs = sumOf(all, (one) => one.busyMs);
-  return Array.from(
-    Map.groupBy(all, ({ route }) => route),
-    ([route, own]) => ({ route, busyMs, n: sumOf(own, ({ n }) => n), ms: sumOf(own, ({ ms }) => ms) }),
-  ).find(({ ms }) => ms > busyMs / 2);
+  const reports = members.flatMap((member) => facts.reports?.of(member)?.busiest ?? []);
+  const busyMs = sumOf(reports, (report) => report.busyMs);
+  const reportsByRoute = Map.groupBy(reports, ({ route }) => route);
+  return Array.from(reportsByRoute, ([route, routeReports]) => ({
+    route,
+    busyMs,
+    n: sumOf(routeReports, ({ n }) => n),
+    ms: sumOf(routeReports, ({ ms }) => ms),
+  })).find(({ ms }) => ms > busyMs / 2);
 }

@@ -1,4 +1,7 @@
-/** Calls that fail or wait: at their target, or before they leave the process. */
+/**
+ * Finds calls that fail or wait. Each calling service gets one symptom for each troubled target, and each troubled
+ * dependency gets one symptom for all its callers. Calls that fail before they leave the process get a client symptom.
+ */
 import type { CallReport, Waiting } from '@muster/contracts';
 import {
   type Calls,
@@ -22,61 +25,86 @@ import { type Facts, freshReportOf, timeOf } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CallsSymptom, ClientSymptom, DependencySymptom, Symptom } from './symptom.js';
 
-/** Agents up to 1.1 report too little to tell external hosts apart, and those must not crowd other problems out. */
+/**
+ * At most this many dependencies can open a problem at once. Agents up to version 1.1 report external hosts as ordinary
+ * dependencies, and those many hosts must not crowd out other problems.
+ */
 const DEPENDENCIES_MAX = 20;
-const UNCONNECTED = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH)$|CERT/;
+const UNCONNECTED_CODE = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH)$|CERT/;
 
-export const failedCallsOf = ({ failures }: Pick<Calls, 'failures'>): number =>
+/** Returns the number of failures in a report, or 0 if the last failure is too old to explain anything. */
+export const countRecentFailures = ({ failures }: Pick<Calls, 'failures'>): number =>
   (failures?.lastMs ?? 0) > STREAK_EXPLAINS_MS ? 0 : failureCountOf(failures);
-export const slowCallsOf = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slow, overdue);
-export const callCountOf = (calls: Calls): number => Math.max(calls.n, failedCallsOf(calls) + slowCallsOf(calls));
+export const countSlowCalls = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slow, overdue);
+export const countFailedOrSlowCalls = (calls: Calls): number => countRecentFailures(calls) + countSlowCalls(calls);
+export const countCalls = (calls: Calls): number => Math.max(calls.n, countFailedOrSlowCalls(calls));
 
-const isNotable = ({ n, failures, overdue, slow = 0 }: CallReport): boolean =>
-  Boolean(overdue || failures?.streak) ||
-  slow + (failures?.failed ?? 0) > Math.min(FAILURES_MIN - 1, ORDINARY_SHARE * n);
-
-const isFailingAlone = ({ failing, isExternal }: Target): boolean => failing.length > 0 && !isExternal;
-
-/** Empty while there are only single errors and nothing else fails, which spares a large cluster the work. */
-export function ofCalls(context: Context, others: readonly Symptom[]): (CallsSymptom | DependencySymptom)[] {
-  const { facts, past, topology } = context;
-  const isNeeded =
-    [...past.open].some((key) => key.startsWith('dependency/')) ||
-    others.some((one) => one.isMaterial && (one.kind !== 'member' || one.member.failing)) ||
-    facts.members.some((one) => facts.reports?.of(one)?.calls.some(isNotable));
-  if (!isNeeded) return [];
-  const calls = topology.targets.flatMap((target) => ofCallers(target, context));
-  const rankOf = ({ key, scheme }: Target): number =>
-    Number(past.open.has(key)) - 2 * Number(scheme.startsWith('http'));
-  const dependencies = [...new Set(calls.map(({ target }) => target))]
-    .filter(({ service }) => service === null)
-    .sort((a, b) => Number(isFailingAlone(b)) - Number(isFailingAlone(a)) || rankOf(b) - rankOf(a))
-    .map((target, at): DependencySymptom => {
-      const { key, failing } = target;
-      const isMaterial = isFailingAlone(target) && (at < DEPENDENCIES_MAX || past.open.has(key));
-      return { kind: 'dependency', key, target, isMaterial, sinceUnixMs: timeOf(sinceMsOf(failing), facts) };
-    });
-  return [...calls, ...dependencies];
+export function findCallSymptoms(
+  context: Context,
+  otherSymptoms: readonly Symptom[],
+): (CallsSymptom | DependencySymptom)[] {
+  if (!isAnalysisNeeded(context, otherSymptoms)) return [];
+  const callSymptoms = context.topology.targets.flatMap((target) => findCallerSymptoms(target, context));
+  return [...callSymptoms, ...findDependencySymptoms(callSymptoms, context)];
 }
 
-function ofCallers(target: Target, { facts, topology }: Context): CallsSymptom[] {
-  const all = target.calls.concat(target.excused);
+/**
+ * False while the cluster has only isolated errors. The calls are not analysed then, which saves a large cluster much
+ * work.
+ */
+function isAnalysisNeeded({ facts, past }: Context, otherSymptoms: readonly Symptom[]): boolean {
+  if ([...past.open].some((key) => key.startsWith('dependency/'))) return true;
+  const mayComeFromCalls = (symptom: Symptom): boolean => symptom.kind !== 'member' || Boolean(symptom.member.failing);
+  if (otherSymptoms.some((symptom) => symptom.isMaterial && mayComeFromCalls(symptom))) return true;
+  return facts.members.some((member) => facts.reports?.of(member)?.calls.some(hasMoreThanIsolatedErrors));
+}
+
+function hasMoreThanIsolatedErrors({ n, failures, overdue, slow = 0 }: CallReport): boolean {
+  if (overdue || failures?.streak) return true;
+  return slow + (failures?.failed ?? 0) > Math.min(FAILURES_MIN - 1, ORDINARY_SHARE * n);
+}
+
+/** True if a dependency fails and may have a problem of its own. An external host never has its own problem. */
+const canHaveProblem = ({ failing, isExternal }: Target): boolean => failing.length > 0 && !isExternal;
+
+function findDependencySymptoms(callSymptoms: readonly CallsSymptom[], { facts, past }: Context): DependencySymptom[] {
+  // Dependencies are ranked by three criteria in this order: failing first, non-HTTP first, and open problems first.
+  const rank = (target: Target): number =>
+    (canHaveProblem(target) ? 4 : 0) + (target.scheme.startsWith('http') ? 0 : 2) + (past.open.has(target.key) ? 1 : 0);
+  return [...new Set(callSymptoms.map(({ target }) => target))]
+    .filter(({ service }) => service === null)
+    .sort((a, b) => rank(b) - rank(a))
+    .map((target, position): DependencySymptom => {
+      const { key, failing } = target;
+      const isMaterial = canHaveProblem(target) && (position < DEPENDENCIES_MAX || past.open.has(key));
+      return { kind: 'dependency', key, target, isMaterial, sinceUnixMs: timeOf(sinceMsOf(failing), facts) };
+    });
+}
+
+/**
+ * Returns one symptom for each service whose calls to the target fail or wait. A service's calls to itself are ignored.
+ */
+function findCallerSymptoms(target: Target, { facts, topology }: Context): CallsSymptom[] {
+  const reports = target.calls.concat(target.excused);
   const failing = new Set(target.failing);
-  const isTroubled = (one: Calls): boolean =>
-    failing.has(one) ||
-    (failedCallsOf(one) + slowCallsOf(one) > 0 && (Boolean(one.overdue) || !isOwnQueue(one, facts))) ||
-    blocksHandler(one, facts);
-  const troubled = Map.groupBy(all.filter(isTroubled), ({ from }) => from.service);
-  troubled.delete(target.service ?? '');
-  if (troubled.size === 0) return [];
-  const byService = Map.groupBy(all, ({ from }) => from.service);
-  return Array.from(troubled, ([name, calls]): CallsSymptom => {
+  const isTroubled = (report: Calls): boolean =>
+    failing.has(report) || isTroubledByTarget(report, facts) || blocksHandler(report, facts);
+  const troubledByService = Map.groupBy(reports.filter(isTroubled), ({ from }) => from.service);
+  troubledByService.delete(target.service ?? '');
+  if (troubledByService.size === 0) return [];
+
+  const reportsByService = Map.groupBy(reports, ({ from }) => from.service);
+  return Array.from(troubledByService, ([name, calls]): CallsSymptom => {
     const service = topology.service(name);
-    const [failed, slow] = [sumOf(calls, ({ failures }) => failureCountOf(failures)), sumOf(calls, slowCallsOf)];
-    const count = Math.max(failed, sumOf(byService.get(name) ?? [], callCountOf));
-    const waited = slow + sumOf(calls, (one) => (one.failures && hasWaited(one.failures) ? failedCallsOf(one) : 0));
-    const isBlocking = calls.some((one) => blocksHandler(one, facts));
-    const isFailing = calls.some((one) => failing.has(one));
+    const failed = sumOf(calls, ({ failures }) => failureCountOf(failures));
+    const slow = sumOf(calls, countSlowCalls);
+    const count = Math.max(failed, sumOf(reportsByService.get(name) ?? [], countCalls));
+    const waitedCount = slow + sumOf(calls, countTimedOutCalls);
+    const isBlocking = calls.some((report) => blocksHandler(report, facts));
+    const isFailing = calls.some((report) => failing.has(report));
+    // Only recent failures are material, because callers may have stopped calling a service that was removed on
+    // purpose.
+    const hasRecentTrouble = sumOf(calls, countRecentFailures) + slow > 0;
     return {
       kind: 'calls',
       key: service.key,
@@ -88,57 +116,77 @@ function ofCallers(target: Target, { facts, topology }: Context): CallsSymptom[]
       slow,
       isFailing,
       isBlocking,
-      isWaiting: isBlocking || waited >= Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
-      isUnconnected: failed > slow && UNCONNECTED.test(worstOf(calls)?.code ?? ''),
-      // Callers may give up on a service that was removed on purpose.
-      isMaterial: isFailing && target.service !== null && sumOf(calls, failedCallsOf) + slow > 0,
+      isWaiting: isBlocking || waitedCount >= Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
+      isUnconnected: failed > slow && UNCONNECTED_CODE.test(worstOf(calls)?.code ?? ''),
+      isMaterial: isFailing && target.service !== null && hasRecentTrouble,
       sinceUnixMs: timeOf(sinceMsOf(calls), facts),
     };
   });
 }
 
+const countTimedOutCalls = (calls: Calls): number =>
+  calls.failures && hasWaited(calls.failures) ? countRecentFailures(calls) : 0;
+
+/**
+ * True if some of the calls fail or are slow, unless the calls are slow only because they queue in the caller's pool.
+ */
+const isTroubledByTarget = (calls: Calls, facts: Facts): boolean =>
+  countFailedOrSlowCalls(calls) > 0 && (Boolean(calls.overdue) || !isQueuedInOwnPool(calls, facts));
+
+/** True if work of the calling member is stuck on these calls, or if a message handler waits or times out on them. */
 function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, facts: Facts): boolean {
-  if (!failures?.streak && (!(slow ?? overdue) || (n > 0 && !old))) return false;
+  const hasRecentAnswers = n > 0 && !old;
+  const isStalled = Boolean(slow ?? overdue) && !hasRecentAnswers;
+  if (!failures?.streak && !isStalled) return false;
   const { waiting = [], routes = [] } = freshReportOf(from, facts) ?? {};
-  // Without a context, an agent cannot tell whose call is overdue.
-  const isOfIt = ({ via }: Pick<Waiting, 'via'>): boolean => (via === undefined ? Boolean(overdue) : via === to);
-  const failing = routes.filter((one) => one.failures.streak > 0 && isOfIt(one.failures));
-  const timedOut = failing.filter(({ failures: one }) => one.via && one.failed > 0 && hasWaited(one));
-  return (
-    failing.some(({ isStuck }) => isStuck) ||
-    [...waiting.filter(isOfIt), ...timedOut].some(({ route }) => isAwaitedHandler(route))
+  // If the agent cannot tell which call the work waits for, assume that the work waits for any overdue call.
+  const isOnTheseCalls = ({ via }: Pick<Waiting, 'via'>): boolean =>
+    via === undefined ? Boolean(overdue) : via === to;
+  const failingRoutes = routes.filter((route) => route.failures.streak > 0 && isOnTheseCalls(route.failures));
+  if (failingRoutes.some(({ isStuck }) => isStuck)) return true;
+  const timedOutRoutes = failingRoutes.filter(
+    (route) => route.failures.via && route.failures.failed > 0 && hasWaited(route.failures),
   );
+  return [...waiting.filter(isOnTheseCalls), ...timedOutRoutes].some(({ route }) => isAwaitedHandler(route));
 }
 
-/** The calls mostly wait for their pool, while the server answers more of them than usual, or about as quickly. */
-function isOwnQueue({ from, to, n, ms, old, poolMs = 0, failures }: Calls, { reports }: Facts): boolean {
+/**
+ * True if the calls spend most of their time waiting for the caller's own connection pool, while the server is fine.
+ * The server is fine if it answers clearly more calls than usual, or the usual number without being much slower.
+ */
+function isQueuedInOwnPool({ from, to, n, ms, old, poolMs = 0, failures }: Calls, { reports }: Facts): boolean {
   if (reports === undefined || old || failures || poolMs <= ms) return false;
-  const usual = reports.baselines.get(from.service)?.load.before(reports.nowMs - SLOW_WINDOW.ms / 2);
-  const use = usual?.uses?.find((one) => one.to === to);
-  if (usual === undefined || !use?.n) return false;
-  const times = n / WINDOW_MS / (use.n / usual.spanMs);
-  return times >= GROWN_TIMES || (times >= 1 && ms < (SLOW_FROM.lax.times * use.ms) / use.n);
+  const usualLoad = reports.baselines.get(from.service)?.load.before(reports.nowMs - SLOW_WINDOW.ms / 2);
+  const usualCalls = usualLoad?.uses?.find((use) => use.to === to);
+  if (usualLoad === undefined || !usualCalls?.n) return false;
+  const rateGrowth = n / WINDOW_MS / (usualCalls.n / usualLoad.spanMs);
+  const isAboutAsQuick = ms < (SLOW_FROM.lax.times * usualCalls.ms) / usualCalls.n;
+  return rateGrowth >= GROWN_TIMES || (rateGrowth >= 1 && isAboutAsQuick);
 }
 
-/** Work that holds a connection may itself wait for a target. Then the pool is not at fault. */
-const keepsWorkWaiting = ({ slow = 0, n }: CallReport): boolean => slow >= Math.max(FAILURES_MIN, n / 2);
+const isMostlySlow = ({ slow = 0, n }: CallReport): boolean => slow >= Math.max(FAILURES_MIN, n / 2);
 
-export function ofClients(service: Service, { facts, past }: Context): ClientSymptom[] {
+export function findClientSymptoms(service: Service, { facts, past }: Context): ClientSymptom[] {
   const { key, expected } = service;
-  const all: ClientSymptom[] = [];
+  const symptoms: ClientSymptom[] = [];
   for (const member of expected) {
     const calls = freshReportOf(member, facts)?.calls ?? [];
     for (const { to, n, local } of calls) {
-      if (local === undefined || (clientFaultOf(local) === 'pool' && calls.some(keepsWorkWaiting))) continue;
+      if (local === undefined) continue;
+      // Do not blame an exhausted pool while a target is slow, because work may hold its connection during that wait.
+      if (clientFaultOf(local) === 'pool' && calls.some(isMostlySlow)) continue;
       const { overdue = 0, failures } = local;
       const figures = { ...local, n: n + (failures?.failed ?? 0) };
       if (failingAmong([figures], { isOpen: past.open.has(key) }).length === 0) continue;
       const sinceUnixMs = timeOf(sinceMsOf([figures]), facts);
-      all.push({ kind: 'client', key, service, member, to, overdue, failures, isMaterial: true, sinceUnixMs });
+      symptoms.push({ kind: 'client', key, service, member, to, overdue, failures, isMaterial: true, sinceUnixMs });
     }
   }
-  return all;
+  return symptoms;
 }
 
+/**
+ * Returns why calls do not leave the process. An exhausted pool is assumed unless the failure's class says otherwise.
+ */
 export const clientFaultOf = ({ failures }: Pick<Calls, 'failures'>): 'pool' | 'local' | 'starved' =>
   failures?.class === 'local' || failures?.class === 'starved' ? failures.class : 'pool';

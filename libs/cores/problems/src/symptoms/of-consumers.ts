@@ -1,4 +1,6 @@
-/** Messages that are not consumed: their group is stuck or falls behind, or their last consumer has left. */
+/**
+ * Finds messages that are not consumed, because their group is stuck or falls behind, or their last consumer has left.
+ */
 import type { ConsumerGroup } from '@muster/contracts';
 import { destinationsOf, isDestination, isOtherRelease, PROOF_MS, SLOW_LASTING_MS } from '@muster/reports';
 import { type Facts, freshReportOf, groupKey, timeOf, type Watched } from '../input/facts.js';
@@ -7,86 +9,112 @@ import type { Context, Service } from '../topology/topology.js';
 import { isAfterFailure } from './of-slow-work.js';
 import type { GroupSymptom, UnconsumedSymptom } from './symptom.js';
 
-/** A standstill has lasted at least this long when it is reported. */
+/** A consumer group has already stood still for at least this long when the standstill is first reported. */
 const NOTICED_AFTER_MS = 3000;
-const MOVING: readonly ConsumerGroup['state'][] = ['idle', 'catching-up', 'falling-behind', 'going-back'];
+const MOVING_STATES: readonly ConsumerGroup['state'][] = ['idle', 'catching-up', 'falling-behind', 'going-back'];
 
-/** Groups come worst first. The key has no Kafka, because members do not say which one they read. */
-const worstByKey = ({ groups }: Facts): Map<string, ConsumerGroup> =>
+/** The number of messages that one member of a service has recently sent to a destination. */
+interface Sends {
+  readonly service: string;
+  readonly n: number;
+}
+
+/**
+ * Maps each group key to its consumer group. Groups with the same name on different Kafkas share a key, because members
+ * do not say which Kafka they read. The worst of those groups is kept, which is the first in the facts.
+ */
+const indexWorstGroups = ({ groups }: Facts): Map<string, ConsumerGroup> =>
   new Map((groups ?? []).toReversed().map((group) => [groupKey(group), group]));
 
-export function ofGroups(context: Context): GroupSymptom[] {
+export function findGroupSymptoms(context: Context): GroupSymptom[] {
+  return [...indexWorstGroups(context.facts)].flatMap(([key, group]) => judgeGroup(key, group, context) ?? []);
+}
+
+function judgeGroup(key: string, group: ConsumerGroup, context: Context): GroupSymptom | undefined {
   const { facts, past, topology } = context;
-  return [...worstByKey(facts)].flatMap(([key, group]): GroupSymptom | [] => {
-    const { state } = group;
-    const common = { kind: 'group', key, group, isMaterial: true } as const;
-    if (state === 'stuck' || state === 'overtaken' || (state === 'unowned' && past.open.has(key)))
-      return { ...common, condition: state, sinceUnixMs: timeOf(NOTICED_AFTER_MS, facts) };
-    if (state !== 'falling-behind' && !(state === 'catching-up' && past.slow.has(key))) return [];
-    const lastedMs = past.lastedMs(`lag/${key}`);
-    const consumer = topology.consumerOf(group);
-    if (consumer === undefined || isAfterFailure(consumer, context)) return [];
-    return past.slow.has(key) || lastedMs >= SLOW_LASTING_MS.lag
-      ? { ...common, condition: 'lags', sinceUnixMs: timeOf(lastedMs, facts) }
-      : [];
-  });
+  const { state } = group;
+  const common = { kind: 'group', key, group, isMaterial: true } as const;
+  if (state === 'stuck' || state === 'overtaken' || (state === 'unowned' && past.open.has(key)))
+    return { ...common, condition: state, sinceUnixMs: timeOf(NOTICED_AFTER_MS, facts) };
+
+  const isInOpenSlowdown = past.slow.has(key);
+  const isLagging = state === 'falling-behind' || (state === 'catching-up' && isInOpenSlowdown);
+  if (!isLagging) return undefined;
+  const lastedMs = past.lastedMs(`lag/${key}`);
+  const consumer = topology.consumerOf(group);
+  if (consumer === undefined || isAfterFailure(consumer, context)) return undefined;
+  if (!isInOpenSlowdown && lastedMs < SLOW_LASTING_MS.lag) return undefined;
+  return { ...common, condition: 'lags', sinceUnixMs: timeOf(lastedMs, facts) };
 }
 
-/** The problem of a group closes only when the group is seen to move. */
+/** True if the problem of a consumer group must stay open, because the group has not yet been seen to make progress. */
 export function isGroupUnjudged(key: string, facts: Facts): boolean {
-  if (facts.groups === null || facts.nowUnixMs - facts.sinceUnixMs <= PROOF_MS) return true;
-  const group = worstByKey(facts).get(key);
+  const hasJustBegunToWatch = facts.nowUnixMs - facts.sinceUnixMs <= PROOF_MS;
+  if (facts.groups === null || hasJustBegunToWatch) return true;
+  const group = indexWorstGroups(facts).get(key);
+  // A group that is missing from the list may still exist on a Kafka that does not answer.
   if (group === undefined) return facts.kafkas.length > 0;
-  return !MOVING.includes(group.state) && (group.state !== 'flowing' || (group.lagSeconds ?? 0) * 1000 >= PROOF_MS);
+  if (group.state === 'flowing') return (group.lagSeconds ?? 0) * 1000 >= PROOF_MS;
+  return !MOVING_STATES.includes(group.state);
 }
 
-/** Consumers may be started on demand, so this takes the grace period. */
-export function ofUnconsumed({ facts, past, topology }: Context): UnconsumedSymptom[] {
-  let orphans: ReturnType<typeof orphansIn> | undefined;
+/**
+ * Finds services whose last consumer has left while messages are still sent to them. The sends must go on for the whole
+ * grace period, because consumers may be started on demand.
+ */
+export function findUnconsumedSymptoms({ facts, past, topology }: Context): UnconsumedSymptom[] {
+  let unconsumedSends: Map<string, Sends[]> | undefined;
   return topology.services.flatMap((service): UnconsumedSymptom | [] => {
     const { key } = service;
-    const member = lastConsumerOf(service, facts);
+    const member = findLastConsumer(service, facts);
     if (member === undefined) return [];
     const isOpen = past.open.has(key) && facts.nowUnixMs - member.changedAtUnixMs >= facts.graceMs;
-    const sends = destinationsOf(facts.reports?.of(member)).flatMap(
-      (url) => (orphans ??= orphansIn(facts)).get(url) ?? [],
-    );
-    const senders = [...new Set(sends.filter(({ n }) => isOpen || n > 0).map((one) => one.service))].sort();
-    if (senders.length === 0 || (past.lastedMs(`sends/${key}`) < facts.graceMs && !isOpen)) return [];
+    const sends = destinationsOf(facts.reports?.of(member)).flatMap((url) => {
+      unconsumedSends ??= indexUnconsumedSends(facts);
+      return unconsumedSends.get(url) ?? [];
+    });
+    const senders = [...new Set(sends.filter(({ n }) => isOpen || n > 0).map((sent) => sent.service))].sort();
+    if (senders.length === 0) return [];
+    const sentForMs = past.lastedMs(`sends/${key}`);
+    if (sentForMs < facts.graceMs && !isOpen) return [];
     return { kind: 'unconsumed', key, service, member, senders, isMaterial: true, sinceUnixMs: member.changedAtUnixMs };
   });
 }
 
-/** The sends to each destination that no member has subscribed to, apart from those that have left. */
-function orphansIn(facts: Facts): Map<string, { readonly service: string; readonly n: number }[]> {
-  const staying = facts.members.filter(({ status }) => status !== 'LEFT');
-  const sends = staying.flatMap((member) =>
+/** Maps each destination that no remaining member subscribes to onto the messages that are still sent there. */
+function indexUnconsumedSends(facts: Facts): Map<string, Sends[]> {
+  const remaining = facts.members.filter(({ status }) => status !== 'LEFT');
+  const sends = remaining.flatMap((member) =>
     (freshReportOf(member, facts)?.calls ?? [])
       .filter(({ to }) => isDestination(to))
       .map(({ to, n }) => ({ to, n, service: member.service })),
   );
-  const orphans = Map.groupBy(sends, ({ to }) => to);
-  for (const url of subscriptionsOf(staying, facts)) orphans.delete(url);
-  return orphans;
+  const sendsByUrl = Map.groupBy(sends, ({ to }) => to);
+  for (const url of listSubscriptions(remaining, facts)) sendsByUrl.delete(url);
+  return sendsByUrl;
 }
 
-function subscriptionsOf(members: readonly Watched[], { reports }: Facts): Set<string> {
-  const distinct = new Map(members.map((one) => reports?.of(one)).map((one) => [one?.subscriptions, one]));
-  return new Set([...distinct.values()].flatMap(destinationsOf));
+function listSubscriptions(members: readonly Watched[], facts: Facts): Set<string> {
+  const reports = members.map((member) => facts.reports?.of(member));
+  const distinctReports = new Map(reports.map((report) => [report?.subscriptions, report]));
+  return new Set([...distinctReports.values()].flatMap(destinationsOf));
 }
 
-/** The consumer that was the last of its kind. A newer version may have dropped its handlers on purpose. */
-function lastConsumerOf({ all }: Service, facts: Facts): Watched | undefined {
-  const left = all.filter((one) => one.status === 'LEFT' && facts.reports?.of(one)?.subscriptions);
-  if (left.length === 0) return undefined;
-  const staying = all.filter(({ status }) => status !== 'LEFT');
-  const kept = subscriptionsOf(staying, facts);
-  const last = left
+/**
+ * Returns the member that left last among those whose subscriptions no remaining member of the service has. Returns
+ * undefined if a different version has started since, because that version may have dropped the handlers on purpose.
+ */
+function findLastConsumer({ all: members }: Service, facts: Facts): Watched | undefined {
+  const departed = members.filter((member) => member.status === 'LEFT' && facts.reports?.of(member)?.subscriptions);
+  if (departed.length === 0) return undefined;
+  const remaining = members.filter(({ status }) => status !== 'LEFT');
+  const subscribed = listSubscriptions(remaining, facts);
+  const last = departed
     .sort((a, b) => b.changedAtUnixMs - a.changedAtUnixMs)
-    .find((one) => destinationsOf(facts.reports?.of(one)).every((url) => !kept.has(url)));
+    .find((member) => destinationsOf(facts.reports?.of(member)).every((url) => !subscribed.has(url)));
   if (last === undefined) return undefined;
-  const newer = all.filter((one) => one.incarnation > last.incarnation && isPeer(one, [last]));
-  return newer.some(({ tags }) => tags['version'] !== last.tags['version'] || isOtherRelease(tags, last.tags))
-    ? undefined
-    : last;
+  const newerPeers = members.filter((member) => member.incarnation > last.incarnation && isPeer(member, [last]));
+  const hasOtherVersion = ({ tags }: Watched): boolean =>
+    tags['version'] !== last.tags['version'] || isOtherRelease(tags, last.tags);
+  return newerPeers.some(hasOtherVersion) ? undefined : last;
 }

@@ -1,22 +1,25 @@
-/** The many hosts that a service takes from its data. Some of them always fail, so they count only together. */
-import { grownShareOf, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
+/**
+ * Finds services whose calls to external hosts fail. External hosts are the many hosts that a service takes from its
+ * data, such as the webhooks of customers. Some of those hosts always fail, so they are judged only together.
+ */
+import { grownShareOf, type Rise, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
 import { timeOf } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { CallsSymptom, ExternalSymptom } from './symptom.js';
 
-export function ofExternalHosts(all: readonly CallsSymptom[], { facts }: Context): ExternalSymptom[] {
-  const external = all.filter(({ target }) => target.isExternal);
-  return Array.from(
-    Map.groupBy(external, ({ service }) => service),
-    ([service, calls]): ExternalSymptom => {
-      const rise = facts.reports?.baselines.get(service.name)?.outcomes.hosts.rise;
-      const failing = calls.filter((one) => one.calls.some(({ failures }) => failures?.streak));
-      const isMaterial =
-        rise !== undefined &&
-        failing.length >= TOGETHER_MIN &&
-        rise.latestShare >= Math.max(grownShareOf(rise.usualShare), rise.usualShare + WORSE_SHARE.more);
-      const sinceUnixMs = timeOf(isMaterial ? rise.ms : 0, facts);
-      return { kind: 'external', key: service.key, service, calls, rise, isMaterial, sinceUnixMs };
-    },
-  );
+export function findExternalSymptoms(callSymptoms: readonly CallsSymptom[], { facts }: Context): ExternalSymptom[] {
+  const external = callSymptoms.filter(({ target }) => target.isExternal);
+  const callsByService = Map.groupBy(external, ({ service }) => service);
+  return Array.from(callsByService, ([service, calls]): ExternalSymptom => {
+    const rise = facts.reports?.baselines.get(service.name)?.outcomes.hosts.rise;
+    const failingHostCount = calls.filter(hasStreak).length;
+    const isMaterial = rise !== undefined && failingHostCount >= TOGETHER_MIN && hasShareJumped(rise);
+    const sinceUnixMs = timeOf(isMaterial ? rise.ms : 0, facts);
+    return { kind: 'external', key: service.key, service, calls, rise, isMaterial, sinceUnixMs };
+  });
 }
+
+const hasStreak = ({ calls }: CallsSymptom): boolean => calls.some(({ failures }) => failures?.streak);
+
+const hasShareJumped = ({ latestShare, usualShare }: Rise): boolean =>
+  latestShare >= Math.max(grownShareOf(usualShare), usualShare + WORSE_SHARE.more);

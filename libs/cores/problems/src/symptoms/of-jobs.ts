@@ -1,26 +1,34 @@
-/** Jobs and scripts under a lease whose runs keep failing. */
+/** Finds jobs and scripts under a lease whose runs keep failing. */
 import type { Facts, Script } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { JobSymptom } from './symptom.js';
 
-/** A new leader gets a report within this time: from the instances of every job, and from a weekly script's next run. */
+/**
+ * A new leader hears of every job and script within these times. A script reports only when it runs, perhaps weekly.
+ */
 const SEEN_WITHIN_MS = { job: 60_000, script: 8 * 86_400_000 };
 
-const byKey = ({ jobs = [], scripts = [] }: Facts): Map<string, Script> =>
+const indexJobsByKey = ({ jobs = [], scripts = [] }: Facts): Map<string, Script> =>
   new Map([
-    ...jobs.map((one) => [`job/${one.service}/${one.name}`, one] as const),
-    ...scripts.map((one) => [`script/${one.service}/${one.name}`, one] as const),
+    ...jobs.map((job) => [`job/${job.service}/${job.name}`, job] as const),
+    ...scripts.map((script) => [`script/${script.service}/${script.name}`, script] as const),
   ]);
 
-export const ofJobs = ({ facts }: Context): JobSymptom[] =>
-  [...byKey(facts)].flatMap(([key, job]): JobSymptom | [] =>
-    job.failure === null
-      ? []
-      : { kind: 'job', key, job: { ...job, failure: job.failure }, isMaterial: true, sinceUnixMs: facts.nowUnixMs },
-  );
+export function findJobSymptoms({ facts }: Context): JobSymptom[] {
+  return [...indexJobsByKey(facts)].flatMap(([key, job]): JobSymptom | [] => {
+    const { failure } = job;
+    if (failure === null) return [];
+    return { kind: 'job', key, job: { ...job, failure }, isMaterial: true, sinceUnixMs: facts.nowUnixMs };
+  });
+}
 
-/** Its problem closes when a run succeeds, or when nobody runs it any more. */
+/**
+ * True if the problem of a job must stay open for lack of evidence. The problem may close when a run succeeds, or when
+ * the leader has watched for long enough to know that nobody runs the job any more.
+ */
 export function isJobUnjudged(key: string, facts: Facts): boolean {
-  const hasSeenAll = facts.nowUnixMs - facts.sinceUnixMs >= SEEN_WITHIN_MS[key.startsWith('job/') ? 'job' : 'script'];
-  return !(byKey(facts).get(key)?.isWell ?? hasSeenAll);
+  const job = indexJobsByKey(facts).get(key);
+  if (job !== undefined) return !job.isWell;
+  const watchedMs = facts.nowUnixMs - facts.sinceUnixMs;
+  return watchedMs < SEEN_WITHIN_MS[key.startsWith('job/') ? 'job' : 'script'];
 }

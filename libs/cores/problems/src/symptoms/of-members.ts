@@ -1,98 +1,129 @@
-/** Members that are lost, unwell or too few, and processes that crash or are about to. */
+/** Finds members that are lost, unhealthy or too few, versions that fail, and processes that crash or near a limit. */
 import { roleOf } from '@muster/membership';
-import { isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
-import { latest, timeOf, type Watched } from '../input/facts.js';
+import { type Crashes, isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
+import { type Facts, latest, timeOf, type Watched } from '../input/facts.js';
 import { isBack, isScoredForFailures, lastWordsOf, lossOf } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
+import { rolloutsOf } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CrashSymptom, LimitSymptom, MemberSymptom, ShortageSymptom, VersionSymptom } from './symptom.js';
-import { rolloutsOf } from '../topology/rollouts.js';
 
-export function ofMembers(service: Service, context: Context): (MemberSymptom | LimitSymptom)[] {
+type Judgement = Pick<MemberSymptom, 'condition' | 'isMaterial' | 'isLeftOver'> & { readonly sinceUnixMs?: number };
+
+export function findMemberSymptoms(service: Service, context: Context): (MemberSymptom | LimitSymptom)[] {
   const { key, expected } = service;
   const { nowUnixMs, graceMs } = context.facts;
-  // Routing prefers the members that are well, so a low score matters only when none is.
-  const areAllWeak = expected.every((one) => roleOf(one) === 'weak' && nowUnixMs - one.changedAtUnixMs >= graceMs);
-  const all: (MemberSymptom | LimitSymptom)[] = [];
+  // A low health score is a symptom only if all members have one, because routing prefers the healthy members.
+  const areAllWeak = expected.every(
+    (member) => roleOf(member) === 'weak' && nowUnixMs - member.changedAtUnixMs >= graceMs,
+  );
+  const symptoms: (MemberSymptom | LimitSymptom)[] = [];
   for (const member of expected) {
-    const found = conditionOf(member, areAllWeak, key, context);
-    if (found) all.push({ kind: 'member', key, service, member, sinceUnixMs: member.changedAtUnixMs, ...found });
-    const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = context.facts.reports?.of(member) ?? {};
-    // Near its limit, a process may do little but collect garbage.
-    if (limit === undefined || (isStale && !context.past.open.has(key)) || nearForMs < NEAR_MS) continue;
-    const sinceUnixMs = timeOf(nearForMs, context.facts);
-    all.push({ kind: 'limit', key, service, member, limit, isMaterial: true, sinceUnixMs });
+    const judgement = judgeMember(member, key, context) ?? (areAllWeak ? judgeWeakMember(member) : undefined);
+    if (judgement)
+      symptoms.push({ kind: 'member', key, service, member, sinceUnixMs: member.changedAtUnixMs, ...judgement });
+    const limitSymptom = findLimitSymptom(member, service, context);
+    if (limitSymptom) symptoms.push(limitSymptom);
   }
-  return all;
+  return symptoms;
 }
 
-type Found = Pick<MemberSymptom, 'condition' | 'isMaterial' | 'isLeftOver'> & { readonly sinceUnixMs?: number };
-
-function conditionOf(member: Watched, areAllWeak: boolean, key: string, { facts, past }: Context): Found | undefined {
-  const { status, marks, changedAtUnixMs, failedAtUnixMs } = member;
-  // Failing requests and stuck consumers have symptoms of their own.
-  const mark = member.failing?.cause === 'stuck' ? undefined : member.failing;
-  const isLasting = mark !== undefined && facts.nowUnixMs - mark.sinceUnixMs >= facts.graceMs;
-  if (marks.includes('damped'))
-    return { condition: status === 'SUSPECT' && lossOf(member) === 'frozen' ? 'stalls' : 'damped', isMaterial: true };
-  if (status === 'DOWN') return { condition: 'down', isMaterial: true };
-  if (status === 'JOINING' && isLasting) return { condition: 'not-ready', isMaterial: true };
-  if (isBack(member)) {
-    const isQuick = changedAtUnixMs - (failedAtUnixMs ?? -Infinity) < QUICK_RETURN_MS;
-    const isMaterial = isQuick || past.open.has(key) || past.harmed.has(key);
-    return { condition: 'back', isMaterial, sinceUnixMs: failedAtUnixMs ?? changedAtUnixMs };
+/** Returns the most serious condition of a member, or undefined if nothing but its health score may be wrong. */
+function judgeMember(member: Watched, key: string, context: Context): Judgement | undefined {
+  const { facts, past } = context;
+  const { status, marks } = member;
+  if (marks.includes('damped')) {
+    const isFrozen = status === 'SUSPECT' && lossOf(member) === 'frozen';
+    return { condition: isFrozen ? 'stalls' : 'damped', isMaterial: true };
   }
+  if (status === 'DOWN') return { condition: 'down', isMaterial: true };
+  // The failure mark of a stuck consumer is ignored here, because the consumer group gets a symptom for that.
+  const mark = member.failing?.cause === 'stuck' ? undefined : member.failing;
+  const isMarkLasting = mark !== undefined && facts.nowUnixMs - mark.sinceUnixMs >= facts.graceMs;
+  if (status === 'JOINING' && isMarkLasting) return { condition: 'not-ready', isMaterial: true };
+  if (isBack(member)) return judgeReturnedMember(member, key, context);
+  // A failure mark for errors is ignored here, because the failing routes get symptoms of their own.
   if (mark !== undefined && mark.cause !== 'errors') {
-    // A member that starts may fail its checks at first, and slowness often passes.
-    const isMaterial = status !== 'JOINING' && (mark.cause !== 'slow' || isLasting);
+    // A mark is not material on a starting member or for brief slowness, because both usually pass by themselves.
+    const isMaterial = status !== 'JOINING' && (mark.cause !== 'slow' || isMarkLasting);
     if (isMaterial || status !== 'SUSPECT') return { condition: 'marked', isMaterial, sinceUnixMs: mark.sinceUnixMs };
   }
-  // A suspect opens no problem, but keeps one open.
-  if (status === 'SUSPECT') return { condition: 'suspect', isMaterial: past.open.has(key) };
-  return areAllWeak ? { condition: 'weak', isMaterial: true, isLeftOver: isScoredForFailures(member) } : undefined;
+  // A suspect member cannot open a problem, but does keep an open problem open.
+  return status === 'SUSPECT' ? { condition: 'suspect', isMaterial: past.open.has(key) } : undefined;
 }
 
-/** Each step of a rollout restarts the grace period. */
-export function ofShortage(service: Service, { facts, past }: Context): ShortageSymptom[] {
-  const { key, all, needed } = service;
-  if (needed === null) return [];
-  const changes = all.filter(({ status }) => ['JOINING', 'LEAVING', 'LEFT'].includes(status));
-  const sinceUnixMs = latest([facts.sinceUnixMs, ...changes.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
+function judgeReturnedMember({ changedAtUnixMs, failedAtUnixMs }: Watched, key: string, { past }: Context): Judgement {
+  const isQuickReturn = changedAtUnixMs - (failedAtUnixMs ?? -Infinity) < QUICK_RETURN_MS;
+  const isMaterial = isQuickReturn || past.open.has(key) || past.harmed.has(key);
+  return { condition: 'back', isMaterial, sinceUnixMs: failedAtUnixMs ?? changedAtUnixMs };
+}
+
+function judgeWeakMember(member: Watched): Judgement {
+  return { condition: 'weak', isMaterial: true, isLeftOver: isScoredForFailures(member) };
+}
+
+function findLimitSymptom(member: Watched, service: Service, { facts, past }: Context): LimitSymptom | undefined {
+  const { key } = service;
+  const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = facts.reports?.of(member) ?? {};
+  if (limit === undefined || nearForMs < NEAR_MS) return undefined;
+  // An outdated report still keeps a problem open, because a process near its limit may be too busy to send a new one.
+  if (isStale && !past.open.has(key)) return undefined;
+  return { kind: 'limit', key, service, member, limit, isMaterial: true, sinceUnixMs: timeOf(nearForMs, facts) };
+}
+
+/**
+ * Finds a service with fewer members than its minimum. The grace period restarts whenever a member joins or leaves, so
+ * that a rollout in progress opens no problem.
+ */
+export function findShortageSymptoms(service: Service, { facts, past }: Context): ShortageSymptom[] {
+  if (service.needed === null) return [];
+  const { key } = service;
+  const changing = service.all.filter(({ status }) => ['JOINING', 'LEAVING', 'LEFT'].includes(status));
+  const sinceUnixMs = latest([facts.sinceUnixMs, ...changing.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
   const isMaterial = past.open.has(key) || facts.nowUnixMs - sinceUnixMs >= facts.graceMs;
   return [{ kind: 'shortage', key, service, isMaterial, sinceUnixMs }];
 }
 
-export function ofVersion(service: Service, { facts }: Context): VersionSymptom[] {
+/** Returns a symptom for the newest rollout that fails more than the previous version and still has running members. */
+export function findVersionSymptoms(service: Service, { facts }: Context): VersionSymptom[] {
   for (const rollout of rolloutsOf(service.name, facts.reports)) {
     const { blame, agoMs } = rollout;
     if (blame === null) continue;
-    const members = service.expected.filter((one) => isOfRollout(one, rollout) && one.status !== 'DOWN');
+    const members = service.expected.filter((member) => isOfRollout(member, rollout) && member.status !== 'DOWN');
     const common = { key: service.key, service, isMaterial: true, sinceUnixMs: timeOf(agoMs, facts) };
     if (members.length > 0) return [{ kind: 'version', ...common, rollout: { ...rollout, blame }, members }];
   }
   return [];
 }
 
-/** The latest one last. Exit reports expire after some minutes, and then the last words of a DOWN member stand in. */
-export function ofCrashes({ facts, topology }: Context): CrashSymptom[] {
-  const { reports, members, nowUnixMs } = facts;
-  if (reports === undefined) return [];
-  const reported = new Set(reports.crashes.map(({ nodeId }) => nodeId));
-  const older = members
-    .filter((one) => one.status === 'DOWN' && !isExcused(one) && !reported.has(one.nodeId) && lastWordsOf(one) !== '')
+/** Returns one symptom for each node that has crashed, with the latest crash at the end of the list. */
+export function findCrashSymptoms({ facts, topology }: Context): CrashSymptom[] {
+  if (facts.reports === undefined) return [];
+  const reported = facts.reports.crashes;
+  return [...reconstructOlderCrashes(reported, facts), ...reported].map((crash) => {
+    const service = topology.service(crash.service);
+    const { lastAgoMs, gapMs, isAtStart, count, firstAgoMs } = crash;
+    const loopOverAfterMs = Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs);
+    const isOngoing = service.servingCount === 0 || lastAgoMs < loopOverAfterMs;
+    const isMaterial = isOngoing && (isAtStart || count >= LOOP_FROM);
+    return { kind: 'crash', key: service.key, service, crash, isMaterial, sinceUnixMs: timeOf(firstAgoMs, facts) };
+  });
+}
+
+/**
+ * Rebuilds the crashes of members that are still down from their last words, because exit reports expire after minutes.
+ */
+function reconstructOlderCrashes(reported: readonly Crashes[], { members, reports, nowUnixMs }: Facts): Crashes[] {
+  const reportedIds = new Set(reported.map(({ nodeId }) => nodeId));
+  return members
+    .filter((member) => member.status === 'DOWN' && !isExcused(member))
+    .filter((member) => !reportedIds.has(member.nodeId) && lastWordsOf(member) !== '')
     .map((member) => {
       const { nodeId, service, changedAtUnixMs } = member;
-      const times = { firstAgoMs: nowUnixMs - changedAtUnixMs, lastAgoMs: nowUnixMs - changedAtUnixMs, gapMs: 0 };
-      const targets = reports.of(member)?.calls.map(({ to }) => to) ?? [];
+      const agoMs = nowUnixMs - changedAtUnixMs;
+      const times = { firstAgoMs: agoMs, lastAgoMs: agoMs, gapMs: 0 };
+      const targets = reports?.of(member)?.calls.map(({ to }) => to) ?? [];
       const lastWords = lastWordsOf(member);
       return { nodeId, service, count: 1, isAtStart: false, version: undefined, lastWords, targets, ...times };
     });
-  return [...older, ...reports.crashes].map((crash) => {
-    const service = topology.service(crash.service);
-    const { lastAgoMs, gapMs, isAtStart, count, firstAgoMs } = crash;
-    const isLasting =
-      service.servingCount === 0 || lastAgoMs < Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs);
-    const isMaterial = isLasting && (isAtStart || count >= LOOP_FROM);
-    return { kind: 'crash', key: service.key, service, crash, isMaterial, sinceUnixMs: timeOf(firstAgoMs, facts) };
-  });
 }

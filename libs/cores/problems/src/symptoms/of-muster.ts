@@ -1,27 +1,38 @@
-/** What makes Muster itself see less: no bus, a Kafka whose groups cannot be watched, or overload. */
+/** Finds trouble that limits what Muster itself can see: a lost bus, a watched Kafka that is away, or a backlog. */
 import { BUS_AWAY_MS } from '@muster/reports';
 import { BUS_KEY, timeOf } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { OwnSymptom } from './symptom.js';
 
-export function ofMuster({ facts, past }: Context): OwnSymptom[] {
-  const { bus, kafkas, backlog, nowUnixMs, graceMs } = facts;
-  const after = (waitMs: number, key: string, sinceUnixMs: number) => ({
+export const findMusterSymptoms = (context: Context): OwnSymptom[] => [
+  ...findOutages(context),
+  ...findBacklog(context),
+];
+
+function findOutages({ facts, past }: Context): OwnSymptom[] {
+  const { bus, kafkas, nowUnixMs, graceMs } = facts;
+  const judgeOutage = (key: string, sinceUnixMs: number, toleratedMs: number) => ({
     key,
     sinceUnixMs,
-    isMaterial: past.open.has(key) || nowUnixMs - sinceUnixMs >= waitMs,
+    isMaterial: past.open.has(key) || nowUnixMs - sinceUnixMs >= toleratedMs,
   });
-  // The bus is usually one of the watched Kafkas, so these are not listed beside it.
-  const outages: OwnSymptom[] =
-    bus === null
-      ? kafkas.map((outage) => ({
-          kind: 'kafka',
-          outage,
-          ...after(graceMs, `kafka/${outage.name}`, outage.sinceUnixMs),
-        }))
-      : [{ kind: 'bus', outage: bus, ...after(bus.wasUp ? BUS_AWAY_MS : graceMs, BUS_KEY, bus.sinceUnixMs) }];
-  // Reading resumes some time after the return of the bus.
-  if (!backlog || (backlog.cause === 'bus' && (bus !== null || past.open.has(BUS_KEY)))) return outages;
+  // While the bus is away, the watched Kafkas get no symptoms, because the bus is usually one of those Kafkas.
+  if (bus !== null)
+    return [{ kind: 'bus', outage: bus, ...judgeOutage(BUS_KEY, bus.sinceUnixMs, bus.wasUp ? BUS_AWAY_MS : graceMs) }];
+  return kafkas.map((outage) => ({
+    kind: 'kafka',
+    outage,
+    ...judgeOutage(`kafka/${outage.name}`, outage.sinceUnixMs, graceMs),
+  }));
+}
+
+function findBacklog({ facts, past }: Context): OwnSymptom[] {
+  const { bus, backlog } = facts;
+  if (!backlog) return [];
+  // Late delivery is no separate symptom while the bus has a problem, because reading resumes some time after an
+  // outage.
+  const hasBusProblem = bus !== null || past.open.has(BUS_KEY);
+  if (backlog.cause === 'bus' && hasBusProblem) return [];
   const sinceUnixMs = timeOf(backlog.forMs, facts);
-  return [...outages, { kind: 'backlog', key: 'cluster/behind', backlog, isMaterial: true, sinceUnixMs }];
+  return [{ kind: 'backlog', key: 'cluster/behind', backlog, isMaterial: true, sinceUnixMs }];
 }

@@ -1,4 +1,7 @@
-/** What only the usual outcomes show: a small lasting rise of failures, successes that vanish, and traffic that does. */
+/**
+ * Finds the symptoms that show only in comparison with a service's usual outcomes: a small but lasting rise of
+ * failures, successes that turn into refusals, and traffic that stops.
+ */
 import {
   ALL_ROUTES,
   CLEAR_SHARE,
@@ -11,92 +14,123 @@ import {
   type Rise,
   sumOf,
 } from '@muster/reports';
-import { freshReportOf, timeOf } from '../input/facts.js';
+import { freshReportOf, timeOf, type Watched } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { ofVersion } from './of-members.js';
+import { findVersionSymptoms } from './of-members.js';
 import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type RiseSymptom } from './symptom.js';
 
-/** A few routes show the cause. */
+/**
+ * At most this many routes of a service get a symptom of one kind, because a few routes are enough to find the cause.
+ */
 const ROUTES_MAX = 8;
 
-export function ofRises(service: Service, context: Context): RiseSymptom[] {
+export function findRiseSymptoms(service: Service, context: Context): RiseSymptom[] {
   const { facts, past } = context;
   const baselines = facts.reports?.baselines.get(service.name);
   if (baselines === undefined || service.servingCount === 0) return [];
   const { key } = service;
-  const ofAll = baselines.outcomes.all.failures.rise;
-  const blamedRoutes = ofVersion(service, context).map(({ rollout }) => rollout.blame.route);
+  const serviceOutcomes = baselines.outcomes.all;
+  const serviceRise = serviceOutcomes.failures.rise;
+  const blamedRoutes = findVersionSymptoms(service, context).map(({ rollout }) => rollout.blame.route);
   const isBlamed = (route: string): boolean => blamedRoutes.some((blamed) => blamed === route || blamed === ALL_ROUTES);
-  // Requests that are spread over many routes are too few on each.
-  const riseOf = (name: string, { failures }: Outcomes): Rise | undefined => {
-    const { rise, recent, usualShare } = failures;
+
+  const findRise = (route: string, outcomes: Outcomes): Rise | undefined => {
+    const { rise } = outcomes.failures;
     if (rise?.isLasting) return rise;
-    // A route that was reported for its last seconds stays so while its failures go on, also between two of them.
-    const isFollowed = isRequest(name) && (past.isReported(key, name) || isBlamed(name));
-    const isOwnError = !failures.latestError?.via && !failures.leading?.via;
-    // All requests together show the end of the failures sooner than a quiet route does.
-    const isOver = isInTotals(name) && baselines.outcomes.all.failures.isCalm;
-    const ongoing = isFollowed && isOwnError && !isOver ? failures.ongoing : undefined;
-    if (ongoing !== undefined || ofAll === undefined || !isInTotals(name)) return ongoing ?? rise;
-    const isPart =
-      failures.isFailingWithin(ofAll.ms) &&
-      recent.failed >= FAILURES_MIN &&
-      failedShareOf(recent) >= usualShare + failedShareOf(ofAll) / 2;
-    return isPart ? { ...ofAll, ...recent, usualShare } : rise;
+    const isFollowed = isRequest(route) && (past.isReported(key, route) || isBlamed(route));
+    const ongoing = isFollowed ? findOngoingFailures(route, outcomes, serviceOutcomes) : undefined;
+    return ongoing ?? findPartOfServiceRise(route, outcomes, serviceRise) ?? rise;
   };
-  const hasCandidates = ofAll !== undefined || past.open.has(key) || blamedRoutes.length > 0;
-  return (hasCandidates ? [...baselines.series.values()] : baselines.outcomes.unusual)
+  const mustCheckAllRoutes = serviceRise !== undefined || past.open.has(key) || blamedRoutes.length > 0;
+  const candidates = mustCheckAllRoutes ? [...baselines.series.values()] : baselines.outcomes.unusual;
+  return candidates
     .flatMap(({ name: route, outcomes }): RiseSymptom | [] => {
-      const rise = isTarget(route) ? undefined : riseOf(route, outcomes);
+      const rise = isTarget(route) ? undefined : findRise(route, outcomes);
       const failures = outcomes.failures.leading;
-      // Where most fails, the last seconds show it, and they show its end sooner.
-      if (rise === undefined || failures === undefined || failedShareOf(rise) > 1 / 2) return [];
-      const sinceUnixMs = timeOf(Math.min(rise.ms, ofAll?.ms ?? Infinity), facts);
+      if (rise === undefined || failures === undefined) return [];
+      // A route on which most requests fail is left to the figures of the last seconds, which show its recovery sooner.
+      if (failedShareOf(rise) > 1 / 2) return [];
+      const sinceUnixMs = timeOf(Math.min(rise.ms, serviceRise?.ms ?? Infinity), facts);
       return { kind: 'rise', key, service, route, rise, failures, isMaterial: rise.isLasting, sinceUnixMs };
     })
     .sort((a, b) => b.rise.failed - a.rise.failed)
     .slice(0, ROUTES_MAX);
 }
 
-export function ofRejections(service: Service, { facts }: Context): RejectedSymptom[] {
-  const ofService = facts.reports?.baselines.get(service.name)?.outcomes;
-  if (ofService === undefined || service.servingCount === 0) return [];
-  return [{ name: ANY_ROUTE, outcomes: ofService.all }, ...ofService.unusual]
+/**
+ * Returns the continuing failures of a route that has already been reported as failing. These failures keep the problem
+ * open during the pauses between single errors. Only the route's own errors count, and not the errors of its calls.
+ */
+function findOngoingFailures(route: string, { failures }: Outcomes, serviceOutcomes: Outcomes): Rise | undefined {
+  const isOwnError = !failures.latestError?.via && !failures.leading?.via;
+  // The failures are over once the whole service is calm, because all requests show that sooner than one quiet route.
+  const isOver = isInTotals(route) && serviceOutcomes.failures.isCalm;
+  return isOwnError && !isOver ? failures.ongoing : undefined;
+}
+
+/**
+ * Returns a rise for a route that clearly contributes to a rise of failures in the whole service. When requests are
+ * spread over many routes, no single route has enough requests to show a rise by itself.
+ */
+function findPartOfServiceRise(route: string, { failures }: Outcomes, serviceRise: Rise | undefined): Rise | undefined {
+  if (serviceRise === undefined || !isInTotals(route)) return undefined;
+  const { recent, usualShare } = failures;
+  const isContributing =
+    failures.isFailingWithin(serviceRise.ms) &&
+    recent.failed >= FAILURES_MIN &&
+    failedShareOf(recent) >= usualShare + failedShareOf(serviceRise) / 2;
+  return isContributing ? { ...serviceRise, ...recent, usualShare } : undefined;
+}
+
+export function findRejectionSymptoms(service: Service, { facts }: Context): RejectedSymptom[] {
+  const serviceOutcomes = facts.reports?.baselines.get(service.name)?.outcomes;
+  if (serviceOutcomes === undefined || service.servingCount === 0) return [];
+  return [{ name: ANY_ROUTE, outcomes: serviceOutcomes.all }, ...serviceOutcomes.unusual]
     .flatMap(({ name: route, outcomes }): RejectedSymptom | [] => {
       const rejection = outcomes.answers?.rejection;
-      const status = rejection && ofService.statusOf(outcomes, rejection);
+      const status = rejection && serviceOutcomes.statusOf(outcomes, rejection);
       if (rejection === undefined || status === undefined) return [];
-      const [isMaterial, sinceUnixMs] = [rejection.isLasting, timeOf(rejection.sinceMs, facts)];
+      const isMaterial = rejection.isLasting;
+      const sinceUnixMs = timeOf(rejection.sinceMs, facts);
       return { kind: 'rejected', key: service.key, service, route, status, rejection, isMaterial, sinceUnixMs };
     })
-    .sort((a, b) => b.rejection.expected / b.rejection.sinceMs - a.rejection.expected / a.rejection.sinceMs)
+    .sort((a, b) => computeExpectedRate(b) - computeExpectedRate(a))
     .slice(0, ROUTES_MAX);
 }
 
-/** Material only at an entry. The members that call another service would notice if they could not reach it. */
-export function ofAbsence(service: Service, context: Context): AbsentSymptom[] {
+const computeExpectedRate = ({ rejection }: RejectedSymptom): number => rejection.expected / rejection.sinceMs;
+
+/**
+ * Finds a service whose traffic has stopped. The symptom is material only for a service that is called from outside the
+ * cluster, because members that call an internal service would report their failing calls themselves.
+ */
+export function findAbsenceSymptoms(service: Service, context: Context): AbsentSymptom[] {
   const { facts, topology } = context;
   const baselines = facts.reports?.baselines.get(service.name);
   const absence = baselines?.outcomes.traffic.absence;
   if (baselines === undefined || absence === undefined || service.servingCount === 0) return [];
-  // A request counts when it ends.
-  if (service.expected.some((one) => freshReportOf(one, facts)?.waiting.some(({ route }) => isRequest(route))))
-    return [];
-  const own = fromOutsideOf(service, context);
-  const isEntry = own > usualCountOf(baselines.outcomes.all) / 2;
-  const share = isEntry ? own / sumOf(topology.services, (one) => fromOutsideOf(one, context)) : 0;
-  const [isMaterial, sinceUnixMs] = [
-    isEntry && absence.isLasting && (absence.isDayKnown || share >= CLEAR_SHARE),
-    timeOf(absence.sinceMs, facts),
-  ];
+  // Traffic has not stopped while requests hang. The figures only look empty, because a request is counted when it
+  // ends.
+  const hasHangingRequest = (member: Watched): boolean =>
+    freshReportOf(member, facts)?.waiting.some(({ route }) => isRequest(route)) === true;
+  if (service.expected.some(hasHangingRequest)) return [];
+
+  const outsideCount = countOutsideRequests(service, context);
+  const isEntry = outsideCount > countUsualRequests(baselines.outcomes.all) / 2;
+  const share = isEntry ? outsideCount / sumOf(topology.services, (other) => countOutsideRequests(other, context)) : 0;
+  // A small entry counts only once its daily pattern is known, because its traffic may stop every evening.
+  const isUnexpected = absence.isDayKnown || share >= CLEAR_SHARE;
+  const isMaterial = isEntry && absence.isLasting && isUnexpected;
+  const sinceUnixMs = timeOf(absence.sinceMs, facts);
   return [{ kind: 'absent', key: service.key, service, absence, isEntry, share, isMaterial, sinceUnixMs }];
 }
 
-const usualCountOf = ({ failures }: Outcomes): number => failures.state.usual.count;
+const countUsualRequests = ({ failures }: Outcomes): number => failures.state.usual.count;
 
-/** About a day's requests, without those of members. */
-function fromOutsideOf(service: Service, { facts, topology }: Context): number {
+/** Estimates how many requests the service receives from outside the cluster in about one day. */
+function countOutsideRequests(service: Service, { facts, topology }: Context): number {
   const series = [...(facts.reports?.baselines.get(service.name)?.series.values() ?? [])];
-  const requests = sumOf(series, ({ name, outcomes }) => (isRequest(name) ? usualCountOf(outcomes) : 0));
-  return Math.max(0, requests - sumOf([...topology.usualCallersOf(service).values()], (count) => count));
+  const requestCount = sumOf(series, ({ name, outcomes }) => (isRequest(name) ? countUsualRequests(outcomes) : 0));
+  const fromMembersCount = sumOf([...topology.usualCallersOf(service).values()], (count) => count);
+  return Math.max(0, requestCount - fromMembersCount);
 }

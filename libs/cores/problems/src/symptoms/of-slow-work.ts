@@ -1,49 +1,63 @@
-/** Routes, handlers and jobs that take much longer than their baselines say. */
+/**
+ * Finds routes, handlers and jobs that take much longer than their baselines, unless a recent failure explains that.
+ */
 import { LEVELS, RECOVERY_MS, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
 import { type Facts, timeOf } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { SlowSymptom } from './symptom.js';
 
-/** Explaining costs time, and a few routes show the cause. */
+/** At most this many slow routes of a service get a symptom, because each costs CPU time and a few show the cause. */
 const ROUTES_MAX = 8;
 
 export const slowWorkOf = ({ name }: Service, { reports }: Facts): readonly SlowWork[] =>
   reports?.baselines.get(name)?.slow ?? [];
 
-const agoMsOf = (atMs: number, { reports }: Facts): number => (reports?.nowMs ?? atMs) - atMs;
+/** True if at least half of the route's requests are slow, and not only its slowest few. */
+export const isMedianSlow = ({ level }: SlowWork): boolean => level === LEVELS[0];
 
-export function ofSlowWork(service: Service, context: Context): SlowSymptom[] {
-  const all = slowWorkOf(service, context.facts);
-  if (all.length === 0 || isAfterFailure(service, context)) return [];
+const computeAgeMs = (atMs: number, { reports }: Facts): number => (reports?.nowMs ?? atMs) - atMs;
+
+export function findSlowSymptoms(service: Service, context: Context): SlowSymptom[] {
+  const slowWork = slowWorkOf(service, context.facts);
+  if (slowWork.length === 0 || isAfterFailure(service, context)) return [];
   const isExternal = context.facts.reports?.baselines.get(service.name)?.isExternal;
-  return (
-    all
-      // Some external hosts are always slow.
-      .filter(({ level, usual }) => level === LEVELS[0] || !usual.uses?.some(({ to }) => isExternal?.(to)))
-      .toSorted((a, b) => b.now.ms - a.now.ms)
-      .slice(0, ROUTES_MAX)
-      .map((work) => ({ ...slowSince(service, work.sinceMs, context), work, isMaterial: true }))
-  );
+  // A route that calls external hosts counts only if its median is slow, because some external hosts are always slow.
+  const isRelevant = (work: SlowWork): boolean =>
+    isMedianSlow(work) || !work.usual.uses?.some(({ to }) => isExternal?.(to));
+  return slowWork
+    .filter(isRelevant)
+    .toSorted((a, b) => b.now.ms - a.now.ms)
+    .slice(0, ROUTES_MAX)
+    .map((work) => ({ ...buildSlowSymptom(service, work.sinceMs, context), work, isMaterial: true }));
 }
 
-/** For all work of the service. A slowdown that follows a failure is dated from the recovery. */
-export function slowSince(service: Service, sinceMs: number, { facts, past }: Context): SlowSymptom {
+/**
+ * Builds a symptom for all work of a service. A slowdown that follows a failure is dated from the end of the recovery.
+ */
+export function buildSlowSymptom(service: Service, sinceMs: number, { facts, past }: Context): SlowSymptom {
   const recoveredUnixMs = (past.heldUp.get(service.key)?.atUnixMs ?? -Infinity) + RECOVERY_MS;
-  const beganUnixMs = timeOf(agoMsOf(sinceMs, facts), facts);
+  const beganUnixMs = timeOf(computeAgeMs(sinceMs, facts), facts);
   const sinceUnixMs = recoveredUnixMs <= facts.nowUnixMs ? Math.max(beganUnixMs, recoveredUnixMs) : beganUnixMs;
   return { kind: 'slow', key: service.key, service, sinceMs, sinceUnixMs, isMaterial: false };
 }
 
-/** Whether the figures of its work are those of a failure. Its slow samples outlast it, and must open no slowdown. */
+/**
+ * True if the service's slow figures come from a recent failure that kept its work waiting. The slow samples remain for
+ * a while after the failure, and must not open a separate problem about a slowdown.
+ */
 export function isAfterFailure(service: Service, { facts, past }: Context): boolean {
-  const { atUnixMs, by } = past.heldUp.get(service.key) ?? {};
-  if (atUnixMs === undefined || (past.slow.has(service.key) && !past.open.has(by ?? ''))) return false;
-  const slow = slowWorkOf(service, facts);
-  const lastSlowAgoMs = slow.length === 0 ? 0 : Math.min(...slow.map(({ lastMs }) => agoMsOf(lastMs, facts)));
-  // Work is reported some seconds after its end.
-  const reportedAgoMs = past.agoMs(atUnixMs) - SLOW_INTERVALS.ms;
-  return (
-    past.agoMs(atUnixMs) - lastSlowAgoMs < 2 * RECOVERY_MS ||
-    (reportedAgoMs < SLOW_WINDOW.ms && slow.some(({ sinceMs }) => agoMsOf(sinceMs, facts) > reportedAgoMs))
-  );
+  const heldUp = past.heldUp.get(service.key);
+  if (heldUp === undefined) return false;
+  const hasSlowdownOutlastedFailure = past.slow.has(service.key) && !past.open.has(heldUp.by);
+  if (hasSlowdownOutlastedFailure) return false;
+
+  const slowWork = slowWorkOf(service, facts);
+  const failureAgoMs = past.agoMs(heldUp.atUnixMs);
+  const lastSlowAgoMs =
+    slowWork.length === 0 ? 0 : Math.min(...slowWork.map(({ lastMs }) => computeAgeMs(lastMs, facts)));
+  const wasLastSlowNearFailure = failureAgoMs - lastSlowAgoMs < 2 * RECOVERY_MS;
+  // The end of the failure is moved one interval later, because work is reported some seconds after the work ends.
+  const reportedAgoMs = failureAgoMs - SLOW_INTERVALS.ms;
+  const beganBeforeFailureEnded = slowWork.some(({ sinceMs }) => computeAgeMs(sinceMs, facts) > reportedAgoMs);
+  return wasLastSlowNearFailure || (reportedAgoMs < SLOW_WINDOW.ms && beganBeforeFailureEnded);
 }

@@ -1,4 +1,8 @@
-/** Requests, messages and jobs that fail or hang. Each route is judged by itself, over all members of its service. */
+/**
+ * Finds requests, messages and jobs that fail or hang. Each route is judged separately, over all members of its
+ * service. Every member that reports failures of the route gets a symptom. The symptom is material if the failures are
+ * enough to open a problem, or to keep an open problem open.
+ */
 import type { RouteReport } from '@muster/contracts';
 import {
   classOf,
@@ -26,194 +30,261 @@ import {
 import { isBug } from '../input/errors.js';
 import { type Facts, freshReportOf, groupKey, timeOf, type Watched } from '../input/facts.js';
 import { isAnswering, isPeer } from '../topology/members.js';
+import { sharedRolloutOf } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, type HandlerSymptom, type WorkSymptom } from './symptom.js';
-import { comparedWithUsual } from './usual-failures.js';
-import { sharedRolloutOf } from '../topology/rollouts.js';
+import { compareWithUsual } from './usual-failures.js';
 
-type Reported = Pick<RouteReport, 'route' | 'n' | 'failures' | 'isStuck'> & { readonly member: Watched };
+/** The figures that one member reports about one failing route. */
+type MemberRoute = Pick<RouteReport, 'route' | 'n' | 'failures' | 'isStuck'> & { readonly member: Watched };
 
-export const failedOf = (all: readonly Pick<Reported, 'failures'>[]): number =>
-  sumOf(all, ({ failures }) => failureCountOf(failures));
-export const countOf = ({ n, failures }: Pick<Reported, 'n' | 'failures'>): number => Math.max(n, failures.streak);
-const shareOf = (one: Reported): number => failedOf([one]) / Math.max(1, countOf(one));
-const highestShareOf = (all: readonly Reported[]): number => all.reduce((most, one) => Math.max(most, shareOf(one)), 0);
-/** The last seconds come first, because the streak of a chronic route grows for days. */
-const mostFailedFirst = ({ failures: a }: Reported, { failures: b }: Reported): number =>
-  b.failed - a.failed || b.streak - a.streak;
-const isMarked = ({ failing, status }: Watched): boolean => failing?.cause === 'errors' && status !== 'JOINING';
-
-/** The members' requests of about the last 10 s, or of a shorter time. */
-export function requestsOf(members: readonly Watched[], facts: Facts, withinMs = Infinity): Tally {
-  const all = members.map((member) => freshReportOf(member, facts)?.requestsWithin(withinMs));
-  return { count: sumOf(all, (one) => one?.count), failed: sumOf(all, (one) => one?.failed) };
+interface RouteJudgement {
+  /** The estimated number of requests to the route on all members. */
+  readonly total: number;
+  readonly isUsual: boolean;
+  readonly isOnTop: boolean;
+  /** The reports whose failures are enough to open a new problem. */
+  readonly established: ReadonlySet<MemberRoute>;
+  /** The reports whose failures are enough to open a new problem, or to keep the service's open problem open. */
+  readonly failing: ReadonlySet<MemberRoute>;
 }
 
-export function ofWork(service: Service, context: Context): WorkSymptom[] {
-  const { facts, past } = context;
-  const { key, expected } = service;
-  const serving = expected.filter(isAnswering);
-  const byMember = serving.map((member) => routesOf(member, facts).map((route): Reported => ({ ...route, member })));
-  if (byMember.every(({ length }) => length === 0)) return [];
-  // A record that always fails is a symptom of its group.
-  const isStuck = isInStuckGroup(service, context);
-  const isOwn = ({ route }: Reported): boolean => !isStuck || (route !== ANY_ROUTE && !isAwaitedHandler(route));
-  // Callers avoid a member that is marked for its errors, so it has few figures. Its worst route counts anyway.
-  const marked = new Set(
-    byMember.flatMap((own) => own.filter((one) => isMarked(one.member) && isOwn(one)).sort(mostFailedFirst)[0] ?? []),
+const NO_FAILURES = { failed: 0, streak: 0, streakMs: 0 };
+
+export const failedOf = (reports: readonly Pick<MemberRoute, 'failures'>[]): number =>
+  sumOf(reports, ({ failures }) => failureCountOf(failures));
+
+/** Returns the number of requests that a report covers. A streak of failures may be longer than the report's window. */
+export const countOf = ({ n, failures }: Pick<MemberRoute, 'n' | 'failures'>): number => Math.max(n, failures.streak);
+
+const computeFailedShare = (report: MemberRoute): number => failedOf([report]) / Math.max(1, countOf(report));
+
+const findHighestShare = (reports: readonly MemberRoute[]): number =>
+  reports.reduce((highest, report) => Math.max(highest, computeFailedShare(report)), 0);
+
+/**
+ * Sorts routes by their recent failures. The streak only breaks ties, because a long-broken route has a huge streak.
+ */
+const compareByFailures = ({ failures: a }: MemberRoute, { failures: b }: MemberRoute): number =>
+  b.failed - a.failed || b.streak - a.streak;
+
+const isMarkedForErrors = ({ failing, status }: Watched): boolean =>
+  failing?.cause === 'errors' && status !== 'JOINING';
+
+/** Counts the requests and the failed requests of the members in about the last 10 s, or in a shorter given time. */
+export function requestsOf(members: readonly Watched[], facts: Facts, withinMs = Infinity): Tally {
+  const tallies = members.map((member) => freshReportOf(member, facts)?.requestsWithin(withinMs));
+  return { count: sumOf(tallies, (tally) => tally?.count), failed: sumOf(tallies, (tally) => tally?.failed) };
+}
+
+export function findWorkSymptoms(service: Service, context: Context): WorkSymptom[] {
+  const { facts } = context;
+  const answering = service.expected.filter(isAnswering);
+  const reportsByMember = answering.map((member) =>
+    listFailingRoutes(member, facts).map((route): MemberRoute => ({ ...route, member })),
   );
-  return [...Map.groupBy(byMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
-    const elsewhere = idleAndWell(reports, serving, facts);
-    const total = sumOf(reports, countOf) * (1 + sumOf(elsewhere, (times) => times) / reports.length);
-    const reported = sumOf(reports, ({ n }) => n);
-    const figures = [...reports, ...elsewhere.map((times) => ({ n: Math.floor((times * reported) / reports.length) }))];
-    const { isUsual, isOnTop } = comparedWithUsual(service, reports, figures, context);
-    const failing = (isOpen: boolean): Reported[] =>
-      route === ANY_ROUTE || isUsual ? [] : failingOf(reports, figures, isOpen);
-    const some = failing(true);
-    // Too few for one window may be many over several.
-    const isLasting =
-      failedOf(some) >= MANY_FAILURES.from.share * total && past.lastedMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
-    const established = new Set(isLasting ? some : failing(false));
-    const continuing = !isUsual && past.isReported(key, route) ? findContinuing(reports) : [];
-    const judged = new Set([...established, ...(past.open.has(key) ? some : []), ...continuing]);
-    const material = new Set(
-      withSameVersion(
-        reports.filter((one) => judged.has(one) || (marked.has(one) && (!isUsual || one.member.failing?.isTotal))),
-        reports,
-        service,
-        context,
-      ),
-    );
-    return Array.from(new Set([...reports, ...material]), (one): WorkSymptom => {
-      const markedUnixMs = marked.has(one) ? one.member.failing?.sinceUnixMs : undefined;
-      const { count, failed } = requestsOf([one.member], facts);
+  if (reportsByMember.every(({ length }) => length === 0)) return [];
+
+  // While a consumer group is stuck, the failures of its handler count against the group, and not against the service.
+  const isGroupStuck = isInStuckGroup(service, context);
+  const countsForService = ({ route }: MemberRoute): boolean =>
+    !isGroupStuck || (route !== ANY_ROUTE && !isAwaitedHandler(route));
+  // The worst route of a member that is marked for errors counts even with few failures, because callers avoid that
+  // member.
+  const findMarkedRoute = (reports: readonly MemberRoute[]): MemberRoute | undefined =>
+    reports.filter((report) => isMarkedForErrors(report.member) && countsForService(report)).sort(compareByFailures)[0];
+  const marked = new Set(reportsByMember.flatMap((reports) => findMarkedRoute(reports) ?? []));
+
+  return [...Map.groupBy(reportsByMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
+    const { total, isUsual, isOnTop, established, failing } = judgeRoute(route, reports, answering, service, context);
+    const countsByMark = (report: MemberRoute): boolean =>
+      marked.has(report) && (!isUsual || report.member.failing?.isTotal === true);
+    const noticed = reports.filter((report) => failing.has(report) || countsByMark(report));
+    const material = new Set(addSameVersion(noticed, reports, service, context));
+    return Array.from(new Set([...reports, ...material]), (report): WorkSymptom => {
+      const markedUnixMs = marked.has(report) ? report.member.failing?.sinceUnixMs : undefined;
       return {
         kind: 'work',
-        key,
+        key: service.key,
         service,
-        ...one,
+        ...report,
         total,
-        isStuck: one.isStuck === true,
-        isMaterial: material.has(one) && isOwn(one),
+        isStuck: report.isStuck === true,
+        isMaterial: material.has(report) && countsForService(report),
         isOnTop,
-        isMarked: marked.has(one),
-        isEstablished: established.has(one),
-        isLeftOver:
-          !judged.has(one) && Math.min(failed, one.failures.failed) < Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
-        sinceUnixMs: Math.min(timeOf(sinceMsOf([one]), facts), markedUnixMs ?? Infinity),
+        isMarked: marked.has(report),
+        isEstablished: established.has(report),
+        isLeftOver: !failing.has(report) && hasFewRecentFailures(report, facts),
+        sinceUnixMs: Math.min(timeOf(sinceMsOf([report]), facts), markedUnixMs ?? Infinity),
       };
     });
   });
 }
 
-/** Callers give up sooner than a member calls its own handler hung. */
-export function ofHandlers(service: Service, { facts }: Context): HandlerSymptom[] {
-  const all: HandlerSymptom[] = [];
-  for (const member of service.expected) {
-    const { waiting = [], calls = [] } = freshReportOf(member, facts) ?? {};
-    const { route } =
-      waiting.find(
-        (one) =>
-          isAwaitedHandler(one.route) && (one.via === undefined ? !calls.some(({ slow }) => slow) : one.via === ''),
-      ) ?? {};
-    if (route !== undefined)
-      all.push({
-        kind: 'handler',
-        key: service.key,
-        service,
-        member,
-        route,
-        isMaterial: false,
-        sinceUnixMs: facts.nowUnixMs,
-      });
-  }
-  return all;
+/** Decides on which members a route fails, by comparing its failures with its requests on all answering members. */
+function judgeRoute(
+  route: string,
+  reports: readonly MemberRoute[],
+  answering: readonly Watched[],
+  service: Service,
+  context: Context,
+): RouteJudgement {
+  const { facts, past } = context;
+  const { key } = service;
+  const peerLoads = estimatePeerLoads(reports, answering, facts);
+  const total = sumOf(reports, countOf) * (1 + sumOf(peerLoads, (load) => load) / reports.length);
+  const reportedCount = sumOf(reports, ({ n }) => n);
+  const peerFigures = peerLoads.map((load) => ({ n: Math.floor((load * reportedCount) / reports.length) }));
+  const figures = [...reports, ...peerFigures];
+  const { isUsual, isOnTop } = compareWithUsual(service, reports, figures, context);
+
+  const findFailing = (isOpen: boolean): MemberRoute[] =>
+    route === ANY_ROUTE || isUsual ? [] : findFailingReports(reports, figures, isOpen);
+  const enoughToStayOpen = findFailing(true);
+  // Failures that are too few to open a problem at once still open a problem if their share stays high for long enough.
+  const hasHighShare = failedOf(enoughToStayOpen) >= MANY_FAILURES.from.share * total;
+  const isLasting = hasHighShare && past.lastedMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
+  const established = new Set(isLasting ? enoughToStayOpen : findFailing(false));
+  const continuing = !isUsual && past.isReported(key, route) ? findContinuing(reports) : [];
+  const failing = new Set([...established, ...(past.open.has(key) ? enoughToStayOpen : []), ...continuing]);
+  return { total, isUsual, isOnTop, established, failing };
 }
 
-function routesOf(member: Watched, facts: Facts): readonly RouteReport[] {
+function hasFewRecentFailures({ member, failures }: MemberRoute, facts: Facts): boolean {
+  const { count, failed } = requestsOf([member], facts);
+  return Math.min(failed, failures.failed) < Math.max(FAILURES_MIN, ORDINARY_SHARE * count);
+}
+
+/**
+ * Finds message handlers that have been running for long without waiting for a call. These symptoms can explain the
+ * timeouts of senders, which give up before the member itself reports the handler as hung.
+ */
+export function findHandlerSymptoms(service: Service, { facts }: Context): HandlerSymptom[] {
+  const { key, expected } = service;
+  const symptoms: HandlerSymptom[] = [];
+  for (const member of expected) {
+    const { waiting = [], calls = [] } = freshReportOf(member, facts) ?? {};
+    const handler = waiting.find(({ route, via }) => {
+      if (!isAwaitedHandler(route)) return false;
+      // If the agent cannot tell what the handler waits for, any slow call of the member may be the reason.
+      return via === undefined ? !calls.some(({ slow }) => slow) : via === '';
+    });
+    if (handler === undefined) continue;
+    const { route } = handler;
+    symptoms.push({ kind: 'handler', key, service, member, route, isMaterial: false, sinceUnixMs: facts.nowUnixMs });
+  }
+  return symptoms;
+}
+
+/** Returns the failing routes of a member. A member that has failures but names no route gets one `ANY_ROUTE` entry. */
+function listFailingRoutes(member: Watched, facts: Facts): readonly RouteReport[] {
   const { routes = [], calls = [], requests } = freshReportOf(member, facts) ?? {};
   const { count = 0, failed = 0, status = '' } = requests ?? {};
-  // A quiet route keeps its streak until its next request, long after the server on which it failed is back.
-  const isOver = ({ isStuck, failures }: RouteReport): boolean =>
-    !isStuck &&
-    failures.failed === 0 &&
-    failures.class === 'connect' &&
-    calls.some((one) => one.to === failures.via && one.n > 0 && !one.failures?.streak);
-  if (routes.length > 0 || (failed === 0 && !isMarked(member))) return routes.filter((one) => !isOver(one));
-  return [
-    { route: ANY_ROUTE, n: count, failures: { failed, streak: 0, streakMs: 0, lastMs: 0, code: String(status) } },
-  ];
+  // Ignore a route's old streak of connection errors once the server answers again. A rarely used route keeps its
+  // streak until its next request, which may come long after the outage.
+  const isOver = ({ isStuck, failures }: RouteReport): boolean => {
+    const hasOnlyOldConnectErrors = !isStuck && failures.failed === 0 && failures.class === 'connect';
+    return (
+      hasOnlyOldConnectErrors && calls.some((call) => call.to === failures.via && call.n > 0 && !call.failures?.streak)
+    );
+  };
+  const failsWithoutRoute = routes.length === 0 && (failed !== 0 || isMarkedForErrors(member));
+  if (!failsWithoutRoute) return routes.filter((route) => !isOver(route));
+  const failures = { failed, streak: 0, streakMs: 0, lastMs: 0, code: String(status) };
+  return [{ route: ANY_ROUTE, n: count, failures }];
 }
 
-const isInStuckGroup = ({ all }: Service, { facts, past }: Context): boolean =>
-  all.some(({ failing }) => failing?.cause === 'stuck') ||
-  (facts.groups ?? []).some(
-    (group) =>
-      (group.state === 'stuck' || past.openAt.has(groupKey(group))) &&
-      all.some(({ nodeId }) => group.members.includes(nodeId)),
-  );
+/** True if a member of the service consumes for a group that is stuck, or that has recently had a problem. */
+function isInStuckGroup({ all: members }: Service, { facts, past }: Context): boolean {
+  if (members.some(({ failing }) => failing?.cause === 'stuck')) return true;
+  return (facts.groups ?? []).some((group) => {
+    const isTroubled = group.state === 'stuck' || past.openAt.has(groupKey(group));
+    return isTroubled && members.some(({ nodeId }) => group.members.includes(nodeId));
+  });
+}
 
 /**
- * A member without failures does not report the route. Returns for each such member how many times as much of it it
- * gets as those that do. That is known only of requests, from their totals.
+ * Estimates the traffic of a route on the members where the route does not fail, because those members do not report
+ * the route. Returns one factor for each such member, where 1 means as much traffic as an average failing member has.
  */
-function idleAndWell(reports: readonly Reported[], serving: readonly Watched[], facts: Facts): number[] {
+function estimatePeerLoads(reports: readonly MemberRoute[], answering: readonly Watched[], facts: Facts): number[] {
   const members = reports.map(({ member }) => member);
   const reporting = new Set(members);
-  const each = isInTotals(reports[0]?.route ?? '') ? requestsOf(members, facts).count / members.length : 0;
-  return serving
-    .filter((one) => !reporting.has(one) && isPeer(one, members))
-    .map((one) => (each === 0 ? 1 : (freshReportOf(one, facts)?.requests.count ?? 0) / each));
+  const meanCount = isInTotals(reports[0]?.route ?? '') ? requestsOf(members, facts).count / members.length : 0;
+  return answering
+    .filter((member) => !reporting.has(member) && isPeer(member, members))
+    .map((peer) => (meanCount === 0 ? 1 : (freshReportOf(peer, facts)?.requests.count ?? 0) / meanCount));
 }
 
-function failingOf(reports: readonly Reported[], figures: readonly Figures[], isOpen: boolean): Reported[] {
+/** Returns the reports of the members on which the route fails. With `isOpen`, lower thresholds apply. */
+function findFailingReports(
+  reports: readonly MemberRoute[],
+  figures: readonly Figures[],
+  isOpen: boolean,
+): MemberRoute[] {
   if (failedOf(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
-  // Nobody waits for the jobs of a queue, and some take long.
-  if (reports.every(({ route, isStuck, failures }) => isOfQueue(route) && !isStuck && failures.code === 'hung'))
-    return [];
-  // Kafka clients repeat a failed record at once.
+  // A long-running job from a queue is not a failure, because nobody waits for the job and some jobs do take long.
+  const isLongQueueJob = ({ route, isStuck, failures }: MemberRoute): boolean =>
+    isOfQueue(route) && !isStuck && failures.code === 'hung';
+  if (reports.every(isLongQueueJob)) return [];
+  // Handlers and jobs fail only by a long-lasting streak, because a Kafka client's instant retries inflate the count.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
   const failing = new Set(failingAmong(figures, { isOpen, only }));
-  const highest = highestShareOf(reports);
-  // Leave out members that have only ordinary errors.
-  return reports.filter((one) => failing.has(one) && (one.isStuck || shareOf(one) >= MINOR_SHARE * highest));
-}
-
-/** A route's own errors that were reported are over when they stop, and not when their share dips by chance. */
-function findContinuing(reports: readonly Reported[]): Reported[] {
-  const own = reports.filter(({ route, failures }) => isRequest(route) && failures.failed > 0 && !failures.via);
-  const failed = sumOf(own, ({ failures }) => failures.failed);
-  // Members that have just replaced the failing ones have had few requests.
-  const hasNoSuccess = failed > 0 && own.every(({ n, failures }) => failures.failed === n);
-  if (!hasNoSuccess && (failed < FAILURES_MIN || hasStopped(own, failed))) return [];
-  const highest = highestShareOf(own);
-  return own.filter((report) => shareOf(report) >= MINOR_SHARE * highest);
+  // A member with a far lower failure share than the worst member has only ordinary errors, and is left out.
+  const leastShare = MINOR_SHARE * findHighestShare(reports);
+  return reports.filter(
+    (report) => failing.has(report) && (report.isStuck || computeFailedShare(report) >= leastShare),
+  );
 }
 
 /**
- * Near a threshold, chance decides which member of a new version is noticed first. Adds the others that fail the route
- * with the same error, also those that have no failure in their window. Unless that is a bug which older versions
- * lack, their shares must be alike.
+ * Returns the reports in which a route of an open problem still fails with its own errors. Such a route recovers only
+ * when the errors stop, so that a random dip of the failure share does not close the problem.
  */
-function withSameVersion(noticed: Reported[], reports: Reported[], service: Service, context: Context): Reported[] {
-  const failing = noticed.map(({ member }) => member);
-  const rollout = noticed[0] && sharedRolloutOf(service.name, failing, context.facts);
-  if (rollout === undefined) return noticed;
-  const isNew = ({ member }: Reported): boolean => isOfRollout(member, rollout);
-  const earlier = service.expected.flatMap((member) =>
-    (freshReportOf(member, context.facts)?.earlierRoutes ?? [])
-      .filter(({ route }) => route === noticed[0]?.route)
-      .map(({ route, failures }) => ({ member, route, n: 0, failures: { ...failures, ...NO_FAILURES } })),
+function findContinuing(reports: readonly MemberRoute[]): MemberRoute[] {
+  const withOwnErrors = reports.filter(
+    ({ route, failures }) => isRequest(route) && failures.failed > 0 && !failures.via,
   );
-  const errorOf = (some: readonly Reported[]): string => {
-    const failure = worstOf(some);
-    return failure ? [classOf(failure), failure.code, failure.at].join() : '';
-  };
-  const alike = [...reports, ...earlier].filter((one) => !noticed.includes(one) && errorOf([one]) === errorOf(noticed));
-  const isOfVersion = alike.every((one) => isNew(one) && isBug(one.failures));
-  const leastShare = isOfVersion ? 0 : MINOR_SHARE * highestShareOf(noticed);
-  return [...noticed, ...alike.filter((one) => isNew(one) && shareOf(one) >= leastShare)];
+  const failed = sumOf(withOwnErrors, ({ failures }) => failures.failed);
+  // A single failure suffices if no request succeeded, because members that were just started have had few requests.
+  const hasNoSuccess = failed > 0 && withOwnErrors.every(({ n, failures }) => failures.failed === n);
+  if (!hasNoSuccess && (failed < FAILURES_MIN || hasStopped(withOwnErrors, failed))) return [];
+  const leastShare = MINOR_SHARE * findHighestShare(withOwnErrors);
+  return withOwnErrors.filter((report) => computeFailedShare(report) >= leastShare);
 }
 
-const NO_FAILURES = { failed: 0, streak: 0, streakMs: 0 };
+/**
+ * If all noticed members run a new version, adds the other members of that version that have had the same error on the
+ * route. Near a threshold, chance decides which member is noticed first, and that member must not be blamed alone.
+ */
+function addSameVersion(
+  noticed: MemberRoute[],
+  reports: readonly MemberRoute[],
+  service: Service,
+  { facts }: Context,
+): MemberRoute[] {
+  const [first] = noticed;
+  const noticedMembers = noticed.map(({ member }) => member);
+  const rollout = first && sharedRolloutOf(service.name, noticedMembers, facts);
+  if (rollout === undefined) return noticed;
+  const runsNewVersion = ({ member }: MemberRoute): boolean => isOfRollout(member, rollout);
+  const earlierReports = service.expected.flatMap((member) =>
+    (freshReportOf(member, facts)?.earlierRoutes ?? [])
+      .filter(({ route }) => route === first?.route)
+      .map(({ route, failures }) => ({ member, route, n: 0, failures: { ...failures, ...NO_FAILURES } })),
+  );
+  const noticedError = identifyWorstError(noticed);
+  const withSameError = [...reports, ...earlierReports].filter(
+    (report) => !noticed.includes(report) && identifyWorstError([report]) === noticedError,
+  );
+  // A bug that only the new version has counts at any failure share. Other errors need a comparable failure share.
+  const isNewBug = withSameError.every((report) => runsNewVersion(report) && isBug(report.failures));
+  const leastShare = isNewBug ? 0 : MINOR_SHARE * findHighestShare(noticed);
+  const added = withSameError.filter((report) => runsNewVersion(report) && computeFailedShare(report) >= leastShare);
+  return [...noticed, ...added];
+}
+
+function identifyWorstError(reports: readonly MemberRoute[]): string {
+  const failure = worstOf(reports);
+  return failure ? [classOf(failure), failure.code, failure.at].join() : '';
+}

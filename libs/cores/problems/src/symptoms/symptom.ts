@@ -1,16 +1,18 @@
-/** A symptom is something that is worse than usual. It says nothing about why. */
+/** Declares the kinds of symptoms. A symptom is an observation that something is worse than usual, without a reason. */
 import type { ConsumerGroup, Failures, NearLimit } from '@muster/contracts';
 import type { Absence, Calls, Crashes, Rejection, Rise, Rollout, SlowWork, Target } from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
 import type { Service } from '../topology/topology.js';
 
 interface Base {
-  /** The key that its own problem would have. */
+  /** The key that a problem would have if this symptom were its cause, such as `service/orders`. */
   readonly key: string;
-  /** It is a problem, or a part of one. The others only confirm or pass on what is material elsewhere. */
+  /**
+   * True if the symptom is bad enough for a problem. Other symptoms only confirm or pass on trouble that is elsewhere.
+   */
   readonly isMaterial: boolean;
   readonly sinceUnixMs: number;
-  /** A mark or a score that rests on failures which have ended. */
+  /** True if the symptom is only a failure mark or a low health score that remains from failures which have ended. */
   readonly isLeftOver?: boolean;
 }
 
@@ -22,36 +24,38 @@ interface OfMember extends OfService {
   readonly member: Watched;
 }
 
-/** One route, handler or job fails or hangs on one member. */
+/** One route, message handler or job fails or hangs on one member. Requests, messages and jobs are all called work. */
 export interface WorkSymptom extends OfMember {
   readonly kind: 'work';
   readonly route: string;
   readonly n: number;
   readonly failures: Failures;
   readonly isStuck: boolean;
-  /** The work of this route on all members, in the time that the failures cover. */
+  /** The estimated number of requests to this route on all members, in the period that the failures cover. */
   readonly total: number;
-  /** It would open a problem, and does not merely keep one open. */
+  /** True if the failures are enough to open a new problem, which takes more than keeping a problem open. */
   readonly isEstablished: boolean;
-  /** The usual successes of the route go on, so it is extra work that fails. */
+  /** True if the route still has its usual number of successes, so that only additional requests fail. */
   readonly isOnTop: boolean;
-  /** Its member is marked for its errors, and this route has the most of them. */
+  /** True if the member is marked as failing because of errors, and this route has the most errors on that member. */
   readonly isMarked: boolean;
 }
 
-/** Stands for all requests of a member that names no route. */
+/** This route name stands for all requests together. It is used for members that do not report their routes. */
 export const ANY_ROUTE = '';
 
-/** One route, handler or job has failed more often than usual for minutes. */
+/** One route, handler or job has failed more often than usual for several minutes. */
 export interface RiseSymptom extends OfService {
   readonly kind: 'rise';
   readonly route: string;
   readonly rise: Rise;
-  /** Its commonest error. */
+  /** The most common error of the route. */
   readonly failures: Failures;
 }
 
-/** Redirects or refusals have taken the place of the successes of one route, or of all (`ANY_ROUTE`). */
+/**
+ * A route that used to succeed now answers with redirects or refusals. The route is `ANY_ROUTE` for a whole service.
+ */
 export interface RejectedSymptom extends OfService {
   readonly kind: 'rejected';
   readonly route: string;
@@ -59,30 +63,32 @@ export interface RejectedSymptom extends OfService {
   readonly rejection: Rejection;
 }
 
-/** The steady requests of a service have stopped. */
+/** A service that used to receive steady traffic no longer receives requests. */
 export interface AbsentSymptom extends OfService {
   readonly kind: 'absent';
   readonly absence: Absence;
-  /** Most of them come from no member. */
+  /** True if the service is an entry, which means that most of its requests usually come from outside the cluster. */
   readonly isEntry: boolean;
-  /** Its part of all requests that come from no member. */
+  /** The service's usual share of all requests that come from outside the cluster. */
   readonly share: number;
 }
 
-/** Calls to some external hosts of a service fail or wait. Material if their share has jumped. */
+/** A service's calls to some external hosts fail or wait. The symptom is material if the failing share has jumped. */
 export interface ExternalSymptom extends OfService {
   readonly kind: 'external';
   readonly calls: readonly CallsSymptom[];
   readonly rise: Rise | undefined;
 }
 
-/** A handler has been under way for long, and is not seen to wait for a call. */
+/** A message handler has been running for a long time, and the agent does not see the handler wait for any call. */
 export interface HandlerSymptom extends OfMember {
   readonly kind: 'handler';
   readonly route: string;
 }
 
-/** Calls that do not leave the process: its pool is exhausted, its client is closed, or its event loop stands still. */
+/**
+ * Calls fail before they leave the process, because a pool is exhausted, a client is closed, or the event loop stalls.
+ */
 export interface ClientSymptom extends OfMember {
   readonly kind: 'client';
   readonly to: string;
@@ -90,36 +96,49 @@ export interface ClientSymptom extends OfMember {
   readonly failures: Failures | undefined;
 }
 
-/** The calls of one service to one target, where some of them fail or wait. Material only if the target is a service. */
+/**
+ * Some calls from one service to one target fail or wait. The symptom can be material only if the target is a service.
+ */
 export interface CallsSymptom extends OfService {
   readonly kind: 'calls';
   readonly target: Target;
-  /** The reports of those members whose calls fail or wait. */
+  /** The call reports of the members whose calls fail or wait. */
   readonly calls: readonly Calls[];
   readonly count: number;
   readonly failed: number;
   readonly slow: number;
-  /** The calls fail by the rules of `@muster/reports`, whatever becomes of the service's requests. */
+  /** True if enough of the calls fail to count as an outage, even if the calling service still answers its requests. */
   readonly isFailing: boolean;
-  /** Enough calls are slow or time out to delay the service's own answers. */
+  /** True if enough of the calls are slow or time out to delay the answers of the calling service. */
   readonly isWaiting: boolean;
-  /** A consumer handles one message at a time, so a few calls without an answer hold up all its work. */
+  /**
+   * True if the calls hold up a message handler. A few calls suffice, because a consumer handles one message at a time.
+   */
   readonly isBlocking: boolean;
-  /** The calls do not even connect, so failing requests of the target do not account for them. */
+  /** True if the calls fail to connect. Errors in the target's routes cannot explain such calls. */
   readonly isUnconnected: boolean;
 }
 
-/** A server that is no member, as all its callers see it. It has no target if only last words name it. */
+/** Calls to a dependency fail or wait, taken over all its callers. A dependency is a server that is not a member. */
 export interface DependencySymptom extends Base {
   readonly kind: 'dependency';
+  /**
+   * The calls to the dependency. The field is undefined if only the error of a crashed process names the dependency.
+   */
   readonly target: Target | undefined;
-  /** As last words give it. */
+  /** The URL of the dependency, as the error of a crashed process gives it. */
   readonly url?: string;
 }
 
 /**
- * `damped`: it fails again and again. `stalls`: the same, for its event loop. `marked`: it fails a check, is not
- * reached or is slower than its peers. `weak`: its health score is low.
+ * Says what is wrong with a member.
+ * - `damped`: the member fails again and again.
+ * - `stalls`: the member's event loop freezes again and again.
+ * - `down` and `suspect`: the member is lost, or may be lost.
+ * - `marked`: the member fails a check, cannot be reached, or is slower than its peers.
+ * - `back`: the member runs again after a failure, and is not admitted yet.
+ * - `not-ready`: the member has started, and keeps failing before it is admitted.
+ * - `weak`: the member's health score is low.
  */
 export type Condition = 'damped' | 'stalls' | 'down' | 'suspect' | 'marked' | 'back' | 'not-ready' | 'weak';
 
@@ -128,18 +147,19 @@ export interface MemberSymptom extends OfMember {
   readonly condition: Condition;
 }
 
-/** Material if the node crashes at its start, or again and again. */
+/** A process has crashed. The symptom is material if the process crashes during its start, or crashes repeatedly. */
 export interface CrashSymptom extends OfService {
   readonly kind: 'crash';
   readonly crash: Crashes;
 }
 
+/** A process is close to a resource limit, such as the size of its heap. */
 export interface LimitSymptom extends OfMember {
   readonly kind: 'limit';
   readonly limit: NearLimit;
 }
 
-/** The new version fails more often than the one before it. */
+/** The new version of a service fails more often than the previous version. */
 export interface VersionSymptom extends OfService {
   readonly kind: 'version';
   readonly rollout: Rollout & { readonly blame: NonNullable<Rollout['blame']> };
@@ -151,34 +171,35 @@ export interface ShortageSymptom extends OfService {
   readonly kind: 'shortage';
 }
 
-/** `member` was the last consumer of messages that are still sent. */
+/** Messages are still sent to a destination whose last consumer has left. The field `member` is that last consumer. */
 export interface UnconsumedSymptom extends OfMember {
   readonly kind: 'unconsumed';
   readonly senders: readonly string[];
 }
 
-/** Without `work`, it stands for all work of the service since `sinceMs`, of which none is slow enough by itself. */
+/** Work of a service takes much longer than usual. */
 export interface SlowSymptom extends OfService {
   readonly kind: 'slow';
+  /** The slow route. If the field is absent, the symptom stands for all work of the service together. */
   readonly work?: SlowWork;
-  /** On the clock of the baselines. */
+  /** The start of the slowdown, on the clock that the baselines use, which is not Unix time. */
   readonly sinceMs: number;
 }
 
-/** `unfed`: it reads a topic to which sends fail. */
+/** A consumer group makes too little progress. The condition `unfed` means that sends to a topic of the group fail. */
 export interface GroupSymptom extends Base {
   readonly kind: 'group';
   readonly condition: 'stuck' | 'overtaken' | 'unowned' | 'lags' | 'unfed';
   readonly group: ConsumerGroup;
 }
 
-/** The runs under a lease keep failing. */
+/** The runs of a job or script under a lease keep failing. */
 export interface JobSymptom extends Base {
   readonly kind: 'job';
   readonly job: (Job | Script) & { readonly failure: NonNullable<Job['failure']> };
 }
 
-/** Muster itself sees less than it should. */
+/** Muster itself cannot see the whole cluster, because its bus or a watched Kafka is away, or because it is behind. */
 export type OwnSymptom = Base &
   (
     | { readonly kind: 'bus'; readonly outage: NonNullable<Facts['bus']> }
@@ -209,13 +230,16 @@ export type Symptom =
 
 export type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>;
 
-export const only = <K extends Symptom['kind']>(kind: K, all: readonly Symptom[]): SymptomOf<K>[] =>
-  all.filter((one): one is SymptomOf<K> => one.kind === kind);
+export const only = <K extends Symptom['kind']>(kind: K, symptoms: readonly Symptom[]): SymptomOf<K>[] =>
+  symptoms.filter((symptom): symptom is SymptomOf<K> => symptom.kind === kind);
 
-export const membersOf = (all: readonly OfMember[]): Watched[] => [
-  ...new Map(all.map(({ member }) => [member.nodeId, member])).values(),
+/** Returns the members that have the given symptoms, without duplicates. */
+export const membersOf = (symptoms: readonly OfMember[]): Watched[] => [
+  ...new Map(symptoms.map(({ member }) => [member.nodeId, member])).values(),
 ];
 
-/** A slowdown takes longer to become a problem than a failure does. */
-export const isSlowness = (one: Symptom): boolean =>
-  one.kind === 'slow' || (one.kind === 'group' && one.condition === 'lags');
+/**
+ * True for slow work and for a lagging consumer group. These symptoms take longer to become a problem than failures.
+ */
+export const isSlowness = (symptom: Symptom): boolean =>
+  symptom.kind === 'slow' || (symptom.kind === 'group' && symptom.condition === 'lags');

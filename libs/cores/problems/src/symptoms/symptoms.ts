@@ -1,38 +1,45 @@
-/** All that is worse than usual now. */
-import type { Context } from '../topology/topology.js';
-import { ofCalls, ofClients } from './of-calls.js';
-import { ofGroups, ofUnconsumed } from './of-consumers.js';
-import { ofExternalHosts } from './of-external-hosts.js';
-import { ofJobs } from './of-jobs.js';
-import { ofCrashes, ofMembers, ofShortage, ofVersion } from './of-members.js';
-import { ofMuster } from './of-muster.js';
-import { ofAbsence, ofRejections, ofRises } from './of-outcomes.js';
-import { ofSlowWork } from './of-slow-work.js';
-import { ofHandlers, ofWork } from './of-work.js';
+/**
+ * Collects the symptoms of the whole cluster for one evaluation. Each `of-*.ts` file finds the symptoms of one area.
+ */
+import type { Context, Service } from '../topology/topology.js';
+import { findCallSymptoms, findClientSymptoms } from './of-calls.js';
+import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
+import { findExternalSymptoms } from './of-external-hosts.js';
+import { findJobSymptoms } from './of-jobs.js';
+import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
+import { findMusterSymptoms } from './of-muster.js';
+import { findAbsenceSymptoms, findRejectionSymptoms, findRiseSymptoms } from './of-outcomes.js';
+import { findSlowSymptoms } from './of-slow-work.js';
+import { findHandlerSymptoms, findWorkSymptoms } from './of-work.js';
 import { only, type Symptom } from './symptom.js';
 
+/** Each of these functions is called once for every service, and returns symptoms of that service. */
+const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonly Symptom[])[] = [
+  findMemberSymptoms,
+  findShortageSymptoms,
+  findVersionSymptoms,
+  findWorkSymptoms,
+  findHandlerSymptoms,
+  findClientSymptoms,
+  findSlowSymptoms,
+  findRiseSymptoms,
+  findRejectionSymptoms,
+  findAbsenceSymptoms,
+];
+
 export function symptomsOf(context: Context): Symptom[] {
-  const ofServices = context.topology.services.flatMap((service) =>
-    [
-      ofMembers,
-      ofShortage,
-      ofVersion,
-      ofWork,
-      ofHandlers,
-      ofClients,
-      ofSlowWork,
-      ofRises,
-      ofRejections,
-      ofAbsence,
-    ].flatMap((of): readonly Symptom[] => of(service, context)),
-  );
-  const all = [...ofServices, ...ofCrashes(context), ...ofUnconsumed(context), ...ofGroups(context)];
-  const calls = ofCalls(context, all);
+  const symptoms = [
+    ...context.topology.services.flatMap((service) => SERVICE_FINDERS.flatMap((find) => find(service, context))),
+    ...findCrashSymptoms(context),
+    ...findUnconsumedSymptoms(context),
+    ...findGroupSymptoms(context),
+  ];
+  const callSymptoms = findCallSymptoms(context, symptoms);
   return [
-    ...all,
-    ...calls,
-    ...ofExternalHosts(only('calls', calls), context),
-    ...ofJobs(context),
-    ...ofMuster(context),
+    ...symptoms,
+    ...callSymptoms,
+    ...findExternalSymptoms(only('calls', callSymptoms), context),
+    ...findJobSymptoms(context),
+    ...findMusterSymptoms(context),
   ];
 }

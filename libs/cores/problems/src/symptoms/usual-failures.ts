@@ -1,37 +1,49 @@
-/** Whether the failures of a route in the last seconds are no news: chance, or the retries of one client. */
+/** Decides whether a route's recent failures are normal for that route, or may be only the retries of one client. */
 import type { RouteReport } from '@muster/contracts';
 import { type Figures, isInTotals, ORDINARY_SHARE, PERIOD, RETRIES } from '@muster/reports';
 import { isBug } from '../input/errors.js';
 import type { Context, Service } from '../topology/topology.js';
 
-const standsStill = ({ isStuck, failures }: RouteReport): boolean =>
+interface UsualComparison {
+  /** True if the route's failures are no reason for a problem, at least for now. */
+  readonly isUsual: boolean;
+  /** True if the route still has its usual number of successes, so that only additional requests fail. */
+  readonly isOnTop: boolean;
+}
+
+const isAtStandstill = ({ isStuck, failures }: RouteReport): boolean =>
   isStuck === true && ['hung', 'unsubscribed'].includes(failures.code);
-/** One client's input may cause such a failure. It does not make work hang or a server fail. */
-const isThrown = ({ failures }: RouteReport): boolean =>
+
+/** True if the route's own code threw the error. One client's bad input can cause such an error, but not an outage. */
+const isThrownByRoute = ({ failures }: RouteReport): boolean =>
   isBug(failures) || (failures.class === 'other' && !failures.via);
 
-/** `reports`: of the members on which it fails. `figures`: of all members. */
-export function comparedWithUsual(
+/** Compares a route with its baseline. `reports` covers the members with failures, and `figures` covers all members. */
+export function compareWithUsual(
   { name, key }: Service,
   reports: readonly RouteReport[],
   figures: readonly Figures[],
   { facts, past }: Context,
-): Record<'isUsual' | 'isOnTop', boolean> {
+): UsualComparison {
   const route = reports[0]?.route ?? '';
   const baselines = facts.reports?.baselines.get(name);
-  const own = baselines?.series.get(route)?.outcomes;
-  if (own === undefined || reports.some(standsStill)) return { isUsual: false, isOnTop: false };
-  const lastMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
-  const lastedMs = past.lastedMs(`failing/${key}/${route}`) - lastMs;
+  const outcomes = baselines?.series.get(route)?.outcomes;
+  if (outcomes === undefined || reports.some(isAtStandstill)) return { isUsual: false, isOnTop: false };
+
+  const lastFailureAgoMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
+  const lastedMs = past.lastedMs(`failing/${key}/${route}`) - lastFailureAgoMs;
   const isBrief = lastedMs < PERIOD.ms;
-  const isOnTop = reports.every(isThrown) && own.isOnTop(figures, isBrief);
-  const isKnown = reports.every(({ failures }) => own.failures.isKnown(failures));
-  // Retries end soon. What outlasts them is told, a new error sooner, and so is any beside other trouble.
-  const mayPass = isOnTop && !past.open.has(key) && (isKnown ? lastedMs < RETRIES.lastingMs : isBrief);
-  // A quiet route may fail much of its work, and hardly move the share of the whole service.
-  const isOfRise =
+  const isOnTop = reports.every(isThrownByRoute) && outcomes.isOnTop(figures, isBrief);
+  // Extra failures are tolerated for a while, because a retrying client soon gives up. A known error is tolerated for
+  // longer than a new error, and nothing is tolerated while the service has an open problem.
+  const isKnownError = reports.every(({ failures }) => outcomes.failures.isKnown(failures));
+  const isWithinTolerance = isKnownError ? lastedMs < RETRIES.lastingMs : isBrief;
+  const mayBeRetries = isOnTop && !past.open.has(key) && isWithinTolerance;
+  // Failures are also usual if the whole service fails no more than usual. That excuse ends when the route's own
+  // failure share has clearly grown, because a rarely used route hardly changes the share of the whole service.
+  const isUsualForService =
     isInTotals(route) &&
     baselines?.outcomes.all.failures.isUsual(figures) === true &&
-    !own.failures.hasOutgrown(ORDINARY_SHARE);
-  return { isUsual: mayPass || isOfRise || own.failures.isUsual(figures), isOnTop };
+    !outcomes.failures.hasOutgrown(ORDINARY_SHARE);
+  return { isUsual: mayBeRetries || isUsualForService || outcomes.failures.isUsual(figures), isOnTop };
 }

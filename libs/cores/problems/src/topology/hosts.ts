@@ -1,4 +1,6 @@
-/** What an address means to the member that calls it. */
+/**
+ * Decides what an address means to the member that calls it. `localhost` and short names differ from caller to caller.
+ */
 import { namespaceIn } from '@muster/membership';
 import { addressIn, hostIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
@@ -7,25 +9,40 @@ const LOOPBACK = /^(?:localhost|127\.[\d.]+|\[::1\])$/;
 const IP = /^(?:[\d.]+|\[.*\])$/;
 const CLUSTER_DOMAIN = /\.svc(?:\.[\w.-]*)?$/;
 
+/** True if the host is the caller's own machine: a loopback address, or the path of a Unix socket. */
 export const isLoopback = (host: string): boolean => LOOPBACK.test(host) || host.startsWith('/');
 export const isIp = (host: string): boolean => IP.test(host);
-/** One address may serve many names of these protocols, each from another program. */
-export const hasVirtualHosts = (scheme: string): boolean => /^(?:https?|grpc)$/.test(scheme);
-export const portIn = (place: string): string => place.slice(hostIn(place).length);
 
-/** The host at which it listens. Empty if that is not known, or loopback. */
-export function ownHostOf({ httpUrl, probeUrl }: Watched): string {
+/** True for HTTP and gRPC, where one IP address may serve many host names, each from a different program. */
+export const hasVirtualHosts = (scheme: string): boolean => /^(?:https?|grpc)$/.test(scheme);
+
+/** Returns the port of a `HOST:PORT`, including the colon. */
+export const extractPort = (place: string): string => place.slice(hostIn(place).length);
+
+/** Returns the host at which the member listens, or an empty string if that host is unknown or a loopback address. */
+export function findOwnHost({ httpUrl, probeUrl }: Watched): string {
   const hosts = [httpUrl, probeUrl].map((url) => hostIn(addressIn(url ?? '')?.place ?? ''));
   return hosts.find((host) => host !== '' && !isLoopback(host)) ?? '';
 }
 
-/** The same for members that share their loopback. Each pod of a node has its own. */
-export const machineOf = (member: Watched): string =>
-  ownHostOf(member) || (namespaceIn(member.tags) ? member.nodeId : (member.tags['host'] ?? ''));
+/**
+ * Returns an id that is equal for members that share a loopback interface. Each Kubernetes pod has its own loopback.
+ */
+export function identifyMachine(member: Watched): string {
+  const ownHost = findOwnHost(member);
+  if (ownHost !== '') return ownHost;
+  return namespaceIn(member.tags) ? member.nodeId : (member.tags['host'] ?? '');
+}
 
-/** `HOST:PORT` in a form that means the same to every caller. `db` in the namespace `shop` is `db.shop`. */
-export function qualified(place: string, caller: Watched): string {
-  const [host, port, namespace] = [hostIn(place), portIn(place), namespaceIn(caller.tags)];
-  if (isLoopback(host)) return `${place}@${machineOf(caller)}`;
-  return (namespace && !/[.[]/.test(host) ? `${host}.${namespace}` : host.replace(CLUSTER_DOMAIN, '')) + port;
+/**
+ * Rewrites a `HOST:PORT` so that the address means the same server to every caller. For example, `db` becomes `db.shop`
+ * for a caller in the namespace `shop`, and a loopback address gets the caller's machine appended.
+ */
+export function qualifyAddress(place: string, caller: Watched): string {
+  const host = hostIn(place);
+  if (isLoopback(host)) return `${place}@${identifyMachine(caller)}`;
+  const namespace = namespaceIn(caller.tags);
+  const isShortName = !/[.[]/.test(host);
+  const qualifiedHost = namespace && isShortName ? `${host}.${namespace}` : host.replace(CLUSTER_DOMAIN, '');
+  return qualifiedHost + extractPort(place);
 }

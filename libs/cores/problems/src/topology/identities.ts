@@ -1,5 +1,9 @@
-/** Who stands behind each address that members call: a service, or a server that may have other names and nodes. */
-import type { CallReport, Problem } from '@muster/contracts';
+/**
+ * Decides who stands behind each address that members call. An address belongs to a service if an alias, a member's own
+ * address or a learned name says so. Every other address is a dependency, and `endpoints.ts` joins the addresses that
+ * lead to the same dependency.
+ */
+import type { CallReport, Outbound, Problem } from '@muster/contracts';
 import { namespaceIn } from '@muster/membership';
 import {
   type Address,
@@ -13,247 +17,196 @@ import {
   ownersAmong,
 } from '@muster/reports';
 import { type Facts, serviceKey, type Watched } from '../input/facts.js';
-import { hasVirtualHosts, isIp, isLoopback, machineOf, portIn, qualified } from './hosts.js';
+import { type Endpoint, findAlias, joinEndpoints, TROUBLE } from './endpoints.js';
+import { extractPort, hasVirtualHosts, identifyMachine, isLoopback, qualifyAddress } from './hosts.js';
 import { isAnswering } from './members.js';
-import { learnedNames, type ServiceNames } from './service-names.js';
+import { learnServiceNames, type ServiceNames } from './service-names.js';
 
 export type IdentityFacts = Pick<Facts, 'members' | 'reports' | 'aliases'>;
 
 export const ALIASES_MAX = 20;
 
-/** One address, as the callers in one namespace or on one machine see it. */
-interface Endpoint extends Address {
-  readonly url: string;
-  /** Its qualified address. */
-  readonly id: string;
-  /** The qualified addresses that it resolves to. */
-  readonly resolved: Set<string>;
-  readonly clusters: Set<string>;
-  /** 2: calls do not reach it. 1: they fail there. */
-  trouble: number;
-  /** For some caller, that is more than a stray error. */
-  isFailing?: boolean;
-  /** Calls fail before they are sent. */
-  isUnconnected?: boolean;
-  identity: Identity;
-}
-
-interface Parsed {
+interface ParsedUrl {
   readonly address: Address | null;
   readonly isLocal: boolean;
-  /** By the machine of the caller if it is local, else by its namespace. */
-  readonly byScope: Map<string | undefined, Endpoint>;
-}
-
-class DisjointSets {
-  private readonly parents = new Map<string, string>();
-
-  rootOf(id: string): string {
-    let root = id;
-    for (let next = this.parents.get(root); next !== undefined; next = this.parents.get(root)) root = next;
-    if (root !== id) this.parents.set(id, root);
-    return root;
-  }
-
-  join(one: string, other: string): void {
-    const [a, b] = [this.rootOf(one), this.rootOf(other)];
-    if (a !== b) this.parents.set(a, b);
-  }
+  /**
+   * The endpoints of the URL. The map's key is the caller's machine for a loopback URL, and else the caller's
+   * namespace.
+   */
+  readonly endpointsByScope: Map<string | undefined, Endpoint>;
 }
 
 export class Identities {
-  private readonly byUrl = new Map<string, Parsed>();
+  /** Each URL is parsed only once, because thousands of members call the same few URLs. */
+  private readonly parsedUrls = new Map<string, ParsedUrl>();
   private readonly endpoints: Endpoint[] = [];
-  private readonly ownerOf: (address: Address) => Owner | null;
-  private readonly isServed = new Map<string, boolean>();
-  /** By `SERVICE.NAMESPACE`. */
-  private readonly namespaced = new Map<string, string>();
+  private readonly findOwner: (address: Address) => Owner | null;
+  /** Says for each service with a listed member whether at least one member of the service answers requests. */
+  private readonly isAnsweringByService = new Map<string, boolean>();
+  /** Maps a host name of the form `SERVICE.NAMESPACE` to the service. */
+  private readonly servicesByNamespacedHost = new Map<string, string>();
 
-  /** `known`: the keys of the problems that are open, or have just ended. `open`: those that are open. */
+  /** `recentKeys` holds the keys of the problems that are open or have just ended. */
   constructor(
     private readonly facts: IdentityFacts,
     private readonly names: ServiceNames,
-    private readonly known: Pick<ReadonlySet<string>, 'has'>,
-    private readonly open: readonly Pick<Problem, 'key' | 'aliases'>[] = [],
+    recentKeys: Pick<ReadonlySet<string>, 'has'>,
+    openProblems: readonly Pick<Problem, 'key' | 'aliases'>[] = [],
   ) {
-    this.ownerOf = ownersAmong(facts.members);
-    for (const member of facts.members) this.gather(member);
-    const rest = this.endpoints.filter((one) => {
-      const url = this.serviceUrlOf(one);
-      if (url !== undefined) one.identity = { url };
-      return url === undefined;
-    });
-    this.join(rest);
+    this.findOwner = ownersAmong(facts.members);
+    for (const member of facts.members) this.addMember(member);
+    const dependencyEndpoints: Endpoint[] = [];
+    for (const endpoint of this.endpoints) {
+      const url = this.findServiceUrl(endpoint);
+      if (url === undefined) dependencyEndpoints.push(endpoint);
+      else endpoint.identity = { url };
+    }
+    const aliases = facts.aliases ?? {};
+    joinEndpoints(dependencyEndpoints, { allEndpoints: this.endpoints, aliases, recentKeys, openProblems });
   }
 
-  /** Without a caller, the address is taken as it is written. */
-  readonly of = (url: string, caller: Watched | undefined): Identity =>
-    (caller && this.endpointOf(url, caller)?.identity) ?? { url };
+  /** Returns who stands behind a URL for the given caller. Without a caller, the URL is returned unchanged. */
+  readonly identify = (url: string, caller: Watched | undefined): Identity =>
+    (caller && this.getEndpoint(url, caller)?.identity) ?? { url };
 
-  /** The service that an address names by its spelling alone. */
-  ownerAt(url: string): string | undefined {
-    const address = this.byUrl.get(url)?.address ?? addressIn(url);
-    return address === null ? undefined : this.ownerOf(address)?.service;
+  /** Returns the service that a URL names literally, without the help of aliases or learned names. */
+  findServiceNamedBy(url: string): string | undefined {
+    const address = this.parsedUrls.get(url)?.address ?? addressIn(url);
+    return address === null ? undefined : this.findOwner(address)?.service;
   }
 
-  /** By the key of each address: that of its service, or those of its other names and nodes. */
-  aliases(): Map<string, string[]> {
-    const all = new Map<string, string[]>();
-    const listed = this.endpoints.filter(({ url }) => this.ownerAt(url) === undefined);
-    const keyOf = ({ identity: { url } }: Endpoint): string => {
-      const service = this.ownerAt(url);
+  /** Maps the key of each called address to the key of its service, or to the other keys of the same dependency. */
+  listAliases(): Map<string, string[]> {
+    const aliasesByKey = new Map<string, string[]>();
+    const listed = this.endpoints.filter(({ url }) => this.findServiceNamedBy(url) === undefined);
+    const findJoinedKey = ({ identity: { url } }: Endpoint): string => {
+      const service = this.findServiceNamedBy(url);
       return service === undefined ? (dependencyKeyOf(url) ?? url) : serviceKey(service);
     };
-    for (const [whole, own] of Map.groupBy(listed, keyOf)) {
-      const keys = [...new Set([whole, ...own.map(({ place }) => `dependency/${place}`)])];
-      const shown = whole.startsWith('service/') ? [whole] : keys.toSorted().slice(0, ALIASES_MAX);
-      for (const key of keys.length > 1 ? keys : [])
-        all.set(
-          key,
-          shown.filter((one) => one !== key),
-        );
+    for (const [joinedKey, endpoints] of Map.groupBy(listed, findJoinedKey)) {
+      const keys = [...new Set([joinedKey, ...endpoints.map(({ place }) => `dependency/${place}`)])];
+      if (keys.length === 1) continue;
+      const shownKeys = joinedKey.startsWith('service/') ? [joinedKey] : keys.toSorted().slice(0, ALIASES_MAX);
+      for (const key of keys) {
+        const otherKeys = shownKeys.filter((shownKey) => shownKey !== key);
+        aliasesByKey.set(key, otherKeys);
+      }
     }
-    return all;
+    return aliasesByKey;
   }
 
-  /** Undefined unless its callers report one. */
-  clusterOf(url: string, caller: Watched): string | undefined {
-    return this.endpointOf(url, caller)?.clusters.values().next().value;
+  /** Returns the cluster id that callers report for the URL, or undefined if no caller reports an id. */
+  findClusterId(url: string, caller: Watched): string | undefined {
+    return this.getEndpoint(url, caller)?.clusters.values().next().value;
   }
 
-  /** Undefined for what is no address of a server. Thousands of members call the same few, so each is parsed once. */
-  private endpointOf(url: string, caller: Watched): Endpoint | undefined {
-    let parsed = this.byUrl.get(url);
+  /**
+   * Returns the endpoint of a URL, and creates the endpoint on first use. A URL that names no server has no endpoint.
+   */
+  private getEndpoint(url: string, caller: Watched): Endpoint | undefined {
+    let parsed = this.parsedUrls.get(url);
     if (parsed === undefined) {
       const address = url.startsWith('muster:') ? null : addressIn(url);
-      parsed = { address, isLocal: isLoopback(hostIn(address?.place ?? '')), byScope: new Map() };
-      this.byUrl.set(url, parsed);
+      parsed = { address, isLocal: isLoopback(hostIn(address?.place ?? '')), endpointsByScope: new Map() };
+      this.parsedUrls.set(url, parsed);
     }
-    const { address, isLocal, byScope } = parsed;
-    const scope = isLocal ? machineOf(caller) : namespaceIn(caller.tags);
-    let endpoint = byScope.get(scope);
-    if (endpoint !== undefined || address === null) return endpoint;
-    const id = qualified(address.place, caller);
-    endpoint = { ...address, url, id, resolved: new Set(), clusters: new Set(), trouble: 0, identity: { url } };
-    // An address that only last words or baselines name comes after the joining.
-    endpoint.identity = { url: this.serviceUrlOf(endpoint) ?? url };
-    byScope.set(scope, endpoint);
+    const { address, isLocal, endpointsByScope } = parsed;
+    const scope = isLocal ? identifyMachine(caller) : namespaceIn(caller.tags);
+    const existing = endpointsByScope.get(scope);
+    if (existing !== undefined || address === null) return existing;
+
+    const endpoint: Endpoint = {
+      ...address,
+      url,
+      id: qualifyAddress(address.place, caller),
+      resolved: new Set(),
+      clusters: new Set(),
+      trouble: TROUBLE.none,
+      identity: { url },
+    };
+    // A new endpoint looks up its service at once, because an address that appears only in a crash or a baseline is
+    // first seen after the constructor has assigned the identities.
+    endpoint.identity = { url: this.findServiceUrl(endpoint) ?? url };
+    endpointsByScope.set(scope, endpoint);
     this.endpoints.push(endpoint);
     return endpoint;
   }
 
-  private gather(member: Watched): void {
+  private addMember(member: Watched): void {
     const { service, status, tags } = member;
-    this.isServed.set(service, this.isServed.get(service) === true || isAnswering(member));
-    if (namespaceIn(tags)) this.namespaced.set(`${service}.${namespaceIn(tags)}`, service);
+    this.isAnsweringByService.set(service, this.isAnsweringByService.get(service) === true || isAnswering(member));
+    const namespace = namespaceIn(tags);
+    if (namespace) this.servicesByNamespacedHost.set(`${service}.${namespace}`, service);
     const report = status === 'LEFT' || member.isReplaced ? undefined : this.facts.reports?.of(member);
-    for (const call of report?.calls ?? []) {
-      const endpoint = this.endpointOf(call.to, member);
+    if (report === undefined) return;
+    for (const call of report.calls) {
+      const endpoint = this.getEndpoint(call.to, member);
       if (endpoint === undefined) continue;
-      const { ips = [], cluster, proxy } = report?.peers?.outbound.find(({ to }) => to === call.to) ?? {};
-      for (const ip of proxy ? [] : ips) endpoint.resolved.add(resolvedAddressOf(ip + portIn(endpoint.place), member));
-      // Redis has no id, so its clients give a name from their settings, which holds only in their namespace.
-      if (cluster !== undefined)
-        endpoint.clusters.add(endpoint.scheme === 'redis' ? `${cluster}@${namespaceIn(tags)}` : cluster);
-      if (report?.isStale || !(call.failures ?? call.overdue)) continue;
-      endpoint.trouble = Math.max(endpoint.trouble, troubleOf(call));
-      endpoint.isFailing ||= failingAmong([call], { isOpen: false }).length > 0;
-      endpoint.isUnconnected ||= call.step !== undefined;
+      const outbound = report.peers?.outbound.find(({ to }) => to === call.to);
+      if (outbound !== undefined) recordConnection(endpoint, outbound, member);
+      if (!report.isStale && (call.failures ?? call.overdue)) recordTrouble(endpoint, call);
     }
   }
 
-  private aliasOf({ place }: Address): string | undefined {
-    const { aliases = {} } = this.facts;
-    return Object.hasOwn(aliases, place) ? aliases[place] : undefined;
-  }
-
-  private otherAddressOf(address: Address): string | undefined {
-    const alias = this.aliasOf(address);
-    return alias?.includes(':') ? alias : undefined;
-  }
-
-  /** Undefined for a dependency. */
-  private serviceUrlOf(endpoint: Endpoint): string | undefined {
-    const { url, scheme, id, resolved } = endpoint;
-    const alias = this.aliasOf(endpoint);
+  /** Returns a URL of the service that stands behind the endpoint, or undefined if the endpoint is a dependency. */
+  private findServiceUrl(endpoint: Endpoint): string | undefined {
+    const alias = findAlias(endpoint, this.facts.aliases ?? {});
     if (alias?.includes(':')) return undefined;
-    // A mistyped alias must not invent a service. A proxy that cannot be reached while its service runs is at fault itself.
-    if (alias !== undefined && this.isServed.has(alias))
-      return endpoint.isUnconnected && this.isServed.get(alias) ? undefined : `muster://${alias}`;
-    if (this.ownerOf(endpoint) !== null) return url;
-    const places = Array.from(resolved, (one) => one.split('@')[0] ?? '');
-    const [owner, ...others] = new Set(places.map((place) => this.ownerOf({ scheme, place })?.service));
-    if (owner !== undefined && others.length === 0)
-      return places.length === 1 ? `${scheme}://${places[0]}` : `muster://${owner}`;
-    // `stock.shop` may also be somebody's public domain.
-    const namespaced = resolved.size > 0 ? this.namespaced.get(hostIn(id)) : undefined;
-    // A database is often named after the service that owns it.
-    const service = hasVirtualHosts(scheme) && (this.names.all.get(id)?.service ?? namespaced);
+    // An alias counts only if its service has members, so that a mistyped alias does not invent a service.
+    if (alias !== undefined && this.isAnsweringByService.has(alias)) {
+      // If callers cannot connect to the address while the service answers, blame the proxy at that address instead.
+      const isProxyDown = endpoint.isUnconnected && this.isAnsweringByService.get(alias);
+      return isProxyDown ? undefined : `muster://${alias}`;
+    }
+    if (this.findOwner(endpoint) !== null) return endpoint.url;
+    return this.findServiceUrlByIps(endpoint) ?? this.findServiceUrlByName(endpoint);
+  }
+
+  /** Returns a URL of a service if all IP addresses of the endpoint belong to members of that one service. */
+  private findServiceUrlByIps({ scheme, resolved }: Endpoint): string | undefined {
+    const places = Array.from(resolved, (qualified) => qualified.split('@')[0] ?? '');
+    const [owner, ...otherOwners] = new Set(places.map((place) => this.findOwner({ scheme, place })?.service));
+    if (owner === undefined || otherOwners.length > 0) return undefined;
+    return places.length === 1 ? `${scheme}://${places[0]}` : `muster://${owner}`;
+  }
+
+  private findServiceUrlByName({ scheme, id, resolved }: Endpoint): string | undefined {
+    // Only HTTP and gRPC addresses are matched by name, because a database is often named after the service that uses
+    // it.
+    if (!hasVirtualHosts(scheme)) return undefined;
+    // A name like `stock.shop` could be a public domain, so the name counts only if it resolves to a private IP
+    // address.
+    const namespacedService = resolved.size > 0 ? this.servicesByNamespacedHost.get(hostIn(id)) : undefined;
+    const service = this.names.all.get(id)?.service ?? namespacedService;
     return service ? `muster://${service}` : undefined;
-  }
-
-  private join(all: readonly Endpoint[]): void {
-    const [servers, wholes] = [new DisjointSets(), new DisjointSets()];
-    const aliased = new Set(Object.values(this.facts.aliases ?? {}));
-    for (const endpoint of all) {
-      const { id, scheme, place, resolved, clusters } = endpoint;
-      const aliases = [this.otherAddressOf(endpoint) ?? [], aliased.has(place) ? place : []].flat();
-      const ids = Array.from(clusters, (one) => `cluster/${one}`);
-      // A name of several servers is none of them. A Kafka client counts all its calls under one broker.
-      const same = [
-        ...(hasVirtualHosts(scheme) || resolved.size === 0 ? [] : [[...resolved].sort().join()]),
-        ...(scheme === 'kafka' ? ids : []),
-      ];
-      for (const other of same) servers.join(id, other);
-      for (const other of [...same, ...ids, ...aliases.map((one) => `alias/${one}`)]) wholes.join(id, other);
-    }
-    for (const own of Map.groupBy(all, ({ id }) => wholes.rootOf(id)).values()) {
-      const place = this.findFormerPlace(own) ?? this.placeOf(own, servers);
-      for (const one of own) one.identity = { url: `${one.scheme}://${place}`, server: servers.rootOf(one.id) };
-    }
-  }
-
-  /**
-   * An open problem keeps its key when the callers that used this name have stopped, and others still fail on the same
-   * server. A new key would be sent as a new problem, and would end the acknowledgement.
-   */
-  private findFormerPlace(own: readonly Endpoint[]): string | undefined {
-    const failing = own.filter(({ isFailing, scheme }) => isFailing && !hasVirtualHosts(scheme));
-    const problem = this.open.find(
-      ({ key, aliases = [] }) =>
-        key.startsWith('dependency/') && failing.some(({ place }) => aliases.includes(`dependency/${place}`)),
-    );
-    if (problem === undefined) return undefined;
-    const former = problem.key.slice('dependency/'.length);
-    return this.endpoints.some(({ place }) => place === former) ? undefined : former;
-  }
-
-  /** That of the server which fails, and rather a name than a number. A problem keeps its key until another one fails. */
-  private placeOf(own: readonly Endpoint[], servers: DisjointSets): string {
-    const isNamed = ({ place }: Endpoint): number => Number(!isIp(hostIn(place)) && !isLoopback(hostIn(place)));
-    const sorted = own.toSorted(
-      (a, b) =>
-        b.trouble - a.trouble ||
-        isNamed(b) - isNamed(a) ||
-        a.place.length - b.place.length ||
-        (a.place < b.place ? -1 : 1),
-    );
-    const worst = own.filter(({ trouble }) => trouble === sorted[0]?.trouble);
-    const troubled = new Set(worst.map(({ id }) => servers.rootOf(id)));
-    const better = new Set(own.map(({ place }) => place));
-    for (const { id, place } of own) if (troubled.has(servers.rootOf(id))) better.delete(place);
-    const all = [...own.flatMap((one) => this.otherAddressOf(one) ?? []), ...sorted.map(({ place }) => place)];
-    const fitting = all.filter((place) => !better.has(place));
-    const kept = worst.some(({ isFailing }) => isFailing) ? fitting : all;
-    return kept.find((place) => this.known.has(`dependency/${place}`)) ?? fitting[0] ?? '';
   }
 }
 
-const resolvedAddressOf = (place: string, caller: Watched): string =>
-  isLoopback(hostIn(place)) ? qualified(addressIn(`tcp://${place}`)?.place ?? place, caller) : place;
+/** Adds the IP addresses and the cluster id that one caller reports to the endpoint. */
+function recordConnection(endpoint: Endpoint, { ips = [], cluster, proxy }: Outbound, caller: Watched): void {
+  if (!proxy) for (const ip of ips) endpoint.resolved.add(qualifyIpAddress(ip + extractPort(endpoint.place), caller));
+  if (cluster === undefined) return;
+  // A Redis cluster name is valid only in the caller's namespace, because Redis has no id and the name comes from
+  // settings.
+  endpoint.clusters.add(endpoint.scheme === 'redis' ? `${cluster}@${namespaceIn(caller.tags)}` : cluster);
+}
 
-const troubleOf = (call: CallReport): number => (isUnreached(call) ? 2 : Number(Boolean(call.failures?.streak)));
+function recordTrouble(endpoint: Endpoint, call: CallReport): void {
+  endpoint.trouble = Math.max(endpoint.trouble, rateTrouble(call));
+  endpoint.isFailing ||= failingAmong([call], { isOpen: false }).length > 0;
+  endpoint.isUnconnected ||= call.step !== undefined;
+}
 
-/** For the list of dependencies, which followers answer too. */
+function rateTrouble(call: CallReport): number {
+  if (isUnreached(call)) return TROUBLE.unreached;
+  return call.failures?.streak ? TROUBLE.failing : TROUBLE.none;
+}
+
+const qualifyIpAddress = (place: string, caller: Watched): string =>
+  isLoopback(hostIn(place)) ? qualifyAddress(addressIn(`tcp://${place}`)?.place ?? place, caller) : place;
+
+/**
+ * Lists the aliases of all dependencies without running a diagnosis, so that follower coordinators can list them too.
+ */
 export const aliasesOf = (facts: IdentityFacts, names: ServiceNames): Map<string, string[]> =>
-  new Identities(facts, learnedNames(facts, names), new Set()).aliases();
+  new Identities(facts, learnServiceNames(facts, names), new Set()).listAliases();

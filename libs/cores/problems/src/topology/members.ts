@@ -1,47 +1,53 @@
-/** What is expected of a member, and where it runs. */
+/** Decides whether a member is expected to serve, whether the member does serve, and which traits members share. */
 import { releaseIn, roleOf } from '@muster/membership';
 import { addressIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { lossOf } from '../input/prose.js';
 
-/** The member is not expected to serve: it has left or was replaced, or an operator has taken it out. */
+/** True if the member is not expected to serve, because it has left, was replaced, or was taken out by an operator. */
 export const isExcused = (member: Watched): boolean =>
   roleOf(member) === 'excused' || (member.status === 'DOWN' && lossOf(member) === 'ordered');
 
 export const isServing = (member: Watched): boolean => ['well', 'weak', 'faulty'].includes(roleOf(member));
 
-/** Also one that gets no requests from gateways, because it answers them with errors. */
+/** True if the member serves, or if gateways avoid the member only because it answers requests with errors. */
 export const isAnswering = (member: Watched): boolean =>
   isServing(member) || (member.failing?.cause === 'errors' && member.status !== 'DOWN');
 
 /**
- * Whether the member counts towards its service's minimum. Suspects (not confirmed yet), stuck consumers (a problem of
- * their group) and members that an operator holds back all count.
+ * True if the member counts towards the minimum size of its service. Besides serving members, these count too:
+ * suspects, whose loss is not confirmed; stuck consumers, whose group gets the problem; and members that an operator
+ * holds back.
  */
 export function isCounted(member: Watched): boolean {
   const { status, marks, failing } = member;
   if (status === 'DOWN' || status === 'LEFT' || status === 'LEAVING') return false;
-  const isHeld = marks.some((mark) => mark !== 'damped');
-  return isServing(member) || isHeld || status === 'SUSPECT' || failing?.cause === 'stuck';
+  const isHeldBack = marks.some((mark) => mark !== 'damped');
+  return isServing(member) || isHeldBack || status === 'SUSPECT' || failing?.cause === 'stuck';
 }
 
-/** A worker may share its service with a server, and takes no requests. */
-export const isPeer = ({ httpUrl }: Watched, members: readonly Watched[]): boolean =>
-  members.some((one) => (one.httpUrl === null) === (httpUrl === null));
+/**
+ * True if the member is of the same type as one of the other members: both take HTTP requests, or both do not.
+ * One service may contain both servers and background workers, which cannot be compared.
+ */
+export const isPeer = ({ httpUrl }: Watched, others: readonly Watched[]): boolean =>
+  others.some((other) => (other.httpUrl === null) === (httpUrl === null));
 
-/** The zone of members that name none. */
+/** Members that are not configured with a zone have this zone name. */
 export const NO_ZONE = 'default';
 
-function hostOf({ tags, httpUrl, probeUrl }: Watched): string | undefined {
+function findHost({ tags, httpUrl, probeUrl }: Watched): string | undefined {
   const host = tags['host'] || addressIn(httpUrl ?? probeUrl ?? '')?.place.replace(/:\d+$/, '');
   return host === 'localhost' ? undefined : host;
 }
 
-/** What members may have in common. Undefined where a member does not say. */
+/**
+ * A trait is a property that members may share. Each function returns a member's value, or undefined if it has none.
+ */
 export const TRAITS = {
   version: ({ tags }: Watched): string | undefined => tags['version'],
   release: ({ tags }: Watched): string | undefined => releaseIn(tags),
-  host: hostOf,
+  host: findHost,
   zone: ({ zone }: Watched): string | undefined => (zone === NO_ZONE ? undefined : zone),
 };
 export type Trait = keyof typeof TRAITS;

@@ -1,4 +1,7 @@
-/** Which rollout has brought some members. A service has several if its workloads are released one by one. */
+/**
+ * Decides which rollout has started a member. A service has several rollouts if its workloads are released separately.
+ */
+import { releaseIn } from '@muster/membership';
 import {
   type Crashes,
   isOfRollout,
@@ -7,12 +10,11 @@ import {
   type Rollout,
   trackOf,
 } from '@muster/reports';
-import { releaseIn } from '@muster/membership';
 import type { Facts, Watched } from '../input/facts.js';
 import { isServing, type Trait, TRAITS } from './members.js';
 import type { Service } from './topology.js';
 
-/** The newest first. */
+/** Returns the rollouts of a service, with the newest rollout first. */
 export function rolloutsOf(service: string, reports: ReportsView | undefined): Rollout[] {
   const { rollout, earlier = [] } = reports?.deploymentsOf(service) ?? {};
   return rollout ? [rollout, ...earlier] : [];
@@ -21,22 +23,34 @@ export function rolloutsOf(service: string, reports: ReportsView | undefined): R
 export const recentRolloutsOf = (service: string, { reports }: Facts): Rollout[] =>
   rolloutsOf(service, reports).filter(({ agoMs }) => agoMs < RECENT_DEPLOYMENT_MS);
 
-/** The latest recent one that all these members are of. */
+/** Returns the newest of the recent rollouts that all the given members belong to. */
 export const sharedRolloutOf = (service: string, members: readonly Watched[], facts: Facts): Rollout | undefined =>
-  recentRolloutsOf(service, facts).find((rollout) => members.every((one) => isOfRollout(one, rollout)));
+  recentRolloutsOf(service, facts).find((rollout) => members.every((member) => isOfRollout(member, rollout)));
 
-/** Set if no serving member has the version or release that has crashed. It may never have sent a heartbeat. */
+/**
+ * Returns the version or release of a crashed process if no serving member runs that version or release. The known
+ * rollouts cannot answer this, because a process that crashes at its start may never send a heartbeat.
+ */
 export function failedRolloutOf(
   { version, tags = {} }: Crashes,
-  { all, expected }: Service,
+  service: Service,
 ): Pick<Rollout, 'version' | 'previous' | 'track'> | undefined {
-  const newAmong = (own: string | undefined, trait: Trait, isPeer: (one: Watched) => boolean) => {
-    const running = expected.filter(isServing).filter(isPeer).map(TRAITS[trait]);
-    const previous = running[0] ?? all.filter(isPeer).map(TRAITS[trait])[0];
-    const isNew = own !== undefined && previous !== undefined && ![previous, ...running].includes(own);
-    return isNew ? { version: own, previous } : undefined;
-  };
+  const newVersion = findChange(version, 'version', service, () => true);
+  if (newVersion !== undefined) return newVersion;
   const track = trackOf(tags);
-  const release = newAmong(releaseIn(tags), 'release', (one) => trackOf(one.tags) === track);
-  return newAmong(version, 'version', () => true) ?? (release && { ...release, track });
+  const newRelease = findChange(releaseIn(tags), 'release', service, (member) => trackOf(member.tags) === track);
+  return newRelease && { ...newRelease, track };
+}
+
+/** Returns the crashed version and the previous version, unless a comparable member also runs the crashed version. */
+function findChange(
+  crashed: string | undefined,
+  trait: Trait,
+  service: Service,
+  isComparable: (member: Watched) => boolean,
+): { version: string; previous: string } | undefined {
+  const running = service.expected.filter(isServing).filter(isComparable).map(TRAITS[trait]);
+  const previous = running[0] ?? service.all.filter(isComparable).map(TRAITS[trait])[0];
+  if (crashed === undefined || previous === undefined) return undefined;
+  return [previous, ...running].includes(crashed) ? undefined : { version: crashed, previous };
 }

@@ -1,11 +1,18 @@
-/** Learns the names under which services are called, such as that of a Kubernetes Service. Nothing is routed by them. */
+/**
+ * Learns the host names under which services are called, such as the name of a Kubernetes Service. A service claims a
+ * name when its members receive requests with that name straight from the members that call the name. A name is learned
+ * only if exactly one service claims it. The names serve only the diagnosis, and no request is routed by them.
+ */
+import type { Outbound } from '@muster/contracts';
 import { addressIn, hostIn, NAMES } from '@muster/reports';
 import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
-import { isLoopback, ownHostOf, qualified } from './hosts.js';
+import { findOwnHost, isLoopback, qualifyAddress } from './hosts.js';
 
 export interface ServiceNames {
   readonly learnedAtMs: number;
-  /** By qualified address, the oldest first. They outlast the members that have shown them. */
+  /**
+   * Maps each learned address to its service, oldest entry first. An entry stays after the service's members are gone.
+   */
   readonly all: ReadonlyMap<string, { readonly service: string; readonly seenAtMs: number }>;
 }
 
@@ -13,72 +20,92 @@ export const NO_NAMES: ServiceNames = { learnedAtMs: -Infinity, all: new Map() }
 
 const NAMES_MAX = 2000;
 
-function add<K, V>(map: Map<K, Set<V>>, key: K, value: V): void {
-  map.set(key, (map.get(key) ?? new Set<V>()).add(value));
+type NameFacts = Pick<Facts, 'members' | 'reports'>;
+type SentRequests = Outbound & { readonly from: Watched };
+
+function addToSet<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
+  sets.set(key, (sets.get(key) ?? new Set<V>()).add(value));
 }
 
-export function learnedNames(facts: Pick<Facts, 'members' | 'reports'>, before: ServiceNames): ServiceNames {
+export function learnServiceNames(facts: NameFacts, previous: ServiceNames): ServiceNames {
   const nowMs = facts.reports?.nowMs;
-  if (nowMs === undefined || nowMs - before.learnedAtMs < NAMES.everyMs) return before;
-  const all = new Map([...before.all].filter(([, { seenAtMs }]) => nowMs - seenAtMs < NAMES.keptMs));
-  for (const name of movedAmong(all, facts)) all.delete(name);
-  for (const [name, [service, other]] of claimsOf(facts)) {
-    all.delete(name);
-    if (service !== undefined && other === undefined) all.set(name, { service, seenAtMs: nowMs });
+  if (nowMs === undefined || nowMs - previous.learnedAtMs < NAMES.everyMs) return previous;
+  const names = new Map([...previous.all].filter(([, { seenAtMs }]) => nowMs - seenAtMs < NAMES.keptMs));
+  for (const name of findMovedNames(names, facts)) names.delete(name);
+  for (const [name, [service, otherService]] of collectClaims(facts)) {
+    names.delete(name);
+    if (service !== undefined && otherService === undefined) names.set(name, { service, seenAtMs: nowMs });
   }
-  return { learnedAtMs: nowMs, all: new Map([...all].slice(-NAMES_MAX)) };
+  return { learnedAtMs: nowMs, all: new Map([...names].slice(-NAMES_MAX)) };
 }
 
-/** The names whose calls succeed, although their service no longer gets any. */
-function movedAmong(all: ServiceNames['all'], facts: Pick<Facts, 'members' | 'reports'>): string[] {
-  const members = all.size === 0 ? [] : facts.members;
-  const served = new Map<string, Set<string>>();
-  for (const one of members)
-    for (const { host } of facts.reports?.of(one)?.peers?.inbound ?? []) add(served, one.service, host);
-  return members.flatMap((from) => {
+/**
+ * Returns the names that now lead elsewhere: calls to the name succeed, but the learned service receives none of them.
+ */
+function findMovedNames(names: ServiceNames['all'], facts: NameFacts): string[] {
+  if (names.size === 0) return [];
+  const hostsByService = new Map<string, Set<string>>();
+  for (const member of facts.members)
+    for (const { host } of facts.reports?.of(member)?.peers?.inbound ?? [])
+      addToSet(hostsByService, member.service, host);
+  return facts.members.flatMap((from) => {
     const { calls = [], peers } = freshReportOf(from, facts) ?? {};
     return (peers?.outbound ?? []).flatMap(({ to, host }) => {
-      if (host === undefined || !calls.some((one) => one.to === to && one.n > 0 && !one.failures)) return [];
-      const name = nameOf({ to, from });
-      return served.get(all.get(name)?.service ?? '')?.has(host) ? [] : name;
+      if (host === undefined) return [];
+      const isSucceeding = calls.some((call) => call.to === to && call.n > 0 && !call.failures);
+      if (!isSucceeding) return [];
+      const name = qualifyCalledName({ to, from });
+      const learnedService = names.get(name)?.service ?? '';
+      return hostsByService.get(learnedService)?.has(host) ? [] : name;
     });
   });
 }
 
-/** By qualified address: the services that get its requests straight from the members that call it. */
-function claimsOf({ members, reports }: Pick<Facts, 'members' | 'reports'>): Map<string, Set<string>> {
-  const known = members.flatMap((member) => {
+/** Maps each called address to the services that receive its requests straight from the calling members. */
+function collectClaims({ members, reports }: NameFacts): Map<string, Set<string>> {
+  const reporters = members.flatMap((member) => {
     const peers = reports?.of(member)?.peers;
-    return peers === undefined ? [] : { member, ip: ownHostOf(member), ...peers };
+    return peers === undefined ? [] : { member, ip: findOwnHost(member), ...peers };
   });
-  const ownIps = new Set(known.map(({ ip }) => ip));
-  const callers = Map.groupBy(known, ({ ip }) => ip);
+  const memberIps = new Set(reporters.map(({ ip }) => ip));
+  const reportersByIp = Map.groupBy(reporters, ({ ip }) => ip);
+  const listSentRequests = (senderIp: string, host: string): SentRequests[] =>
+    (reportersByIp.get(senderIp) ?? []).flatMap(({ member: from, outbound }) =>
+      outbound.flatMap((sent) => (sent.host === host ? { from, ...sent } : [])),
+    );
+
   const claims = new Map<string, Set<string>>();
-  for (const { member, inbound } of known) {
-    const hostsByIp = new Map<string, Set<string>>();
-    for (const { host, ips } of inbound) for (const ip of ips) add(hostsByIp, ip, host);
-    for (const [ip, hosts] of hostsByIp) {
-      const called = Array.from(hosts, (host) =>
-        (callers.get(ip) ?? []).flatMap(({ member: from, outbound }) =>
-          outbound.flatMap((one) => (one.host === host ? { from, ...one } : [])),
-        ),
-      );
-      // An address that sends names which its members do not call passes on the requests of others, forged ones too.
-      if (called.some(({ length }) => length === 0)) continue;
-      for (const calls of called) {
-        // At the address of a machine, only the port tells who answers.
-        const isVirtual = calls.every(
-          ({ ips = [], proxy }) => !proxy && ips.length > 0 && !ips.some((one) => ownIps.has(one) || isLoopback(one)),
-        );
-        const [name, other] = new Set(calls.map(nameOf));
-        if (isVirtual && name && other === undefined) add(claims, name, member.service);
+  for (const { member, inbound } of reporters) {
+    const hostsBySenderIp = new Map<string, Set<string>>();
+    for (const { host, ips } of inbound) for (const ip of ips) addToSet(hostsBySenderIp, ip, host);
+    for (const [senderIp, hosts] of hostsBySenderIp) {
+      const sentByHost = Array.from(hosts, (host) => listSentRequests(senderIp, host));
+      // A sender is a proxy if it sends a host name that no member at its address calls. Ignore a proxy, because the
+      // host names that a proxy forwards may be forged.
+      const isProxy = sentByHost.some(({ length }) => length === 0);
+      if (isProxy) continue;
+      for (const sent of sentByHost) {
+        const name = findClaimableName(sent, memberIps);
+        if (name) addToSet(claims, name, member.service);
       }
     }
   }
   return claims;
 }
 
-function nameOf({ to, from }: { readonly to: string; readonly from: Watched }): string {
+/**
+ * Returns the one address that all the requests were sent to, if that address resolves to a virtual IP. The IP of a
+ * member's machine does not qualify, because several services may listen there on different ports.
+ */
+function findClaimableName(sent: readonly SentRequests[], memberIps: ReadonlySet<string>): string | undefined {
+  const isMachineIp = (ip: string): boolean => memberIps.has(ip) || isLoopback(ip);
+  const isVirtual = sent.every(({ ips = [], proxy }) => !proxy && ips.length > 0 && !ips.some(isMachineIp));
+  const [name, otherName] = new Set(sent.map(qualifyCalledName));
+  return isVirtual && otherName === undefined ? name : undefined;
+}
+
+/** Returns the called address in the form that is equal for all callers, or an empty string for a loopback address. */
+function qualifyCalledName({ to, from }: Pick<SentRequests, 'to' | 'from'>): string {
   const place = addressIn(to)?.place;
-  return place === undefined || isLoopback(hostIn(place)) ? '' : qualified(place, from);
+  return place === undefined || isLoopback(hostIn(place)) ? '' : qualifyAddress(place, from);
 }

@@ -1,191 +1,224 @@
-/** Who is there: services with their members, the targets that they call, and the services behind consumer groups. */
+/**
+ * Describes the cluster for one evaluation: the services with their members, the targets that the members call, and the
+ * service behind each consumer group. Anything that must visit every call of every member is computed on first use.
+ */
 import type { ConsumerGroup } from '@muster/contracts';
 import { type Calls, dependencyKeyOf, type Target, targetsOf } from '@muster/reports';
 import { type Facts, groupKey, nameIn, serviceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
 import { Identities } from './identities.js';
 import { isCounted, isExcused, isServing } from './members.js';
-import { learnedNames, NO_NAMES, type ServiceNames } from './service-names.js';
-import { type UpstreamEvidence, upstreamsOf } from './upstreams.js';
+import { learnServiceNames, NO_NAMES, type ServiceNames } from './service-names.js';
+import { findUpstreams, type UpstreamEvidence } from './upstreams.js';
 
 export const COORDINATOR = 'coordinator';
-/** The tag with which members name the least number of them that their service needs. */
+/** Members use this tag to state the minimum number of members that their service needs. */
 const MIN_MEMBERS_TAG = 'minMembers';
 
 export interface Service {
   readonly name: string;
   readonly key: string;
-  /** All listed members. */
+  /** All listed members of the service, including members that have left. */
   readonly all: readonly Watched[];
-  /** Those that are meant to serve. */
+  /** The members that are expected to serve. Members that have left or that an operator took out are not included. */
   readonly expected: readonly Watched[];
   readonly servingCount: number;
-  /** The required number of members, if the service has fewer; else null. */
+  /** The minimum number of members if the service has fewer than that minimum, and null otherwise. */
   readonly needed: number | null;
 }
 
-/** What one evaluation hands to the next, because members that have died no longer show it. */
+/**
+ * Holds the knowledge about the topology that is passed to the next evaluation, because dead members report nothing.
+ */
 export interface Learned {
-  /** By the key of a group: the service that consumes for it. */
+  /** Maps the key of a consumer group to the name of the service that runs the group's consumers. */
   readonly consumers: ReadonlyMap<string, string>;
   readonly names: ServiceNames;
 }
 
 export const NOTHING_LEARNED: Learned = { consumers: new Map(), names: NO_NAMES };
 
-/** What every later stage is given. */
+/** The context is the input that every stage after the topology receives. */
 export interface Context {
   readonly facts: Facts;
   readonly past: Past;
   readonly topology: Topology;
 }
 
-/** The newest process decides, so that a rollout can change a tag. */
-export function tagOf(members: readonly Watched[], tag: string): string {
-  const newest = members.reduce<Watched | null>(
-    (best, one) => (best === null || one.incarnation > best.incarnation ? one : best),
-    null,
-  );
-  return newest?.tags[tag]?.trim() ?? '';
+interface TargetIndex {
+  readonly targets: readonly Target[];
+  /** Maps a called URL, and then the name of the calling service, to the target. */
+  readonly byUrl: ReadonlyMap<string, ReadonlyMap<string, Target>>;
 }
 
-function usualCallers(
-  { reports }: Facts,
-  serviceAt: (url: string, caller: string) => string | undefined,
-): Map<string, Map<string, number>> {
-  const all = new Map<string, Map<string, number>>();
-  for (const [caller, { series }] of reports?.baselines ?? [])
-    for (const { name, outcomes } of series.values()) {
-      const callee = serviceAt(name, caller);
-      if (!callee || callee === caller) continue;
-      const [own, key] = [all.get(callee) ?? new Map<string, number>(), serviceKey(caller)];
-      all.set(callee, own.set(key, (own.get(key) ?? 0) + outcomes.failures.state.usual.count));
-    }
-  return all;
+/** Returns the value of a tag on the newest of the members, so that a rollout can change the value. */
+export function tagOf(members: readonly Watched[], tag: string): string {
+  let newest: Watched | undefined;
+  for (const member of members) if (newest === undefined || member.incarnation > newest.incarnation) newest = member;
+  return newest?.tags[tag]?.trim() ?? '';
 }
 
 export class Topology {
   readonly learned: Learned;
-  private readonly upstreams = new Map<Target, ReadonlyMap<string, UpstreamEvidence>>();
-  private knownIdentities: Identities | undefined;
-  private readonly consumers = new Map<string, string>();
-  private readonly byName = new Map<string, Service>();
-  private callers: Map<string, Map<string, number>> | undefined;
-  private known:
-    | { readonly all: readonly Target[]; readonly byUrl: ReadonlyMap<string, ReadonlyMap<string, Target>> }
-    | undefined;
+  private readonly servicesByName = new Map<string, Service>();
+  private readonly consumersByGroupKey = new Map<string, string>();
+  private readonly cachedUpstreams = new Map<Target, ReadonlyMap<string, UpstreamEvidence>>();
+  private cachedIdentities: Identities | undefined;
+  private cachedUsualCalls: Map<string, Map<string, number>> | undefined;
+  private cachedTargetIndex: TargetIndex | undefined;
 
   constructor(
     private readonly facts: Facts,
     private readonly past: Pick<Past, 'open' | 'openAt' | 'problems'>,
-    before: Learned,
+    previous: Learned,
   ) {
-    this.learned = { consumers: this.consumers, names: learnedNames(facts, before.names) };
-    const { members, minMembers, groups } = facts;
-    for (const [name, all] of Map.groupBy(members, ({ service }) => service)) this.add(name, all);
-    for (const name of Object.keys(minMembers)) this.service(name);
-    const names = new Map((groups?.length ? members : []).map(({ nodeId, service }) => [nodeId, service]));
-    for (const group of groups ?? []) {
-      const name = names.get(group.members[0] ?? '') ?? before.consumers.get(groupKey(group));
-      if (name !== undefined) this.consumers.set(groupKey(group), name);
-    }
+    this.learned = { consumers: this.consumersByGroupKey, names: learnServiceNames(facts, previous.names) };
+    for (const [name, members] of Map.groupBy(facts.members, ({ service }) => service)) this.addService(name, members);
+    for (const name of Object.keys(facts.minMembers)) this.service(name);
+    this.learnConsumers(previous);
   }
 
   get services(): Service[] {
-    return [...this.byName.values()];
+    return [...this.servicesByName.values()];
   }
 
-  /** A service may be called, or crash at its start, without having a member. */
+  /**
+   * Returns the service with the given name, and adds an empty service if the name is new. A service without members
+   * can still be called, or can crash at its start.
+   */
   service(name: string): Service {
-    return this.byName.get(name) ?? this.add(name, []);
+    return this.servicesByName.get(name) ?? this.addService(name, []);
   }
 
+  /** Returns the service that a problem key names, or undefined if the key does not start with `service/`. */
   serviceAt(key: string): Service | undefined {
-    return key === serviceKey(nameIn(key)) ? this.service(nameIn(key)) : undefined;
+    const name = nameIn(key);
+    return key === serviceKey(name) ? this.service(name) : undefined;
   }
 
   consumerOf(group: ConsumerGroup): Service | undefined {
-    const name = this.consumers.get(groupKey(group));
+    const name = this.consumersByGroupKey.get(groupKey(group));
     return name === undefined ? undefined : this.service(name);
   }
 
-  /** It visits every call of every member, so it is computed only when a stage asks. */
+  /**
+   * Returns all services and dependencies that members call. The first use is expensive, because it visits every call.
+   */
   get targets(): readonly Target[] {
-    return this.resolved.all;
+    return this.targetIndex.targets;
   }
 
-  /** One name may mean different servers to the services of two namespaces. */
+  /**
+   * Returns the target behind a URL. The caller matters, because one name may mean different servers in two namespaces.
+   */
   targetAt(url: string, caller: Service): Target | undefined {
-    const all = this.resolved.byUrl.get(url);
-    return all?.get(caller.name) ?? all?.values().next().value;
+    const targetsByCaller = this.targetIndex.byUrl.get(url);
+    return targetsByCaller?.get(caller.name) ?? targetsByCaller?.values().next().value;
   }
 
-  /** By name: the services that may be behind it. */
+  /** Returns the names of the services that may be behind a server without an agent, each with its evidence. */
   upstreamsOf(target: Target): ReadonlyMap<string, UpstreamEvidence> {
-    const all = this.upstreams.get(target) ?? upstreamsOf(target, this.facts);
-    this.upstreams.set(target, all);
-    return all;
+    const upstreams = this.cachedUpstreams.get(target) ?? findUpstreams(target, this.facts);
+    this.cachedUpstreams.set(target, upstreams);
+    return upstreams;
   }
 
   clusterOf({ to, from }: Calls): string | undefined {
-    return this.identities.clusterOf(to, from);
+    return this.identities.findClusterId(to, from);
   }
 
-  /** Whether the API and the metrics have a dependency for that address, whoever stands behind it. */
+  /**
+   * True if the API and the metrics list the URL as a dependency. They do so unless the URL literally names a service.
+   */
   isListedAsDependency(url: string): boolean {
-    return this.identities.ownerAt(url) === undefined;
+    return this.identities.findServiceNamedBy(url) === undefined;
   }
 
-  /** By the key of each service that has called it in the last days: about a day's calls. */
+  /**
+   * Maps the key of each service that has called the given service in recent days to about one day's number of calls.
+   */
   usualCallersOf({ name }: Service): ReadonlyMap<string, number> {
-    this.callers ??= usualCallers(this.facts, (url, caller) =>
-      this.identities.ownerAt(this.identities.of(url, this.byName.get(caller)?.all[0]).url),
-    );
-    return this.callers.get(name) ?? new Map();
+    this.cachedUsualCalls ??= this.countUsualCalls();
+    return this.cachedUsualCalls.get(name) ?? new Map();
   }
 
-  /** The key of each address that is called or checked. */
+  /** Maps each URL that a member calls, or that a health check requests, to the key of its service or dependency. */
   keysByUrl(): Map<string, string> {
     const keys = new Map<string, string>();
     for (const { service, checked } of this.facts.members)
       for (const { url } of checked?.checks ?? []) if (url !== null) keys.set(url, serviceKey(service));
-    for (const [url, all] of this.resolved.byUrl) for (const { key } of all.values()) keys.set(url, key);
+    for (const [url, targetsByCaller] of this.targetIndex.byUrl)
+      for (const { key } of targetsByCaller.values()) keys.set(url, key);
     return keys;
   }
 
-  /** For an address that no living member has reported a call to. */
+  /** Returns the key of the service or dependency behind a URL that no living member has reported a call to. */
   keyOfUnknown(url: string, { all: [caller] }: Service): string | undefined {
-    const known = this.identities.of(url, caller).url;
-    const service = known === url ? undefined : this.identities.ownerAt(known);
-    return service === undefined ? dependencyKeyOf(known) : serviceKey(service);
+    const identifiedUrl = this.identities.identify(url, caller).url;
+    const service = identifiedUrl === url ? undefined : this.identities.findServiceNamedBy(identifiedUrl);
+    return service === undefined ? dependencyKeyOf(identifiedUrl) : serviceKey(service);
   }
 
   private get identities(): Identities {
-    const { openAt, problems } = this.past;
-    return (this.knownIdentities ??= new Identities(this.facts, this.learned.names, openAt, problems));
+    this.cachedIdentities ??= new Identities(this.facts, this.learned.names, this.past.openAt, this.past.problems);
+    return this.cachedIdentities;
   }
 
-  private get resolved(): NonNullable<Topology['known']> {
-    if (this.known !== undefined) return this.known;
+  private get targetIndex(): TargetIndex {
+    this.cachedTargetIndex ??= this.buildTargetIndex();
+    return this.cachedTargetIndex;
+  }
+
+  private buildTargetIndex(): TargetIndex {
     const { members, reports } = this.facts;
-    const all = reports === undefined ? [] : targetsOf({ members, reports, open: this.past.open }, this.identities.of);
+    const targets =
+      reports === undefined ? [] : targetsOf({ members, reports, open: this.past.open }, this.identities.identify);
     const byUrl = new Map<string, Map<string, Target>>();
-    for (const target of all)
-      for (const some of [target.calls, target.excused])
-        for (const { to, from } of some)
+    for (const target of targets)
+      for (const calls of [target.calls, target.excused])
+        for (const { to, from } of calls)
           byUrl.set(to, (byUrl.get(to) ?? new Map<string, Target>()).set(from.service, target));
-    return (this.known = { all, byUrl });
+    return { targets, byUrl };
   }
 
-  private add(name: string, all: readonly Watched[]): Service {
+  /** Maps the name of each called service, and then the key of each calling service, to the usual number of calls. */
+  private countUsualCalls(): Map<string, Map<string, number>> {
+    const countsByCallee = new Map<string, Map<string, number>>();
+    for (const [caller, { series }] of this.facts.reports?.baselines ?? [])
+      for (const { name, outcomes } of series.values()) {
+        const { url } = this.identities.identify(name, this.servicesByName.get(caller)?.all[0]);
+        const callee = this.identities.findServiceNamedBy(url);
+        if (!callee || callee === caller) continue;
+        const counts = countsByCallee.get(callee) ?? new Map<string, number>();
+        const callerKey = serviceKey(caller);
+        counts.set(callerKey, (counts.get(callerKey) ?? 0) + outcomes.failures.state.usual.count);
+        countsByCallee.set(callee, counts);
+      }
+    return countsByCallee;
+  }
+
+  /**
+   * Records which service consumes for each group. A group whose consumers have all died keeps its previous service.
+   */
+  private learnConsumers(previous: Learned): void {
+    const { members, groups } = this.facts;
+    if (!groups?.length) return;
+    const servicesByNodeId = new Map(members.map(({ nodeId, service }) => [nodeId, service]));
+    for (const group of groups) {
+      const name = servicesByNodeId.get(group.members[0] ?? '') ?? previous.consumers.get(groupKey(group));
+      if (name !== undefined) this.consumersByGroupKey.set(groupKey(group), name);
+    }
+  }
+
+  private addService(name: string, members: readonly Watched[]): Service {
     const { minMembers } = this.facts;
-    const expected = all.filter((member) => !isExcused(member));
-    const tagged = Number(/^\d{1,6}$/.exec(tagOf(all, MIN_MEMBERS_TAG))?.[0] ?? 0);
-    const least = Object.hasOwn(minMembers, name) ? (minMembers[name] ?? 0) : tagged;
-    const needed = least > 0 && all.filter(isCounted).length < least ? least : null;
+    const expected = members.filter((member) => !isExcused(member));
+    const taggedMinimum = Number(/^\d{1,6}$/.exec(tagOf(members, MIN_MEMBERS_TAG))?.[0] ?? 0);
+    const minimum = Object.hasOwn(minMembers, name) ? (minMembers[name] ?? 0) : taggedMinimum;
+    const needed = minimum > 0 && members.filter(isCounted).length < minimum ? minimum : null;
     const servingCount = expected.filter(isServing).length;
-    const service = { name, key: serviceKey(name), all, expected, servingCount, needed };
-    this.byName.set(name, service);
+    const service = { name, key: serviceKey(name), all: members, expected, servingCount, needed };
+    this.servicesByName.set(name, service);
     return service;
   }
 }

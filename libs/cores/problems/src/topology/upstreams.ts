@@ -1,47 +1,76 @@
-/** The services that may be behind a private HTTP server without an agent: a proxy, or a program in another language. */
+/**
+ * Finds the services that may be behind a private HTTP server without an agent, such as a proxy. The search compares
+ * where members send their calls with where each service says that its requests come from.
+ */
 import type { Outbound } from '@muster/contracts';
 import { addressIn, type Calls, CLEAR_SHARE, hostIn, sumOf, type Target } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
-import { hasVirtualHosts, isLoopback, machineOf, ownHostOf } from './hosts.js';
+import { findOwnHost, hasVirtualHosts, identifyMachine, isLoopback } from './hosts.js';
 
 /**
- * `address`: its requests come from the address of that server. `name`: they bear its name, in numbers that fit its
- * calls. `stranger`: they only come from a private address that is no member's, as from the pods behind a virtual IP.
+ * Says why a service is thought to be behind a server, from the strongest evidence to the weakest.
+ * - `address`: the service gets requests from the server's IP address.
+ * - `name`: the service gets requests with the server's host name, in numbers that fit the calls to the server.
+ * - `stranger`: the service gets requests from a private address that belongs to no member, such as a proxy's pod.
  */
 export type UpstreamEvidence = 'address' | 'name' | 'stranger';
 
-export const outboundOf = ({ from, to }: Calls, { reports }: Pick<Facts, 'reports'>): Outbound | undefined =>
-  reports?.of(from)?.peers?.outbound.find((one) => one.to === to);
+/** The requests that one member receives with one `Host` header. */
+interface ReceivedRequests {
+  readonly member: Watched;
+  readonly host: string;
+  /** The IP addresses that the requests come from. */
+  readonly ips: readonly string[];
+  readonly count: number;
+}
 
-/** By the name of the service. */
-export function upstreamsOf(target: Target, facts: Facts): Map<string, UpstreamEvidence> {
-  const all = new Map<string, UpstreamEvidence>();
-  if (target.service !== null || target.isExternal || !hasVirtualHosts(target.scheme)) return all;
-  const outbound = target.calls.flatMap((one) => outboundOf(one, facts) ?? []).filter(({ proxy }) => !proxy);
-  const ips = new Set(outbound.flatMap((one) => one.ips ?? []));
-  if (ips.size === 0) return all;
-  const hosts = new Set(
-    outbound.flatMap(({ to, host }) => (isLoopback(hostIn(addressIn(to)?.place ?? '')) ? [] : host)),
+/** Returns what the calling member reports about the connections of these calls, such as IP addresses and a proxy. */
+export const outboundOf = ({ from, to }: Calls, { reports }: Pick<Facts, 'reports'>): Outbound | undefined =>
+  reports?.of(from)?.peers?.outbound.find((outbound) => outbound.to === to);
+
+/** Returns the names of the services that may be behind the target, each with the evidence for that service. */
+export function findUpstreams(target: Target, facts: Facts): Map<string, UpstreamEvidence> {
+  const upstreams = new Map<string, UpstreamEvidence>();
+  if (target.service !== null || target.isExternal || !hasVirtualHosts(target.scheme)) return upstreams;
+  const direct = target.calls.flatMap((calls) => outboundOf(calls, facts) ?? []).filter(({ proxy }) => !proxy);
+  const targetIps = new Set(direct.flatMap(({ ips }) => ips ?? []));
+  if (targetIps.size === 0) return upstreams;
+
+  const targetHosts = new Set(
+    direct.flatMap(({ to, host }) => (isLoopback(hostIn(addressIn(to)?.place ?? '')) ? [] : host)),
   );
-  const machines = new Set([...ips].some(isLoopback) ? target.calls.map(({ from }) => machineOf(from)) : []);
-  const memberIps = new Set(facts.members.map(ownHostOf));
-  const isOfTarget = (ip: string): boolean => ips.has(ip) && !isLoopback(ip) && !memberIps.has(ip);
-  const isStranger = (ip: string, member: Watched): boolean =>
-    isLoopback(ip) ? machines.has(machineOf(member)) : ips.has(ip) || machines.has(ip) || !memberIps.has(ip);
+  // A target that is called on a loopback address runs on the machines of its callers.
+  const isTargetLocal = [...targetIps].some(isLoopback);
+  const targetMachines = new Set(isTargetLocal ? target.calls.map(({ from }) => identifyMachine(from)) : []);
+  const memberIps = new Set(facts.members.map(findOwnHost));
+  const isTargetIp = (ip: string): boolean => targetIps.has(ip) && !isLoopback(ip) && !memberIps.has(ip);
+  const isStrangerIp = (ip: string, receiver: Watched): boolean => {
+    if (isLoopback(ip)) return targetMachines.has(identifyMachine(receiver));
+    return targetIps.has(ip) || targetMachines.has(ip) || !memberIps.has(ip);
+  };
   const callCount = sumOf(target.calls, ({ n }) => n);
-  for (const [service, members] of Map.groupBy(facts.members, (one) => one.service)) {
-    const inbound = members.flatMap((member) => {
-      const { peers, requests } = facts.reports?.of(member) ?? {};
-      const total = Math.max(
-        1,
-        sumOf(peers?.inbound ?? [], ({ n }) => n),
-      );
-      return (peers?.inbound ?? []).map((one) => ({ ...one, member, count: ((requests?.count ?? 0) * one.n) / total }));
-    });
-    const namedCount = sumOf(inbound, (one) => (hosts.has(one.host) && one.ips.length > 0 ? one.count : 0));
-    if (inbound.some((one) => one.ips.some(isOfTarget))) all.set(service, 'address');
-    else if (namedCount > CLEAR_SHARE * callCount) all.set(service, 'name');
-    else if (inbound.some((one) => one.ips.some((ip) => isStranger(ip, one.member)))) all.set(service, 'stranger');
+
+  for (const [service, members] of Map.groupBy(facts.members, (member) => member.service)) {
+    const received = members.flatMap((member) => listReceivedRequests(member, facts));
+    const namedCount = sumOf(received, ({ host, ips, count }) => (targetHosts.has(host) && ips.length > 0 ? count : 0));
+    if (received.some(({ ips }) => ips.some(isTargetIp))) upstreams.set(service, 'address');
+    else if (namedCount > CLEAR_SHARE * callCount) upstreams.set(service, 'name');
+    else if (received.some(({ ips, member }) => ips.some((ip) => isStrangerIp(ip, member))))
+      upstreams.set(service, 'stranger');
   }
-  return all;
+  return upstreams;
+}
+
+/** Splits the member's request count among the `Host` headers, in the proportions that the member reports. */
+function listReceivedRequests(member: Watched, facts: Facts): ReceivedRequests[] {
+  const { peers, requests } = facts.reports?.of(member) ?? {};
+  const inbound = peers?.inbound ?? [];
+  const inboundCount = sumOf(inbound, ({ n }) => n);
+  const requestCount = requests?.count ?? 0;
+  return inbound.map(({ host, ips, n }) => ({
+    member,
+    host,
+    ips,
+    count: (requestCount * n) / Math.max(1, inboundCount),
+  }));
 }

@@ -1,0 +1,59 @@
+/**
+ * Merges Kafka brokers that fail together into one cause. A client that reports no cluster id names its Kafka after the
+ * first broker that it reached, so one Kafka can appear as several dependencies, and also as Muster's own bus.
+ */
+import { productOf, TOGETHER_MS } from '@muster/reports';
+import { BUS_KEY, earliest, nameIn } from '../input/facts.js';
+import { isCauseNamedAfter } from '../input/prose.js';
+import type { Context } from '../topology/topology.js';
+import type { ServerCause } from './cause.js';
+import type { Graph } from './graph.js';
+
+export const findStartOfTrouble = ({ symptoms }: ServerCause): number =>
+  earliest(symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
+
+function isKafka(server: ServerCause): boolean {
+  const address =
+    server.kind === 'dropped' ? server.address : { scheme: server.target.scheme, place: nameIn(server.key) };
+  return productOf(address) === 'Kafka';
+}
+
+/** Blames the Kafka brokers among the candidates as one cause, and returns the candidates that this cause includes. */
+export function blameKafkaBrokers(
+  candidates: readonly ServerCause[],
+  graph: Graph,
+  { past, topology }: Context,
+): readonly ServerCause[] {
+  const openProblem = past.problems.find(({ cause }) => cause?.kind === 'dependency' && cause.product === 'Kafka');
+  // The broker that the open problem is named after stays first, so that the problem goes on describing the same
+  // broker.
+  const isNamed = ({ key }: ServerCause): boolean =>
+    openProblem !== undefined && isCauseNamedAfter(openProblem, nameIn(key));
+  const brokers = candidates.filter(isKafka);
+  const [first, ...others] = [...brokers.filter(isNamed), ...brokers.filter((broker) => !isNamed(broker))];
+  if (first === undefined) return [];
+
+  const beganUnixMs = openProblem?.openedAtUnixMs ?? findStartOfTrouble(first);
+  const beganTogether = (sinceUnixMs: number): boolean => Math.abs(sinceUnixMs - beganUnixMs) <= TOGETHER_MS;
+  const harmsOnlyKnownVictims = ({ symptoms }: ServerCause): boolean =>
+    symptoms
+      .flatMap((symptom) => graph.listDirectEffects(symptom))
+      .every((effect) => openProblem?.affected?.some(({ key }) => key === effect.key));
+  const hasClusterId = (broker: ServerCause): boolean =>
+    broker.kind === 'dependency' && broker.target.calls.some((calls) => topology.clusterOf(calls) !== undefined);
+  // Two candidates that both have a cluster id are different Kafkas, because equal ids would already have joined them.
+  const sameKafka = others
+    .filter((broker) => !hasClusterId(broker) || !hasClusterId(first))
+    .filter((broker) => beganTogether(findStartOfTrouble(broker)) || harmsOnlyKnownVictims(broker));
+  const servers = [first, ...sameKafka] as const;
+
+  const kafkaBusOutages = graph.unlinked('bus').filter(({ outage }) => outage.isKafka);
+  const musterOutages = [...kafkaBusOutages, ...graph.unlinked('kafka')].filter(({ sinceUnixMs }) =>
+    beganTogether(sinceUnixMs),
+  );
+  const isBus = musterOutages.some(({ kind }) => kind === 'bus');
+  const key = openProblem?.key ?? (isBus ? BUS_KEY : first.key);
+  const symptoms = [...servers.flatMap((server) => server.symptoms), ...musterOutages];
+  graph.blame({ kind: 'brokers', key, symptoms, servers, isBus, weight: first.weight }, 'call');
+  return servers;
+}

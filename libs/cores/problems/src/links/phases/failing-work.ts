@@ -1,0 +1,23 @@
+/**
+ * Phase 2 explains failing requests, missing traffic and stuck consumer groups. Most of its links lead from failing
+ * work to the call or Kafka topic on which the work fails.
+ *
+ * This phase runs before shared infrastructure is blamed, because the later phases need these links to know which
+ * calls do harm, and which failing work is still unexplained.
+ */
+import { explainByCalls } from '../by-calls.js';
+import { explainAbsentTraffic, explainRejections, explainRises } from '../by-outcomes.js';
+import { explainMissingReplies, explainStuckGroups, explainUnfedGroups } from '../by-topics.js';
+import type { Phase } from '../graph.js';
+
+export const FAILING_WORK: Phase = [
+  // Work is linked to its calls first, because that explainer skips work that another explainer has already linked.
+  explainByCalls,
+  explainRejections,
+  explainRises,
+  explainAbsentTraffic,
+  explainMissingReplies,
+  // Stuck groups must come after `explainByCalls`, because they use its links from message handlers to calls.
+  explainStuckGroups,
+  explainUnfedGroups,
+];

@@ -1,0 +1,16 @@
+/**
+ * Phase 1 explains members that have crashed, fail a health check, or are lost together with their zone.
+ *
+ * This phase runs first, because an error that names a server is the most direct evidence. A lost zone also takes all
+ * symptoms of its lost members here, before the next phase could link those symptoms to single calls.
+ */
+import { explainByChecks, explainByLastWords } from '../by-names.js';
+import { explainByZone } from '../by-zone.js';
+import type { Phase } from '../graph.js';
+
+export const LOST_MEMBERS: Phase = [
+  explainByLastWords,
+  explainByChecks,
+  // The zone is tried last in this phase, so that a member whose own error names a server is not blamed on its zone.
+  explainByZone,
+];

@@ -1,0 +1,17 @@
+/**
+ * Phase 6 blames a service, group or job for the symptoms that no earlier phase has explained.
+ *
+ * This phase must be the last, because it gives a cause to whatever is left. An explainer for a more specific cause
+ * belongs in an earlier phase, or at the start of this list.
+ */
+import { explainByConsequence } from '../by-consequence.js';
+import type { Phase } from '../graph.js';
+import { explainByCycle, explainByOwnFault } from '../own.js';
+
+export const OWN_FAULTS: Phase = [
+  // Consequences are linked first, so that one fault with several symptoms does not become several causes.
+  explainByConsequence,
+  explainByOwnFault,
+  // Cycles come last, because a cycle matters only for symptoms that still lead to no cause.
+  explainByCycle,
+];

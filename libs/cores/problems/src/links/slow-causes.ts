@@ -1,0 +1,117 @@
+/** Turns the verdicts on slow work into causes, and decides which failures are only consequences of a slowdown. */
+import { worstOf } from '@muster/reports';
+import { hasWaited, isDefect } from '../input/errors.js';
+import { lossOf } from '../input/prose.js';
+import type { CallsSymptom, SlowSymptom, Symptom } from '../symptoms/symptom.js';
+import type { Context } from '../topology/topology.js';
+import type { Fault } from './added-time.js';
+import type { Breakdown } from './breakdown.js';
+import type { SlowCause } from './cause.js';
+import type { Graph } from './graph.js';
+import { findStarvedHostKey, type SlowVerdict } from './slow-verdict.js';
+
+/** Pairs a slow symptom with the verdict on that symptom. */
+export interface JudgedSlowdown extends SlowVerdict {
+  readonly symptom: SlowSymptom;
+  /** The breakdown of the symptom's route alone, without the other slow routes of the service. */
+  readonly alone?: Breakdown;
+  /**
+   * The caller's slow work that led here. The field is set if the service is judged only because a caller waits for it.
+   */
+  readonly origin?: Breakdown;
+  /** True if the service is judged because its consumer group falls behind. */
+  readonly isOfLag?: boolean;
+}
+
+/** With these faults the process itself is overloaded, so that even its calls to healthy servers take long. */
+const OVERLOAD_FAULTS: readonly Fault[] = ['cpu', 'gc', 'starved', 'traffic'];
+
+/** Adds one cause for each slow dependency, and one cause for each kind of fault of a slow service or host. */
+export function blameSlowdowns(chainEnds: readonly JudgedSlowdown[], graph: Graph, context: Context): void {
+  const identifyCause = ({ key, breakdown }: JudgedSlowdown): string =>
+    key.startsWith('dependency/') ? key : key + breakdown.fault;
+  for (const slowdowns of Map.groupBy(moveToStarvedHosts(chainEnds, context), identifyCause).values()) {
+    const cause = buildSlowCause(slowdowns);
+    graph.causes.push(cause);
+    for (const { symptom, breakdown, alone } of slowdowns)
+      graph.link(symptom, [cause], 'added-time', { breakdown, alone });
+  }
+}
+
+/**
+ * Gives slowdowns the key of their host if several services lack CPU on that host, or if the host has an open problem.
+ */
+function moveToStarvedHosts(slowdowns: readonly JudgedSlowdown[], { past }: Context): JudgedSlowdown[] {
+  return [...Map.groupBy(slowdowns, findStarvedHostKey)].flatMap(([hostKey, onHost]) => {
+    if (hostKey === undefined) return onHost;
+    const hasSeveralServices = onHost.some(({ key }) => key !== onHost[0]?.key);
+    if (!hasSeveralServices && !past.open.has(hostKey)) return onHost;
+    return onHost.map((slowdown) => ({ ...slowdown, key: hostKey }));
+  });
+}
+
+function buildSlowCause(slowdowns: readonly JudgedSlowdown[]): SlowCause {
+  const withMostRoutes = slowdowns.reduce((a, b) => (b.breakdown.slow.length > a.breakdown.slow.length ? b : a));
+  const { key, rollout, others, breakdown } = withMostRoutes;
+  // If several services see the same dependency as slow, the server is at fault, and not one caller's connection.
+  const hasSeveralCallers =
+    key.startsWith('dependency/') &&
+    slowdowns.some((slowdown) => slowdown.breakdown.service.key !== breakdown.service.key);
+  const members = slowdowns.flatMap((slowdown) => slowdown.breakdown.members);
+  const hasNoSlowWork = breakdown.slow.length === 0 && ['traffic', 'unknown'].includes(breakdown.fault);
+  return {
+    kind: 'slow',
+    key,
+    symptoms: slowdowns.map(({ symptom }) => symptom),
+    breakdown: hasSeveralCallers ? { ...breakdown, fault: 'target' } : breakdown,
+    rollout,
+    others,
+    members: [...new Map(members.map((member) => [member.nodeId, member])).values()],
+    isOnlyLag: slowdowns.every(({ isOfLag }) => isOfLag) && hasNoSlowWork,
+  };
+}
+
+/**
+ * Links the unexplained failures of a slow service to the slowdown, because callers give up on work that is only slow.
+ * A new slowdown explains only timeouts. An open slowdown explains more, and an open overload explains the most.
+ */
+export function linkConsequences(slowdown: JudgedSlowdown, graph: Graph, { past }: Context): void {
+  const { symptom: slow, key, breakdown } = slowdown;
+  const isOpen = past.slow.has(slow.key);
+  const isInOwnService = key === slow.key && breakdown.fault !== 'connection';
+  if (breakdown.fault === 'unknown' || !(isOpen || isInOwnService)) return;
+  const isOverloaded = isOpen && OVERLOAD_FAULTS.includes(breakdown.fault);
+  const isConsequence = (symptom: Symptom): boolean => {
+    if (isOverloaded) return followsFromOverload(symptom, slow, graph);
+    if (isOpen) return followsFromOpenSlowdown(symptom);
+    return symptom.kind === 'work' && symptom.failures.class === 'timeout';
+  };
+  for (const symptom of graph.on(slow.key))
+    if (graph.isUnlinked(symptom) && isConsequence(symptom)) graph.link(symptom, [slow], 'consequence');
+}
+
+function followsFromOpenSlowdown(symptom: Symptom): boolean {
+  if (symptom.kind === 'work') return hasWaited(symptom.failures);
+  return symptom.kind === 'client' && symptom.failures?.class !== 'local';
+}
+
+/**
+ * True if an overloaded process can cause the symptom. That includes all work that began to fail later, except defects.
+ */
+function followsFromOverload(symptom: Symptom, slow: SlowSymptom, graph: Graph): boolean {
+  if (symptom.kind === 'member') return lossOf(symptom.member) === 'frozen';
+  if (symptom.kind === 'work') return !isDefect(symptom.failures) && symptom.sinceUnixMs >= slow.sinceUnixMs;
+  if (symptom.kind === 'calls') return isOnlyCallerWaiting(symptom, graph);
+  return followsFromOpenSlowdown(symptom);
+}
+
+/**
+ * True if the calls only wait or time out, no other service fails on the target, and the target shows no trouble
+ * itself.
+ */
+function isOnlyCallerWaiting({ service, target, calls }: CallsSymptom, graph: Graph): boolean {
+  if (target.failing.some(({ from }) => from.service !== service.name)) return false;
+  const failure = worstOf(calls);
+  const isTargetTroubled = target.service !== null && graph.materialOn(target.key).length > 0;
+  return (failure === undefined || hasWaited(failure)) && !isTargetTroubled;
+}
