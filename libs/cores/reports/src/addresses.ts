@@ -1,26 +1,35 @@
-/** Which member or service an address belongs to, and what to call one that belongs to none. */
+/**
+ * This file parses the URLs that members call, finds the member or service behind each URL, and names all other URLs.
+ */
 import type { MemberRecord } from '@muster/contracts';
 import { namespaceIn } from '@muster/membership';
-import { systemAt, systemOf } from './systems.js';
+import { findSystemByPort, systemOf } from './systems.js';
 
 export type Member = Omit<MemberRecord, 'v'>;
 
 export interface Address {
   readonly scheme: string;
-  /** `HOST:PORT`, with `localhost` for its usual addresses. */
+  /** The place is `HOST:PORT`. The loopback addresses `127.0.0.1` and `[::1]` are both written as `localhost`. */
   readonly place: string;
 }
 
+/** An owner is the service that answers at an address. */
 export interface Owner {
   readonly service: string;
-  /** Absent where the address stands for the whole service. */
+  /** The member is absent if the address stands for the whole service rather than for one member. */
   readonly member?: Member;
 }
 
 const URL_START = /^([a-z]+):\/\/([\w.:[\]-]+|\/[\w.:/-]+)/;
 const LOOPBACK = /^(?:127\.0\.0\.1|\[::1\])(?=:|$)/;
-/** `billing`, as in compose, or a name that only a private DNS knows. `billing.shop` might be anybody's domain. */
+const PORT = /:\d+$/;
+/**
+ * Matches a host name that can name a service: a single word such as `billing`, or a name that only a private DNS
+ * resolves. A name such as `billing.shop` does not match, because it could be anybody's public domain.
+ */
 const SERVICE_HOST = /^([a-z\d-]+)(?:(?:\.[\w-]+)*\.(?:svc|local|internal|consul)\.?)?:\d+$/;
+const SERVICE_NAME = /^[a-z\d-]{1,63}$/;
+const SERVICE_SCHEME = /^(?:https?|grpc)$/;
 const NAMESPACE = /^[^.]+\.([^.]+)\.svc\b/;
 const PRIVATE_IP = /^(?:(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\.[\d.]+|localhost|\[f[cd].*):\d+$/;
 const DEFAULT_PORTS = new Map([
@@ -28,63 +37,86 @@ const DEFAULT_PORTS = new Map([
   ['https', ':443'],
 ]);
 
-/** The scheme of a pattern or queue. As in the contracts, with digests of six characters. */
+/**
+ * Agents report a message pattern or a queue as a URL with this scheme, followed by a digest of six characters. The
+ * contracts define the same value.
+ */
 export const DESTINATION = 'msg-dest';
 
 export const isDestination = (url: string): boolean => url.startsWith(`${DESTINATION}://`);
 
+/** Parses the scheme, host and port of a URL. Returns null if the text does not begin like the URL of a server. */
 export function addressIn(url: string): Address | null {
   const [, scheme, host] = URL_START.exec(url.toLowerCase()) ?? [];
   if (scheme === undefined || host === undefined) return null;
-  const port = /:\d+$/.test(host) ? '' : (DEFAULT_PORTS.get(scheme) ?? '');
+  const port = PORT.test(host) ? '' : (DEFAULT_PORTS.get(scheme) ?? '');
   return { scheme, place: host.replace(LOOPBACK, 'localhost') + port };
 }
 
-export const hostIn = (place: string): string => place.replace(/:\d+$/, '');
+export const hostIn = (place: string): string => place.replace(PORT, '');
 
 export const isPrivateName = ({ place }: Address): boolean =>
   !place.startsWith('localhost:') && SERVICE_HOST.test(place);
+
 export const isPrivateIp = (url: string): boolean => PRIVATE_IP.test(addressIn(url)?.place ?? '');
 
-export const productOf = ({ scheme, place }: Address): string =>
-  (systemOf(scheme) ?? systemAt(Number(place.slice(place.lastIndexOf(':') + 1))))?.product ?? 'Server';
+/** Returns the product name of a server, such as `PostgreSQL`. The scheme decides, or else the well-known port. */
+export function productOf({ scheme, place }: Address): string {
+  const port = Number(place.slice(place.lastIndexOf(':') + 1));
+  const system = systemOf(scheme) ?? findSystemByPort(port);
+  return system?.product ?? 'Server';
+}
 
 export const nameOf = (address: Address): string => `${productOf(address)} at ${address.place}`;
 
-/** For the `to` of a call. */
+/** Returns the name under which the target URL of a call is shown to people. */
 export function targetNameOf(url: string): string {
   if (isDestination(url)) return 'the receiver of its messages';
   const address = addressIn(url);
-  return address === null ? url : address.scheme === 'muster' ? address.place : nameOf(address);
+  if (address === null) return url;
+  return address.scheme === 'muster' ? address.place : nameOf(address);
 }
 
+/** Returns the key `dependency/HOST:PORT` for a URL, or undefined if the URL is a `muster:` URL or names no server. */
 export function dependencyKeyOf(url: string): string | undefined {
   const address = addressIn(url);
   return address === null || address.scheme === 'muster' ? undefined : `dependency/${address.place}`;
 }
 
+/** Returns a function that finds the owner of an address among these members, or null if no member owns the address. */
 export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {
-  const services = Map.groupBy(members, ({ service }) => service);
-  const byPlace = new Map<string, Member>();
-  for (const member of members)
-    for (const url of [
-      member.httpUrl,
-      member.tags['rpc-url'],
-      ...(member.checked?.checks.map((check) => check.url) ?? []),
-    ]) {
-      const place = url ? addressIn(url)?.place : undefined;
-      // An address may pass from a member that is gone to a new one.
-      if (place !== undefined && member.incarnation >= (byPlace.get(place)?.incarnation ?? 0))
-        byPlace.set(place, member);
-    }
+  const membersByService = Map.groupBy(members, ({ service }) => service);
+  const memberByPlace = indexByPlace(members);
   return ({ scheme, place }) => {
-    if (scheme === 'muster') return /^[a-z\d-]{1,63}$/.test(place) ? { service: place } : null;
-    const member = byPlace.get(place);
+    if (scheme === 'muster') return SERVICE_NAME.test(place) ? { service: place } : null;
+    const member = memberByPlace.get(place);
     if (member !== undefined) return { service: member.service, member };
-    // A database is often named after the service that owns it.
-    const service = /^(?:https?|grpc)$/.test(scheme) ? SERVICE_HOST.exec(place)?.[1] : undefined;
-    const named = NAMESPACE.exec(place)?.[1];
-    const isThere = ({ tags }: Member): boolean => named === undefined || named === (namespaceIn(tags) || named);
-    return service !== undefined && services.get(service)?.some(isThere) ? { service } : null;
+    // Only HTTP and gRPC hosts are matched by name, because a database is often named after the service that uses it.
+    const service = SERVICE_SCHEME.test(scheme) ? SERVICE_HOST.exec(place)?.[1] : undefined;
+    if (service === undefined) return null;
+    const namespace = NAMESPACE.exec(place)?.[1];
+    const hasMember = membersByService.get(service)?.some((candidate) => mayBeInNamespace(candidate, namespace));
+    return hasMember ? { service } : null;
   };
+}
+
+function indexByPlace(members: readonly Member[]): Map<string, Member> {
+  const memberByPlace = new Map<string, Member>();
+  for (const member of members) {
+    const checkedUrls = member.checked?.checks.map((check) => check.url) ?? [];
+    for (const url of [member.httpUrl, member.tags['rpc-url'], ...checkedUrls]) {
+      const place = url ? addressIn(url)?.place : undefined;
+      if (place === undefined) continue;
+      // The newest process owns an address, because a new member may reuse the address of a member that is gone.
+      const isNewest = member.incarnation >= (memberByPlace.get(place)?.incarnation ?? 0);
+      if (isNewest) memberByPlace.set(place, member);
+    }
+  }
+  return memberByPlace;
+}
+
+function mayBeInNamespace({ tags }: Member, namespace: string | undefined): boolean {
+  if (namespace === undefined) return true;
+  const memberNamespace = namespaceIn(tags);
+  return !memberNamespace || memberNamespace === namespace;
 }

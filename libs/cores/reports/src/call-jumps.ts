@@ -1,52 +1,77 @@
-/** When the calls of one process to a database have last become several times as many, within seconds. */
+/**
+ * This file detects when one process has suddenly multiplied its calls to a database. The number of calls is sampled
+ * every five seconds, and each sample is compared with the highest sample of about the last minute.
+ */
 import type { CallReport } from '@muster/contracts';
 import { WINDOW_MS } from './failing.js';
 import { JUMP, SURGE_TIMES, TOGETHER_MS, WARM_MS } from './policy.js';
 import { systemOf } from './systems.js';
 
+/** A jump is a rise in the number of calls to several times the earlier number, within seconds. */
 export interface Jump {
   readonly atMs: number;
-  /** The most calls in a window of the minute before. */
+  /** This is the highest number of calls in any window during the minute before the jump. */
   readonly before: number;
 }
 
-/** Calls that pile up at a stalled server grow by their usual number in each window, so they never jump. */
+interface TargetHistory {
+  /** The samples hold the number of calls per window, with the newest sample first. */
+  readonly samples: readonly number[];
+  readonly jump: Jump | undefined;
+}
+
+const SAMPLE_EVERY_MS = WINDOW_MS / 2;
+const SAMPLES_MAX = JUMP.historyMs / SAMPLE_EVERY_MS;
+
+/**
+ * Returns the number of calls that ended in the window, or the number of slow pending calls if that is larger. A
+ * stalled server causes no jump in this number, because pending calls pile up only by their usual number in each
+ * window.
+ */
 export const demandOf = ({ n, slow = 0 }: CallReport): number => Math.max(n, slow);
 
-const EVERY_MS = WINDOW_MS / 2;
+const isFarAbove = (demand: number, earlierDemand: number): boolean =>
+  demand >= SURGE_TIMES * earlierDemand + JUMP.more;
+
+const isDatabaseUrl = (url: string): boolean => systemOf(url.slice(0, url.indexOf(':')))?.isDatabase === true;
 
 export class CallJumps {
-  /** By target. The newest sample comes first. */
-  private targets = new Map<string, { readonly samples: readonly number[]; readonly jump: Jump | undefined }>();
+  private historyByUrl = new Map<string, TargetHistory>();
   private sampledAtMs = -Infinity;
   private firstAtMs: number | undefined;
 
-  /** `isNewLoad`: even its first calls are a jump. */
+  /** If `isNewLoad` is true, the process adds load that did not exist before, so even its first calls can be a jump. */
   constructor(private readonly isNewLoad: boolean) {}
 
-  of(to: string): Jump | undefined {
-    return this.targets.get(to)?.jump;
+  /** Returns the latest jump in the calls to that URL, for as long as the number of calls stays high. */
+  of(url: string): Jump | undefined {
+    return this.historyByUrl.get(url)?.jump;
   }
 
   take(calls: readonly CallReport[], nowMs: number): void {
-    if (nowMs - this.sampledAtMs < EVERY_MS) return;
-    const { targets } = this;
-    const hasPast = nowMs - (this.firstAtMs ??= nowMs) >= WARM_MS || this.isNewLoad;
-    [this.targets, this.sampledAtMs] = [new Map(), nowMs];
+    if (nowMs - this.sampledAtMs < SAMPLE_EVERY_MS) return;
+    this.sampledAtMs = nowMs;
+    this.firstAtMs ??= nowMs;
+    const canJump = nowMs - this.firstAtMs >= WARM_MS || this.isNewLoad;
+    const previous = this.historyByUrl;
+    this.historyByUrl = new Map();
     for (const call of calls) {
-      if (!systemOf(call.to.slice(0, call.to.indexOf(':')))?.isDatabase) continue;
-      const demand = demandOf(call);
-      const { samples = [], jump: last } = targets.get(call.to) ?? {};
-      // The window of the last sample overlaps this one.
-      const before = Math.max(0, ...samples.slice(1));
-      const exceeds = (count: number): boolean => demand >= SURGE_TIMES * count + JUMP.more;
-      const lasting = last !== undefined && exceeds(last.before) ? last : undefined;
-      // One step shows as a rise until the window has filled, and keeps its first date.
-      const isNew = hasPast && exceeds(before) && nowMs - (lasting?.atMs ?? -Infinity) > TOGETHER_MS;
-      this.targets.set(call.to, {
-        samples: [demand, ...samples].slice(0, JUMP.historyMs / EVERY_MS),
-        jump: isNew ? { atMs: nowMs, before } : lasting,
-      });
+      if (!isDatabaseUrl(call.to)) continue;
+      this.historyByUrl.set(call.to, addSample(previous.get(call.to), demandOf(call), canJump, nowMs));
     }
   }
+}
+
+function addSample(history: TargetHistory | undefined, demand: number, canJump: boolean, nowMs: number): TargetHistory {
+  const { samples = [], jump: lastJump } = history ?? {};
+  // The previous sample is left out of the comparison, because its window overlaps the current window.
+  const before = Math.max(0, ...samples.slice(1));
+  const ongoingJump = lastJump !== undefined && isFarAbove(demand, lastJump.before) ? lastJump : undefined;
+  // A recent jump keeps its first time, because one step in load looks like a further rise until the window has filled.
+  const hasRecentJump = ongoingJump !== undefined && nowMs - ongoingJump.atMs <= TOGETHER_MS;
+  const isNewJump = canJump && isFarAbove(demand, before) && !hasRecentJump;
+  return {
+    samples: [demand, ...samples].slice(0, SAMPLES_MAX),
+    jump: isNewJump ? { atMs: nowMs, before } : ongoingJump,
+  };
 }

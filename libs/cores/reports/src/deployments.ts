@@ -1,17 +1,20 @@
-/** The deployments of one service, as its heartbeats show them: new versions, new releases of one version, and restarts. */
+/**
+ * This file recognizes the deployments of one service from its heartbeats. A deployment is a new version, a new release
+ * of the same version, or a series of orderly restarts.
+ */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { ROLLOUT_GAP_MS, VERSION_GONE_MS } from './policy.js';
 import { trackOf } from './releases.js';
 import { type Rollout, Rollouts } from './rollouts.js';
-import { ageMsOf, Starts } from './starts.js';
+import { computeAgeMs, Starts } from './starts.js';
 
 export interface DeploymentsView {
-  /** The latest rollout. */
+  /** This is the latest rollout of the service, or null if no rollout has been seen. */
   readonly rollout: Rollout | null;
-  /** That of the version and those of other workloads, if they began before it. The newest first. */
+  /** These rollouts, of the version or of other workloads, began before the latest rollout. The newest comes first. */
   readonly earlier?: readonly Rollout[];
-  /** When the latest series of orderly restarts without a rollout began; Infinity if there was none. */
+  /** This is the time since the latest series of orderly restarts outside a rollout began, or Infinity if none did. */
   readonly restartAgoMs: number;
 }
 
@@ -20,47 +23,54 @@ const TRACKS_MAX = 16;
 export class Deployments {
   readonly starts = new Starts();
   private readonly versions = new Rollouts(({ version }) => version);
-  /** By track. */
-  private readonly releases = new Map<string, Rollouts>();
+  private readonly releasesByTrack = new Map<string, Rollouts>();
   private restarts = { firstMs: -Infinity, lastMs: -Infinity };
   private leftAtMs = -Infinity;
 
-  /** `before`: the results in the previous heartbeat of that process. */
-  take(beat: Beat, before: Results | undefined, isFirst: boolean, nowMs: number): void {
+  /** Takes a heartbeat. `previousResults` are the results in the previous heartbeat of the same process. */
+  take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): void {
     if (beat.state !== 'running' || beat.hasIgnoredStop === true) this.leftAtMs = nowMs;
-    const isNewVersion = this.versions.take(beat, before, isFirst, nowMs);
-    // A version that returns does not replace its own earlier release.
+    const isNewVersion = this.versions.take(beat, previousResults, isFirstBeat, nowMs);
+    // Ended tracks are forgotten here, so that a version that returns is not compared with its own earlier release.
     if (isNewVersion) this.forgetEndedTracks(nowMs);
-    const releases = this.releasesOf(beat, nowMs);
-    releases?.take(beat, before, isFirst, nowMs);
-    if (!isFirst || isNewVersion || ageMsOf(beat) >= VERSION_GONE_MS) return;
-    if (!this.versions.isRollingOut(beat, nowMs) && !releases?.isRollingOut(beat, nowMs)) this.noteStart(nowMs);
+    const releases = this.findOrAddReleases(beat, nowMs);
+    releases?.take(beat, previousResults, isFirstBeat, nowMs);
+
+    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < VERSION_GONE_MS;
+    if (!hasJustStarted || isNewVersion) return;
+    const isStepOfRollout = this.versions.isRollingOut(beat, nowMs) || releases?.isRollingOut(beat, nowMs);
+    if (!isStepOfRollout) this.noteRestart(nowMs);
   }
 
-  view(nowMs: number): DeploymentsView {
-    const [rollout = null, ...earlier] = [this.versions, ...this.releases.values()]
-      .flatMap((one) => one.latest(nowMs) ?? [])
+  buildView(nowMs: number): DeploymentsView {
+    const [rollout = null, ...earlier] = [this.versions, ...this.releasesByTrack.values()]
+      .flatMap((rollouts) => rollouts.describeLatest(nowMs) ?? [])
       .sort((a, b) => a.agoMs - b.agoMs);
     return { rollout, ...(earlier.length > 0 && { earlier }), restartAgoMs: nowMs - this.restarts.firstMs };
   }
 
-  private releasesOf({ tags }: Beat, nowMs: number): Rollouts | undefined {
+  private findOrAddReleases({ tags }: Beat, nowMs: number): Rollouts | undefined {
     if (releaseIn(tags) === undefined) return undefined;
+    const { releasesByTrack } = this;
     const track = trackOf(tags);
-    if (!this.releases.has(track)) {
-      if (this.releases.size >= TRACKS_MAX) this.forgetEndedTracks(nowMs);
-      if (this.releases.size < TRACKS_MAX) this.releases.set(track, new Rollouts(releaseIn, track));
+    if (!releasesByTrack.has(track)) {
+      if (releasesByTrack.size >= TRACKS_MAX) this.forgetEndedTracks(nowMs);
+      if (releasesByTrack.size < TRACKS_MAX) releasesByTrack.set(track, new Rollouts(releaseIn, track));
     }
-    return this.releases.get(track);
+    return releasesByTrack.get(track);
   }
 
   private forgetEndedTracks(nowMs: number): void {
-    for (const [track, releases] of this.releases) if (releases.hasEnded(nowMs)) this.releases.delete(track);
+    for (const [track, releases] of this.releasesByTrack) {
+      if (releases.hasEnded(nowMs)) this.releasesByTrack.delete(track);
+    }
   }
 
-  private noteStart(nowMs: number): void {
+  /** Counts a start as an orderly restart only if a member was recently told to stop, so a crash is no deployment. */
+  private noteRestart(nowMs: number): void {
     if (nowMs - this.leftAtMs > ROLLOUT_GAP_MS) return;
     const { firstMs, lastMs } = this.restarts;
-    this.restarts = { firstMs: nowMs - lastMs < ROLLOUT_GAP_MS ? firstMs : nowMs, lastMs: nowMs };
+    const continuesSeries = nowMs - lastMs < ROLLOUT_GAP_MS;
+    this.restarts = { firstMs: continuesSeries ? firstMs : nowMs, lastMs: nowMs };
   }
 }

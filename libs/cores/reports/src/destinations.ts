@@ -1,44 +1,79 @@
-/** Messages are sent to a pattern or queue. The members that subscribe to it show which service they are for. */
+/**
+ * This file finds the service that receives the messages sent to a destination, which is a message pattern or a queue.
+ * A sender reports only the destination, so the receiver is found from the subscriptions that members report.
+ */
 import { isServing } from '@muster/explain';
 import { DESTINATION, type Member } from './addresses.js';
 import type { Report, ReportsView } from './view.js';
 
+export interface Receivers {
+  /** Maps the URL of a message pattern or queue to the service that receives its messages. */
+  readonly byDestination: ReadonlyMap<string, string>;
+  /** Maps `tcp://HOST:PORT` to the receiving service, for messages that are sent directly and not through a broker. */
+  readonly byPeer: ReadonlyMap<string, string>;
+}
+
+interface Subscriptions {
+  readonly servicesByDestination: Map<string, Set<string>>;
+  readonly peerByDestination: Map<string, string>;
+  /** These services have a subscribing member that has not left. */
+  readonly presentServices: Set<string>;
+  /** These services have a subscribing member that serves, and reports neither failing nor waiting work. */
+  readonly healthyServices: Set<string>;
+}
+
+/** Lists the URLs of the message patterns and queues to which the reporting member subscribes. */
 export const destinationsOf = (report: Report | undefined): string[] =>
   (report?.subscriptions.match(/.{6}/g) ?? []).map((digest) => `${DESTINATION}://${digest}`);
 
-export interface Receivers {
-  /** By the URL of a destination. */
-  readonly ofDestination: ReadonlyMap<string, string>;
-  /** By `tcp://HOST:PORT`, for messages that pass no broker. */
-  readonly ofPeer: ReadonlyMap<string, string>;
+export function findReceivers(members: readonly Member[], reports: ReportsView): Receivers {
+  const subscriptions = collectSubscriptions(members, reports);
+  const byDestination = new Map<string, string>();
+  const byPeer = new Map<string, string>();
+  for (const [url, services] of subscriptions.servicesByDestination) {
+    const receiver = chooseReceiver([...services], subscriptions);
+    if (receiver === undefined) continue;
+    byDestination.set(url, receiver);
+    const peer = subscriptions.peerByDestination.get(url);
+    if (peer !== undefined) byPeer.set(peer, receiver);
+  }
+  return { byDestination, byPeer };
 }
 
-/** Where several services have one pattern, it belongs to the only one that is in trouble, or else to none. */
-export function receiversAmong(members: readonly Member[], reports: ReportsView): Receivers {
-  const subscribers = new Map<string, Set<string>>();
-  const [seen, well, present] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const peers = new Map<string, string>();
+function collectSubscriptions(members: readonly Member[], reports: ReportsView): Subscriptions {
+  const servicesByDestination = new Map<string, Set<string>>();
+  const peerByDestination = new Map<string, string>();
+  const presentServices = new Set<string>();
+  const healthyServices = new Set<string>();
+  const parsedLists = new Set<string>();
   for (const member of members) {
     const { service } = member;
     const report = reports.of(member);
-    for (const { to, peer } of report?.calls ?? []) if (peer !== undefined) peers.set(to, `tcp://${peer}`);
+    for (const { to, peer } of report?.calls ?? []) {
+      if (peer !== undefined) peerByDestination.set(to, `tcp://${peer}`);
+    }
     if (!report?.subscriptions) continue;
-    if (member.status !== 'LEFT') present.add(service);
-    if (isServing(member) && report.routes.length + report.waiting.length === 0) well.add(service);
-    if (seen.has(service + report.subscriptions)) continue;
-    seen.add(service + report.subscriptions);
-    for (const url of destinationsOf(report))
-      subscribers.set(url, (subscribers.get(url) ?? new Set<string>()).add(service));
+    if (member.status !== 'LEFT') presentServices.add(service);
+    if (isServing(member) && report.routes.length + report.waiting.length === 0) healthyServices.add(service);
+    const list = service + report.subscriptions;
+    if (parsedLists.has(list)) continue;
+    parsedLists.add(list);
+    for (const url of destinationsOf(report)) {
+      servicesByDestination.set(url, (servicesByDestination.get(url) ?? new Set<string>()).add(service));
+    }
   }
-  const [ofDestination, ofPeer] = [new Map<string, string>(), new Map<string, string>()];
-  for (const [url, all] of subscribers) {
-    const staying = [...all].filter((one) => present.has(one));
-    const [service] =
-      [[...all], staying, staying.filter((one) => !well.has(one))].find(({ length }) => length === 1) ?? [];
-    if (service === undefined) continue;
-    ofDestination.set(url, service);
-    const peer = peers.get(url);
-    if (peer !== undefined) ofPeer.set(peer, service);
-  }
-  return { ofDestination, ofPeer };
+  return { servicesByDestination, peerByDestination, presentServices, healthyServices };
+}
+
+/**
+ * Chooses the receiver among the services that subscribe to one destination. If several services subscribe, the
+ * receiver is the only service that has not left, or else the only service that is in trouble. Otherwise there is no
+ * receiver.
+ */
+function chooseReceiver(services: readonly string[], subscriptions: Subscriptions): string | undefined {
+  if (services.length === 1) return services[0];
+  const present = services.filter((service) => subscriptions.presentServices.has(service));
+  if (present.length === 1) return present[0];
+  const troubled = present.filter((service) => !subscriptions.healthyServices.has(service));
+  return troubled.length === 1 ? troubled[0] : undefined;
 }

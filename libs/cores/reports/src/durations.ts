@@ -1,48 +1,63 @@
-/** The latest stretch of each histogram that a process reports, and percentiles over those of several processes. */
+/**
+ * This file computes recent percentiles of call durations. Agents send histograms that count from the start of the
+ * process, so the recent calls are the difference between the last two histograms of a target.
+ */
 import type { Histogram } from '@muster/contracts';
 
-/** `BUCKETS` of the contracts. */
+/** These values describe the buckets of the agents' histograms, and must equal `BUCKETS` in the contracts. */
 export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 };
-/** As many targets as an agent has. */
-const KEPT_MAX = 65;
+/** Histograms are kept for at most this many targets of a process, which is as many targets as an agent reports. */
+const TARGETS_MAX = 65;
 const QUEUES_MAX = 8;
-const OF_QUEUE = 'handler of queue ';
+const QUEUE_HANDLER_PREFIX = 'handler of queue ';
 
-export const emptyBuckets = (): Float64Array => new Float64Array(BUCKETS.count);
+export const createBuckets = (): Float64Array => new Float64Array(BUCKETS.count);
 
-/** The counts of the last two histograms of a target. */
-interface Stretch extends Pick<Histogram, 'from' | 'n'> {
+/** Holds the bucket counts of the latest histogram of a target, and those of the histogram before it. */
+interface LastTwoHistograms extends Pick<Histogram, 'from' | 'n'> {
   earlierFrom: number;
   earlierN: string;
 }
 
 export class Durations {
-  /** The first few queues whose jobs the process has handled. */
+  /** These are the names of the first few queues whose jobs the process has handled. */
   readonly queues: string[] = [];
-  private readonly latest = new Map<string, Stretch>();
+  private readonly histogramsByUrl = new Map<string, LastTwoHistograms>();
 
-  /** Keeps those of calls. A heartbeat may repeat the histograms of the one before. */
+  /**
+   * Keeps the histograms of calls. An unchanged histogram is ignored, because a heartbeat may repeat the previous one.
+   */
   take(histograms: readonly Histogram[]): void {
-    for (const { of, from, n } of histograms) {
-      const known = this.latest.get(of);
+    for (const histogram of histograms) {
+      const known = this.histogramsByUrl.get(histogram.of);
       if (known === undefined) {
-        if (of.startsWith(OF_QUEUE)) this.addQueue(of.slice(OF_QUEUE.length));
-        if (this.latest.size < KEPT_MAX && of.includes('://'))
-          this.latest.set(of, { from, n, earlierFrom: 0, earlierN: '' });
-      } else if (known.n !== n)
-        [known.earlierFrom, known.earlierN, known.from, known.n] = [known.from, known.n, from, n];
+        this.takeFirst(histogram);
+      } else if (known.n !== histogram.n) {
+        known.earlierFrom = known.from;
+        known.earlierN = known.n;
+        known.from = histogram.from;
+        known.n = histogram.n;
+      }
     }
   }
 
-  /** Adds the counts between its last two histograms to `buckets`. */
-  addRecent(name: string, buckets: Float64Array): void {
-    const known = this.latest.get(name);
-    const earlier = known?.earlierN.split(',') ?? [];
-    known?.n.split(',', BUCKETS.count - known.from).forEach((count, offset) => {
-      const at = known.from + offset;
-      const more = (Number(count) || 0) - (Number(earlier[at - known.earlierFrom]) || 0);
-      buckets[at] = (buckets[at] ?? 0) + Math.max(0, more);
+  /** Adds the calls that ended between the last two histograms of the target `url` to `buckets`. */
+  addRecent(url: string, buckets: Float64Array): void {
+    const known = this.histogramsByUrl.get(url);
+    if (known === undefined) return;
+    const earlierCounts = known.earlierN.split(',');
+    known.n.split(',', BUCKETS.count - known.from).forEach((count, offset) => {
+      const bucket = known.from + offset;
+      const increase = (Number(count) || 0) - (Number(earlierCounts[bucket - known.earlierFrom]) || 0);
+      buckets[bucket] = (buckets[bucket] ?? 0) + Math.max(0, increase);
     });
+  }
+
+  private takeFirst({ of: name, from, n }: Histogram): void {
+    if (name.startsWith(QUEUE_HANDLER_PREFIX)) this.addQueue(name.slice(QUEUE_HANDLER_PREFIX.length));
+    if (this.histogramsByUrl.size < TARGETS_MAX && name.includes('://')) {
+      this.histogramsByUrl.set(name, { from, n, earlierFrom: 0, earlierN: '' });
+    }
   }
 
   private addQueue(name: string): void {
@@ -50,10 +65,15 @@ export class Durations {
   }
 }
 
-/** The middle of its bucket, so it is right within a fifth. Undefined without any count. */
-export function percentileMs(buckets: Float64Array, share: number): number | undefined {
+/**
+ * Estimates a percentile as the middle of the bucket that contains it, which is accurate to about 20%. Returns
+ * undefined if all buckets are empty.
+ */
+export function computePercentileMs(buckets: Float64Array, share: number): number | undefined {
   let total = 0;
-  const upTo = buckets.map((count) => (total += count));
-  const at = upTo.findIndex((count) => count >= share * total);
-  return total === 0 ? undefined : Number((BUCKETS.firstMs * 2 ** ((at - 0.5) / BUCKETS.perDoubling)).toPrecision(2));
+  const runningTotals = buckets.map((count) => (total += count));
+  if (total === 0) return undefined;
+  const bucket = runningTotals.findIndex((count) => count >= share * total);
+  const middleMs = BUCKETS.firstMs * 2 ** ((bucket - 0.5) / BUCKETS.perDoubling);
+  return Number(middleMs.toPrecision(2));
 }

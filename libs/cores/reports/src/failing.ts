@@ -1,98 +1,142 @@
-/** Whether the failures of a target or a route are an outage, or the errors that every system has. */
+/**
+ * This file decides whether the failures of a target or a route are an outage, or just the errors that every system
+ * has. An outage is work that is stuck, a large share of failed or hanging calls, or a lasting streak. A streak is a
+ * run of failures with no success in between.
+ */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { classOf } from './legacy.js';
 import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK } from './policy.js';
 
-/** What one member reports. */
+/** Figures are the counts that one member reports for one route or one target. */
 export type Figures = Pick<CallReport, 'n' | 'overdue' | 'failures'> & Pick<RouteReport, 'isStuck'>;
 
 export interface OfServer {
-  /** Tells the servers under one key apart: the nodes of a cluster, or the `localhost` of each host. Opaque. */
+  /**
+   * This opaque id distinguishes servers that share one problem key, such as the nodes of a database cluster, or the
+   * `localhost` of different hosts.
+   */
   readonly server?: string | undefined;
 }
 
-/** `TRAFFIC_WINDOW_MS` of the contracts. */
+/**
+ * The figures in a heartbeat cover a sliding window of this length. It must equal `TRAFFIC_WINDOW_MS` in the contracts.
+ */
 export const WINDOW_MS = 10_000;
 
 export interface Judging {
+  /** True if a problem is already open for these figures, in which case lower thresholds keep the problem open. */
   readonly isOpen: boolean;
   /**
-   * Limits the rules: `streaks` if a share is meaningless, `quiet` if short streaks are normal too. Default: all rules.
+   * By default all rules apply. With `streaks`, the share of failures is ignored, and only consecutive failures count.
+   * With `quiet`, short streaks are ignored too, and only a streak that lasts as long as `QUIET_STREAK` counts.
    */
   readonly only?: 'streaks' | 'quiet' | undefined;
 }
 
-export const sumOf = <T>(all: readonly T[], of: (one: T) => number | undefined): number =>
-  all.reduce((total, one) => total + (of(one) ?? 0), 0);
-/** The largest group; of equal ones, the first. */
-export const commonest = <T>(all: readonly T[], keyOf: (one: T) => string): T[] =>
-  [...Map.groupBy(all, keyOf).values()].reduce((best, one) => (one.length > best.length ? one : best), []);
-/** The failures of the window, or of a streak that began before it. */
+export const sumOf = <T>(items: readonly T[], getValue: (item: T) => number | undefined): number =>
+  items.reduce((total, item) => total + (getValue(item) ?? 0), 0);
+
+/**
+ * Groups the items by key, and returns the largest group. If several groups are equally large, the first group wins.
+ */
+export function commonest<T>(items: readonly T[], getKey: (item: T) => string): T[] {
+  let largest: T[] = [];
+  for (const group of Map.groupBy(items, getKey).values()) {
+    if (group.length > largest.length) largest = group;
+  }
+  return largest;
+}
+
+/** Counts the failures in the current window, or the failures of the current streak if the streak has more. */
 export const failureCountOf = (failures: Failures | undefined): number =>
   Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
-const lastedMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
-const streakOf = ({ failures }: Figures): number => failures?.streak ?? 0;
+
+const measureStreakMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
+const countStreak = ({ failures }: Figures): number => failures?.streak ?? 0;
 const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 || failures !== undefined;
 
-/** The server gives no answer, not even an error. */
+/** True if the server gives no answer at all, not even an error: calls hang, time out or cannot connect. */
 export const isUnreached = ({ overdue, failures }: Figures): boolean =>
   Boolean(overdue) || (failures !== undefined && ['connect', 'timeout'].includes(classOf(failures)));
 
-/** The healthy nodes of a cluster answer with errors while another is away. Leaves out the calls to those. */
+/**
+ * If some servers do not answer, returns only the failing calls to those servers; otherwise returns all failing calls.
+ * The other calls are left out because the healthy nodes of a cluster answer with errors while one node is away.
+ */
 export function leadingOf<T extends Figures & OfServer>(failing: readonly T[]): readonly T[] {
   const unreached = failing.filter(isUnreached);
   return unreached.length === 0 ? failing : witnessesOf(failing, unreached);
 }
 
-/** The calls that go to the same servers as `some`. The others prove nothing about those. */
-export function witnessesOf<T extends OfServer>(all: readonly T[], some: readonly OfServer[]): readonly T[] {
-  const servers = new Set(some.map(({ server }) => server));
-  return servers.size === 0 ? all : all.filter(({ server }) => servers.has(server));
-}
-
-/** The failing reports among those of one service's members; empty unless they add up to an outage. */
-export function failingAmong<T extends Figures>(all: readonly T[], { isOpen, only }: Judging): T[] {
-  const troubled = all.filter(isTroubled);
-  if (troubled.length === 0) return [];
-  if (troubled.some(({ isStuck }) => isStuck)) return troubled.filter(({ isStuck }) => isStuck);
-  if (only === undefined && failOften(all, isOpen)) return troubled;
-  const isSomeWell = all.some((one) => one.n > 0 && streakOf(one) === 0);
-  const recentMs = isOpen && !isSomeWell ? LAST_FAILURE_MS.until : LAST_FAILURE_MS.from;
-  const inStreak = troubled.filter((one) => streakOf(one) > 0);
-  const recent = inStreak.filter(({ failures }) => (failures?.lastMs ?? 0) <= recentMs);
-  const rules = only === 'quiet' ? [QUIET_STREAK] : [STREAK, QUIET_STREAK];
-  const isLasting = (one: Figures): boolean =>
-    rules.some(({ count, lastingMs }) => streakOf(one) >= count && lastedMs(one) >= lastingMs);
-  if (recent.some(isLasting)) return recent;
-  // The few requests of a quiet service are spread over its members.
-  const isEverywhere = inStreak.length >= Math.min(all.length, QUIET_STREAK.count) && inStreak.length * 2 > all.length;
-  const isLong = sumOf(inStreak, streakOf) >= QUIET_STREAK.count && sinceMsOf(inStreak) >= QUIET_STREAK.lastingMs;
-  return !isSomeWell && recent.length > 0 && isEverywhere && isLong ? inStreak : [];
-}
-
-function failOften(all: readonly Figures[], isOpen: boolean): boolean {
-  const failed = sumOf(all, ({ failures }) => failures?.failed);
-  const overdue = sumOf(all, (one) => one.overdue);
-  const total = overdue + sumOf(all, ({ n }) => n);
-  if (overdue === 0 && hasStopped(all, failed)) return false;
-  const { count, share } = isOpen ? MANY_FAILURES.until : MANY_FAILURES.from;
-  if (failed + overdue >= count && failed + overdue >= share * total) return true;
-  return overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
+/**
+ * Keeps the calls that go to the same servers as the `reference` calls, because calls to other servers prove nothing
+ * about those servers. If `reference` is empty, all calls are kept.
+ */
+export function witnessesOf<T extends OfServer>(calls: readonly T[], reference: readonly OfServer[]): readonly T[] {
+  const servers = new Set(reference.map(({ server }) => server));
+  return servers.size === 0 ? calls : calls.filter(({ server }) => servers.has(server));
 }
 
 /**
- * Whether the failures have stopped: the window still holds them, but at their rate several more would have followed.
+ * Takes one report from each member of a service. Returns the failing reports if they add up to an outage, or else
+ * none.
  */
-export const hasStopped = (all: readonly Figures[], failed: number): boolean =>
-  all.every(
-    ({ failures }) =>
-      !failures ||
-      (failures.streak === 0 && failures.lastMs >= Math.max(STOPPED.leastMs, (STOPPED.missing * WINDOW_MS) / failed)),
-  );
+export function failingAmong<T extends Figures>(reports: readonly T[], judging: Judging): T[] {
+  const troubled = reports.filter(isTroubled);
+  if (troubled.length === 0) return [];
+  const stuck = troubled.filter(({ isStuck }) => isStuck);
+  if (stuck.length > 0) return stuck;
+  if (judging.only === undefined && failsOften(reports, judging.isOpen)) return troubled;
+  const inStreak = troubled.filter((figures) => countStreak(figures) > 0);
+  return selectLastingStreaks(reports, inStreak, judging);
+}
 
-/** How long ago the trouble began, at the latest. */
+function selectLastingStreaks<T extends Figures>(reports: readonly T[], inStreak: T[], { isOpen, only }: Judging): T[] {
+  const isAnySucceeding = reports.some((figures) => figures.n > 0 && countStreak(figures) === 0);
+  const recentMs = isOpen && !isAnySucceeding ? LAST_FAILURE_MS.until : LAST_FAILURE_MS.from;
+  const recent = inStreak.filter(({ failures }) => (failures?.lastMs ?? 0) <= recentMs);
+  const rules = only === 'quiet' ? [QUIET_STREAK] : [STREAK, QUIET_STREAK];
+  const isLasting = (figures: Figures): boolean =>
+    rules.some(({ count, lastingMs }) => countStreak(figures) >= count && measureStreakMs(figures) >= lastingMs);
+  if (recent.some(isLasting)) return recent;
+  if (isAnySucceeding || recent.length === 0) return [];
+  return isSharedStreak(inStreak, reports.length) ? inStreak : [];
+}
+
+/**
+ * True if most members have a streak of failures, and these streaks together are long enough for an outage. The streaks
+ * are added up because the few requests of a quiet service are spread over its members.
+ */
+function isSharedStreak(inStreak: readonly Figures[], memberCount: number): boolean {
+  const hasEnoughMembers = inStreak.length >= Math.min(memberCount, QUIET_STREAK.count);
+  const hasMostMembers = inStreak.length * 2 > memberCount;
+  const hasEnoughFailures = sumOf(inStreak, countStreak) >= QUIET_STREAK.count;
+  return hasEnoughMembers && hasMostMembers && hasEnoughFailures && sinceMsOf(inStreak) >= QUIET_STREAK.lastingMs;
+}
+
+function failsOften(reports: readonly Figures[], isOpen: boolean): boolean {
+  const failed = sumOf(reports, ({ failures }) => failures?.failed);
+  const overdue = sumOf(reports, (figures) => figures.overdue);
+  const total = overdue + sumOf(reports, ({ n }) => n);
+  if (overdue === 0 && hasStopped(reports, failed)) return false;
+  const { count, share } = isOpen ? MANY_FAILURES.until : MANY_FAILURES.from;
+  const hasManyFailures = failed + overdue >= count && failed + overdue >= share * total;
+  const hasManyOverdue = overdue >= OVERDUE.count && overdue >= OVERDUE.share * total;
+  return hasManyFailures || hasManyOverdue;
+}
+
+/**
+ * True if the failures have stopped although the window still holds them. Every member must have succeeded since, and
+ * the pause must be so long that several more failures would have happened at the earlier rate.
+ */
+export function hasStopped(reports: readonly Figures[], failed: number): boolean {
+  const pauseMinMs = Math.max(STOPPED.leastMs, (STOPPED.missing * WINDOW_MS) / failed);
+  return reports.every(({ failures }) => !failures || (failures.streak === 0 && failures.lastMs >= pauseMinMs));
+}
+
+/** Returns for how long the trouble has lasted at least, judging by the longest streak and by any overdue calls. */
 export const sinceMsOf = (failing: readonly Figures[]): number =>
   failing.reduce(
-    (most, { overdue, failures }) => Math.max(most, overdue ? OVERDUE.afterMs : 0, failures?.streakMs ?? 0),
+    (longestMs, { overdue, failures }) => Math.max(longestMs, overdue ? OVERDUE.afterMs : 0, failures?.streakMs ?? 0),
     0,
   );

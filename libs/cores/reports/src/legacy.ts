@@ -1,6 +1,6 @@
 /**
- * Agents up to 1.1 send no class of a failure, and nothing that links it. This guesses both from its text.
- * It is frozen: a new kind of failure is classified in the agent.
+ * Agents up to release 1.1 report neither the class of a failure nor the call that caused it, so this file guesses both
+ * from the error text. Do not extend these guesses: a new kind of failure must be classified in the agent.
  */
 import type { FailureClass, Failures } from '@muster/contracts';
 
@@ -18,18 +18,34 @@ const CLASSES: readonly (readonly [RegExp, FailureClass])[] = [
 
 type Failure = Pick<Failures, 'class' | 'code' | 'error'>;
 
-/** What rules may read of a failure. */
-export const codesOf = ({ class: known, code, error = '' }: Failure): string => `${code} ${known ? '' : error}`;
+/**
+ * Returns the text that patterns may be matched against. That is the code of the failure, followed by the error message
+ * only if the agent has sent no class.
+ */
+export const buildMatchText = ({ class: reportedClass, code, error = '' }: Failure): string =>
+  `${code} ${reportedClass ? '' : error}`;
 
-/** A class that this release does not know matches no rule. */
-export const classOf = (failure: Failure): FailureClass =>
-  (failure.class as FailureClass | undefined) ?? CLASSES.find(([one]) => one.test(codesOf(failure)))?.[1] ?? 'other';
+/**
+ * Returns the class that the agent has reported, or else a class guessed from the error text. An unknown class from a
+ * newer agent is returned unchanged, and then matches no rule.
+ */
+export function classOf(failure: Failure): FailureClass {
+  return (failure.class as FailureClass | undefined) ?? guessClass(buildMatchText(failure));
+}
+
+function guessClass(text: string): FailureClass {
+  const [, guessedClass = 'other'] = CLASSES.find(([pattern]) => pattern.test(text)) ?? [];
+  return guessedClass;
+}
 
 export const isConnectionLost = (text = ''): boolean => CONNECTION_LOST.test(text);
 
-/** Whether the text contains the error with which the calls fail. */
-export const quotes = (text: string | undefined, failures: Failures | undefined): boolean =>
-  text !== undefined &&
-  failures?.error !== undefined &&
-  failures.error.includes(': ') &&
-  text.includes(failures.error.slice(failures.error.indexOf(': ') + 2));
+/**
+ * True if the text contains the error message of these failures. The name of the error, before the colon, is ignored.
+ */
+export function quotes(text: string | undefined, failures: Failures | undefined): boolean {
+  const error = failures?.error;
+  if (text === undefined || error === undefined) return false;
+  const separatorIndex = error.indexOf(': ');
+  return separatorIndex >= 0 && text.includes(error.slice(separatorIndex + 2));
+}

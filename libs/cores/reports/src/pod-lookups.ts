@@ -1,8 +1,12 @@
-/** Which pods to ask Kubernetes for, and when. The caller supplies the monotonic time, and makes the requests. */
+/**
+ * This file decides which pods to look up in Kubernetes, and when. After a process has ended, its pod is requested a
+ * few times at growing intervals, until the answer is final. The caller supplies the monotonic time and makes the
+ * requests.
+ */
 import type { Beat } from '@muster/contracts';
-import { type EndedProcess, type ParseTime, type PodFacts, podFactsOf } from './pod.js';
+import { type EndedProcess, type ParseTime, type PodFacts, readPodFacts } from './pod.js';
 
-/** A process in a pod, as of its last heartbeat. */
+/** Describes a process that runs in a pod, as of its last heartbeat. */
 export interface PodProcess extends Pick<Beat, 'nodeId' | 'service' | 'incarnation' | 'tags'> {
   lastBeatUnixMs: number;
   lastBeatAtMs: number;
@@ -12,7 +16,7 @@ export interface PodProcess extends Pick<Beat, 'nodeId' | 'service' | 'incarnati
 export interface PodEnd {
   readonly of: PodProcess;
   readonly hasLeft: boolean;
-  /** The incarnation that has replaced it. */
+  /** The successor is the incarnation of the process that has replaced the ended process, if there is one. */
   readonly successor?: number;
 }
 
@@ -24,25 +28,34 @@ export interface PodLookup extends PodEnd {
   dueAtMs: number;
 }
 
-/** `missing`: there is no such pod. `refused`: the token lacks the right. Only `failed` may be temporary. */
+/**
+ * The result `missing` means that the pod does not exist, and `refused` means that the token lacks the permission. Only
+ * the result `failed` may be temporary, so the other two errors are not retried.
+ */
 export type PodAnswer =
   | { readonly result: 'found'; readonly pod: unknown }
   | { readonly result: 'missing' | 'refused' | 'failed' };
 
 export const POD_TICK_MS = 500;
-/** The kubelet reports an end a second or more after it, and the first message is sent after 5 s. */
+/**
+ * A pod is requested at these times after its process has failed. The first requests are close together, because the
+ * kubelet reports an end a second or more late, and the first notification is sent after 5 s.
+ */
 const ASK_AFTER_MS = [0, 1000, 2000, 3000, 4000, 8000, 16_000, 32_000];
-/** Every rollout makes members leave, and few of them are evicted. */
+/**
+ * A pod is requested less often after an orderly leave than after a failure, because every rollout makes members leave,
+ * and few of those members were evicted.
+ */
 const ASK_AFTER_LEAVE_MS = [0, 4000, 32_000];
 const GIVE_UP_MS = 60_000;
 const UNDERWAY_MAX = 5;
-/** A container ends a little after its process, and later if that runs under npm or a shell. */
+/** A container may end up to this long after its process, especially if the process runs under npm or a shell. */
 const TEARDOWN_MS = 3000;
-/** A DNS subdomain, which is safe as a segment of a path. */
+/** A pod name must be a DNS subdomain, which makes the name safe to use as a segment of a URL path. */
 const POD_NAME = /^[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/;
 
-/** See ADR 004. */
-const bootUnixMsOf = (incarnation: number): number => Math.floor(incarnation / 1024);
+/** Extracts the start time of a process from its incarnation number, whose format ADR 004 describes. */
+const readBootUnixMs = (incarnation: number): number => Math.floor(incarnation / 1024);
 
 export class PodLookups {
   private lookups = new Map<PodProcess, PodLookup>();
@@ -53,56 +66,80 @@ export class PodLookups {
     private readonly parseTime: ParseTime,
   ) {}
 
-  /** Call every `POD_TICK_MS` with all that have ended, and `take` one answer for each lookup returned. */
+  /**
+   * Returns the lookups to make now. Call this method every `POD_TICK_MS` with all processes that have ended, and pass
+   * exactly one answer to `take` for each returned lookup.
+   */
   due(ends: readonly PodEnd[], nowMs: number): PodLookup[] {
-    const all = ends.flatMap((end) => {
-      const known = this.lookups.get(end.of);
-      // A process that hangs is DOWN long before it is killed, so its restart is a reason to ask again.
-      return known !== undefined && known.successor === end.successor ? known : this.begin(end, nowMs);
-    });
-    this.lookups = new Map(all.map((lookup) => [lookup.of, lookup]));
-    const due = all
-      .filter(({ of, dueAtMs, sinceMs }) => !of.facts?.isFinal && dueAtMs <= nowMs && nowMs - sinceMs < GIVE_UP_MS)
-      .sort((a, b) => Number(a.hasLeft) - Number(b.hasLeft) || a.dueAtMs - b.dueAtMs)
+    const lookups = ends.flatMap((end) => this.findOrBegin(end, nowMs) ?? []);
+    this.lookups = new Map(lookups.map((lookup) => [lookup.of, lookup]));
+    const dueLookups = lookups
+      .filter((lookup) => isDue(lookup, nowMs))
+      .sort(compareUrgency)
       .slice(0, UNDERWAY_MAX - this.underwayCount);
-    for (const lookup of due) lookup.dueAtMs = Infinity;
-    this.underwayCount += due.length;
-    return due;
+    for (const lookup of dueLookups) lookup.dueAtMs = Infinity;
+    this.underwayCount += dueLookups.length;
+    return dueLookups;
   }
 
   take(lookup: PodLookup, answer: PodAnswer): void {
-    const { of, hasLeft, sinceMs } = lookup;
     this.underwayCount -= 1;
-    if (answer.result === 'found') {
-      const facts = podFactsOf(answer.pod, endedOf(lookup), this.parseTime);
-      if (facts === null) return;
-      // A pod keeps only its latest terminations.
-      const { exitCode = of.facts?.exitCode, eviction = of.facts?.eviction } = facts;
-      if (!of.facts?.isFinal) of.facts = { ...facts, exitCode, eviction };
-    } else if (answer.result !== 'failed') return;
-    lookup.requestCount += 1;
-    const afterMs = (hasLeft ? ASK_AFTER_LEAVE_MS : ASK_AFTER_MS)[lookup.requestCount] ?? Infinity;
-    // The nearest tick counts, also if it comes a little early.
-    lookup.dueAtMs = sinceMs + afterMs - POD_TICK_MS / 2;
+    if (answer.result === 'failed') return scheduleNextRequest(lookup);
+    if (answer.result !== 'found') return;
+    const facts = readPodFacts(answer.pod, describeEndedProcess(lookup), this.parseTime);
+    if (facts === null) return;
+    updateFacts(lookup.of, facts);
+    scheduleNextRequest(lookup);
   }
 
-  private begin(end: PodEnd, nowMs: number): PodLookup | [] {
+  private findOrBegin(end: PodEnd, nowMs: number): PodLookup | undefined {
+    const known = this.lookups.get(end.of);
+    // A restart begins a new lookup, because a hanging process is declared DOWN long before Kubernetes kills it.
+    if (known !== undefined && known.successor === end.successor) return known;
     const { namespace = '', pod = end.of.nodeId } = end.of.tags;
-    if (!this.namespaces.includes(namespace) || !POD_NAME.test(pod)) return [];
+    if (!this.namespaces.includes(namespace) || !POD_NAME.test(pod)) return undefined;
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}`;
     return { ...end, namespace, path, sinceMs: nowMs, requestCount: 0, dueAtMs: nowMs };
   }
 }
 
-function endedOf({ of, successor, sinceMs }: PodLookup): EndedProcess {
-  const { service, tags, incarnation, lastBeatUnixMs, lastBeatAtMs } = of;
+function isDue({ of: podProcess, dueAtMs, sinceMs }: PodLookup, nowMs: number): boolean {
+  return !podProcess.facts?.isFinal && dueAtMs <= nowMs && nowMs - sinceMs < GIVE_UP_MS;
+}
+
+/**
+ * Sorts the lookups for failed processes before those for orderly leaves, and then by the time at which they are due.
+ */
+function compareUrgency(a: PodLookup, b: PodLookup): number {
+  if (a.hasLeft !== b.hasLeft) return a.hasLeft ? 1 : -1;
+  return a.dueAtMs - b.dueAtMs;
+}
+
+function updateFacts(podProcess: PodProcess, facts: PodFacts): void {
+  const known = podProcess.facts;
+  if (known?.isFinal) return;
+  // An exit code or eviction from an earlier answer is kept, because a pod lists only its latest terminations.
+  const { exitCode = known?.exitCode, eviction = known?.eviction } = facts;
+  podProcess.facts = { ...facts, exitCode, eviction };
+}
+
+function scheduleNextRequest(lookup: PodLookup): void {
+  lookup.requestCount += 1;
+  const schedule = lookup.hasLeft ? ASK_AFTER_LEAVE_MS : ASK_AFTER_MS;
+  const afterMs = schedule[lookup.requestCount] ?? Infinity;
+  // Subtract half a tick, so that the request is made at the nearest tick even if that tick comes slightly early.
+  lookup.dueAtMs = lookup.sinceMs + afterMs - POD_TICK_MS / 2;
+}
+
+function describeEndedProcess({ of: podProcess, successor, sinceMs }: PodLookup): EndedProcess {
+  const { service, tags, incarnation, lastBeatUnixMs, lastBeatAtMs } = podProcess;
   const noticedUnixMs = lastBeatUnixMs + Math.max(0, sinceMs - lastBeatAtMs);
   return {
     service,
     container: tags['container'],
-    bootUnixMs: bootUnixMsOf(incarnation),
+    bootUnixMs: readBootUnixMs(incarnation),
     lastBeatUnixMs,
-    endedByUnixMs: successor === undefined ? noticedUnixMs + TEARDOWN_MS : bootUnixMsOf(successor),
+    endedByUnixMs: successor === undefined ? noticedUnixMs + TEARDOWN_MS : readBootUnixMs(successor),
     isReplaced: successor !== undefined,
   };
 }

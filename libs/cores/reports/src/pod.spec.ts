@@ -1,4 +1,4 @@
-import { type EndedProcess, podFactsOf } from './pod.js';
+import { type EndedProcess, readPodFacts } from './pod.js';
 import { POD_TICK_MS, type PodAnswer, type PodEnd, PodLookups } from './pod-lookups.js';
 
 const time = (second: number): string => new Date(second * 1000).toISOString();
@@ -14,22 +14,25 @@ const oom = (from: number, until: number) => ({
   terminated: { reason: 'OOMKilled', exitCode: 137, message: 'hidden', startedAt: time(from), finishedAt: time(until) },
 });
 const APP = { name: 'app', image: 'shop:2', env: [{ name: 'MUSTER_TOKEN', value: 'hidden' }] };
-const podWith = (status: object, containers: object[] = [{ name: 'proxy' }, APP]) => ({
+const buildPod = (status: object, containers: object[] = [{ name: 'proxy' }, APP]) => ({
   spec: { nodeName: 'n1', containers },
   status: { startTime: time(10), ...status },
 });
 const states = (more: object) => ({ containerStatuses: [{ name: 'app', ...more }] });
-const read = (pod: unknown, more: Partial<EndedProcess> = {}) => podFactsOf(pod, { ...ENDED, ...more }, Date.parse);
+const read = (pod: unknown, more: Partial<EndedProcess> = {}) => readPodFacts(pod, { ...ENDED, ...more }, Date.parse);
 
-test.each(['state', 'lastState'])('an OOM kill is read from %s, and nothing else of the pod', (key) => {
-  expect(read(podWith(states({ [key]: oom(100, 200) })))).toEqual({
-    node: 'n1',
-    image: 'shop:2',
-    exitCode: 137,
-    isOomKilled: true,
-    isFinal: true,
-  });
-});
+test.each(['state', 'lastState'])(
+  'an OOM kill is read from the field %s, and no message or variable of the pod is copied',
+  (key) => {
+    expect(read(buildPod(states({ [key]: oom(100, 200) })))).toEqual({
+      node: 'n1',
+      image: 'shop:2',
+      exitCode: 137,
+      isOomKilled: true,
+      isFinal: true,
+    });
+  },
+);
 
 test.each<[string, object, Partial<EndedProcess>]>([
   ['an older run', { lastState: oom(10, 99) }, {}],
@@ -39,16 +42,16 @@ test.each<[string, object, Partial<EndedProcess>]>([
   ['a sidecar', { name: 'proxy', state: oom(100, 200) }, {}],
   ['another container than the tag names', { state: oom(100, 200) }, { container: 'proxy' }],
   ['a container that the kubelet has lost', { state: { terminated: { exitCode: 137, finishedAt: null } } }, {}],
-])('the termination of %s does not count', (_, state, ended) => {
-  expect(read(podWith(states(state)), ended)).toMatchObject({
+])('the termination of %s is not taken for the end of the process', (_, state, ended) => {
+  expect(read(buildPod(states(state)), ended)).toMatchObject({
     exitCode: undefined,
     isOomKilled: false,
     isFinal: false,
   });
 });
 
-test('of containers that look alike, only one named like the service counts', () => {
-  const pod = podWith(states({ state: oom(100, 200) }), [{ name: 'app' }, { name: 'proxy' }]);
+test('if no container has a MUSTER_ variable, only a container named after the service is read', () => {
+  const pod = buildPod(states({ state: oom(100, 200) }), [{ name: 'app' }, { name: 'proxy' }]);
   expect([read(pod)?.exitCode, read(pod, { service: 'app' })?.exitCode]).toEqual([undefined, 137]);
 });
 
@@ -69,18 +72,21 @@ test.each([
   ],
   [drained(190), 'its pod was evicted through the API, as by a drain'],
   [drained(220), undefined],
-])('the status %j reads: %s', (status, eviction) => {
-  expect([false, true].map((isReplaced) => read(podWith(status), { isReplaced })?.eviction)).toEqual([
+])('the pod status %j gives the eviction: %s', (status, eviction) => {
+  expect([false, true].map((isReplaced) => read(buildPod(status), { isReplaced })?.eviction)).toEqual([
     eviction,
     undefined,
   ]);
 });
 
-test.each([null, 7, 'pod', { status: [] }, podWith({ startTime: time(202) })])('%j is not its pod', (json) => {
-  expect(read(json)).toBeNull();
-});
+test.each([null, 7, 'pod', { status: [] }, buildPod({ startTime: time(202) })])(
+  'the JSON %j is not taken for the pod of the process',
+  (json) => {
+    expect(read(json)).toBeNull();
+  },
+);
 
-const endOf = (tags: object = {}): PodEnd => ({
+const buildEnd = (tags: object = {}): PodEnd => ({
   of: {
     nodeId: 'shop-1',
     service: 'shop',
@@ -92,8 +98,8 @@ const endOf = (tags: object = {}): PodEnd => ({
   hasLeft: false,
 });
 
-/** The seconds at which it asks. Without an answer, requests stay under way. */
-function asked(ends: PodEnd[], answer?: PodAnswer): number[] {
+/** Lists the seconds at which pods are requested. If no answer is given, the requests never complete. */
+function listRequestSeconds(ends: PodEnd[], answer?: PodAnswer): number[] {
   const lookups = new PodLookups(['shop'], Date.parse);
   const seconds: number[] = [];
   for (let nowMs = 0; nowMs < 120_000; nowMs += POD_TICK_MS)
@@ -105,23 +111,23 @@ function asked(ends: PodEnd[], answer?: PodAnswer): number[] {
 }
 
 test.each<[PodAnswer, number[]]>([
-  [{ result: 'found', pod: podWith({}) }, [0, 1, 2, 3, 4, 8, 16, 32]],
+  [{ result: 'found', pod: buildPod({}) }, [0, 1, 2, 3, 4, 8, 16, 32]],
   [{ result: 'failed' }, [0, 1, 2, 3, 4, 8, 16, 32]],
-  [{ result: 'found', pod: podWith(states({ state: oom(100, 200) })) }, [0]],
+  [{ result: 'found', pod: buildPod(states({ state: oom(100, 200) })) }, [0]],
   [{ result: 'missing' }, [0]],
   [{ result: 'refused' }, [0]],
-])('it asks again only while that may help (%#)', (answer, seconds) => {
-  expect(asked([endOf()], answer)).toEqual(seconds);
+])('a pod is requested again only while a later answer may add something (%#)', (answer, seconds) => {
+  expect(listRequestSeconds([buildEnd()], answer)).toEqual(seconds);
 });
 
 test.each([{ namespace: 'other' }, ...['', '..', 'a/log', 'a?watch=1', '%2e', 'a\n'].map((pod) => ({ pod }))])(
-  'the tags %j lead to no request',
+  'the tags %j cause no request to Kubernetes',
   (tags) => {
-    expect(asked([endOf(tags)])).toEqual([]);
+    expect(listRequestSeconds([buildEnd(tags)])).toEqual([]);
   },
 );
 
-test('many deaths make ten requests a second for a minute, and five at once', () => {
-  const ends = Array.from({ length: 200 }, () => endOf());
-  expect([asked(ends, { result: 'failed' }).length, asked(ends).length]).toEqual([600, 5]);
+test('when many processes end, requests are limited to ten a second for one minute, and to five at a time', () => {
+  const ends = Array.from({ length: 200 }, () => buildEnd());
+  expect([listRequestSeconds(ends, { result: 'failed' }).length, listRequestSeconds(ends).length]).toEqual([600, 5]);
 });

@@ -1,34 +1,42 @@
-/** Reads how one process has ended from the JSON of its pod. Only the fields of `PodFacts` leave this file. */
+/**
+ * This file reads how one process has ended from the JSON of its Kubernetes pod. It finds the container of the process,
+ * and then the termination whose times match the life of the process. Nothing but the fields of `PodFacts` is returned.
+ */
 
 export interface PodFacts {
   readonly node: string | undefined;
   readonly image: string | undefined;
   readonly exitCode: number | undefined;
   readonly isOomKilled: boolean;
-  /** Why Kubernetes has ended the pod, as a phrase. */
+  /** This phrase says why Kubernetes has ended the pod. It is undefined if Kubernetes has not ended the pod. */
   readonly eviction: string | undefined;
-  /** A later answer would add nothing. */
+  /** True if asking Kubernetes again would add no information. */
   readonly isFinal: boolean;
 }
 
-/** Its times are by the clock of its node, which also dates the containers. */
+/**
+ * Describes a process that has ended. Its times come from the clock of its Kubernetes node, so they can be compared
+ * with the times of the containers on that node.
+ */
 export interface EndedProcess {
   readonly service: string;
   readonly container: string | undefined;
   readonly bootUnixMs: number;
   readonly lastBeatUnixMs: number;
-  /** A container that ran longer than this has outlived the process. */
+  /** The process had ended by this time. A container that finished later has outlived the process, and is ignored. */
   readonly endedByUnixMs: number;
-  /** Another process has its node id by now. */
+  /** True if a newer process now uses the same node id. */
   readonly isReplaced: boolean;
 }
 
-/** From RFC 3339 to milliseconds since 1970, or NaN. */
+/** Converts an RFC 3339 time to milliseconds since 1970, and returns NaN for any other text. */
 export type ParseTime = (text: string) => number;
 
-/** Kubernetes cuts times to whole seconds. */
+type ReadTime = (json: unknown, key: string) => number;
+
+/** Kubernetes truncates its times to whole seconds, so a time in a pod may be too early by this much. */
 const RESOLUTION_MS = 1000;
-/** By the reason of the condition `DisruptionTarget`. */
+/** Maps each reason of the pod condition `DisruptionTarget` to the phrase that is shown to people. */
 const DISRUPTIONS = new Map<unknown, string>([
   ['PreemptionByScheduler', 'its pod was preempted by one of higher priority'],
   ['DeletionByTaintManager', 'its pod was evicted for a taint of its node'],
@@ -37,71 +45,103 @@ const DISRUPTIONS = new Map<unknown, string>([
   ['TerminationByKubelet', 'the kubelet ended its pod'],
 ]);
 
-const at = (json: unknown, ...path: string[]): unknown =>
+const read = (json: unknown, ...path: string[]): unknown =>
   path.reduce((value, key) => (value as Record<string, unknown> | null | undefined)?.[key], json);
-const listOf = (json: unknown): unknown[] => (Array.isArray(json) ? json : []);
-const textOf = (json: unknown): string => (typeof json === 'string' ? json : '');
-const nameOf = (json: unknown): string | undefined => /^[\w.:/@-]{1,253}$/.exec(textOf(json))?.[0];
 
-/** Null if it is no pod, or a later pod of the same name. */
-export function podFactsOf(pod: unknown, ended: EndedProcess, parseTime: ParseTime): PodFacts | null {
-  const timeOf = (json: unknown, key: string): number => parseTime(textOf(at(json, key)));
-  const status = at(pod, 'status');
-  // The kubelet sets `startTime` when it accepts the pod.
-  if (!(timeOf(status, 'startTime') <= ended.bootUnixMs)) return null;
-  const container = containerOf(at(pod, 'spec'), ended);
-  const states = [...listOf(at(status, 'containerStatuses')), ...listOf(at(status, 'initContainerStatuses'))].find(
-    (one) => container !== undefined && at(one, 'name') === at(container, 'name'),
+function readList(json: unknown, key: string): unknown[] {
+  const value = read(json, key);
+  return Array.isArray(value) ? value : [];
+}
+
+function readText(json: unknown, key: string): string {
+  const value = read(json, key);
+  return typeof value === 'string' ? value : '';
+}
+
+const readName = (json: unknown, key: string): string | undefined =>
+  /^[\w.:/@-]{1,253}$/.exec(readText(json, key))?.[0];
+
+/** Reads how the process has ended. Returns null if the JSON is not a pod, or is a later pod with the same name. */
+export function readPodFacts(pod: unknown, ended: EndedProcess, parseTime: ParseTime): PodFacts | null {
+  const readTime: ReadTime = (json, key) => parseTime(readText(json, key));
+  const spec = read(pod, 'spec');
+  const status = read(pod, 'status');
+  // The kubelet sets `startTime` when it accepts the pod, so the pod of a process is never younger than the process.
+  const isPodOfProcess = readTime(status, 'startTime') <= ended.bootUnixMs;
+  if (!isPodOfProcess) return null;
+
+  const container = findContainer(spec, ended);
+  const containerStatus = findContainerStatus(status, container);
+  const currentTermination = read(containerStatus, 'state', 'terminated');
+  const termination = [currentTermination, read(containerStatus, 'lastState', 'terminated')].find((candidate) =>
+    isRunOfProcess(ended, readTime(candidate, 'startedAt'), readTime(candidate, 'finishedAt')),
   );
-  const termination = [at(states, 'state', 'terminated'), at(states, 'lastState', 'terminated')].find((one) =>
-    isRunOf(ended, timeOf(one, 'startedAt'), timeOf(one, 'finishedAt')),
-  );
-  const isRestarted = termination !== undefined && at(states, 'state', 'terminated') === undefined;
-  const isOomKilled = at(termination, 'reason') === 'OOMKilled';
-  const disruption = listOf(at(status, 'conditions')).find(
-    (one) =>
-      at(one, 'type') === 'DisruptionTarget' &&
-      at(one, 'status') === 'True' &&
-      timeOf(one, 'lastTransitionTime') <= ended.endedByUnixMs,
-  );
-  const eviction =
-    isOomKilled || isRestarted || ended.isReplaced
-      ? undefined
-      : (evictionOf(status) ?? DISRUPTIONS.get(at(disruption, 'reason')));
-  const exitCode = at(termination, 'exitCode');
+  const isRestarted = termination !== undefined && currentTermination === undefined;
+  const isOomKilled = read(termination, 'reason') === 'OOMKilled';
+  const mayBeEvicted = !isOomKilled && !isRestarted && !ended.isReplaced;
+  const exitCode = read(termination, 'exitCode');
+  const phase = read(status, 'phase');
   return {
-    node: nameOf(at(pod, 'spec', 'nodeName')),
-    image: nameOf(at(container, 'image')),
+    node: readName(spec, 'nodeName'),
+    image: readName(container, 'image'),
     exitCode: typeof exitCode === 'number' ? exitCode : undefined,
     isOomKilled,
-    eviction,
-    // An eviction may show later than the end of the container.
-    isFinal: isOomKilled || isRestarted || at(status, 'phase') === 'Failed' || at(status, 'phase') === 'Succeeded',
+    eviction: mayBeEvicted ? (describeEviction(status) ?? describeDisruption(status, ended, readTime)) : undefined,
+    // The end of the container alone is not final, because Kubernetes may report an eviction later.
+    isFinal: isOomKilled || isRestarted || phase === 'Failed' || phase === 'Succeeded',
   };
 }
 
-const isRunOf = (ended: EndedProcess, startedUnixMs: number, finishedUnixMs: number): boolean =>
-  startedUnixMs <= ended.bootUnixMs &&
-  finishedUnixMs > Math.max(ended.bootUnixMs, ended.lastBeatUnixMs - RESOLUTION_MS) &&
-  finishedUnixMs <= ended.endedByUnixMs;
-
-/** Undefined if several could be the member's. Of variables, only the names are read. */
-function containerOf(spec: unknown, { container, service }: EndedProcess): unknown {
-  const main = listOf(at(spec, 'containers'));
-  const all = [...main, ...listOf(at(spec, 'initContainers')).filter((one) => at(one, 'restartPolicy') === 'Always')];
-  const named = (name: string): unknown[] => all.filter((one) => at(one, 'name') === name);
-  if (container !== undefined) return named(container)[0];
-  const configured = all.filter((one) =>
-    listOf(at(one, 'env')).some((variable) => textOf(at(variable, 'name')).startsWith('MUSTER_')),
-  );
-  return [configured, named(service), configured.length === 0 ? main : []].find(({ length }) => length === 1)?.[0];
+function isRunOfProcess(ended: EndedProcess, startedUnixMs: number, finishedUnixMs: number): boolean {
+  const lastAliveUnixMs = Math.max(ended.bootUnixMs, ended.lastBeatUnixMs - RESOLUTION_MS);
+  const hasFinishedWithProcess = finishedUnixMs > lastAliveUnixMs && finishedUnixMs <= ended.endedByUnixMs;
+  return startedUnixMs <= ended.bootUnixMs && hasFinishedWithProcess;
 }
 
-/** The messages are those of Kubernetes' `pkg/kubelet/eviction/helpers.go`. */
-function evictionOf(status: unknown): string | undefined {
-  if (at(status, 'reason') !== 'Evicted') return undefined;
-  const message = textOf(at(status, 'message'));
+/**
+ * Finds the container in which the process ran, or returns undefined if several containers could be the right one. Only
+ * the names of environment variables are read, never their values.
+ */
+function findContainer(spec: unknown, ended: EndedProcess): unknown {
+  const mainContainers = readList(spec, 'containers');
+  const sidecars = readList(spec, 'initContainers').filter((init) => read(init, 'restartPolicy') === 'Always');
+  const containers = [...mainContainers, ...sidecars];
+  const listNamed = (name: string): unknown[] => containers.filter((container) => read(container, 'name') === name);
+  if (ended.container !== undefined) return listNamed(ended.container)[0];
+  const configured = containers.filter(hasMusterVariable);
+  if (configured.length === 1) return configured[0];
+  const namedAfterService = listNamed(ended.service);
+  if (namedAfterService.length === 1) return namedAfterService[0];
+  return configured.length === 0 && mainContainers.length === 1 ? mainContainers[0] : undefined;
+}
+
+const hasMusterVariable = (container: unknown): boolean =>
+  readList(container, 'env').some((variable) => readText(variable, 'name').startsWith('MUSTER_'));
+
+function findContainerStatus(podStatus: unknown, container: unknown): unknown {
+  if (container === undefined) return undefined;
+  const statuses = [...readList(podStatus, 'containerStatuses'), ...readList(podStatus, 'initContainerStatuses')];
+  return statuses.find((status) => read(status, 'name') === read(container, 'name'));
+}
+
+/**
+ * Describes an eviction by the kubelet. The matched messages come from `pkg/kubelet/eviction/helpers.go` in Kubernetes.
+ */
+function describeEviction(status: unknown): string | undefined {
+  if (read(status, 'reason') !== 'Evicted') return undefined;
+  const message = readText(status, 'message');
   const resource = /^The node was low on resource: ([a-z-]{1,32})\./.exec(message)?.[1];
   if (resource !== undefined) return `its pod was evicted, because its node was low on ${resource}`;
-  return `its pod was evicted${/ephemeral (?:local )?storage|EmptyDir/.test(message) ? ' for exceeding its limit of local storage' : ''}`;
+  const isForStorage = /ephemeral (?:local )?storage|EmptyDir/.test(message);
+  return isForStorage ? 'its pod was evicted for exceeding its limit of local storage' : 'its pod was evicted';
+}
+
+function describeDisruption(status: unknown, ended: EndedProcess, readTime: ReadTime): string | undefined {
+  const disruption = readList(status, 'conditions').find(
+    (condition) =>
+      read(condition, 'type') === 'DisruptionTarget' &&
+      read(condition, 'status') === 'True' &&
+      readTime(condition, 'lastTransitionTime') <= ended.endedByUnixMs,
+  );
+  return DISRUPTIONS.get(read(disruption, 'reason'));
 }

@@ -1,243 +1,437 @@
 /**
- * The numbers by which reports become problems and causes, each with its reason. Rules add only "most" and "more than
- * one". Limits of size stand where they apply, and the frozen guesses for agents that link nothing keep their own.
- * Before you add a number, look for a fact that the agent could report.
+ * This file holds the numbers that turn reports into problems and causes, each with its reason. The only thresholds
+ * that rules add themselves are "most" and "more than one". Limits on memory are declared where they apply, and so are
+ * the frozen guesses for old agents that do not link failures to calls. Before you add a number, check whether the
+ * agent could report a fact that makes the number unnecessary.
  */
 
 // When calls and routes fail
 
-/** With fewer failures, no rule opens a problem or keeps one open. */
+/** A rule needs at least this many failures to open a problem or to keep a problem open. */
 export const FAILURES_MIN = 3;
-/** Less is needed to keep a problem open than to open it. */
+/**
+ * Failures open a problem once they reach both the count and the share in `from`. An open problem stays open while they
+ * reach the lower values in `until`, so that a share near the threshold does not open and close the problem repeatedly.
+ */
 export const MANY_FAILURES = { from: { count: 10, share: 0.2 }, until: { count: FAILURES_MIN, share: 0.1 } };
-/** Failures have stopped after this pause, if at their rate so many more would have come. */
+/**
+ * Failures count as stopped after a pause of at least `leastMs`, provided that `missing` more failures would have
+ * happened in that pause at their earlier rate.
+ */
 export const STOPPED = { leastMs: 3000, missing: 8 };
-/** Calls that hang are rarer than errors, so fewer suffice. Agents call none overdue before `afterMs`. */
+/**
+ * Hanging calls open a problem once they reach this count and this share of all calls. The count is lower than the
+ * count for errors, because hanging calls are rarer. An agent reports a call as overdue only after at least `afterMs`.
+ */
 export const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
-/** A streak must last, because a restart or one broken connection fails several calls at once. */
+/**
+ * Consecutive failures open a problem once there are `count` of them, spread over `lastingMs`. The streak must last,
+ * because a restart or one broken connection fails several calls at the same moment.
+ */
 export const STREAK = { count: 5, lastingMs: 4000 };
-/** With little traffic, a longer time makes up for fewer failures. */
+/** With little traffic, fewer consecutive failures (`count`) open a problem if they are spread over a longer time. */
 export const QUIET_STREAK = { count: FAILURES_MIN, lastingMs: 20_000 };
-/** The latest failure must be this recent. `until` is long, because callers that stop trying prove no recovery. */
+/**
+ * The latest failure of a streak may be at most `from` old to open a problem, and at most `until` old to keep the
+ * problem open. `until` is long, because callers that have stopped trying do not prove that the target has recovered.
+ */
 export const LAST_FAILURE_MS = { from: 10_000, until: 600_000 };
-/** For this long, the window of a caller may hold failures from before a member started. */
+/**
+ * A member counts as just started for this long, because the figures of its callers may still hold failures from before
+ * the start.
+ */
 export const STARTED_MS = 12_000;
-/** One window after a heartbeat was due, its figures say nothing about the present. */
+/**
+ * A member's figures count as stale once its next heartbeat is this late. The figures cover a window of the same
+ * length, so by then they say nothing about the present.
+ */
 export const REPORT_FRESH_MS = 10_000;
-/** Fewer requests may be the retries of one customer, and a share of them means nothing. */
+/**
+ * Rules draw conclusions only from at least this many requests. Fewer requests may be the retries of one customer, and
+ * a share of so few means nothing.
+ */
 export const HANDFUL = 5;
-/** Every system has errors. Below this share of calls or requests they say nothing, and from it on users suffer. */
+/**
+ * Users count as harmed once this share of calls or requests fails. A smaller share is no evidence of a fault, because
+ * every system has some errors.
+ */
 export const ORDINARY_SHARE = 0.1;
-/** A member or caller suffers from this share of its work on: one of a few routes or targets fails. */
+/**
+ * A member or caller counts as clearly affected once this share of its work is affected. That is about the share that
+ * fails when one of a few routes or targets is broken.
+ */
 export const CLEAR_SHARE = 0.25;
-/** A member is an outlier if, at its rate, its peers would have had so many times their failures. */
+/**
+ * A member is an outlier if its peers, had they failed at the member's rate, would have had this many times the
+ * failures that they really had.
+ */
 export const OUTLIER_TIMES = 10;
 
 // The usual outcome
 
-/** The log-likelihood ratio from which a count is no chance. Each route is judged every second, so it is high. */
+/**
+ * A count differs from the usual by more than chance once its log-likelihood ratio reaches this value. The value is
+ * high, because every route is tested every second, and a lower value would be reached by chance.
+ */
 export const UNLIKELY = 16;
-/** The same for a change of the share of failures. It opens no problem by itself, so it needs less. */
+/**
+ * A share of failures counts as changed once the log-likelihood ratio of the change reaches this value. The value is
+ * lower than `UNLIKELY`, because such a change opens no problem by itself.
+ */
 export const SHARE_CHANGED_FROM = 12;
-/** A share of failures is measured over at least this much time and work. One client's retries fill one or two. */
+/**
+ * A share of failures is measured in periods, each of at least `ms` and at least `count` requests or calls. At this
+ * size, the retries of one client affect only one or two periods.
+ */
 export const PERIOD = { ms: 30_000, count: 50 };
 /**
- * A period is high at so many times the usual share, and so much more. Chronic failures drift by the hour, so it takes
- * `harmlessTimes` below `ORDINARY_SHARE`. A rise takes so many high periods of the last.
+ * A period is "high" if its share of failures is `times` the usual share, and also exceeds the usual share by `more`.
+ * Below `ORDINARY_SHARE` the factor is `harmlessTimes` instead, because chronic failures drift from hour to hour.
+ * A rise begins when `from` of the last `of` periods are high, and lasts while at least `until` of them are high.
  */
 export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, from: 8, until: 3, of: 10 };
 /**
- * One client that retries makes no more failures than this in a window, and is no large part of a route with more
- * successes. A quiet route's rate takes time to show. Clients give up within `lastingMs`.
+ * These limits decide whether failures may be just the retries of one client. One client causes at most `countMax`
+ * failures in a window, and is only a small part of a route that has more successes than that. The route must have been
+ * watched for `historyMs`, because the rate of a quiet route takes time to show. Clients give up within `lastingMs`.
  */
 export const RETRIES = { countMax: 20, historyMs: 60_000, lastingMs: 180_000 };
-/** So many failures are an outage, and never become the usual. */
+/** A share of failures this high is an outage, and is never accepted as usual, however long it lasts. */
 export const OUTAGE_SHARE = 0.9;
-/** Failures from which users suffer are the usual only after a day. Fewer are after `ACCEPTED_AFTER_MS`. */
+/**
+ * A share of failures that harms users is accepted as usual only after this time, which is a day. A smaller share is
+ * accepted after `ACCEPTED_AFTER_MS`.
+ */
 export const HARM_ACCEPTED_AFTER_MS = 86_400_000;
 /**
- * Successes have vanished below this share of their rate. A token is renewed, and a proxy reloads, sooner than
- * `successesMs` and `trafficMs`. Refusals that begin more than `replacedWithinMs` later have not replaced them.
+ * Successes or requests have vanished when their rate is below `share` of the usual rate. Successes must be missing for
+ * `successesMs`, and all traffic for `trafficMs`, because renewing a token or reloading a proxy takes less time than
+ * that. Refusals count as having replaced the successes only if they begin within `replacedWithinMs`.
  */
 export const VANISHED = { share: 0.25, successesMs: 15_000, trafficMs: 20_000, replacedWithinMs: 120_000 };
 /**
- * Traffic is steady once it has lasted longer than a load test, and its daily end varies by `nearMs`.
- * Monitors inside the cluster still make up to `share` of it when nothing comes from outside.
+ * Traffic counts as steady after `historyMs`, which is longer than a load test. The time at which traffic ends each day
+ * may vary by `nearMs`. Traffic counts as absent below `share` of the usual, because monitors inside the cluster still
+ * send that much when nothing comes from outside.
  */
 export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 };
-/** No code names so many hosts for one purpose. It is also the most that an agent reports for one route. */
+/**
+ * A service that calls at least this many hosts is assumed to take them from its data, because no source code names so
+ * many hosts for one purpose. This is also the largest number of hosts that an agent reports for one route.
+ */
 export const EXTERNAL_HOSTS_MIN = 8;
 
 // What explains what
 
-/** Ordinary errors also propagate along calls. Failures below this share of the largest neither explain nor join them. */
+/**
+ * Failures that amount to less than this share of the largest group of failures neither explain that group nor join its
+ * problem. The limit is needed because everyday errors also propagate along calls.
+ */
 export const MINOR_SHARE = 0.2;
-/** A streak that has not grown for this long explains nothing. */
+/** A streak of failures that has had no new failure for this long is no longer used to explain other symptoms. */
 export const STREAK_EXPLAINS_MS = 120_000;
-/** For this long, a report may show answers from before a crash as recent. */
+/** For this long after a crash, a report may still show calls that were answered before the crash as recent. */
 export const ANSWERS_AGE_MS = 7000;
-/** Failures with one cause are noticed within this time of each other, because clients time out after 30 s. */
+/**
+ * Failures may share one cause if they were noticed within this time of each other. They can be that far apart because
+ * clients time out after 30 s.
+ */
 export const TOGETHER_MS = 30_000;
-/** Two agents count the same requests in windows that lie up to 2 s apart. */
+/**
+ * Two agents' counts of the same requests may differ by this share and still count as equal, because the agents count
+ * in windows that lie up to 2 s apart.
+ */
 export const SAME_COUNT_SHARE = 0.2;
-/** A learned name of a service outlasts a night without calls. Learning visits all members, so it is not done at each tick. */
+/**
+ * A host name that was learned for a service is kept for `keptMs`, so that the name outlasts a night without calls.
+ * Names are learned only once per `everyMs`, because learning visits all members.
+ */
 export const NAMES = { keptMs: 86_400_000, everyMs: 5000 };
-/** Two members that fail together are a coincidence, unless they were lost and their host has no others. */
+/**
+ * At least this many members must fail together before something that they share is blamed. Two failing members are
+ * taken for a coincidence, unless both were lost and their host has no other members.
+ */
 export const TOGETHER_MIN = 3;
-/** Shares of a zone's members: a problem opens above the first, and stays open above the second. */
+/**
+ * A problem for a zone opens when more than the share `from` of its members is lost, and stays open while more than the
+ * share `until` is lost.
+ */
 export const LOST_SHARE = { from: 1 / 2, until: 1 / 5 };
-/** Clients reconnect within this time when a single broker restarts. */
+/**
+ * The message bus must be unreachable for this long before that is a problem, because clients reconnect within this
+ * time when a single broker restarts.
+ */
 export const BUS_AWAY_MS = 5000;
 
 // Crashes
 
-/** Crashes alone blame a dependency for this long. Then its callers must confirm it. */
+/**
+ * For this long, crashes alone are enough to blame a dependency. After that, failing calls of its callers must confirm
+ * the blame.
+ */
 export const CRASH_RECENT_MS = 60_000;
-/** A supervisor restarts a process within this time. One that stays down is no longer the fault of its dependency. */
+/**
+ * A crashed process that stays down for longer than this is no longer blamed on its dependency, because a supervisor
+ * would have restarted the process by then.
+ */
 export const RESTART_MS = 15_000;
-/** Longer than the five minutes that Kubernetes waits at most before a restart. */
+/**
+ * Crashes of a node belong to one series if they are less than this far apart. The time is longer than the five minutes
+ * that Kubernetes waits at most before a restart.
+ */
 export const CRASH_SERIES_GAP_MS = 360_000;
-/** Two crashes may be a coincidence. */
+/** A series of crashes is a crash loop from this many crashes on, because two crashes may be a coincidence. */
 export const LOOP_FROM = 3;
-/** Supervisors double their restart delay, so a crash loop is over only after a longer time without a crash. */
+/**
+ * A crash loop is over after a time without a crash of at least `leastMs`, and at least `timesGap` times the gap
+ * between the last two crashes. The factor is above 2, because supervisors double their delay before each restart.
+ */
 export const LOOP_OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
-/** One collection may count garbage that the next one frees. */
+/**
+ * A process must stay near a limit for this long before that is a symptom, because one garbage collection may count
+ * memory that the next collection frees.
+ */
 export const NEAR_MS = 2000;
-/** A full collection may free just enough to end a warning, shortly before the heap is full. */
+/**
+ * A warning that a process was near a limit is remembered for this long, to explain a later crash. A full garbage
+ * collection may free just enough memory to end the warning shortly before the heap is full.
+ */
 export const WARNING_MS = 60_000;
-/** From this share of its memory on, a process may reach the limit before its next heartbeat. */
+/**
+ * Memory counts as full from this share of its limit on, because the process may then reach the limit before its next
+ * heartbeat.
+ */
 export const MEMORY_FULL = 0.95;
-/** A member that returns later than this after its failure opens no problem: the failure was reported already, or is too old. */
+/**
+ * A member's return after a failure opens a problem only if the member returns within this time. If the member returns
+ * later, the failure has been reported already, or is too old.
+ */
 export const QUICK_RETURN_MS = 10_000;
 
 // Deployments
 
-/** A deployment that is older has nothing to do with a new problem. */
+/** A deployment that is older than this is not considered as the cause of a new problem. */
 export const RECENT_DEPLOYMENT_MS = 1_800_000;
-/** Trouble that shows within this time after a start began with it: traffic comes late, and calls wait before they fail. */
+/**
+ * Trouble that shows within this time after a process has started is assumed to have begun with that start. The delay
+ * is allowed because traffic reaches a new process late, and calls wait before they fail.
+ */
 export const SINCE_START_MS = 120_000;
-/** A cold process may fail at first. */
+/** A process counts as warming up for this long after its start, because a cold process may fail at first. */
 export const WARM_MS = 30_000;
-/** A version is compared with the one before for this long. Later, the traffic is no longer the same. */
+/**
+ * A new version is compared with the previous version for this long after its rollout. After that, the traffic has
+ * changed too much for a fair comparison.
+ */
 export const TESTED_MS = 3_600_000;
-/** A version that returns after this time is rolled out anew. */
+/**
+ * A version counts as gone after this time without a heartbeat. If the version returns later, that is a new rollout.
+ */
 export const VERSION_GONE_MS = 20_000;
-/** The steps of one rollout follow each other within this time. */
+/** Restarts belong to the same rollout if each follows the previous restart within this time. */
 export const ROLLOUT_GAP_MS = 120_000;
-/** The likelihood ratio from which a version is blamed, so at most one good rollout in so many is. */
+/**
+ * A new version is blamed for failures once the likelihood ratio against it reaches this value. As a result, at most
+ * one in this many good rollouts is blamed by mistake.
+ */
 export const BLAMED_FROM = 100;
-/** Failures of a burst are not independent, so one interval multiplies the ratio by 2.5 at most. */
+/**
+ * One interval may multiply the likelihood ratio against a version by at most 2.5, because the failures of one burst
+ * are not independent evidence. The constant is the logarithm of that factor.
+ */
 export const GAIN_MAX = Math.log(2.5);
-/** The log-likelihood ratio from which failures began before a rollout. It only withholds a blame, so it is low. */
+/**
+ * Failures count as having begun before a rollout once the log-likelihood ratio for that reaches this value. The value
+ * is low, because its only effect is that the new version is not blamed.
+ */
 export const BEGAN_EARLIER_FROM = 5;
-/** The log-likelihood ratio from which a blamed version counts as well again (CUSUM). */
+/**
+ * A blamed version counts as healthy again once the log-likelihood ratio for its recovery reaches this value, in a
+ * cumulative sum (CUSUM) test.
+ */
 export const RECOVERED_FROM = 12;
 
 // The life of a problem
 
-/** Heartbeats of caller and target come at different times, so the cause may show a little after its symptom. */
+/**
+ * A doubtful cause waits this long for better evidence. The heartbeats of a caller and of its target arrive at
+ * different times, so the real cause may show a little later than its symptom.
+ */
 export const SETTLING_MS = 3000;
-/** A suspect has no verdict yet, and a busy machine makes many of them. */
+/**
+ * A member that is only suspected of being down becomes a problem after this time. The wait is needed because the
+ * failure detector has not decided yet, and a busy machine causes many false suspicions.
+ */
 export const SUSPECT_MS = 8000;
-/** Symptoms may outlast their cause by twice the window of the figures. */
+/**
+ * Symptoms stay with their problem for this long after its cause has ended, because symptoms may outlast their cause by
+ * twice the window that the figures cover.
+ */
 export const RECOVERY_MS = 20_000;
-/** Longer than the mark `failing` lasts after the last failure. */
+/**
+ * Failing routes and open problems are remembered for this long. The time is longer than a member keeps the mark
+ * `failing` after its last failure, so that the mark can still be explained.
+ */
 export const MARK_LASTS_MS = 60_000;
 /**
- * A group that stands still is `flowing` until it has been watched for long enough. It has moved if its oldest record
- * is younger than this, and it has been watched for longer.
+ * A consumer group is proven to make progress only if its oldest unconsumed record is younger than this, and the group
+ * has been watched for longer than this. The state `flowing` is no proof, because a stalled group also has that state
+ * until it has been watched for long enough.
  */
 export const PROOF_MS = 15_000;
-/** The figures cover 10 s, so they go on rising after the first message though nothing gets worse. */
+/**
+ * The figures of a problem count as complete between `from` and `until` after its first notification. The figures cover
+ * 10 s, so before that they keep rising even though nothing gets worse.
+ */
 export const RISING_MS = { from: 15_000, until: 20_000 };
 /**
- * Another fault is sent once it has lasted this long. The errors of one fault change as it begins and as it is repaired,
- * and each of them stays in the figures for 10 s.
+ * When the fault of a problem changes, the new fault is notified only after it has lasted this long. The errors of a
+ * single fault change as it begins and as it is repaired, and each error stays in the figures for 10 s.
  */
 export const FAULT_LASTS_MS = 15_000;
-/** Trouble that has returned so often is known to flap, and whoever acknowledges it then takes its further returns too. */
+/**
+ * A problem that has returned this many times is known to flap. An acknowledgement that is given after that also covers
+ * the further returns of the problem.
+ */
 export const FLAPS_FROM_RETURNS = 2;
-/** Trouble that comes and goes waits up to so many times `closeAfterMs`. */
+/**
+ * A problem that comes and goes must stay away for longer before it closes, but at most this many times `closeAfterMs`.
+ */
 export const CALM_TIMES_MAX = 20;
-/** The figures of a new incident grow for this long. Only crashes, causes and a higher severity are notified sooner. */
+/**
+ * For this long after a notification, only crashes, new causes and a higher severity are notified again. Other changes
+ * wait, because the figures of a new incident keep growing for this long.
+ */
 export const UNFOLDING_MS = 60_000;
-/** A problem is sent again when so many times as many members are down. Factors keep a spreading fault to few messages. */
+/**
+ * A problem is notified again when the number of members that are down has grown by this factor. Using a factor keeps a
+ * spreading fault to a few messages.
+ */
 export const DOWN_TIMES = 1.5;
-/** The same for members that only fail. */
+/**
+ * A problem is notified again when the number of members that fail, but are not down, has grown by this factor. Using a
+ * factor keeps a spreading fault to a few messages.
+ */
 export const MEMBER_TIMES = 2;
-/** The same for the share of failed requests, which must also grow by more than it varies. */
+/**
+ * A problem is notified again when its share of failed requests has grown by the factor `times`, and also by the amount
+ * `more`. The amount is required so that the normal variation of the share sends no message.
+ */
 export const WORSE_SHARE = { times: 2, more: 0.25 };
 
 // Slowdowns
 
 /**
- * Work is slow at so many times the usual and so much more, by the tag `slowdowns` of its service. On real series the
- * absolute floor removes nine false alarms in ten.
+ * Work is slow when it takes `times` its usual duration, and also `moreMs` longer than usual. A service chooses the row
+ * with its tag `slowdowns`. On real series of durations, requiring `moreMs` removes nine false alarms in ten.
  */
 export const SLOW_FROM = {
   strict: { times: 2, moreMs: 50 },
   normal: { times: 3, moreMs: 200 },
   lax: { times: 5, moreMs: 1000 },
 };
-/** Calls add up, so far less delay makes work slow. Such calls are learned only once no slowdown has followed. */
+/**
+ * Calls that are slower than usual by these margins are learned only after no slowdown has followed them. The margins
+ * are small, because the calls of a request add up, so that a small delay in each call makes the request slow.
+ */
 export const HELD_BACK = { times: 3, moreMs: 5 };
-/** A slowdown lasts while work is beyond this share of those margins. */
+/** An open slowdown lasts while the work exceeds its usual duration by this share of the margins in `SLOW_FROM`. */
 export const SLOW_UNTIL = 0.5;
-/** Traffic from which a baseline shows a drastic change, and any. The first and last seconds of a minute are missing. */
+/**
+ * A baseline can show a drastic slowdown after it has learned from `drastic` of traffic, and any slowdown after
+ * `usable`. `usable` is less than a minute, because the first and last seconds of a minute of traffic are not learned
+ * yet.
+ */
 export const LEARNED_MS = { drastic: 10_000, usable: 45_000 };
+/** A slowdown is drastic when work takes `times` its usual duration, and also `moreMs` longer than usual. */
 export const DRASTIC = { times: 10, moreMs: 500 };
 /**
- * Median and tails. `share` of the work must be slow, where at most `usualShare` took that long before: cache misses
- * stay normal. A tail needs more observations, and varies more.
+ * Slowdowns are detected at three levels: the median, the slowest 10% and the slowest 1%. At each level, `share` of the
+ * work must exceed a duration that at most `usualShare` exceeded before, so that the usual cache misses stay normal.
+ * The tails need more learned requests (`learnedMin`), and must last longer (`lastingMs`), because tails vary more.
  */
 export const LEVELS = [
   { share: 0.5, usualShare: 0.1, learnedMin: 5, lastingMs: 0 },
   { share: 0.1, usualShare: 0.02, learnedMin: 100, lastingMs: 40_000 },
   { share: 0.01, usualShare: 0.002, learnedMin: 2000, lastingMs: 300_000 },
 ] as const;
-/** With fewer observations, a route counts only together with others. */
+/**
+ * A route is judged by itself once its baseline has this many requests. A route with fewer requests is judged only
+ * together with other routes.
+ */
 export const ALONE_FROM = 20;
-/** Fewer may be the large requests of one customer. */
+/**
+ * A slowdown needs `from` slow requests to open, and `until` to stay open. Fewer slow requests may be just the large
+ * requests of one customer.
+ */
 export const SLOW_COUNT = { from: 10, until: 3 };
-/** The requests of a burst are slow together, so they must fall into several intervals. */
+/**
+ * Slow requests must fall into at least `count` intervals of `ms` each. The requests of one burst are slow together,
+ * and must not count as a slowdown.
+ */
 export const SLOW_INTERVALS = { ms: 10_000, count: 3 };
-/** What is judged: a minute, or for a quiet route its last samples. */
+/**
+ * Slowness is judged on the samples of the last `ms`. A quiet route also keeps its last `samples` samples, up to an age
+ * of `quietMs`.
+ */
 export const SLOW_WINDOW = { ms: 60_000, samples: 12, quietMs: 900_000 };
-/** Without slow work for this long, nothing suffers. */
+/** A slowdown ends when no slow work has been reported for this long, because then nobody is affected any more. */
 export const SLOW_IDLE_MS = 120_000;
 /**
- * How long a slowdown lasts before it is a problem. Bursts and cold starts show in the service itself, and pass.
- * A `job` may have more to do for a while. A `batch` in a queue, or a cache that fills, takes longer still.
- * A group's trend is computed every 30 s, and `lag` takes two.
+ * A slowdown becomes a problem after it has lasted this long. A slow `target` of calls needs the shortest time. A
+ * slowdown in the service itself (`own`) needs longer, because bursts and cold starts show there and then pass. A `job`
+ * may simply have more to do for a while. A `batch` in a queue, or a cache that is filling, takes longer still. The
+ * `lag` of a consumer group must show in two of its trends, which are computed every 30 s.
  */
 export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batch: 900_000, lag: 35_000 };
-/** People give up on an answer that takes so long. */
+/** An answer that takes this long counts as useless, because people give up waiting for it. */
 export const USELESS_MS = 3000;
-/** After this time a level is the new usual. */
+/** A slowdown, or a harmless rise of failures, that has lasted this long is accepted as the new usual level. */
 export const ACCEPTED_AFTER_MS = 3_600_000;
 /**
- * In time with traffic. Durations must not follow a creeping slowdown, while the load follows the time of day.
- * A rise of failures may return each week.
+ * What a baseline has learned loses half of its weight in this time, counting only time with traffic. `durations` fade
+ * slowly, so that the baseline does not follow a creeping slowdown. `load` fades quickly, so that it follows the time
+ * of day. `rises` of failures fade over a week, because such a rise may return every week.
  */
 export const HALF_LIFE_MS = { durations: 24 * 3_600_000, load: 600_000, rises: 7 * 24 * 3_600_000 };
-/** A consumer may fall behind with no slow message. So a load far above the usual is learned with this weight. */
+/**
+ * A load far above the usual is learned with only this weight. A consumer can fall behind without any single message
+ * being slow, and that overload must not become the usual load.
+ */
 export const PEAK_WEIGHT = 0.01;
-/** If the event loop is busy for this share of the added time, every call only looks slow. */
+/**
+ * A slowdown is blamed on the event loop if the loop was busy for this share of the added time. A busy event loop reads
+ * answers late, so every call looks slow even though its target is not.
+ */
 export const BUSY_SHARE = 0.75;
-/** Rates and means of half a minute vary by less than this factor. */
+/**
+ * A rate or a mean counts as grown once it has risen by this factor, because rates and means over half a minute
+ * normally vary by less.
+ */
 export const GROWN_TIMES = 1.5;
-/** So much more traffic explains a slower target. */
+/** Traffic that has grown by this factor is accepted as the explanation of why its target has become slower. */
 export const SURGE_TIMES = 3;
-/** A quiet caller triples by chance, and one with a timer does so every minute. */
+/**
+ * A jump in the number of calls must also add at least `more` calls, because a quiet caller can triple its calls by
+ * chance. The jump is measured against the peak of the last `historyMs`, because a caller with a timer has a peak every
+ * minute.
+ */
 export const JUMP = { more: 30, historyMs: 70_000 };
-/** As a slowdown ends its figures mislead, so another cause must hold for this long. */
+/**
+ * The cause of a slowdown is replaced only by another cause that has held for this long, because the figures are
+ * misleading while a slowdown ends.
+ */
 export const OTHER_CAUSE_MS = 30_000;
 
 // Charts
 
 /**
- * What the page points out, with no message. Two versions are compared by their medians, which cold starts leave alone,
- * and only around the rollout, so that a later incident is not the version's. A bucket is a factor of 1.4 wide.
+ * These thresholds decide what the performance page highlights; they never send a message. A new version is slower if
+ * its median over at least `count` requests has grown by the factor `times` and by `moreMs`. Medians are used because
+ * cold starts do not move them, and `times` exceeds the width of a histogram bucket, which is a factor of 1.4. A new
+ * version fails more if it has `failed` failures, a share of `failedShare`, and `failedTimes` the old version's share.
+ * Only figures within `aroundMs` of the rollout are compared, so that a later incident is not attributed to the
+ * version.
  */
 export const NOTABLE = {
   times: 1.5,

@@ -1,8 +1,8 @@
-/** What only some heartbeats of a process carry: its operations, and its busiest route. */
+/** This file remembers the parts of a report that only some heartbeats carry: the top operations and the usage. */
 import type { Results } from '@muster/contracts';
 import { WINDOW_MS } from './failing.js';
 
-/** Outlasts the loss of one report. */
+/** A value is kept for this long, which is long enough to bridge one lost report. */
 const KEPT_MS = 2.5 * WINDOW_MS;
 
 export interface Recent<T> {
@@ -12,12 +12,18 @@ export interface Recent<T> {
 
 export type RecentOf<K extends 'usage' | 'operations'> = Recent<NonNullable<Results[K]>> | undefined;
 
-/** A blocked process repeats its last report. */
-export const newerOf = <T extends { readonly upMs: number }>(
-  last: Recent<T> | undefined,
+/**
+ * Replaces the remembered value with a new value. A value with an unchanged uptime is ignored, because a blocked
+ * process repeats its last report.
+ */
+export function keepNewer<T extends { readonly upMs: number }>(
+  remembered: Recent<T> | undefined,
   value: T | undefined,
   atMs: number,
-): Recent<T> | undefined => (value === undefined || value.upMs === last?.value.upMs ? last : { value, atMs });
+): Recent<T> | undefined {
+  const isNew = value !== undefined && value.upMs !== remembered?.value.upMs;
+  return isNew ? { value, atMs } : remembered;
+}
 
-export const unlessOld = <T>(recent: Recent<T> | undefined, nowMs: number): T | undefined =>
-  recent !== undefined && nowMs - recent.atMs <= KEPT_MS ? recent.value : undefined;
+export const readIfRecent = <T>(remembered: Recent<T> | undefined, nowMs: number): T | undefined =>
+  remembered !== undefined && nowMs - remembered.atMs <= KEPT_MS ? remembered.value : undefined;

@@ -4,7 +4,7 @@ import type { Command } from '@muster/membership';
 import { dependenciesOf, Reports } from './index.js';
 
 const who = { nodeId: 'a', service: 'shop', incarnation: 1 };
-const beatWith = (more: object = {}) =>
+const buildBeat = (more: object = {}) =>
   ({
     ...who,
     state: 'running',
@@ -15,7 +15,7 @@ const beatWith = (more: object = {}) =>
     vitals: { memory: 0.5 },
     ...more,
   }) as Beat;
-const reasonOf = (reports: Reports, more: object = {}): string =>
+const explainReason = (reports: Reports, more: object = {}): string =>
   (
     reports.explained({
       ...who,
@@ -43,27 +43,28 @@ test.each<[object, Ending | null, string]>([
   [{ mainLagMs: 5000, blockedAt: 'spin (a.js:3)' }, null, 'its event loop was blocked at spin (a.js:3)'],
 ])('after the heartbeat %j and the ending %j, history says: %s', (beat, ending, line) => {
   const reports = new Reports();
-  reports.takeBeat(beatWith(beat), 0);
+  reports.takeBeat(buildBeat(beat), 0);
   if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
-  expect(happened({ from: 'HEALTHY', to: 'DOWN', reason: reasonOf(reports) })).toBe(line);
+  expect(happened({ from: 'HEALTHY', to: 'DOWN', reason: explainReason(reports) })).toBe(line);
 });
 
-test('last words fit a record, explain a quick restart, and never the end of the next process', () => {
+test('last words are cut to fit a record, explain a quick restart, and are not reused for the next process', () => {
   const reports = new Reports();
-  reports.takeBeat(beatWith(), 0);
+  reports.takeBeat(buildBeat(), 0);
   reports.takeExit(
     { ...who, isAtStart: false, cause: 'exception', error: 'e'.repeat(256), frames: 'f'.repeat(400) },
     0,
   );
-  expect(reasonOf(reports)).toHaveLength(512);
-  reports.takeBeat(beatWith({ incarnation: 2 }), 1);
-  expect(reasonOf(reports, { kind: 'join', incarnation: 2, reason: 'restarted without a word' })).toContain('eee');
-  expect(reasonOf(reports, { incarnation: 2 })).toBe('process is gone');
+  expect(explainReason(reports)).toHaveLength(512);
+  reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
+  expect(explainReason(reports, { kind: 'join', incarnation: 2, reason: 'restarted without a word' })).toContain('eee');
+  expect(explainReason(reports, { incarnation: 2 })).toBe('process is gone');
 });
 
-test('crashes of ever new names are bounded, and expire', () => {
+test('crashes are remembered for at most 1,000 nodes, and are forgotten after a while', () => {
   const reports = new Reports();
-  for (let at = 0; at < 3000; at++) reports.takeExit({ ...who, nodeId: `n${at}`, isAtStart: true, cause: 'exit' }, at);
+  for (let index = 0; index < 3000; index++)
+    reports.takeExit({ ...who, nodeId: `n${index}`, isAtStart: true, cause: 'exit' }, index);
   expect([3000, 400_000].map((nowMs) => reports.view(nowMs).crashes.length)).toEqual([1000, 0]);
 });
 
@@ -72,16 +73,16 @@ test.each([
   [{ cause: 'exit', code: 2 }, 'it exited with code 2'],
 ])('a process that has ignored a stop, and ends with the report %j, has the last words: %s', (ending, words) => {
   const reports = new Reports();
-  reports.takeBeat(beatWith({ hasIgnoredStop: true, vitals: { memory: 0.99 } }), 0);
+  reports.takeBeat(buildBeat({ hasIgnoredStop: true, vitals: { memory: 0.99 } }), 0);
   if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
-  reports.takeBeat(beatWith({ incarnation: 2 }), 1);
+  reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
   expect(reports.view(1).earlierLastWords('a')).toBe(words);
 });
 
 test('a process that left in order near its heap limit did not run out of heap', () => {
   const reports = new Reports();
-  reports.takeBeat(beatWith({ state: 'left', nearLimits: [{ resource: 'heap', used: 95, limit: 100 }] }), 0);
-  reports.takeBeat(beatWith({ incarnation: 2 }), 1);
+  reports.takeBeat(buildBeat({ state: 'left', nearLimits: [{ resource: 'heap', used: 95, limit: 100 }] }), 0);
+  reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
   expect(reports.view(1).earlierLastWords('a')).toBeUndefined();
 });
 
@@ -94,8 +95,8 @@ test('crashes at start are counted apart from the crashes before them', () => {
 
 test('a coordinator that starts during a rollout sees which version is the new one, whatever the clocks say', () => {
   const reports = new Reports();
-  reports.takeBeat(beatWith({ tags: { version: 'new' }, seq: 61, sentUnixMs: 0 }), 0);
-  reports.takeBeat(beatWith({ nodeId: 'b', tags: { version: 'old' }, seq: 9000, sentUnixMs: 9e12 }), 0);
+  reports.takeBeat(buildBeat({ tags: { version: 'new' }, seq: 61, sentUnixMs: 0 }), 0);
+  reports.takeBeat(buildBeat({ nodeId: 'b', tags: { version: 'old' }, seq: 9000, sentUnixMs: 9e12 }), 0);
   expect(reports.view(0).deploymentsOf('shop')?.rollout).toEqual({
     version: 'new',
     previous: 'old',
@@ -104,24 +105,24 @@ test('a coordinator that starts during a rollout sees which version is the new o
   });
 });
 
-test('orderly restarts are a deployment, and a start after a crash is none', () => {
+test('an orderly restart counts as a deployment, but a start after a crash does not', () => {
   const reports = new Reports();
-  for (const incarnation of [1, 2]) reports.takeBeat(beatWith({ incarnation }), 0);
+  for (const incarnation of [1, 2]) reports.takeBeat(buildBeat({ incarnation }), 0);
   expect(reports.view(0).deploymentsOf('shop')?.restartAgoMs).toBe(Infinity);
-  reports.takeBeat(beatWith({ incarnation: 2, seq: 2, state: 'left' }), 0);
-  reports.takeBeat(beatWith({ incarnation: 3 }), 1000);
+  reports.takeBeat(buildBeat({ incarnation: 2, seq: 2, state: 'left' }), 0);
+  reports.takeBeat(buildBeat({ incarnation: 3 }), 1000);
   expect(reports.view(5000).deploymentsOf('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
 });
 
 test.each([
   ['postgres://db:5432', 'working: 27 calls in 10 s, 5 ms each'],
   ['tcp://db:3306', 'unobserved: calls not seen; 27 new connections in 10 s'],
-])('%s is shown as %s', (to, expected) => {
+])('the dependency %s is shown as: %s', (to, expected) => {
   const reports = new Reports();
-  reports.takeBeat(beatWith({ results: { count: 0, failed: 0, calls: [{ to, n: 27, ms: 5 }] } }), 0);
+  reports.takeBeat(buildBeat({ results: { count: 0, failed: 0, calls: [{ to, n: 27, ms: 5 }] } }), 0);
   const members = [{ ...who, status: 'HEALTHY', tags: {}, marks: [] } as never];
   const { dependencies } = dependenciesOf({ members, reports: reports.view(0), open: new Set() });
-  expect(dependencies.map((one) => `${targetStateOf(one)}: ${one.callers.map(formatCalls).join()}`)).toEqual([
+  expect(dependencies.map((target) => `${targetStateOf(target)}: ${target.callers.map(formatCalls).join()}`)).toEqual([
     expected,
   ]);
 });

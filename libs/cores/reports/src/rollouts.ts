@@ -1,10 +1,11 @@
-/** A succession of versions, or of the releases of one track, and how the newest does. Both are called versions here. */
+/**
+ * This file follows the versions of one service, and judges the newest version. It counts requests and failures in
+ * intervals of two seconds, and passes each interval to a `VersionTest`. Once the old version is gone, intervals from
+ * before the rollout stand in for the old version. The same code follows releases, which this file also calls versions.
+ */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { sumOf } from './failing.js';
-import { compareShares, findChange } from './outcomes/chance.js';
-import { trackOf } from './releases.js';
-import { isInTotals } from './routes.js';
+import { compareShares, findChange, sumTallies } from './outcomes/chance.js';
 import {
   ACCEPTED_AFTER_MS,
   BEGAN_EARLIER_FROM,
@@ -15,194 +16,231 @@ import {
   VERSION_GONE_MS,
   WARM_MS,
 } from './policy.js';
-import { ageMsOf } from './starts.js';
-import { addTo, ALL_ROUTES, type Blame, type Counts, noCounts, VersionTest, type Tally } from './version-test.js';
+import { trackOf } from './releases.js';
+import { isInTotals } from './routes.js';
+import { computeAgeMs } from './starts.js';
+import { addCounts, ALL_ROUTES, type Blame, type Counts, createCounts, VersionTest } from './version-test.js';
 
 export interface Rollout {
   readonly version: string;
   readonly previous: string;
-  /** Set if those two are releases of this track. */
+  /** The track is set only if `version` and `previous` name two releases of one workload, rather than two versions. */
   readonly track?: string;
   readonly agoMs: number;
   readonly blame: Blame | null;
-  /** Set once its failures have lasted, and count as usual. It then has no blame. */
+  /**
+   * This time is set once the failures of the new version have lasted so long that they count as usual, and end the
+   * blame.
+   */
   readonly acceptedAtMs?: number;
 }
 
+/** True if the process runs the version or release that the rollout has introduced. */
 export const isOfRollout = ({ tags }: Pick<Beat, 'tags'>, { version, track }: Rollout): boolean =>
   track === undefined ? tags['version'] === version : releaseIn(tags) === version && trackOf(tags) === track;
 
-interface Seen {
+interface SeenVersion {
   readonly version: string;
   readonly startedMs: number;
   lastSeenMs: number;
 }
 
+interface CurrentRollout {
+  readonly newest: SeenVersion;
+  readonly previous: string;
+  readonly test: VersionTest;
+  /** Each of these intervals from before the rollout stands in for the old version once, after that version is gone. */
+  readonly history: Counts[];
+  acceptedAtMs?: number | undefined;
+}
+
+interface Interval {
+  readonly fromMs: number;
+  readonly allVersions: Counts;
+  readonly oldVersion: Counts;
+  readonly newVersionByMember: Map<string, Counts>;
+}
+
 const INTERVAL_MS = 2000;
-/** A burst of one second shows in so many intervals, because the heartbeats of members come at different times. */
+/**
+ * A burst of one second can show in this many intervals, because the heartbeats of members arrive at different times.
+ */
 const BURST_INTERVALS = 2;
-/** Intervals from before a rollout. Each stands in for the old version once, after that is gone. */
+/** At most this many past intervals are kept, so that a future version can be compared with them. */
 const HISTORY_MAX = 90;
 const VERSIONS_MAX = 8;
+/** All heartbeats without failures share this empty map, so the map must never be changed. */
+const NO_FAILURES = new Map<string, number>();
 
 export class Rollouts {
-  /** The newest first. */
-  private versions: Seen[] = [];
-  private rollout: {
-    readonly of: Seen;
-    readonly previous: string;
-    readonly test: VersionTest;
-    readonly history: Counts[];
-    acceptedAtMs?: number | undefined;
-  } | null = null;
+  /** The versions are ordered by their start, with the newest version first. */
+  private versions: SeenVersion[] = [];
+  private rollout: CurrentRollout | null = null;
   private readonly history: Counts[] = [];
-  private interval = intervalFrom(-Infinity);
+  private interval = createInterval(-Infinity);
 
   constructor(
-    private readonly versionIn: (tags: Beat['tags']) => string | undefined,
+    private readonly readVersion: (tags: Beat['tags']) => string | undefined,
     private readonly track?: string,
   ) {}
 
-  /** Returns whether its version is new. `before`: the results in the previous heartbeat of that process. */
-  take(beat: Beat, before: Results | undefined, isFirst: boolean, nowMs: number): boolean {
-    const version = this.versionIn(beat.tags);
-    const seen = this.versions.find((one) => one.version === version);
-    const isStart = isFirst && ageMsOf(beat) < VERSION_GONE_MS;
-    const isReturn =
-      isStart &&
-      seen !== undefined &&
-      this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > VERSION_GONE_MS);
-    const isNew = (isFirst || this.versions.length === 0) && version !== undefined && (seen === undefined || isReturn);
-    if (isNew) this.addVersion({ version, startedMs: nowMs - ageMsOf(beat), lastSeenMs: nowMs });
+  /**
+   * Takes a heartbeat, and returns true if its version is new. `previousResults` are the results in the previous
+   * heartbeat of the same process.
+   */
+  take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): boolean {
+    const version = this.readVersion(beat.tags);
+    const seen = this.versions.find((candidate) => candidate.version === version);
+    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < VERSION_GONE_MS;
+    const isReturning = hasJustStarted && seen !== undefined && this.wasReplaced(seen);
+    const mayAddVersion = isFirstBeat || this.versions.length === 0;
+    const isNew = mayAddVersion && version !== undefined && (seen === undefined || isReturning);
+    if (isNew) this.addVersion({ version, startedMs: nowMs - computeAgeMs(beat), lastSeenMs: nowMs });
     if (seen === undefined) return isNew;
     seen.lastSeenMs = nowMs;
     if (nowMs - this.interval.fromMs >= INTERVAL_MS) this.closeInterval(nowMs);
-    if (before !== undefined) this.count(beat, before, nowMs);
+    if (previousResults !== undefined) this.countRequests(beat, previousResults, nowMs);
     return isNew;
   }
 
-  latest(nowMs: number): Rollout | null {
+  describeLatest(nowMs: number): Rollout | null {
     const { rollout, track } = this;
-    return (
-      rollout && {
-        version: rollout.of.version,
-        previous: rollout.previous,
-        ...(track !== undefined && { track }),
-        agoMs: nowMs - rollout.of.startedMs,
-        ...this.blameAt(nowMs),
-      }
-    );
+    if (rollout === null) return null;
+    return {
+      version: rollout.newest.version,
+      previous: rollout.previous,
+      ...(track !== undefined && { track }),
+      agoMs: nowMs - rollout.newest.startedMs,
+      ...this.decideBlame(rollout, nowMs),
+    };
   }
 
-  /** Whether the start of that process is a step of the latest rollout. */
+  /**
+   * True if the process runs the newest version while another version ran recently, so its start is part of the
+   * rollout.
+   */
   isRollingOut({ tags }: Beat, nowMs: number): boolean {
-    const version = this.versionIn(tags);
-    return (
-      version === this.rollout?.of.version &&
-      this.versions.some((one) => one.version !== version && nowMs - one.lastSeenMs < ROLLOUT_GAP_MS)
-    );
+    const version = this.readVersion(tags);
+    if (version !== this.rollout?.newest.version) return false;
+    return this.versions.some((seen) => seen.version !== version && nowMs - seen.lastSeenMs < ROLLOUT_GAP_MS);
   }
 
   hasEnded(nowMs: number): boolean {
     return this.versions.every(({ lastSeenMs }) => nowMs - lastSeenMs > VERSION_GONE_MS);
   }
 
-  private addVersion(seen: Seen): void {
-    this.versions = [seen, ...this.versions.filter(({ version }) => version !== seen.version)]
-      .sort((a, b) => b.startedMs - a.startedMs)
-      .slice(0, VERSIONS_MAX);
-    const [newest = seen, ...older] = this.versions;
-    const [previous] = older.sort((a, b) => b.lastSeenMs - a.lastSeenMs);
-    if (previous === undefined || newest === this.rollout?.of) return;
-    this.interval = intervalFrom(seen.lastSeenMs);
-    const history = omitBeforeChange(this.history.splice(0));
-    this.rollout = { of: newest, previous: previous.version, test: new VersionTest(), history };
+  private wasReplaced(seen: SeenVersion): boolean {
+    return this.versions.some(({ lastSeenMs }) => lastSeenMs - seen.lastSeenMs > VERSION_GONE_MS);
   }
 
-  /** A blame ends as a rise of failures does. An outage stays a problem by the rules for routes. */
-  private blameAt(nowMs: number): Pick<Rollout, 'blame' | 'acceptedAtMs'> {
-    const { rollout } = this;
-    const blame = rollout?.test.blame;
-    if (!rollout || !blame) return { blame: null };
-    const isHarm = blame.own.failed >= ORDINARY_SHARE * blame.own.count;
-    const dueMs = rollout.of.startedMs + TESTED_MS + (isHarm ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
-    // A share that falls only later is accepted from then on.
+  private addVersion(added: SeenVersion): void {
+    this.versions = [added, ...this.versions.filter(({ version }) => version !== added.version)]
+      .sort((a, b) => b.startedMs - a.startedMs)
+      .slice(0, VERSIONS_MAX);
+    const [newest = added, ...older] = this.versions;
+    const [previous] = older.sort((a, b) => b.lastSeenMs - a.lastSeenMs);
+    if (previous === undefined || newest === this.rollout?.newest) return;
+    this.interval = createInterval(added.lastSeenMs);
+    const history = omitBeforeChange(this.history.splice(0));
+    this.rollout = { newest, previous: previous.version, test: new VersionTest(), history };
+  }
+
+  /**
+   * Returns the blame on the new version, unless its failures have lasted long enough to be accepted as usual, like any
+   * other rise of failures. A real outage still remains a problem after that, through the rules for failing routes.
+   */
+  private decideBlame(rollout: CurrentRollout, nowMs: number): Pick<Rollout, 'blame' | 'acceptedAtMs'> {
+    const { blame } = rollout.test;
+    if (blame === null) return { blame };
+    const harmsUsers = blame.own.failed >= ORDINARY_SHARE * blame.own.count;
+    const dueMs = rollout.newest.startedMs + TESTED_MS + (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
+    // If the share of failures becomes harmless only after the due time, the acceptance is dated now and not backdated.
     const acceptedAtMs = rollout.acceptedAtMs ?? Math.max(dueMs, this.interval.fromMs);
     return nowMs < acceptedAtMs ? { blame } : { blame: null, acceptedAtMs };
   }
 
-  private count(beat: Beat, before: Results, nowMs: number): void {
+  private countRequests(beat: Beat, previousResults: Results, nowMs: number): void {
     const { results, nodeId, tags } = beat;
-    if (results === undefined || results.count <= before.count || ageMsOf(beat) < WARM_MS) return;
-    if (results.calls?.some(({ n, failures }) => (failures?.failed ?? 0) > ORDINARY_SHARE * n)) return;
-    const { interval, rollout } = this;
-    const counts = countsBetween(before, results);
+    if (results === undefined || results.count <= previousResults.count) return;
+    if (computeAgeMs(beat) < WARM_MS || hasFailingCalls(results)) return;
+    const counts = subtractResults(results, previousResults);
     if (counts.n === 0) return;
-    addTo(interval.all, counts);
-    if (rollout === null || (nowMs - rollout.of.startedMs > TESTED_MS && rollout.test.blame === null)) return;
-    if (this.versionIn(tags) === rollout.previous) addTo(interval.old, counts);
-    if (this.versionIn(tags) === rollout.of.version)
-      interval.members.set(nodeId, addTo(interval.members.get(nodeId) ?? noCounts(), counts));
+    const { rollout } = this;
+    const { allVersions, oldVersion, newVersionByMember } = this.interval;
+    addCounts(allVersions, counts);
+    if (rollout === null || isTestOver(rollout, nowMs)) return;
+    const version = this.readVersion(tags);
+    if (version === rollout.previous) addCounts(oldVersion, counts);
+    if (version === rollout.newest.version) {
+      newVersionByMember.set(nodeId, addCounts(newVersionByMember.get(nodeId) ?? createCounts(), counts));
+    }
   }
 
   private closeInterval(nowMs: number): void {
-    const { all, old, members } = this.interval;
-    const { rollout } = this;
-    // The share goes on moving, and must not bring back a blame.
-    if (rollout !== null) rollout.acceptedAtMs ??= this.blameAt(nowMs).acceptedAtMs;
-    this.interval = intervalFrom(nowMs);
-    if (all.n > 0 && this.history.push(all) > HISTORY_MAX) this.history.shift();
-    if (rollout === null || members.size === 0) return;
-    const isOldGone = !this.versions.some(
+    const { allVersions, oldVersion, newVersionByMember } = this.interval;
+    const { rollout, history } = this;
+    // The time of acceptance is stored for good, so that a later change in the share of failures cannot revive the
+    // blame.
+    if (rollout !== null) rollout.acceptedAtMs ??= this.decideBlame(rollout, nowMs).acceptedAtMs;
+    this.interval = createInterval(nowMs);
+    if (allVersions.n > 0) history.push(allVersions);
+    if (history.length > HISTORY_MAX) history.shift();
+    if (rollout === null || newVersionByMember.size === 0) return;
+    rollout.test.take(newVersionByMember, oldVersion.n > 0 ? oldVersion : this.takeStandIn(rollout, nowMs));
+  }
+
+  /**
+   * Uses up one interval from before the rollout in place of the old version, but only once the old version is gone.
+   */
+  private takeStandIn(rollout: CurrentRollout, nowMs: number): Counts | undefined {
+    const isOldRunning = this.versions.some(
       ({ version, lastSeenMs }) => version === rollout.previous && nowMs - lastSeenMs < VERSION_GONE_MS,
     );
-    rollout.test.take(members, old.n > 0 ? old : isOldGone ? rollout.history.pop() : undefined);
+    return isOldRunning ? undefined : rollout.history.pop();
   }
 }
 
-/** A version is compared with how the old one did last, so that it is not blamed for failures that began before it. */
+function createInterval(fromMs: number): Interval {
+  return { fromMs, allVersions: createCounts(), oldVersion: createCounts(), newVersionByMember: new Map() };
+}
+
+const isTestOver = ({ newest, test }: CurrentRollout, nowMs: number): boolean =>
+  nowMs - newest.startedMs > TESTED_MS && test.blame === null;
+
+const hasFailingCalls = ({ calls }: Results): boolean =>
+  calls?.some(({ n, failures }) => (failures?.failed ?? 0) > ORDINARY_SHARE * n) === true;
+
+/**
+ * Drops the intervals from before the share of failures last changed. A new version is then compared with how the old
+ * version did at the end, and is not blamed for failures that began before the rollout.
+ */
 function omitBeforeChange(history: readonly Counts[]): Counts[] {
   const tallies = history.map(({ n, failed }) => ({ count: n, failed: failed.get(ALL_ROUTES) ?? 0 }));
   const changedAt = findChange(tallies, BEGAN_EARLIER_FROM);
-  // One burst of errors is no change, and would leave too little history to judge any version by.
+  // The change must hold without its worst intervals. Otherwise one burst of errors would discard most of the history.
   const withoutBurst = tallies
     .slice(changedAt)
     .sort((a, b) => b.failed / b.count - a.failed / a.count)
     .slice(BURST_INTERVALS);
   const hasChanged =
     withoutBurst.length > 0 &&
-    compareShares(addUp(tallies.slice(0, changedAt)), addUp(withoutBurst)) >= BEGAN_EARLIER_FROM;
+    compareShares(sumTallies(tallies.slice(0, changedAt)), sumTallies(withoutBurst)) >= BEGAN_EARLIER_FROM;
   return history.slice(hasChanged ? changedAt : 0);
 }
 
-function addUp(tallies: readonly Tally[]): Tally {
-  return { count: sumOf(tallies, ({ count }) => count), failed: sumOf(tallies, ({ failed }) => failed) };
-}
-
-interface Interval {
-  readonly fromMs: number;
-  readonly all: Counts;
-  readonly old: Counts;
-  /** The counts of each member of the new version. */
-  readonly members: Map<string, Counts>;
-}
-
-const intervalFrom = (fromMs: number): Interval => ({ fromMs, all: noCounts(), old: noCounts(), members: new Map() });
-
-/** Shared by the heartbeats without failures, and never changed. */
-const NO_FAILURES = new Map<string, number>();
-
-function countsBetween(before: Results, now: Results): Counts {
-  // A version that refuses everybody fails nothing, and must not make its successor look bad.
-  const refused = (now.refused ?? 0) - (before.refused ?? 0);
-  const n = Math.max(0, now.count - before.count - refused);
-  const all = Math.min(n, now.failed - before.failed);
-  if (all <= 0) return { n, failed: NO_FAILURES };
-  const failed = new Map([[ALL_ROUTES, all]]);
-  for (const { route, total, failures } of now.routes ?? []) {
+/** Counts the requests and failures that a process has had between two of its heartbeats. */
+function subtractResults(current: Results, previous: Results): Counts {
+  // Refused requests are not counted, so that a version that refuses everybody does not look better than its successor.
+  const refused = (current.refused ?? 0) - (previous.refused ?? 0);
+  const n = Math.max(0, current.count - previous.count - refused);
+  const failedCount = Math.min(n, current.failed - previous.failed);
+  if (failedCount <= 0) return { n, failed: NO_FAILURES };
+  const failed = new Map([[ALL_ROUTES, failedCount]]);
+  for (const { route, total, failures } of current.routes ?? []) {
     if (total === undefined || !isInTotals(route)) continue;
-    const more = total - (before.routes?.find((one) => one.route === route)?.total ?? total - failures.failed);
-    if (more > 0) failed.set(route, Math.min(all, more));
+    const previousTotal = previous.routes?.find((report) => report.route === route)?.total ?? total - failures.failed;
+    const increase = total - previousTotal;
+    if (increase > 0) failed.set(route, Math.min(failedCount, increase));
   }
   return { n, failed };
 }

@@ -1,13 +1,24 @@
-/** The kinds of work, by the names under which agents report them. */
+/** This file tells requests, message handlers, jobs and outgoing calls apart, by the names that agents give them. */
 
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
-/** Nobody waits for its reply, and no consumer group judges it. */
+
+/** True for the handler of a job queue. No sender waits for its reply, and no consumer group measures its lag. */
 export const isOfQueue = (route: string): boolean => route.startsWith('handler of queue ');
-/** A sender or a consumer group may be waiting for it. */
+
+/** True for a message handler that a sender or a consumer group may be waiting for. */
 export const isAwaitedHandler = (route: string): boolean => isHandler(route) && !isOfQueue(route);
+
 export const isJob = (route: string): boolean => route.startsWith('job ');
-/** A member's totals leave out its jobs and its plain consumers, whose failures take no requests away from it. */
+
+/**
+ * True if the work counts in the request totals of a member. Jobs and plain message consumers do not count, because
+ * their failures are no reason to send fewer requests to the member.
+ */
 export const isInTotals = (route: string): boolean => !isJob(route) && !route.startsWith('handler of ');
-/** Histograms name calls by their target. */
+
+/**
+ * True if a histogram with this name measures outgoing calls. Such a histogram is named after the target of the calls.
+ */
 export const isTarget = (name: string): boolean => /^[a-z-]+:\/\/|^other targets$/.test(name);
+
 export const isRequest = (name: string): boolean => !isHandler(name) && !isJob(name) && !isTarget(name);

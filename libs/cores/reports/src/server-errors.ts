@@ -1,11 +1,14 @@
-/** Error codes that say what is wrong with a server. Their words and advice are in `text/known-errors.ts`. */
+/**
+ * This file recognizes the error codes that say exactly what is wrong with a server. The wording and advice for each
+ * such error are in `text/known-errors.ts`.
+ */
 import type { Failures } from '@muster/contracts';
 
 const CODES = {
   'postgres-read-only': /^25006$/,
   'mysql-read-only': /^ER_READ_ONLY_MODE$/,
   'redis-read-only': /^READONLY$/,
-  // MySQL gives this code for `read_only`, and also for other options.
+  // This code does not prove that MySQL is read-only, because other server options cause the same code.
   'mysql-option': /^ER_OPTION_PREVENTS_STATEMENT$/,
   'postgres-lock': /^55P03$/,
   'mysql-lock': /^ER_LOCK_WAIT_TIMEOUT$/,
@@ -20,7 +23,9 @@ const CODES = {
 
 export type ServerError = keyof typeof CODES;
 
-/** Returns undefined for a code that says no more than its class. */
+/**
+ * Returns the server error that the code of these failures stands for, or undefined if the code is not in the table.
+ */
 export function findServerError(failures: Failures | undefined): ServerError | undefined {
   if (failures === undefined) return undefined;
   return (Object.keys(CODES) as ServerError[]).find((name) => CODES[name].test(failures.code));

@@ -1,34 +1,41 @@
-/** What the processes of one service run with and call, and which process each one is compared with. */
+/**
+ * This file remembers what each process of one service runs with, and which addresses the process calls. When a new
+ * process fails, rules compare the new process with an earlier process to find out what has changed.
+ */
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
 import { type Address, addressIn, productOf } from './addresses.js';
 import { RECOVERY_MS, ROLLOUT_GAP_MS, SINCE_START_MS, STARTED_MS, TESTED_MS } from './policy.js';
-import { isOtherRelease, workloadOf } from './releases.js';
+import { identifyWorkload, isOtherRelease } from './releases.js';
 
-/** One process. */
+/** A start describes one process: when it began, what it ran with, and what it called. */
 export interface Start {
   readonly nodeId: string;
   readonly version: string | undefined;
   readonly tags: Beat['tags'];
   readonly startedMs: number;
   lastSeenMs: number;
-  /** `crashed`: it has ended before its first heartbeat. */
+  /**
+   * A server has an HTTP address, and a worker has none. The role `crashed` means that no heartbeat came before the
+   * end.
+   */
   role: 'server' | 'worker' | 'crashed';
   environment: Environment | undefined;
-  /** Undefined while it is not known what it calls. */
+  /** The calls are undefined while it is unknown what the process calls, and empty if the process calls nothing. */
   calls: readonly CallReport[] | undefined;
-  /** The target of the call on which it has crashed. */
+  /** If a failed call has crashed the process, this is the URL of that call. */
   crashedOn: string | undefined;
 }
 
+/** A change pairs a process (`now`) with the earlier process that it is compared with (`before`). */
 export interface Change {
   readonly before: Readonly<Start>;
   readonly now: Readonly<Start>;
 }
 
-/** An address that the service has called only since the start of `now`. */
+/** Describes an address that the service had never called before the process `now` started. */
 export interface NewAddress extends Change {
   readonly address: Address;
-  /** When it first answered. */
+  /** This is the time at which a call to the address first succeeded. */
   answeredMs?: number;
 }
 
@@ -37,125 +44,186 @@ export type StartsView = Pick<Starts, 'before' | 'newAddresses'>;
 const ENDED_MAX = 32;
 const PLACES_MAX = 256;
 
-/** The age of the process, derived from its heartbeat count so that no two clocks are compared. */
-export const ageMsOf = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
+/**
+ * Computes the age of a process from its number of heartbeats, so that the clocks of two machines are never compared.
+ */
+export const computeAgeMs = ({ seq, intervalMs }: Beat): number => (seq - 1) * intervalMs;
 
-export const tagsOfExit = ({ tags, version }: ExitReport): Beat['tags'] => ({
+export const readExitTags = ({ tags, version }: ExitReport): Beat['tags'] => ({
   ...tags,
   ...(version !== undefined && { version }),
 });
 
-const addressesOf = ({ calls = [], crashedOn = '' }: Start): Address[] =>
+const listAddresses = ({ calls = [], crashedOn = '' }: Start): Address[] =>
   [...calls.map(({ to }) => to), crashedOn].flatMap((url) => addressIn(url) ?? []);
 
-/** The addresses that only the first has called. */
-export function onlyIn(one: Start, other: Start): Address[] {
-  const byPlace = new Map(addressesOf(one).map((address) => [address.place, address]));
-  for (const { place } of addressesOf(other)) byPlace.delete(place);
-  return [...byPlace.values()];
+const measureLifeMs = ({ startedMs, lastSeenMs }: Start): number => lastSeenMs - startedMs;
+
+/** Lists the addresses that the process `start` has called and the process `other` has not. */
+export function listAddressesOnlyIn(start: Start, other: Start): Address[] {
+  const addressByPlace = new Map(listAddresses(start).map((address) => [address.place, address]));
+  for (const { place } of listAddresses(other)) addressByPlace.delete(place);
+  return [...addressByPlace.values()];
 }
 
-/** The servers of the same kind that are no longer called. */
+/**
+ * Lists the servers that a new address may have replaced: servers of the same kind that only the earlier process
+ * called.
+ */
 export const replacedBy = (address: Address, { before, now }: Change): Address[] =>
-  onlyIn(before, now).filter((one) => productOf(one) === productOf(address) || one.scheme === address.scheme);
+  listAddressesOnlyIn(before, now).filter(
+    (former) => productOf(former) === productOf(address) || former.scheme === address.scheme,
+  );
 
 export class Starts {
-  private readonly listed = new Set<Start>();
+  private readonly current = new Set<Start>();
   private ended: Start[] = [];
-  /** All that the service has called, the oldest first. */
-  private readonly places = new Set<string>();
-  private readonly added = new Map<string, NewAddress>();
-  /** The latest one. Processes that have the same share it. */
-  private environment: Environment | undefined;
+  /** This set holds each `HOST:PORT` that the service has called, in the order of the first call. */
+  private readonly calledPlaces = new Set<string>();
+  private readonly newAddressByPlace = new Map<string, NewAddress>();
+  /** Processes that report an environment equal to the latest environment share this one object. */
+  private latestEnvironment: Environment | undefined;
 
-  /** For the first heartbeat of a process. */
+  /** Maps `HOST:PORT` to each newly called address that has never answered, or that began to answer only just now. */
+  get newAddresses(): ReadonlyMap<string, Readonly<NewAddress>> {
+    return this.newAddressByPlace;
+  }
+
+  /** Registers a process when its first heartbeat arrives. */
   begin(beat: Beat, nowMs: number): Start {
-    const start = startOf(beat.nodeId, beat.tags, nowMs - ageMsOf(beat));
-    this.listed.add(start);
+    const start = createStart(beat.nodeId, beat.tags, nowMs - computeAgeMs(beat));
+    this.current.add(start);
     return start;
   }
 
   takeBeat(start: Start, { environment, results, httpUrl }: Beat, nowMs: number): void {
     start.lastSeenMs = nowMs;
     if (start.role !== 'server') start.role = httpUrl === null ? 'worker' : 'server';
-    if (environment !== undefined) start.environment = this.shared(environment);
-    // An agent that sends its environment also reports calls, so this process works without any.
+    if (environment !== undefined) start.environment = this.shareEnvironment(environment);
+    // Every agent that sends an environment also reports calls. So work without reported calls proves that there are
+    // none.
     if (start.environment !== undefined && results?.count) start.calls ??= [];
-    if (results?.calls === undefined) return;
-    for (const { to, n, failures } of results.calls)
-      if (this.added.size > 0 || !start.calls?.some((one) => one.to === to))
-        this.noteCall(start, to, n > (failures?.failed ?? 0), nowMs);
-    start.calls = results.calls;
+    if (results?.calls !== undefined) this.takeCalls(start, results.calls, nowMs);
   }
 
-  /** `known` is undefined for a process that has sent no heartbeat. */
+  /**
+   * Records the exit of a process, and returns its start. `known` is undefined if the process has sent no heartbeat.
+   */
   takeExit(known: Start | undefined, report: ExitReport, nowMs: number): Start {
     const { nodeId, environment, via } = report;
-    const start = known ?? startOf(nodeId, tagsOfExit(report), nowMs);
-    if (environment !== undefined) start.environment = this.shared(environment);
+    const start = known ?? createStart(nodeId, readExitTags(report), nowMs);
+    if (environment !== undefined) start.environment = this.shareEnvironment(environment);
     start.crashedOn = via;
     if (via) this.noteCall(start, via, false, nowMs);
     return start;
   }
 
-  /** At the limit the one with the shortest life goes, so that a crash loop does not displace what ran before it. */
+  /**
+   * Moves a process to the list of ended processes. When that list is full, the process with the shortest life is
+   * dropped, so that a crash loop does not push out the processes that ran before the loop.
+   */
   retire(start: Start): void {
-    this.listed.delete(start);
-    this.ended = [...this.ended.filter(({ lastSeenMs }) => start.lastSeenMs - lastSeenMs < TESTED_MS), start]
-      .sort((a, b) => b.lastSeenMs - b.startedMs - (a.lastSeenMs - a.startedMs))
-      .slice(0, ENDED_MAX);
+    this.current.delete(start);
+    const recent = this.ended.filter(({ lastSeenMs }) => start.lastSeenMs - lastSeenMs < TESTED_MS);
+    this.ended = [...recent, start].sort((a, b) => measureLifeMs(b) - measureLifeMs(a)).slice(0, ENDED_MAX);
   }
 
-  /** The oldest of the processes that ran last before `atMs`. Younger ones may be of the same rollout. */
-  before({ nodeId, role, tags }: Start, atMs: number): Start | undefined {
-    const earlier = [...this.listed, ...this.ended].filter(
-      (one) => atMs - one.startedMs >= STARTED_MS && (role === 'crashed' || one.role === role),
+  /**
+   * Finds the process to compare `start` with, among the processes that ran last before `atMs`. Of equally similar
+   * processes the oldest is chosen, because younger processes may belong to the same rollout as `start`.
+   */
+  before(start: Start, atMs: number): Start | undefined {
+    const hasComparableRole = ({ role }: Start): boolean => start.role === 'crashed' || role === start.role;
+    const earlier = [...this.current, ...this.ended].filter(
+      (candidate) => atMs - candidate.startedMs >= STARTED_MS && hasComparableRole(candidate),
     );
-    const lastMs = earlier.reduce((most, { lastSeenMs }) => Math.max(most, lastSeenMs), -Infinity);
-    const workload = workloadOf(tags);
-    const rankOf = (one: Start): number =>
-      4 * Number(one.nodeId === nodeId) + 2 * Number(workloadOf(one.tags) === workload) + Number(one.role === 'server');
-    // After two rollouts in quick succession, it is the later release that was replaced.
-    const [replaced] = earlier
-      .filter((one) => isOtherRelease(one.tags, tags))
-      .sort((a, b) => b.lastSeenMs - a.lastSeenMs);
-    return earlier
-      .filter((one) => !replaced || !isOtherRelease(one.tags, tags) || !isOtherRelease(one.tags, replaced.tags))
+    const lastMs = earlier.reduce((latestMs, { lastSeenMs }) => Math.max(latestMs, lastSeenMs), -Infinity);
+    const rateSimilarity = createSimilarityRating(start);
+    const [mostSimilar] = omitOlderReleases(earlier, start.tags)
       .filter(({ lastSeenMs }) => Math.min(atMs, lastMs) - lastSeenMs < ROLLOUT_GAP_MS)
-      .sort((a, b) => rankOf(b) - rankOf(a) || a.startedMs - b.startedMs)[0];
+      .sort((a, b) => rateSimilarity(b) - rateSimilarity(a) || a.startedMs - b.startedMs);
+    return mostSimilar;
   }
 
-  /** By place: those that have never answered, or only just now. */
-  get newAddresses(): ReadonlyMap<string, Readonly<NewAddress>> {
-    return this.added;
+  private takeCalls(start: Start, calls: readonly CallReport[], nowMs: number): void {
+    for (const { to, n, failures } of calls) {
+      const mayChangeNewAddresses = this.newAddressByPlace.size > 0 || !start.calls?.some((call) => call.to === to);
+      const isAnswered = n > (failures?.failed ?? 0);
+      if (mayChangeNewAddresses) this.noteCall(start, to, isAnswered, nowMs);
+    }
+    start.calls = calls;
   }
 
   private noteCall(start: Start, url: string, isAnswered: boolean, nowMs: number): void {
     const address = addressIn(url);
     if (address === null) return;
     const { place } = address;
-    const added = this.added.get(place);
-    if (added !== undefined) {
-      if (isAnswered) added.answeredMs ??= nowMs;
-      const isOfOlder = added.now.startedMs - start.startedMs > SINCE_START_MS || start === added.before;
-      if (isOfOlder || nowMs - (added.answeredMs ?? nowMs) > RECOVERY_MS) this.added.delete(place);
-    }
-    if (this.places.has(place)) return;
-    const [oldest = ''] = this.places.add(place);
-    if (this.places.size > PLACES_MAX) for (const all of [this.places, this.added]) all.delete(oldest);
+    this.reviewNewAddress(place, start, isAnswered, nowMs);
+    if (this.calledPlaces.has(place)) return;
+    this.rememberPlace(place);
     if (isAnswered || nowMs - start.startedMs > SINCE_START_MS) return;
     const before = this.before(start, start.startedMs);
-    if (before?.calls !== undefined && addressesOf(before).every((one) => one.place !== place))
-      this.added.set(place, { address, before, now: start });
+    if (before?.calls === undefined) return;
+    const wasCalledBefore = listAddresses(before).some((earlier) => earlier.place === place);
+    if (!wasCalledBefore) this.newAddressByPlace.set(place, { address, before, now: start });
   }
 
-  private shared(environment: Environment): Environment | undefined {
-    if (JSON.stringify(environment) !== JSON.stringify(this.environment)) this.environment = environment;
-    return this.environment;
+  /**
+   * Stops treating an address as new once an older process calls the address too, or the address has answered for a
+   * while.
+   */
+  private reviewNewAddress(place: string, caller: Start, isAnswered: boolean, nowMs: number): void {
+    const newAddress = this.newAddressByPlace.get(place);
+    if (newAddress === undefined) return;
+    if (isAnswered) newAddress.answeredMs ??= nowMs;
+    const isOlderCaller = newAddress.now.startedMs - caller.startedMs > SINCE_START_MS || caller === newAddress.before;
+    const hasRecovered = nowMs - (newAddress.answeredMs ?? nowMs) > RECOVERY_MS;
+    if (isOlderCaller || hasRecovered) this.newAddressByPlace.delete(place);
+  }
+
+  private rememberPlace(place: string): void {
+    this.calledPlaces.add(place);
+    if (this.calledPlaces.size <= PLACES_MAX) return;
+    const [oldest = ''] = this.calledPlaces;
+    this.calledPlaces.delete(oldest);
+    this.newAddressByPlace.delete(oldest);
+  }
+
+  private shareEnvironment(environment: Environment): Environment | undefined {
+    if (JSON.stringify(environment) !== JSON.stringify(this.latestEnvironment)) this.latestEnvironment = environment;
+    return this.latestEnvironment;
   }
 }
 
-const startOf = (nodeId: string, tags: Beat['tags'], startedMs: number): Start => ({
+/**
+ * Returns a function that rates other processes: the same node id counts most, then the same workload, then being a
+ * server.
+ */
+function createSimilarityRating({ nodeId, tags }: Start): (candidate: Start) => number {
+  const workload = identifyWorkload(tags);
+  return (candidate) => {
+    const nodePoints = candidate.nodeId === nodeId ? 4 : 0;
+    const workloadPoints = identifyWorkload(candidate.tags) === workload ? 2 : 0;
+    const serverPoints = candidate.role === 'server' ? 1 : 0;
+    return nodePoints + workloadPoints + serverPoints;
+  };
+}
+
+/**
+ * If the candidates ran several releases other than the release in `tags`, keeps only the release that was seen last.
+ * After two rollouts in quick succession, that is the release that was actually replaced.
+ */
+function omitOlderReleases(candidates: readonly Start[], tags: Beat['tags']): readonly Start[] {
+  const [replaced] = candidates
+    .filter((candidate) => isOtherRelease(candidate.tags, tags))
+    .sort((a, b) => b.lastSeenMs - a.lastSeenMs);
+  if (replaced === undefined) return candidates;
+  const isOlderRelease = (candidate: Start): boolean =>
+    isOtherRelease(candidate.tags, tags) && isOtherRelease(candidate.tags, replaced.tags);
+  return candidates.filter((candidate) => !isOlderRelease(candidate));
+}
+
+const createStart = (nodeId: string, tags: Beat['tags'], startedMs: number): Start => ({
   nodeId,
   version: tags['version'],
   tags,

@@ -1,16 +1,24 @@
-/** The kinds of server that members call. A new driver adds a row here, and no rule. */
+/**
+ * This file lists the kinds of server that members call. To support a new driver, add a row here; no rule has to
+ * change.
+ */
 
 export interface System {
   readonly product: string;
-  /** Those under which agents report its calls. Without one, only its connections are seen. */
+  /**
+   * Agents report calls to this kind of server under these URL schemes. Without a scheme, agents see only connections.
+   */
   readonly schemes?: readonly string[];
   readonly port?: number;
+  /** Messages use these words, in the singular and the plural, for a call to this kind of server. */
   readonly nouns?: readonly [string, string];
-  /** Without it, messages are neither sent nor consumed. */
+  /** True for a message broker. While a broker is down, messages can be neither sent nor consumed. */
   readonly isBroker?: true;
-  /** The code of all errors that its usual pooler gives in its own name. */
+  /**
+   * The usual connection pooler of this server, such as PgBouncer, uses this code for all errors that it raises itself.
+   */
   readonly poolerCode?: string;
-  /** Its calls have operations, and its callers share its capacity. */
+  /** True for a database. Agents report the operations of calls to a database, and all callers share its capacity. */
   readonly isDatabase?: true;
 }
 
@@ -40,5 +48,8 @@ const SYSTEMS: readonly System[] = [
 
 export const systemOf = (scheme: string): System | undefined =>
   SYSTEMS.find(({ schemes }) => schemes?.includes(scheme));
-export const systemAt = (port: number): System | undefined => SYSTEMS.find((one) => one.port === port);
-export const isBroker = (product: string): boolean => SYSTEMS.some((one) => one.product === product && one.isBroker);
+
+export const findSystemByPort = (port: number): System | undefined => SYSTEMS.find((system) => system.port === port);
+
+export const isBroker = (product: string): boolean =>
+  SYSTEMS.some((system) => system.product === product && system.isBroker);

@@ -1,94 +1,117 @@
-/** How the calls to a target fail: with which error, and for whom. */
+/** This file decides how the calls to a target fail: with which error, at which step, and for which of the callers. */
 import type { Failures } from '@muster/contracts';
 import { commonest, failureCountOf, leadingOf, sumOf, witnessesOf } from './failing.js';
 import { MINOR_SHARE, ORDINARY_SHARE } from './policy.js';
 import type { Calls, Target } from './targets.js';
 
-export const memberCountOf = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
+export interface TargetState {
+  /**
+   * True if other services, or most members, still get their answers, so that the target as a whole is not to blame.
+   */
+  readonly isPartial: boolean;
+  /** True if the calls wait for an answer or for a pooled connection, rather than get an error from the target. */
+  readonly isWaiting: boolean;
+  /** True if the calls wait for a long time, but still complete. */
+  readonly isSlow: boolean;
+}
+
+export const countCallingMembers = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
+
 export const servicesOf = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ from }) => from.service))].sort();
 
-/** The failure that most members report, so that one member's figures cannot replace it. */
+/**
+ * Returns the failure whose code is reported by the most members. Members are counted rather than failures, so that the
+ * figures of a single member cannot decide the result.
+ */
 export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
   if (calls.length <= 1) return calls[0]?.failures;
-  const all = calls.map(({ failures }) => failures).filter((one) => one !== undefined);
-  return commonest(
-    all.sort((a, b) => failureCountOf(b) - failureCountOf(a)),
-    ({ code }) => code,
-  )[0];
+  const mostFailedFirst = calls
+    .map(({ failures }) => failures)
+    .filter((failures) => failures !== undefined)
+    .sort((a, b) => failureCountOf(b) - failureCountOf(a));
+  return commonest(mostFailedFirst, ({ code }) => code)[0];
 }
 
-/** The step at which most of them fail or wait; empty for the answer. Agents up to 1.2 show it only by a code. */
+/**
+ * Returns the step, such as `lookup` or `connect`, at which most of the calls fail or wait. The result is empty if the
+ * calls get as far as waiting for the answer.
+ */
 export function stepOf(calls: readonly Calls[]): string {
+  // Agents up to release 1.2 report no step, so a failed DNS lookup is recognized by its error code.
   const steps = calls.map(({ step, failures }) => step ?? (failures?.code === 'EAI_AGAIN' ? 'lookup' : ''));
   return commonest(steps, (step) => step)[0] ?? '';
 }
 
-/** A caller with an unknown driver, or one that only consumes from Kafka. */
-export const isConnections = ({ to, overdue, slow, failures }: Calls): boolean =>
-  to.startsWith('tcp:') ||
-  (to.startsWith('kafka:') && (overdue ?? slow) === undefined && failures?.topic === undefined);
-
-/** The services whose calls all succeed now. The report of a Kafka client may only mean that it is connected. */
-export function wellServicesOf({ calls: all, failing }: Target): string[] {
-  const calls = witnessesOf(all, failing);
-  const troubled = servicesOf([
-    ...failing,
-    ...calls.filter(
-      ({ n, overdue, slow, failures }) =>
-        overdue || slow || failures?.streak || (failures?.failed ?? 0) > ORDINARY_SHARE * n,
-    ),
-  ]);
-  return servicesOf(calls.filter((one) => one.n > 0 && !one.old && !one.to.startsWith('kafka:'))).filter(
-    (service) => !troubled.includes(service),
-  );
+/**
+ * True if the report counts connections rather than calls. That is the case if the agent does not know the driver, or
+ * if the member only consumes from Kafka.
+ */
+export function isConnections({ to, overdue, slow, failures }: Calls): boolean {
+  if (to.startsWith('tcp:')) return true;
+  const showsSends = (overdue ?? slow) !== undefined || failures?.topic !== undefined;
+  return to.startsWith('kafka:') && !showsSends;
 }
 
-/** The error to show. Undefined if most calls only wait: the few that fail are then ordinary errors. */
-export const errorOf = (failing: readonly Calls[]): Failures | undefined =>
-  worstOf(
-    leadingOf(failing).filter(
-      ({ failures, slow = 0 }) => failures?.failed === 0 || failureCountOf(failures) >= ORDINARY_SHARE * slow,
-    ),
-  );
-
-/** The other services fail much less often, and are not merely below the threshold. */
-function isRestWell(calls: readonly Calls[], failing: readonly Calls[]): boolean {
-  const services = servicesOf(failing);
-  const shareOf = (some: readonly Calls[]): number =>
-    sumOf(some, ({ failures, overdue = 0, slow = overdue }) => slow + failureCountOf(failures)) /
-    Math.max(
-      1,
-      sumOf(some, ({ n }) => n),
-    );
-  return (
-    shareOf(calls.filter(({ from }) => !services.includes(from.service))) < MINOR_SHARE * Math.min(1, shareOf(failing))
-  );
+/**
+ * Lists the services whose calls to the target currently succeed. Kafka clients are never listed, because the report of
+ * a Kafka client may only mean that the client is connected.
+ */
+export function listSucceedingServices(target: Target): string[] {
+  const calls = witnessesOf(target.calls, target.failing);
+  const troubledServices = servicesOf([...target.failing, ...calls.filter(showsTrouble)]);
+  const activeServices = servicesOf(calls.filter((call) => hasRecentCalls(call) && !call.to.startsWith('kafka:')));
+  return activeServices.filter((service) => !troubledServices.includes(service));
 }
 
-/** Calls still end, and no more are overdue than wait at the pool. */
+const hasRecentCalls = ({ n, old }: Calls): boolean => n > 0 && !old;
+
+function showsTrouble({ n, overdue, slow, failures }: Calls): boolean {
+  const failsOften = (failures?.failed ?? 0) > ORDINARY_SHARE * n;
+  return Boolean(overdue || slow || failures?.streak) || failsOften;
+}
+
+/**
+ * Returns the error to show for the failing calls. Returns undefined if nearly all calls only wait, because the few
+ * calls that fail are then everyday errors.
+ */
+export function errorOf(failing: readonly Calls[]): Failures | undefined {
+  const hasRelevantError = ({ failures, slow = 0 }: Calls): boolean =>
+    failures?.failed === 0 || failureCountOf(failures) >= ORDINARY_SHARE * slow;
+  return worstOf(leadingOf(failing).filter(hasRelevantError));
+}
+
+/** True if calls still complete, and the overdue calls are no more than the calls that wait for a pooled connection. */
 export const isAnswered = ({ n, old, overdue = 0, queued = 0 }: Calls): boolean =>
   n > 0 && overdue <= (old ? 0 : queued);
 
-export interface TargetState {
-  /** Other services, or most members, get their answers, so the target as a whole is not to blame. */
-  readonly isPartial: boolean;
-  /** The calls wait, and get no error. */
-  readonly isWaiting: boolean;
-  /** They wait, but still end. */
-  readonly isSlow: boolean;
+export function stateOf(target: Target): TargetState {
+  const error = errorOf(target.failing);
+  return {
+    isPartial: failsOnlyForSome(target),
+    isWaiting: error === undefined || error.code === 'pool-timeout',
+    isSlow: error === undefined && target.failing.every(isAnswered),
+  };
 }
 
-export function stateOf(target: Target): TargetState {
+function failsOnlyForSome(target: Target): boolean {
   const { failing } = target;
   const calls = witnessesOf(target.calls, failing);
-  const worst = errorOf(failing);
-  const well = calls.filter(({ n, old, overdue, slow, failures }) => n > 0 && !old && !overdue && !slow && !failures);
-  const isShared = servicesOf(failing).length > 1;
-  return {
-    isPartial:
-      (!isShared && wellServicesOf(target).length > 0 && isRestWell(calls, failing)) || well.length > calls.length / 2,
-    isWaiting: worst === undefined || worst.code === 'pool-timeout',
-    isSlow: worst === undefined && failing.every(isAnswered),
-  };
+  const faultless = calls.filter((call) => hasRecentCalls(call) && !call.overdue && !call.slow && !call.failures);
+  if (faultless.length > calls.length / 2) return true;
+  const failsForSeveralServices = servicesOf(failing).length > 1;
+  return !failsForSeveralServices && listSucceedingServices(target).length > 0 && doOthersFailFarLess(calls, failing);
+}
+
+/** True if the other services fail much less often than the failing service, and are not just below the threshold. */
+function doOthersFailFarLess(calls: readonly Calls[], failing: readonly Calls[]): boolean {
+  const failingServices = servicesOf(failing);
+  const otherCalls = calls.filter(({ from }) => !failingServices.includes(from.service));
+  return computeTroubledShare(otherCalls) < MINOR_SHARE * Math.min(1, computeTroubledShare(failing));
+}
+
+function computeTroubledShare(calls: readonly Calls[]): number {
+  const troubledCount = sumOf(calls, ({ failures, overdue = 0, slow = overdue }) => slow + failureCountOf(failures));
+  const endedCount = sumOf(calls, ({ n }) => n);
+  return troubledCount / Math.max(1, endedCount);
 }

@@ -1,70 +1,93 @@
-/** The targets as `GET /cluster/dependencies` gives them. */
+/** This file builds the answer to `GET /cluster/dependencies`, which lists each target of calls with its callers. */
 import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
-import { emptyBuckets, percentileMs } from './durations.js';
+import { computePercentileMs, createBuckets } from './durations.js';
 import { sumOf } from './failing.js';
-import type { ReportsView } from './view.js';
-import { memberCountOf, servicesOf, worstOf } from './target-state.js';
-import { formatFailure, headlineOf, summaryOf } from './text/targets.js';
+import { countCallingMembers, servicesOf, worstOf } from './target-state.js';
 import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
+import { formatFailure, headlineOf, summaryOf } from './text/targets.js';
+import type { ReportsView } from './view.js';
 
 const LISTED_MAX = 500;
 
-/** Each address keeps its row, because programs and metrics know it by that key. `aliases` is by key. */
+/**
+ * Lists the services and dependencies that members call. Each address gets its own row even if it is an alias of
+ * another address, because programs and metrics rely on the key of that row. `aliases` maps the key of a row to its
+ * aliases.
+ */
 export function dependenciesOf(facts: TargetFacts, aliases?: ReadonlyMap<string, string[]>): ClusterDependencies {
-  const all = targetsOf(facts).filter(({ calls }) => calls.length > 0);
-  const isFailing = ({ failing }: Target): number => Number(failing.length > 0);
-  const listed = all
-    .sort(
-      (a, b) =>
-        Number(a.isExternal) - Number(b.isExternal) || isFailing(b) - isFailing(a) || b.calls.length - a.calls.length,
-    )
-    .slice(0, LISTED_MAX)
-    .sort((a, b) => isFailing(b) - isFailing(a) || (a.name < b.name ? -1 : 1));
+  const { reports } = facts;
+  const targets = targetsOf(facts).filter(({ calls }) => calls.length > 0);
+  const listed = targets.sort(compareImportance).slice(0, LISTED_MAX).sort(compareForDisplay);
   return {
     dependencies: listed
       .filter(({ service }) => service === null)
-      .map((one) => ({
-        ...viewOf(one, facts.reports),
-        ...(aliases?.has(one.key) && { aliases: aliases.get(one.key) }),
+      .map((target) => ({
+        ...buildRow(target, reports),
+        ...(aliases?.has(target.key) && { aliases: aliases.get(target.key) }),
       })),
-    services: listed.filter(({ service }) => service !== null).map((one) => viewOf(one, facts.reports)),
-    omittedCount: all.length - listed.length,
+    services: listed.filter(({ service }) => service !== null).map((target) => buildRow(target, reports)),
+    omittedCount: targets.length - listed.length,
   };
 }
 
-function viewOf(target: Target, reports: ReportsView): CallTarget {
-  const { key, name, calls, failing } = target;
-  const isFailing = failing.length > 0;
+const isFailing = ({ failing }: Target): boolean => failing.length > 0;
+
+/**
+ * Orders targets for a list that may be cut off: external hosts come last, failing targets first, then those with most
+ * callers.
+ */
+function compareImportance(a: Target, b: Target): number {
+  if (a.isExternal !== b.isExternal) return a.isExternal ? 1 : -1;
+  if (isFailing(a) !== isFailing(b)) return isFailing(a) ? -1 : 1;
+  return b.calls.length - a.calls.length;
+}
+
+function compareForDisplay(a: Target, b: Target): number {
+  if (isFailing(a) !== isFailing(b)) return isFailing(a) ? -1 : 1;
+  return a.name < b.name ? -1 : 1;
+}
+
+function decideState(target: Target): CallTarget['state'] {
+  if (isFailing(target)) return 'failing';
+  return target.calls.some(({ n }) => n > 0) ? 'working' : 'idle';
+}
+
+function buildRow(target: Target, reports: ReportsView): CallTarget {
+  const { key, name, calls } = target;
   return {
     key,
     name,
-    state: isFailing ? 'failing' : calls.some(({ n }) => n > 0) ? 'working' : 'idle',
-    reason: isFailing ? `${headlineOf(target)}. ${summaryOf(target)}` : '',
+    state: decideState(target),
+    reason: isFailing(target) ? `${headlineOf(target)}. ${summaryOf(target)}` : '',
     callers: [...Map.groupBy(calls, ({ from }) => from.service)]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([service, own]) => figuresOf(service, own, reports)),
+      .map(([service, serviceCalls]) => buildCallerFigures(service, serviceCalls, reports)),
     ...(target.isExternal && { externalOf: servicesOf(calls)[0] }),
   };
 }
 
-function figuresOf(service: string, calls: readonly Calls[], reports: ReportsView): CallerFigures {
+function buildCallerFigures(service: string, calls: readonly Calls[], reports: ReportsView): CallerFigures {
   const count = sumOf(calls, ({ n }) => n);
-  const mean = (field: 'ms' | 'poolMs'): number =>
-    Math.round((10 * sumOf(calls, (one) => one.n * (one[field] ?? 0))) / Math.max(1, count)) / 10;
-  const buckets = emptyBuckets();
-  for (const { from, to, n } of calls) if (n > 0) reports.of(from)?.durations?.addRecent(to, buckets);
-  const p95Ms = percentileMs(buckets, 0.95);
-  const worst = worstOf(calls);
+  const computeMean = (field: 'ms' | 'poolMs'): number => {
+    const totalMs = sumOf(calls, (call) => call.n * (call[field] ?? 0));
+    return Math.round((10 * totalMs) / Math.max(1, count)) / 10;
+  };
+  const buckets = createBuckets();
+  for (const { from, to, n } of calls) {
+    if (n > 0) reports.of(from)?.durations?.addRecent(to, buckets);
+  }
+  const p95Ms = computePercentileMs(buckets, 0.95);
+  const failure = worstOf(calls);
   return {
     service,
-    memberCount: memberCountOf(calls),
+    memberCount: countCallingMembers(calls),
     count,
     failed: sumOf(calls, ({ failures }) => failures?.failed),
     overdue: sumOf(calls, ({ overdue = 0, local }) => overdue + (local?.overdue ?? 0)),
-    meanMs: mean('ms'),
+    meanMs: computeMean('ms'),
     ...(p95Ms !== undefined && { p95Ms }),
-    poolWaitMs: mean('poolMs'),
-    error: worst === undefined ? '' : formatFailure(worst),
+    poolWaitMs: computeMean('poolMs'),
+    error: failure === undefined ? '' : formatFailure(failure),
     ...(calls.every(({ to }) => to.startsWith('tcp:')) && { isUnobserved: true }),
   };
 }

@@ -1,206 +1,248 @@
-/** Joins the calls that members report into services and dependencies, each with its callers. */
+/**
+ * This file groups the calls that members report by their target, and decides which of the calls are failing. A target
+ * is a service of the cluster, or a dependency such as a database.
+ */
 import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { addressIn, DESTINATION, isDestination, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
-import { type Receivers, receiversAmong } from './destinations.js';
-import { commonest, failingAmong, leadingOf, type OfServer, witnessesOf } from './failing.js';
+import { findReceivers, type Receivers } from './destinations.js';
+import { commonest, failingAmong, type Judging, leadingOf, type OfServer, witnessesOf } from './failing.js';
 import { STARTED_MS } from './policy.js';
 import type { ReportsView } from './view.js';
 
-/** What one member reports of one address. */
+/** Holds what one member reports about its calls to one address. */
 export interface Calls extends CallReport, OfServer {
   readonly from: Member;
 }
 
-/** Who stands behind an address. */
+/** An identity says which server is really behind an address that a member calls. */
 export interface Identity extends OfServer {
-  /** The address under which its calls are joined. */
+  /** Calls to all addresses that have the same identity are grouped under this URL. */
   readonly url: string;
 }
 
 export interface Target {
-  /** The key of its problem: `service/billing` or `dependency/db:5432`. */
+  /** A problem with this target has this key, such as `service/billing` or `dependency/db:5432`. */
   readonly key: string;
-  /** Null for a dependency. */
+  /** The service is null if the target is a dependency. */
   readonly service: string | null;
   name: string;
   scheme: string;
-  /** Of a dependency with several addresses, the one that fails. */
+  /** The place is `HOST:PORT`. If a dependency has several addresses, the place is the address that fails. */
   place: string;
-  /** Empty if only members that are lost have called it. */
+  /** This list is empty if all members that have called the target are down or have stale reports. */
   readonly calls: Calls[];
-  /** Failed calls to a member that is away or has just started, while others of its service serve. */
+  /**
+   * These failed calls do not count against the target. They went to a member that is away or has just started, while
+   * its service still has a serving member.
+   */
   readonly excused: Calls[];
   failing: Calls[];
-  /** One of many hosts that its callers take from their data. It has no problem of its own. */
+  /**
+   * True if the target is one of many hosts that its callers take from their data, such as a customer's webhook. Such a
+   * host never gets a problem of its own.
+   */
   isExternal?: boolean;
 }
 
 export interface TargetFacts {
   readonly members: readonly Member[];
   readonly reports: ReportsView;
-  /** The keys of the open problems. */
+  /** This set holds the keys of the problems that are open. */
   readonly open: ReadonlySet<string>;
 }
 
-/** Without `identify`, each address that is no member's is a dependency by itself. */
-export function targetsOf(
-  { members, reports, open }: TargetFacts,
-  identify?: (url: string, from: Member) => Identity,
-): Target[] {
-  const targets = new Map<string, Target>();
-  const resolve = resolver(members, reports, targets);
-  const served = new Set(members.filter(isServing).map(({ service }) => service));
-  // While a member restarts, its direct callers fail over to the others.
-  const isRestarting = (member: Member, { failures }: CallReport): boolean =>
-    served.has(member.service) &&
-    (!isServing(member) || reports.ageMs(member.nodeId) < Math.max(STARTED_MS, failures?.lastMs ?? 0));
-  for (const from of members) {
-    const report = from.status === 'LEFT' || from.isReplaced === true ? undefined : reports.of(from);
-    for (const call of report?.calls ?? []) {
-      const identity = identify?.(call.to, from);
-      const { target, owner } = resolve(identity?.url ?? call.to) ?? {};
-      if (target === undefined || report?.isStale === true || from.status === 'DOWN') continue;
-      const isExcused = call.failures !== undefined && owner?.member && isRestarting(owner.member, call);
-      (isExcused ? target.excused : target.calls).push(callsOf(from, call, identity?.server));
-    }
-  }
-  for (const target of targets.values()) {
-    target.failing = beyondUsual(failingOf(target, open.has(target.key)), target, reports);
+type Identify = (url: string, from: Member) => Identity;
+
+/** Finds the target of a URL, and the owner if the URL belongs to a service. Returns null if the URL has no target. */
+export type Resolver = (url: string) => Resolved | null;
+
+interface Resolved {
+  readonly target: Target;
+  readonly owner: Owner | null;
+}
+
+/**
+ * Lists all targets that members call. `identify` can merge several addresses into one target. Without `identify`, each
+ * address that belongs to no service is a separate dependency.
+ */
+export function targetsOf(facts: TargetFacts, identify?: Identify): Target[] {
+  const { reports, open } = facts;
+  const targets = collectTargets(facts, identify);
+  for (const target of targets) {
+    const failing = findFailingCalls(target, open.has(target.key));
+    target.failing = areUsualFailures(failing, target, reports) ? [] : failing;
     nameByMajority(target);
-    target.isExternal =
-      target.service === null &&
-      target.calls.length > 0 &&
-      target.calls.every(({ from, to }) => reports.baselines.get(from.service)?.isExternal?.(to));
+    target.isExternal = isExternalHost(target, reports);
+  }
+  return targets;
+}
+
+function collectTargets({ members, reports }: TargetFacts, identify: Identify | undefined): Target[] {
+  const targets = new Map<string, Target>();
+  const resolve = createResolver(members, reports, targets);
+  const servedServices = new Set(members.filter(isServing).map(({ service }) => service));
+  // Failed calls to a restarting member are excused, because its callers fail over to the other members of the service.
+  const isExcused = ({ failures }: CallReport, callee: Member | undefined): boolean => {
+    if (failures === undefined || callee === undefined || !servedServices.has(callee.service)) return false;
+    return !isServing(callee) || reports.ageMs(callee.nodeId) < Math.max(STARTED_MS, failures.lastMs);
+  };
+  for (const caller of members) {
+    const report = caller.status === 'LEFT' || caller.isReplaced === true ? undefined : reports.of(caller);
+    if (report === undefined) continue;
+    const isCurrent = !report.isStale && caller.status !== 'DOWN';
+    for (const call of report.calls) {
+      const identity = identify?.(call.to, caller);
+      // The URL is resolved even for an outdated report, so that the target stays listed when all its callers are lost.
+      const resolved = resolve(identity?.url ?? call.to);
+      if (resolved === null || !isCurrent) continue;
+      const { target, owner } = resolved;
+      const list = isExcused(call, owner?.member) ? target.excused : target.calls;
+      list.push(copyCalls(caller, call, identity?.server));
+    }
   }
   return [...targets.values()];
 }
 
-/** Gives all objects one shape, which makes passes over thousands of them much faster than with a spread. */
-function callsOf(
-  from: Member,
-  {
-    to,
-    n,
-    ms,
-    old,
-    poolMs,
-    overdue,
-    slow,
-    queued,
-    failures,
-    step,
-    isBackground,
-    troubled,
-    transactions,
-    holders,
-  }: CallReport,
-  server: Calls['server'],
-): Calls {
+/**
+ * Copies a call report field by field rather than with a spread. All copies then have the same shape in V8, which makes
+ * loops over thousands of copies much faster.
+ */
+function copyCalls(from: Member, call: CallReport, server: Calls['server']): Calls {
   return {
     from,
-    to,
-    n,
-    ms,
-    old,
-    poolMs,
-    overdue,
-    slow,
-    queued,
-    failures,
-    step,
-    isBackground,
-    troubled,
-    transactions,
-    holders,
+    to: call.to,
+    n: call.n,
+    ms: call.ms,
+    old: call.old,
+    poolMs: call.poolMs,
+    overdue: call.overdue,
+    slow: call.slow,
+    queued: call.queued,
+    failures: call.failures,
+    step: call.step,
+    isBackground: call.isBackground,
+    troubled: call.troubled,
+    transactions: call.transactions,
+    holders: call.holders,
     server,
   };
 }
 
-/** Uses the name that most callers give, so that one caller cannot rename a target. */
+function isExternalHost({ service, calls }: Target, { baselines }: ReportsView): boolean {
+  if (service !== null || calls.length === 0) return false;
+  return calls.every(({ from, to }) => baselines.get(from.service)?.isExternal?.(to));
+}
+
+/**
+ * Names a dependency after the URL that most of its callers use, so that a single caller cannot rename the dependency.
+ */
 function nameByMajority(target: Target): void {
-  const { service, failing } = target;
-  if (service !== null || target.calls.every(({ to }) => to === target.calls[0]?.to)) return;
-  // A Kafka client counts its sends under any broker. Only its failing connections show which one is lost.
-  const unconnected = failing.length === 0 ? [] : witnessesOf(target.calls, failing).filter(({ step }) => step);
-  const places = (unconnected.length > 0 ? unconnected : leadingOf(failing)).map(({ to }) => addressIn(to)?.place);
-  const place = places.includes(target.place) ? target.place : (places[0] ?? target.place);
-  const calls = [...Map.groupBy(target.calls, ({ to }) => to)].flatMap(([to, own]) =>
-    addressIn(to)?.place === place ? own : [],
+  const { service, calls } = target;
+  if (service !== null || calls.every(({ to }) => to === calls[0]?.to)) return;
+  const place = choosePlace(target);
+  const callsToPlace = [...Map.groupBy(calls, ({ to }) => to)].flatMap(([url, callsToUrl]) =>
+    addressIn(url)?.place === place ? callsToUrl : [],
   );
-  const [first] = commonest(
-    calls.filter(({ to }) => !to.startsWith('tcp:')),
-    ({ to }) => to,
-  );
-  const address = addressIn(first?.to ?? '');
+  const callsWithDriver = callsToPlace.filter(({ to }) => !to.startsWith('tcp:'));
+  const [commonestCall] = commonest(callsWithDriver, ({ to }) => to);
+  const address = addressIn(commonestCall?.to ?? '');
   if (address !== null) Object.assign(target, { name: nameOf(address), ...address });
 }
 
-/** Each calling service and each server is judged by itself, so that a busy one that is well does not hide another. */
-function failingOf({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
-  // Only streaks count here: idle connections break in bunches, and a service reports its own error share by route.
+/** Chooses which address of a dependency to show. An address that fails is preferred. */
+function choosePlace({ calls, failing, place }: Target): string {
+  // Failed connections come first, because a Kafka client counts its sends under any broker, even if another is lost.
+  const unconnected = failing.length === 0 ? [] : witnessesOf(calls, failing).filter(({ step }) => step);
+  const evidence = unconnected.length > 0 ? unconnected : leadingOf(failing);
+  const failingPlaces = evidence.map(({ to }) => addressIn(to)?.place);
+  return failingPlaces.includes(place) ? place : (failingPlaces[0] ?? place);
+}
+
+function findFailingCalls({ calls, scheme, service }: Target, isOpen: boolean): Calls[] {
+  // Plain TCP targets and services are judged only by consecutive failures, not by their share of failures. Idle
+  // connections often break in bunches, and a service reports its own share of failures for each route.
   const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
-  if (!calls.some(({ failures, overdue }) => (only ? failures?.streak : (failures ?? overdue)))) return [];
-  const ofAll = failingAmong(calls, { isOpen, only });
-  const answered = new Map(calls.flatMap((one) => (one.n > 0 && !one.failures ? [[one.from, one.server]] : [])));
-  const ofEach = [...Map.groupBy(calls, ({ from, server }) => `${from.service} ${server}`).values()].flatMap((own) => {
-    // After a failover, the callers never try the old node again.
-    const hasMoved = own.every(({ from, server }) => (answered.get(from) ?? server) !== server);
-    return failingAmong(own, { isOpen: isOpen && !hasMoved, only });
-  });
-  const failing = [...ofAll, ...ofEach];
-  // Once some callers hang, callers whose calls have only begun to wait count as failing too.
+  const hasTrouble = calls.some(({ failures, overdue }) => (only ? failures?.streak : (failures ?? overdue)));
+  if (!hasTrouble) return [];
+  const failing = [...failingAmong(calls, { isOpen, only }), ...findFailingByGroup(calls, { isOpen, only })];
+  if (failing.length === 0) return [];
+  // Once the calls of some members hang, members whose calls have only begun to wait count as failing too.
   const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
-  // So do callers whose driver queues its calls while its connections fail.
-  const queueing = failing.length > 0 ? calls.filter(({ slow, failures }) => slow && failures?.failed === 0) : [];
+  // A member also counts as failing if its driver queues the calls, instead of failing them, while its connections
+  // fail.
+  const queueing = calls.filter(({ slow, failures }) => slow && failures?.failed === 0);
   return [...new Set([...failing, ...waiting, ...queueing])];
 }
 
-/** Empty if the calls of every service fail as they usually do. */
-function beyondUsual(failing: Calls[], { calls }: Target, { baselines }: ReportsView): Calls[] {
-  const each = new Map(failing.map((one) => [`${one.from.service} ${one.server}`, one]));
-  const isUsual = [...each.values()].every(({ from: { service }, to, server }) =>
-    baselines
-      .get(service)
-      ?.series.get(to)
-      ?.outcomes.failures.isUsual(calls.filter((one) => one.from.service === service && one.server === server)),
-  );
-  return isUsual ? [] : failing;
+const buildGroupKey = ({ from, server }: Calls): string => `${from.service} ${server}`;
+
+/**
+ * Judges the calls from each service to each server separately, so that many successful calls in one such group cannot
+ * hide the failures in another group.
+ */
+function findFailingByGroup(calls: readonly Calls[], { isOpen, only }: Judging): Calls[] {
+  const answeringServerByCaller = new Map<Member, Calls['server']>();
+  for (const { from, server, n, failures } of calls) {
+    if (n > 0 && !failures) answeringServerByCaller.set(from, server);
+  }
+  const usesOtherServer = ({ from, server }: Calls): boolean =>
+    (answeringServerByCaller.get(from) ?? server) !== server;
+  return [...Map.groupBy(calls, buildGroupKey).values()].flatMap((group) => {
+    // After a failover, old failures must not keep the problem open, because the callers never try the old server
+    // again.
+    const hasFailedOver = group.every(usesOtherServer);
+    return failingAmong(group, { isOpen: isOpen && !hasFailedOver, only });
+  });
 }
 
-type Resolved = { readonly target: Target; readonly owner: Owner | null } | null;
+/** True if the calls of every failing service fail only as often, and with the same errors, as they usually do. */
+function areUsualFailures(failing: readonly Calls[], { calls }: Target, { baselines }: ReportsView): boolean {
+  const exampleByGroup = new Map(failing.map((call) => [buildGroupKey(call), call]));
+  return [...exampleByGroup.values()].every(({ from: { service }, to, server }) => {
+    const failureShare = baselines.get(service)?.series.get(to)?.outcomes.failures;
+    return failureShare?.isUsual(calls.filter((call) => call.from.service === service && call.server === server));
+  });
+}
 
-/** Thousands of members name the same few addresses, so each is parsed once. */
-export function resolver(
+/**
+ * Returns a function that resolves a URL to its target, and adds new targets to the map `targets`. The function caches
+ * its results, because thousands of members call the same few URLs.
+ */
+export function createResolver(
   members: readonly Member[],
   reports: ReportsView,
   targets: Map<string, Target>,
-): (url: string) => Resolved {
-  const known = new Map<string, Resolved>();
-  let ownerOf: ReturnType<typeof ownersAmong> | undefined;
+): Resolver {
+  const cache = new Map<string, Resolved | null>();
+  let findOwner: ReturnType<typeof ownersAmong> | undefined;
   let receivers: Receivers | undefined;
-  const receiverOf = (url: string): Owner | null => {
+  const findReceiver = (url: string): Owner | null => {
     if (!isDestination(url) && !url.startsWith('tcp:')) return null;
-    receivers ??= receiversAmong(members, reports);
-    const service = receivers.ofDestination.get(url) ?? receivers.ofPeer.get(url);
+    receivers ??= findReceivers(members, reports);
+    const service = receivers.byDestination.get(url) ?? receivers.byPeer.get(url);
     return service === undefined ? null : { service };
   };
-  const resolve = (url: string): Resolved => {
-    const receiver = receiverOf(url);
+  const resolve: Resolver = (url) => {
+    const receiver = findReceiver(url);
     const address = addressIn(url) ?? (receiver && { scheme: DESTINATION, place: url });
     if (address === null) return null;
-    const owner = (ownerOf ??= ownersAmong(members))(address) ?? receiver;
+    findOwner ??= ownersAmong(members);
+    const owner = findOwner(address) ?? receiver;
     const service = owner?.service ?? null;
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;
-    const named = { name: service ?? nameOf(address), ...address };
-    const target = targets.get(key) ?? { key, service, ...named, calls: [], excused: [], failing: [] };
-    // One caller with a known driver is enough to identify a plain TCP target.
-    targets.set(key, target.scheme === 'tcp' ? Object.assign(target, named) : target);
+    const naming = { name: service ?? nameOf(address), ...address };
+    const target = targets.get(key) ?? { key, service, ...naming, calls: [], excused: [], failing: [] };
+    // A target that is known only as plain TCP takes its name and scheme from any caller whose driver is known.
+    if (target.scheme === 'tcp') Object.assign(target, naming);
+    targets.set(key, target);
     return { target, owner };
   };
   return (url) => {
-    let resolved = known.get(url);
-    if (resolved === undefined) known.set(url, (resolved = resolve(url)));
+    const cached = cache.get(url);
+    if (cached !== undefined) return cached;
+    const resolved = resolve(url);
+    cache.set(url, resolved);
     return resolved;
   };
 }

@@ -1,13 +1,16 @@
 /**
- * Whether a new version fails more often than the old one, by a sequential test that may be read at any time.
+ * This file decides whether a new version fails more often than the old version. It uses a sequential test, whose
+ * result may be read at any time.
  *
- * If both are alike, a failure belongs to the new version with the probability p, its share of the requests. The
- * likelihood ratio against "r times as often" is then a martingale, and ever reaches 100 in 1 % of rollouts at most
- * (Ville's inequality). It must do so whichever member is left out, so one sick member blames no version.
+ * If both versions are equally good, the chance that a failure belongs to the new version equals the new version's
+ * share of the requests. The test multiplies up a likelihood ratio for the alternative that the new version fails 2, 5
+ * or 20 times as often. For equal versions that ratio is a martingale, so it reaches 100 in at most 1% of rollouts
+ * (Ville's inequality). The ratio must reach 100 whichever member is left out, so that one sick member cannot get a
+ * version blamed.
  */
 import { BLAMED_FROM, GAIN_MAX, RECOVERED_FROM } from './policy.js';
 
-/** Requests, and their failures by route. */
+/** Holds a number of requests (`n`), and how many of those requests failed on each route. */
 export interface Counts {
   n: number;
   readonly failed: Map<string, number>;
@@ -18,106 +21,128 @@ export interface Tally {
   readonly failed: number;
 }
 
+/** A blame is the finding that the new version (`own`) fails more often than the old version (`previous`). */
 export interface Blame {
-  /** `ALL_ROUTES` if no single route stands out. */
+  /** This route has most of the additional failures. The value is `ALL_ROUTES` if no single route stands out. */
   readonly route: string;
   readonly own: Tally;
   readonly previous: Tally;
 }
 
+/** Maps each route to the logarithms of its likelihood ratios, with one entry for each of the `FAILURE_FACTORS`. */
+type Evidence = Map<string, readonly number[]>;
+
 export const ALL_ROUTES = '';
-const RATIOS = [2, 5, 20];
+const FAILURE_FACTORS = [2, 5, 20];
 const ROUTES_MAX = 16;
-/** The weights of all routes together and of the single ones add up to 1. */
+/** The evidence for all routes together gets half of the weight. The single routes share the other half equally. */
 const WEIGHTS = { all: 1 / 2, route: 1 / 2 / ROUTES_MAX };
+/** A single route is named in the blame if the route has more than this share of the additional failures. */
+const DOMINANT_SHARE = 0.6;
 const MEMBERS_MAX = 100;
 const NOBODY = '';
 
-export const noCounts = (): Counts => ({ n: 0, failed: new Map() });
+export const createCounts = (): Counts => ({ n: 0, failed: new Map() });
 
-export function addTo(sum: Counts, { n, failed }: Counts): Counts {
+export function addCounts(sum: Counts, { n, failed }: Counts): Counts {
   sum.n += n;
-  for (const [route, count] of failed)
-    if (sum.failed.size <= ROUTES_MAX || sum.failed.has(route)) sum.failed.set(route, failedIn(sum, route) + count);
+  for (const [route, count] of failed) {
+    const hasRoom = sum.failed.size <= ROUTES_MAX || sum.failed.has(route);
+    if (hasRoom) sum.failed.set(route, countFailed(sum, route) + count);
+  }
   return sum;
 }
 
-const failedIn = (counts: Counts | undefined, route: string): number => counts?.failed.get(route) ?? 0;
-const tallyOf = (counts: Counts, route: string): Tally => ({ count: counts.n, failed: failedIn(counts, route) });
-
-/** By route: the logarithm of the ratio, for each of `RATIOS`. */
-type Evidence = Map<string, readonly number[]>;
+const countFailed = (counts: Counts | undefined, route: string): number => counts?.failed.get(route) ?? 0;
+const buildTally = (counts: Counts, route: string): Tally => ({ count: counts.n, failed: countFailed(counts, route) });
 
 export class VersionTest {
-  /** By the member that is left out. */
-  private readonly evidence = new Map<string, Evidence>([[NOBODY, new Map()]]);
-  private readonly own = noCounts();
-  private readonly previous = noCounts();
-  private blamed: Blame | null = null;
-  private recovery = 0;
+  /**
+   * Maps each member to the evidence that remains when that member is left out. The key `NOBODY` leaves out no member.
+   */
+  private readonly evidenceWithout = new Map<string, Evidence>([[NOBODY, new Map()]]);
+  private readonly newTotal = createCounts();
+  private readonly oldTotal = createCounts();
+  private firstBlame: Blame | null = null;
+  private recoveryEvidence = 0;
 
   get blame(): Blame | null {
-    if (this.blamed === null || this.recovery >= RECOVERED_FROM) return null;
-    const { route } = this.blamed;
-    return { route, own: tallyOf(this.own, route), previous: tallyOf(this.previous, route) };
+    if (this.firstBlame === null || this.recoveryEvidence >= RECOVERED_FROM) return null;
+    return this.buildBlame(this.firstBlame.route);
   }
 
-  /** One interval: the counts of each new member, and those of the old version if there are any. */
-  take(members: ReadonlyMap<string, Counts>, old: Counts | undefined): void {
-    for (const nodeId of members.keys())
-      if (!this.evidence.has(nodeId) && this.evidence.size <= MEMBERS_MAX)
-        this.evidence.set(nodeId, new Map(this.evidence.get(NOBODY)));
-    const all = noCounts();
-    for (const [nodeId, counts] of members) if (this.evidence.has(nodeId)) addTo(all, counts);
-    addTo(this.own, all);
-    if (old !== undefined) addTo(this.previous, old);
-    if (this.blamed !== null) return this.watchRecovery(this.blamed, all);
-    if (old === undefined || all.failed.size + old.failed.size === 0) return;
-    for (const [nodeId, evidence] of this.evidence) weigh(evidence, all, members.get(nodeId), old);
-    if ([...this.evidence.values()].every((evidence) => strengthOf(evidence) >= BLAMED_FROM))
-      this.blamed = this.worst();
+  /**
+   * Takes the counts of one interval: those of each member on the new version, and those of the old version if known.
+   */
+  take(newByMember: ReadonlyMap<string, Counts>, oldCounts: Counts | undefined): void {
+    const { evidenceWithout } = this;
+    const newCounts = createCounts();
+    for (const [nodeId, counts] of newByMember) {
+      if (!evidenceWithout.has(nodeId) && evidenceWithout.size <= MEMBERS_MAX) {
+        evidenceWithout.set(nodeId, new Map(evidenceWithout.get(NOBODY)));
+      }
+      if (evidenceWithout.has(nodeId)) addCounts(newCounts, counts);
+    }
+    addCounts(this.newTotal, newCounts);
+    if (oldCounts !== undefined) addCounts(this.oldTotal, oldCounts);
+    if (this.firstBlame !== null) return this.watchRecovery(this.firstBlame, newCounts);
+    if (oldCounts === undefined || newCounts.failed.size + oldCounts.failed.size === 0) return;
+
+    for (const [nodeId, evidence] of evidenceWithout)
+      addEvidence(evidence, newCounts, newByMember.get(nodeId), oldCounts);
+    const isProven = [...evidenceWithout.values()].every((evidence) => combineRatios(evidence) >= BLAMED_FROM);
+    if (isProven) this.firstBlame = this.buildBlame(this.findWorstRoute());
   }
 
-  /** The route that has most of the additional failures. */
-  private worst(): Blame {
-    const { own, previous } = this;
-    const excessOf = (route: string): number => failedIn(own, route) / own.n - failedIn(previous, route) / previous.n;
-    const [first = ALL_ROUTES] = [...own.failed.keys()]
-      .filter((one) => one !== ALL_ROUTES)
-      .sort((a, b) => excessOf(b) - excessOf(a));
-    const route = excessOf(first) > 0.6 * excessOf(ALL_ROUTES) ? first : ALL_ROUTES;
-    return { route, own: tallyOf(own, route), previous: tallyOf(previous, route) };
+  private buildBlame(route: string): Blame {
+    return { route, own: buildTally(this.newTotal, route), previous: buildTally(this.oldTotal, route) };
   }
 
-  private watchRecovery({ route, own, previous }: Blame, now: Counts): void {
-    const bad = own.failed / own.count;
-    const good = Math.min(bad / 2, (previous.failed + 0.5) / previous.count);
-    if (this.recovery < RECOVERED_FROM)
-      this.recovery = Math.max(0, this.recovery + now.n * (bad - good) - failedIn(now, route) * Math.log(bad / good));
+  private findWorstRoute(): string {
+    const { newTotal, oldTotal } = this;
+    const computeExcess = (route: string): number =>
+      countFailed(newTotal, route) / newTotal.n - countFailed(oldTotal, route) / oldTotal.n;
+    const [worstRoute = ALL_ROUTES] = [...newTotal.failed.keys()]
+      .filter((route) => route !== ALL_ROUTES)
+      .sort((a, b) => computeExcess(b) - computeExcess(a));
+    return computeExcess(worstRoute) > DOMINANT_SHARE * computeExcess(ALL_ROUTES) ? worstRoute : ALL_ROUTES;
   }
-}
 
-function weigh(evidence: Evidence, all: Counts, leftOut: Counts | undefined, old: Counts): void {
-  const n = all.n - (leftOut?.n ?? 0);
-  if (n === 0) return;
-  const p = n / (n + old.n);
-  for (const route of new Set([...all.failed.keys(), ...old.failed.keys()])) {
-    const before = evidence.get(route);
-    if (before === undefined && evidence.size > ROUTES_MAX) continue;
-    const failed = failedIn(all, route) - failedIn(leftOut, route);
-    const gainOf = (r: number): number =>
-      failed * Math.log(r) - (failed + failedIn(old, route)) * Math.log(r * p + 1 - p);
-    evidence.set(
-      route,
-      RATIOS.map((r, at) => (before?.[at] ?? 0) + Math.min(GAIN_MAX, gainOf(r))),
-    );
+  /** Adds up the evidence that a blamed version now fails as rarely as the old version did. A recovery is final. */
+  private watchRecovery({ route, own, previous }: Blame, counts: Counts): void {
+    if (this.recoveryEvidence >= RECOVERED_FROM) return;
+    const badShare = own.failed / own.count;
+    const goodShare = Math.min(badShare / 2, (previous.failed + 0.5) / previous.count);
+    const gain = counts.n * (badShare - goodShare);
+    const loss = countFailed(counts, route) * Math.log(badShare / goodShare);
+    this.recoveryEvidence = Math.max(0, this.recoveryEvidence + gain - loss);
   }
 }
 
-function strengthOf(evidence: Evidence): number {
-  let sum = 0;
-  for (const [route, logs] of evidence)
-    for (const log of logs)
-      sum += ((route === ALL_ROUTES ? WEIGHTS.all : WEIGHTS.route) * Math.exp(log)) / RATIOS.length;
-  return sum;
+/** Adds the evidence of one interval, without the requests of the one member whose counts are given as `leftOut`. */
+function addEvidence(evidence: Evidence, newCounts: Counts, leftOut: Counts | undefined, oldCounts: Counts): void {
+  const newRequests = newCounts.n - (leftOut?.n ?? 0);
+  if (newRequests === 0) return;
+  const newShare = newRequests / (newRequests + oldCounts.n);
+  for (const route of new Set([...newCounts.failed.keys(), ...oldCounts.failed.keys()])) {
+    const logRatios = evidence.get(route);
+    if (logRatios === undefined && evidence.size > ROUTES_MAX) continue;
+    const newFailed = countFailed(newCounts, route) - countFailed(leftOut, route);
+    const allFailed = newFailed + countFailed(oldCounts, route);
+    const updated = FAILURE_FACTORS.map((factor, index) => {
+      const gain = newFailed * Math.log(factor) - allFailed * Math.log(factor * newShare + 1 - newShare);
+      return (logRatios?.[index] ?? 0) + Math.min(GAIN_MAX, gain);
+    });
+    evidence.set(route, updated);
+  }
+}
+
+/** Combines the likelihood ratios of all routes and all failure factors into one weighted mean. */
+function combineRatios(evidence: Evidence): number {
+  let mean = 0;
+  for (const [route, logRatios] of evidence) {
+    const weight = route === ALL_ROUTES ? WEIGHTS.all : WEIGHTS.route;
+    for (const logRatio of logRatios) mean += (weight * Math.exp(logRatio)) / FAILURE_FACTORS.length;
+  }
+  return mean;
 }

@@ -1,4 +1,4 @@
-/** The reports of members, as rules read them. */
+/** This file declares the read-only view through which rules see what members have reported. */
 import type {
   Beat,
   CallReport,
@@ -19,76 +19,92 @@ import type { PodFacts } from './pod.js';
 import type { Start, StartsView } from './starts.js';
 import type { Tally } from './version-test.js';
 
+/** A report holds what one process has most recently said about its work and its calls. */
 export interface Report {
   readonly calls: readonly CallReport[];
   readonly routes: readonly RouteReport[];
-  /** While `routes` is empty: the last ones that it has reported, within about a minute. */
+  /** While `routes` is empty, this list holds the failing routes that the process last reported, for about a minute. */
   readonly earlierRoutes: readonly RouteReport[];
   readonly waiting: readonly Waiting[];
-  /** Its 404s on paths that it has never served, since its start. */
+  /** Counts the 404 answers, since the process started, for paths that the process has never served. */
   readonly unmatched: number;
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
-  /** Until a process has sent its own, those of the one before it. */
+  /**
+   * Until a process has reported its own peers, this field holds the peers of the previous process on the same node.
+   */
   readonly peers: Peers | undefined;
   readonly durations: (Pick<Durations, 'addRecent'> & Partial<Pick<Durations, 'queues'>>) | undefined;
-  /** Those of its latest interval, and the route of its latest usage, unless they are old. */
+  /** These operations took the most time in the latest interval. The field is undefined if that interval is too old. */
   readonly operations: TopOperations | undefined;
+  /** This is the busiest route in the latest usage report. The field is undefined if that report is too old. */
   readonly busiest: Usage['busiest'];
   readonly jumps: Pick<CallJumps, 'of'> | undefined;
-  /** Its requests of about the last 10 s. */
+  /** Counts the requests that the process has handled in about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
-  /** Those of them that have ended within that time. Up to 2 s at its start are left out. */
+  /**
+   * Counts the requests that have ended in the last `ms`, looking back about 10 s at most. Up to 2 s at the start of
+   * that time may be missing from the count.
+   */
   readonly requestsWithin: (ms: number) => Tally;
-  /** It has reported a request, message or job, so its agent sees its work. */
+  /** True if the member has ever reported a request, message or job, which proves that its agent can see its work. */
   readonly hasWork: boolean;
   readonly nearLimits: readonly NearLimit[];
-  /** For how long it has been near a limit. */
+  /** This is the time for which the process has been near a resource limit. */
   readonly nearForMs: number;
   readonly blockedAt: string | undefined;
-  /** See `environmentSchema`. */
+  /**
+   * This text lists what the agent cannot observe in the process. `environmentSchema` in the contracts defines the
+   * format.
+   */
   readonly unobserved?: string | undefined;
-  /** It fails its readiness probe as an outlier. */
+  /** True if the member fails its readiness probe on purpose, because the member was found to be an outlier. */
   readonly isEjected: boolean;
-  /** Its process has ended, is silent or is blocked, so the figures are old. */
+  /** True if the figures are outdated, because the process has ended, has fallen silent or is blocked. */
   readonly isStale: boolean;
 }
 
-/** A series of crashes of one node. */
+/** Describes a series of crashes of one node. */
 export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
   readonly nodeId: string;
   readonly service: string;
   readonly count: number;
   readonly firstAgoMs: number;
   readonly lastAgoMs: number;
-  /** Between the last two; 0 after the first. */
+  /** This is the time between the last two crashes, or 0 if there has been only one crash. */
   readonly gapMs: number;
-  /** Whether the last crash happened during startup. */
+  /** True if the last crash happened during startup. */
   readonly isAtStart: boolean;
+  /** The last words are a phrase that says why the process ended, such as "it exited with code 2". */
   readonly lastWords: string;
-  /** The program has called `exit`, and its agent knows no reason. */
+  /** True if the program itself called `exit`, and its agent knows no reason for the exit. */
   readonly isDeliberate?: boolean;
   readonly version: string | undefined;
-  /** Those that say what it ran, and where. */
+  /** These tags say which software the crashed process ran, and where the process ran. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** What the node called when it last ran. */
+  /** These are the URLs that the node called when it last ran. */
   readonly targets: readonly string[];
 }
 
 export interface ReportsView {
   of(member: Process): Report | undefined;
-  /** Why the process before the present one has ended, if that is known. */
+  /** Returns a phrase that says why the previous process of the node ended, if the reason is known. */
   earlierLastWords(nodeId: string): string | undefined;
-  /** What Kubernetes knows of the end of a member that is gone, or else of the process before its present one. */
+  /**
+   * Returns what Kubernetes knows about the end of a member that is down or has left. For a running member, the facts
+   * are about the end of its previous process.
+   */
   podOf(member: ProcessStatus): (PodFacts & { readonly agoMs: number }) | undefined;
-  /** How long ago the first heartbeat of the present process came. */
+  /**
+   * Returns the time since the first heartbeat of the node's current process arrived, or Infinity if none has arrived.
+   */
   ageMs(nodeId: string): number;
   deploymentsOf(service: string): DeploymentsView | undefined;
   startsOf(service: string): StartsView | undefined;
-  /** The latest process of a node, also one that has crashed at start. */
+  /** Returns the latest process of a node, even if that process crashed during startup. */
   startOf(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
   readonly crashes: readonly Crashes[];
-  /** By service. Their times are on the clock of `nowMs`. */
+  /** Maps each service to its baselines. All times in the baselines use the same monotonic clock as `nowMs`. */
   readonly baselines: ReadonlyMap<string, BaselinesView>;
   readonly nowMs: number;
 }

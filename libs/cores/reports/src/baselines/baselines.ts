@@ -1,14 +1,19 @@
-/** Turns the totals in heartbeats into samples for the baselines of their service, in bounded memory. */
+/**
+ * This file feeds the baselines, which describe how each service usually behaves. Heartbeats carry totals since the
+ * start of a process, so each heartbeat is subtracted from the next, and the difference goes to the baselines of the
+ * service. The numbers of processes and series are limited, so that memory is bounded.
+ */
 import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
-import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
-import { Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
+import { type Ended, Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
 import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
+import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
+import { computeAgeMs } from '../starts.js';
 import { Series } from './series.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
 import type { Source } from './slow-periods.js';
-import { betweenHistograms, betweenUsages, more, totalOf, type Totals } from './totals.js';
+import { computeIncrease, subtractHistograms, subtractUsages, sumTotals, type Totals } from './totals.js';
 
-/** What outlives a restart of the coordinator. */
+/** Holds the baselines of one service in the form that is saved, so that they survive a restart of the coordinator. */
 export interface StoredBaselines {
   readonly service: string;
   readonly learnedMs: number;
@@ -19,7 +24,7 @@ export interface StoredBaselines {
     readonly usual: Totals;
     readonly outcomes?: StoredOutcomes | undefined;
   }[];
-  /** Releases up to 1.2 neither write nor read outcomes. */
+  /** This field is optional, because releases up to 1.2 neither write nor read outcomes. */
   readonly outcomes?: StoredServiceOutcomes | undefined;
 }
 
@@ -28,7 +33,7 @@ export type BaselinesView = Pick<
   'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'isExternal'
 >;
 
-/** What a process has added to one of its histograms. */
+/** An increment is the work that a process has added to one of its histograms since it last sent that histogram. */
 export interface Increment {
   readonly name: string;
   readonly isTarget: boolean;
@@ -39,8 +44,11 @@ export interface Increment {
   readonly untimed: number;
 }
 
-/** The last histogram of one series of a process. There may be 200,000, so it is flat and has no copy of the name. */
-interface Latest extends Omit<Histogram, 'of'> {
+/**
+ * Holds the last histogram that one process sent for one series. The object is flat and omits the name of the series to
+ * save memory, because there can be 200,000 such objects.
+ */
+interface LastHistogram extends Omit<Histogram, 'of'> {
   readonly atMs: number;
 }
 
@@ -50,58 +58,60 @@ interface Process extends Source {
   readonly baselines: ServiceBaselines;
   readonly firstSeenMs: number;
   usage: Usage | undefined;
-  /** Of its last heartbeat. */
+  /** These results come from the last heartbeat that the process sent while it was not blocked. */
   results: Results | undefined;
-  readonly latest: Map<Series, Latest>;
+  readonly histograms: Map<Series, LastHistogram>;
 }
 
-/** Further ones are not measured. A service makes room by its series that was unused for longest. */
+/**
+ * Processes and series beyond these limits are not measured. A service that has reached `ofService` series makes room
+ * for a new series by dropping the series that has been unused for longest.
+ */
 export const BASELINE_LIMITS = { processes: 3000, series: 50_000, ofService: 400, ofAllProcesses: 200_000 };
-/** A weekly job keeps its baseline. */
+/** An unused series is kept for eight days, so that a weekly job keeps its baseline. */
 const KEPT_MS = 8 * 86_400_000;
-/** By then an agent has sent each histogram that has changed. */
+/** An agent sends its histograms in turns, and has sent every changed histogram within this time. */
 const ROUND_MS = 60_000;
 
 export class Baselines {
   readonly services = new Map<string, ServiceBaselines>();
   readonly listeners: ((increment: Increment, beat: Beat) => void)[] = [];
   private readonly processes = new Map<string, Process>();
-  /** The incarnations of processes that were silent for long. If one returns, its totals must not count again. */
-  private readonly swept = new Map<string, number>();
+  /**
+   * Maps node ids to the incarnations of processes that were dropped after a long silence. If such a process returns,
+   * it must not be taken for a new process, or its totals would be counted a second time.
+   */
+  private readonly sweptIncarnations = new Map<string, number>();
   private counts = { series: 0, ofAllProcesses: 0 };
   private sweptAtMs = -Infinity;
 
-  /** `knownMs`: for how long this coordinator has had heartbeats of that process. */
+  /**
+   * Takes a heartbeat. `knownMs` is the time since this coordinator received the first heartbeat of the same process.
+   */
   take(beat: Beat, knownMs: number, nowMs: number): void {
     if (nowMs - this.sweptAtMs >= ROUND_MS) this.sweep(nowMs);
-    const source = this.processOf(beat, knownMs, nowMs);
+    const source = this.findOrAddProcess(beat, knownMs, nowMs);
     if (source === undefined) return;
-    const { usage, durations = [], calls = [] } = beat.results ?? {};
-    const { baselines } = source;
     source.lastSeenMs = nowMs;
-    // A process may make calls long before its first work.
-    if (source.usage === undefined && source.firstWorkMs > -Infinity) source.firstWorkMs = nowMs;
-    source.usage ??= usage;
-    if (usage !== undefined && source.usage !== undefined && usage.upMs > source.usage.upMs) {
-      const totals = betweenUsages(source.usage, usage, calls);
-      const isFailing = calls.some(({ overdue }) => overdue) || beat.vitals.errorRate > CLEAR_SHARE;
-      source.usage = usage;
-      baselines.load.take({ source, atMs: nowMs, totals, isPending: !isFailing && totals.spanMs < SLOW_WINDOW.ms });
-    }
-    for (const histogram of durations) {
+    takeUsage(source, beat, nowMs);
+    for (const histogram of beat.results?.durations ?? []) {
       const increment = this.takeHistogram(source, histogram, nowMs);
-      if (increment !== undefined) for (const listener of this.listeners) listener(increment, beat);
+      if (increment === undefined) continue;
+      for (const listener of this.listeners) listener(increment, beat);
     }
     takeOutcomes(source, beat, nowMs);
-    baselines.reviewHosts(nowMs);
-    baselines.review(nowMs, beat.intervalMs);
+    source.baselines.reviewHosts(nowMs);
+    source.baselines.review(nowMs, beat.intervalMs);
   }
 
   forget(nodeIds: readonly string[]): void {
-    for (const nodeId of nodeIds) for (const known of [this.processes, this.swept]) known.delete(nodeId);
+    for (const nodeId of nodeIds) {
+      this.processes.delete(nodeId);
+      this.sweptIncarnations.delete(nodeId);
+    }
   }
 
-  /** Of each limit. Above 1, something was refused. */
+  /** Returns the share of each memory limit that is in use. A share above 1 means that some data was refused. */
   usedShares(): typeof BASELINE_LIMITS {
     const largest = [...this.services.values()].reduce((most, { series }) => Math.max(most, series.size), 0);
     return {
@@ -113,161 +123,213 @@ export class Baselines {
   }
 
   *stored(nowMs: number): Generator<StoredBaselines> {
-    for (const [service, { learnedMs, load, series, outcomes }] of this.services)
+    for (const [service, baselines] of this.services) {
       yield {
         service,
-        learnedMs,
-        load: load.before(nowMs),
-        series: Array.from(series.values(), ({ name, usedAtMs, usual, outcomes: own }) => ({
+        learnedMs: baselines.learnedMs,
+        load: baselines.load.before(nowMs),
+        series: Array.from(baselines.series.values(), ({ name, usedAtMs, usual, outcomes }) => ({
           name,
           idleMs: Math.max(0, nowMs - usedAtMs),
           usual,
-          outcomes: own.stored,
+          outcomes: outcomes.stored,
         })),
-        outcomes: outcomes.stored,
+        outcomes: baselines.outcomes.stored,
       };
+    }
   }
 
-  restore({ service, learnedMs, load, series, outcomes }: StoredBaselines, nowMs: number): void {
-    const baselines = this.serviceOf(service);
-    [baselines.learnedMs, baselines.load.usual] = [learnedMs, totalOf([load])];
-    baselines.outcomes = new ServiceOutcomes(baselines.series, outcomes);
-    for (const { name, idleMs, usual, outcomes: own } of series) {
-      const one = this.seriesOf(baselines, name, nowMs - idleMs);
-      if (one !== undefined) [one.usual, one.outcomes] = [totalOf([usual]), new Outcomes(name, own)];
+  restore(stored: StoredBaselines, nowMs: number): void {
+    const baselines = this.findOrAddService(stored.service);
+    baselines.learnedMs = stored.learnedMs;
+    baselines.load.usual = sumTotals([stored.load]);
+    baselines.outcomes = new ServiceOutcomes(baselines.series, stored.outcomes);
+    for (const { name, idleMs, usual, outcomes } of stored.series) {
+      const series = this.findOrAddSeries(baselines, name, nowMs - idleMs);
+      if (series === undefined) continue;
+      series.usual = sumTotals([usual]);
+      series.outcomes = new Outcomes(name, outcomes);
     }
   }
 
   private takeHistogram(source: Process, histogram: Histogram, nowMs: number): Increment | undefined {
-    const series = this.seriesOf(source.baselines, histogram.of, nowMs);
+    const series = this.findOrAddSeries(source.baselines, histogram.of, nowMs);
     if (series === undefined) return undefined;
-    const last = source.latest.get(series);
-    if (last === undefined && ++this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return undefined;
-    const { from, n, ms, busyMs, redirected, refused, untimed, uses } = histogram;
-    // A blocked process repeats its last report.
-    if (last?.n === n && last.untimed === untimed) return undefined;
-    source.latest.set(series, {
-      from,
-      n,
-      ms,
-      busyMs,
-      failed: histogram.failed,
-      redirected,
-      refused,
-      untimed,
-      uses,
-      atMs: nowMs,
-    });
-    // The first totals of an older process cover an unknown time.
+    const last = source.histograms.get(series);
+    if (last === undefined) {
+      this.counts.ofAllProcesses += 1;
+      if (this.counts.ofAllProcesses > BASELINE_LIMITS.ofAllProcesses) return undefined;
+    }
+    // An unchanged histogram is ignored, because a blocked process repeats its last report.
+    if (last?.n === histogram.n && last.untimed === histogram.untimed) return undefined;
+    const { from, n, ms, busyMs, failed, redirected, refused, untimed, uses } = histogram;
+    source.histograms.set(series, { from, n, ms, busyMs, failed, redirected, refused, untimed, uses, atMs: nowMs });
+    // If the start of the process was not seen, its first histogram is not counted, because it covers an unknown time.
     if (last === undefined && source.firstWorkMs === -Infinity) return undefined;
-    const spanMs = Math.min(SLOW_WINDOW.ms, Math.max(1000, nowMs - (last?.atMs ?? source.firstSeenMs)));
-    const totals = betweenHistograms(last, histogram, spanMs);
-    const failed = more(histogram.failed, last?.failed);
-    if (totals.n > 0)
-      source.baselines.take(series, { source, atMs: nowMs, totals, isPending: failed <= CLEAR_SHARE * totals.n });
-    const increment = {
-      name: series.name,
-      isTarget: series.isTarget,
-      totals,
-      failed,
-      redirected: more(redirected, last?.redirected),
-      refused: more(refused, last?.refused),
-      untimed: more(untimed, last?.untimed),
-    };
-    const { outcomes, isExternal } = source.baselines;
-    const ended = {
-      count: totals.n + increment.untimed,
-      failed,
-      redirected: increment.redirected,
-      refused: increment.refused,
-    };
-    series.usedAtMs = nowMs;
-    outcomes.takeHistogram(series, ended, histogram.status);
-    if (isExternal && (series.name === OTHER_TARGETS || isExternal(series.name)))
-      outcomes.takeExternal(series.name, ended);
+
+    const elapsedMs = nowMs - (last?.atMs ?? source.firstSeenMs);
+    const increment = buildIncrement(series, histogram, last, Math.min(SLOW_WINDOW.ms, Math.max(1000, elapsedMs)));
+    applyIncrement(source, series, increment, histogram.status, nowMs);
     return increment;
   }
 
-  /** Undefined until it reports work or calls. */
-  private processOf(beat: Beat, knownMs: number, nowMs: number): Process | undefined {
-    const { nodeId, incarnation, service, tags, seq, intervalMs, results } = beat;
+  /**
+   * Returns the record of the sending process. A process gets a record only once it reports work or calls, and there is
+   * room.
+   */
+  private findOrAddProcess(beat: Beat, knownMs: number, nowMs: number): Process | undefined {
+    const { nodeId, incarnation, service, tags, results } = beat;
     const known = this.processes.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    if (
-      (results?.usage ?? results?.durations) === undefined ||
-      (!known && this.processes.size >= BASELINE_LIMITS.processes)
-    )
-      return undefined;
-    const isFromStart = this.swept.get(nodeId) !== incarnation && (seq - 1) * intervalMs < knownMs + REPORT_FRESH_MS;
+    const hasMeasurements = (results?.usage ?? results?.durations) !== undefined;
+    const hasRoom = known !== undefined || this.processes.size < BASELINE_LIMITS.processes;
+    if (!hasMeasurements || !hasRoom) return undefined;
+    const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;
+    const isSeenFromStart = !wasSwept && computeAgeMs(beat) < knownMs + REPORT_FRESH_MS;
     const source: Process = {
       nodeId,
       incarnation,
-      baselines: this.serviceOf(service),
-      firstWorkMs: isFromStart ? nowMs : -Infinity,
+      baselines: this.findOrAddService(service),
+      firstWorkMs: isSeenFromStart ? nowMs : -Infinity,
       firstSeenMs: nowMs,
       lastSeenMs: nowMs,
       usage: undefined,
       results: undefined,
-      latest: new Map(),
+      histograms: new Map(),
     };
     source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);
     this.processes.set(nodeId, source);
     return source;
   }
 
-  private serviceOf(name: string): ServiceBaselines {
-    const baselines = this.services.get(name) ?? new ServiceBaselines();
-    this.services.set(name, baselines);
+  private findOrAddService(service: string): ServiceBaselines {
+    const baselines = this.services.get(service) ?? new ServiceBaselines();
+    this.services.set(service, baselines);
     return baselines;
   }
 
-  private seriesOf({ series }: ServiceBaselines, name: string, nowMs: number): Series | undefined {
-    const known = series.get(name);
+  private findOrAddSeries({ series: seriesByName }: ServiceBaselines, name: string, nowMs: number): Series | undefined {
+    const known = seriesByName.get(name);
     if (known !== undefined) return known;
-    if (series.size >= BASELINE_LIMITS.ofService) {
-      const oldest = [...series.values()].reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
+    if (seriesByName.size >= BASELINE_LIMITS.ofService) {
+      const oldest = [...seriesByName.values()].reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
       if (nowMs - oldest.usedAtMs < SLOW_WINDOW.quietMs) return undefined;
-      series.delete(oldest.name);
-    } else if (++this.counts.series > BASELINE_LIMITS.series) return undefined;
-    return series.set(name, new Series(name, nowMs)).get(name);
+      seriesByName.delete(oldest.name);
+    } else {
+      this.counts.series += 1;
+      if (this.counts.series > BASELINE_LIMITS.series) return undefined;
+    }
+    const series = new Series(name, nowMs);
+    seriesByName.set(name, series);
+    return series;
   }
 
+  /** Drops silent processes and unused series, and counts again how much of the memory limits is in use. */
   private sweep(nowMs: number): void {
-    const counts = { series: 0, ofAllProcesses: 0 };
-    const running = new Set<ServiceBaselines>();
+    this.counts = { series: 0, ofAllProcesses: 0 };
+    this.sweptAtMs = nowMs;
+    const runningServices = new Set<ServiceBaselines>();
     for (const [nodeId, source] of this.processes) {
-      const { baselines, latest, lastSeenMs, incarnation } = source;
-      if (nowMs - lastSeenMs > 2 * ROUND_MS && this.processes.delete(nodeId)) this.swept.set(nodeId, incarnation);
-      for (const one of latest.keys())
-        if (baselines.series.get(one.name) !== one && latest.delete(one)) source.firstWorkMs = -Infinity;
-      counts.ofAllProcesses += latest.size;
-      if (this.processes.has(nodeId)) running.add(baselines);
+      if (nowMs - source.lastSeenMs > 2 * ROUND_MS) {
+        this.processes.delete(nodeId);
+        this.sweptIncarnations.set(nodeId, source.incarnation);
+      } else {
+        runningServices.add(source.baselines);
+      }
+      forgetDroppedSeries(source);
+      this.counts.ofAllProcesses += source.histograms.size;
     }
     for (const [service, baselines] of this.services) {
       const { series } = baselines;
-      for (const { name, usedAtMs } of series.values()) if (nowMs - usedAtMs > KEPT_MS) series.delete(name);
-      counts.series += series.size;
-      if (running.has(baselines)) continue;
+      for (const { name, usedAtMs } of series.values()) {
+        if (nowMs - usedAtMs > KEPT_MS) series.delete(name);
+      }
+      this.counts.series += series.size;
+      if (runningServices.has(baselines)) continue;
       baselines.review(nowMs, 0);
       if (series.size === 0) this.services.delete(service);
     }
-    [this.counts, this.sweptAtMs] = [counts, nowMs];
   }
 }
 
+/**
+ * Forgets the histograms of a process for series that its service has dropped. The process then counts as not seen from
+ * its start, so that its totals are not counted a second time if such a series returns.
+ */
+function forgetDroppedSeries(source: Process): void {
+  for (const series of source.histograms.keys()) {
+    if (source.baselines.series.get(series.name) === series) continue;
+    source.histograms.delete(series);
+    source.firstWorkMs = -Infinity;
+  }
+}
+
+function takeUsage(source: Process, { results, vitals }: Beat, nowMs: number): void {
+  const { usage, calls = [] } = results ?? {};
+  const lastUsage = source.usage;
+  if (lastUsage === undefined) {
+    // The time of the first work moves forward until usage is reported, because a process may make calls long before
+    // that.
+    if (source.firstWorkMs > -Infinity) source.firstWorkMs = nowMs;
+    source.usage = usage;
+    return;
+  }
+  const isNewer = usage !== undefined && usage.upMs > lastUsage.upMs;
+  if (!isNewer) return;
+  source.usage = usage;
+  const totals = subtractUsages(usage, lastUsage, calls);
+  const isFailing = calls.some(({ overdue }) => overdue) || vitals.errorRate > CLEAR_SHARE;
+  source.baselines.load.take({ source, atMs: nowMs, totals, isPending: !isFailing && totals.spanMs < SLOW_WINDOW.ms });
+}
+
+function buildIncrement(
+  series: Series,
+  histogram: Histogram,
+  last: LastHistogram | undefined,
+  spanMs: number,
+): Increment {
+  return {
+    name: series.name,
+    isTarget: series.isTarget,
+    totals: subtractHistograms(histogram, last, spanMs),
+    failed: computeIncrease(histogram.failed, last?.failed),
+    redirected: computeIncrease(histogram.redirected, last?.redirected),
+    refused: computeIncrease(histogram.refused, last?.refused),
+    untimed: computeIncrease(histogram.untimed, last?.untimed),
+  };
+}
+
+function applyIncrement(
+  source: Process,
+  series: Series,
+  { totals, failed, redirected, refused, untimed }: Increment,
+  status: number | undefined,
+  nowMs: number,
+): void {
+  const { baselines } = source;
+  const mayBeLearned = failed <= CLEAR_SHARE * totals.n;
+  if (totals.n > 0) baselines.take(series, { source, atMs: nowMs, totals, isPending: mayBeLearned });
+  series.usedAtMs = nowMs;
+  const { outcomes, isExternal } = baselines;
+  const ended: Ended = { count: totals.n + untimed, failed, redirected, refused };
+  outcomes.takeHistogram(series, ended, status);
+  const isExternalHost = isExternal !== undefined && (series.name === OTHER_TARGETS || isExternal(series.name));
+  if (isExternalHost) outcomes.takeExternal(series.name, ended);
+}
+
 function takeOutcomes(source: Process, { results, state, mainLagMs, intervalMs }: Beat, nowMs: number): void {
-  // A blocked process repeats old figures, or sends none.
+  // The figures of a blocked process are ignored, because such a process repeats old figures or sends none.
   if (results === undefined || mainLagMs > 0) return;
   const { outcomes } = source.baselines;
   const last = source.results ?? results;
   source.results = results;
-  const ended = {
-    count: more(results.count, last.count),
-    failed: more(results.failed, last.failed),
-    redirected: more(results.redirected, last.redirected),
-    refused: more(results.refused, last.refused),
+  const ended: Ended = {
+    count: computeIncrease(results.count, last.count),
+    failed: computeIncrease(results.failed, last.failed),
+    redirected: computeIncrease(results.redirected, last.redirected),
+    refused: computeIncrease(results.refused, last.refused),
   };
-  outcomes.takeTotals(ended, more(results.unmatched, last.unmatched));
+  outcomes.takeTotals(ended, computeIncrease(results.unmatched, last.unmatched));
   outcomes.takeErrors(results);
   if (state === 'running') outcomes.advance(nowMs, intervalMs);
 }

@@ -1,4 +1,8 @@
-/** Tells the many hosts that a service takes from its data, such as customers' webhooks, from the few that it depends on. */
+/**
+ * This file tells a service's external hosts from its dependencies. External hosts are the many hosts that a service
+ * takes from its data, such as the webhooks of customers. Dependencies are the few hosts that the service needs for its
+ * work.
+ */
 import { addressIn, isPrivateIp, isPrivateName } from '../addresses.js';
 import { sumOf } from '../failing.js';
 import { ALONE_FROM, CLEAR_SHARE, EXTERNAL_HOSTS_MIN, LAST_FAILURE_MS } from '../policy.js';
@@ -6,32 +10,51 @@ import type { Series } from './series.js';
 
 export type IsExternal = (url: string) => boolean;
 
+/**
+ * Returns a function that tells whether a URL is an external host, or undefined if the service calls only a few hosts.
+ */
+export function detectExternalHosts(allSeries: readonly Series[], nowMs: number): IsExternal | undefined {
+  const hosts = allSeries.filter((series) => mayBeExternal(series.name) && !isUnusedPrivateIp(series, nowMs));
+  if (hosts.length < EXTERNAL_HOSTS_MIN) return undefined;
+  const routes = allSeries.filter(({ usual }) => usual.uses !== undefined);
+  const dependencies = new Set([
+    ...routes.flatMap(listRouteDependencies),
+    ...listBusyHostsOutsideRoutes(hosts, routes),
+  ]);
+  const isExternal: IsExternal = (url) => !dependencies.has(url) && mayBeExternal(url);
+  const externalCount = hosts.filter(({ name }) => isExternal(name)).length;
+  return externalCount < EXTERNAL_HOSTS_MIN ? undefined : isExternal;
+}
+
 function mayBeExternal(url: string): boolean {
   const address = url.startsWith('http') ? addressIn(url) : null;
   return address !== null && !isPrivateName(address);
 }
 
-/** Undefined for a service that calls only a few hosts. */
-export function externalHostsOf(all: readonly Series[], nowMs: number): IsExternal | undefined {
-  // The addresses of pods that are gone add up over the days.
-  const isCalled = ({ name, usedAtMs }: Series): boolean =>
-    nowMs - usedAtMs < LAST_FAILURE_MS.until || !isPrivateIp(name);
-  const hosts = all.filter((one) => mayBeExternal(one.name) && isCalled(one));
-  if (hosts.length < EXTERNAL_HOSTS_MIN) return undefined;
-  const work = all.filter(({ usual }) => usual.uses !== undefined);
-  // Where calls are not followed, or belong to no work, only its share of them shows a dependency.
-  const leastCount = Math.max(ALONE_FROM, CLEAR_SHARE * sumOf(hosts, ({ usual }) => usual.n));
-  const isOfWork = (url: string): boolean => work.some(({ usual }) => usual.uses?.some(({ to }) => to === url));
-  const lone = new Set([
-    ...work.flatMap(dependenciesOf),
-    ...hosts.flatMap(({ name, usual }) => (usual.n >= leastCount && !isOfWork(name) ? name : [])),
-  ]);
-  const isExternal: IsExternal = (url) => !lone.has(url) && mayBeExternal(url);
-  return hosts.filter(({ name }) => isExternal(name)).length < EXTERNAL_HOSTS_MIN ? undefined : isExternal;
+/**
+ * True for a private IP address that has not been called for a while. Such addresses are not counted as hosts, because
+ * the addresses of pods that are gone pile up over the days.
+ */
+const isUnusedPrivateIp = ({ name, usedAtMs }: Series, nowMs: number): boolean =>
+  nowMs - usedAtMs >= LAST_FAILURE_MS.until && isPrivateIp(name);
+
+/**
+ * Lists the hosts that a route depends on. A route that calls only a few hosts depends on all of those hosts. A route
+ * that calls many hosts depends only on the hosts that most of its requests call.
+ */
+function listRouteDependencies({ usual: { n, uses = [] } }: Series): string[] {
+  if (n < ALONE_FROM) return [];
+  const callsFewHosts = uses.length < EXTERNAL_HOSTS_MIN;
+  return uses.filter((use) => callsFewHosts || use.n > n / 2).map(({ to }) => to);
 }
 
-/** Work depends on the hosts that most of its runs call. If it calls only a few, it depends on all of them. */
-function dependenciesOf({ usual: { n, uses = [] } }: Series): string[] {
-  if (n < ALONE_FROM) return [];
-  return uses.filter((use) => uses.length < EXTERNAL_HOSTS_MIN || use.n > n / 2).map(({ to }) => to);
+/**
+ * Lists the hosts that get a large share of all calls, although no route is known to call them. For calls that cannot
+ * be traced to a route, a large share is the only sign that the host is a dependency.
+ */
+function listBusyHostsOutsideRoutes(hosts: readonly Series[], routes: readonly Series[]): string[] {
+  const countMin = Math.max(ALONE_FROM, CLEAR_SHARE * sumOf(hosts, ({ usual }) => usual.n));
+  const isCalledByRoute = (url: string): boolean =>
+    routes.some(({ usual }) => usual.uses?.some(({ to }) => to === url));
+  return hosts.filter(({ name, usual }) => usual.n >= countMin && !isCalledByRoute(name)).map(({ name }) => name);
 }

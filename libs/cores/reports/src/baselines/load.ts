@@ -1,49 +1,62 @@
-/** All work, calls and CPU time of the processes of one service: as they are now, and as they usually are. */
+/**
+ * This file tracks the current and the usual load of one service: the work, calls and CPU time of all its processes.
+ */
 import { GROWN_TIMES, HALF_LIFE_MS, PEAK_WEIGHT, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
 import type { Sample } from './slow-periods.js';
-import { learn, noTotals, totalOf, type Totals } from './totals.js';
+import { learn, noTotals, sumTotals, type Totals } from './totals.js';
 
-/** The mean number of requests, messages and jobs that a process has under way. */
+/** A load counts as a peak only if a process has, on average, more than this many requests under way. */
+const PEAK_CONCURRENCY_MIN = 1 / 2;
+/** Samples that arrived up to this long before the start of a slowdown are treated as a part of the slowdown. */
+const LEAD_IN_MS = SLOW_INTERVALS.ms / 2;
+
+/** Computes the mean number of requests, messages and jobs that a process has under way at the same time. */
 export const concurrencyOf = ({ ms, spanMs }: Totals): number => ms / Math.max(1, spanMs);
 
 export class Load {
-  /** Each waits out the window before it is learned, because a slowdown shows later than it begins. */
+  /**
+   * Each sample waits here for a minute before it is learned, because a slowdown is detected some time after it begins.
+   */
   private readonly samples: Sample[] = [];
   private learnedAtMs = -Infinity;
 
   constructor(public usual = noTotals()) {}
 
   take(sample: Sample): void {
-    const { samples, usual } = this;
+    const { samples } = this;
     samples.push(sample);
-    const oldCount = samples.findIndex(({ atMs }) => sample.atMs - atMs < SLOW_WINDOW.ms);
-    for (const { totals, atMs, isPending } of samples.splice(0, oldCount)) {
-      if (!isPending) continue;
-      const isPeak = usual.n > 0 && concurrencyOf(totals) > Math.max(1 / 2, GROWN_TIMES * concurrencyOf(usual));
-      learn(
-        usual,
-        totals,
-        Math.min(totals.spanMs, atMs - this.learnedAtMs) / HALF_LIFE_MS.load,
-        isPeak ? PEAK_WEIGHT : 1,
-      );
-      this.learnedAtMs = atMs;
+    const expiredCount = samples.findIndex(({ atMs }) => sample.atMs - atMs < SLOW_WINDOW.ms);
+    for (const expired of samples.splice(0, expiredCount)) {
+      if (expired.isPending) this.learnSample(expired);
     }
   }
 
-  /** Learns nothing from that time on. */
+  /** Prevents the waiting samples since `sinceMs` from being learned, because a slowdown began at that time. */
   exclude(sinceMs: number): void {
-    for (const sample of this.samples) if (sample.atMs > sinceMs - SLOW_INTERVALS.ms / 2) sample.isPending = false;
+    for (const sample of this.samples) {
+      if (sample.atMs > sinceMs - LEAD_IN_MS) sample.isPending = false;
+    }
   }
 
-  /** The usual, with what has yet to be learned from before that time. */
+  /** Returns the usual load, including the samples from before `sinceMs` that are still waiting to be learned. */
   before(sinceMs: number): Totals {
-    const earlier = this.samples.filter(({ atMs, isPending }) => isPending && atMs <= sinceMs - SLOW_INTERVALS.ms / 2);
-    return totalOf([this.usual, ...earlier.map(({ totals }) => totals)]);
+    const earlier = this.samples.filter(({ atMs, isPending }) => isPending && atMs <= sinceMs - LEAD_IN_MS);
+    return sumTotals([this.usual, ...earlier.map(({ totals }) => totals)]);
   }
 
-  /** Of those members, or of all. */
+  /** Adds up the load since `sinceMs` for the given members, or for all members if `nodeIds` is omitted. */
   since(sinceMs: number, nodeIds?: ReadonlySet<string>): Totals {
-    const own = this.samples.filter(({ atMs, source }) => atMs >= sinceMs && nodeIds?.has(source.nodeId) !== false);
-    return totalOf(own.map(({ totals }) => totals));
+    const isSelected = ({ source }: Sample): boolean => nodeIds === undefined || nodeIds.has(source.nodeId);
+    const recent = this.samples.filter((sample) => sample.atMs >= sinceMs && isSelected(sample));
+    return sumTotals(recent.map(({ totals }) => totals));
+  }
+
+  private learnSample({ totals, atMs }: Sample): void {
+    const { usual } = this;
+    const peakFrom = Math.max(PEAK_CONCURRENCY_MIN, GROWN_TIMES * concurrencyOf(usual));
+    const isPeak = usual.n > 0 && concurrencyOf(totals) > peakFrom;
+    const halfLives = Math.min(totals.spanMs, atMs - this.learnedAtMs) / HALF_LIFE_MS.load;
+    learn(usual, totals, halfLives, isPeak ? PEAK_WEIGHT : 1);
+    this.learnedAtMs = atMs;
   }
 }

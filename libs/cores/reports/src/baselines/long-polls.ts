@@ -1,21 +1,24 @@
-/** Tells a long poll that does not declare itself from slow work. */
-import { isHandler, isJob } from '../routes.js';
+/** This file recognizes routes that wait for events on purpose, so that such long polls are not reported as slow. */
 import { sumOf } from '../failing.js';
 import { SLOW_FROM } from '../policy.js';
+import { isHandler, isJob } from '../routes.js';
 import { concurrencyOf } from './load.js';
 import type { SlowWork } from './series.js';
 import type { Totals } from './totals.js';
 
-const observedShareOf = ({ busyMs, uses = [], spanMs }: Totals): number =>
-  (busyMs + sumOf(uses, ({ waitMs }) => waitMs)) / Math.max(1, spanMs);
-
 /**
- * It has always waited long, for nothing that is observed, and it still does. `load` is
- * the usual one of its process, whose calls stand in where those of a route are not followed.
+ * True if a route has always taken long, and spends most of its time neither computing nor waiting for calls, both
+ * usually and now. If the agent cannot trace calls to the route, the usual load of the whole process is used instead.
  */
-export const waitsForEvents = ({ name, now, usual }: SlowWork, load: Totals): boolean =>
-  !isHandler(name) &&
-  !isJob(name) &&
-  usual.ms >= SLOW_FROM.normal.moreMs * usual.n &&
-  observedShareOf(usual.uses === undefined ? load : usual) < concurrencyOf(usual) / 2 &&
-  observedShareOf(now) < concurrencyOf(now) / 2;
+export function isLongPoll({ name, now, usual }: SlowWork, usualLoad: Totals): boolean {
+  if (isHandler(name) || isJob(name)) return false;
+  const isUsuallyLong = usual.ms >= SLOW_FROM.normal.moreMs * usual.n;
+  const usualActivity = measureActivity(usual.uses === undefined ? usualLoad : usual);
+  const isUsuallyIdle = usualActivity < concurrencyOf(usual) / 2;
+  const isIdleNow = measureActivity(now) < concurrencyOf(now) / 2;
+  return isUsuallyLong && isUsuallyIdle && isIdleNow;
+}
+
+/** Computes the time that the work spent computing or waiting for calls, divided by the time that has elapsed. */
+const measureActivity = ({ busyMs, uses = [], spanMs }: Totals): number =>
+  (busyMs + sumOf(uses, ({ waitMs }) => waitMs)) / Math.max(1, spanMs);

@@ -1,6 +1,12 @@
-/** One route, handler, job or target of a service: its baseline, and its recent samples while some look slow. */
+/**
+ * This file decides whether one series is slow. A series is one route, handler, job or call target of a service.
+ *
+ * An ordinary sample is learned at once, and becomes part of the usual durations. When a sample looks slow, the series
+ * starts to keep its samples. Each review then looks for a slow period in the kept samples (`detect`), and describes
+ * that period (`conclude`). Samples of a slow period are never learned, unless the slowdown lasts long enough to be
+ * accepted.
+ */
 import { Outcomes } from '../outcomes/outcomes.js';
-import { isJob, isRequest, isTarget } from '../routes.js';
 import {
   ACCEPTED_AFTER_MS,
   ALONE_FROM,
@@ -16,68 +22,70 @@ import {
   SLOW_WINDOW,
   WARM_MS,
 } from '../policy.js';
+import { isJob, isRequest, isTarget } from '../routes.js';
 import {
-  beyond,
+  addMargins,
+  computeLimitMs,
+  countSlowWork,
+  countWork,
+  findSlowPeriod,
+  groupBySource,
+  type IsPresent,
   isSlowPart,
   judge,
   type Judged,
   type Level,
-  limitMsOf,
   type Margins,
+  MEDIAN,
   type Sample,
-  slowCountOf,
-  slowPeriodOf,
-  type Source,
-  workCountOf,
 } from './slow-periods.js';
-import { countAbove, exceededMs, learn, noTotals, totalOf, type Totals } from './totals.js';
+import { countAbove, exceededMs, learn, noTotals, sumTotals, type Totals } from './totals.js';
 
+/** Describes the current slowdown of one route, handler or job. */
 export interface SlowWork {
   readonly name: string;
   readonly level: Level;
   readonly sinceMs: number;
-  /** When slow work was last reported. */
+  /** This is the time at which slow work was last reported. */
   readonly lastMs: number;
-  /** At this level, up to its latest slow work. The cold starts of several processes do not add up. */
+  /**
+   * This is how long the work has been slow at its current level, up to the latest slow sample. The value is capped at
+   * the age of the oldest slow process, so that the cold starts of several processes do not add up.
+   */
   readonly lastedMs: number;
-  /** It began with the first work of its members. */
+  /** True if the slow members have been slow since they began to work. */
   readonly isSinceStart: boolean;
   readonly now: Totals;
   readonly usual: Totals;
-  /** `usual` is what the peers take now, because the baseline has the slow members in it. */
+  /**
+   * True if `usual` holds the current durations of the faster members instead of the learned baseline. That comparison
+   * is needed when the baseline has already learned the durations of the slow members.
+   */
   readonly isAgainstPeers: boolean;
   readonly nodeIds: readonly string[];
-  /** The members that do the same work, and are not slow. */
+  /** These members do the same work as the slow members, but are not slow. */
   readonly peerIds: readonly string[];
 }
 
-/** A slow period, and the durations that it is measured against. */
+/** A detection says when a slow period began, at which level, and which usual durations the work was compared with. */
 export interface Detection {
   readonly level: Level;
   readonly usual: Totals;
   readonly fromMs: number;
 }
 
-const [MEDIAN] = LEVELS;
+const TAILS = LEVELS.slice(1);
 const NONE: readonly never[] = [];
 
-/** The first requests load code and open connections. Before there is a baseline, nothing shows that they are slow. */
-const isCold = ({ atMs, source, totals }: Sample): boolean =>
-  atMs - source.firstWorkMs < LEARNED_MS.drastic && totals.ms > SLOW_FROM.normal.moreMs * totals.n;
-
-export const bySource = <T extends Judged>(all: readonly T[]): T[][] => [
-  ...Map.groupBy(all, ({ sample }) => sample.source).values(),
-];
-
 export class Series {
-  /** The oldest first. */
+  /** These samples are kept while some of the work looks slow. The oldest sample comes first. */
   samples: Sample[] = [];
   slow: SlowWork | null = null;
   outcomes: Outcomes;
   private suspectAtMs = -Infinity;
   private levelSinceMs = 0;
   private learnedAtMs = -Infinity;
-  /** Members whose difference from their peers has been accepted. */
+  /** These members have been slower than their peers for so long that the difference is accepted as usual. */
   private acceptedIds: readonly string[] = NONE;
 
   constructor(
@@ -92,153 +100,234 @@ export class Series {
     return isTarget(this.name);
   }
 
-  /** Returns whether it counts as ordinary traffic. */
+  /**
+   * True if the slowdown has lasted long enough to be a problem. From then on, lower thresholds keep the slowdown
+   * going.
+   */
+  get isOpen(): boolean {
+    const { slow } = this;
+    return slow !== null && slow.lastedMs >= Math.max(SLOW_LASTING_MS.own, slow.level.lastingMs);
+  }
+
+  /**
+   * Takes a new sample. Returns true if the sample counts as ordinary traffic, which means neither slow nor failing.
+   */
   take(sample: Sample, margins: Margins, hasPeers: boolean): boolean {
-    const { usual } = this;
     const { totals, atMs, source } = sample;
-    const isLong = countAbove(totals, margins.moreMs) > 0;
-    const isSlow =
-      isLong && LEVELS.some((level) => isSlowPart(judge([sample], limitMsOf(usual, level, margins)), level));
-    const mayBeOutlier =
-      isLong &&
-      hasPeers &&
-      this.isComparable &&
-      countAbove(totals, beyond(exceededMs(usual, 1 - MEDIAN.usualShare), margins)) > totals.n / 2;
+    const hasLongWork = countAbove(totals, margins.moreMs) > 0;
+    const isSlow = hasLongWork && this.isSlowAtAnyLevel(sample, margins);
+    const mayBeOutlier = hasLongWork && hasPeers && this.mayLagBehindPeers(totals, margins);
+    const isDuringSlowdown = this.slow !== null;
     this.usedAtMs = atMs;
-    if (isSlow || mayBeOutlier || this.slow !== null) this.suspectAtMs = atMs;
+    if (isSlow || mayBeOutlier || isDuringSlowdown) this.suspectAtMs = atMs;
     if (this.suspectAtMs === atMs || this.samples.length > 0) this.samples.push(sample);
-    if (this.slow !== null || (isSlow && atMs - source.firstWorkMs < WARM_MS)) sample.isPending = false;
+
+    const isSlowWarmUp = isSlow && atMs - source.firstWorkMs < WARM_MS;
+    if (isDuringSlowdown || isSlowWarmUp) sample.isPending = false;
     const isOrdinary = !isSlow && sample.isPending;
-    if (isCold(sample) && !isJob(this.name)) sample.isPending = false;
-    if (isOrdinary) this.learn(sample);
+    if (isColdStart(sample) && !isJob(this.name)) sample.isPending = false;
+    if (isOrdinary) this.learnSample(sample);
     return isOrdinary;
   }
 
-  /** Drops the samples that have left the window, and the oldest beyond `countMax`. */
+  /**
+   * Removes old samples, and learns those that were not part of a slowdown. At most `countMax` samples are kept. The
+   * last few samples, at most `oldCountMax`, may stay beyond the window, so that a quiet route can still be judged.
+   */
   expire(nowMs: number, countMax: number, oldCountMax: number): void {
     const { samples } = this;
     const oldCount = Math.min(SLOW_WINDOW.samples, oldCountMax);
-    const isKept = ({ atMs, source }: Sample, at: number): boolean =>
-      nowMs - source.lastSeenMs < SLOW_WINDOW.ms + SLOW_INTERVALS.ms &&
-      samples.length - at <= countMax &&
-      nowMs - atMs < (samples.length - at > oldCount ? SLOW_WINDOW.ms : SLOW_WINDOW.quietMs);
-    const first = samples.findIndex(isKept);
-    const isOver = (samples[first]?.atMs ?? Infinity) > this.suspectAtMs;
-    for (const sample of samples.splice(0, isOver ? samples.length : first)) this.learn(sample);
+    const firstKept = samples.findIndex(({ atMs, source }, index) => {
+      const countFromHere = samples.length - index;
+      const ageMaxMs = countFromHere > oldCount ? SLOW_WINDOW.ms : SLOW_WINDOW.quietMs;
+      const isSourceRecent = nowMs - source.lastSeenMs < SLOW_WINDOW.ms + SLOW_INTERVALS.ms;
+      return isSourceRecent && countFromHere <= countMax && nowMs - atMs < ageMaxMs;
+    });
+    const isSuspicionOver = (samples[firstKept]?.atMs ?? Infinity) > this.suspectAtMs;
+    for (const sample of samples.splice(0, isSuspicionOver ? samples.length : firstKept)) this.learnSample(sample);
   }
 
-  get isOpen(): boolean {
-    return (this.slow?.lastedMs ?? 0) >= Math.max(SLOW_LASTING_MS.own, this.slow?.level.lastingMs ?? 0);
+  judgeSamples(level: Level, margins: Margins, usual = this.usual): Judged[] {
+    return judge(this.samples, computeLimitMs(usual, level, margins, this.isOpen));
   }
 
-  judged(level: Level, margins: Margins, usual = this.usual): Judged[] {
-    return judge(this.samples, limitMsOf(usual, level, margins, this.isOpen));
-  }
-
-  /** By the median of all members or of one, then by a comparison of members, then by the tails. */
-  detect(margins: Margins, isPresent: (source: Source) => boolean): Detection | null {
+  /**
+   * Looks for a slowdown, and returns the first that is found. The tests are, in order: the median of all members, the
+   * median of each member, a comparison between members, and the slowest 10% and 1% of the work.
+   */
+  detect(margins: Margins, isPresent: IsPresent): Detection | null {
     if (this.usual.n < ALONE_FROM || this.isTarget) return null;
-    const first = (scopes: readonly Judged[][], level: Level, usual = this.usual): Detection | null => {
-      const periods = scopes.flatMap(
-        (scope) => slowPeriodOf(scope, level, this.isOpen && level === this.slow?.level) ?? [],
-      );
-      // Not even a short incident is learned.
-      if (level === MEDIAN) for (const { sample } of periods.flatMap(({ judged }) => judged)) sample.isPending = false;
-      const starts = periods.flatMap(({ judged, isLasting }) => (isLasting ? (judged[0]?.sample.atMs ?? []) : []));
-      return starts.length === 0 ? null : { level, usual, fromMs: Math.min(...starts) };
-    };
-    const ofEach = (all: readonly Judged[]): Judged[][] =>
-      bySource(all.filter(({ sample }) => isPresent(sample.source)));
-    const againstPeers = (): Detection | null => {
-      const peers = this.quickerHalf();
-      if (peers.n < ALONE_FROM) return null;
-      const judged = this.judged(MEDIAN, margins, peers).filter(
-        ({ sample }) => !this.acceptedIds.includes(sample.source.nodeId),
-      );
-      return first(ofEach(judged), MEDIAN, peers);
-    };
-    const all = this.judged(MEDIAN, margins);
-    return LEVELS.slice(1).reduce(
-      (found, level) => found ?? first([this.judged(level, margins)], level),
-      first([all], MEDIAN) ?? first(ofEach(all), MEDIAN) ?? againstPeers(),
+    const judged = this.judgeSamples(MEDIAN, margins);
+    return (
+      this.detectInGroups([judged], MEDIAN) ??
+      this.detectInGroups(groupBySource(judged, isPresent), MEDIAN) ??
+      this.detectAgainstPeers(margins, isPresent) ??
+      this.detectInTails(margins)
     );
   }
 
-  /** Sets `slow`. */
+  /**
+   * Updates the field `slow` from the detection. The field becomes null if nothing was detected or slow work has
+   * stopped.
+   */
   conclude(detection: Detection | null, margins: Margins, nowMs: number): void {
-    if (detection === null) return void (this.slow = null);
-    const { level, usual, fromMs } = detection;
-    const judged = this.judged(level, margins, usual).filter(({ sample }) => sample.atMs >= fromMs);
-    const slowOnes = judged.filter((one) => isSlowPart([one], level)).map(({ sample }) => sample);
-    const lastMs = slowOnes.at(-1)?.atMs ?? -Infinity;
-    if (nowMs - lastMs > SLOW_IDLE_MS) return void (this.slow = null);
-    for (const { sample } of judged) sample.isPending = false;
-    // The first samples reach back to before it began.
-    const settledMs = Math.min(fromMs + SLOW_INTERVALS.ms, lastMs - SLOW_INTERVALS.ms);
-    const { own, peers } = split(judged.filter(({ sample: { atMs } }) => atMs >= settledMs && atMs <= lastMs));
-    const before = this.slow;
-    // A burst during a slow tail has not lasted as long as that tail.
-    const isAsBefore = before !== null && before.level.share >= level.share;
-    this.levelSinceMs = isAsBefore && (level !== MEDIAN || this.isOpen) ? Math.min(fromMs, this.levelSinceMs) : fromMs;
-    const sinceMs = before?.sinceMs ?? fromMs;
-    const oldestMs = slowOnes.reduce((most, { atMs, source }) => Math.max(most, atMs - source.firstWorkMs), 0);
-    this.slow = {
-      name: this.name,
-      level,
-      sinceMs,
-      lastMs,
-      lastedMs: Math.max(isAsBefore ? before.lastedMs : 0, Math.min(lastMs - this.levelSinceMs, oldestMs)),
-      isSinceStart: before?.isSinceStart ?? own.every(({ source }) => sinceMs - source.firstWorkMs < WARM_MS / 2),
-      now: totalOf(own.map(({ totals }) => totals)),
-      usual,
-      isAgainstPeers: usual !== this.usual,
-      nodeIds: nodeIdsOf(own),
-      peerIds: nodeIdsOf(peers),
-    };
+    this.slow = detection && this.followSlowdown(detection, margins, nowMs);
   }
 
-  /** Makes a level that has lasted the usual one, and returns whether it has. */
+  /**
+   * Makes the current durations the usual ones if the slowdown has lasted long enough. Returns true if that happened.
+   */
   accept(nowMs: number): boolean {
-    if (this.slow === null || nowMs - this.slow.sinceMs < ACCEPTED_AFTER_MS) return false;
-    this.acceptedIds = this.slow.peerIds.length > 0 ? this.slow.nodeIds : NONE;
-    // The peers must not outweigh a slow member, or it would be slow again at once.
-    this.usual = totalOf([this.slow.now]);
-    [this.samples, this.slow] = [[], null];
+    const { slow } = this;
+    if (slow === null || nowMs - slow.sinceMs < ACCEPTED_AFTER_MS) return false;
+    this.acceptedIds = slow.peerIds.length > 0 ? slow.nodeIds : NONE;
+    // The new baseline holds only the slow members. If it held their faster peers too, they would be slow again at
+    // once.
+    this.usual = sumTotals([slow.now]);
+    this.samples = [];
+    this.slow = null;
     return true;
   }
 
-  /** A load balancer gives all members the same requests. Partitions and jobs may differ. */
+  /**
+   * True if members may be compared with each other on this work. That holds only for requests, which a load balancer
+   * spreads evenly. Partitions and jobs may give each member different work.
+   */
   private get isComparable(): boolean {
     return isRequest(this.name);
   }
 
-  private quickerHalf(): Totals {
-    const groups = Map.groupBy(this.isComparable ? this.samples : NONE, ({ source }) => source);
-    const members = Array.from(groups.values(), (own) => totalOf(own.map(({ totals }) => totals)));
-    return totalOf(members.sort((a, b) => a.ms / a.n - b.ms / b.n).slice(0, members.length / 2));
+  private isSlowAtAnyLevel(sample: Sample, margins: Margins): boolean {
+    return LEVELS.some((level) => isSlowPart(judge([sample], computeLimitMs(this.usual, level, margins)), level));
   }
 
-  private learn(sample: Sample): void {
+  /**
+   * True if most of the work is slow compared with the fastest 10% of the baseline, so the member may lag behind its
+   * peers.
+   */
+  private mayLagBehindPeers(totals: Totals, margins: Margins): boolean {
+    if (!this.isComparable) return false;
+    const fastMs = exceededMs(this.usual, 1 - MEDIAN.usualShare);
+    return countAbove(totals, addMargins(fastMs, margins)) > totals.n / 2;
+  }
+
+  private detectInGroups(groups: readonly Judged[][], level: Level, usual = this.usual): Detection | null {
+    const isOpen = this.isOpen && level === this.slow?.level;
+    const periods = groups.flatMap((group) => findSlowPeriod(group, level, isOpen) ?? []);
+    // A period with a slow median is never learned, even if the period is too short to be reported.
+    if (level === MEDIAN) excludeFromLearning(periods.flatMap(({ judged }) => judged));
+    const startsMs = periods.filter(({ isLasting }) => isLasting).flatMap(({ judged }) => judged[0]?.sample.atMs ?? []);
+    return startsMs.length === 0 ? null : { level, usual, fromMs: Math.min(...startsMs) };
+  }
+
+  private detectAgainstPeers(margins: Margins, isPresent: IsPresent): Detection | null {
+    const peers = this.sumFasterHalf();
+    if (peers.n < ALONE_FROM) return null;
+    const judged = this.judgeSamples(MEDIAN, margins, peers).filter(
+      ({ sample }) => !this.acceptedIds.includes(sample.source.nodeId),
+    );
+    return this.detectInGroups(groupBySource(judged, isPresent), MEDIAN, peers);
+  }
+
+  private detectInTails(margins: Margins): Detection | null {
+    for (const level of TAILS) {
+      const detection = this.detectInGroups([this.judgeSamples(level, margins)], level);
+      if (detection !== null) return detection;
+    }
+    return null;
+  }
+
+  private sumFasterHalf(): Totals {
+    const samplesBySource = Map.groupBy(this.isComparable ? this.samples : NONE, ({ source }) => source);
+    const fastestFirst = Array.from(samplesBySource.values(), sumSamples).sort((a, b) => a.ms / a.n - b.ms / b.n);
+    return sumTotals(fastestFirst.slice(0, fastestFirst.length / 2));
+  }
+
+  private followSlowdown(detection: Detection, margins: Margins, nowMs: number): SlowWork | null {
+    const { level, usual, fromMs } = detection;
+    const judged = this.judgeSamples(level, margins, usual).filter(({ sample }) => sample.atMs >= fromMs);
+    const slowSamples = judged.filter((entry) => isSlowPart([entry], level)).map(({ sample }) => sample);
+    const lastMs = slowSamples.at(-1)?.atMs ?? -Infinity;
+    if (nowMs - lastMs > SLOW_IDLE_MS) return null;
+    excludeFromLearning(judged);
+    // The first samples are left out of the figures, because they also contain work from before the slowdown began.
+    const settledMs = Math.min(fromMs + SLOW_INTERVALS.ms, lastMs - SLOW_INTERVALS.ms);
+    const settled = judged.filter(({ sample }) => sample.atMs >= settledMs && sample.atMs <= lastMs);
+    const { ofSlowMembers, ofPeers } = separatePeers(settled);
+    const previous = this.slow;
+    const sinceMs = previous?.sinceMs ?? fromMs;
+    return {
+      name: this.name,
+      level,
+      sinceMs,
+      lastMs,
+      lastedMs: this.updateLastedMs(detection, slowSamples, lastMs),
+      isSinceStart:
+        previous?.isSinceStart ?? ofSlowMembers.every(({ source }) => sinceMs - source.firstWorkMs < WARM_MS / 2),
+      now: sumSamples(ofSlowMembers),
+      usual,
+      isAgainstPeers: usual !== this.usual,
+      nodeIds: listNodeIds(ofSlowMembers),
+      peerIds: listNodeIds(ofPeers),
+    };
+  }
+
+  /**
+   * Returns how long the work has been slow at the detected level. The time starts again when a larger share of the
+   * work becomes slow, so that a short burst during a long slow tail is not taken for a long slowdown.
+   */
+  private updateLastedMs({ level, fromMs }: Detection, slowSamples: readonly Sample[], lastMs: number): number {
+    const previous = this.slow;
+    const continuesLevel = previous !== null && previous.level.share >= level.share;
+    const keepsStart = continuesLevel && (level !== MEDIAN || this.isOpen);
+    this.levelSinceMs = keepsStart ? Math.min(fromMs, this.levelSinceMs) : fromMs;
+    const oldestAgeMs = slowSamples.reduce((most, { atMs, source }) => Math.max(most, atMs - source.firstWorkMs), 0);
+    const lastedMs = Math.min(lastMs - this.levelSinceMs, oldestAgeMs);
+    return Math.max(continuesLevel ? previous.lastedMs : 0, lastedMs);
+  }
+
+  private learnSample(sample: Sample): void {
     if (!sample.isPending) return;
     const { totals, atMs } = sample;
     sample.isPending = false;
-    learn(this.usual, totals, Math.min(totals.spanMs, Math.max(0, atMs - this.learnedAtMs)) / HALF_LIFE_MS.durations);
+    const trafficMs = Math.min(totals.spanMs, Math.max(0, atMs - this.learnedAtMs));
+    learn(this.usual, totals, trafficMs / HALF_LIFE_MS.durations);
     this.learnedAtMs = Math.max(this.learnedAtMs, atMs);
   }
 }
 
-const nodeIdsOf = (samples: readonly Sample[]): string[] =>
+/**
+ * True if the sample holds the first requests of a process, and those requests took long. First requests load code and
+ * open connections, so they must not be learned, even while there is no baseline yet to show that they are slow.
+ */
+const isColdStart = ({ atMs, source, totals }: Sample): boolean =>
+  atMs - source.firstWorkMs < LEARNED_MS.drastic && totals.ms > SLOW_FROM.normal.moreMs * totals.n;
+
+function excludeFromLearning(judged: readonly Judged[]): void {
+  for (const { sample } of judged) sample.isPending = false;
+}
+
+const sumSamples = (samples: readonly Sample[]): Totals => sumTotals(samples.map(({ totals }) => totals));
+
+const listNodeIds = (samples: readonly Sample[]): string[] =>
   [...new Set(samples.map(({ source }) => source.nodeId))].sort();
 
-/** Members count as not slow if, at the rate of the others, they would have had far more slow work. */
-function split(judged: readonly Judged[]): Record<'own' | 'peers', Sample[]> {
-  const shareOf = (some: readonly Judged[]): number => slowCountOf(some) / workCountOf(some);
-  const members = bySource(judged);
-  const highest = Math.max(...members.map(shareOf));
-  const { own = [], peers = [] } = Object.groupBy(members, (one) =>
-    OUTLIER_TIMES * shareOf(one) < highest ? 'peers' : 'own',
+const computeSlowShare = (judged: readonly Judged[]): number => countSlowWork(judged) / countWork(judged);
+
+const listSamples = (groups: readonly Judged[][]): Sample[] => groups.flat().map(({ sample }) => sample);
+
+/**
+ * Separates the samples of the slow members from those of their peers. A peer has a far lower share of slow work than
+ * the worst member. If the peers have done too little work to prove that difference, all members count as slow.
+ */
+function separatePeers(judged: readonly Judged[]): Record<'ofSlowMembers' | 'ofPeers', Sample[]> {
+  const members = groupBySource(judged);
+  const highestShare = Math.max(...members.map(computeSlowShare));
+  const { slow = [], peers = [] } = Object.groupBy(members, (member) =>
+    OUTLIER_TIMES * computeSlowShare(member) < highestShare ? 'peers' : 'slow',
   );
-  const isClear = workCountOf(peers.flat()) * shareOf(own.flat()) >= SLOW_COUNT.from / 2;
-  const samplesOf = (some: readonly Judged[][]): Sample[] => some.flat().map(({ sample }) => sample);
-  return { own: samplesOf(isClear ? own : members), peers: isClear ? samplesOf(peers) : [] };
+  const expectedSlowCount = countWork(peers.flat()) * computeSlowShare(slow.flat());
+  if (expectedSlowCount >= SLOW_COUNT.from / 2)
+    return { ofSlowMembers: listSamples(slow), ofPeers: listSamples(peers) };
+  return { ofSlowMembers: listSamples(members), ofPeers: [] };
 }

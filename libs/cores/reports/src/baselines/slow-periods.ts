@@ -1,78 +1,129 @@
-/** Whether the latest samples of some work are slow, and since when. */
+/**
+ * This file decides whether the latest samples of some work are slow, and since when. It counts the requests in each
+ * sample that exceed a limit, and groups the samples into intervals of ten seconds. The slow period is the run of slow
+ * intervals that ends with the newest sample.
+ */
 import { sumOf } from '../failing.js';
 import { LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy.js';
 import { countAbove, exceededMs, type Totals } from './totals.js';
 
+/** A level says which share of the work must be slow: half of the work, the slowest 10%, or the slowest 1%. */
 export type Level = (typeof LEVELS)[number];
+/** Work is slow if it takes `times` its usual duration, and also `moreMs` longer than usual. */
 export type Margins = Readonly<Record<'times' | 'moreMs', number>>;
 
+/** A source is the process that a sample comes from. */
 export interface Source {
   readonly nodeId: string;
-  /** When its first work was reported; -Infinity if this coordinator has not seen its start. */
+  /**
+   * This is the time of the first work of the process, or -Infinity if this coordinator has not seen the process start.
+   */
   readonly firstWorkMs: number;
   lastSeenMs: number;
 }
 
-/** What one process has done between two of its reports. */
+/** Tells whether a process still sends heartbeats. */
+export type IsPresent = (source: Source) => boolean;
+
+/** A sample holds the work that one process has done between two of its reports. */
 export interface Sample {
   readonly source: Source;
   readonly atMs: number;
   readonly totals: Totals;
-  /** It is learned when it leaves the window, unless it turns out to be of an incident. */
+  /**
+   * True while the sample is still waiting to be learned. The flag is cleared when the sample is learned, or when the
+   * sample turns out to belong to an incident and so must never be learned.
+   */
   isPending: boolean;
 }
 
+/** A judged sample is a sample together with the number of its requests that exceeded the limit for slow work. */
 export interface Judged {
   readonly sample: Sample;
   readonly slowCount: number;
 }
 
 export interface SlowPeriod<T> {
-  /** The oldest first. */
+  /** These are the samples of the slow period, with the oldest sample first. */
   readonly judged: readonly T[];
-  /** More than a burst. */
+  /** True if the slow period has lasted longer than a single burst of requests could. */
   readonly isLasting: boolean;
 }
 
-export const beyond = (usualMs: number, { times, moreMs }: Margins, isOpen = false): number =>
-  usualMs + (isOpen ? SLOW_UNTIL : 1) * Math.max((times - 1) * usualMs, moreMs);
+export const [MEDIAN] = LEVELS;
 
-/** The duration from which work is slow at that level; Infinity while too little is known. */
-export const limitMsOf = (usual: Totals, level: Level, margins: Margins, isOpen = false): number =>
-  usual.n < level.learnedMin
-    ? Infinity
-    : Math.max(beyond(exceededMs(usual, level.share), margins, isOpen), exceededMs(usual, level.usualShare));
+/** Returns the duration above which work is slow. While a slowdown is open, only a part of the margins is added. */
+export function addMargins(usualMs: number, { times, moreMs }: Margins, isOpen = false): number {
+  const marginMs = Math.max((times - 1) * usualMs, moreMs);
+  return usualMs + (isOpen ? SLOW_UNTIL : 1) * marginMs;
+}
+
+/**
+ * Returns the duration above which work is slow at the given level, or Infinity while the baseline has too few
+ * requests.
+ */
+export function computeLimitMs(usual: Totals, level: Level, margins: Margins, isOpen = false): number {
+  if (usual.n < level.learnedMin) return Infinity;
+  const withMarginsMs = addMargins(exceededMs(usual, level.share), margins, isOpen);
+  const rarelyExceededMs = exceededMs(usual, level.usualShare);
+  return Math.max(withMarginsMs, rarelyExceededMs);
+}
 
 export const judge = (samples: readonly Sample[], limitMs: number): Judged[] =>
   samples.map((sample) => ({ sample, slowCount: countAbove(sample.totals, limitMs) }));
 
-export const slowCountOf = (all: readonly Judged[]): number => sumOf(all, ({ slowCount }) => slowCount);
-export const workCountOf = (all: readonly Judged[]): number => sumOf(all, ({ sample }) => sample.totals.n);
+export const countSlowWork = (judged: readonly Judged[]): number => sumOf(judged, ({ slowCount }) => slowCount);
+export const countWork = (judged: readonly Judged[]): number => sumOf(judged, ({ sample }) => sample.totals.n);
 
-/** A part of a slow period may have half of its share by chance. */
-export const isSlowPart = (all: readonly Judged[], { share }: Level): boolean =>
-  slowCountOf(all) >= Math.max(1, share * workCountOf(all)) / 2;
+/** Groups samples by their process. If `isPresent` is given, processes that no longer send heartbeats are left out. */
+export function groupBySource<T extends Judged>(judged: readonly T[], isPresent?: IsPresent): T[][] {
+  const selected = isPresent === undefined ? judged : judged.filter(({ sample }) => isPresent(sample.source));
+  return [...Map.groupBy(selected, ({ sample }) => sample.source).values()];
+}
 
-/** The intervals up to the newest sample that are all slow. An open slowdown outlasts one that is not. */
-export function slowPeriodOf<T extends Judged>(all: readonly T[], level: Level, isOpen: boolean): SlowPeriod<T> | null {
+/**
+ * True if the samples are slow enough to be a part of a slow period. Half of the level's share of slow work is enough,
+ * because a short part of the period may have less slow work by chance.
+ */
+export const isSlowPart = (judged: readonly Judged[], { share }: Level): boolean =>
+  countSlowWork(judged) >= Math.max(1, share * countWork(judged)) / 2;
+
+const hasFullShare = (judged: readonly Judged[], { share }: Level): boolean =>
+  countSlowWork(judged) >= share * countWork(judged);
+
+/**
+ * Finds the run of slow intervals that ends with the newest sample, or returns null if there is too little slow work. A
+ * slowdown that is already open needs less slow work, and is not ended by a single fast interval.
+ */
+export function findSlowPeriod<T extends Judged>(
+  samples: readonly T[],
+  level: Level,
+  isOpen: boolean,
+): SlowPeriod<T> | null {
   const countMin = isOpen ? SLOW_COUNT.until : SLOW_COUNT.from;
-  if (slowCountOf(all) < countMin) return null;
-  const newestMs = all.at(-1)?.sample.atMs ?? 0;
-  const intervals = [
-    ...Map.groupBy(all, ({ sample }) => Math.floor((newestMs - sample.atMs) / SLOW_INTERVALS.ms)).values(),
-  ];
-  const isSlow = intervals.map((interval) => isSlowPart(interval, level));
-  const lastQuick = isSlow.findLastIndex((one, at) => !one && !(isOpen && isSlow[at - 1]));
-  // The many requests of a burst must not make a slow median of the intervals around it.
-  const isWeak = (one: readonly Judged[]): boolean => slowCountOf(one) < level.share * workCountOf(one);
-  const isStrict = level === LEVELS[0] && !isOpen;
-  const lastWeak = isStrict ? intervals.findLastIndex(isWeak) : -1;
-  const slow = intervals.filter((_, at) => at > Math.max(lastQuick, lastWeak) && isSlow[at]);
-  const judged = slow.flat();
-  judged.splice(
-    0,
-    judged.findIndex((one) => (isStrict ? !isWeak([one]) : isSlowPart([one], level))),
+  if (countSlowWork(samples) < countMin) return null;
+  const intervals = groupIntoIntervals(samples);
+  const isSlowAt = intervals.map((interval) => isSlowPart(interval, level));
+  const isTolerated = (index: number): boolean => isOpen && isSlowAt[index - 1] === true;
+  const lastFastIndex = isSlowAt.findLastIndex((isSlow, index) => !isSlow && !isTolerated(index));
+  // To open a slowdown of the median, every interval needs the full share of slow work. Otherwise the many requests of
+  // one burst could make the intervals around the burst count as slow too.
+  const needsFullShare = level === MEDIAN && !isOpen;
+  const lastWeakIndex = needsFullShare ? intervals.findLastIndex((interval) => !hasFullShare(interval, level)) : -1;
+  const slowIntervals = intervals.filter(
+    (_, index) => index > Math.max(lastFastIndex, lastWeakIndex) && isSlowAt[index],
   );
-  if (slowCountOf(judged) < Math.max(countMin, isOpen ? 0 : level.share * workCountOf(judged))) return null;
-  return { judged, isLasting: isOpen || slow.length >= SLOW_INTERVALS.count };
+
+  const judged = slowIntervals.flat();
+  const isSlowEnough = needsFullShare ? hasFullShare : isSlowPart;
+  const firstSlowIndex = judged.findIndex((entry) => isSlowEnough([entry], level));
+  judged.splice(0, firstSlowIndex);
+  const hasEnoughSlowWork = countSlowWork(judged) >= countMin && (isOpen || hasFullShare(judged, level));
+  if (!hasEnoughSlowWork) return null;
+  return { judged, isLasting: isOpen || slowIntervals.length >= SLOW_INTERVALS.count };
+}
+
+function groupIntoIntervals<T extends Judged>(samples: readonly T[]): T[][] {
+  const newestMs = samples.at(-1)?.sample.atMs ?? 0;
+  return [...Map.groupBy(samples, ({ sample }) => Math.floor((newestMs - sample.atMs) / SLOW_INTERVALS.ms)).values()];
 }

@@ -1,23 +1,39 @@
-/** Sums over some work: those of one sample, of several, or the decaying ones of a baseline. */
+/** This file defines `Totals`, the sums that describe some amount of work, and the arithmetic on those sums. */
 import type { CallReport, Histogram, Usage } from '@muster/contracts';
 import { BUCKETS } from '../durations.js';
 import { WINDOW_MS } from '../failing.js';
 
-/** As in the contracts. `spanMs` is the time that they cover, summed over processes. */
-export const FIELDS = ['n', 'ms', 'busyMs', 'spanMs', 'cpuMs', 'runQueueMs', 'gcMs'] as const;
+/**
+ * These fields of `Totals` mean the same as in the contracts. The additional field `spanMs` is the time that the totals
+ * cover, summed over all processes.
+ */
+const FIELDS = ['n', 'ms', 'busyMs', 'spanMs', 'cpuMs', 'runQueueMs', 'gcMs'] as const;
+
+/** A use sums up the calls that some work has made to the one target `to`. */
 export type Use = Record<'n' | 'ms' | 'poolMs' | 'waitMs', number> & { readonly to: string };
 
+/**
+ * Totals describe the work of one sample, of several samples, or of a baseline, in which old work gradually loses
+ * weight.
+ */
 export interface Totals extends Record<(typeof FIELDS)[number], number> {
-  /** By bucket, up to the last one that is filled. */
+  /** This list holds the number of requests in each duration bucket, and omits the empty buckets at the end. */
   counts: number[];
-  /** Undefined where calls are not followed. */
+  /**
+   * The uses list the calls that the work has made. They are undefined if the agent cannot trace calls to their work.
+   */
   uses: Use[] | undefined;
 }
 
-/** Beyond it, the target with the fewest calls makes room. */
+type ReportedUse = NonNullable<Histogram['uses']>[number];
+
+/**
+ * Totals list at most this many targets. When a further target is added, the target with the fewest calls is dropped.
+ */
 const USES_MAX = 32;
 
 export const noUse = (to: string): Use => ({ to, n: 0, ms: 0, poolMs: 0, waitMs: 0 });
+
 export const noTotals = (): Totals => ({
   n: 0,
   ms: 0,
@@ -30,103 +46,150 @@ export const noTotals = (): Totals => ({
   uses: undefined,
 });
 
-export function addUse(sum: Use, one: Use, weight = 1): Use {
-  sum.n += weight * one.n;
-  sum.ms += weight * one.ms;
-  sum.poolMs += weight * one.poolMs;
-  sum.waitMs += weight * one.waitMs;
+export function addUse(sum: Use, added: Use, weight = 1): Use {
+  sum.n += weight * added.n;
+  sum.ms += weight * added.ms;
+  sum.poolMs += weight * added.poolMs;
+  sum.waitMs += weight * added.waitMs;
   return sum;
 }
 
-export function addTotals(sum: Totals, one: Totals, weight = 1): Totals {
-  // By name, because a day's chart adds up 100,000 of these.
-  sum.n += weight * one.n;
-  sum.ms += weight * one.ms;
-  sum.busyMs += weight * one.busyMs;
-  sum.spanMs += weight * one.spanMs;
-  sum.cpuMs += weight * one.cpuMs;
-  sum.runQueueMs += weight * one.runQueueMs;
-  sum.gcMs += weight * one.gcMs;
-  if (sum.counts.length < one.counts.length) sum.counts = one.counts.map((_, at) => sum.counts[at] ?? 0);
-  one.counts.forEach((count, at) => (sum.counts[at] = (sum.counts[at] ?? 0) + weight * count));
-  if (one.uses === undefined) return sum;
-  sum.uses ??= [];
-  for (const use of one.uses) {
-    const known = sum.uses.find(({ to }) => to === use.to);
-    const added = addUse(known ?? noUse(use.to), use, weight);
-    if (known === undefined)
-      sum.uses = sum.uses
-        .sort((a, b) => b.n - a.n)
-        .slice(0, USES_MAX - 1)
-        .concat(added);
+/** Adds `added`, multiplied by `weight`, to `sum`. The function changes `sum` in place, and returns it. */
+export function addTotals(sum: Totals, added: Totals, weight = 1): Totals {
+  // The fields are written out instead of looped over for speed, because the chart of one day adds up 100,000 totals.
+  sum.n += weight * added.n;
+  sum.ms += weight * added.ms;
+  sum.busyMs += weight * added.busyMs;
+  sum.spanMs += weight * added.spanMs;
+  sum.cpuMs += weight * added.cpuMs;
+  sum.runQueueMs += weight * added.runQueueMs;
+  sum.gcMs += weight * added.gcMs;
+  if (sum.counts.length < added.counts.length) sum.counts = added.counts.map((_, bucket) => sum.counts[bucket] ?? 0);
+  added.counts.forEach((count, bucket) => {
+    sum.counts[bucket] = (sum.counts[bucket] ?? 0) + weight * count;
+  });
+  if (added.uses !== undefined) sum.uses = addUses(sum.uses ?? [], added.uses, weight);
+  return sum;
+}
+
+function addUses(sums: Use[], added: readonly Use[], weight: number): Use[] {
+  let result = sums;
+  for (const use of added) {
+    const known = result.find(({ to }) => to === use.to);
+    if (known === undefined) {
+      const busiest = result.sort((a, b) => b.n - a.n).slice(0, USES_MAX - 1);
+      result = busiest.concat(addUse(noUse(use.to), use, weight));
+    } else {
+      addUse(known, use, weight);
+    }
   }
-  return sum;
+  return result;
 }
 
-export const totalOf = (all: readonly Totals[]): Totals => all.reduce((sum, one) => addTotals(sum, one), noTotals());
+/** Adds up a list of totals into a new object. With a list of one element, the result is a copy of that element. */
+export const sumTotals = (list: readonly Totals[]): Totals =>
+  list.reduce((sum, totals) => addTotals(sum, totals), noTotals());
 
-/** Lets `usual` age, and adds to it. */
-export function learn(usual: Totals, one: Totals, halfLives: number, weight = 1): void {
-  addTotals(addTotals(usual, usual, 0.5 ** (weight * halfLives) - 1), one, weight);
+/** Fades the baseline `usual` by the given number of half-lives, and then adds the new work to the baseline. */
+export function learn(usual: Totals, added: Totals, halfLives: number, weight = 1): void {
+  const keptShare = 0.5 ** (weight * halfLives);
+  addTotals(usual, usual, keptShare - 1);
+  addTotals(usual, added, weight);
 }
 
-/** Bounded, so that no report makes a sum infinite. */
-export const more = (now = 0, before = 0): number => Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, now - before)) || 0;
-type Reported = NonNullable<Histogram['uses']>[number];
-const waitMsOf = (use: Reported | undefined): number => use?.waitMs ?? (use?.ms ?? 0) + (use?.poolMs ?? 0);
+/**
+ * Returns by how much a counter has grown. The result is always finite and never negative, so that a faulty report
+ * cannot make a sum infinite.
+ */
+export const computeIncrease = (current = 0, previous = 0): number =>
+  Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, current - previous)) || 0;
 
-export function betweenHistograms(before: Omit<Histogram, 'of'> | undefined, now: Histogram, spanMs: number): Totals {
-  const [earlier, later] = [before?.n.split(',') ?? [], now.n.split(',', BUCKETS.count - now.from)];
+/**
+ * Returns the work between two histograms of one process. Without a previous histogram, all work so far is returned.
+ */
+export function subtractHistograms(
+  current: Histogram,
+  previous: Omit<Histogram, 'of'> | undefined,
+  spanMs: number,
+): Totals {
   const totals = noTotals();
-  totals.counts = Array.from({ length: now.from + later.length }, (_, at) =>
-    at < now.from ? 0 : more(Number(later[at - now.from]), Number(earlier[at - (before?.from ?? 0)] ?? 0)),
-  );
+  totals.counts = subtractBuckets(current, previous);
   totals.n = totals.counts.reduce((sum, count) => sum + count, 0);
-  totals.ms = more(now.ms, before?.ms);
-  totals.busyMs = more(now.busyMs, before?.busyMs);
+  totals.ms = computeIncrease(current.ms, previous?.ms);
+  totals.busyMs = computeIncrease(current.busyMs, previous?.busyMs);
   totals.spanMs = spanMs;
-  totals.uses = now.uses?.map((use) => {
-    const last = before?.uses?.find(({ to }) => to === use.to);
-    const waitMs = more(waitMsOf(use), waitMsOf(last));
+  totals.uses = current.uses?.map((use) => {
+    const previousUse = previous?.uses?.find(({ to }) => to === use.to);
     return {
       to: use.to,
-      n: more(use.n, last?.n),
-      ms: more(use.ms, last?.ms),
-      poolMs: more(use.poolMs, last?.poolMs),
-      waitMs,
+      n: computeIncrease(use.n, previousUse?.n),
+      ms: computeIncrease(use.ms, previousUse?.ms),
+      poolMs: computeIncrease(use.poolMs, previousUse?.poolMs),
+      waitMs: computeIncrease(readWaitMs(use), readWaitMs(previousUse)),
     };
   });
   return totals;
 }
 
-/** The calls are all that the process has made, also in the background, scaled from their sliding window. */
-export function betweenUsages(before: Usage, now: Usage, calls: readonly CallReport[]): Totals {
+function subtractBuckets(current: Histogram, previous: Omit<Histogram, 'of'> | undefined): number[] {
+  const currentCounts = current.n.split(',', BUCKETS.count - current.from);
+  const previousCounts = previous?.n.split(',') ?? [];
+  const previousFrom = previous?.from ?? 0;
+  return Array.from({ length: current.from + currentCounts.length }, (_, bucket) => {
+    if (bucket < current.from) return 0;
+    const previousCount = Number(previousCounts[bucket - previousFrom] ?? 0);
+    return computeIncrease(Number(currentCounts[bucket - current.from]), previousCount);
+  });
+}
+
+const readWaitMs = (use: ReportedUse | undefined): number => use?.waitMs ?? (use?.ms ?? 0) + (use?.poolMs ?? 0);
+
+/**
+ * Returns the load of a process between two of its usage reports. The result includes all calls of the process, also
+ * background calls. Their numbers are estimated from the sliding window in `calls`.
+ */
+export function subtractUsages(current: Usage, previous: Usage, calls: readonly CallReport[]): Totals {
   const totals = noTotals();
-  for (const field of FIELDS)
-    totals[field] = field === 'spanMs' ? more(now.upMs, before.upMs) : more(now[field], before[field]);
+  for (const field of FIELDS) {
+    const usageField = field === 'spanMs' ? 'upMs' : field;
+    totals[field] = computeIncrease(current[usageField], previous[usageField]);
+  }
+  const windowShare = Math.min(1, totals.spanMs / WINDOW_MS);
   totals.uses = calls
     .filter(({ to, n }) => n > 0 && !to.startsWith('tcp:'))
-    .map(({ to, ms, poolMs = 0, ...call }) => {
-      const n = call.n * Math.min(1, totals.spanMs / WINDOW_MS);
-      return { to, n, ms: more(n * ms), poolMs: more(n * poolMs), waitMs: more(n * (ms + poolMs)) };
+    .map(({ to, n: countInWindow, ms, poolMs = 0 }) => {
+      const n = countInWindow * windowShare;
+      return {
+        to,
+        n,
+        ms: computeIncrease(n * ms),
+        poolMs: computeIncrease(n * poolMs),
+        waitMs: computeIncrease(n * (ms + poolMs)),
+      };
     });
   return totals;
 }
 
-/** The duration that this share of the work exceeds. Inside a bucket, durations count as evenly spread. */
+/**
+ * Returns the duration that the given share of the work exceeds, so a share of 0.05 gives the 95th percentile.
+ * Durations are assumed to be spread evenly within each bucket.
+ */
 export function exceededMs({ counts, n }: Totals, share: number): number {
-  let rest = share * n;
-  for (let at = counts.length - 1; at >= 0; at--) {
-    const count = counts[at] ?? 0;
-    if (count > rest) return BUCKETS.firstMs * 2 ** ((at - rest / count) / BUCKETS.perDoubling);
-    rest -= count;
+  let remaining = share * n;
+  for (let bucket = counts.length - 1; bucket >= 0; bucket--) {
+    const count = counts[bucket] ?? 0;
+    if (count > remaining) return BUCKETS.firstMs * 2 ** ((bucket - remaining / count) / BUCKETS.perDoubling);
+    remaining -= count;
   }
   return 0;
 }
 
+/** Estimates how many requests took longer than `ms`. The bucket that contains `ms` is counted in part. */
 export function countAbove({ counts }: Totals, ms: number): number {
-  const place = Math.max(0, BUCKETS.perDoubling * Math.log2(ms / BUCKETS.firstMs));
+  const position = Math.max(0, BUCKETS.perDoubling * Math.log2(ms / BUCKETS.firstMs));
   let sum = 0;
-  for (let at = Math.ceil(place); at < counts.length; at++) sum += (counts[at] ?? 0) * Math.min(1, at - place);
+  for (let bucket = Math.ceil(position); bucket < counts.length; bucket++) {
+    sum += (counts[bucket] ?? 0) * Math.min(1, bucket - position);
+  }
   return sum;
 }

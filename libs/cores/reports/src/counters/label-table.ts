@@ -1,4 +1,7 @@
-/** Rows of counters by their labels. What finds no room is counted in an overflow row, so that sums stay right. */
+/**
+ * This file keeps a limited number of rows of counters, each identified by a service and its labels. When the table is
+ * full, further work is counted in an overflow row of its service, so that sums over all rows stay correct.
+ */
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -9,70 +12,91 @@ export interface Row<T> {
   usedAtMs: number;
 }
 
-/** Of one service, so that it leaves room for the others. */
-const SHARE_MAX = 1 / 4;
-/** Further services share one overflow row. */
+/** One service may use at most this share of the rows, so that there is room left for other services. */
+const SERVICE_SHARE_MAX = 1 / 4;
+/** At most this many services get an overflow row of their own. All further services share a single overflow row. */
 const OVERFLOWS_MAX = 200;
-/** No service can have this name. */
+/**
+ * The shared overflow row uses this name as its service. No real service can have this name, because it contains a
+ * space.
+ */
 const OTHER_SERVICES = 'other services';
-/** Rows go only when room is needed: Prometheus misses the first count of a new row, which is all of a rare job. */
+/**
+ * A row may be dropped after being unused for this long, but only when room is needed. Rows are otherwise kept, because
+ * Prometheus misses the first count of a new row, and for a rare job that would be every count.
+ */
 const IDLE_MS = 3_600_000;
 const SWEEP_EVERY_MS = 60_000;
 
 export class LabelTable<T> {
-  private readonly named = new Map<string, Row<T>>();
-  private readonly overflows = new Map<string, Row<T>>();
-  private readonly countByService = new Map<string, number>();
+  private readonly rowsByKey = new Map<string, Row<T>>();
+  private readonly overflowByService = new Map<string, Row<T>>();
+  private readonly rowCountByService = new Map<string, number>();
   private sweptAtMs = -Infinity;
 
   constructor(
     private readonly rowsMax: number,
     readonly overflow: Labels,
-    private readonly create: () => T,
+    private readonly createCounters: () => T,
   ) {}
 
   get usedShare(): number {
-    return this.named.size / this.rowsMax;
+    return this.rowsByKey.size / this.rowsMax;
   }
 
   rows(): Row<T>[] {
-    return [...this.named.values(), ...this.overflows.values()];
+    return [...this.rowsByKey.values(), ...this.overflowByService.values()];
   }
 
+  /**
+   * Returns the counters for these labels. A missing row is added, or the overflow row is used if the table is full.
+   */
   countersOf(service: string, labels: Labels, nowMs: number): T {
     const key = JSON.stringify([service, labels]);
-    const row = this.named.get(key) ?? this.add(key, service, labels, nowMs) ?? this.overflowOf(service, nowMs);
+    const row =
+      this.rowsByKey.get(key) ?? this.addRow(key, service, labels, nowMs) ?? this.findOrAddOverflow(service, nowMs);
     row.usedAtMs = nowMs;
     return row.counters;
   }
 
-  private add(key: string, service: string, labels: Labels, nowMs: number): Row<T> | undefined {
-    // Agents use the same names for their own overflow.
-    if (Object.keys(labels).every((name) => labels[name] === this.overflow[name])) return undefined;
-    const count = this.countByService.get(service) ?? 0;
-    if (this.usedShare >= 1 || count >= SHARE_MAX * this.rowsMax) {
-      if (nowMs - this.sweptAtMs < SWEEP_EVERY_MS) return undefined;
-      this.sweep(nowMs);
-      return this.add(key, service, labels, nowMs);
-    }
-    this.countByService.set(service, count + 1);
-    return this.named.set(key, { service, labels, counters: this.create(), usedAtMs: nowMs }).get(key);
+  private addRow(key: string, service: string, labels: Labels, nowMs: number): Row<T> | undefined {
+    // Labels that equal the overflow labels get no second row. They occur because agents name their own overflow alike.
+    const isOverflow = Object.keys(labels).every((name) => labels[name] === this.overflow[name]);
+    if (isOverflow) return undefined;
+    if (!this.hasRoom(service) && nowMs - this.sweptAtMs >= SWEEP_EVERY_MS) this.sweep(nowMs);
+    if (!this.hasRoom(service)) return undefined;
+    const row = { service, labels, counters: this.createCounters(), usedAtMs: nowMs };
+    this.rowsByKey.set(key, row);
+    this.countRow(service);
+    return row;
   }
 
-  private overflowOf(wanted: string, nowMs: number): Row<T> {
-    const { overflows, overflow: labels } = this;
-    const service = overflows.has(wanted) || overflows.size < OVERFLOWS_MAX ? wanted : OTHER_SERVICES;
-    const row = overflows.get(service) ?? { service, labels, counters: this.create(), usedAtMs: nowMs };
-    overflows.set(service, row);
+  private hasRoom(service: string): boolean {
+    const rowCount = this.rowCountByService.get(service) ?? 0;
+    return this.usedShare < 1 && rowCount < SERVICE_SHARE_MAX * this.rowsMax;
+  }
+
+  private countRow(service: string): void {
+    this.rowCountByService.set(service, (this.rowCountByService.get(service) ?? 0) + 1);
+  }
+
+  private findOrAddOverflow(wantedService: string, nowMs: number): Row<T> {
+    const { overflowByService, overflow: labels } = this;
+    const hasOwnRow = overflowByService.has(wantedService) || overflowByService.size < OVERFLOWS_MAX;
+    const service = hasOwnRow ? wantedService : OTHER_SERVICES;
+    const row = overflowByService.get(service) ?? { service, labels, counters: this.createCounters(), usedAtMs: nowMs };
+    overflowByService.set(service, row);
     return row;
   }
 
   private sweep(nowMs: number): void {
-    const { named, overflows, countByService } = this;
-    for (const rows of [named, overflows])
-      for (const [key, { usedAtMs }] of rows) if (nowMs - usedAtMs > IDLE_MS) rows.delete(key);
-    countByService.clear();
-    for (const { service } of named.values()) countByService.set(service, (countByService.get(service) ?? 0) + 1);
+    for (const rows of [this.rowsByKey, this.overflowByService]) {
+      for (const [key, { usedAtMs }] of rows) {
+        if (nowMs - usedAtMs > IDLE_MS) rows.delete(key);
+      }
+    }
+    this.rowCountByService.clear();
+    for (const { service } of this.rowsByKey.values()) this.countRow(service);
     this.sweptAtMs = nowMs;
   }
 }

@@ -1,76 +1,107 @@
-/** The work and the calls of each service since this coordinator started, with few enough labels for Prometheus. */
+/**
+ * This file counts the work and the calls of each service since this coordinator started, for export to Prometheus. The
+ * number of different labels is limited, so that the metrics cannot grow without bound.
+ */
 import type { Increment } from '../baselines/baselines.js';
+import type { Totals } from '../baselines/totals.js';
 import { BUCKETS } from '../durations.js';
+import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
 import { splitTime } from '../performance/time-split.js';
-import { resolver, type TargetFacts } from '../targets.js';
+import { createResolver, type Resolver, type TargetFacts } from '../targets.js';
 import { LabelTable } from './label-table.js';
 
-/** Each is the end of one of the agents' buckets, so no count is estimated. */
+/**
+ * These are the upper bounds of the exported histogram buckets. Each bound is also a bound of the agents' finer
+ * buckets, so that no exported count has to be estimated.
+ */
 export const BOUNDS_MS = [1, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096, 16_384, 65_536, Infinity];
-const PLACES = Array.from({ length: BUCKETS.count }, (_, at) =>
-  BOUNDS_MS.findIndex((ms) => ms >= BUCKETS.firstMs * 2 ** (at / BUCKETS.perDoubling)),
+/** For each bucket of the agents' histograms, this list holds the index of the exported bucket that contains it. */
+const EXPORTED_BUCKETS = Array.from({ length: BUCKETS.count }, (_, bucket) =>
+  BOUNDS_MS.findIndex((ms) => ms >= BUCKETS.firstMs * 2 ** (bucket / BUCKETS.perDoubling)),
 );
 const ROWS_MAX = { routes: 800, calls: 400, waits: 2000 };
-const [OTHER_ROUTES, OTHER_TARGETS] = ['other routes', 'other targets'];
-/** Finding the owners of addresses visits all members. */
-const RESOLVED_MS = 5000;
-const BARE_ADDRESS = /^dependency\/(?:[\d.]+|\[.*\])(?=:\d+$)/;
+const OTHER_ROUTES = 'other routes';
+/** The mapping from URLs to targets is reused for this long, because building that mapping visits all members. */
+const RESOLVER_KEPT_MS = 5000;
+const IP_ADDRESS_KEY = /^dependency\/(?:[\d.]+|\[.*\])(?=:\d+$)/;
 
 export interface Counters {
-  /** With the work that is not timed. */
+  /** Counts all work, including work whose duration is not measured, such as streams and long polls. */
   count: number;
   failed: number;
   ms: number;
-  /** By `BOUNDS_MS`, not cumulative. */
+  /** This list holds one count for each bound in `BOUNDS_MS`. The counts are not cumulative. */
   readonly buckets: number[];
-  /** Undefined where calls are not followed. */
+  /**
+   * Splits the total time by where it was spent. The field is undefined if the agent cannot trace calls to their work.
+   */
   partsMs?: Record<'calls' | 'pool' | 'event-loop' | 'other', number>;
 }
 
-const noCounters = (): Counters => ({ count: 0, failed: 0, ms: 0, buckets: BOUNDS_MS.map(() => 0) });
+const createCounters = (): Counters => ({ count: 0, failed: 0, ms: 0, buckets: BOUNDS_MS.map(() => 0) });
 
 export class WorkCounters {
-  readonly routes = new LabelTable(ROWS_MAX.routes, { route: OTHER_ROUTES }, noCounters);
-  readonly calls = new LabelTable(ROWS_MAX.calls, { target: OTHER_TARGETS }, noCounters);
+  readonly routes = new LabelTable(ROWS_MAX.routes, { route: OTHER_ROUTES }, createCounters);
+  readonly calls = new LabelTable(ROWS_MAX.calls, { target: OTHER_TARGETS }, createCounters);
   readonly waits = new LabelTable(ROWS_MAX.waits, { route: OTHER_ROUTES, target: OTHER_TARGETS }, () => ({ ms: 0 }));
-  private resolved: { readonly atMs: number; readonly resolve: ReturnType<typeof resolver> } | undefined;
+  private resolver: { readonly atMs: number; readonly resolve: Resolver } | undefined;
 
-  constructor(private readonly facts: () => Pick<TargetFacts, 'members' | 'reports'>) {}
+  constructor(private readonly getFacts: () => Pick<TargetFacts, 'members' | 'reports'>) {}
 
   take(increment: Increment, service: string, nowMs: number): void {
     const { name, isTarget, totals } = increment;
-    if (isTarget) return add(this.calls.countersOf(service, { target: this.targetOf(name, nowMs) }, nowMs), increment);
-    // Names that differ only in lone surrogates are one label in UTF-8.
+    if (isTarget) {
+      const target = this.buildTargetLabel(name, nowMs);
+      addIncrement(this.calls.countersOf(service, { target }, nowMs), increment);
+      return;
+    }
+    // Lone surrogates are replaced first, because two names that differ only in those would be the same label in UTF-8.
     const route = name.toWellFormed();
     const counters = this.routes.countersOf(service, { route }, nowMs);
-    add(counters, increment);
-    if (totals.uses === undefined) return;
-    const parts = (counters.partsMs ??= { calls: 0, pool: 0, 'event-loop': 0, other: 0 });
-    const { targets, eventLoopMs, otherMs } = splitTime(totals);
-    for (const { to, callsMs, poolMs } of targets) {
-      parts.calls += callsMs;
-      parts.pool += poolMs;
-      if (callsMs + poolMs > 0)
-        this.waits.countersOf(service, { route, target: this.targetOf(to, nowMs) }, nowMs).ms += callsMs + poolMs;
-    }
-    parts['event-loop'] += eventLoopMs;
-    parts.other += otherMs;
+    addIncrement(counters, increment);
+    if (totals.uses !== undefined) this.addTimeParts(counters, totals, { service, route }, nowMs);
   }
 
-  private targetOf(url: string, nowMs: number): string {
-    if (this.resolved === undefined || nowMs - this.resolved.atMs >= RESOLVED_MS) {
-      const { members, reports } = this.facts();
-      this.resolved = { atMs: nowMs, resolve: resolver(members, reports, new Map()) };
+  private addTimeParts(
+    counters: Counters,
+    totals: Totals,
+    { service, route }: Record<'service' | 'route', string>,
+    nowMs: number,
+  ): void {
+    counters.partsMs ??= { calls: 0, pool: 0, 'event-loop': 0, other: 0 };
+    const { partsMs } = counters;
+    const { targets, eventLoopMs, otherMs } = splitTime(totals);
+    for (const { to, callsMs, poolMs } of targets) {
+      partsMs.calls += callsMs;
+      partsMs.pool += poolMs;
+      const waitMs = callsMs + poolMs;
+      if (waitMs > 0) {
+        const target = this.buildTargetLabel(to, nowMs);
+        this.waits.countersOf(service, { route, target }, nowMs).ms += waitMs;
+      }
     }
-    const key = this.resolved.resolve(url)?.target.key ?? OTHER_TARGETS;
-    // Pods that are not members, or not yet or no longer, would each get a label.
-    return /^(?:https?|grpc):/.test(url) ? key.replace(BARE_ADDRESS, 'dependency/*') : key;
+    partsMs['event-loop'] += eventLoopMs;
+    partsMs.other += otherMs;
+  }
+
+  private buildTargetLabel(url: string, nowMs: number): string {
+    if (this.resolver === undefined || nowMs - this.resolver.atMs >= RESOLVER_KEPT_MS) {
+      const { members, reports } = this.getFacts();
+      this.resolver = { atMs: nowMs, resolve: createResolver(members, reports, new Map()) };
+    }
+    const key = this.resolver.resolve(url)?.target.key ?? OTHER_TARGETS;
+    // For HTTP and gRPC, an IP address is replaced by `*`. Otherwise every pod that is not a member would get its own
+    // label.
+    return /^(?:https?|grpc):/.test(url) ? key.replace(IP_ADDRESS_KEY, 'dependency/*') : key;
   }
 }
 
-function add(counters: Counters, { totals, failed, untimed }: Increment): void {
-  counters.count += totals.n + untimed;
-  counters.failed += Math.min(failed, totals.n + untimed);
+function addIncrement(counters: Counters, { totals, failed, untimed }: Increment): void {
+  const count = totals.n + untimed;
+  counters.count += count;
+  counters.failed += Math.min(failed, count);
   counters.ms += totals.ms;
-  PLACES.forEach((place, at) => (counters.buckets[place] = (counters.buckets[place] ?? 0) + (totals.counts[at] ?? 0)));
+  EXPORTED_BUCKETS.forEach((exported, bucket) => {
+    counters.buckets[exported] = (counters.buckets[exported] ?? 0) + (totals.counts[bucket] ?? 0);
+  });
 }

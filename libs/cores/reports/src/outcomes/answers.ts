@@ -1,6 +1,8 @@
 /**
- * How a route or service has answered lately, and whether redirects or refusals have taken the place of its successes.
- * It compares rates and not shares, so a scanner changes nothing.
+ * This file decides whether redirects or refusals have replaced the successes of a route or service, as happens when a
+ * login breaks. It learns the usual rate of successes. When successes fall far below that rate, a gap begins, and
+ * learning stops. If rejections have risen during the gap by about as much as is missing, the gap is an outage. Rates
+ * are compared rather than shares, so that the additional refusals caused by a scanner raise no alarm.
  */
 import { WINDOW_MS } from '../failing.js';
 import {
@@ -14,137 +16,208 @@ import {
 } from '../policy.js';
 import { hasVanished, isFarBelow } from './chance.js';
 
-/** `stray`: the redirects and refusals of the whole service on no route that works, as those of a middleware are. */
-export type Counts = Record<'ms' | 'succeeded' | 'redirected' | 'refused' | 'failed' | 'stray', number>;
+/**
+ * Counts how the requests of `ms` milliseconds were answered. `stray` counts the redirects and refusals of the whole
+ * service that belong to no working route, such as those of a middleware that answers before a route is chosen.
+ */
+export type AnswerCounts = Record<'ms' | 'succeeded' | 'redirected' | 'refused' | 'failed' | 'stray', number>;
 
+/** A rejection is a time during which redirects or refusals have replaced the usual successes. */
 export interface Rejection {
   readonly sinceMs: number;
-  /** The successes since then, and how many would have been usual. */
+  /** Counts the requests that have succeeded since the rejection began. */
   readonly succeeded: number;
+  /** This many requests would usually have succeeded in the time since the rejection began. */
   readonly expected: number;
-  /** The redirects and refusals since then. */
+  /** Counts the redirects and refusals since the rejection began. */
   readonly rejected: number;
-  /** They are counted under no route, or under another. */
+  /**
+   * True if the agent counts the redirects and refusals under no route or under another route, not under this route.
+   */
   readonly isStray: boolean;
   readonly isRedirect: boolean;
   readonly isLasting: boolean;
 }
 
-export const noCounts = (): Counts => ({ ms: 0, succeeded: 0, redirected: 0, refused: 0, failed: 0, stray: 0 });
+interface Outage {
+  readonly isStray: boolean;
+  /** These counts cover the time since it was last checked whether the outage has ended. */
+  latest: AnswerCounts;
+  isGoingOn: boolean;
+}
 
-function add(sum: Counts, one: Counts, kept = 1): void {
-  sum.ms = kept * sum.ms + one.ms;
-  sum.succeeded = kept * sum.succeeded + one.succeeded;
-  sum.redirected = kept * sum.redirected + one.redirected;
-  sum.refused = kept * sum.refused + one.refused;
-  sum.failed = kept * sum.failed + one.failed;
-  sum.stray = kept * sum.stray + one.stray;
+export const createAnswerCounts = (): AnswerCounts => ({
+  ms: 0,
+  succeeded: 0,
+  redirected: 0,
+  refused: 0,
+  failed: 0,
+  stray: 0,
+});
+
+/** Multiplies `sum` by `keptShare`, so that old answers lose weight, and then adds the new counts to `sum`. */
+function addCounts(sum: AnswerCounts, added: AnswerCounts, keptShare = 1): void {
+  sum.ms = keptShare * sum.ms + added.ms;
+  sum.succeeded = keptShare * sum.succeeded + added.succeeded;
+  sum.redirected = keptShare * sum.redirected + added.redirected;
+  sum.refused = keptShare * sum.refused + added.refused;
+  sum.failed = keptShare * sum.failed + added.failed;
+  sum.stray = keptShare * sum.stray + added.stray;
 }
 
 export class Answers {
-  /** Since a success was last reported. */
+  /** This is the time since a success was last reported. */
   quietMs = 0;
-  /** Since the successes last kept their pace. Nothing is learned meanwhile. */
-  private gap = noCounts();
-  /** As `usual`, of a shorter time, so that a scanner that has left hides nothing. */
-  private readonly lately = noCounts();
-  private outage: { readonly isStray: boolean; latest: Counts; isGoingOn: boolean } | undefined;
-  /** The longest recent time without a reported success. */
-  private pauseMs = 0;
+  /**
+   * The gap counts the answers since successes last came at about their usual rate. These answers are not learned yet.
+   */
+  private gap = createAnswerCounts();
+  /**
+   * These counts are learned like `usual`, but fade faster. Without them, the refusals of a scanner that has left would
+   * still count as usual, and could hide an outage.
+   */
+  private readonly lately = createAnswerCounts();
+  private outage: Outage | undefined;
+  /** This is the longest recent time during which no success was reported. */
+  private longestPauseMs = 0;
 
-  constructor(public usual = noCounts()) {}
+  constructor(public usual = createAnswerCounts()) {}
 
   get rejection(): Rejection | undefined {
-    const { gap, outage } = this;
-    if (outage === undefined ? !this.isMissing || !this.isReplaced(false) : !outage.isGoingOn) return undefined;
+    const { gap, outage, usual } = this;
+    const isRejecting = outage === undefined ? this.areSuccessesMissing && this.areReplaced(false) : outage.isGoingOn;
+    if (!isRejecting) return undefined;
     const isStray = outage?.isStray === true;
-    const excessOf = (field: keyof Counts): number => gap[field] / gap.ms - this.usual[field] / this.usual.ms;
+    const computeAddedRate = (field: keyof AnswerCounts): number => gap[field] / gap.ms - usual[field] / usual.ms;
     return {
       sinceMs: gap.ms,
-      succeeded: this.goodOf(gap),
+      succeeded: this.countSuccesses(gap),
       expected: this.expectedIn(gap.ms),
-      rejected: this.rejectedOf(gap, isStray),
+      rejected: this.countRejected(gap, isStray),
       isStray,
-      isRedirect: excessOf('redirected') > Math.max(0, excessOf('refused')),
+      isRedirect: computeAddedRate('redirected') > Math.max(0, computeAddedRate('refused')),
       isLasting: outage !== undefined,
     };
   }
 
-  /** The successes that are usual in that time. */
+  /** Returns how many requests usually succeed in `ms` milliseconds, or 0 while too little has been learned. */
   expectedIn(ms: number): number {
-    return this.usual.ms < PERIOD.ms ? 0 : (this.goodOf(this.usual) * ms) / this.usual.ms;
+    return this.usual.ms < PERIOD.ms ? 0 : (this.countSuccesses(this.usual) * ms) / this.usual.ms;
   }
 
-  advance(step: Counts): void {
-    const { gap, usual } = this;
-    add(gap, step);
-    if (this.outage !== undefined) return this.follow(this.outage, step);
+  advance(step: AnswerCounts): void {
+    addCounts(this.gap, step);
+    if (this.outage !== undefined) return this.followOutage(this.outage, step);
     this.notePause(step);
-    if (!isFarBelow(this.goodOf(gap), this.expectedIn(gap.ms))) {
-      add(this.lately, gap, 0.5 ** (gap.ms / VANISHED.replacedWithinMs));
-      add(usual, gap, 0.5 ** (gap.ms / HALF_LIFE_MS.load));
-      this.gap = noCounts();
+    if (!this.hasFewSuccesses(this.gap)) this.learnGap();
+    else if (this.areSuccessesMissing && this.gap.ms >= VANISHED.successesMs) this.judgeGap(step);
+  }
+
+  private get areSuccessesMissing(): boolean {
+    return hasVanished(this.countSuccesses(this.gap), this.expectedIn(this.gap.ms));
+  }
+
+  private hasFewSuccesses(counts: AnswerCounts): boolean {
+    return isFarBelow(this.countSuccesses(counts), this.expectedIn(counts.ms));
+  }
+
+  private learnGap(): void {
+    const { gap } = this;
+    addCounts(this.lately, gap, 0.5 ** (gap.ms / VANISHED.replacedWithinMs));
+    addCounts(this.usual, gap, 0.5 ** (gap.ms / HALF_LIFE_MS.load));
+    this.gap = createAnswerCounts();
+  }
+
+  /** Decides why the successes are missing: requests are rejected, requests fail, or fewer requests arrive. */
+  private judgeGap(step: AnswerCounts): void {
+    const { gap } = this;
+    const isStray = !this.areReplaced(false);
+    // Stray answers count only once the gap is twice the longest recent pause. Agents send their histograms in turns,
+    // so a shorter gap may only mean that the histogram of this route is late.
+    const areRequestsRejected = !isStray || (gap.ms >= 2 * this.longestPauseMs && this.areReplaced(true));
+    if (areRequestsRejected) {
+      const isStillRejecting = this.countRejected(step, isStray) > 0 && this.hasFewSuccesses(step);
+      if (isStillRejecting) this.outage = { isStray, latest: createAnswerCounts(), isGoingOn: true };
+    } else if (gap.failed > this.countSuccesses(gap)) {
+      // A gap that failures explain is not learned. Other rules report failures, and the usual successes are still
+      // expected.
+      this.discardGap();
+    } else if (gap.ms >= VANISHED.replacedWithinMs) {
+      this.usual = gap;
+      this.gap = createAnswerCounts();
     }
-    if (!this.isMissing || gap.ms < VANISHED.successesMs) return;
-    const isStray = !this.isReplaced(false);
-    // Histograms are sent in turn, so that of a route may just be late.
-    if (!isStray || (gap.ms >= 2 * this.pauseMs && this.isReplaced(true))) {
-      if (this.rejectedOf(step, isStray) > 0 && isFarBelow(this.goodOf(step), this.expectedIn(step.ms)))
-        this.outage = { isStray, latest: noCounts(), isGoingOn: true };
-    }
-    // Failures have rules of their own, and are no reason to expect fewer successes.
-    else if (gap.failed > this.goodOf(gap)) [this.gap, this.quietMs] = [noCounts(), 0];
-    else if (gap.ms >= VANISHED.replacedWithinMs) [this.usual, this.gap] = [gap, noCounts()];
   }
 
-  private get isMissing(): boolean {
-    return hasVanished(this.goodOf(this.gap), this.expectedIn(this.gap.ms));
-  }
-
-  /** A form or a short link succeeds by a redirect. */
-  private goodOf({ succeeded, redirected }: Counts): number {
-    return succeeded + (this.usual.redirected > this.usual.succeeded ? redirected : 0);
-  }
-
-  private rejectedOf(counts: Counts, isStray: boolean): number {
-    return isStray ? counts.stray : counts.succeeded + counts.redirected + counts.refused - this.goodOf(counts);
-  }
-
-  /** The redirects and refusals beyond the usual; 0 unless there are clearly more. */
-  private excessOf(counts: Counts, isStray: boolean): number {
-    const rateOf = (before: Counts): number =>
-      before.ms === 0 ? Infinity : this.rejectedOf(before, isStray) / before.ms;
-    const usual = Math.min(rateOf(this.usual), rateOf(this.lately)) * counts.ms;
-    const rejected = this.rejectedOf(counts, isStray);
-    return rejected >= GROWN_TIMES * usual ? rejected - usual : 0;
-  }
-
-  /** Far more stray answers than the route had requests are those of somebody else. */
-  private isReplaced(isStray: boolean): boolean {
-    const [excess, expected] = [this.excessOf(this.gap, isStray), this.expectedIn(this.gap.ms)];
-    return excess >= expected / 2 && !(isStray && isFarBelow(expected, excess));
-  }
-
-  private notePause(step: Counts): void {
-    this.quietMs += step.ms;
-    if (this.goodOf(step) === 0) return;
-    // A longer pause was an outage or a night, and must not hide what follows it.
-    const pauseMs = Math.min(this.quietMs - step.ms, VANISHED.replacedWithinMs / 2);
-    this.pauseMs = Math.max(pauseMs, this.pauseMs * 0.5 ** (step.ms / HALF_LIFE_MS.load));
+  private discardGap(): void {
+    this.gap = createAnswerCounts();
     this.quietMs = 0;
   }
 
-  /** Only successes end an outage. While nobody asks, as at night, it is not reported. */
-  private follow(outage: NonNullable<Answers['outage']>, step: Counts): void {
+  /**
+   * Counts the successes. Redirects count as successes on a route that usually redirects, such as a form or a short
+   * link.
+   */
+  private countSuccesses({ succeeded, redirected }: AnswerCounts): number {
+    const usuallyRedirects = this.usual.redirected > this.usual.succeeded;
+    return succeeded + (usuallyRedirects ? redirected : 0);
+  }
+
+  private countRejected(counts: AnswerCounts, isStray: boolean): number {
+    if (isStray) return counts.stray;
+    return counts.succeeded + counts.redirected + counts.refused - this.countSuccesses(counts);
+  }
+
+  /**
+   * Counts the redirects and refusals beyond their usual number. Returns 0 unless there are clearly more than usual.
+   */
+  private countExcess(counts: AnswerCounts, isStray: boolean): number {
+    const computeRate = (learned: AnswerCounts): number =>
+      learned.ms === 0 ? Infinity : this.countRejected(learned, isStray) / learned.ms;
+    const usualCount = Math.min(computeRate(this.usual), computeRate(this.lately)) * counts.ms;
+    const rejected = this.countRejected(counts, isStray);
+    return rejected >= GROWN_TIMES * usualCount ? rejected - usualCount : 0;
+  }
+
+  /**
+   * True if additional rejections account for at least half of the expected successes. Stray rejections do not count if
+   * they far outnumber the usual requests of this route, because they must then come from some other traffic.
+   */
+  private areReplaced(isStray: boolean): boolean {
+    const excess = this.countExcess(this.gap, isStray);
+    const expected = this.expectedIn(this.gap.ms);
+    const isOtherTraffic = isStray && isFarBelow(expected, excess);
+    return excess >= expected / 2 && !isOtherTraffic;
+  }
+
+  private notePause(step: AnswerCounts): void {
+    this.quietMs += step.ms;
+    if (this.countSuccesses(step) === 0) return;
+    // The pause is capped, because a very long pause was an outage or a night, and must not delay the next detection.
+    const pauseMs = Math.min(this.quietMs - step.ms, VANISHED.replacedWithinMs / 2);
+    this.longestPauseMs = Math.max(pauseMs, this.longestPauseMs * 0.5 ** (step.ms / HALF_LIFE_MS.load));
+    this.quietMs = 0;
+  }
+
+  /**
+   * Ends the outage once successes have returned. While no requests arrive, as at night, the outage is remembered but
+   * is not reported.
+   */
+  private followOutage(outage: Outage, step: AnswerCounts): void {
     const { latest, isStray } = outage;
-    add(latest, step);
-    const [good, excess] = [this.goodOf(latest), this.excessOf(latest, isStray)];
-    if (latest.ms < (good + excess < MANY_FAILURES.from.count ? LAST_FAILURE_MS.until : WINDOW_MS)) return;
-    // Nothing ties later stray answers to this route, so such an outage does not return.
+    addCounts(latest, step);
+    const successes = this.countSuccesses(latest);
+    const excess = this.countExcess(latest, isStray);
+    const hasFewRequests = successes + excess < MANY_FAILURES.from.count;
+    if (latest.ms < (hasFewRequests ? LAST_FAILURE_MS.until : WINDOW_MS)) return;
+    // An outage with stray answers is given up after a long quiet time, because later stray answers may be unrelated.
     const isAbandoned = isStray && excess < MANY_FAILURES.from.count && latest.ms >= LAST_FAILURE_MS.until;
-    const isBack = good >= FAILURES_MIN && good >= Math.min(excess, this.expectedIn(latest.ms) / 2);
-    [outage.latest, outage.isGoingOn] = [noCounts(), excess >= FAILURES_MIN];
+    const hasRecovered = successes >= FAILURES_MIN && successes >= Math.min(excess, this.expectedIn(latest.ms) / 2);
+    outage.latest = createAnswerCounts();
+    outage.isGoingOn = excess >= FAILURES_MIN;
     if (isAbandoned) this.usual = latest;
-    if (isBack || isAbandoned) [this.outage, this.gap, this.quietMs] = [undefined, noCounts(), 0];
+    if (hasRecovered || isAbandoned) {
+      this.outage = undefined;
+      this.discardGap();
+    }
   }
 }

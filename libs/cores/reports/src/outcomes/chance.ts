@@ -1,52 +1,86 @@
-/** Whether a count differs from the usual by more than chance. Each ratio is a log-likelihood ratio. */
-import { sumOf } from '../failing.js';
+/**
+ * This file holds the statistical tests that decide whether a count or a share differs from the usual by more than
+ * chance. Each test computes a log-likelihood ratio, which grows with the strength of the evidence for a difference.
+ */
 import { HANDFUL, ORDINARY_SHARE, RISE, UNLIKELY, VANISHED } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
-const term = (count: number, expected: number): number => (count <= 0 ? 0 : count * Math.log(count / expected));
-const shortfallOf = (count: number, expected: number): number => expected - count + term(count, expected);
+const computeLogTerm = (count: number, expected: number): number =>
+  count <= 0 ? 0 : count * Math.log(count / expected);
 
-/** The share of failures from which it has clearly grown. */
-export const grownShareOf = (usual: number): number =>
-  Math.min(
-    Math.max(RISE.times * usual, usual + RISE.more, Math.min(RISE.harmlessTimes * usual, ORDINARY_SHARE)),
-    (1 + usual) / 2,
-  );
+const computePoissonRatio = (count: number, expected: number): number =>
+  expected - count + computeLogTerm(count, expected);
 
-const binomialRatioOf = ({ count, failed }: Tally, share: number): number =>
-  term(failed, share * count) + term(count - failed, (1 - share) * count);
+const computeBinomialRatio = ({ count, failed }: Tally, share: number): number =>
+  computeLogTerm(failed, share * count) + computeLogTerm(count - failed, (1 - share) * count);
 
-/** How much better two shares explain the two tallies than one share does. */
-export function compareShares(first: Tally, second: Tally): number {
-  const share = (first.failed + second.failed) / (first.count + second.count);
-  return share > 0 && share < 1 ? binomialRatioOf(first, share) + binomialRatioOf(second, share) : 0;
+export function sumTallies(tallies: readonly Tally[]): Tally {
+  const sum = { count: 0, failed: 0 };
+  for (const { count, failed } of tallies) {
+    sum.count += count;
+    sum.failed += failed;
+  }
+  return sum;
 }
 
-/** Returns the step from which on the share most likely differs, or 0 if no difference reaches that ratio. */
+/**
+ * Returns the share of failures that counts as clearly higher than the usual share. The result is at most halfway from
+ * the usual share to 100%, so that even a high usual share can still be exceeded.
+ */
+export function grownShareOf(usualShare: number): number {
+  const whileHarmless = Math.min(RISE.harmlessTimes * usualShare, ORDINARY_SHARE);
+  const grownShare = Math.max(RISE.times * usualShare, usualShare + RISE.more, whileHarmless);
+  return Math.min(grownShare, (1 + usualShare) / 2);
+}
+
+/**
+ * Returns the log-likelihood ratio for the two tallies having different shares of failures, rather than the same share.
+ */
+export function compareShares(first: Tally, second: Tally): number {
+  const share = (first.failed + second.failed) / (first.count + second.count);
+  return share > 0 && share < 1 ? computeBinomialRatio(first, share) + computeBinomialRatio(second, share) : 0;
+}
+
+/**
+ * Returns the index of the step at which the share of failures has most likely changed. Returns 0 if the log-likelihood
+ * ratio of every possible change is below `ratioMin`.
+ */
 export function findChange(steps: readonly Tally[], ratioMin: number): number {
-  const [count, failed] = [sumOf(steps, (step) => step.count), sumOf(steps, (step) => step.failed)];
+  const total = sumTallies(steps);
   const before = { count: 0, failed: 0 };
-  let best = { at: 0, ratio: ratioMin };
-  for (const [at, step] of steps.entries()) {
-    const ratio = at === 0 ? 0 : compareShares(before, { count: count - before.count, failed: failed - before.failed });
-    if (ratio >= best.ratio) best = { at, ratio };
+  let best = { index: 0, ratio: ratioMin };
+  for (const [index, step] of steps.entries()) {
+    const after = { count: total.count - before.count, failed: total.failed - before.failed };
+    const ratio = index === 0 ? 0 : compareShares(before, after);
+    if (ratio >= best.ratio) best = { index, ratio };
     before.count += step.count;
     before.failed += step.failed;
   }
-  return best.at;
+  return best.index;
 }
 
-/** By the binomial distribution. */
-export function exceedsShare({ count, failed }: Tally, usual: number): boolean {
-  return failed >= grownShareOf(usual) * count && binomialRatioOf({ count, failed }, usual) >= UNLIKELY;
+/** True if the share of failures is clearly higher than the usual share, and a binomial test rules out chance. */
+export function exceedsShare(tally: Tally, usualShare: number): boolean {
+  const hasGrown = tally.failed >= grownShareOf(usualShare) * tally.count;
+  return hasGrown && computeBinomialRatio(tally, usualShare) >= UNLIKELY;
 }
 
 export const isFarBelow = (count: number, expected: number): boolean => count < VANISHED.share * expected;
 
-/** All by the Poisson distribution. The first two only confirm other evidence, and so need less. */
+/**
+ * True if a Poisson test finds the count lower than expected. The threshold is low, because this test only confirms
+ * other evidence.
+ */
 export const fallsShort = (count: number, expected: number): boolean =>
-  count < expected && shortfallOf(count, expected) >= HANDFUL;
+  count < expected && computePoissonRatio(count, expected) >= HANDFUL;
+
+/**
+ * True if a Poisson test finds the count higher than expected. The threshold is low, because this test only confirms
+ * other evidence.
+ */
 export const exceedsCount = (count: number, expected: number): boolean =>
-  count > expected && shortfallOf(count, expected) >= HANDFUL;
+  count > expected && computePoissonRatio(count, expected) >= HANDFUL;
+
+/** True if the count is far below the expected count, and a Poisson test rules out chance. */
 export const hasVanished = (count: number, expected: number): boolean =>
-  isFarBelow(count, expected) && shortfallOf(count, expected) >= UNLIKELY;
+  isFarBelow(count, expected) && computePoissonRatio(count, expected) >= UNLIKELY;

@@ -17,7 +17,7 @@ beforeEach(() => {
   play(600, 0);
 });
 
-test('a burst that lasts is not taken for chance during a small rise, although one window could be', () => {
+test('during a small rise of failures, one bad window counts as chance, but a burst of 20 s does not', () => {
   const window = [{ n: 100, failures: { ...BUG, failed: 22 } }];
   play(300, 0.07);
   expect(failures.isUsual(window)).toBe(true);
@@ -25,20 +25,20 @@ test('a burst that lasts is not taken for chance during a small rise, although o
   expect(failures.isUsual(window)).toBe(false);
 });
 
-test('an outage that is over is no part of a later rise', () => {
+test('an outage that has ended does not count towards a later rise of failures', () => {
   play(150, 1);
   play(30, 0);
   play(120, 0.05);
   expect(failures.rise?.isLasting).toBe(false);
 });
 
-test('a rise has the error that has replaced its first one', () => {
+test('when the error changes during a rise of failures, the new error is reported', () => {
   play(300, 0.25, { ...BUG, at: 'b (b.js:1)' });
   play(20, 0.25);
   expect(failures.leading).toEqual(BUG);
 });
 
-test('the last failures before a repair do not count as going on', () => {
+test('failures that are reported just after a repair do not count as ongoing', () => {
   play(60, 0.5);
   expect(failures.ongoing).toMatchObject({ steadyShare: 0.5 });
   play(2, 0.05);
@@ -46,7 +46,7 @@ test('the last failures before a repair do not count as going on', () => {
   expect(failures.ongoing).toBeUndefined();
 });
 
-test('a small rise ends once 32 of its failures are missing', () => {
+test('a small rise of failures ends once 32 expected failures have not happened', () => {
   play(300, 0.04);
   play(70, 0);
   expect(failures.rise?.isLasting).toBe(true);

@@ -1,4 +1,11 @@
-/** How often some work or some calls usually fail, with which errors, and whether that has risen for minutes. */
+/**
+ * This file learns how often some work or some calls usually fail, and detects when that share has risen for minutes.
+ *
+ * The work is cut into periods of at least 30 s. A period is "high" if its share of failures is clearly above the usual
+ * share. From the first high period on, periods are held back instead of being learned. When most of the held periods
+ * are high, a rise begins. The rise ends when the failures stop, when few periods are high any more, or when the rise
+ * has lasted so long that its share is accepted as usual.
+ */
 import type { Failures } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
@@ -20,74 +27,103 @@ import {
 import type { Tally } from '../version-test.js';
 import { compareShares, exceedsShare, grownShareOf } from './chance.js';
 import { LeadingError } from './leading-error.js';
-import { failedShareOf, noPeriod, type Period, Plateau, totalOf } from './plateau.js';
+import { createPeriod, failedShareOf, type Period, Plateau, sumPeriods } from './plateau.js';
 
-/** What outlives a restart. */
+/** This part of a `FailureShare` is saved, so that it survives a restart of the coordinator. */
 export interface FailureState {
   usual: Period;
-  /** From the first high period on, the oldest first. They are learned only once no rise has followed. */
+  /**
+   * These are the periods since the share of failures first became high, with the oldest first. They are held back, and
+   * are learned as usual only if no rise follows.
+   */
   held: Period[];
-  /** For how long the rise has lasted. */
+  /** This is how long the current rise of failures has lasted, or 0 if there is no rise. */
   risenMs: number;
-  /** The fingerprints of the errors in `usual`, the newest last. */
+  /** These fingerprints identify the errors that count as usual. The most recently learned error comes last. */
   errors: number[];
-  /** The highest share of a rise that was told. It fades within weeks. */
+  /** This is the highest share of failures that an earlier, reported rise had. The value fades over weeks. */
   toldShare: number;
 }
 
-/** The periods since the first high one, together. */
+/** A rise sums up the work and the failures since the share of failures became higher than usual. */
 export interface Rise extends Readonly<Period> {
   readonly usualShare: number;
-  /** The share without the worst burst, so that one outage among them does not count, and recurring failures do. */
+  /**
+   * This share of failures leaves out the worst burst, so that a single outage does not count but recurring failures
+   * do.
+   */
   readonly steadyShare: number;
-  /** The lowest share of the last few periods. */
+  /** This is the lowest share of failures in any of the last few periods. */
   readonly latestShare: number;
-  /** It has never been seen to fail less. */
+  /**
+   * True if no usual share has been learned, because the work has failed this often for as long as it has been watched.
+   */
   readonly isFromStart: boolean;
   readonly isLasting: boolean;
 }
 
 const ERRORS_MAX = 8;
-/** A share that was measured on little work may be too low by so many failures. */
+/**
+ * This many failures are added to the learned failures before a period is compared with them, because a share that was
+ * measured on little work may be too low by chance.
+ */
 const UNSEEN_FAILURES = 2;
 
-/** Without the line, which the next version moves. */
-const fingerprintOf = ({ class: known, code, at = '' }: Failures): number =>
-  fnv1a([known, code, at.replace(/:\d+/, '')].join());
+/**
+ * Hashes the class, code and location of an error. The line number is left out, because a new version may move the
+ * line.
+ */
+const computeFingerprint = ({ class: errorClass, code, at: location = '' }: Failures): number =>
+  fnv1a([errorClass, code, location.replace(/:\d+/, '')].join());
 
-/** A burst is a run of periods that fail clearly more than `share`. */
+const computeTotalShare = (periods: readonly Period[]): number => failedShareOf(sumPeriods(periods));
+
+/**
+ * Removes the burst with the most failures. A burst is a run of periods whose share of failures is clearly above
+ * `share`.
+ */
 function omitWorstBurst(periods: readonly Period[], share: number): Period[] {
-  let [worst, run]: [Period[], Period[]] = [[], []];
+  let worstBurst: Period[] = [];
+  let burst: Period[] = [];
   for (const period of periods) {
-    run = failedShareOf(period) >= grownShareOf(share) ? [...run, period] : [];
-    if (totalOf(run).failed > totalOf(worst).failed) worst = run;
+    burst = failedShareOf(period) >= grownShareOf(share) ? [...burst, period] : [];
+    if (sumPeriods(burst).failed > sumPeriods(worstBurst).failed) worstBurst = burst;
   }
-  return periods.filter((period) => !worst.includes(period));
+  return periods.filter((period) => !worstBurst.includes(period));
 }
 
 export class FailureShare {
   private sinceFailureMs = 0;
   private sinceFailureCount = 0;
-  private readonly ofStep = new LeadingError();
-  private readonly ofCurrent = new LeadingError();
-  private readonly ofHeld = new LeadingError();
-  /** Each of the last steps with failures has one vote, so that a single other error does not take the lead. */
-  private readonly ofLate = new LeadingError();
+  private readonly stepErrors = new LeadingError();
+  private readonly periodErrors = new LeadingError();
+  /** Each held period votes once for its main error, so that a short outage with many failures cannot win the vote. */
+  private readonly heldErrors = new LeadingError();
+  /**
+   * Each recent step with failures votes once for its main error, so that a single different error cannot win the vote.
+   */
+  private readonly recentErrors = new LeadingError();
   private latest: Failures | undefined;
-  /** The failures since a member has last reported the error of the held periods. */
-  private failedOtherwise = 0;
-  /** The error of the last learned period. It may be the start of an incident, until another period is learned. */
-  private unconfirmed: number | undefined;
-  private current = noPeriod();
-  /** During a rise: what has passed since its failures last kept their pace. */
-  private lull = noPeriod();
-  /** The pace that a lull is measured against. The periods of the lull itself would lower it, and delay the end. */
+  /** Counts the failures since any member last reported the main error of the held periods. */
+  private failedWithOtherErrors = 0;
+  /**
+   * This is the fingerprint of the error in the period that was learned last. The error counts as usual only once a
+   * further period has been learned, because the error might be the start of an incident.
+   */
+  private unconfirmedError: number | undefined;
+  private current = createPeriod();
+  /** While periods are held, the lull sums up the work since failures fell far below their rate in the held periods. */
+  private lull = createPeriod();
+  /**
+   * This is the share of failures in the held periods at the moment when the lull began. The share is frozen then,
+   * because the periods of the lull itself would lower the share and so delay the end of the rise.
+   */
   private shareBeforeLull = 0;
   private readonly plateau = new Plateau();
 
-  /** `firstShareMax`: up to this share, the first failures that are seen count as usual. */
+  /** While nothing has been learned yet, a share of failures below `firstShareMax` is learned as usual. */
   constructor(
-    readonly state: FailureState = { usual: noPeriod(), held: [], risenMs: 0, errors: [], toldShare: 0 },
+    readonly state: FailureState = { usual: createPeriod(), held: [], risenMs: 0, errors: [], toldShare: 0 },
     private readonly firstShareMax = ORDINARY_SHARE,
   ) {}
 
@@ -95,47 +131,55 @@ export class FailureShare {
     return failedShareOf(this.state.usual);
   }
 
-  /** The commonest error of late. In a rise each period has one vote, so that a short outage is not taken for its cause. */
+  /**
+   * Returns the error that best represents the current failures. During a rise, that is the main error of most periods.
+   */
   get leading(): Failures | undefined {
-    const ofHeld = this.state.held.length >= RISE.until ? this.ofHeld.error : undefined;
-    // An error has been replaced once many failures of the present share have had another.
-    const isReplaced = Math.min(this.failedOtherwise, this.plateau.total.failed) >= STOPPED.missing;
-    return ofHeld !== undefined && isReplaced ? this.ofLate.error : (ofHeld ?? this.ofLate.error ?? this.latest);
+    const heldError = this.state.held.length >= RISE.until ? this.heldErrors.error : undefined;
+    if (heldError === undefined) return this.recentErrors.error ?? this.latest;
+    // The error of the rise counts as replaced once many of the current failures have had a different error.
+    const isReplaced = Math.min(this.failedWithOtherErrors, this.plateau.total.failed) >= STOPPED.missing;
+    return isReplaced ? this.recentErrors.error : heldError;
   }
 
-  /** The error that a member has last reported. */
+  /** Returns the error that any member has reported most recently. */
   get latestError(): Failures | undefined {
     return this.latest;
   }
 
-  /** The work that is not learned yet. */
+  /** Sums up the work that has not been learned yet, which is the held periods and the current period. */
   get recent(): Period {
-    return totalOf([...this.state.held, this.current]);
+    return sumPeriods([...this.state.held, this.current]);
   }
 
+  /** Describes the held periods once several of them are high. The result can exist before `isLasting` becomes true. */
   get rise(): Rise | undefined {
     const { held, risenMs, usual } = this.state;
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
-    if (held.filter((one) => this.isHigh(one)).length < RISE.until) return undefined;
-    const [total, shares] = [totalOf(held), held.map(failedShareOf)];
-    const median = shares.toSorted((a, b) => a - b)[shares.length >> 1] ?? 0;
+    if (this.countHighPeriods() < RISE.until) return undefined;
+    const shares = held.map(failedShareOf);
+    const medianShare = shares.toSorted((a, b) => a - b)[Math.floor(shares.length / 2)] ?? 0;
     const presentShare = Math.max(shares.at(-1) ?? 0, failedShareOf(this.plateau.total));
     return {
-      ...total,
+      ...sumPeriods(held),
       usualShare: this.usualShare,
-      steadyShare: failedShareOf(totalOf(omitWorstBurst(held, Math.min(median, presentShare)))),
+      steadyShare: computeTotalShare(omitWorstBurst(held, Math.min(medianShare, presentShare))),
       latestShare: Math.min(...shares.slice(-RISE.until)),
       isFromStart: usual.count === 0,
       isLasting: risenMs > 0,
     };
   }
 
-  /** The work since the share last changed, if that share is high. It shows that failures go on before a rise can. */
+  /**
+   * Describes the latest work if its share of failures is still raised. This shows that failures are going on, even
+   * before enough periods have passed for a rise.
+   */
   get ongoing(): Rise | undefined {
-    const { level } = this;
-    // It takes half as much to stay high as to become so.
-    const total = this.plateau.findExcess((level + grownShareOf(level)) / 2);
-    // Single failures with a usual error happen at any time.
+    const { toleratedShare } = this;
+    // A share stays raised while it is halfway between the tolerated share and the share that would start a rise.
+    const total = this.plateau.findExcess((toleratedShare + grownShareOf(toleratedShare)) / 2);
+    // A usual error needs several failures to count as ongoing, because single failures with that error happen all the
+    // time.
     const failedMin = this.latest !== undefined && this.isKnown(this.latest) ? FAILURES_MIN : 1;
     if (total.failed < failedMin || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
     const share = failedShareOf(total);
@@ -151,164 +195,216 @@ export class FailureShare {
     };
   }
 
-  /** Whether nothing has failed since the share last fell. */
+  /** True if nothing has failed since the share of failures last fell. */
   get isCalm(): boolean {
     return this.plateau.findExcess(0).failed === 0;
   }
 
-  /** The share since it last changed, unless that is too short a time or the members' last seconds contradict it. */
-  estimateShare(window: Tally = noPeriod()): number | undefined {
+  /**
+   * Returns the share of failures since that share last changed. Returns undefined if there has been too little time or
+   * work since the change, or if the latest figures of the members, given as `window`, contradict that share.
+   */
+  estimateShare(window: Tally = createPeriod()): number | undefined {
     const { total } = this.plateau;
     const isMeasured = total.ms >= PERIOD.ms && total.count >= PERIOD.count;
     return isMeasured && compareShares(total, window) < SHARE_CHANGED_FROM ? failedShareOf(total) : undefined;
   }
 
-  /** Whether users suffer from a share that has clearly grown beyond this one. One window may be too short to show it. */
+  /**
+   * True if the current share of failures harms users, and is clearly above `share`. All work since the share last
+   * changed is used for this test, because a single window may be too short to show the difference.
+   */
   hasOutgrown(share: number): boolean {
     const { total } = this.plateau;
     return failedShareOf(total) >= ORDINARY_SHARE && exceedsShare(total, share);
   }
 
-  /** Whether it has failed within that time, and too little has succeeded since to show that this is over. */
+  /**
+   * True if there was a failure in the last `ms`, and too little has succeeded since to prove that the failures are
+   * over.
+   */
   isFailingWithin(ms: number): boolean {
     const { count, failed } = this.recent;
     const shareBefore = failed / Math.max(1, count - this.sinceFailureCount);
-    return this.sinceFailureMs < ms && shareBefore * this.sinceFailureCount < STOPPED.missing;
+    const missingFailures = shareBefore * this.sinceFailureCount;
+    return this.sinceFailureMs < ms && missingFailures < STOPPED.missing;
   }
 
-  /** Takes the commonest error of a member's last seconds. */
+  /** Records the error that a member reports as its most common error of the last seconds. */
   note(failures: Failures): void {
-    this.ofCurrent.vote(failures, failures.failed);
-    this.ofStep.vote(failures, failures.failed);
+    this.periodErrors.vote(failures, failures.failed);
+    this.stepErrors.vote(failures, failures.failed);
     this.latest = failures;
-    if (this.ofHeld.isLeading(failures)) this.failedOtherwise = 0;
+    if (this.heldErrors.isLeading(failures)) this.failedWithOtherErrors = 0;
   }
 
   isKnown(failure: Failures): boolean {
-    return this.state.errors.includes(fingerprintOf(failure));
+    return this.state.errors.includes(computeFingerprint(failure));
   }
 
-  /** Whether the members' last seconds show only known errors, and no more of them than chance brings about. */
-  isUsual(all: readonly Figures[]): boolean {
+  /** True if the latest reports of the members show only usual errors, and no more failures than chance can explain. */
+  isUsual(reports: readonly Figures[]): boolean {
     const { rise } = this;
-    // A small rise is told as such, and must not page for its worst ten seconds.
-    const risenShare = rise?.isLasting && rise.steadyShare < ORDINARY_SHARE ? rise.steadyShare : 0;
-    if (this.hasOutgrown(risenShare || this.level)) return false;
-    const exceeds = (failed: number, count: number): boolean =>
-      exceedsShare({ failed, count }, risenShare || this.level);
-    const isChance = (failures: Failures, n: number): boolean =>
-      (risenShare > 0 || this.isKnown(failures)) &&
-      !exceeds(failures.failed, n) &&
-      !exceeds(failures.streak, failures.streak);
-    const streak = all.every(({ n, failures }) => n === (failures?.failed ?? 0))
-      ? sumOf(all, ({ failures }) => failures?.streak)
-      : 0;
-    return (
-      all.every(({ n, overdue, failures }) => !overdue && (failures === undefined || isChance(failures, n))) &&
-      !exceeds(
-        sumOf(all, ({ failures }) => failures?.failed),
-        sumOf(all, ({ n }) => n),
-      ) &&
-      !exceeds(streak, streak)
-    );
+    // During a small rise, the risen share counts as usual here. The rise is reported by its own rule, and its worst
+    // ten seconds must not page anybody.
+    const smallRiseShare = rise?.isLasting && rise.steadyShare < ORDINARY_SHARE ? rise.steadyShare : 0;
+    const expectedShare = smallRiseShare || this.toleratedShare;
+    if (this.hasOutgrown(expectedShare)) return false;
+    const isUsualError = (failures: Failures): boolean => smallRiseShare > 0 || this.isKnown(failures);
+    const isUsualReport = ({ n, overdue, failures }: Figures): boolean => {
+      if (overdue) return false;
+      if (failures === undefined) return true;
+      return isUsualError(failures) && isChance({ count: n, failed: failures.failed }, failures.streak, expectedShare);
+    };
+    if (!reports.every(isUsualReport)) return false;
+    const total = { count: sumOf(reports, ({ n }) => n), failed: sumOf(reports, ({ failures }) => failures?.failed) };
+    return isChance(total, countSharedStreak(reports), expectedShare);
+  }
+
+  /** Adds the work of the last `ms`. Returns true if a rise has just been accepted as the new usual share. */
+  advance(count: number, failed: number, ms: number): boolean {
+    const { current, state } = this;
+    const step = { count, failed, ms };
+    current.count += count;
+    current.failed += failed;
+    current.ms += ms;
+    this.plateau.advance(step);
+    this.sinceFailureMs = failed > 0 ? 0 : this.sinceFailureMs + ms;
+    this.sinceFailureCount = failed > 0 ? 0 : this.sinceFailureCount + count;
+    this.followErrors(failed);
+    this.stepErrors.decay(0);
+    if (state.held.length > 0 && this.followLull(step)) this.endTrouble();
+    const isPeriodComplete = this.current.count >= PERIOD.count && this.current.ms >= PERIOD.ms;
+    if (!isPeriodComplete) return false;
+
+    this.holdCurrentPeriod();
+    if (state.risenMs > 0) return this.followRise(current.ms);
+    this.releaseHeldPeriods();
+    if (this.countHighPeriods() >= RISE.from) state.risenMs = sumPeriods(state.held).ms;
+    return false;
+  }
+
+  /**
+   * Returns the share of failures that new periods are compared with, which normally is the usual share. A chronic
+   * error comes and goes, so for a usual error the share of an earlier, reported rise is tolerated too, within limits.
+   */
+  private get toleratedShare(): number {
+    const { usualShare, leading, state } = this;
+    const isChronic = state.toldShare > usualShare && leading !== undefined && this.isKnown(leading);
+    if (!isChronic) return usualShare;
+    // The tolerated share is capped, because the earlier rise may have been an outage, which must not excuse another
+    // outage.
+    return Math.min(state.toldShare, RISE.times * usualShare, usualShare + ORDINARY_SHARE * (1 - usualShare));
   }
 
   private isHigh(period: Period): boolean {
     const { count, failed } = this.state.usual;
-    const inDoubt = Math.min(this.firstShareMax, grownShareOf((failed + UNSEEN_FAILURES) / count));
-    return failedShareOf(period) >= Math.min(OUTAGE_SHARE, Math.max(grownShareOf(this.level), inDoubt));
+    const uncertainUpTo = Math.min(this.firstShareMax, grownShareOf((failed + UNSEEN_FAILURES) / count));
+    const highFrom = Math.max(grownShareOf(this.toleratedShare), uncertainUpTo);
+    return failedShareOf(period) >= Math.min(OUTAGE_SHARE, highFrom);
   }
 
-  /** Adds the work of the last `ms`. Returns whether a rise has become the usual. */
-  advance(count: number, failed: number, ms: number): boolean {
-    const { current, state } = this;
-    current.count += count;
-    current.failed += failed;
-    current.ms += ms;
-    this.plateau.advance({ count, failed, ms });
-    this.sinceFailureMs = failed > 0 ? 0 : this.sinceFailureMs + ms;
-    this.sinceFailureCount = failed > 0 ? 0 : this.sinceFailureCount + count;
-    this.followErrors(failed);
-    this.ofStep.decay(0);
-    if (state.held.length > 0 && this.hasStopped({ count, failed, ms })) this.endTrouble();
-    if (this.current.count < PERIOD.count || this.current.ms < PERIOD.ms) return false;
-    this.current = noPeriod();
-    this.ofHeld.decay(state.held.length === 0 ? 0 : 1 - 1 / RISE.of);
-    if (current.failed > 0 && this.ofCurrent.error) this.ofHeld.vote(this.ofCurrent.error, 1);
-    this.ofCurrent.decay(0);
-    if (state.held.length === 0) this.lull = noPeriod();
-    state.held.push(current);
-    if (state.risenMs > 0) return this.followRise(current);
-    for (
-      let [first] = state.held;
-      first && (state.held.length > RISE.of || !this.isHigh(first));
-      [first] = state.held
-    ) {
-      state.held.shift();
-      // Not even a short outage is learned.
-      if (!this.isHigh(first) || failedShareOf(first) < MANY_FAILURES.from.share) this.learn(first);
-    }
-    if (state.held.filter((one) => this.isHigh(one)).length >= RISE.from) state.risenMs = totalOf(state.held).ms;
-    return false;
+  private countHighPeriods(): number {
+    return this.state.held.filter((period) => this.isHigh(period)).length;
   }
 
   private followErrors(failed: number): void {
-    const { ofLate, ofStep } = this;
-    this.failedOtherwise += failed;
-    if (failed === 0 || ofStep.error === undefined) return;
+    const { recentErrors, stepErrors } = this;
+    this.failedWithOtherErrors += failed;
+    if (failed === 0 || stepErrors.error === undefined) return;
     const isFirstOfPlateau = this.plateau.total.failed <= failed;
-    ofLate.decay(isFirstOfPlateau ? 0 : 1 - 1 / STOPPED.missing);
-    ofLate.vote(ofStep.error, 1);
+    recentErrors.decay(isFirstOfPlateau ? 0 : 1 - 1 / STOPPED.missing);
+    recentErrors.vote(stepErrors.error, 1);
   }
 
-  /** A chronic error comes and goes. It is news again only beyond what was told, unless it has been mended meanwhile. */
-  private get level(): number {
-    const { usualShare, leading, state } = this;
-    if (state.toldShare <= usualShare || leading === undefined || !this.isKnown(leading)) return usualShare;
-    // What was told may have been an outage, and excuses no such loss of successes.
-    return Math.min(state.toldShare, RISE.times * usualShare, usualShare + ORDINARY_SHARE * (1 - usualShare));
+  private holdCurrentPeriod(): void {
+    const { current, heldErrors, periodErrors } = this;
+    const { held } = this.state;
+    const isFirst = held.length === 0;
+    heldErrors.decay(isFirst ? 0 : 1 - 1 / RISE.of);
+    if (current.failed > 0 && periodErrors.error) heldErrors.vote(periodErrors.error, 1);
+    periodErrors.decay(0);
+    if (isFirst) this.lull = createPeriod();
+    held.push(current);
+    this.current = createPeriod();
   }
 
-  private followRise({ ms }: Period): boolean {
+  /**
+   * Releases the oldest held periods for learning, until the first held period is high and at most `RISE.of` remain.
+   */
+  private releaseHeldPeriods(): void {
+    const { held } = this.state;
+    for (let oldest = held[0]; oldest !== undefined; oldest = held[0]) {
+      const isHigh = this.isHigh(oldest);
+      if (isHigh && held.length <= RISE.of) return;
+      held.shift();
+      // A period with an outage is never learned as usual, even if the outage was too short to become a rise.
+      const isOutage = isHigh && failedShareOf(oldest) >= MANY_FAILURES.from.share;
+      if (!isOutage) this.learn(oldest);
+    }
+  }
+
+  /**
+   * Extends the rise by one period, and ends the rise if it has faded or is accepted. Returns true if it is accepted.
+   */
+  private followRise(periodMs: number): boolean {
     const { state } = this;
     state.held = state.held.slice(-RISE.of);
-    state.risenMs += ms;
-    const total = totalOf(state.held);
-    const isHarm = failedShareOf(total) >= ORDINARY_SHARE && state.usual.count > 0;
-    const isAccepted =
-      state.risenMs >= (isHarm ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS) &&
-      state.held.every((one) => failedShareOf(one) < OUTAGE_SHARE);
-    if (!isAccepted && state.held.filter((one) => this.isHigh(one)).length >= RISE.until) return false;
-    if (isAccepted) {
-      state.usual = noPeriod();
-      const times = state.risenMs / total.ms;
-      this.learn({ count: times * total.count, failed: times * total.failed, ms: state.risenMs });
-      this.confirmError();
-    }
-    this.endRise();
+    state.risenMs += periodMs;
+    const total = sumPeriods(state.held);
+    const harmsUsers = failedShareOf(total) >= ORDINARY_SHARE && state.usual.count > 0;
+    const hasLastedLongEnough = state.risenMs >= (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
+    const isAccepted = hasLastedLongEnough && state.held.every((period) => failedShareOf(period) < OUTAGE_SHARE);
+    if (isAccepted) this.acceptRise(total);
+    if (isAccepted || this.countHighPeriods() < RISE.until) this.endRise();
     return isAccepted;
   }
 
-  /** Periods are too long to show the end of a large rise in time. */
-  private hasStopped(step: Period): boolean {
-    if (this.lull.count === 0) this.shareBeforeLull = failedShareOf(totalOf(this.state.held));
-    const lull = totalOf([this.lull, step]);
-    const missing = CLEAR_SHARE * this.shareBeforeLull * lull.count - lull.failed;
-    this.lull = missing > 0 ? lull : noPeriod();
-    return missing >= STOPPED.missing && lull.ms >= WINDOW_MS;
+  /**
+   * Replaces the usual share with the share of the held periods, weighted as if that share had lasted for the whole
+   * rise.
+   */
+  private acceptRise(heldTotal: Period): void {
+    const { state } = this;
+    const scale = state.risenMs / heldTotal.ms;
+    state.usual = createPeriod();
+    this.learn({ count: scale * heldTotal.count, failed: scale * heldTotal.failed, ms: state.risenMs });
+    this.confirmError();
   }
 
-  /** An outage that is over is no part of a later rise, so that it is not blamed for that one. */
+  /**
+   * Returns true once so many expected failures have not happened that the failures must have stopped. This is checked
+   * at every step, because waiting for whole periods would end a large rise too late.
+   */
+  private followLull(step: Period): boolean {
+    if (this.lull.count === 0) this.shareBeforeLull = computeTotalShare(this.state.held);
+    const lull = sumPeriods([this.lull, step]);
+    const missingFailures = CLEAR_SHARE * this.shareBeforeLull * lull.count - lull.failed;
+    this.lull = missingFailures > 0 ? lull : createPeriod();
+    return missingFailures >= STOPPED.missing && lull.ms >= WINDOW_MS;
+  }
+
+  /**
+   * Ends the rise after the failures have stopped. If there was a short outage instead of a rise, its periods are
+   * discarded, so that the outage is not counted as a part of a later rise.
+   */
   private endTrouble(): void {
-    const { state } = this;
-    if (state.risenMs > 0) return this.endRise();
-    if (failedShareOf(totalOf(state.held)) < MANY_FAILURES.from.share) return;
-    [state.held, this.current, this.lull] = [[], noPeriod(), noPeriod()];
+    const { risenMs, held } = this.state;
+    if (risenMs > 0) this.endRise();
+    else if (computeTotalShare(held) >= MANY_FAILURES.from.share) this.discardPeriods();
   }
 
   private endRise(): void {
-    this.state.toldShare = Math.max(this.state.toldShare, failedShareOf(totalOf(this.state.held)));
-    [this.state.held, this.state.risenMs, this.current, this.lull] = [[], 0, noPeriod(), noPeriod()];
+    const { state } = this;
+    state.toldShare = Math.max(state.toldShare, computeTotalShare(state.held));
+    state.risenMs = 0;
+    this.discardPeriods();
+  }
+
+  private discardPeriods(): void {
+    this.state.held = [];
+    this.current = createPeriod();
+    this.lull = createPeriod();
   }
 
   private learn({ count, failed, ms }: Period): void {
@@ -318,12 +414,26 @@ export class FailureShare {
     state.usual = { count: kept * usual.count + count, failed: kept * usual.failed + failed, ms: kept * usual.ms + ms };
     state.toldShare *= 0.5 ** (ms / HALF_LIFE_MS.rises);
     this.confirmError();
-    this.unconfirmed = failed === 0 || latest === undefined ? undefined : fingerprintOf(latest);
+    this.unconfirmedError = failed === 0 || latest === undefined ? undefined : computeFingerprint(latest);
   }
 
   private confirmError(): void {
-    const { state, unconfirmed } = this;
-    if (unconfirmed !== undefined)
-      state.errors = [...state.errors.filter((one) => one !== unconfirmed), unconfirmed].slice(-ERRORS_MAX);
+    const { state, unconfirmedError } = this;
+    if (unconfirmedError === undefined) return;
+    const otherErrors = state.errors.filter((fingerprint) => fingerprint !== unconfirmedError);
+    state.errors = [...otherErrors, unconfirmedError].slice(-ERRORS_MAX);
   }
+}
+
+/** True if chance can explain both the failures in the tally and a run of `streak` consecutive failures. */
+function isChance(tally: Tally, streak: number, expectedShare: number): boolean {
+  return !exceedsShare(tally, expectedShare) && !exceedsShare({ count: streak, failed: streak }, expectedShare);
+}
+
+/**
+ * Adds up the consecutive failures of all members if no member has had a success in its window. Otherwise returns 0.
+ */
+function countSharedStreak(reports: readonly Figures[]): number {
+  const hasOnlyFailures = reports.every(({ n, failures }) => n === (failures?.failed ?? 0));
+  return hasOnlyFailures ? sumOf(reports, ({ failures }) => failures?.streak) : 0;
 }

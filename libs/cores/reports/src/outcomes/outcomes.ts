@@ -1,62 +1,66 @@
-/** How one route, handler, job or target ends, or all requests of a service. */
+/**
+ * This file counts how the work of one route, handler, job or target ends: in success, failure, a redirect or a
+ * refusal. It passes the counts on to the detection of rising failures and to the detection of rejections.
+ */
 import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
 import { HANDFUL, MANY_FAILURES, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
+import { type AnswerCounts, Answers, createAnswerCounts } from './answers.js';
 import { fallsShort, isFarBelow } from './chance.js';
-import { Answers, type Counts, noCounts } from './answers.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 
 export interface StoredOutcomes {
   readonly failures: FailureState;
-  readonly answers?: Counts | undefined;
+  readonly answers?: AnswerCounts | undefined;
 }
 
-/** `count` includes the others. */
+/** Counts work that has ended. `count` is the total, which includes the failed, redirected and refused work. */
 export type Ended = Readonly<Record<'count' | 'failed' | 'redirected' | 'refused', number>>;
 
-/** The rules change their state in place, and a stored one may also lie in a recording. */
-export const copyOf = (state: FailureState): FailureState => ({ ...state, held: [...state.held] });
+/**
+ * Copies a state when it is saved or restored. The copy is needed because a `FailureShare` changes its state in place,
+ * while the saved state may also be part of a recording.
+ */
+export const copyFailureState = (state: FailureState): FailureState => ({ ...state, held: [...state.held] });
 
 export class Outcomes {
   readonly failures: FailureShare;
-  /** Only for requests and messages. */
+  /** Answers are tracked only for requests and messages. The field is undefined for jobs and for outgoing calls. */
   readonly answers: Answers | undefined;
-  /** The statuses that its members have last reported. */
+  /** This is the status code of the redirect that any member has reported most recently. */
   redirect: number | undefined;
+  /** This is the status code of the refusal that any member has reported most recently. */
   refusal: number | undefined;
-  private step = noCounts();
+  private step = createAnswerCounts();
 
   constructor(name: string, stored?: StoredOutcomes) {
-    this.failures = new FailureShare(stored && copyOf(stored.failures));
-    this.answers = isJob(name) || isTarget(name) ? undefined : new Answers(stored?.answers && { ...stored.answers });
+    this.failures = new FailureShare(stored && copyFailureState(stored.failures));
+    const hasAnswers = !isJob(name) && !isTarget(name);
+    this.answers = hasAnswers ? new Answers(stored?.answers && { ...stored.answers }) : undefined;
   }
 
   get stored(): StoredOutcomes {
-    return { failures: copyOf(this.failures.state), answers: this.answers && { ...this.answers.usual } };
+    return { failures: copyFailureState(this.failures.state), answers: this.answers && { ...this.answers.usual } };
   }
 
   /**
-   * Whether the few failures of the members' last seconds come on top of the usual successes, as one client's retries do.
-   * Unless they are brief, they must be far more than the route usually gets.
+   * True if a few failures come in addition to the usual number of successes, as the retries of one client do. Unless
+   * the failures are brief (`isBrief`), the route must also be getting far more requests than it usually gets.
    */
-  isOnTop(all: readonly Figures[], isBrief: boolean): boolean {
+  isOnTop(reports: readonly Figures[], isBrief: boolean): boolean {
     const { answers } = this;
     if (answers === undefined || answers.usual.ms < RETRIES.historyMs) return false;
-    const [count, failed] = [sumOf(all, ({ n }) => n), sumOf(all, ({ failures }) => failures?.failed)];
+    const count = sumOf(reports, ({ n }) => n);
+    const failed = sumOf(reports, ({ failures }) => failures?.failed);
     const expected = answers.expectedIn(WINDOW_MS);
-    // Failures that last lower the successes that are expected.
-    // On a quiet route, each of some separate bursts makes a period high, so the present share must have lasted too.
-    const lastingShare = Math.min(this.failures.rise?.latestShare ?? 0, this.failures.estimateShare() ?? 0);
-    const isLasting = lastingShare >= MANY_FAILURES.from.share;
-    if (expected === 0 || Math.max(expected, failed) > RETRIES.countMax || isLasting) return false;
-    const streaksMs = all.flatMap(({ failures }) =>
-      failures ? Math.min(failures.streakMs, answers.quietMs) - failures.lastMs : [],
-    );
-    return (
-      (isBrief || isFarBelow(expected, Math.max(HANDFUL, count))) &&
-      !fallsShort(count - failed, expected) &&
-      !fallsShort(0, count > failed ? 0 : answers.expectedIn(Math.min(...streaksMs)))
-    );
+    const isTooMuchForOneClient = Math.max(expected, failed) > RETRIES.countMax;
+    if (expected === 0 || isTooMuchForOneClient || this.hasLastingFailures()) return false;
+
+    const looksLikeRetries = isBrief || isFarBelow(expected, Math.max(HANDFUL, count));
+    const hasUsualSuccesses = !fallsShort(count - failed, expected);
+    const expectedDuringStreak =
+      count > failed ? 0 : answers.expectedIn(findShortestStreakMs(reports, answers.quietMs));
+    return looksLikeRetries && hasUsualSuccesses && !fallsShort(0, expectedDuringStreak);
   }
 
   take({ count, failed, redirected, refused }: Ended): void {
@@ -67,14 +71,37 @@ export class Outcomes {
     step.refused += refused;
   }
 
-  /** Judges what it has taken in the last `ms`. Returns whether a rise of failures has become the usual. */
+  /**
+   * Judges the work that was taken in the last `ms`. Returns true if a rise of failures has just been accepted as
+   * usual.
+   */
   advance(ms: number, stray: number): boolean {
     const { step } = this;
-    this.step = noCounts();
+    this.step = createAnswerCounts();
     step.ms = ms;
     step.stray = stray;
     this.answers?.advance(step);
-    // A scanner's refusals would thin out the failures.
+    // Refused requests are not counted here, because a scanner's many refused requests would lower the share of
+    // failures.
     return this.failures.advance(step.succeeded + step.redirected + step.failed, step.failed, ms);
   }
+
+  /**
+   * True if a large share of the work has been failing for a while. Such failures are never taken for retries, because
+   * they have already lowered the number of successes that is expected.
+   */
+  private hasLastingFailures(): boolean {
+    // The current share must be high as well, because on a quiet route separate short bursts can make every period
+    // high.
+    const lastingShare = Math.min(this.failures.rise?.latestShare ?? 0, this.failures.estimateShare() ?? 0);
+    return lastingShare >= MANY_FAILURES.from.share;
+  }
+}
+
+/** Returns the length of the shortest run of failures on any member, counting only the time since the last success. */
+function findShortestStreakMs(reports: readonly Figures[], sinceSuccessMs: number): number {
+  const streaksMs = reports.flatMap(({ failures }) =>
+    failures ? Math.min(failures.streakMs, sinceSuccessMs) - failures.lastMs : [],
+  );
+  return Math.min(...streaksMs);
 }

@@ -1,82 +1,108 @@
 /**
- * The work since its share of failures last changed. A window of ten seconds has gaps and clusters by chance, and a
- * longer one mixes the present with what is over. A plateau is as long as the evidence allows (change-point detection).
+ * This file measures the current share of failures over a plateau, which is the work since that share last changed. A
+ * fixed window cannot do this: ten seconds have gaps and clusters by chance, and a longer window mixes the present with
+ * trouble that is over. So after each step, the plateau looks for a change of the share, and drops the steps before it.
  */
 import { WINDOW_MS } from '../failing.js';
 import { PERIOD, RISE, SHARE_CHANGED_FROM } from '../policy.js';
-import { compareShares, findChange } from './chance.js';
+import { compareShares, findChange, sumTallies } from './chance.js';
 
+/** A period counts the work that ended in `ms` milliseconds, and how much of that work failed. */
 export type Period = Record<'count' | 'failed' | 'ms', number>;
 
-/** A change is looked for among so many steps. Beyond that, the two neighbours that are most alike are joined. */
+/**
+ * A plateau keeps at most this many steps. Beyond that, the two neighbouring steps with the most similar shares are
+ * merged.
+ */
 const STEPS_MAX = 16;
 
-export const noPeriod = (): Period => ({ count: 0, failed: 0, ms: 0 });
+export const createPeriod = (): Period => ({ count: 0, failed: 0, ms: 0 });
 
-const add = (base: Period, period: Period, times = 1): Period => ({
-  count: base.count + times * period.count,
-  failed: base.failed + times * period.failed,
-  ms: base.ms + times * period.ms,
+const addPeriods = (base: Period, added: Period, weight = 1): Period => ({
+  count: base.count + weight * added.count,
+  failed: base.failed + weight * added.failed,
+  ms: base.ms + weight * added.ms,
 });
 
-export const totalOf = (all: readonly Period[]): Period =>
-  all.reduce((total, period) => add(total, period), noPeriod());
+export function sumPeriods(periods: readonly Period[]): Period {
+  const { count, failed } = sumTallies(periods);
+  return { count, failed, ms: periods.reduce((totalMs, { ms }) => totalMs + ms, 0) };
+}
+
 export const failedShareOf = ({ count, failed }: Omit<Period, 'ms'>): number => (count === 0 ? 0 : failed / count);
 
 export class Plateau {
-  total = noPeriod();
-  /** The oldest first. Steps without a failure are joined, so work that never fails has only one. */
+  total = createPeriod();
+  /**
+   * The oldest step comes first. Consecutive steps without failures are merged, so work that never fails has one step.
+   */
   private readonly steps: Period[] = [];
-  /** Members report at different times, so the first seconds after a fall still hold failures from before it. */
-  private mixedMs = 0;
+  /**
+   * After the share of failures has fallen, this much time at the start of the plateau is ignored. Members report at
+   * different times, so those first seconds still contain failures from before the fall.
+   */
+  private ignoredStartMs = 0;
 
   advance(step: Period): void {
     const { steps } = this;
-    const last = steps.at(-1);
-    if (last !== undefined && (step.count === 0 || last.failed + step.failed === 0))
-      steps[steps.length - 1] = add(last, step);
-    else steps.push(step);
-    this.total = add(this.total, step);
+    this.append(step);
     if (step.count === 0) return;
-    const before = steps.splice(0, findChange(steps, SHARE_CHANGED_FROM));
-    if (before.length > 0)
-      this.mixedMs = failedShareOf(totalOf(before)) > failedShareOf(totalOf(steps)) ? WINDOW_MS : 0;
-    if (steps.length > STEPS_MAX) this.joinMostAlike();
-    this.total = totalOf(steps);
+    const beforeChange = steps.splice(0, findChange(steps, SHARE_CHANGED_FROM));
+    if (beforeChange.length > 0) {
+      const hasFallen = failedShareOf(sumTallies(beforeChange)) > failedShareOf(sumTallies(steps));
+      this.ignoredStartMs = hasFallen ? WINDOW_MS : 0;
+    }
+    if (steps.length > STEPS_MAX) this.mergeMostSimilar();
+    this.total = sumPeriods(steps);
     this.forgetOldest();
   }
 
-  /** Returns the latest work that has the most failures beyond that share. It is empty if there are none (CUSUM). */
+  /**
+   * Among all stretches of work that end now, returns the stretch with the most failures in excess of `share` (a CUSUM
+   * test). The result is empty if no such stretch exceeds that share.
+   */
   findExcess(share: number): Period {
-    const excessOf = ({ count, failed }: Period): number => failed - share * count;
-    let [largest, latest] = [noPeriod(), noPeriod()];
+    const countExcess = ({ count, failed }: Period): number => failed - share * count;
+    let worst = createPeriod();
+    let stretch = createPeriod();
     for (const step of this.steps.toReversed()) {
-      latest = add(latest, step);
-      if (this.mixedMs > 0 && this.total.ms - latest.ms < this.mixedMs) break;
-      if (excessOf(latest) > excessOf(largest)) largest = latest;
+      stretch = addPeriods(stretch, step);
+      const reachesIgnoredStart = this.ignoredStartMs > 0 && this.total.ms - stretch.ms < this.ignoredStartMs;
+      if (reachesIgnoredStart) break;
+      if (countExcess(stretch) > countExcess(worst)) worst = stretch;
     }
-    return largest;
+    return worst;
   }
 
-  private joinMostAlike(): void {
+  private append(step: Period): void {
     const { steps } = this;
-    const ratios = steps.slice(1).map((step, at) => compareShares(steps[at] as Period, step));
-    const at = ratios.indexOf(Math.min(...ratios));
-    steps.splice(at, 2, add(steps[at] as Period, steps[at + 1] as Period));
+    const last = steps.at(-1);
+    const canMerge = last !== undefined && (step.count === 0 || last.failed + step.failed === 0);
+    if (canMerge) steps[steps.length - 1] = addPeriods(last, step);
+    else steps.push(step);
+    this.total = addPeriods(this.total, step);
   }
 
-  /** A plateau is no longer than the periods of a rise, so that it follows a share that drifts. */
+  private mergeMostSimilar(): void {
+    const { steps } = this;
+    const differences = steps.slice(1).map((next, index) => compareShares(steps[index] as Period, next));
+    const index = differences.indexOf(Math.min(...differences));
+    steps.splice(index, 2, addPeriods(steps[index] as Period, steps[index + 1] as Period));
+  }
+
+  /** Trims the plateau to the length of `RISE.of` periods, so that the plateau follows a share that drifts slowly. */
   private forgetOldest(): void {
     const { steps, total } = this;
-    const [oldest = noPeriod()] = steps;
-    const spare = Math.min(
+    const [oldest = createPeriod()] = steps;
+    const surplusShare = Math.min(
       (total.count - RISE.of * PERIOD.count) / oldest.count,
       (total.ms - RISE.of * PERIOD.ms) / oldest.ms,
     );
-    if (!(spare > 0)) return;
-    this.mixedMs = 0;
-    if (spare >= 1) steps.shift();
-    else steps[0] = add(oldest, oldest, -spare);
-    this.total = totalOf(steps);
+    const isTooLong = surplusShare > 0;
+    if (!isTooLong) return;
+    this.ignoredStartMs = 0;
+    if (surplusShare >= 1) steps.shift();
+    else steps[0] = addPeriods(oldest, oldest, -surplusShare);
+    this.total = sumPeriods(steps);
   }
 }

@@ -1,14 +1,15 @@
 /**
- * The outcomes of all work and calls of one service. Their time passes only while a member reports, so that a restart or
- * a coordinator that is cut off makes nothing vanish.
+ * This file collects the outcomes of all work and calls of one service, and has them judged in steps of about two
+ * seconds. Time counts only while some member sends heartbeats. So a restart of the service, or a coordinator that is
+ * cut off, does not look like traffic or successes that have vanished.
  */
-import type { Results } from '@muster/contracts';
+import type { Failures, Results } from '@muster/contracts';
 import { WINDOW_MS } from '../failing.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
 import { ALL_ROUTES } from '../version-test.js';
 import type { Rejection } from './answers.js';
 import { FailureShare, type FailureState } from './failure-share.js';
-import { copyOf, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
+import { copyFailureState, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
 import { Traffic, type TrafficState } from './traffic.js';
 
 export interface StoredServiceOutcomes {
@@ -17,53 +18,71 @@ export interface StoredServiceOutcomes {
   readonly traffic: TrafficState;
 }
 
-interface Named {
+interface NamedOutcomes {
   readonly name: string;
   readonly outcomes: Outcomes;
 }
 
-/** Where an agent counts the calls to all further targets. */
+type Step = Record<'ms' | 'count' | 'stray' | 'externalCalls' | 'failedExternalCalls', number>;
+
+/** An agent that has reached its limit of targets counts the calls to all further targets under this name. */
 export const OTHER_TARGETS = 'other targets';
 const STEP_MS = 1900;
 const NOT_FOUND = 404;
 
 const isRedirection = (status: number): boolean => status < 400;
+const createStep = (): Step => ({ ms: 0, count: 0, stray: 0, externalCalls: 0, failedExternalCalls: 0 });
 
 export class ServiceOutcomes {
-  /** By the totals, which every heartbeat has. */
+  /**
+   * These outcomes cover all requests of the service together. They come from the totals that every heartbeat carries.
+   */
   readonly all: Outcomes;
   readonly traffic: Traffic;
-  /** The calls to its external hosts together. Some of those are always dead. */
+  /**
+   * The calls to all external hosts of the service are judged together, because some of those hosts are always dead.
+   */
   readonly hosts: FailureShare;
-  /** Those that have a rise or a rejection, so that an evaluation need not visit all. */
-  unusual: readonly Named[] = [];
+  /**
+   * Lists the routes and targets that have rising failures or rejections, so that an evaluation can skip all others.
+   */
+  unusual: readonly NamedOutcomes[] = [];
   acceptedAtMs = -Infinity;
-  /** By status: about how many answers of the last seconds had it. There are 200 such statuses at most. */
-  private readonly statuses = new Map<number, number>();
-  private step = { ms: 0, count: 0, stray: 0, calls: 0, failedCalls: 0 };
+  /**
+   * Maps each status code of a redirect or refusal to the approximate number of such answers in the last seconds. The
+   * map needs no limit, because there are at most 200 such codes.
+   */
+  private readonly countByStatus = new Map<number, number>();
+  private step = createStep();
   private beatAtMs = Infinity;
   private stepAtMs = Infinity;
 
   constructor(
-    private readonly series: ReadonlyMap<string, Named>,
+    private readonly series: ReadonlyMap<string, NamedOutcomes>,
     stored?: StoredServiceOutcomes,
   ) {
     this.all = new Outcomes(ALL_ROUTES, stored?.all);
     this.traffic = new Traffic(stored && { ...stored.traffic, floors: [...stored.traffic.floors] });
-    this.hosts = new FailureShare(stored && copyOf(stored.hosts), OUTAGE_SHARE);
+    this.hosts = new FailureShare(stored && copyFailureState(stored.hosts), OUTAGE_SHARE);
   }
 
   get stored(): StoredServiceOutcomes {
     const { floors, slotMs } = this.traffic.state;
-    return { all: this.all.stored, hosts: copyOf(this.hosts.state), traffic: { floors: [...floors], slotMs } };
+    return {
+      all: this.all.stored,
+      hosts: copyFailureState(this.hosts.state),
+      traffic: { floors: [...floors], slotMs },
+    };
   }
 
-  /** The status that has replaced the successes. Undefined until a histogram has named it. */
+  /** Returns the status code that has replaced the successes, or undefined while no member has reported such a code. */
   statusOf(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
-    if (!isStray && outcomes !== this.all) return isRedirect ? outcomes.redirect : outcomes.refusal;
-    return [...this.statuses]
+    const isKnownByRoute = !isStray && outcomes !== this.all;
+    if (isKnownByRoute) return isRedirect ? outcomes.redirect : outcomes.refusal;
+    const [commonest] = [...this.countByStatus]
       .filter(([status]) => isStray || isRedirection(status) === isRedirect)
-      .sort(([, a], [, b]) => b - a)[0]?.[0];
+      .sort(([, a], [, b]) => b - a);
+    return commonest?.[0];
   }
 
   takeTotals(ended: Ended, unmatched: number): void {
@@ -73,52 +92,67 @@ export class ServiceOutcomes {
     this.noteStatus(NOT_FOUND, unmatched);
   }
 
-  takeHistogram({ outcomes }: Named, ended: Ended, status: number | undefined): void {
+  takeHistogram({ outcomes }: NamedOutcomes, ended: Ended, status: number | undefined): void {
     outcomes.take(ended);
     if (status === undefined) return;
-    outcomes[isRedirection(status) ? 'redirect' : 'refusal'] = status;
+    if (isRedirection(status)) outcomes.redirect = status;
+    else outcomes.refusal = status;
     const rejected = ended.redirected + ended.refused;
-    if (rejected === ended.count && outcomes.answers?.usual.succeeded === 0) this.step.stray += rejected;
+    const onlyEverRejects = rejected === ended.count && outcomes.answers?.usual.succeeded === 0;
+    if (onlyEverRejects) this.step.stray += rejected;
     this.noteStatus(status, rejected);
   }
 
-  /** One busy host counts no more than a few calls, so that one large customer cannot move the share of all. */
+  /**
+   * Counts calls to an external host. Each report for a single host counts as a few calls at most, so that one large
+   * customer cannot move the share of failures of all external hosts.
+   */
   takeExternal(name: string, { count, failed }: Ended): void {
     const weight = name === OTHER_TARGETS ? 1 : Math.min(1, FAILURES_MIN / count);
-    this.step.calls += weight * count;
-    this.step.failedCalls += weight * Math.min(count, failed);
+    this.step.externalCalls += weight * count;
+    this.step.failedExternalCalls += weight * Math.min(count, failed);
   }
 
   takeErrors({ routes = [], calls = [] }: Results): void {
-    for (const one of [...routes, ...calls]) {
-      const series = one.failures?.failed ? this.series.get('to' in one ? one.to : one.route) : undefined;
-      if (one.failures) series?.outcomes.failures.note(one.failures);
-    }
+    for (const { route, failures } of routes) this.noteError(route, failures);
+    for (const { to, failures } of calls) this.noteError(to, failures);
   }
 
-  /** At each heartbeat of a member that runs. */
+  /**
+   * Lets time pass, and judges a step once the step is complete. Call this method for each heartbeat of a running
+   * member.
+   */
   advance(nowMs: number, intervalMs: number): void {
-    const { step, statuses } = this;
-    step.ms += Math.min(2 * intervalMs, Math.max(0, nowMs - this.beatAtMs));
+    this.step.ms += Math.min(2 * intervalMs, Math.max(0, nowMs - this.beatAtMs));
     this.beatAtMs = nowMs;
-    if (step.ms < STEP_MS) return;
+    if (this.step.ms < STEP_MS) return;
+    this.judgeStep(this.step, nowMs);
+    this.step = createStep();
+    this.stepAtMs = nowMs;
+  }
+
+  private judgeStep(step: Step, nowMs: number): void {
+    const { countByStatus } = this;
     this.traffic.advance(step.count, step.ms, Math.max(step.ms, nowMs - this.stepAtMs));
-    let isAccepted = [this.all.advance(step.ms, 0), this.hosts.advance(step.calls, step.failedCalls, step.ms)].includes(
-      true,
-    );
-    const unusual: Named[] = [];
-    for (const one of this.series.values()) {
-      const { outcomes } = one;
-      if (outcomes.advance(step.ms, step.stray)) isAccepted = true;
-      if (outcomes.failures.rise ?? outcomes.answers?.rejection) unusual.push(one);
+    const isAcceptedForService = this.all.advance(step.ms, 0);
+    const isAcceptedForHosts = this.hosts.advance(step.externalCalls, step.failedExternalCalls, step.ms);
+    if (isAcceptedForService || isAcceptedForHosts) this.acceptedAtMs = nowMs;
+    const unusual: NamedOutcomes[] = [];
+    for (const series of this.series.values()) {
+      const { outcomes } = series;
+      const isAccepted = outcomes.advance(step.ms, step.stray);
+      if (isAccepted) this.acceptedAtMs = nowMs;
+      if (outcomes.failures.rise ?? outcomes.answers?.rejection) unusual.push(series);
     }
-    for (const [status, count] of statuses) statuses.set(status, count * 0.5 ** (step.ms / WINDOW_MS));
-    if (isAccepted) this.acceptedAtMs = nowMs;
-    [this.unusual, this.stepAtMs] = [unusual, nowMs];
-    this.step = { ms: 0, count: 0, stray: 0, calls: 0, failedCalls: 0 };
+    this.unusual = unusual;
+    for (const [status, count] of countByStatus) countByStatus.set(status, count * 0.5 ** (step.ms / WINDOW_MS));
+  }
+
+  private noteError(name: string, failures: Failures | undefined): void {
+    if (failures?.failed) this.series.get(name)?.outcomes.failures.note(failures);
   }
 
   private noteStatus(status: number, count: number): void {
-    if (count > 0) this.statuses.set(status, (this.statuses.get(status) ?? 0) + count);
+    if (count > 0) this.countByStatus.set(status, (this.countByStatus.get(status) ?? 0) + count);
   }
 }

@@ -1,98 +1,141 @@
 /**
- * Whether the steady requests of a service have stopped. It expects no more than the service has had at its quietest:
- * in the last half hour, and at this time yesterday. So nights, batches and load tests end in silence.
+ * This file decides whether the steady requests of a service have stopped. The day is cut into slots of 15 minutes. The
+ * floor of a slot is the lowest number of requests in any window of 20 s within that slot. The service is expected to
+ * get only as many requests as the lowest floor of the last half hour, and of this time yesterday. So the start of a
+ * night, and the end of a batch or a load test, are not reported.
  */
 import { HANDFUL, STEADY, VANISHED } from '../policy.js';
 import { hasVanished, isFarBelow } from './chance.js';
 
-/** What outlives a restart. */
+/** This part of `Traffic` is saved, so that it survives a restart of the coordinator. */
 export interface TrafficState {
-  /** For each slot of the last day, the oldest first: the fewest requests in a window. The last slot is under way. */
+  /**
+   * For each 15-minute slot of the last day, this list holds the lowest number of requests in any window of that slot.
+   * The oldest slot comes first, and the last slot is still in progress.
+   */
   floors: number[];
-  /** The age of the last slot. */
+  /** This is the time since the current slot began. */
   slotMs: number;
 }
 
+/** An absence is a time during which a service gets far fewer requests than it gets even at its quietest. */
 export interface Absence {
   readonly sinceMs: number;
-  /** The requests since then, and the fewest that would have been usual. */
+  /** Counts the requests that have arrived since the absence began. */
   readonly count: number;
+  /** At least this many requests would usually have arrived in the time since the absence began. */
   readonly expected: number;
-  /** The service had been watched for a day, so this is not how its evenings are. */
+  /** True if the service had been watched for a whole day, so the absence cannot be just its normal quiet evening. */
   readonly isDayKnown: boolean;
   readonly isLasting: boolean;
 }
+
+type RequestCount = Record<'count' | 'ms', number>;
 
 const SLOT_MS = 900_000;
 const SLOTS_MAX = 86_400_000 / SLOT_MS + 1;
 const SLOTS_NEAR = STEADY.nearMs / SLOT_MS + 1;
 const WINDOW_MS = VANISHED.trafficMs;
 
+const createCount = (): RequestCount => ({ count: 0, ms: 0 });
+
 export class Traffic {
-  private window = { count: 0, ms: 0 };
-  private gap = { count: 0, ms: 0 };
-  /** For a window. It stands still during a gap. */
+  private window = createCount();
+  /** The gap counts the requests and the time since the traffic fell far below the expected rate. */
+  private gap = createCount();
+  /** At least this many requests are expected in each window. The value is not updated while traffic is missing. */
   private floor: number;
   private isAbsent = false;
   private isDayKnown = false;
 
   constructor(readonly state: TrafficState = { floors: [], slotMs: 0 }) {
-    this.floor = this.usualFloor;
+    this.floor = this.computeUsualFloor();
   }
 
   get absence(): Absence | undefined {
-    const { gap, expected, isAbsent, isDayKnown } = this;
-    const isSeen = isAbsent || (gap.ms >= WINDOW_MS / 2 && expected >= 1);
-    return isSeen ? { sinceMs: gap.ms, count: gap.count, expected, isDayKnown, isLasting: isAbsent } : undefined;
+    const { gap, expectedInGap: expected, isAbsent, isDayKnown } = this;
+    const mayBeBeginning = gap.ms >= WINDOW_MS / 2 && expected >= 1;
+    if (!isAbsent && !mayBeBeginning) return undefined;
+    return { sinceMs: gap.ms, count: gap.count, expected, isDayKnown, isLasting: isAbsent };
   }
 
-  /** `seenMs`: the part of `elapsedMs` in which members have reported. */
+  /**
+   * Adds the requests of the last `elapsedMs`. `seenMs` is the part of that time during which members sent heartbeats.
+   */
   advance(count: number, seenMs: number, elapsedMs: number): void {
     const { gap, window, state } = this;
-    for (const one of [gap, window]) {
-      one.count += count;
-      one.ms += seenMs;
-    }
+    gap.count += count;
+    gap.ms += seenMs;
+    window.count += count;
+    window.ms += seenMs;
     state.slotMs += elapsedMs;
     if (window.ms >= WINDOW_MS) this.endWindow();
     if (this.isAbsent) return;
     this.isDayKnown = state.floors.length === SLOTS_MAX;
-    if (gap.count >= STEADY.share * this.expected) this.gap = { count: 0, ms: 0 };
-    if (this.gap.ms < WINDOW_MS || !hasVanished(gap.count, this.expected)) return;
-    [this.isAbsent, this.window] = [true, { count: 0, ms: 0 }];
-    // An outage must not excuse the next one.
-    state.floors = state.floors.map((one, at, { length }) =>
-      at < length - SLOTS_NEAR ? one : Math.max(one, this.floor),
-    );
+    if (gap.count >= STEADY.share * this.expectedInGap) this.gap = createCount();
+    if (this.gap.ms >= WINDOW_MS && hasVanished(gap.count, this.expectedInGap)) this.beginAbsence();
   }
 
-  private get expected(): number {
+  private get expectedInGap(): number {
     return (this.floor * this.gap.ms) / WINDOW_MS;
   }
 
-  /** On the first day, any hour may be the quiet one. */
-  private get usualFloor(): number {
+  private computeUsualFloor(): number {
     const { floors } = this.state;
     if (floors.length * SLOT_MS <= STEADY.historyMs) return 0;
-    const near = floors.length < SLOTS_MAX ? floors : [...floors.slice(0, SLOTS_NEAR), ...floors.slice(-SLOTS_NEAR)];
-    return Math.min(...near);
+    // During the first day, the lowest floor of all slots is used, because it is not yet known which hours are quiet.
+    if (floors.length < SLOTS_MAX) return Math.min(...floors);
+    const yesterdayFloors = floors.slice(0, SLOTS_NEAR);
+    const recentFloors = floors.slice(-SLOTS_NEAR);
+    return Math.min(...yesterdayFloors, ...recentFloors);
+  }
+
+  private beginAbsence(): void {
+    const { state } = this;
+    this.isAbsent = true;
+    this.window = createCount();
+    // The recent floors are raised back to the expected level, so that this outage does not make the next one look
+    // usual.
+    const firstRecentSlot = state.floors.length - SLOTS_NEAR;
+    state.floors = state.floors.map((floor, slot) => (slot < firstRecentSlot ? floor : Math.max(floor, this.floor)));
   }
 
   private endWindow(): void {
-    const { state, window, isAbsent } = this;
-    const seen = (window.count * WINDOW_MS) / window.ms;
-    const count = isAbsent ? this.usualFloor : seen;
-    const passed = Math.min(SLOTS_MAX, Math.floor(state.slotMs / SLOT_MS));
-    // The first windows of a process hold its start. A slot without heartbeats has had no requests.
-    if (passed > 0)
-      state.floors = [...state.floors, ...Array.from({ length: passed - 1 }, () => 0), count].slice(-SLOTS_MAX);
-    else if (state.floors.length > 0) state.floors.push(Math.min(count, state.floors.pop() ?? count));
+    const { window, isAbsent } = this;
+    this.window = createCount();
+    const seenCount = (window.count * WINDOW_MS) / window.ms;
+    if (isAbsent) this.followAbsence(seenCount);
+    else this.recordWindow(seenCount);
+    if (!this.isAbsent && !isFarBelow(this.gap.count, this.expectedInGap)) this.floor = this.computeUsualFloor();
+  }
+
+  /**
+   * Ends the absence if traffic has returned. The usual floor is recorded meanwhile, so that the outage is not learned.
+   */
+  private followAbsence(seenCount: number): void {
+    const { gap, state } = this;
+    const usualFloor = this.computeUsualFloor();
+    this.recordWindow(usualFloor);
+    // An absence that lasts for hours may be the night, so it is learned after all, and is not reported again tomorrow.
+    if (gap.ms >= STEADY.historyMs) state.floors.fill(0, -Math.ceil(gap.ms / SLOT_MS));
+    const hasReturned = seenCount >= HANDFUL && !isFarBelow(seenCount, usualFloor);
+    if (!hasReturned) return;
+    this.isAbsent = false;
+    this.gap = createCount();
+  }
+
+  private recordWindow(count: number): void {
+    const { state } = this;
+    const passedSlots = Math.min(SLOTS_MAX, Math.floor(state.slotMs / SLOT_MS));
     state.slotMs %= SLOT_MS;
-    // What lasts for hours may be the night, and is not reported again tomorrow.
-    if (isAbsent && this.gap.ms >= STEADY.historyMs) state.floors.fill(0, -Math.ceil(this.gap.ms / SLOT_MS));
-    this.window = { count: 0, ms: 0 };
-    if (isAbsent && seen >= HANDFUL && !isFarBelow(seen, count))
-      [this.isAbsent, this.gap] = [false, { count: 0, ms: 0 }];
-    if (!this.isAbsent && !isFarBelow(this.gap.count, this.expected)) this.floor = this.usualFloor;
+    if (passedSlots > 0) {
+      // A slot that passed without any heartbeat is recorded as having had no requests.
+      const silentSlots = Array.from({ length: passedSlots - 1 }, () => 0);
+      state.floors = [...state.floors, ...silentSlots, count].slice(-SLOTS_MAX);
+      return;
+    }
+    // Nothing is recorded during the very first slot, because its windows include the startup of the service.
+    const currentFloor = state.floors.pop();
+    if (currentFloor !== undefined) state.floors.push(Math.min(count, currentFloor));
   }
 }

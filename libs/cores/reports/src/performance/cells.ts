@@ -1,10 +1,14 @@
-/** What one version has done on one route or target in some time, and its compact form. */
+/**
+ * This file defines the cell, which is the unit of the performance history, and the compact format in which cells are
+ * stored. A cell holds what one version of a service has done on one route or target during some time.
+ */
 import { addTotals, noTotals, type Totals } from '../baselines/totals.js';
 import { BUCKETS } from '../durations.js';
-import { poolWaitMsOf } from './time-split.js';
+import { computePoolWaitMs } from './time-split.js';
 
+/** Sums describe work that has ended: how much there was, how it ended, and how long it took. */
 export interface Sums {
-  /** With the work that is not timed. */
+  /** Counts all work, including work whose duration is not measured, such as streams and long polls. */
   count: number;
   failed: number;
   redirected: number;
@@ -12,150 +16,159 @@ export interface Sums {
   readonly totals: Totals;
 }
 
-/** What heartbeats have said of the present, at some moments. */
+/** A sample holds what heartbeats said about the current calls and waiting work, at one or more moments. */
 export interface Sample {
+  /** This is the number of moments that were merged into this sample. */
   readonly times: number;
-  /** The calls in the sliding windows of those moments, with the sum of their durations. */
+  /** Counts the calls in the sliding windows of all sampled moments together. */
   readonly count: number;
   readonly failed: number;
+  /** This is the sum of the durations of the counted calls. */
   readonly ms: number;
-  /** The most that waited at one moment, and the greatest age. */
+  /** This is the highest number of requests or calls that were waiting at any one of the sampled moments. */
   readonly waiting: number;
+  /** This is the longest time for which any request had been waiting at one of the sampled moments. */
   readonly waitingMs: number;
 }
 
 export interface Cell extends Sums {
   readonly name: string;
-  /** A release follows on a second line. */
+  /** This text is the version of the service. If a release is known too, the release follows on a second line. */
   readonly version: string;
-  /** The time that its reports cover. It may begin before the slot in which they arrived. */
+  /** The work in the cell began at this time, which may be earlier than the time slot in which the cell is stored. */
   fromUnixMs: number;
   untilUnixMs: number;
-  /** A cell has either this or sums. */
+  /** A cell holds either a sample or sums of ended work, never both. If the sample is set, the sums are zero. */
   sample?: Sample | undefined;
 }
 
-/** Releases up to 1.2 ignore the optional parts. */
-type Packed = [
+type PackedSample = [times: number, count: number, failed: number, ms: number, waiting: number, waitingMs: number];
+
+/** This is the stored form of a cell. Releases up to 1.2 can read this form too, and ignore its optional elements. */
+type PackedCell = [
   name: string,
   version: string,
   sums: [from: number, until: number, untimed: number, failed: number, ms: number, busyMs: number, bucket: number],
   counts: number[],
   uses: [to: string, n: number, poolMs: number, waitMs: number][] | null,
   statuses?: [redirected: number, refused: number],
-  sample?: [times: number, count: number, failed: number, ms: number, waiting: number, waitingMs: number],
+  sample?: PackedSample,
 ];
 
-/** In one slot. Further names share one cell. */
+/**
+ * One time slot holds at most this many cells. Work under any further name is added to a shared cell named `others`.
+ */
 const CELLS_MAX = 600;
-const NO_COUNTS = Array.from({ length: BUCKETS.count }, () => 0);
+const EMPTY_BUCKETS = Array.from({ length: BUCKETS.count }, () => 0);
 
-export const noSums = (): Sums => ({ count: 0, failed: 0, redirected: 0, refused: 0, totals: noTotals() });
 export const NO_SAMPLE: Sample = { times: 0, count: 0, failed: 0, ms: 0, waiting: 0, waitingMs: 0 };
 
-/** Of different moments. */
-export const mergeSamples = (one: Sample, other = NO_SAMPLE): Sample => ({
-  times: one.times + other.times,
-  count: one.count + other.count,
-  failed: one.failed + other.failed,
-  ms: one.ms + other.ms,
-  waiting: Math.max(one.waiting, other.waiting),
-  waitingMs: Math.max(one.waitingMs, other.waitingMs),
+export const createSums = (): Sums => ({ count: 0, failed: 0, redirected: 0, refused: 0, totals: noTotals() });
+
+/** Merges two samples that were taken at different times. */
+export const mergeSamples = (first: Sample, second = NO_SAMPLE): Sample => ({
+  times: first.times + second.times,
+  count: first.count + second.count,
+  failed: first.failed + second.failed,
+  ms: first.ms + second.ms,
+  waiting: Math.max(first.waiting, second.waiting),
+  waitingMs: Math.max(first.waitingMs, second.waitingMs),
 });
 
-/** Of different members, routes or callers at the same moments. */
-export const addSamples = (one: Sample, other: Sample): Sample => ({
-  ...mergeSamples(one, other),
-  times: Math.max(one.times, other.times),
-  waiting: one.waiting + other.waiting,
+/** Adds two samples that were taken at the same times, but from different members, routes or callers. */
+export const addSamples = (first: Sample, second: Sample): Sample => ({
+  ...mergeSamples(first, second),
+  times: Math.max(first.times, second.times),
+  waiting: first.waiting + second.waiting,
 });
 
-export function addSums<T extends Sums>(sum: T, one: Sums, weight = 1): T {
-  sum.count += weight * one.count;
-  sum.failed += weight * one.failed;
-  sum.redirected += weight * one.redirected;
-  sum.refused += weight * one.refused;
-  addTotals(sum.totals, one.totals, weight);
+export function addSums<T extends Sums>(sum: T, added: Sums, weight = 1): T {
+  sum.count += weight * added.count;
+  sum.failed += weight * added.failed;
+  sum.redirected += weight * added.redirected;
+  sum.refused += weight * added.refused;
+  addTotals(sum.totals, added.totals, weight);
   return sum;
 }
 
-export function addCell(cells: Map<string, Cell>, one: Cell): void {
-  const kind = one.sample === undefined ? 'sums' : 'sample';
-  const hasRoom = cells.size < CELLS_MAX || cells.has(`${kind} ${one.version} ${one.name}`);
-  const { name, version } = hasRoom ? one : { name: 'others', version: '' };
-  const cell = cells.get(`${kind} ${version} ${name}`) ?? { ...one, ...noSums(), name, version, sample: undefined };
-  cell.sample = one.sample && mergeSamples(one.sample, cell.sample);
-  cell.fromUnixMs = Math.min(cell.fromUnixMs, one.fromUnixMs);
-  cell.untilUnixMs = Math.max(cell.untilUnixMs, one.untilUnixMs);
-  cells.set(`${kind} ${version} ${name}`, addSums(cell, one));
+/** Merges a cell into the cell in `cells` that has the same name, version and kind. A missing cell is created first. */
+export function addCell(cells: Map<string, Cell>, added: Cell): void {
+  const kind = added.sample === undefined ? 'sums' : 'sample';
+  const hasRoom = cells.size < CELLS_MAX || cells.has(`${kind} ${added.version} ${added.name}`);
+  const { name, version } = hasRoom ? added : { name: 'others', version: '' };
+  const key = `${kind} ${version} ${name}`;
+  const cell = cells.get(key) ?? { ...added, ...createSums(), name, version, sample: undefined };
+  cell.sample = added.sample && mergeSamples(added.sample, cell.sample);
+  cell.fromUnixMs = Math.min(cell.fromUnixMs, added.fromUnixMs);
+  cell.untilUnixMs = Math.max(cell.untilUnixMs, added.untilUnixMs);
+  cells.set(key, addSums(cell, added));
 }
 
-export function encodeCells(cells: Iterable<Cell>, atUnixMs: number): string {
-  const { round } = Math;
-  const secondOf = (unixMs: number): number => round((unixMs - atUnixMs) / 1000);
-  return JSON.stringify(
-    Array.from(
-      cells,
-      ({ name, version, fromUnixMs, untilUnixMs, count, failed, redirected, refused, totals, sample }): Packed => {
-        const { n, ms, busyMs, counts, uses } = totals;
-        const bucket = Math.max(0, counts.findIndex(Boolean));
-        const packed: Packed = [
-          name,
-          version,
-          [secondOf(fromUnixMs), secondOf(untilUnixMs), count - n, failed, round(ms), round(busyMs), bucket],
-          counts.slice(bucket, counts.findLastIndex(Boolean) + 1),
-          uses
-            ?.filter((use) => use.n + use.waitMs > 0)
-            .map((use) => [use.to, use.n, round(poolWaitMsOf(use)), round(use.waitMs)]) ?? null,
-        ];
-        if (sample || redirected + refused > 0) packed[5] = [redirected, refused];
-        if (sample)
-          packed[6] = [
-            sample.times,
-            sample.count,
-            sample.failed,
-            round(sample.ms),
-            sample.waiting,
-            round(sample.waitingMs),
-          ];
-        return packed;
-      },
-    ),
-  );
+/** Encodes cells as JSON text. Their times are stored as whole seconds relative to `slotUnixMs`. */
+export function encodeCells(cells: Iterable<Cell>, slotUnixMs: number): string {
+  return JSON.stringify(Array.from(cells, (cell) => packCell(cell, slotUnixMs)));
 }
 
-/** One at a time, so that the 50,000 cells of a day's chart are collected young. */
-export function* decodeCells(text: string, atUnixMs: number): Generator<Cell> {
-  for (const [name, version, sums, counts, uses, statuses, sample] of JSON.parse(text) as Packed[]) {
-    const [from, until, untimed, failed, ms, busyMs, bucket] = sums;
-    // Not `noTotals()`: its objects mostly live long, so V8 may allocate them in the old generation.
-    const totals: Totals = {
-      n: counts.reduce((sum, count) => sum + count, 0),
-      ms,
-      busyMs,
-      spanMs: 0,
-      cpuMs: 0,
-      runQueueMs: 0,
-      gcMs: 0,
-      counts: NO_COUNTS.slice(0, bucket).concat(counts),
-      uses: uses?.map(([to, n, poolMs, waitMs]) => ({ to, n, ms: waitMs - poolMs, poolMs, waitMs })),
-    };
-    const [fromUnixMs, untilUnixMs] = [atUnixMs + 1000 * from, atUnixMs + 1000 * Math.max(from + 1, until)];
-    yield {
-      name,
-      version,
-      fromUnixMs,
-      untilUnixMs,
-      count: totals.n + untimed,
-      failed,
-      redirected: statuses?.[0] ?? 0,
-      refused: statuses?.[1] ?? 0,
-      totals,
-      sample: sample && sampleOf(sample),
-    };
-  }
+/**
+ * Decodes cells one at a time. Each cell can then be garbage-collected while it is still young, which matters because
+ * the chart of one day reads 50,000 cells.
+ */
+export function* decodeCells(text: string, slotUnixMs: number): Generator<Cell> {
+  for (const packed of JSON.parse(text) as PackedCell[]) yield unpackCell(packed, slotUnixMs);
 }
 
-function sampleOf([times, count, failed, ms, waiting, waitingMs]: NonNullable<Packed[6]>): Sample {
+function packCell(cell: Cell, slotUnixMs: number): PackedCell {
+  const { name, version, count, failed, redirected, refused, sample } = cell;
+  const { n, ms, busyMs, counts, uses } = cell.totals;
+  const from = Math.round((cell.fromUnixMs - slotUnixMs) / 1000);
+  const until = Math.round((cell.untilUnixMs - slotUnixMs) / 1000);
+  const firstBucket = Math.max(0, counts.findIndex(Boolean));
+  const activeUses = uses?.filter((use) => use.n + use.waitMs > 0);
+  const packed: PackedCell = [
+    name,
+    version,
+    [from, until, count - n, failed, Math.round(ms), Math.round(busyMs), firstBucket],
+    counts.slice(firstBucket, counts.findLastIndex(Boolean) + 1),
+    activeUses?.map((use) => [use.to, use.n, Math.round(computePoolWaitMs(use)), Math.round(use.waitMs)]) ?? null,
+  ];
+  if (sample || redirected + refused > 0) packed[5] = [redirected, refused];
+  if (sample) packed[6] = packSample(sample);
+  return packed;
+}
+
+function unpackCell([name, version, sums, counts, uses, statuses, sample]: PackedCell, slotUnixMs: number): Cell {
+  const [from, until, untimed, failed, ms, busyMs, firstBucket] = sums;
+  // These short-lived totals are not made by `noTotals()`. Most objects from that function live long, so V8 may
+  // allocate all of them in its old generation.
+  const totals: Totals = {
+    n: counts.reduce((sum, count) => sum + count, 0),
+    ms,
+    busyMs,
+    spanMs: 0,
+    cpuMs: 0,
+    runQueueMs: 0,
+    gcMs: 0,
+    counts: EMPTY_BUCKETS.slice(0, firstBucket).concat(counts),
+    uses: uses?.map(([to, n, poolMs, waitMs]) => ({ to, n, ms: waitMs - poolMs, poolMs, waitMs })),
+  };
+  return {
+    name,
+    version,
+    fromUnixMs: slotUnixMs + 1000 * from,
+    untilUnixMs: slotUnixMs + 1000 * Math.max(from + 1, until),
+    count: totals.n + untimed,
+    failed,
+    redirected: statuses?.[0] ?? 0,
+    refused: statuses?.[1] ?? 0,
+    totals,
+    sample: sample && unpackSample(sample),
+  };
+}
+
+function packSample({ times, count, failed, ms, waiting, waitingMs }: Sample): PackedSample {
+  return [times, count, failed, Math.round(ms), waiting, Math.round(waitingMs)];
+}
+
+function unpackSample([times, count, failed, ms, waiting, waitingMs]: PackedSample): Sample {
   return { times, count, failed, ms, waiting, waitingMs };
 }

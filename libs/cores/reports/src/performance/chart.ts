@@ -1,125 +1,206 @@
-/** Adds cells up to the lines of a chart. */
-import type { Performance } from '@muster/contracts';
+/**
+ * This file turns cells into the lines of a chart. It divides a range of time into steps, adds each cell to the steps
+ * that the cell covers, and computes one point of each line per step. A point is null if nothing is known about its
+ * step.
+ */
+import type { Performance, TimePart } from '@muster/contracts';
 import { sumOf, WINDOW_MS } from '../failing.js';
-import { addSamples, addSums, type Cell, mergeSamples, NO_SAMPLE, noSums, type Sample, type Sums } from './cells.js';
-import { figuresOf, partsOf, rounded } from './figures.js';
+import {
+  addSamples,
+  addSums,
+  type Cell,
+  createSums,
+  mergeSamples,
+  NO_SAMPLE,
+  type Sample,
+  type Sums,
+} from './cells.js';
+import { computeFigures, listTimeParts, roundFigure } from './figures.js';
 import { floorTo, type Range, STEP_MS } from './time-series.js';
+
+type Line = (number | null)[];
 
 interface Point {
   readonly sums: Sums;
-  /** The work that was done in this step, whenever it was reported. */
+  /** Counts the work that was done during this step, even if that work was reported during a later step. */
   doneCount: number;
   uptimeMs: number;
-  /** By route or caller. */
+  /** Maps the name of each route or caller to its sample for this step. */
   readonly samples: Map<string, Sample>;
 }
 
+/** A summary holds everything that is needed to compute the values of all lines for one step. */
+interface Summary {
+  readonly point: Point;
+  /** This sample adds up the samples of all routes or callers in the step. */
+  readonly sample: Sample;
+  /**
+   * This is the step's sample if the chart shows calls and the step has been sampled. Otherwise the field is undefined.
+   */
+  readonly callSample: Sample | undefined;
+  /** Durations are computed from these sums. The sums are empty if too few reports for the step have arrived yet. */
+  readonly timed: Sums;
+  /** True if some of the work of the step may not have been reported yet. */
+  readonly isIncomplete: boolean;
+}
+
 const STEPS_MS = [STEP_MS, 60_000, 120_000, 600_000];
-/** A step of which the coordinator has seen less has no rate. */
+/** A rate is shown for a step only if the coordinator was running for at least this share of the step. */
 const UPTIME_SHARE = 0.85;
 const POINTS_MAX = 150;
-/** Agents send a busy route this often. */
+/** Agents send the histogram of a busy route at this interval. */
 const REPORT_MS = 5000;
 
-const ratioOf = (part: number, whole: number): number | null => (whole > 0 ? rounded(part / whole) : null);
+const divide = (part: number, whole: number): number | null => (whole > 0 ? roundFigure(part / whole) : null);
 
 export class Chart implements Range {
   readonly stepMs: number;
   readonly fromUnixMs: number;
   readonly untilUnixMs: number;
   private readonly points: Point[];
-  /** How far reports reach back before their step, weighted by their work. That is half of their interval. */
+  /**
+   * Sums up how far reports reach back before the slot in which they arrived, weighted by their amount of work. The
+   * mean of that time is half of the interval between reports.
+   */
   private readonly reach = { ms: 0, count: 0 };
 
-  /** `slotMs`: the step of the coarsest slot. */
+  /**
+   * `slotMs` is the length of the coarsest stored slot in the range. The steps of the chart are never shorter than
+   * that.
+   */
   constructor({ fromUnixMs, untilUnixMs }: Range, slotMs: number) {
-    const leastMs = Math.max(slotMs, (untilUnixMs - fromUnixMs) / POINTS_MAX);
-    this.stepMs = STEPS_MS.find((ms) => ms >= leastMs) ?? leastMs;
-    [this.fromUnixMs, this.untilUnixMs] = [floorTo(fromUnixMs, this.stepMs), untilUnixMs];
+    const stepMinMs = Math.max(slotMs, (untilUnixMs - fromUnixMs) / POINTS_MAX);
+    this.stepMs = STEPS_MS.find((ms) => ms >= stepMinMs) ?? stepMinMs;
+    this.fromUnixMs = floorTo(fromUnixMs, this.stepMs);
+    this.untilUnixMs = untilUnixMs;
     const length = Math.max(0, Math.ceil((untilUnixMs - this.fromUnixMs) / this.stepMs));
-    this.points = Array.from({ length }, () => ({ sums: noSums(), doneCount: 0, uptimeMs: 0, samples: new Map() }));
+    this.points = Array.from({ length }, () => ({ sums: createSums(), doneCount: 0, uptimeMs: 0, samples: new Map() }));
   }
 
-  addUptime({ count }: Cell, atUnixMs: number): void {
-    const point = this.points[Math.floor(this.placeOf(atUnixMs))];
+  addUptime({ count }: Cell, slotUnixMs: number): void {
+    const point = this.findPoint(slotUnixMs);
     if (point !== undefined) point.uptimeMs += count;
   }
 
-  /** Reports come less often than the finest steps, so each is spread over the time that it covers. */
-  add(cell: Cell, atUnixMs: number): void {
-    if (cell.sample !== undefined) return this.addSample(cell.name, cell.sample, atUnixMs);
-    const [from, until] = [this.placeOf(cell.fromUnixMs), this.placeOf(cell.untilUnixMs)];
-    const isFinest = this.stepMs === STEP_MS;
-    for (let at = Math.floor(from); at < until; at++) {
-      const [point, share] = [this.points[at], (Math.min(until, at + 1) - Math.max(from, at)) / (until - from)];
+  /**
+   * Adds a cell, and spreads its work over the time that the cell covers, because one report may cover several steps.
+   */
+  add(cell: Cell, slotUnixMs: number): void {
+    if (cell.sample !== undefined) return this.addSample(cell.name, cell.sample, slotUnixMs);
+    const from = this.computePosition(cell.fromUnixMs);
+    const until = this.computePosition(cell.untilUnixMs);
+    const hasFinestSteps = this.stepMs === STEP_MS;
+    for (let index = Math.floor(from); index < until; index++) {
+      const point = this.points[index];
       if (point === undefined) continue;
+      const share = (Math.min(until, index + 1) - Math.max(from, index)) / (until - from);
       point.doneCount += share * cell.count;
-      if (isFinest) addSums(point.sums, cell, share);
+      if (hasFinestSteps) addSums(point.sums, cell, share);
     }
-    const point = this.points[Math.floor(this.placeOf(atUnixMs))];
-    if (!isFinest && point !== undefined) addSums(point.sums, cell);
-    this.reach.ms += cell.count * Math.max(0, atUnixMs - cell.fromUnixMs);
+    const arrivalPoint = this.findPoint(slotUnixMs);
+    if (!hasFinestSteps && arrivalPoint !== undefined) addSums(arrivalPoint.sums, cell);
+    this.reach.ms += cell.count * Math.max(0, slotUnixMs - cell.fromUnixMs);
     this.reach.count += cell.count;
   }
 
-  /** The observed time since then. */
-  secondsSince(unixMs: number): number {
-    const [from, until] = [this.placeOf(unixMs), this.placeOf(this.untilUnixMs)];
-    const restMsOf = (at: number): number => this.stepMs * Math.max(0, Math.min(until, at + 1) - from);
-    return this.points.reduce((sum, { uptimeMs }, at) => sum + Math.min(uptimeMs, restMsOf(at)), 0) / 1000;
+  /** Returns for how many seconds the coordinator was running between `unixMs` and the end of the chart. */
+  countObservedSeconds(unixMs: number): number {
+    const from = this.computePosition(unixMs);
+    const until = this.computePosition(this.untilUnixMs);
+    const observedMs = this.points.reduce((sumMs, { uptimeMs }, index) => {
+      const elapsedMs = this.stepMs * Math.max(0, Math.min(until, index + 1) - from);
+      return sumMs + Math.min(uptimeMs, elapsedMs);
+    }, 0);
+    return observedMs / 1000;
   }
 
-  /** `isOfCalls`: the samples count its calls, and are more exact in time than the histograms. */
-  lines(nowUnixMs: number, isOfCalls: boolean): Performance['lines'] {
-    const { points, reach, stepMs } = this;
-    const reported = this.placeOf(nowUnixMs - Math.max(REPORT_MS, (2 * reach.ms) / Math.max(1, reach.count)));
-    // Routes report in turn, so a step that has just begun has the durations of only some.
-    const timed = points.map(({ sums }, at) => (at + STEP_MS / 2 / stepMs > reported ? noSums() : sums));
-    const samples = points.map((point) => [...point.samples.values()].reduce(addSamples, NO_SAMPLE));
-    const sampleAt = (at: number): Sample => samples[at] ?? NO_SAMPLE;
-    const durations = timed.map(figuresOf);
-    const parts = timed.map((sums) => partsOf(sums.totals, () => ({ name: '' })));
-    const lineOf = (wanted: string): (number | null)[] =>
-      parts.map((own) => (own.length === 0 ? null : sumOf(own, ({ kind, ms }) => (kind === wanted ? ms : 0))));
-    const isSampled = (at: number): boolean => isOfCalls && sampleAt(at).times > 0;
-    // A step that has just begun may have had no sample yet.
-    const waitsOf = (field: 'waiting' | 'waitingMs'): (number | null)[] =>
-      points.map(({ uptimeMs }, at) => sampleAt(at)[field] || (uptimeMs > STEP_MS / 2 ? 0 : null));
-    const sparse = {
-      redirectedShare: points.map(({ sums }) => ratioOf(sums.redirected, sums.count)),
-      refusedShare: points.map(({ sums }) => ratioOf(sums.refused, sums.count)),
-      waiting: waitsOf('waiting'),
-      waitingMs: waitsOf('waitingMs'),
-    };
+  /**
+   * Computes all lines. If the chart shows the calls to a dependency (`isOfCalls`), samples are preferred to
+   * histograms, because samples are more exact in time.
+   */
+  buildLines(nowUnixMs: number, isOfCalls: boolean): Performance['lines'] {
+    const summaries = this.summarize(nowUnixMs, isOfCalls);
+    const figures = summaries.map(({ timed }) => computeFigures(timed));
+    const timeParts = summaries.map(({ timed }) => listTimeParts(timed.totals, () => ({ name: '' })));
+    const buildTimeLine = (kind: TimePart['kind']): Line => timeParts.map((parts) => sumTimeParts(parts, kind));
     return {
-      perSecond: points.map(({ doneCount, uptimeMs }, at) => {
-        const [{ count, times, waiting }, isLate] = [sampleAt(at), at + 1 > reported];
-        if (isSampled(at) && stepMs === STEP_MS && (isLate || waiting > 0))
-          return ratioOf(1000 * count, times * WINDOW_MS);
-        return isLate || uptimeMs < UPTIME_SHARE * stepMs ? null : rounded((1000 * doneCount) / stepMs);
+      perSecond: summaries.map((summary) => this.computeRate(summary)),
+      failedShare: summaries.map(({ point, callSample }) => {
+        const { failed, count } = callSample ?? point.sums;
+        return divide(failed, count);
       }),
-      failedShare: points
-        .map(({ sums }, at) => (isSampled(at) ? sampleAt(at) : sums))
-        .map(({ failed, count }) => ratioOf(failed, count)),
-      p50Ms: durations.map(({ p50Ms }) => p50Ms),
-      p95Ms: durations.map(({ p95Ms }) => p95Ms),
-      meanMs: durations.map(({ meanMs }, at) =>
-        isSampled(at) ? ratioOf(sampleAt(at).ms, sampleAt(at).count) : meanMs,
-      ),
-      callsMs: lineOf('calls'),
-      poolMs: lineOf('pool'),
-      eventLoopMs: lineOf('event-loop'),
-      otherMs: lineOf('other'),
-      ...Object.fromEntries(Object.entries(sparse).filter(([, line]) => line.some(Boolean))),
+      p50Ms: figures.map(({ p50Ms }) => p50Ms),
+      p95Ms: figures.map(({ p95Ms }) => p95Ms),
+      meanMs: figures.map(({ meanMs }, index) => {
+        const callSample = summaries[index]?.callSample;
+        return callSample === undefined ? meanMs : divide(callSample.ms, callSample.count);
+      }),
+      callsMs: buildTimeLine('calls'),
+      poolMs: buildTimeLine('pool'),
+      eventLoopMs: buildTimeLine('event-loop'),
+      otherMs: buildTimeLine('other'),
+      ...buildOptionalLines(summaries),
     };
   }
 
-  private addSample(name: string, sample: Sample, atUnixMs: number): void {
-    const samples = this.points[Math.floor(this.placeOf(atUnixMs))]?.samples;
+  private summarize(nowUnixMs: number, isOfCalls: boolean): Summary[] {
+    const { points, reach, stepMs } = this;
+    const reportIntervalMs = Math.max(REPORT_MS, (2 * reach.ms) / Math.max(1, reach.count));
+    const reportedUntil = this.computePosition(nowUnixMs - reportIntervalMs);
+    return points.map((point, index) => {
+      const sample = [...point.samples.values()].reduce(addSamples, NO_SAMPLE);
+      // A step that has just begun gets no durations, because routes report in turns, and only some have reported so
+      // far.
+      const hasJustBegun = index + STEP_MS / 2 / stepMs > reportedUntil;
+      return {
+        point,
+        sample,
+        callSample: isOfCalls && sample.times > 0 ? sample : undefined,
+        timed: hasJustBegun ? createSums() : point.sums,
+        isIncomplete: index + 1 > reportedUntil,
+      };
+    });
+  }
+
+  private computeRate({ point, callSample, isIncomplete }: Summary): number | null {
+    const { stepMs } = this;
+    const hasFineSample = callSample !== undefined && stepMs === STEP_MS;
+    if (hasFineSample && (isIncomplete || callSample.waiting > 0)) {
+      return divide(1000 * callSample.count, callSample.times * WINDOW_MS);
+    }
+    if (isIncomplete || point.uptimeMs < UPTIME_SHARE * stepMs) return null;
+    return roundFigure((1000 * point.doneCount) / stepMs);
+  }
+
+  private addSample(name: string, sample: Sample, slotUnixMs: number): void {
+    const samples = this.findPoint(slotUnixMs)?.samples;
     samples?.set(name, mergeSamples(sample, samples.get(name)));
   }
 
-  private placeOf(unixMs: number): number {
+  private findPoint(unixMs: number): Point | undefined {
+    return this.points[Math.floor(this.computePosition(unixMs))];
+  }
+
+  /** Converts a time to the number of steps since the start of the chart. The result may be a fraction. */
+  private computePosition(unixMs: number): number {
     return (unixMs - this.fromUnixMs) / this.stepMs;
   }
+}
+
+function sumTimeParts(parts: readonly TimePart[], kind: TimePart['kind']): number | null {
+  return parts.length === 0 ? null : sumOf(parts, (part) => (part.kind === kind ? part.ms : 0));
+}
+
+/** Builds the lines for redirects, refusals and waiting work. A line that has no value above zero is left out. */
+function buildOptionalLines(summaries: readonly Summary[]): Record<string, Line> {
+  // A step that has just begun shows no value rather than zero, because that step may not have been sampled yet.
+  const buildWaitingLine = (field: 'waiting' | 'waitingMs'): Line =>
+    summaries.map(({ point, sample }) => sample[field] || (point.uptimeMs > STEP_MS / 2 ? 0 : null));
+  const lines = {
+    redirectedShare: summaries.map(({ point: { sums } }) => divide(sums.redirected, sums.count)),
+    refusedShare: summaries.map(({ point: { sums } }) => divide(sums.refused, sums.count)),
+    waiting: buildWaitingLine('waiting'),
+    waitingMs: buildWaitingLine('waitingMs'),
+  };
+  return Object.fromEntries(Object.entries(lines).filter(([, line]) => line.some(Boolean)));
 }

@@ -1,98 +1,123 @@
-/** From sums to the figures that people read. */
+/** This file turns sums into the rows of the performance page, with rates, percentiles and a breakdown of the time. */
 import type { PerformanceRow, TimePart, WorkFigures } from '@muster/contracts';
-import { beyond } from '../baselines/slow-periods.js';
+import { addMargins } from '../baselines/slow-periods.js';
 import { addTotals, exceededMs, noTotals, type Totals } from '../baselines/totals.js';
 import { sumOf } from '../failing.js';
 import { NOTABLE, SLOW_FROM } from '../policy.js';
-import { addSums, noSums, type Sums } from './cells.js';
+import { addSums, createSums, type Sums } from './cells.js';
 import { splitTime } from './time-split.js';
 
-export interface Named {
+/**
+ * A label names a row on the performance page. If the row stands for a service or dependency, the label has its key
+ * too.
+ */
+export interface Label {
   readonly key?: string;
   readonly name: string;
   readonly isExternal?: boolean;
 }
 
+export type LabelTarget = (url: string) => Label;
+
+/** Pairs the measured work of one route or target with its baseline, if there is a baseline. */
 export interface Measured {
   readonly sums: Sums;
   readonly usual: Totals | undefined;
 }
 
-export const rounded = (value: number): number => Number(value.toPrecision(3));
-const percentilesOf = (totals: Totals): Record<'p50Ms' | 'p95Ms', number> => ({
-  p50Ms: rounded(exceededMs(totals, 0.5)),
-  p95Ms: rounded(exceededMs(totals, 0.05)),
+export const roundFigure = (value: number): number => Number(value.toPrecision(3));
+
+const computePercentiles = (totals: Totals): Record<'p50Ms' | 'p95Ms', number> => ({
+  p50Ms: roundFigure(exceededMs(totals, 0.5)),
+  p95Ms: roundFigure(exceededMs(totals, 0.05)),
 });
 
-export const figuresOf = ({ count, failed, redirected, refused, totals }: Sums): WorkFigures => ({
+export const computeFigures = ({ count, failed, redirected, refused, totals }: Sums): WorkFigures => ({
   count,
   failed,
   ...(redirected > 0 && { redirected }),
   ...(refused > 0 && { refused }),
   ...(totals.n > 0
-    ? { meanMs: rounded(totals.ms / totals.n), ...percentilesOf(totals) }
+    ? { meanMs: roundFigure(totals.ms / totals.n), ...computePercentiles(totals) }
     : { meanMs: null, p50Ms: null, p95Ms: null }),
 });
 
-/** They add up to the mean. */
-export function partsOf(totals: Totals, nameOf: (url: string) => Named): TimePart[] {
+/**
+ * Lists where an average request spends its time, with the largest part first. The parts add up to the mean duration.
+ */
+export function listTimeParts(totals: Totals, labelTarget: LabelTarget): TimePart[] {
   const { n, ms, uses } = totals;
   if (uses === undefined || n === 0 || ms === 0) return [];
   const { targets, eventLoopMs, otherMs } = splitTime(totals);
-  const ofTargets = [...Map.groupBy(targets, ({ to }) => nameOf(to).name).values()].flatMap((own): TimePart[] => {
-    const { isExternal: _, ...target } = nameOf(own[0]?.to ?? '');
+  const waitsByName = Map.groupBy(targets, ({ to }) => labelTarget(to).name);
+  const targetParts = [...waitsByName.values()].flatMap((waits): TimePart[] => {
+    const { isExternal: _, ...label } = labelTarget(waits[0]?.to ?? '');
+    const callsPerRequest = roundFigure(sumOf(waits, (wait) => wait.n) / n);
     return [
-      {
-        kind: 'calls',
-        ...target,
-        ms: sumOf(own, (use) => use.callsMs),
-        calls: rounded(sumOf(own, (use) => use.n) / n),
-      },
-      { kind: 'pool', ...target, ms: sumOf(own, (use) => use.poolMs) },
+      { kind: 'calls', ...label, ms: sumOf(waits, (wait) => wait.callsMs), calls: callsPerRequest },
+      { kind: 'pool', ...label, ms: sumOf(waits, (wait) => wait.poolMs) },
     ];
   });
-  return [...ofTargets, { kind: 'event-loop', ms: eventLoopMs }, { kind: 'other', ms: otherMs }]
+  return [...targetParts, { kind: 'event-loop', ms: eventLoopMs }, { kind: 'other', ms: otherMs }]
     .filter((part) => part.ms > 0)
-    .map((part) => ({ ...part, ms: rounded(part.ms / n) }))
+    .map((part) => ({ ...part, ms: roundFigure(part.ms / n) }))
     .sort((a, b) => b.ms - a.ms);
 }
 
-export function rowOf(
-  named: Named,
-  all: readonly Measured[],
+/**
+ * Builds one row from the work of one or more routes or targets. Their baselines are weighted by the measured amount of
+ * work, so that the usual durations describe the same mix of work as the measured durations.
+ */
+export function buildRow(
+  label: Label,
+  measured: readonly Measured[],
   seconds: number,
-  nameOf: (url: string) => Named,
+  labelTarget: LabelTarget,
 ): PerformanceRow {
-  const [sum, mix] = [noSums(), noTotals()];
-  for (const { sums, usual } of all) {
-    addSums(sum, sums);
-    if (usual !== undefined && usual.n >= NOTABLE.count) addTotals(mix, usual, sums.totals.n / usual.n);
+  const total = createSums();
+  const usualMix = noTotals();
+  for (const { sums, usual } of measured) {
+    addSums(total, sums);
+    if (usual !== undefined && usual.n >= NOTABLE.count) addTotals(usualMix, usual, sums.totals.n / usual.n);
   }
-  const figures = figuresOf(sum);
-  const usual = mix.n > 0 ? percentilesOf(mix) : null;
-  const isBeyond = (field: 'p50Ms' | 'p95Ms'): boolean =>
-    (figures[field] ?? 0) >= beyond(usual?.[field] ?? Infinity, SLOW_FROM.strict);
+  const figures = computeFigures(total);
+  const usual = usualMix.n > 0 ? computePercentiles(usualMix) : null;
   return {
-    ...named,
+    ...label,
     ...figures,
-    perSecond: rounded(sum.count / Math.max(1, seconds)),
+    perSecond: roundFigure(total.count / Math.max(1, seconds)),
     usual,
-    isSlow: isBeyond('p50Ms') || isBeyond('p95Ms'),
-    parts: partsOf(sum.totals, nameOf),
+    isSlow: isSlowerThanUsual(figures.p50Ms, usual?.p50Ms) || isSlowerThanUsual(figures.p95Ms, usual?.p95Ms),
+    parts: listTimeParts(total.totals, labelTarget),
   };
 }
 
-const failedShareOf = ({ count, failed }: PerformanceRow): number =>
+const isSlowerThanUsual = (ms: number | null, usualMs: number | undefined): boolean =>
+  (ms ?? 0) >= addMargins(usualMs ?? Infinity, SLOW_FROM.strict);
+
+/**
+ * True if the median of the row is slow. That is stronger evidence than a slow 95th percentile, which may come from a
+ * short incident that is already over.
+ */
+export const isMostlySlow = ({ p50Ms, usual }: PerformanceRow): boolean => isSlowerThanUsual(p50Ms, usual?.p50Ms);
+
+const computeNotableFailedShare = ({ count, failed }: PerformanceRow): number =>
   failed > NOTABLE.failedShare * count ? failed / count : 0;
 
-/** A tail may be slow from a short incident that is over. */
-export const isMostlySlow = ({ p50Ms, usual }: PerformanceRow): boolean =>
-  (p50Ms ?? 0) >= beyond(usual?.p50Ms ?? Infinity, SLOW_FROM.strict);
+/** Each function scores how bad a row is. Rows are compared by the first score, and later scores only break ties. */
+const ROW_SCORES: readonly ((row: PerformanceRow) => number)[] = [
+  ({ isExternal }) => (isExternal ? 0 : 1),
+  computeNotableFailedShare,
+  (row) => (isMostlySlow(row) ? 1 : 0),
+  ({ isSlow }) => (isSlow ? 1 : 0),
+  ({ p95Ms }) => p95Ms ?? 0,
+  ({ count }) => count,
+];
 
-export const worstFirst = (a: PerformanceRow, b: PerformanceRow): number =>
-  Number(a.isExternal ?? 0) - Number(b.isExternal ?? 0) ||
-  failedShareOf(b) - failedShareOf(a) ||
-  Number(isMostlySlow(b)) - Number(isMostlySlow(a)) ||
-  Number(b.isSlow) - Number(a.isSlow) ||
-  (b.p95Ms ?? 0) - (a.p95Ms ?? 0) ||
-  b.count - a.count;
+export function compareWorstFirst(a: PerformanceRow, b: PerformanceRow): number {
+  for (const computeScore of ROW_SCORES) {
+    const difference = computeScore(b) - computeScore(a);
+    if (difference) return difference;
+  }
+  return 0;
+}

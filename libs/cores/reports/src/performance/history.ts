@@ -1,68 +1,76 @@
-/** What a coordinator keeps of how services and dependencies have done: figures, kinds of error, and rollouts. */
+/**
+ * This file records how services and dependencies have performed during the last day. Figures go into the tables of a
+ * `TimeSeries`. Kinds of error and rollouts are kept separately, as annotations for the charts.
+ */
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
 import type { Increment } from '../baselines/baselines.js';
-import type { Report, ReportsView } from '../view.js';
+import type { Rollout } from '../rollouts.js';
 import { formatFailure } from '../text/targets.js';
-import { noSums } from './cells.js';
-import { operationCellsOf } from './operations.js';
-import { samplesOf } from './samples.js';
+import type { Report, ReportsView } from '../view.js';
+import { createSums } from './cells.js';
+import { buildOperationCells } from './operations.js';
+import { takeSamples } from './samples.js';
 import { DAY_MS, STEP_MS, type TimeSeries } from './time-series.js';
 
 interface KnownError extends ErrorKind {
-  /** Without the message, which is never stored. */
+  /** The kind describes the error without its message. Only the kind is written to disk; the message never is. */
   readonly kind: string;
 }
 
-/** Of one service or dependency. The latest come last. */
+/** Holds the recent errors and rollouts of one service or dependency. In both lists, the latest entry comes last. */
 export interface Annotations {
   readonly key: string;
   errors: KnownError[];
   rollouts: RolloutMark[];
 }
 
-/** The figures around a closed problem. They outlast the day. */
+/**
+ * A snapshot keeps the figures from around a closed problem, so that they remain after the one-day history has expired.
+ */
 export interface Snapshot {
   readonly id: string;
   readonly performance: Performance;
 }
 
-/** Counts the milliseconds in which this coordinator ran, so that its downtime does not look like idle services. */
+/**
+ * The table with this name counts the milliseconds during which this coordinator was running. Charts use the table so
+ * that a downtime of the coordinator does not look like services without traffic.
+ */
 export const UPTIME = 'uptime';
-/** The row of the 404s that are on no route. */
+/** Requests that match no route and are answered with 404 are counted in a row with this name. */
 export const UNKNOWN_PATHS = 'unknown paths';
 const KEPT_MAX = { keys: 1000, errors: 20, rollouts: 50 };
 
-export const callsTableOf = (service: string): string => `calls/${service}`;
+export const nameCallsTable = (service: string): string => `calls/${service}`;
 
-const withoutTexts = (one: Annotations): Annotations => ({
-  ...one,
-  errors: one.errors.map((error) => ({ ...error, text: error.kind })),
+const removeMessages = (annotations: Annotations): Annotations => ({
+  ...annotations,
+  errors: annotations.errors.map((error) => ({ ...error, text: error.kind })),
 });
 
+const groupByService = (members: readonly Member[]): Map<string, Member[]> =>
+  Map.groupBy(members, ({ service }) => service);
+
 export class PerformanceHistory {
-  /** The one that has changed last comes last. */
+  /** The map is ordered by the time of the last change, so that the entry that has changed most recently comes last. */
   readonly annotations = new Map<string, Annotations>();
   readonly snapshots = new Map<string, Snapshot>();
-  private blindMs: number | undefined;
+  private uptimeDelayMs: number | undefined;
   private tickedAtUnixMs = Infinity;
-  /** The totals of the present members at the last sample. */
-  private unmatched = new Map<string, number>();
+  /** Maps each member to its total number of requests for unknown paths, as of the previous sample. */
+  private unmatchedByNode = new Map<string, number>();
   private readonly countedOperations = new WeakSet<object>();
 
   constructor(readonly series: TimeSeries) {}
 
-  take(
-    { name, isTarget, totals, failed, redirected, refused, untimed }: Increment,
-    { service, tags }: Pick<Beat, 'service' | 'tags'>,
-    nowUnixMs: number,
-  ): void {
+  take(increment: Increment, { service, tags }: Pick<Beat, 'service' | 'tags'>, nowUnixMs: number): void {
+    const { name, isTarget, totals, failed, redirected, refused, untimed } = increment;
     const count = totals.n + untimed;
-    const version = isTarget ? '' : [tags['version'], releaseIn(tags)].filter(Boolean).join('\n');
     const cell = {
       name,
-      version,
+      version: isTarget ? '' : [tags['version'], releaseIn(tags)].filter(Boolean).join('\n'),
       fromUnixMs: nowUnixMs - totals.spanMs,
       untilUnixMs: nowUnixMs,
       count,
@@ -71,118 +79,139 @@ export class PerformanceHistory {
       refused: Math.min(count, refused),
       totals,
     };
-    this.series.add(isTarget ? callsTableOf(service) : `service/${service}`, cell);
-    const key = isTarget ? dependencyKeyOf(name) : undefined;
-    if (key !== undefined) this.series.add(key, { ...cell, name: `${service} ${name}` });
+    if (!isTarget) return this.series.add(`service/${service}`, cell);
+    this.series.add(nameCallsTable(service), cell);
+    const dependencyKey = dependencyKeyOf(name);
+    if (dependencyKey !== undefined) this.series.add(dependencyKey, { ...cell, name: `${service} ${name}` });
   }
 
-  /** Once a second. */
+  /** Records that the coordinator is running, and maintains the time series. Call this method once a second. */
   tick(nowUnixMs: number): void {
-    const count = Math.min(STEP_MS, Math.round(nowUnixMs - this.tickedAtUnixMs));
+    const elapsedMs = Math.min(STEP_MS, Math.round(nowUnixMs - this.tickedAtUnixMs));
     this.tickedAtUnixMs = nowUnixMs;
-    // After a restart, the first report of each route only says where to count from.
-    this.blindMs = (this.blindMs ?? (this.series.byteCount > 0 ? 2 * STEP_MS : 0)) - Math.max(0, count);
-    if (count > 0 && this.blindMs < 0)
-      this.series.add(UPTIME, {
-        name: '',
-        version: '',
-        fromUnixMs: nowUnixMs - count,
-        untilUnixMs: nowUnixMs,
-        ...noSums(),
-        count,
-      });
+    // The first 30 s after a restart do not count as uptime, because the first report of each route adds no work. That
+    // report only gives the totals from which later reports are counted.
+    const isRestart = this.series.byteCount > 0;
+    this.uptimeDelayMs ??= isRestart ? 2 * STEP_MS : 0;
+    this.uptimeDelayMs -= Math.max(0, elapsedMs);
+    if (elapsedMs > 0 && this.uptimeDelayMs < 0) {
+      const times = { fromUnixMs: nowUnixMs - elapsedMs, untilUnixMs: nowUnixMs };
+      this.series.add(UPTIME, { name: '', version: '', ...times, ...createSums(), count: elapsedMs });
+    }
     this.series.maintain(nowUnixMs);
   }
 
-  /** Every few seconds. Adds what is in no histogram, or not yet. */
+  /**
+   * Records what the histograms do not show, or show too late: operations, requests for unknown paths, waiting work and
+   * current calls. Call this method every few seconds.
+   */
   sample(members: readonly Member[], reports: ReportsView, nowUnixMs: number): void {
-    const before = this.unmatched;
-    const empty = { version: '', fromUnixMs: nowUnixMs - 1000, untilUnixMs: nowUnixMs, ...noSums() };
-    this.unmatched = new Map();
-    for (const [service, own] of Map.groupBy(members, (one) => one.service)) {
-      const fresh: Report[] = [];
-      for (const member of own) {
+    const previousUnmatched = this.unmatchedByNode;
+    this.unmatchedByNode = new Map();
+    const emptyCell = { version: '', fromUnixMs: nowUnixMs - 1000, untilUnixMs: nowUnixMs, ...createSums() };
+    for (const [service, serviceMembers] of groupByService(members)) {
+      const freshReports: Report[] = [];
+      for (const member of serviceMembers) {
         const report = reports.of(member);
         if (report === undefined || report.isStale) continue;
-        fresh.push(report);
+        freshReports.push(report);
         this.addOperations(service, report, nowUnixMs);
-        const count = report.unmatched - (before.get(member.nodeId) ?? Infinity);
-        this.unmatched.set(member.nodeId, report.unmatched);
-        if (count > 0) this.series.add(`service/${service}`, { ...empty, name: UNKNOWN_PATHS, count, refused: count });
+        this.unmatchedByNode.set(member.nodeId, report.unmatched);
+        const count = report.unmatched - (previousUnmatched.get(member.nodeId) ?? Infinity);
+        if (count > 0)
+          this.series.add(`service/${service}`, { ...emptyCell, name: UNKNOWN_PATHS, count, refused: count });
       }
-      for (const { table, name, sample } of samplesOf(service, fresh))
-        this.series.add(table, { ...empty, name, sample });
+      for (const { table, name, sample } of takeSamples(service, freshReports)) {
+        this.series.add(table, { ...emptyCell, name, sample });
+      }
     }
   }
 
-  /** Every few seconds, because a heartbeat repeats a failure for ten. */
+  /**
+   * Records the current errors and rollouts. Calling this method every few seconds is enough, because heartbeats keep
+   * reporting a failure for ten seconds.
+   */
   annotate(members: readonly Member[], reports: ReportsView, nowUnixMs: number): void {
-    for (const [service, own] of Map.groupBy(members, (one) => one.service)) {
-      const key = `service/${service}`;
-      const { version, previous = '', agoMs = 0 } = reports.deploymentsOf(service)?.rollout ?? {};
-      if (version !== undefined && agoMs < DAY_MS && this.annotations.get(key)?.rollouts.at(-1)?.version !== version) {
-        const { rollouts } = this.touch(key);
-        if (rollouts.push({ atUnixMs: Math.round(nowUnixMs - agoMs), version, previous }) > KEPT_MAX.rollouts)
-          rollouts.shift();
-      }
-      for (const report of own.map((one) => reports.of(one))) {
-        if (report === undefined || report.isStale) continue;
-        for (const { route, failures } of report.routes) this.addError(key, route, failures, nowUnixMs);
-        for (const { to, failures } of report.calls) {
-          if (failures === undefined) continue;
-          // Dead external hosts would push out the service's own errors.
-          if (!reports.baselines.get(service)?.isExternal?.(to))
-            this.addError(key, `calls to ${targetNameOf(to)}`, failures, nowUnixMs);
-          this.addError(dependencyKeyOf(to), service, failures, nowUnixMs);
-        }
-      }
+    for (const [service, serviceMembers] of groupByService(members)) {
+      const rollout = reports.deploymentsOf(service)?.rollout;
+      if (rollout) this.addRollout(`service/${service}`, rollout, nowUnixMs);
+      for (const member of serviceMembers) this.addErrorsOfMember(member, reports, nowUnixMs);
     }
-    for (const one of this.annotations.values()) {
-      one.errors = one.errors.filter(({ lastUnixMs }) => nowUnixMs - lastUnixMs < DAY_MS);
-      one.rollouts = one.rollouts.filter(({ atUnixMs }) => nowUnixMs - atUnixMs < DAY_MS);
-      if (one.errors.length + one.rollouts.length === 0 || this.annotations.size > KEPT_MAX.keys)
-        this.annotations.delete(one.key);
-    }
+    this.expireAnnotations(nowUnixMs);
   }
 
   storedAnnotations(): Annotations[] {
-    return Array.from(this.annotations.values(), withoutTexts);
+    return Array.from(this.annotations.values(), removeMessages);
   }
 
   eraseTexts(): void {
-    for (const one of this.storedAnnotations()) this.annotations.set(one.key, one);
+    for (const annotations of this.storedAnnotations()) this.annotations.set(annotations.key, annotations);
   }
 
   private addOperations(service: string, { operations }: Report, nowUnixMs: number): void {
     if (operations === undefined || this.countedOperations.has(operations)) return;
     this.countedOperations.add(operations);
-    for (const [table, cell] of operationCellsOf(service, operations, nowUnixMs)) this.series.add(table, cell);
+    for (const [table, cell] of buildOperationCells(service, operations, nowUnixMs)) this.series.add(table, cell);
   }
 
-  private addError(key: string | undefined, name: string, failures: Failures, nowUnixMs: number): void {
-    if (key === undefined || failures.lastMs > STEP_MS) return;
-    const kind = formatFailure({
-      ...failures,
-      handled: undefined,
-      error: /^\w+Error(?=:|$)/.exec(failures.error ?? '')?.[0],
-    });
-    const own = this.touch(key);
-    const known = own.errors.find((one) => one.name === name && one.kind === kind);
+  private addRollout(key: string, { version, previous, agoMs }: Rollout, nowUnixMs: number): void {
+    const isRecorded = this.annotations.get(key)?.rollouts.at(-1)?.version === version;
+    if (isRecorded || agoMs >= DAY_MS) return;
+    const { rollouts } = this.markChanged(key);
+    rollouts.push({ atUnixMs: Math.round(nowUnixMs - agoMs), version, previous });
+    if (rollouts.length > KEPT_MAX.rollouts) rollouts.shift();
+  }
+
+  private addErrorsOfMember(member: Member, reports: ReportsView, nowUnixMs: number): void {
+    const report = reports.of(member);
+    if (report === undefined || report.isStale) return;
+    const { service } = member;
+    const serviceKey = `service/${service}`;
+    for (const { route, failures } of report.routes) this.addError(serviceKey, route, failures, nowUnixMs);
+    for (const { to, failures } of report.calls) {
+      if (failures === undefined) continue;
+      // Errors of external hosts are not listed for the service, because dead hosts would push out the service's own
+      // errors.
+      const isExternalHost = reports.baselines.get(service)?.isExternal?.(to);
+      if (!isExternalHost) this.addError(serviceKey, `calls to ${targetNameOf(to)}`, failures, nowUnixMs);
+      const dependencyKey = dependencyKeyOf(to);
+      if (dependencyKey !== undefined) this.addError(dependencyKey, service, failures, nowUnixMs);
+    }
+  }
+
+  private addError(key: string, name: string, failures: Failures, nowUnixMs: number): void {
+    if (failures.lastMs > STEP_MS) return;
+    const errorName = /^\w+Error(?=:|$)/.exec(failures.error ?? '')?.[0];
+    const kind = formatFailure({ ...failures, handled: undefined, error: errorName });
+    const annotations = this.markChanged(key);
+    const known = annotations.errors.find((error) => error.name === name && error.kind === kind);
     const atUnixMs = Math.round(nowUnixMs - failures.lastMs);
-    const times = {
+    const updated = {
+      name,
+      kind,
+      text: formatFailure(failures),
       firstUnixMs: known?.firstUnixMs ?? atUnixMs,
       lastUnixMs: Math.max(atUnixMs, known?.lastUnixMs ?? 0),
     };
-    own.errors = [
-      ...own.errors.filter((one) => one !== known),
-      { name, kind, text: formatFailure(failures), ...times },
-    ].slice(-KEPT_MAX.errors);
+    annotations.errors = [...annotations.errors.filter((error) => error !== known), updated].slice(-KEPT_MAX.errors);
   }
 
-  private touch(key: string): Annotations {
-    const own = this.annotations.get(key) ?? { key, errors: [], rollouts: [] };
+  private expireAnnotations(nowUnixMs: number): void {
+    for (const annotations of this.annotations.values()) {
+      annotations.errors = annotations.errors.filter(({ lastUnixMs }) => nowUnixMs - lastUnixMs < DAY_MS);
+      annotations.rollouts = annotations.rollouts.filter(({ atUnixMs }) => nowUnixMs - atUnixMs < DAY_MS);
+      const isEmpty = annotations.errors.length + annotations.rollouts.length === 0;
+      if (isEmpty || this.annotations.size > KEPT_MAX.keys) this.annotations.delete(annotations.key);
+    }
+  }
+
+  /**
+   * Returns the annotations for a key, and moves them to the end of the map, so that they are the last to be evicted.
+   */
+  private markChanged(key: string): Annotations {
+    const annotations = this.annotations.get(key) ?? { key, errors: [], rollouts: [] };
     this.annotations.delete(key);
-    this.annotations.set(key, own);
-    return own;
+    this.annotations.set(key, annotations);
+    return annotations;
   }
 }

@@ -1,72 +1,96 @@
-/** The figures that go with a problem. */
+/**
+ * This file chooses the chart and the figures that are shown with a problem, and keeps a snapshot after the problem
+ * closes.
+ */
 import type { Performance, PerformanceRow, Problem } from '@muster/contracts';
 import { isMostlySlow } from './figures.js';
 import type { PerformanceHistory } from './history.js';
 import { type PerformanceFacts, performanceOf } from './query.js';
 
 const MARGIN_MS = { before: 600_000, after: 180_000 };
-/** A snapshot holds the worst rows. */
+/**
+ * A snapshot keeps only this many rows of each list. Those are the worst rows, because the lists are sorted worst
+ * first.
+ */
 const ROWS_MAX = 5;
 
-export const snapshotIdOf = ({ key, openedAtUnixMs }: Pick<Problem, 'key' | 'openedAtUnixMs'>): string =>
-  `${openedAtUnixMs} ${key}`;
+const buildSnapshotId = ({ key, openedAtUnixMs }: Problem): string => `${openedAtUnixMs} ${key}`;
 
-/** Of its cause, or if that has none, of the nearest service. Of many routes, the one that shows it is charted. */
+/**
+ * Returns the figures of the problem's cause. If the cause has no figures, those of its service or of an affected
+ * service are returned. If only a minority of the routes shows the problem, the chart shows just the worst of those
+ * routes.
+ */
 export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts): Generator<void, Performance> {
-  const { key: own, service, affected = [], openedAtUnixMs, closedAtUnixMs = Infinity } = problem;
+  const { service, affected = [], openedAtUnixMs, closedAtUnixMs = Infinity } = problem;
   const { snapshots, series } = facts.history;
-  const snapshot = closedAtUnixMs < Infinity ? snapshots.get(snapshotIdOf(problem)) : undefined;
+  const snapshot = closedAtUnixMs < Infinity ? snapshots.get(buildSnapshotId(problem)) : undefined;
   if (snapshot !== undefined) return snapshot.performance;
   const range = {
     fromUnixMs: Math.max(0, openedAtUnixMs - MARGIN_MS.before),
     untilUnixMs: closedAtUnixMs + MARGIN_MS.after,
   };
-  const key =
-    [own, `service/${service ?? ''}`, ...affected.map((one) => one.key)].find(
-      (one) => series.slots(one, range).length > 0,
-    ) ?? own;
-  const during = yield* performanceOf({ key, fromUnixMs: openedAtUnixMs, untilUnixMs: closedAtUnixMs }, facts);
-  const harmed = harmedOf(during, problem);
-  const row = harmed.length < during.rows.length / 2 ? harmed[0]?.name : undefined;
+  const candidateKeys = [problem.key, `service/${service ?? ''}`, ...affected.map(({ key }) => key)];
+  const key = candidateKeys.find((candidate) => series.slots(candidate, range).length > 0) ?? problem.key;
+  const { rows } = yield* performanceOf({ key, fromUnixMs: openedAtUnixMs, untilUnixMs: closedAtUnixMs }, facts);
+  const harmedRows = listHarmedRows(rows, problem);
+  const row = harmedRows.length < rows.length / 2 ? harmedRows[0]?.name : undefined;
   return yield* performanceOf({ key, row, ...range }, facts);
 }
 
-/** The rows that show the problem, the worst first. */
-function harmedOf({ rows }: Performance, { fault = '' }: Problem): PerformanceRow[] {
+/**
+ * Lists the rows that show the problem, with the worst row first. If no rows can be singled out, all rows are returned.
+ */
+function listHarmedRows(rows: PerformanceRow[], { fault = '' }: Problem): PerformanceRow[] {
   if (fault === 'slow-traffic' || fault === 'no-traffic') return rows;
-  if (fault.startsWith('slow-')) return rows.filter(rows.some(isMostlySlow) ? isMostlySlow : ({ isSlow }) => isSlow);
-  if (fault === 'rejected') {
-    // Some routes always redirect, so only a single one is certain.
-    const rejecting = rows.filter(({ count, refused = 0, redirected = 0 }) => refused + redirected > count / 2);
-    return rejecting.length === 1 ? rejecting : rows;
-  }
-  // A stray failure must not pick the route while others wait.
-  const [first] = rows;
-  return rows.some(({ waiting }) => waiting) && !first?.waiting
-    ? rows
-    : rows.filter(({ failed, waiting }) => failed > 0 || waiting);
+  if (fault.startsWith('slow-')) return listSlowRows(rows);
+  return fault === 'rejected' ? listRejectingRows(rows) : listFailingRows(rows);
 }
 
-/** Forgets the snapshots of other problems than these, and returns one that is due for its own. */
+function listSlowRows(rows: PerformanceRow[]): PerformanceRow[] {
+  const mostlySlow = rows.filter(isMostlySlow);
+  return mostlySlow.length > 0 ? mostlySlow : rows.filter(({ isSlow }) => isSlow);
+}
+
+function listRejectingRows(rows: PerformanceRow[]): PerformanceRow[] {
+  const rejecting = rows.filter(({ count, refused = 0, redirected = 0 }) => refused + redirected > count / 2);
+  // A route is singled out only if it is the only route that rejects requests, because some routes always redirect.
+  return rejecting.length === 1 ? rejecting : rows;
+}
+
+function listFailingRows(rows: PerformanceRow[]): PerformanceRow[] {
+  // If requests wait on other routes than the worst route, no route is singled out, because its failures may be
+  // unrelated.
+  const waitsOnlyElsewhere = !rows[0]?.waiting && rows.some(({ waiting }) => waiting);
+  return waitsOnlyElsewhere ? rows : rows.filter(({ failed, waiting }) => failed > 0 || waiting);
+}
+
+/**
+ * Returns a closed problem that still needs a snapshot, if there is one. In that case, the function also deletes the
+ * snapshots of all problems that are no longer in the list `closed`.
+ */
 export function dueForSnapshot(
   { snapshots }: PerformanceHistory,
   closed: readonly Problem[],
   nowUnixMs: number,
 ): Problem | undefined {
-  const due = closed.find(
-    (one) => !snapshots.has(snapshotIdOf(one)) && nowUnixMs > (one.closedAtUnixMs ?? Infinity) + MARGIN_MS.after,
-  );
-  // A coordinator that has just started knows no problem yet.
+  const due = closed.find((problem) => {
+    const hasMarginPassed = nowUnixMs > (problem.closedAtUnixMs ?? Infinity) + MARGIN_MS.after;
+    return hasMarginPassed && !snapshots.has(buildSnapshotId(problem));
+  });
+  // Snapshots are deleted only when a problem is due, because a coordinator that has just started knows no problems
+  // yet.
   if (due === undefined) return undefined;
-  const ids = new Set(closed.map(snapshotIdOf));
-  for (const id of snapshots.keys()) if (!ids.has(id)) snapshots.delete(id);
+  const keptIds = new Set(closed.map(buildSnapshotId));
+  for (const id of snapshots.keys()) {
+    if (!keptIds.has(id)) snapshots.delete(id);
+  }
   return due;
 }
 
-export function keepSnapshot({ snapshots }: PerformanceHistory, problem: Problem, all: Performance): void {
-  const id = snapshotIdOf(problem);
-  snapshots.set(id, {
-    id,
-    performance: { ...all, rows: all.rows.slice(0, ROWS_MAX), calls: all.calls.slice(0, ROWS_MAX), errors: [] },
-  });
+export function keepSnapshot({ snapshots }: PerformanceHistory, problem: Problem, figures: Performance): void {
+  const id = buildSnapshotId(problem);
+  const rows = figures.rows.slice(0, ROWS_MAX);
+  const calls = figures.calls.slice(0, ROWS_MAX);
+  snapshots.set(id, { id, performance: { ...figures, rows, calls, errors: [] } });
 }

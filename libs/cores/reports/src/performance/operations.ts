@@ -1,85 +1,134 @@
-/** The operations that take the most time, as cells of the history and as rows of a page. */
+/**
+ * This file records the operations that take the most time, such as database queries, and lists them for the
+ * performance page. Each operation is recorded twice: for the service that calls, and for the dependency that is
+ * called.
+ */
 import type { Performance, TopOperations } from '@muster/contracts';
 import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
 import { noTotals } from '../baselines/totals.js';
 import { sumOf } from '../failing.js';
 import type { ReportsView } from '../view.js';
-import { type Cell, noSums, type Sums } from './cells.js';
+import { type Cell, createSums, type Sums } from './cells.js';
+
+type OperationRow = NonNullable<Performance['operations']>[number];
+
+/**
+ * A side is the calling service or the called dependency. `key` identifies that side, and `peer` names the other side.
+ */
+interface Side {
+  readonly key: string;
+  readonly peer: string;
+}
+
+/** Holds the figures of one operation for one route. */
+interface OperationPart {
+  readonly peer: string;
+  readonly name: string;
+  readonly route: string;
+  readonly count: number;
+  readonly failed: number;
+  readonly ms: number;
+  readonly waiting: number;
+}
 
 const ROWS_MAX = 10;
 
-export const operationsTableOf = (key: string): string => `operations/${key}`;
+export const nameOperationsTable = (key: string): string => `operations/${key}`;
 
-/** An operation is listed for its service and for its server, each time with the name of the other side. */
-const sidesOf = (service: string, to: string): [key: string | undefined, side: string][] => [
-  [`service/${service}`, targetNameOf(to)],
-  [dependencyKeyOf(to), service],
-];
+function listSides(service: string, url: string): Side[] {
+  const caller = { key: `service/${service}`, peer: targetNameOf(url) };
+  const dependencyKey = dependencyKeyOf(url);
+  return dependencyKey === undefined ? [caller] : [caller, { key: dependencyKey, peer: service }];
+}
 
-/** A cell's name has three lines: the other side, the operation and the route. */
-export function* operationCellsOf(
+/**
+ * Builds the cells for reported operations. The name of each cell has three lines: the peer, the operation and the
+ * route.
+ */
+export function* buildOperationCells(
   service: string,
   { spanMs, targets }: TopOperations,
   untilUnixMs: number,
 ): Generator<readonly [table: string, cell: Cell]> {
-  for (const { to, top } of targets)
-    for (const [key, side] of sidesOf(service, to))
-      for (const { of, route = '', n, ms, failed = 0 } of top) {
-        const sums = {
-          ...noSums(),
+  for (const { to, top } of targets) {
+    for (const { key, peer } of listSides(service, to)) {
+      for (const { of: operation, route = '', n, ms, failed = 0 } of top) {
+        const cell = {
+          name: [peer, operation, route].join('\n'),
+          version: '',
+          fromUnixMs: untilUnixMs - spanMs,
+          untilUnixMs,
+          ...createSums(),
           count: n,
           failed: Math.min(n, failed),
           totals: { ...noTotals(), ms: Math.min(ms, Number.MAX_SAFE_INTEGER) },
         };
-        const times = { fromUnixMs: untilUnixMs - spanMs, untilUnixMs };
-        if (key !== undefined)
-          yield [operationsTableOf(key), { name: [side, of, route].join('\n'), version: '', ...times, ...sums }];
+        yield [nameOperationsTable(key), cell];
       }
+    }
+  }
 }
 
-type Part = Readonly<Record<'side' | 'name' | 'route', string> & Record<'count' | 'failed' | 'ms' | 'waiting', number>>;
-
-/** The operations of that service or dependency that wait now. */
-export const waitingAt = (key: string, members: readonly Member[], reports: ReportsView): Part[] =>
-  members.flatMap((member) => {
+/** Lists the operations that are currently waiting for an answer, for the service or dependency with the given key. */
+export function listWaitingOperations(key: string, members: readonly Member[], reports: ReportsView): OperationPart[] {
+  return members.flatMap((member) => {
     const report = reports.of(member);
-    return (report?.isStale === false ? report.calls : []).flatMap(({ to, troubled = [] }) =>
-      troubled.flatMap(({ of: name, route = '', waiting }) => {
-        const side = sidesOf(member.service, to).find(([one]) => one === key)?.[1];
-        return side === undefined ? [] : { side, name, route, waiting, count: 0, failed: 0, ms: 0 };
-      }),
-    );
+    if (report === undefined || report.isStale) return [];
+    return report.calls.flatMap(({ to, troubled }) => {
+      if (troubled === undefined) return [];
+      const peer = listSides(member.service, to).find((side) => side.key === key)?.peer;
+      if (peer === undefined) return [];
+      return troubled.map(({ of: name, route = '', waiting }) => ({
+        peer,
+        name,
+        route,
+        waiting,
+        count: 0,
+        failed: 0,
+        ms: 0,
+      }));
+    });
   });
+}
 
-/** Those that wait come first. */
-export function operationRowsOf(
-  byName: ReadonlyMap<string, Sums>,
-  now: readonly Part[],
+/** Builds the rows of the operations. Operations that are waiting come first, then those that took the most time. */
+export function buildOperationRows(
+  sumsByCellName: ReadonlyMap<string, Sums>,
+  waitingParts: readonly OperationPart[],
   seconds: number,
 ): Pick<Performance, 'operations'> {
-  const ended = Array.from(byName, ([lines, { count, failed, totals }]): Part => {
-    const [side = '', name = '', route = ''] = lines.split('\n');
-    return { side, name, route, count, failed, ms: totals.ms, waiting: 0 };
+  const endedParts = Array.from(sumsByCellName, ([cellName, { count, failed, totals }]): OperationPart => {
+    const [peer = '', name = '', route = ''] = cellName.split('\n');
+    return { peer, name, route, count, failed, ms: totals.ms, waiting: 0 };
   }).sort((a, b) => b.ms - a.ms);
-  const allMs = sumOf(ended, ({ ms }) => ms) || 1;
-  const operations = [...Map.groupBy([...now, ...ended], ({ side, name }) => `${side}\n${name}`).values()]
-    .flatMap((own) => {
-      const sum = (field: 'count' | 'failed' | 'ms' | 'waiting'): number => sumOf(own, (one) => one[field]);
-      const [count, waiting, [first]] = [sum('count'), sum('waiting'), own];
-      if (first === undefined || count + waiting === 0) return [];
-      return {
-        name: first.name || 'other operations',
-        peer: first.side,
-        ...(first.route !== '' && { route: first.route }),
-        ...(waiting > 0 && { waiting }),
-        count,
-        failed: sum('failed'),
-        perSecond: count / Math.max(1, seconds),
-        meanMs: count === 0 ? null : sum('ms') / count,
-        share: sum('ms') / allMs,
-      };
-    })
+  const totalMs = sumOf(endedParts, ({ ms }) => ms) || 1;
+  const partsByOperation = Map.groupBy([...waitingParts, ...endedParts], ({ peer, name }) => `${peer}\n${name}`);
+  const operations = [...partsByOperation.values()]
+    .flatMap((parts) => buildOperationRow(parts, totalMs, seconds) ?? [])
     .sort((a, b) => (b.waiting ?? 0) - (a.waiting ?? 0) || b.share - a.share)
     .slice(0, ROWS_MAX);
   return operations.length > 0 ? { operations } : {};
+}
+
+function buildOperationRow(
+  parts: readonly OperationPart[],
+  totalMs: number,
+  seconds: number,
+): OperationRow | undefined {
+  const [first] = parts;
+  const count = sumOf(parts, (part) => part.count);
+  const waiting = sumOf(parts, (part) => part.waiting);
+  if (first === undefined || count + waiting === 0) return undefined;
+  const ms = sumOf(parts, (part) => part.ms);
+  return {
+    name: first.name || 'other operations',
+    peer: first.peer,
+    ...(first.route !== '' && { route: first.route }),
+    ...(waiting > 0 && { waiting }),
+    count,
+    failed: sumOf(parts, (part) => part.failed),
+    perSecond: count / Math.max(1, seconds),
+    meanMs: count === 0 ? null : ms / count,
+    share: ms / totalMs,
+  };
 }

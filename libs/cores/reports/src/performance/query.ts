@@ -1,23 +1,26 @@
-/** Answers `GET /cluster/performance`. It yields after each slot, so that its shell can let other work run. */
+/**
+ * This file answers `GET /cluster/performance` for one service or dependency. Its generators yield after each stored
+ * slot that they read, so that the caller can let other work run during a long query.
+ */
 import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
 import { type Member, targetNameOf } from '../addresses.js';
 import { WINDOW_MS } from '../failing.js';
 import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
 import { SLOW_WINDOW } from '../policy.js';
+import { createResolver } from '../targets.js';
+import { describeDependencyGaps, describeServiceGaps } from '../text/unobserved.js';
 import type { ReportsView } from '../view.js';
-import { resolver } from '../targets.js';
-import { addSums, type Cell, noSums, type Sums } from './cells.js';
+import { addSums, type Cell, createSums, type Sums } from './cells.js';
 import { Chart } from './chart.js';
-import { type Measured, type Named, rowOf, worstFirst } from './figures.js';
-import { callsTableOf, type PerformanceHistory, UNKNOWN_PATHS, UPTIME } from './history.js';
-import { operationRowsOf, operationsTableOf, waitingAt } from './operations.js';
-import { comparisonOf } from './rollout.js';
+import { buildRow, compareWorstFirst, type Label, type LabelTarget, type Measured } from './figures.js';
+import { nameCallsTable, type PerformanceHistory, UNKNOWN_PATHS, UPTIME } from './history.js';
+import { buildOperationRows, listWaitingOperations, nameOperationsTable } from './operations.js';
+import { compareVersions } from './rollout.js';
 import { DAY_MS, type Range, type TimeSeries } from './time-series.js';
-import { unobservedOfDependency, unobservedOfService } from '../text/unobserved.js';
 
 export interface PerformanceQuery extends Range {
   readonly key: string;
-  /** The name of the one row to chart. */
+  /** If this is set, the chart shows only the row with this name, which is one route or one calling service. */
   readonly row?: string | undefined;
 }
 
@@ -28,131 +31,191 @@ export interface PerformanceFacts {
   readonly nowUnixMs: number;
 }
 
-interface Part extends Measured {
-  readonly named: Named;
+/** The subject is the service or dependency that a query asks about. */
+interface Subject {
+  readonly key: string;
+  readonly isService: boolean;
+  /** The id is the name of the service, or the `HOST:PORT` of the dependency. */
+  readonly id: string;
+}
+
+/** Holds what was found in the table of the subject. */
+interface SubjectFigures {
+  readonly sumsByCellName: ReadonlyMap<string, Sums>;
+  readonly firstWorkUnixMs: number;
+  readonly firstCellName: string;
+  readonly mostWaitingByRow: ReadonlyMap<string, number>;
+}
+
+/** A row of the page is built from all parts that have the same label. */
+interface RowPart extends Measured {
+  readonly label: Label;
 }
 
 const ROWS_MAX = 500;
 const HOUR_MS = 3_600_000;
 
-/** At most a day. Hours before the first figures are left out, because they would only make the steps coarser. */
-function rangeOf(series: TimeSeries, { fromUnixMs, untilUnixMs }: Range): Range {
-  const starts = series.slots(UPTIME, { fromUnixMs: 0, untilUnixMs }).map(({ atUnixMs }) => atUnixMs);
-  const firstUnixMs = Math.max(untilUnixMs - DAY_MS, Math.min(untilUnixMs - HOUR_MS, ...starts));
-  return { fromUnixMs: Math.min(untilUnixMs, Math.max(fromUnixMs, firstUnixMs)), untilUnixMs };
-}
-
-/** By name. `onCell` also gets the cells that arrived after the range, and reach back into it. */
-function* sumsOf(
-  series: TimeSeries,
-  table: string,
-  range: Range,
-  onCell?: (cell: Cell, atUnixMs: number) => void,
-): Generator<void, Map<string, Sums>> {
-  const sums = new Map<string, Sums>();
-  const { fromUnixMs, untilUnixMs } = range;
-  for (const slot of series.slots(table, { fromUnixMs, untilUnixMs: untilUnixMs + SLOW_WINDOW.ms })) {
-    for (const cell of series.cellsOf(slot)) {
-      onCell?.(cell, slot.atUnixMs);
-      if (slot.atUnixMs < untilUnixMs && cell.sample === undefined)
-        sums.set(cell.name, addSums(sums.get(cell.name) ?? noSums(), cell));
-    }
-    yield;
-  }
-  return sums;
-}
-
 export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts): Generator<void, Performance> {
-  const [{ key, row }, { history, members, reports, nowUnixMs }] = [query, facts];
+  const { key, row } = query;
+  const { history, members, reports, nowUnixMs } = facts;
   const { series } = history;
-  const [isService, subject] = [key.startsWith('service/'), key.slice(key.indexOf('/') + 1)];
+  const subject = { key, isService: key.startsWith('service/'), id: key.slice(key.indexOf('/') + 1) };
   const untilUnixMs = Math.min(nowUnixMs, query.untilUnixMs);
-  const range = rangeOf(series, { fromUnixMs: query.fromUnixMs, untilUnixMs });
-  const stepsMs = [UPTIME, key].flatMap((table) => series.slots(table, range)).map(({ stepMs }) => stepMs);
-  const chart = new Chart(range, Math.max(0, ...stepsMs));
-  const seen = { fromUnixMs: Infinity, name: '', waiting: new Map<string, number>() };
-  yield* sumsOf(series, UPTIME, chart, (cell, atUnixMs) => chart.addUptime(cell, atUnixMs));
-  const own = yield* sumsOf(series, key, chart, (cell, atUnixMs) => {
-    seen.name ||= cell.name;
-    if (cell.sample === undefined) seen.fromUnixMs = Math.min(seen.fromUnixMs, cell.fromUnixMs);
-    const rowName = isService ? cell.name : (cell.name.split(' ')[0] ?? '');
-    if (cell.sample && cell.sample.waiting > (seen.waiting.get(rowName) ?? 0) && atUnixMs < untilUnixMs)
-      seen.waiting.set(rowName, cell.sample.waiting);
-    if (rowName === (row ?? rowName)) chart.add(cell, atUnixMs);
-  });
-  const calls = isService ? yield* sumsOf(series, callsTableOf(subject), chart) : [];
+  const chart = createChart(series, key, { fromUnixMs: query.fromUnixMs, untilUnixMs });
+  yield* readTable(series, UPTIME, chart, (cell, slotUnixMs) => chart.addUptime(cell, slotUnixMs));
+  const figures = yield* readSubject(series, subject, chart, row);
+  const sumsByUrl = subject.isService ? yield* readTable(series, nameCallsTable(subject.id), chart) : [];
   const { errors = [], rollouts = [] } = history.annotations.get(key) ?? {};
-  const last = rollouts.findLast(({ atUnixMs }) => atUnixMs < untilUnixMs);
+  const lastRollout = rollouts.findLast(({ atUnixMs }) => atUnixMs < untilUnixMs);
 
-  const nameOf = namesAmong(facts, subject);
-  const partOf = (named: Named, service: string, name: string, sums: Sums): Part => ({
-    named,
+  const labelTarget = createTargetLabeler(facts, subject.id);
+  const parts = listRowParts(subject, figures, reports);
+  const chartedParts = row === undefined ? parts : parts.filter(({ label }) => label.name === row);
+  const callParts = Array.from(sumsByUrl, ([url, sums]) => ({
+    label: labelTarget(url),
     sums,
-    usual: reports.baselines.get(service)?.series.get(name)?.usual,
-  });
-  const parts = Array.from(own, ([name, sums]) => {
-    const [caller = '', url = ''] = name.split(' ');
-    return isService
-      ? partOf({ name }, subject, name, sums)
-      : partOf({ key: `service/${caller}`, name: caller }, caller, url, sums);
-  });
-  const seconds = chart.secondsSince(own.size > 0 ? seen.fromUnixMs : 0);
-  const rowsOf = (all: readonly Part[]): PerformanceRow[] =>
-    Array.from(
-      Map.groupBy(all, ({ named }) => named.name),
-      ([name, some]) => rowOf(some[0]?.named ?? { name }, some, seconds, nameOf),
-    )
-      .sort(worstFirst)
-      .slice(0, ROWS_MAX);
-  const name = isService ? subject : targetNameOf(seen.name.split(' ')[1] ?? `tcp://${subject}`);
-  const waiting = nowUnixMs - untilUnixMs < WINDOW_MS ? waitingAt(key, members, reports) : [];
+    usual: findUsual(reports, subject.id, url),
+  }));
+  const seconds = chart.countObservedSeconds(figures.sumsByCellName.size > 0 ? figures.firstWorkUnixMs : 0);
+  const name = nameSubject(subject, figures);
+  const reachesPresent = nowUnixMs - untilUnixMs < WINDOW_MS;
+  const waitingOperations = reachesPresent ? listWaitingOperations(key, members, reports) : [];
   return {
     key,
     name,
     fromUnixMs: chart.fromUnixMs,
     untilUnixMs,
     stepMs: chart.stepMs,
-    lines: chart.lines(nowUnixMs, !isService),
-    total: rowOf(
-      { name: row ?? name },
-      parts.filter(({ named }) => named.name === (row ?? named.name)),
-      seconds,
-      nameOf,
-    ),
-    rows: rowsOf(parts).map((one) => ({ ...one, waiting: seen.waiting.get(one.name) })),
-    calls: rowsOf(Array.from(calls, ([url, sums]) => partOf(nameOf(url), subject, url, sums))),
-    ...operationRowsOf(yield* sumsOf(series, operationsTableOf(key), chart), waiting, seconds),
-    errors: errorsIn(errors, chart),
+    lines: chart.buildLines(nowUnixMs, !subject.isService),
+    total: buildRow({ name: row ?? name }, chartedParts, seconds, labelTarget),
+    rows: buildRows(parts, seconds, labelTarget).map((built) => ({
+      ...built,
+      waiting: figures.mostWaitingByRow.get(built.name),
+    })),
+    calls: buildRows(callParts, seconds, labelTarget),
+    ...buildOperationRows(yield* readTable(series, nameOperationsTable(key), chart), waitingOperations, seconds),
+    errors: listErrorsInRange(errors, chart),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
-    lastRollout: last === undefined ? null : yield* comparisonOf(series, key, last),
-    unobserved: isService ? unobservedIn(subject, own, facts) : unobservedOfDependency(key, members, reports),
+    lastRollout: lastRollout === undefined ? null : yield* compareVersions(series, key, lastRollout),
+    unobserved: describeGaps(subject, figures, facts),
   };
 }
 
-const unobservedIn = (
-  name: string,
-  routes: ReadonlyMap<string, Sums>,
-  { members, reports }: PerformanceFacts,
-): string[] =>
-  unobservedOfService(
-    members.filter(({ service }) => service === name),
-    reports,
-    new Map([...routes].filter(([route]) => route !== UNKNOWN_PATHS)),
-  );
+function createChart(series: TimeSeries, key: string, requested: Range): Chart {
+  const range = limitRange(series, requested);
+  const slots = [UPTIME, key].flatMap((table) => series.slots(table, range));
+  return new Chart(range, Math.max(0, ...slots.map(({ stepMs }) => stepMs)));
+}
 
-const errorsIn = (errors: readonly ErrorKind[], { fromUnixMs, untilUnixMs }: Range): ErrorKind[] =>
+/**
+ * Limits a range to one day. Beyond the last hour, time before the first recorded figures is cut off too, because that
+ * empty time would only make the steps of the chart coarser.
+ */
+function limitRange(series: TimeSeries, { fromUnixMs, untilUnixMs }: Range): Range {
+  const slotStarts = series.slots(UPTIME, { fromUnixMs: 0, untilUnixMs }).map(({ atUnixMs }) => atUnixMs);
+  const earliestUnixMs = Math.max(untilUnixMs - DAY_MS, Math.min(untilUnixMs - HOUR_MS, ...slotStarts));
+  return { fromUnixMs: Math.min(untilUnixMs, Math.max(fromUnixMs, earliestUnixMs)), untilUnixMs };
+}
+
+/**
+ * Adds up the cells of a table within the range, by the name of the cell. `onCell` is called for each cell. It is also
+ * called for cells that arrived up to a minute after the range, because their work may reach back into the range.
+ */
+function* readTable(
+  series: TimeSeries,
+  table: string,
+  { fromUnixMs, untilUnixMs }: Range,
+  onCell?: (cell: Cell, slotUnixMs: number) => void,
+): Generator<void, Map<string, Sums>> {
+  const sumsByName = new Map<string, Sums>();
+  for (const slot of series.slots(table, { fromUnixMs, untilUnixMs: untilUnixMs + SLOW_WINDOW.ms })) {
+    const isInRange = slot.atUnixMs < untilUnixMs;
+    for (const cell of series.cellsOf(slot)) {
+      onCell?.(cell, slot.atUnixMs);
+      if (!isInRange || cell.sample !== undefined) continue;
+      sumsByName.set(cell.name, addSums(sumsByName.get(cell.name) ?? createSums(), cell));
+    }
+    yield;
+  }
+  return sumsByName;
+}
+
+/**
+ * Reads the table of the subject, and adds its cells to the chart. If `chartedRow` is set, only that row is charted.
+ */
+function* readSubject(
+  series: TimeSeries,
+  { key, isService }: Subject,
+  chart: Chart,
+  chartedRow: string | undefined,
+): Generator<void, SubjectFigures> {
+  let firstWorkUnixMs = Infinity;
+  let firstCellName = '';
+  const mostWaitingByRow = new Map<string, number>();
+  const sumsByCellName = yield* readTable(series, key, chart, (cell, slotUnixMs) => {
+    const rowName = isService ? cell.name : parseDependencyCellName(cell.name).caller;
+    firstCellName ||= cell.name;
+    if (cell.sample === undefined) firstWorkUnixMs = Math.min(firstWorkUnixMs, cell.fromUnixMs);
+    const waiting = slotUnixMs < chart.untilUnixMs ? (cell.sample?.waiting ?? 0) : 0;
+    if (waiting > (mostWaitingByRow.get(rowName) ?? 0)) mostWaitingByRow.set(rowName, waiting);
+    if (chartedRow === undefined || rowName === chartedRow) chart.add(cell, slotUnixMs);
+  });
+  return { sumsByCellName, firstWorkUnixMs, firstCellName, mostWaitingByRow };
+}
+
+/** In the table of a dependency, the name of a cell is the calling service, followed by a space and the called URL. */
+function parseDependencyCellName(cellName: string): { caller: string; url: string | undefined } {
+  const [caller = '', url] = cellName.split(' ');
+  return { caller, url };
+}
+
+function nameSubject({ isService, id }: Subject, { firstCellName }: SubjectFigures): string {
+  return isService ? id : targetNameOf(parseDependencyCellName(firstCellName).url ?? `tcp://${id}`);
+}
+
+const findUsual = ({ baselines }: ReportsView, service: string, seriesName: string): Measured['usual'] =>
+  baselines.get(service)?.series.get(seriesName)?.usual;
+
+/**
+ * Labels the figures of the subject. A service gets one row per route, and a dependency gets one row per calling
+ * service.
+ */
+function listRowParts({ isService, id }: Subject, figures: SubjectFigures, reports: ReportsView): RowPart[] {
+  return Array.from(figures.sumsByCellName, ([cellName, sums]) => {
+    if (isService) return { label: { name: cellName }, sums, usual: findUsual(reports, id, cellName) };
+    const { caller, url = '' } = parseDependencyCellName(cellName);
+    return { label: { key: `service/${caller}`, name: caller }, sums, usual: findUsual(reports, caller, url) };
+  });
+}
+
+function buildRows(parts: readonly RowPart[], seconds: number, labelTarget: LabelTarget): PerformanceRow[] {
+  return [...Map.groupBy(parts, ({ label }) => label.name)]
+    .map(([name, rowParts]) => buildRow(rowParts[0]?.label ?? { name }, rowParts, seconds, labelTarget))
+    .sort(compareWorstFirst)
+    .slice(0, ROWS_MAX);
+}
+
+function describeGaps(subject: Subject, figures: SubjectFigures, { members, reports }: PerformanceFacts): string[] {
+  if (!subject.isService) return describeDependencyGaps(subject.key, members, reports);
+  const serviceMembers = members.filter(({ service }) => service === subject.id);
+  const routes = new Map([...figures.sumsByCellName].filter(([route]) => route !== UNKNOWN_PATHS));
+  return describeServiceGaps(serviceMembers, reports, routes);
+}
+
+const listErrorsInRange = (errors: readonly ErrorKind[], { fromUnixMs, untilUnixMs }: Range): ErrorKind[] =>
   errors
-    .filter((one) => one.lastUnixMs >= fromUnixMs && one.firstUnixMs <= untilUnixMs)
-    .map((one) => ({ name: one.name, text: one.text, firstUnixMs: one.firstUnixMs, lastUnixMs: one.lastUnixMs }))
+    .filter(({ firstUnixMs, lastUnixMs }) => lastUnixMs >= fromUnixMs && firstUnixMs <= untilUnixMs)
+    .map(({ name, text, firstUnixMs, lastUnixMs }) => ({ name, text, firstUnixMs, lastUnixMs }))
     .sort((a, b) => b.lastUnixMs - a.lastUnixMs);
 
-function namesAmong({ members, reports }: PerformanceFacts, caller: string): (url: string) => Named {
-  const resolve = resolver(members, reports, new Map());
+/** Returns a function that labels the URLs that the service `caller` calls. All its external hosts share one label. */
+function createTargetLabeler({ members, reports }: PerformanceFacts, caller: string): LabelTarget {
+  const resolve = createResolver(members, reports, new Map());
   return (url) => {
     const target = resolve(url)?.target;
-    const { isExternal } = reports.baselines.get(caller) ?? {};
-    if (!target?.service && isExternal && (url === OTHER_TARGETS || isExternal(url)))
-      return { name: 'external hosts', isExternal: true };
+    const isExternal = reports.baselines.get(caller)?.isExternal;
+    const isExternalHost = !target?.service && isExternal !== undefined && (url === OTHER_TARGETS || isExternal(url));
+    if (isExternalHost) return { name: 'external hosts', isExternal: true };
     return target === undefined ? { name: targetNameOf(url) } : { key: target.key, name: target.name };
   };
 }

@@ -1,9 +1,11 @@
 /**
- * The present, by the latest heartbeats. Histograms hold only what has ended, and those of calls come up to a minute
- * late, so by themselves they would show a server as healthy while it hangs.
+ * This file samples the current calls and the waiting work from the latest heartbeats. Charts need these samples
+ * because histograms hold only work that has ended, and the histograms of calls arrive up to a minute late. With
+ * histograms alone, a server that hangs would look healthy.
  */
+import type { CallReport } from '@muster/contracts';
 import { dependencyKeyOf } from '../addresses.js';
-import { more } from '../baselines/totals.js';
+import { computeIncrease } from '../baselines/totals.js';
 import { sumOf } from '../failing.js';
 import type { Report } from '../view.js';
 import { addSamples, NO_SAMPLE, type Sample } from './cells.js';
@@ -14,38 +16,49 @@ interface PlacedSample {
   readonly sample: Sample;
 }
 
-/** Of the members of one service together. */
-export function samplesOf(service: string, reports: readonly Report[]): PlacedSample[] {
-  const all = reports.flatMap((report) => [...ofWork(service, report), ...ofCalls(service, report)]);
-  return Array.from(Map.groupBy(all, ({ table, name }) => `${table} ${name}`).values(), (own) =>
-    own.reduce((sum, one) => ({ ...sum, sample: addSamples(sum.sample, one.sample) })),
+/**
+ * Takes one sample for each waiting route and each called dependency, added up over the given members of one service.
+ */
+export function takeSamples(service: string, reports: readonly Report[]): PlacedSample[] {
+  const samples = reports.flatMap((report) => [
+    ...sampleWaitingWork(service, report),
+    ...report.calls.flatMap((call) => sampleCalls(service, call, report) ?? []),
+  ]);
+  const samplesByCell = Map.groupBy(samples, ({ table, name }) => `${table} ${name}`);
+  return Array.from(samplesByCell.values(), (group) =>
+    group.reduce((sum, { sample }) => ({ ...sum, sample: addSamples(sum.sample, sample) })),
   );
 }
 
-const ofWork = (service: string, { waiting }: Report): PlacedSample[] =>
+const sampleWaitingWork = (service: string, { waiting }: Report): PlacedSample[] =>
   waiting.map(({ route, n = 1, ms = 0 }) => ({
     table: `service/${service}`,
     name: route,
-    sample: { ...NO_SAMPLE, times: 1, waiting: n, waitingMs: more(ms) },
+    sample: { ...NO_SAMPLE, times: 1, waiting: n, waitingMs: computeIncrease(ms) },
   }));
 
-const ofCalls = (service: string, report: Report): PlacedSample[] =>
-  report.calls.flatMap(({ to, n, ms, old, overdue = 0, queued = 0, failures, local }) => {
-    // Work that waits at a leaked pool has not reached the server.
-    const work = local === undefined ? report.waiting.filter(({ via }) => via === to) : [];
-    const waiting = Math.max(
-      overdue,
-      queued,
-      sumOf(work, (one) => one.n ?? 1),
-    );
-    // The window still holds the quick calls from before the server stopped.
-    const count = old && waiting > 0 && !failures?.failed ? 0 : n;
-    const table = count + waiting === 0 || to.startsWith('tcp:') ? undefined : dependencyKeyOf(to);
-    if (table === undefined) return [];
-    const failed = Math.min(count, failures?.failed ?? 0);
-    return {
-      table,
-      name: `${service} ${to}`,
-      sample: { times: 1, count, failed, ms: more(count * ms), waiting, waitingMs: 0 },
-    };
-  });
+function sampleCalls(service: string, call: CallReport, report: Report): PlacedSample | undefined {
+  const { to, n, ms, old, failures } = call;
+  const waiting = countWaiting(call, report);
+  // If no call has ended lately while calls wait, the calls in the window are ignored. They ended before the server
+  // stalled.
+  const hasStalled = old === true && waiting > 0 && !failures?.failed;
+  const count = hasStalled ? 0 : n;
+  if (count + waiting === 0 || to.startsWith('tcp:')) return undefined;
+  const table = dependencyKeyOf(to);
+  if (table === undefined) return undefined;
+  const failed = Math.min(count, failures?.failed ?? 0);
+  return {
+    table,
+    name: `${service} ${to}`,
+    sample: { times: 1, count, failed, ms: computeIncrease(count * ms), waiting, waitingMs: 0 },
+  };
+}
+
+function countWaiting({ to, overdue = 0, queued = 0, local }: CallReport, report: Report): number {
+  // Work that waits at a leaked connection pool is not counted for the server, because that work never reached the
+  // server.
+  const waitingWork = local === undefined ? report.waiting.filter(({ via }) => via === to) : [];
+  const waitingWorkCount = sumOf(waitingWork, ({ n = 1 }) => n);
+  return Math.max(overdue, queued, waitingWorkCount);
+}

@@ -1,4 +1,8 @@
-/** A day of cells in bounded memory: compressed, and downsampled as they age. */
+/**
+ * This file stores one day of cells in bounded memory. Each table collects its cells for 15 s, and then compresses them
+ * into a slot. The slots of ten minutes form a block. As a block ages, its slots are merged into slots of one minute,
+ * and later of ten minutes. A block is dropped after a day, or sooner if memory is short.
+ */
 import { sumOf } from '../failing.js';
 import { addCell, type Cell, decodeCells, encodeCells } from './cells.js';
 
@@ -7,7 +11,7 @@ export interface Codec {
   readonly decompress: (bytes: Uint8Array) => string;
 }
 
-/** The cells of one table that arrived in one step. */
+/** A slot holds the compressed cells that arrived for one table during the `stepMs` that begin at `atUnixMs`. */
 export interface Slot {
   readonly table: string;
   readonly atUnixMs: number;
@@ -20,34 +24,52 @@ export interface Range {
   readonly untilUnixMs: number;
 }
 
-export const STEP_MS = 15_000;
-/** A block is downsampled, stored and dropped as a whole. */
-export const BLOCK_MS = 600_000;
-export const DAY_MS = 86_400_000;
-/** Beyond it, the oldest blocks go before their day is over. */
-const BYTES_MAX = 64_000_000;
-/** What V8 and the allocator need for a slot, besides its bytes. */
-const SLOT_BYTES = 400;
-const OPEN_TABLES_MAX = 3000;
-/** Compressed bytes that one call of `maintain` works on, so that it takes some milliseconds. */
-const TURN_BYTES = 100_000;
-
-export const floorTo = (ms: number, stepMs: number): number => stepMs * Math.floor(ms / stepMs);
-const stepMsAt = (ageMs: number): number => (ageMs < 900_000 ? STEP_MS : ageMs < 7_200_000 ? 60_000 : BLOCK_MS);
-const sizeOf = (slots: readonly Slot[]): number => sumOf(slots, ({ bytes }) => SLOT_BYTES + bytes.length);
-
 interface Block {
-  readonly tables: Map<string, readonly Slot[]>;
-  /** Of its finest slots. */
+  readonly slotsByTable: Map<string, readonly Slot[]>;
+  /** This is the length of the shortest slot in the block. */
   stepMs: number;
 }
 
+/** An open slot still collects cells, and is not compressed yet. */
+interface OpenSlot {
+  readonly atUnixMs: number;
+  readonly cells: Map<string, Cell>;
+}
+
+export const STEP_MS = 15_000;
+export const DAY_MS = 86_400_000;
+/** Slots are grouped into blocks of this length. A block is always downsampled, saved and dropped as a whole. */
+const BLOCK_MS = 600_000;
+/**
+ * When the history uses more memory than this, the oldest blocks are dropped even though they are less than a day old.
+ */
+const BYTES_MAX = 64_000_000;
+/** V8 and the memory allocator need about this many bytes for each slot, in addition to its compressed data. */
+const SLOT_OVERHEAD_BYTES = 400;
+const OPEN_TABLES_MAX = 3000;
+/**
+ * One call of `maintain` downsamples about this many compressed bytes, so that the call takes only a few milliseconds.
+ */
+const BUDGET_BYTES = 100_000;
+
+export const floorTo = (ms: number, stepMs: number): number => stepMs * Math.floor(ms / stepMs);
+
+function chooseStepMs(ageMs: number): number {
+  if (ageMs < 900_000) return STEP_MS;
+  return ageMs < 7_200_000 ? 60_000 : BLOCK_MS;
+}
+
+const countBytes = (slots: readonly Slot[]): number => sumOf(slots, ({ bytes }) => SLOT_OVERHEAD_BYTES + bytes.length);
+
 export class TimeSeries {
   byteCount = 0;
-  /** The starts of the blocks that have changed or gone. Whoever stores them clears it. */
+  /**
+   * Holds the start times of the blocks that were changed or dropped. The code that saves the blocks must clear this
+   * set.
+   */
   readonly changed = new Set<number>();
   private readonly blocks = new Map<number, Block>();
-  private readonly open = new Map<string, { readonly atUnixMs: number; readonly cells: Map<string, Cell> }>();
+  private readonly openByTable = new Map<string, OpenSlot>();
 
   constructor(
     private readonly codec: Codec,
@@ -55,35 +77,40 @@ export class TimeSeries {
   ) {}
 
   add(table: string, cell: Cell): void {
+    const { openByTable } = this;
     const atUnixMs = floorTo(cell.untilUnixMs - 1, STEP_MS);
-    if (this.open.get(table)?.atUnixMs !== atUnixMs) this.seal(table);
-    const open = this.open.get(table) ?? { atUnixMs, cells: new Map<string, Cell>() };
-    if (this.open.size < OPEN_TABLES_MAX) this.open.set(table, open);
+    if (openByTable.get(table)?.atUnixMs !== atUnixMs) this.seal(table);
+    const open = openByTable.get(table) ?? { atUnixMs, cells: new Map<string, Cell>() };
+    if (openByTable.size < OPEN_TABLES_MAX) openByTable.set(table, open);
     addCell(open.cells, cell);
   }
 
-  /** Once a second. */
+  /** Compresses finished slots, and downsamples or drops old blocks. Call this method once a second. */
   maintain(nowUnixMs: number): void {
-    for (const [table, { atUnixMs }] of this.open) if (Math.abs(nowUnixMs - atUnixMs) > 2 * STEP_MS) this.seal(table);
-    let restBytes = TURN_BYTES;
-    for (const [atUnixMs, block] of [...this.blocks].sort(([a], [b]) => a - b)) {
+    for (const [table, { atUnixMs }] of this.openByTable) {
+      if (Math.abs(nowUnixMs - atUnixMs) > 2 * STEP_MS) this.seal(table);
+    }
+    let budgetBytes = BUDGET_BYTES;
+    const oldestFirst = [...this.blocks].sort(([a], [b]) => a - b);
+    for (const [atUnixMs, block] of oldestFirst) {
       const ageMs = nowUnixMs - atUnixMs - BLOCK_MS;
-      const stepMs = stepMsAt(ageMs);
+      const stepMs = chooseStepMs(ageMs);
       if (Math.abs(ageMs) > DAY_MS || this.byteCount > this.bytesMax) this.drop(atUnixMs);
-      else if (block.stepMs < stepMs && restBytes > 0) restBytes = this.downsample(atUnixMs, block, stepMs, restBytes);
+      else if (block.stepMs < stepMs && budgetBytes > 0)
+        budgetBytes = this.downsample(atUnixMs, block, stepMs, budgetBytes);
     }
   }
 
   sealAll(): void {
-    for (const table of this.open.keys()) this.seal(table);
+    for (const table of this.openByTable.keys()) this.seal(table);
   }
 
-  /** Those that overlap the range. */
+  /** Lists the slots of a table that overlap the range, including the slot that is still collecting cells. */
   slots(table: string, { fromUnixMs, untilUnixMs }: Range): Slot[] {
-    const open = this.open.get(table);
+    const open = this.openByTable.get(table);
     return [...this.blocks.values()]
-      .flatMap(({ tables }) => tables.get(table) ?? [])
-      .concat(open === undefined ? [] : this.slotOf(table, open.atUnixMs, STEP_MS, open.cells))
+      .flatMap(({ slotsByTable }) => slotsByTable.get(table) ?? [])
+      .concat(open === undefined ? [] : this.buildSlot(table, open.atUnixMs, STEP_MS, open.cells))
       .filter(({ atUnixMs, stepMs }) => atUnixMs + stepMs > fromUnixMs && atUnixMs < untilUnixMs);
   }
 
@@ -91,58 +118,66 @@ export class TimeSeries {
     return decodeCells(this.codec.decompress(bytes), atUnixMs);
   }
 
-  /** Empty if it is gone. */
+  /** Lists all slots of the block that begins at the given time. The list is empty if that block has been dropped. */
   block(atUnixMs: number): Slot[] {
-    return [...(this.blocks.get(atUnixMs)?.tables.values() ?? [])].flat();
+    return [...(this.blocks.get(atUnixMs)?.slotsByTable.values() ?? [])].flat();
   }
 
   restore(slot: Slot): void {
     const atUnixMs = floorTo(slot.atUnixMs, BLOCK_MS);
-    const block: Block = this.blocks.get(atUnixMs) ?? { tables: new Map(), stepMs: slot.stepMs };
+    const block: Block = this.blocks.get(atUnixMs) ?? { slotsByTable: new Map(), stepMs: slot.stepMs };
     block.stepMs = Math.min(block.stepMs, slot.stepMs);
-    block.tables.set(slot.table, (block.tables.get(slot.table) ?? []).concat(slot));
+    block.slotsByTable.set(slot.table, (block.slotsByTable.get(slot.table) ?? []).concat(slot));
     this.blocks.set(atUnixMs, block);
-    this.byteCount += sizeOf([slot]);
+    this.byteCount += countBytes([slot]);
   }
 
+  /** Compresses the open slot of a table, if there is one, and moves that slot into its block. */
   private seal(table: string): void {
-    const open = this.open.get(table);
+    const open = this.openByTable.get(table);
     if (open === undefined) return;
-    this.open.delete(table);
-    this.restore(this.slotOf(table, open.atUnixMs, STEP_MS, open.cells));
+    this.openByTable.delete(table);
+    this.restore(this.buildSlot(table, open.atUnixMs, STEP_MS, open.cells));
     this.changed.add(floorTo(open.atUnixMs, BLOCK_MS));
   }
 
-  private slotOf(table: string, atUnixMs: number, stepMs: number, cells: Map<string, Cell>): Slot {
+  private buildSlot(table: string, atUnixMs: number, stepMs: number, cells: Map<string, Cell>): Slot {
     return { table, atUnixMs, stepMs, bytes: this.codec.compress(encodeCells(cells.values(), atUnixMs)) };
   }
 
   private drop(atUnixMs: number): void {
-    this.byteCount -= sizeOf(this.block(atUnixMs));
+    this.byteCount -= countBytes(this.block(atUnixMs));
     this.blocks.delete(atUnixMs);
     this.changed.add(atUnixMs);
   }
 
-  /** Returns what is left of `bytesMax`. */
-  private downsample(blockUnixMs: number, block: Block, stepMs: number, bytesMax: number): number {
-    let restBytes = bytesMax;
-    for (const [table, slots] of block.tables) {
-      if (slots.every((one) => one.stepMs >= stepMs)) continue;
-      if (restBytes <= 0) return 0;
-      const merged = Array.from(
-        Map.groupBy(slots, ({ atUnixMs }) => floorTo(atUnixMs, stepMs)),
-        ([atUnixMs, own]) => {
-          const cells = new Map<string, Cell>();
-          for (const slot of own) for (const cell of this.cellsOf(slot)) addCell(cells, cell);
-          return this.slotOf(table, atUnixMs, stepMs, cells);
-        },
-      );
-      block.tables.set(table, merged);
-      this.byteCount += sizeOf(merged) - sizeOf(slots);
-      restBytes -= sizeOf(slots);
+  /**
+   * Merges the slots of a block into slots of `stepMs`, and returns how much of the budget is left. If the budget runs
+   * out, the remaining tables are merged by a later call.
+   */
+  private downsample(blockUnixMs: number, block: Block, stepMs: number, budgetBytes: number): number {
+    let remainingBytes = budgetBytes;
+    for (const [table, slots] of block.slotsByTable) {
+      if (slots.every((slot) => slot.stepMs >= stepMs)) continue;
+      if (remainingBytes <= 0) return 0;
+      const merged = this.mergeSlots(table, slots, stepMs);
+      block.slotsByTable.set(table, merged);
+      this.byteCount += countBytes(merged) - countBytes(slots);
+      remainingBytes -= countBytes(slots);
     }
     block.stepMs = stepMs;
     this.changed.add(blockUnixMs);
-    return restBytes;
+    return remainingBytes;
+  }
+
+  private mergeSlots(table: string, slots: readonly Slot[], stepMs: number): Slot[] {
+    const slotsByStep = Map.groupBy(slots, ({ atUnixMs }) => floorTo(atUnixMs, stepMs));
+    return Array.from(slotsByStep, ([atUnixMs, group]) => {
+      const cells = new Map<string, Cell>();
+      for (const slot of group) {
+        for (const cell of this.cellsOf(slot)) addCell(cells, cell);
+      }
+      return this.buildSlot(table, atUnixMs, stepMs, cells);
+    });
   }
 }

@@ -1,5 +1,8 @@
-/** Where the time of some work went. Charts and metrics both use it, so that they agree. */
-import type { Beat } from '@muster/contracts';
+/**
+ * This file splits the time of some work into calls, waits for a pooled connection, the event loop, and the rest.
+ * Charts and metrics both use this file, so that they agree with each other.
+ */
+import type { Beat, CallReport } from '@muster/contracts';
 import type { Increment } from '../baselines/baselines.js';
 import type { Totals, Use } from '../baselines/totals.js';
 import { sumOf } from '../failing.js';
@@ -16,49 +19,70 @@ export interface TimeSplit {
   readonly otherMs: number;
 }
 
-/** A call that takes longer than so many delays of the event loop is slow by itself. */
+/**
+ * A call that takes longer than this many times the event loop's delay is slow by itself, and not because of that
+ * delay.
+ */
 const LOOP_DELAYS_MAX = 4;
 
-/** Corrects the waits of some work by the heartbeat that has brought it, so that they name the same cause as a problem. */
+/**
+ * Corrects the waiting times of some work, using the heartbeat that reported the work. After this correction, charts
+ * and metrics point to the same cause as the diagnosis of a problem does.
+ */
 export function attributed(increment: Increment, { results, vitals, mainLagMs }: Beat): Increment {
-  const { ms, busyMs, uses } = increment.totals;
-  if (uses === undefined || ms === 0) return increment;
-  const delayMs = Math.max(vitals.eventLoopDelayMs, mainLagMs);
-  const corrected = uses.map((use): Use => {
+  const { totals } = increment;
+  if (totals.uses === undefined || totals.ms === 0) return increment;
+  const loopDelayMs = Math.max(vitals.eventLoopDelayMs, mainLagMs);
+  const uses = totals.uses.map((use) => {
     const call = results?.calls?.find(({ to }) => to === use.to);
-    // Work that is given up ends before its call, so the agent has not said where that call waited.
-    const pendingMs = Math.max(0, use.waitMs - use.ms - use.poolMs);
-    const isLeaked = call?.local?.overdue !== undefined || call?.local?.failures?.class === 'pool';
-    const isAtPool = isLeaked || (call?.overdue === undefined && (call?.poolMs ?? 0) > (call?.ms ?? 0));
-    // A busy process reads each answer late, and keeps its connections for that long.
-    const isReadLate =
-      busyMs >= BUSY_SHARE * ms &&
-      use.ms / Math.max(1, use.n) <= LOOP_DELAYS_MAX * delayMs &&
-      !isLeaked &&
-      call?.overdue === undefined;
-    return {
-      ...use,
-      ...(isAtPool ? { poolMs: use.poolMs + pendingMs } : { ms: use.ms + pendingMs }),
-      waitMs: isReadLate ? Math.min(use.waitMs, Math.max(0, ms - busyMs)) : use.waitMs,
-    };
+    return correctUse(use, call, totals, loopDelayMs);
   });
-  return { ...increment, totals: { ...increment.totals, uses: corrected } };
+  return { ...increment, totals: { ...totals, uses } };
 }
 
-/** Parallel calls count once in `waitMs`, so the pool gets its share of that. */
-export const poolWaitMsOf = ({ ms, poolMs, waitMs }: Use): number => poolMs && waitMs * (poolMs / (ms + poolMs));
+function correctUse(use: Use, call: CallReport | undefined, { ms, busyMs }: Totals, loopDelayMs: number): Use {
+  // A request that is given up ends before its call does. The agent then reports the wait, but not where the call
+  // waited.
+  const unassignedMs = Math.max(0, use.waitMs - use.ms - use.poolMs);
+  const isPoolLeaked = call !== undefined && hasLeakedPool(call);
+  const hasOverdueCalls = call?.overdue !== undefined;
+  const waitsMostlyForPool = call !== undefined && !hasOverdueCalls && (call.poolMs ?? 0) > call.ms;
+  const isWaitAtPool = isPoolLeaked || waitsMostlyForPool;
+  // If the event loop is busy, time is moved from the calls to the event loop. A busy process reads each answer late,
+  // and holds its connections for that long, so its calls only look slow.
+  const isLoopBusy = busyMs >= BUSY_SHARE * ms;
+  const isExplainedByDelay = use.ms / Math.max(1, use.n) <= LOOP_DELAYS_MAX * loopDelayMs;
+  const isReadLate = isLoopBusy && isExplainedByDelay && !isPoolLeaked && !hasOverdueCalls;
+  return {
+    ...use,
+    ...(isWaitAtPool ? { poolMs: use.poolMs + unassignedMs } : { ms: use.ms + unassignedMs }),
+    waitMs: isReadLate ? Math.min(use.waitMs, Math.max(0, ms - busyMs)) : use.waitMs,
+  };
+}
 
-/** The parts add up to `ms`. Waits that overlap share the time, and a busy event loop counts only outside of them. */
+const hasLeakedPool = ({ local }: CallReport): boolean =>
+  local?.overdue !== undefined || local?.failures?.class === 'pool';
+
+/**
+ * Returns the part of `waitMs` that was spent waiting for a pooled connection. The part is computed as a proportion,
+ * because parallel calls count only once in `waitMs`, but count separately in `ms` and `poolMs`.
+ */
+export const computePoolWaitMs = ({ ms, poolMs, waitMs }: Use): number => poolMs && waitMs * (poolMs / (ms + poolMs));
+
+/**
+ * Splits the total time of some work into parts that add up to that total. Waits that overlap are scaled down to fit.
+ * The event loop is only given time that was not spent waiting for calls.
+ */
 export function splitTime({ ms, busyMs, uses = [] }: Totals): TimeSplit {
   const waitMs = sumOf(uses, (use) => use.waitMs);
   const scale = waitMs > ms ? ms / waitMs : 1;
-  const restMs = Math.max(0, ms - waitMs);
+  const notWaitingMs = Math.max(0, ms - waitMs);
   return {
     targets: uses.map((use) => {
-      const poolMs = poolWaitMsOf(use);
+      const poolMs = computePoolWaitMs(use);
       return { to: use.to, n: use.n, callsMs: scale * (use.waitMs - poolMs), poolMs: scale * poolMs };
     }),
-    eventLoopMs: Math.min(restMs, busyMs),
-    otherMs: Math.max(0, restMs - busyMs),
+    eventLoopMs: Math.min(notWaitingMs, busyMs),
+    otherMs: Math.max(0, notWaitingMs - busyMs),
   };
 }

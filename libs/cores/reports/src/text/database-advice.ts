@@ -1,20 +1,20 @@
-/** What to run on a database whose operations wait, or are slow. */
+/** This file holds the advice on which commands to run on a database whose operations wait or are slow. */
 
 export type DatabaseAdvice = Readonly<Record<'ifWaiting' | 'ifSlow', string>>;
 
-const slowQuery = (command: string): string =>
+const adviseOnSlowQuery = (command: string): string =>
   `Check the plan of that query with ${command}: it may lack an index, or its data has grown. If the plan is good, look for a lock.`;
 
 export const POSTGRES: DatabaseAdvice = {
   ifWaiting:
     "Look for a lock or a long query; blocked_by names the holder: SELECT pid, pg_blocking_pids(pid) AS blocked_by, state, now() - xact_start AS age, left(query, 80) AS query FROM pg_stat_activity WHERE state != 'idle' ORDER BY xact_start;",
-  ifSlow: slowQuery('EXPLAIN'),
+  ifSlow: adviseOnSlowQuery('EXPLAIN'),
 };
 
 export const MYSQL: DatabaseAdvice = {
   ifWaiting:
     'Look for a lock or a long query; the holder is often the oldest: SHOW FULL PROCESSLIST; SELECT trx_mysql_thread_id, trx_started, trx_query FROM information_schema.innodb_trx ORDER BY trx_started;',
-  ifSlow: slowQuery('EXPLAIN'),
+  ifSlow: adviseOnSlowQuery('EXPLAIN'),
 };
 
 const ADVICE = new Map<string, DatabaseAdvice>([
@@ -24,7 +24,7 @@ const ADVICE = new Map<string, DatabaseAdvice>([
     'mongodb',
     {
       ifWaiting: 'Look for a lock or a long query with db.currentOp({ secs_running: { $gt: 3 } }).',
-      ifSlow: slowQuery('explain()'),
+      ifSlow: adviseOnSlowQuery('explain()'),
     },
   ],
   [

@@ -1,78 +1,108 @@
-/** What differs between a process and one before it. What is known of only one of them is no difference. */
+/**
+ * This file describes what differs between a process and an earlier process of the same service. Something that is
+ * known for only one of the two processes is never reported as a difference.
+ */
 import type { Environment } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
 import { nameOf } from '../addresses.js';
-import { type Change, onlyIn, replacedBy } from '../starts.js';
 import { isOtherRelease } from '../releases.js';
+import { type Change, listAddressesOnlyIn, replacedBy } from '../starts.js';
 
 const NAMED_MAX = 5;
 
-/** A target that is merely missing may not have been needed yet. */
+/**
+ * Describes the targets that only the new process calls. A target that only the earlier process called is no difference
+ * by itself, because the new process may not have needed that target yet.
+ */
 export function targetDifferences(change: Change): string[] {
-  const added = change.before.calls === undefined ? [] : onlyIn(change.now, change.before);
+  if (change.before.calls === undefined) return [];
+  const added = listAddressesOnlyIn(change.now, change.before);
   if (added.length === 0) return [];
-  const former = [...new Set(added.flatMap((one) => replacedBy(one, change)).map(({ place }) => place))];
+  const replaced = added.flatMap((address) => replacedBy(address, change));
+  const replacedPlaces = [...new Set(replaced.map(({ place }) => place))];
   const names = formatNames(added.map(nameOf));
-  return [former.length === 0 ? `it also calls ${names}` : `it calls ${names} instead of ${formatNames(former)}`];
+  if (replacedPlaces.length === 0) return [`it also calls ${names}`];
+  return [`it calls ${names} instead of ${formatNames(replacedPlaces)}`];
 }
 
-export function environmentDifferences({ before: { environment: before }, now: start }: Change): string[] {
-  const now = start.environment;
+export function environmentDifferences(change: Change): string[] {
+  const before = change.before.environment;
+  const now = change.now.environment;
   if (before === undefined || now === undefined) return [];
-  const old = versionsIn(before);
-  const versions = [...versionsIn(now)].flatMap(([name, version]) =>
-    (old.get(name) ?? version) === version ? [] : `${name} went from ${old.get(name)} to ${version}`,
-  );
-  return [...variableDifferences(before, now, start.role === 'crashed'), ...versions.slice(0, NAMED_MAX)];
+  return [
+    ...describeVariableChanges(before, now, change.now.role === 'crashed'),
+    ...describeLibraryChanges(before, now).slice(0, NAMED_MAX),
+  ];
 }
 
-/** The version or release to go back to; undefined if nothing was rolled out. */
+/** Returns the version or release to roll back to, or undefined if neither has changed. */
 export function rollbackOf({ before, now }: Change): string | undefined {
   if (isOtherRelease(before.tags, now.tags)) return releaseIn(before.tags);
   return before.version === now.version ? undefined : before.version;
 }
 
-/** Empty without versions and releases. */
+/** Says whether the release or the version has changed. The list is empty if the processes report neither. */
 export function formatVersions({ before, now }: Change): string[] {
-  if (isOtherRelease(before.tags, now.tags))
+  if (isOtherRelease(before.tags, now.tags)) {
     return [`the release went from ${releaseIn(before.tags)} to ${releaseIn(now.tags)}`];
+  }
   if (before.version === undefined || now.version === undefined) return [];
-  return [
-    `the version ${before.version === now.version ? 'is the same' : `went from ${before.version} to ${now.version}`}`,
-  ];
+  if (before.version === now.version) return ['the version is the same'];
+  return [`the version went from ${before.version} to ${now.version}`];
 }
 
-/** A program may load several copies of a library. */
-function versionsIn({ node, libraries }: Environment): Map<string, string> {
+function describeLibraryChanges(before: Environment, now: Environment): string[] {
+  const oldVersions = readLibraryVersions(before);
+  return [...readLibraryVersions(now)].flatMap(([name, version]) => {
+    const oldVersion = oldVersions.get(name);
+    const hasChanged = oldVersion !== undefined && oldVersion !== version;
+    return hasChanged ? `${name} went from ${oldVersion} to ${version}` : [];
+  });
+}
+
+/**
+ * Maps Node and each library to its version. If a program loads several copies of a library, all versions are named.
+ */
+function readLibraryVersions({ node, libraries }: Environment): Map<string, string> {
   const versions = new Map([['Node', node]]);
-  for (const one of libraries.split(' ')) {
-    const at = one.lastIndexOf('@');
-    const [name, version] = [one.slice(0, at), one.slice(at + 1)];
+  for (const library of libraries.split(' ')) {
+    const separatorIndex = library.lastIndexOf('@');
+    const name = library.slice(0, separatorIndex);
+    const version = library.slice(separatorIndex + 1);
     versions.set(name, versions.has(name) ? `${versions.get(name)} and ${version}` : version);
   }
   return versions;
 }
 
-const namesIn = ({ variables = '' }: Environment): string[] => variables.match(/[^ +]+/g) ?? [];
+const listVariableNames = ({ variables = '' }: Environment): string[] => variables.match(/[^ +]+/g) ?? [];
 
-function missingIn(environment: Environment, names: readonly string[]): string[] {
-  const own = namesIn(environment);
-  const known = new Set(own);
-  return names.filter((name) => !known.has(name) && (!environment.isTruncated || name < (own.at(-1) ?? '')));
+/**
+ * Returns those of the names that are not set in the environment. If the environment's sorted list of variables was cut
+ * off, names that would come after the cut are not returned, because they may be set.
+ */
+function listMissingVariables(environment: Environment, names: readonly string[]): string[] {
+  const listedNames = listVariableNames(environment);
+  const listed = new Set(listedNames);
+  const wouldBeListed = (name: string): boolean => !environment.isTruncated || name < (listedNames.at(-1) ?? '');
+  return names.filter((name) => !listed.has(name) && wouldBeListed(name));
 }
 
-function variableDifferences(before: Environment, now: Environment, hasCrashed: boolean): string[] {
+function describeVariableChanges(before: Environment, now: Environment, hasCrashed: boolean): string[] {
   if (before.variables === undefined || now.variables === undefined) return [];
-  // It may have crashed before it could load its `.env` file.
-  const isEarly = hasCrashed && !now.variables.includes('+');
-  const expected = isEarly
+  // A `+` marks a variable that the program set after its start. Such variables are not expected in a process that may
+  // have crashed before it could load its `.env` file.
+  const hasCrashedEarly = hasCrashed && !now.variables.includes('+');
+  const expectedNames = hasCrashedEarly
     ? before.variables.split(' ').filter((name) => name && !name.endsWith('+'))
-    : namesIn(before);
-  const clause = (names: readonly string[], state: string): string[] =>
-    names.length === 0 ? [] : [`${formatNames(names, NAMED_MAX)} ${names.length === 1 ? 'is' : 'are'} ${state}`];
+    : listVariableNames(before);
   return [
-    ...clause(missingIn(now, expected), 'no longer set'),
-    ...clause(missingIn(before, namesIn(now)), 'newly set'),
+    ...describeVariables(listMissingVariables(now, expectedNames), 'no longer set'),
+    ...describeVariables(listMissingVariables(before, listVariableNames(now)), 'newly set'),
   ];
+}
+
+function describeVariables(names: readonly string[], state: string): string[] {
+  if (names.length === 0) return [];
+  return [`${formatNames(names, NAMED_MAX)} ${names.length === 1 ? 'is' : 'are'} ${state}`];
 }

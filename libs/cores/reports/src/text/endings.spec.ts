@@ -1,6 +1,6 @@
 import type { Ending } from '@muster/contracts';
 import { causeOf, remedies, withLastWords } from '@muster/explain';
-import { formatEnding, lastWordsOf } from './endings.js';
+import { formatEnding, inferLastWords } from './endings.js';
 
 const SILENT = 'no heartbeat for 1.2 s (phi 3.0), its host closed its lane';
 
@@ -11,13 +11,13 @@ test.each<Ending>([
   { cause: 'oom' },
   { cause: 'exit', code: 3 },
   { cause: 'exit', signal: 'SIGSEGV' },
-])('a silent member that has reported %j has crashed, and nobody is sent to check the network', (ending) => {
+])('a silent member that has reported %j counts as crashed, and the advice does not mention the network', (ending) => {
   const reason = withLastWords(SILENT, formatEnding(ending));
   expect(causeOf(reason).kind).toBe('ended');
   expect(remedies({ status: 'DOWN', reason, marks: [] })).toEqual([expect.stringContaining('Fix that cause')]);
 });
 
-test('what is only inferred from its last heartbeat leaves it silent', () => {
+test('last words that are only inferred from a heartbeat do not make a silent member count as crashed', () => {
   expect(causeOf(withLastWords(SILENT, 'its memory was last 99% full')).kind).toBe('silent');
 });
 
@@ -28,8 +28,8 @@ test('an exit quotes the error that was logged before it', () => {
   );
 });
 
-test('memory that has grown in a stall comes before the place of the stall', () => {
+test('if memory grew while the event loop was blocked, the last words name the memory before the blocking code', () => {
   const stallGrowth = { bytes: 300 * 2 ** 20, heapLimit: 400 * 2 ** 20 };
   const seen = { lastWords: undefined, warning: undefined, blockedAt: 'a.js:1', memory: 0, stallGrowth };
-  expect(lastWordsOf(seen, true)).toMatch(/^it probably ran out of heap: its memory grew by 300 MiB.* at a.js:1$/);
+  expect(inferLastWords(seen, true)).toMatch(/^it probably ran out of heap: its memory grew by 300 MiB.* at a.js:1$/);
 });

@@ -1,18 +1,34 @@
-/** How a process has ended, as a phrase. */
+/** This file builds the last words of a process, which are a phrase that says how the process has ended. */
 import type { Beat, Ending, NearLimit } from '@muster/contracts';
-import { plain, formatNumber, formatShare } from '@muster/explain';
+import { formatNumber, formatShare, plain } from '@muster/explain';
 import { targetNameOf } from '../addresses.js';
 import type { PodFacts } from '../pod.js';
 import { MEMORY_FULL } from '../policy.js';
 import { formatHandled } from './handled.js';
 
-export function formatEnding(ending: Ending): string {
-  const { stderr } = ending;
-  return plain(`${causeOf(ending)}${stderr ? `, after writing: ${stderr}` : ''}`);
+/** Holds what is known about the end of a process from its exit report and from its last heartbeats. */
+interface LastSeen {
+  readonly lastWords: string | undefined;
+  readonly warning: { readonly limits: readonly NearLimit[] } | undefined;
+  readonly blockedAt: string | undefined;
+  readonly stallGrowth?: Beat['stallGrowth'];
+  readonly memory: number;
 }
 
-function causeOf({ cause, code, signal, error = 'error', frames, via, handled }: Ending): string {
-  const thrown = `${error}${frames ? `, at ${frames}` : ''}`;
+/**
+ * Maps exit codes to signals. A container that is ended by a signal has the exit code 128 plus the number of the
+ * signal.
+ */
+const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
+const MIB = 2 ** 20;
+
+export function formatEnding(ending: Ending): string {
+  const output = ending.stderr ? `, after writing: ${ending.stderr}` : '';
+  return plain(`${formatCause(ending)}${output}`);
+}
+
+function formatCause({ cause, code, signal, error = 'error', frames, via, handled }: Ending): string {
+  const thrown = frames ? `${error}, at ${frames}` : error;
   if (cause === 'exception') return `it ended on an uncaught ${thrown}`;
   if (cause === 'rejection') return `it ended on an unhandled ${thrown}`;
   if (cause === 'heap') return "it reached V8's heap limit";
@@ -25,22 +41,20 @@ function causeOf({ cause, code, signal, error = 'error', frames, via, handled }:
   return code === undefined ? 'it exited with an unknown code' : `it exited with code ${code}`;
 }
 
-/** A container that a signal ends has the exit code 128 plus its number. */
-const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
-
-/** `words`: the last words known without the pod. An OOM kill or eviction outranks them; an exit code does not. */
-export function lastWordsWithPod(words: string | undefined, pod: PodFacts | undefined): string | undefined {
-  if (pod === undefined) return words;
+/**
+ * Combines the known last words of a process with what Kubernetes reports. An OOM kill or an eviction replaces the
+ * known words. The exit code of the container is used only if no words are known.
+ */
+export function addPodToLastWords(lastWords: string | undefined, pod: PodFacts | undefined): string | undefined {
+  if (pod === undefined) return lastWords;
   const { isOomKilled, eviction, exitCode } = pod;
-  if (isOomKilled) return causeOf({ cause: 'oom' });
-  return (
-    eviction ??
-    words ??
-    (exitCode === undefined ? undefined : causeOf({ cause: 'exit', code: exitCode, signal: SIGNALS[exitCode] }))
-  );
+  if (isOomKilled) return formatCause({ cause: 'oom' });
+  const known = eviction ?? lastWords;
+  if (known !== undefined || exitCode === undefined) return known;
+  return formatCause({ cause: 'exit', code: exitCode, signal: SIGNALS[exitCode] });
 }
 
-/** `OOMKilled, exit code 137, node node-3, image billing:2.4.1`. */
+/** Formats the facts of a pod as a list, such as `OOMKilled, exit code 137, node node-3, image billing:2.4.1`. */
 export const formatPod = ({ isOomKilled, eviction, exitCode, node, image }: PodFacts): string =>
   [
     isOomKilled && 'OOMKilled',
@@ -52,43 +66,40 @@ export const formatPod = ({ isOomKilled, eviction, exitCode, node, image }: PodF
     .filter(Boolean)
     .join(', ');
 
-/** `92% of its heap limit of 200 MiB`. */
+/** Formats how much of a limited resource a process uses, such as `92% of its heap limit of 200 MiB`. */
 export function formatNearLimit({ resource, used, limit }: NearLimit): string {
   const share = formatShare(Math.min(1, used / limit));
-  if (resource === 'heap') return `${share} of its heap limit of ${formatNumber(limit / 2 ** 20)} MiB`;
-  return `${share} of its limit of ${formatNumber(limit)} ${resource === 'files' ? 'file descriptors' : plain(resource)}`;
-}
-
-/** What is known of a process from its exit report and its last heartbeats. */
-interface LastSeen {
-  readonly lastWords: string | undefined;
-  readonly warning: { readonly limits: readonly NearLimit[] } | undefined;
-  readonly blockedAt: string | undefined;
-  readonly stallGrowth?: Beat['stallGrowth'];
-  readonly memory: number;
+  if (resource === 'heap') return `${share} of its heap limit of ${formatNumber(limit / MIB)} MiB`;
+  const unit = resource === 'files' ? 'file descriptors' : plain(resource);
+  return `${share} of its limit of ${formatNumber(limit)} ${unit}`;
 }
 
 /**
- * No code runs at the heap limit or at an OOM kill, so last words are inferred from the last heartbeat, and marked as
- * such.
+ * Returns the last words from the exit report, or else infers them from the last heartbeats. Inference is needed
+ * because no code can run at the heap limit or at an OOM kill. A guessed cause is marked as a guess, and is given only
+ * if the process is known to have ended.
  */
-export function lastWordsOf(
-  { lastWords, warning, blockedAt, stallGrowth, memory }: LastSeen,
-  hasEnded: boolean,
-): string | undefined {
+export function inferLastWords(seen: LastSeen, hasEnded: boolean): string | undefined {
+  const { lastWords, warning, blockedAt, stallGrowth, memory } = seen;
   if (lastWords !== undefined) return lastWords;
-  const probably = (what: string): string => (hasEnded ? `${what}: ` : '');
-  const heap = warning?.limits.find(({ resource }) => resource === 'heap');
-  if (heap !== undefined) return `${probably('it probably ran out of heap')}it last used ${formatNearLimit(heap)}`;
-  const blocked = `its event loop was blocked${blockedAt === undefined ? '' : ` at ${plain(blockedAt)}`}`;
-  if (stallGrowth !== undefined) {
-    const [gained, limit] = [stallGrowth.bytes, stallGrowth.heapLimit].map((bytes) =>
-      formatNumber(Math.round(bytes / 2 ** 20)),
-    );
-    return `${probably('it probably ran out of heap')}its memory grew by ${gained} MiB or more, with a heap limit of ${limit} MiB, while ${blocked}`;
+  const heapGuess = hasEnded ? 'it probably ran out of heap: ' : '';
+  const oomGuess = hasEnded ? 'the kernel may have killed it (OOM): ' : '';
+  const heapLimit = warning?.limits.find(({ resource }) => resource === 'heap');
+  if (heapLimit !== undefined) return `${heapGuess}it last used ${formatNearLimit(heapLimit)}`;
+  if (stallGrowth !== undefined) return `${heapGuess}${formatGrowth(stallGrowth)}, while ${formatBlocked(blockedAt)}`;
+  if (memory < MEMORY_FULL) {
+    if (blockedAt !== undefined) return formatBlocked(blockedAt);
+    const otherLimit = warning?.limits[0];
+    return otherLimit && `it last used ${formatNearLimit(otherLimit)}`;
   }
-  if (blockedAt !== undefined)
-    return memory < MEMORY_FULL ? blocked : `its memory was last ${formatShare(memory)} full, and ${blocked}`;
-  if (memory < MEMORY_FULL) return warning?.limits[0] && `it last used ${formatNearLimit(warning.limits[0])}`;
-  return `${probably('the kernel may have killed it (OOM)')}its memory was last ${formatShare(memory)} full`;
+  const fullMemory = `its memory was last ${formatShare(memory)} full`;
+  return blockedAt === undefined ? `${oomGuess}${fullMemory}` : `${fullMemory}, and ${formatBlocked(blockedAt)}`;
 }
+
+const formatBlocked = (blockedAt: string | undefined): string =>
+  blockedAt === undefined ? 'its event loop was blocked' : `its event loop was blocked at ${plain(blockedAt)}`;
+
+const formatMib = (bytes: number): string => `${formatNumber(Math.round(bytes / MIB))} MiB`;
+
+const formatGrowth = ({ bytes, heapLimit }: NonNullable<Beat['stallGrowth']>): string =>
+  `its memory grew by ${formatMib(bytes)} or more, with a heap limit of ${formatMib(heapLimit)}`;

@@ -1,10 +1,19 @@
-/** An error that the application has caught. It came before the failure, and need not be its cause. */
+/**
+ * This file describes an error that the application caught before a failure. The wording mostly says "after" rather
+ * than "because", since the caught error need not be the cause of the failure.
+ */
 import type { HandledError } from '@muster/contracts';
 
-/** `after it logged TypeError: x is not a function, at rateOf (tax.ts:41)`. */
-export function formatHandled({ source, error, at, isByTime }: HandledError): string {
-  const [logged, called] = isByTime
-    ? ['just after the process logged', 'just after a call of the process failed with']
-    : ['after it logged', 'after a call failed with'];
-  return `${source === 'cause' ? 'caused by' : source === 'call' ? called : logged} ${error}${at === undefined ? '' : `, at ${at}`}`;
+/**
+ * Formats a caught error as a clause, such as `after it logged TypeError: x is not a function, at rateOf (tax.ts:41)`.
+ */
+export function formatHandled(handled: HandledError): string {
+  const location = handled.at === undefined ? '' : `, at ${handled.at}`;
+  return `${chooseIntroduction(handled)} ${handled.error}${location}`;
+}
+
+function chooseIntroduction({ source, isByTime }: HandledError): string {
+  if (source === 'cause') return 'caused by';
+  if (source === 'call') return isByTime ? 'just after a call of the process failed with' : 'after a call failed with';
+  return isByTime ? 'just after the process logged' : 'after it logged';
 }

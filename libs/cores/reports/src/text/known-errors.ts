@@ -1,39 +1,41 @@
-/** Errors whose code says what is wrong with a server, each with its own next step. */
+/** This file holds the wording and the advice for each error whose code says exactly what is wrong with a server. */
 import type { Failures } from '@muster/contracts';
 import { hostIn } from '../addresses.js';
 import { findServerError, type ServerError } from '../server-errors.js';
 import { type DatabaseAdvice, MYSQL, POSTGRES } from './database-advice.js';
 
 export interface KnownError {
-  /** Follows the name of the server in a title. */
+  /** This phrase follows the name of the server in the title of a problem, such as "is read-only". */
   readonly state: string;
   readonly advice: (place: string) => string;
 }
 
-const readOnly = (command: string): KnownError => ({
+const describeReadOnly = (command: string): KnownError => ({
   state: 'is read-only',
   advice: (place) =>
     `After a failover, or by a wrong setting, ${place} may lead to a replica. Check with ${command}, then let the callers connect to the primary.`,
 });
 
-const locked = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
+const describeLock = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
   state: 'keeps queries waiting for a lock',
   advice: () => ifWaiting,
 });
 
-const certificate = (state: string, step: string): KnownError => ({
+const describeBadCertificate = (state: string, step: string): KnownError => ({
   state,
   advice: (place) =>
     `${step} To see it (a database or mail server may need -starttls): echo | openssl s_client -connect ${place} -servername ${hostIn(place)} | openssl x509 -noout -dates -issuer -ext subjectAltName`,
 });
 
 const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
-  'postgres-read-only': readOnly("SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only')"),
-  'mysql-read-only': readOnly('SELECT @@read_only, @@innodb_read_only'),
-  'redis-read-only': readOnly('INFO replication'),
-  'mysql-option': { ...readOnly('SELECT @@read_only'), state: 'may be read-only' },
-  'postgres-lock': locked(POSTGRES),
-  'mysql-lock': locked(MYSQL),
+  'postgres-read-only': describeReadOnly(
+    "SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only')",
+  ),
+  'mysql-read-only': describeReadOnly('SELECT @@read_only, @@innodb_read_only'),
+  'redis-read-only': describeReadOnly('INFO replication'),
+  'mysql-option': { ...describeReadOnly('SELECT @@read_only'), state: 'may be read-only' },
+  'postgres-lock': describeLock(POSTGRES),
+  'mysql-lock': describeLock(MYSQL),
   'disk-full': {
     state: 'is out of disk space',
     advice: (place) => `Free some space on the server at ${place}, or enlarge its volume.`,
@@ -53,12 +55,15 @@ const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
     advice: () =>
       'It refuses writes until it can. Look at INFO persistence, its log, and the free space of its volume.',
   },
-  'certificate-expired': certificate('has an expired certificate', 'Renew the certificate, and reload the server.'),
-  'certificate-name': certificate(
+  'certificate-expired': describeBadCertificate(
+    'has an expired certificate',
+    'Renew the certificate, and reload the server.',
+  ),
+  'certificate-name': describeBadCertificate(
     'has a certificate for another name',
     'Call it by a name in its certificate, or add this one.',
   ),
-  'certificate-untrusted': certificate(
+  'certificate-untrusted': describeBadCertificate(
     'has a certificate that its callers do not trust',
     'Let the server send its whole chain, or give the callers its CA in NODE_EXTRA_CA_CERTS.',
   ),

@@ -1,70 +1,90 @@
-/** What one member has reported, as sentences for `why`. */
+/** This file turns what one member has reported into the sentences that `muster why` prints. */
 import {
   asSentence,
-  lastWordsIn,
-  plain,
   formatCount,
   formatSeconds,
+  lastWordsIn,
+  plain,
   withLastWords,
   withoutLastWords,
 } from '@muster/explain';
 import { type Member, targetNameOf } from '../addresses.js';
-import { formatNearLimit, formatPod, lastWordsWithPod } from './endings.js';
 import { failingAmong, type Figures } from '../failing.js';
 import type { Report, ReportsView } from '../view.js';
+import { addPodToLastWords, formatNearLimit, formatPod } from './endings.js';
 import { formatFailure, formatWork } from './targets.js';
 
 const NAMED_MAX = 2;
 
+/**
+ * Describes the crashes of a member, what Kubernetes knows about them, and the member's current troubles, as sentences.
+ */
 export function reportedOf(member: Member, reports: ReportsView): string[] {
-  const report = reports.of(member);
-  const isGone = member.status === 'LEFT' || member.status === 'DOWN';
-  const [crashes, pod] = [crashesOf(member, reports), podSentenceOf(member, reports)];
-  const texts = isGone
-    ? [pod, ...crashes]
-    : [...crashes, crashes.length > 0 ? pod : '', ...(report ? troublesOf(report) : [])];
-  return texts.filter((text) => text !== '').map((text) => asSentence(plain(text)));
+  return listReportedTexts(member, reports)
+    .filter((text) => text !== '')
+    .map((text) => asSentence(plain(text)));
 }
 
-/** Kubernetes answers after the verdict, so its last words are added to the reason when that is read. */
+function listReportedTexts(member: Member, reports: ReportsView): string[] {
+  const crashes = describeCrashes(member, reports);
+  const pod = podSentenceOf(member, reports);
+  if (member.status === 'LEFT' || member.status === 'DOWN') return [pod, ...crashes];
+  const report = reports.of(member);
+  const troubles = report === undefined ? [] : describeTroubles(report);
+  return crashes.length > 0 ? [...crashes, pod, ...troubles] : troubles;
+}
+
+/**
+ * Adds what Kubernetes reports to the reason why a member is down. This is done whenever the reason is read, because
+ * Kubernetes answers only after the reason has been stored.
+ */
 export function withPodLastWords<T extends Member>(member: T, reports: ReportsView | undefined): T {
   const pod = member.status === 'DOWN' ? reports?.podOf(member) : undefined;
-  const words = pod && lastWordsWithPod(lastWordsIn(member.reason) || undefined, pod);
-  return words === undefined ? member : { ...member, reason: withLastWords(withoutLastWords(member.reason), words) };
+  if (pod === undefined) return member;
+  const lastWords = addPodToLastWords(lastWordsIn(member.reason) || undefined, pod);
+  if (lastWords === undefined) return member;
+  return { ...member, reason: withLastWords(withoutLastWords(member.reason), lastWords) };
 }
 
-/** Empty if nothing is known. It is no part of the last words, where an image could be taken for an address. */
+/**
+ * Returns a sentence with what Kubernetes reports about a member, or an empty string if nothing is known. This sentence
+ * is kept out of the member's last words, because the name of an image could be mistaken for an address there.
+ */
 export function podSentenceOf(member: Member, reports: ReportsView | undefined): string {
   const pod = reports?.podOf(member);
-  const text = pod && formatPod(pod);
-  if (!text) return '';
-  return `${member.status === 'LEFT' ? `${asSentence(pod.eviction ?? '')} ` : ''}Kubernetes reports: ${text}.`;
+  const facts = pod && formatPod(pod);
+  if (!facts) return '';
+  const sentence = `Kubernetes reports: ${facts}.`;
+  return member.status === 'LEFT' ? `${asSentence(pod.eviction ?? '')} ${sentence}` : sentence;
 }
 
-function crashesOf({ nodeId, service, reason, status }: Member, reports: ReportsView): string[] {
-  const crashes = reports.crashes.find((one) => one.nodeId === nodeId && one.service === service);
+function describeCrashes({ nodeId, service, reason, status }: Member, reports: ReportsView): string[] {
+  const crashes = reports.crashes.find((series) => series.nodeId === nodeId && series.service === service);
   if (crashes?.isAtStart === true) {
     const { count, lastAgoMs, lastWords } = crashes;
-    const often = count === 1 ? '' : `, the last of ${formatCount(count, 'crash', 'crashes')}`;
-    return [`it crashed at start ${formatSeconds(lastAgoMs)} ago${often}: ${lastWords}`];
+    const repetition = count === 1 ? '' : `, the last of ${formatCount(count, 'crash', 'crashes')}`;
+    return [`it crashed at start ${formatSeconds(lastAgoMs)} ago${repetition}: ${lastWords}`];
   }
-  const earlier = reports.earlierLastWords(nodeId);
-  if (earlier === undefined || status === 'LEFT' || (status === 'DOWN' && lastWordsIn(reason) !== '')) return [];
-  return [`before its restart ${formatSeconds(reports.ageMs(nodeId))} ago, ${earlier}`];
+  const earlierLastWords = reports.earlierLastWords(nodeId);
+  if (earlierLastWords === undefined) return [];
+  const isCurrentEndExplained = status === 'LEFT' || (status === 'DOWN' && lastWordsIn(reason) !== '');
+  if (isCurrentEndExplained) return [];
+  return [`before its restart ${formatSeconds(reports.ageMs(nodeId))} ago, ${earlierLastWords}`];
 }
 
-function troublesOf({ blockedAt, nearLimits, routes, calls, isEjected, isStale }: Report): string[] {
+function describeTroubles({ blockedAt, nearLimits, routes, calls, isEjected, isStale }: Report): string[] {
   if (blockedAt !== undefined) return [`it stands at ${blockedAt}`];
   if (isStale) return [];
-  const worst = <T extends Figures>(all: readonly T[]): T[] =>
-    all.flatMap((one) => failingAmong([one], { isOpen: true })).slice(0, NAMED_MAX);
   return [
     ...(isEjected ? ['it is ejected from its Kubernetes Service, and will be tried again after a pause'] : []),
     ...nearLimits.map((limit) => `it uses ${formatNearLimit(limit)}`),
-    ...worst(routes).map(({ route, failures }) => `it fails ${formatWork(route)}: ${formatFailure(failures)}`),
-    ...worst(calls).map(
-      ({ to, failures }) =>
-        `its calls to ${targetNameOf(to)} ${failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`}`,
-    ),
+    ...pickFailing(routes).map(({ route, failures }) => `it fails ${formatWork(route)}: ${formatFailure(failures)}`),
+    ...pickFailing(calls).map(({ to, failures }) => {
+      const trouble = failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`;
+      return `its calls to ${targetNameOf(to)} ${trouble}`;
+    }),
   ];
 }
+
+const pickFailing = <T extends Figures>(reports: readonly T[]): T[] =>
+  reports.flatMap((figures) => failingAmong([figures], { isOpen: true })).slice(0, NAMED_MAX);

@@ -1,26 +1,29 @@
-/** Describes what is wrong with the calls to a target. */
+/** This file describes what is wrong with the calls to a target, as a headline and as a summary of the figures. */
 import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds, formatShort } from '@muster/explain';
 import { DESTINATION } from '../addresses.js';
 import { failureCountOf, sumOf } from '../failing.js';
-import { classOf, codesOf } from '../legacy.js';
+import { buildMatchText, classOf } from '../legacy.js';
 import { systemOf } from '../systems.js';
 import {
+  countCallingMembers,
   errorOf,
   isAnswered,
   isConnections,
-  memberCountOf,
+  listSucceedingServices,
   servicesOf,
   stateOf,
   stepOf,
-  wellServicesOf,
   worstOf,
 } from '../target-state.js';
 import type { Calls, Target } from '../targets.js';
 import { knownErrorOf } from './known-errors.js';
 import { formatHandled } from './handled.js';
 
-const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
+type Nouns = readonly [singular: string, plural: string];
+
+/** A headline uses the phrase of the first pattern in this list that matches the error code. */
+const PHRASES_BY_CODE: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'refuses connections'],
   [/ENOTFOUND|EAI_AGAIN/, 'is not found in DNS'],
   [/E(?:HOST|NET)UNREACH/, 'cannot be reached'],
@@ -34,21 +37,22 @@ const SYMPTOMS: readonly (readonly [RegExp, string])[] = [
   [/^blocked /, 'blocks its publishers'],
   [/^5\d\d /, 'answers with errors'],
 ];
-/** Where the code says no more. */
-const BY_CLASS = new Map<FailureClass, string>([
+/** A headline uses the phrase for the class of a failure only if there is no phrase for the error code. */
+const PHRASES_BY_CLASS = new Map<FailureClass, string>([
   ['connect', 'cannot be reached'],
   ['timeout', 'does not answer in time'],
   ['auth', 'refuses the login'],
   ['overload', 'is at its limit of connections'],
 ]);
-/** Where calls wait or time out before they are sent. */
-const BY_STEP = new Map([
+/** A headline uses one of these phrases if calls wait or time out at a step before the request is even sent. */
+const PHRASES_BY_STEP = new Map([
   ['lookup', 'cannot be looked up in DNS'],
   ['connect', 'does not accept connections in time'],
   ['tls', 'does not finish the TLS handshake'],
 ]);
 const IDLE_MS = 30_000;
-const NOUNS = new Map<string, readonly [string, string]>([
+const CALL_NOUNS: Nouns = ['call', 'calls'];
+const NOUNS_BY_SCHEME = new Map<string, Nouns>([
   [DESTINATION, ['message', 'messages']],
   ['tcp', ['connection', 'connections']],
 ]);
@@ -66,88 +70,138 @@ const MEANINGS = new Map([
   ['timeout', 'no answer before the caller gave up'],
 ]);
 
-export const nounsOf = ({ scheme }: Pick<Target, 'scheme'>, calls: readonly Calls[] = []): readonly [string, string] =>
-  worstOf(calls)?.code === 'silent'
-    ? ['call', 'calls']
-    : (systemOf(scheme)?.nouns ?? NOUNS.get(scheme) ?? ['call', 'calls']);
-
-/** A route as a part of a sentence. */
-export const formatWork = (route: string): string => route.replace(/^(?=handler of |job )/, 'the ');
-
-/** `TypeError: x is not a function (status 500)`. */
-export const formatFailure = (failures: Failures): string =>
-  formatOwn(failures) + (failures.handled === undefined ? '' : `, ${plain(formatHandled(failures.handled))}`);
-
-function formatOwn({ code, error, at }: Failures): string {
-  const meaning = MEANINGS.get(code) ?? (/^\d{3}$/.test(code) ? `status ${code}` : code);
-  if (error === undefined) return plain(meaning);
-  const text = error.replace(/^Error: /, '');
-  if (at !== undefined) return plain(`${text}, at ${at}`);
-  return plain(error.toLowerCase().includes(code.toLowerCase()) ? text : `${text} (${meaning})`);
+/** Returns the singular and the plural of the word for one call to the target, such as "query" and "queries". */
+export function nounsOf({ scheme }: Pick<Target, 'scheme'>, calls: readonly Calls[] = []): Nouns {
+  if (worstOf(calls)?.code === 'silent') return CALL_NOUNS;
+  return systemOf(scheme)?.nouns ?? NOUNS_BY_SCHEME.get(scheme) ?? CALL_NOUNS;
 }
 
-const troubledCount = (calls: readonly Calls[], field: 'waiting' | 'overtaken'): number =>
-  sumOf(calls, ({ troubled = [] }) => sumOf(troubled, (one) => one[field]));
+/** Formats the name of a route for use inside a sentence, by putting "the" before the name of a handler or a job. */
+export const formatWork = (route: string): string => route.replace(/^(?=handler of |job )/, 'the ');
 
-/** Contains only names, never the text of an error. */
+/** Formats a failure for people, such as `TypeError: x is not a function (status 500)`. */
+export function formatFailure(failures: Failures): string {
+  const error = formatError(failures);
+  return failures.handled === undefined ? error : `${error}, ${plain(formatHandled(failures.handled))}`;
+}
+
+function formatError({ code, error, at: location }: Failures): string {
+  const meaning = MEANINGS.get(code) ?? (/^\d{3}$/.test(code) ? `status ${code}` : code);
+  if (error === undefined) return plain(meaning);
+  const message = error.replace(/^Error: /, '');
+  if (location !== undefined) return plain(`${message}, at ${location}`);
+  const mentionsCode = error.toLowerCase().includes(code.toLowerCase());
+  return plain(mentionsCode ? message : `${message} (${meaning})`);
+}
+
+const countOperations = (calls: readonly Calls[], field: 'waiting' | 'overtaken'): number =>
+  sumOf(calls, ({ troubled = [] }) => sumOf(troubled, (operation) => operation[field]));
+
+/**
+ * Builds a one-line headline for a failing target. The headline contains names and fixed phrases, but never error
+ * messages.
+ */
 export function headlineOf(target: Target): string {
   const { name, failing } = target;
   const { isPartial, isWaiting, isSlow } = stateOf(target);
-  const worst = errorOf(failing);
-  const [, many] = nounsOf(target);
-  const known =
-    worst &&
-    (knownErrorOf(worst)?.state ??
-      SYMPTOMS.find(([pattern]) => pattern.test(codesOf(worst)))?.[1] ??
-      BY_CLASS.get(classOf(worst)));
-  const step = stepOf(failing);
-  const hasWaited = worst === undefined || classOf(worst) === 'timeout';
-  const early = step === 'proxy' ? 'cannot be reached through the proxy' : hasWaited && BY_STEP.get(step);
-  if (early && !isPartial && !isSlow) return `${name} ${early}`;
-  const isOvertaken = 2 * troubledCount(failing, 'overtaken') > troubledCount(failing, 'waiting');
-  const unanswered = isOvertaken ? `does not answer some ${many}` : 'does not answer';
-  return isPartial
-    ? `The ${many} of ${formatNames(servicesOf(failing))} to ${name} ${isSlow ? 'are slow' : isWaiting ? 'hang' : 'fail'}`
-    : `${name} ${isSlow ? 'answers slowly' : isWaiting ? unanswered : (known ?? `fails its ${many}`)}`;
+  const [, plural] = nounsOf(target);
+  if (isPartial) {
+    const subject = `The ${plural} of ${formatNames(servicesOf(failing))} to ${name}`;
+    if (isSlow) return `${subject} are slow`;
+    return isWaiting ? `${subject} hang` : `${subject} fail`;
+  }
+  if (isSlow) return `${name} answers slowly`;
+  const error = errorOf(failing);
+  const stepPhrase = findStepPhrase(failing, error);
+  if (stepPhrase !== undefined) return `${name} ${stepPhrase}`;
+  if (isWaiting) {
+    const areMostOvertaken = 2 * countOperations(failing, 'overtaken') > countOperations(failing, 'waiting');
+    return areMostOvertaken ? `${name} does not answer some ${plural}` : `${name} does not answer`;
+  }
+  const errorPhrase = error && findErrorPhrase(error);
+  return errorPhrase === undefined ? `${name} fails its ${plural}` : `${name} ${errorPhrase}`;
 }
 
-/** Who suffers, how much, and with which error. */
+function findStepPhrase(failing: readonly Calls[], error: Failures | undefined): string | undefined {
+  const step = stepOf(failing);
+  if (step === 'proxy') return 'cannot be reached through the proxy';
+  const hasWaited = error === undefined || classOf(error) === 'timeout';
+  return hasWaited ? PHRASES_BY_STEP.get(step) : undefined;
+}
+
+function findErrorPhrase(error: Failures): string | undefined {
+  const text = buildMatchText(error);
+  return (
+    knownErrorOf(error)?.state ??
+    PHRASES_BY_CODE.find(([pattern]) => pattern.test(text))?.[1] ??
+    PHRASES_BY_CLASS.get(classOf(error))
+  );
+}
+
+/** Builds a few sentences that say which callers of a failing target are affected, how badly, and by which error. */
 export function summaryOf(target: Target): string {
-  const { calls } = target;
-  const counted = target.failing.filter((one) => !isConnections(one));
-  const failing = counted.length > 0 ? counted : target.failing;
-  const others = servicesOf(counted.length > 0 ? target.failing.filter(isConnections) : []);
-  const nouns = nounsOf(counted.length > 0 ? target : { scheme: 'tcp' }, failing);
-  const failed = sumOf(failing, ({ failures }) => failureCountOf(failures));
-  const [overdue, queued] = [sumOf(failing, (one) => one.overdue), sumOf(failing, (one) => one.queued)];
-  const slow = sumOf(failing, (one) => one.slow);
-  const idleMs = failing.reduce((least, { failures }) => Math.min(least, failures?.lastMs ?? 0), Infinity);
-  const topics = [...new Set(failing.flatMap(({ failures }) => failures?.topic ?? []))].map(plain);
-  const to = topics.length === 0 ? '' : ` to the ${topics.length === 1 ? 'topic' : 'topics'} ${formatNames(topics)}`;
-  const figures = [
-    failed > 0 && `${formatCount(failed, ...nouns)}${to} ${failed === 1 ? 'has' : 'have'} failed`,
-    overdue > 0 &&
-      `${formatCount(overdue, ...nouns)}${failed > 0 ? '' : to} ${overdue === 1 ? 'has' : 'have'} waited for over 5 s`,
-    overdue === 0 &&
-      slow > 0 &&
-      `${formatCount(slow, ...nouns)}${failed > 0 ? '' : to} ${slow === 1 ? 'has' : 'have'} waited over five times as long as usual`,
-  ];
-  const worst = errorOf(failing);
-  const well = wellServicesOf(target);
-  const too = others.length === 0 ? '' : `, and the connections of ${formatNames(others)} fail too`;
+  // Connections are counted only if no member reports failing calls, so that calls and connections are never added up.
+  const failingCalls = target.failing.filter((call) => !isConnections(call));
+  const hasCalls = failingCalls.length > 0;
+  const counted = hasCalls ? failingCalls : target.failing;
+  const uncounted = hasCalls ? target.failing.filter(isConnections) : [];
+  const nouns = nounsOf(hasCalls ? target : { scheme: 'tcp' }, counted);
+  const error = errorOf(counted);
+  const succeeding = listSucceedingServices(target);
   return [
-    `${figures.filter(Boolean).join(' and ')}, in ${formatNames(servicesOf(failing), 5)}${too} (${formatNumber(memberCountOf(target.failing))} of ${formatCount(memberCountOf(calls), 'calling member')}).`,
-    queued > 0 &&
-      `The pool is exhausted: ${formatCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`,
-    queued > 0 &&
-      !worst &&
-      failing.every(isAnswered) &&
-      troubledCount(failing, 'overtaken') === 0 &&
-      `With one, each takes ${formatShort(sumOf(failing, ({ ms }) => ms) / failing.length)}.`,
-    worst && asSentence(`the error: ${formatFailure(worst)}`),
-    well.length > 0 && `The ${nouns[1]} of ${formatNames(well)} succeed.`,
-    overdue === 0 && idleMs >= IDLE_MS && `The last attempt was ${formatSeconds(idleMs)} ago, so it may work by now.`,
+    `${describeCounts(counted, nouns)}, ${describeCallers(target, counted, uncounted)}.`,
+    ...describePool(counted, nouns, error),
+    error && asSentence(`the error: ${formatFailure(error)}`),
+    succeeding.length > 0 && `The ${nouns[1]} of ${formatNames(succeeding)} succeed.`,
+    describeLastAttempt(counted),
   ]
     .filter(Boolean)
     .join(' ');
+}
+
+function describeCounts(failing: readonly Calls[], nouns: Nouns): string {
+  const failed = sumOf(failing, ({ failures }) => failureCountOf(failures));
+  const overdue = sumOf(failing, (call) => call.overdue);
+  const slow = sumOf(failing, (call) => call.slow);
+  const clauses: string[] = [];
+  const addClause = (count: number, outcome: string): void => {
+    const topics = clauses.length === 0 ? describeTopics(failing) : '';
+    clauses.push(`${formatCount(count, ...nouns)}${topics} ${count === 1 ? 'has' : 'have'} ${outcome}`);
+  };
+  if (failed > 0) addClause(failed, 'failed');
+  if (overdue > 0) addClause(overdue, 'waited for over 5 s');
+  else if (slow > 0) addClause(slow, 'waited over five times as long as usual');
+  return clauses.join(' and ');
+}
+
+function describeTopics(failing: readonly Calls[]): string {
+  const topics = [...new Set(failing.flatMap(({ failures }) => failures?.topic ?? []))].map(plain);
+  if (topics.length === 0) return '';
+  return ` to the ${topics.length === 1 ? 'topic' : 'topics'} ${formatNames(topics)}`;
+}
+
+function describeCallers(target: Target, counted: readonly Calls[], uncounted: readonly Calls[]): string {
+  const services = formatNames(servicesOf(counted), 5);
+  const others =
+    uncounted.length === 0 ? '' : `, and the connections of ${formatNames(servicesOf(uncounted))} fail too`;
+  const failingMembers = formatNumber(countCallingMembers(target.failing));
+  const allMembers = formatCount(countCallingMembers(target.calls), 'calling member');
+  return `in ${services}${others} (${failingMembers} of ${allMembers})`;
+}
+
+function describePool(failing: readonly Calls[], nouns: Nouns, error: Failures | undefined): string[] {
+  const queued = sumOf(failing, (call) => call.queued);
+  if (queued === 0) return [];
+  const exhausted = `The pool is exhausted: ${formatCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`;
+  const areAllAnswered =
+    error === undefined && failing.every(isAnswered) && countOperations(failing, 'overtaken') === 0;
+  if (!areAllAnswered) return [exhausted];
+  const meanMs = sumOf(failing, ({ ms }) => ms) / failing.length;
+  return [exhausted, `With one, each takes ${formatShort(meanMs)}.`];
+}
+
+function describeLastAttempt(failing: readonly Calls[]): string | undefined {
+  const idleMs = failing.reduce((leastMs, { failures }) => Math.min(leastMs, failures?.lastMs ?? 0), Infinity);
+  const isIdle = idleMs >= IDLE_MS && !failing.some(({ overdue }) => overdue);
+  return isIdle ? `The last attempt was ${formatSeconds(idleMs)} ago, so it may work by now.` : undefined;
 }

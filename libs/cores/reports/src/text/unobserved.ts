@@ -1,8 +1,11 @@
-/** What the figures of a service or dependency lack. */
+/**
+ * This file describes the gaps in the figures of a service or dependency, which are things that the agents cannot
+ * observe.
+ */
 import { formatNames, isServing, plain } from '@muster/explain';
 import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
-import type { ReportsView } from '../view.js';
 import type { Totals } from '../baselines/totals.js';
+import type { ReportsView } from '../view.js';
 
 interface RouteFigures {
   readonly count: number;
@@ -12,46 +15,55 @@ interface RouteFigures {
 
 const LIBRARIES_MAX = 20;
 
-const sentence = (names: readonly string[], text: (names: string) => string): string[] =>
-  names.length === 0 ? [] : [text(formatNames([...new Set(names)]))];
-const plainTargetsOf = (member: Member, reports: ReportsView): string[] =>
-  reports.of(member)?.calls.flatMap(({ to }) => (to.startsWith('tcp:') ? to : [])) ?? [];
+/** Builds one sentence about the given names. If there are no names, there is no sentence, and the list is empty. */
+const describeIfAny = (names: readonly string[], buildSentence: (names: string) => string): string[] =>
+  names.length === 0 ? [] : [buildSentence(formatNames([...new Set(names)]))];
 
-export const unobservedOfDependency = (key: string, members: readonly Member[], reports: ReportsView): string[] =>
-  sentence(
-    members.flatMap((one) =>
-      isServing(one) && plainTargetsOf(one, reports).some((to) => dependencyKeyOf(to) === key) ? one.service : [],
-    ),
+const listPlainTcpUrls = (member: Member, reports: ReportsView): string[] =>
+  (reports.of(member)?.calls ?? []).map(({ to }) => to).filter((url) => url.startsWith('tcp:'));
+
+export function describeDependencyGaps(key: string, members: readonly Member[], reports: ReportsView): string[] {
+  const usesUnknownDriver = (member: Member): boolean =>
+    listPlainTcpUrls(member, reports).some((url) => dependencyKeyOf(url) === key);
+  const services = members
+    .filter((member) => isServing(member) && usesUnknownDriver(member))
+    .map(({ service }) => service);
+  return describeIfAny(
+    services,
     (names) => `The calls of ${names}: the agent does not know the driver, and sees only its connections.`,
   );
+}
 
-export function unobservedOfService(
-  own: readonly Member[],
+export function describeServiceGaps(
+  serviceMembers: readonly Member[],
   reports: ReportsView,
   routes: ReadonlyMap<string, RouteFigures>,
 ): string[] {
-  const members = own.filter(isServing);
-  const namesOf = (test: (route: RouteFigures) => boolean): string[] =>
-    [...routes].flatMap(([name, route]) => (test(route) ? name : []));
+  const members = serviceMembers.filter(isServing);
+  const listRoutes = (isMatch: (route: RouteFigures) => boolean): string[] =>
+    [...routes].filter(([, route]) => isMatch(route)).map(([name]) => name);
+  const membersWithoutTimes = members.filter((member) => reports.of(member)?.durations === undefined);
+  const untracedRoutes = listRoutes(({ totals }) => totals.n > 0 && totals.uses === undefined);
+  const targetsWithUnknownDriver = members.flatMap((member) => listPlainTcpUrls(member, reports).map(targetNameOf));
+  const unseenLibraries = new Set(members.flatMap((member) => reports.of(member)?.unobserved?.split(', ') ?? []));
+  const mostlyUntimedRoutes = listRoutes(({ count, failed, totals }) => count - failed > 2 * totals.n);
   return [
-    ...sentence(
-      members.flatMap((one) => (reports.of(one)?.durations === undefined ? one.nodeId : [])),
+    ...describeIfAny(
+      membersWithoutTimes.map(({ nodeId }) => nodeId),
       (names) =>
         `No times have come from ${names}. That takes some work, and the agent of 1.2 or later inside the process.`,
     ),
-    ...sentence(
-      namesOf(({ totals }) => totals.n > 0 && totals.uses === undefined),
+    ...describeIfAny(
+      untracedRoutes,
       () => 'Which route makes which call: the agent follows that on Node 24 and later.',
     ),
-    ...sentence(
-      members.flatMap((one) => plainTargetsOf(one, reports).map(targetNameOf)),
+    ...describeIfAny(
+      targetsWithUnknownDriver,
       (names) => `Calls to ${names}: the agent does not know the driver, and sees only its connections.`,
     ),
-    ...[...new Set(members.flatMap((one) => reports.of(one)?.unobserved?.split(', ') ?? []))]
-      .slice(0, LIBRARIES_MAX)
-      .map((what) => `The agent cannot see ${plain(what)}.`),
-    ...sentence(
-      namesOf(({ count, failed, totals }) => count - failed > 2 * totals.n),
+    ...[...unseenLibraries].slice(0, LIBRARIES_MAX).map((library) => `The agent cannot see ${plain(library)}.`),
+    ...describeIfAny(
+      mostlyUntimedRoutes,
       (names) => `Most response times of ${names}: long polls, streams and transfers are counted, but not timed.`,
     ),
   ];
