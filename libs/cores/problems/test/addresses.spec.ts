@@ -19,7 +19,7 @@ function listed(): Record<string, unknown> {
   const facts = { ...world.facts, members: [...world.members.values()], reports: world.reports.view(world.nowUnixMs) };
   const aliases = aliasesOf(facts, world.names);
   const { dependencies } = dependenciesOf({ ...facts, open: new Set() }, aliases);
-  return Object.fromEntries(dependencies.map((one) => [one.key, one.aliases]));
+  return Object.fromEntries(dependencies.map((dependency) => [dependency.key, dependency.aliases]));
 }
 
 describe('a service under another name', () => {
@@ -311,14 +311,14 @@ describe('the step at which calls fail', () => {
       'proxy',
       '503',
       ['a.pay.example', 'b.pay.example'],
-      ['a', 'b'].map((one) => `HTTP server at ${one}.pay.example:443 cannot be reached through the proxy`),
+      ['a', 'b'].map((host) => `HTTP server at ${host}.pay.example:443 cannot be reached through the proxy`),
     ],
     ['connect', 'timeout', PAY, ['HTTP server at pay.example:443 does not accept connections in time']],
     ['tls', 'timeout', PAY, ['HTTP server at pay.example:443 does not finish the TLS handshake']],
     [undefined, 'throttled', PAY, ['HTTP server at pay.example:443 throttles its callers']],
   ])('%s, with %s for %s', (step, code, hosts, titles) => {
     const calls = hosts.map((host) => ({ to: `https://${host}:443`, proxy: 'squid:3128' }));
-    world.change('web-1', { calls: calls.map((one) => ({ ...one, step, failures: failures(code) })) });
+    world.change('web-1', { calls: calls.map((call) => ({ ...call, step, failures: failures(code) })) });
     world.run(15);
     expect(world.open.map(({ title }) => title)).toEqual(titles);
     world.change('web-1', { calls });

@@ -29,7 +29,7 @@ const route = (name: string, more: Partial<Failures>): RouteReport => ({
   n: 20,
   failures: failures(more),
 });
-const of = (...services: string[]): string[] => services.flatMap((one) => [`${one}-1`, `${one}-2`]);
+const of = (...services: string[]): string[] => services.flatMap((service) => [`${service}-1`, `${service}-2`]);
 const sender = {
   cluster: 'muster',
   pageUrl: null,
@@ -359,7 +359,7 @@ describe('two causes', () => {
     failCheck(['web-2'], 'search: socket hang up');
     world.run(1);
     expect(titles()).toContainEqual(expect.stringContaining('web-1 has crashed'));
-    expect(world.open.filter((one) => 'error' in one)).toEqual([]);
+    expect(world.open.filter((problem) => 'error' in problem)).toEqual([]);
   });
 
   test('a symptom that outlives its cause is told before the cause closes', () => {
@@ -382,7 +382,7 @@ describe('two causes', () => {
     databaseStops();
     report(of('web'), [], [route('POST /pay', BUG)]);
     world.run(30);
-    expect(titles().filter((one) => !one.includes('liar'))).toEqual([
+    expect(titles().filter((title) => !title.includes('liar'))).toEqual([
       'PostgreSQL at db:5432 refuses connections',
       'web fails POST /pay',
     ]);
@@ -402,7 +402,7 @@ describe('messages', () => {
     world.run(30);
     allWell();
     world.run(40);
-    const labels = alertsOf(0).map((one) => one.labels);
+    const labels = alertsOf(0).map((alert) => alert.labels);
     expect(labels).toMatchObject([
       { problem: 'dependency/db:5432' },
       { service: 'orders' },
@@ -411,7 +411,7 @@ describe('messages', () => {
     expect(
       alertsOf(-1)
         .filter(({ endsAt }) => Date.parse(endsAt) < sender.nowUnixMs)
-        .map((one) => one.labels),
+        .map((alert) => alert.labels),
     ).toEqual(labels);
     expect(
       JSON.stringify(webhookBody(world.messages[0]!.notifications, { ...sender, hasReasons: false })),

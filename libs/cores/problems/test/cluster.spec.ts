@@ -7,7 +7,7 @@ test.each([
   const world = new World();
   world.facts = { ...world.facts, bus, backlog: { cause: 'bus', forMs: 30_000 } };
   world.run(1);
-  expect(world.open.map((one) => one.key)).toEqual([key]);
+  expect(world.open.map((problem) => problem.key)).toEqual([key]);
   world.facts = { ...world.facts, bus: null, backlog: null };
   world.run(120);
   expect(world.open).toEqual([]);

@@ -79,7 +79,7 @@ test('a host that nobody calls any more is no news, nor is the end of another fa
   });
   report([], 10, [failing('http://stats:80', '503', 0), failing(DB, 'ECONNREFUSED', 0)]);
   for (let second = 10; second < 400; second += 10) report([], 10, [failing('http://stats:80', '503', 1000 * second)]);
-  expect(world.sent.filter((one) => one.includes('worsened'))).toEqual([]);
+  expect(world.sent.filter((message) => message.includes('worsened'))).toEqual([]);
   expect(world.open).toMatchObject([{ key: 'dependency/stats:80' }]);
 });
 

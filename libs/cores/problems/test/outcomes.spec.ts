@@ -225,7 +225,7 @@ describe('the share of failures', () => {
     world.change('shop', { ...well, 'GET /a': failing(0.1, 2 * rate) });
     world.run(600, 5);
     expect(sentOf(world)).toEqual([
-      ...[...start, 'closed critical'].map((one) => `${one} dependency/db:5432`),
+      ...[...start, 'closed critical'].map((change) => `${change} dependency/db:5432`),
       'opened warning service/shop',
     ]);
   });

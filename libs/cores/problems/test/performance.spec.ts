@@ -36,7 +36,9 @@ const facts = () => ({
 
 function begin(hasContext = true, bytesMax?: number): void {
   [world, history] = [new TimedWorld(hasContext), new PerformanceHistory(new TimeSeries(CODEC, bytesMax))];
-  world.reports.baselines.listeners.push((one, beat) => history.take(attributed(one, beat), beat, world.nowUnixMs));
+  world.reports.baselines.listeners.push((sample, beat) =>
+    history.take(attributed(sample, beat), beat, world.nowUnixMs),
+  );
   world.start('orders', 2, { tags: { version: '1' } });
   does(queries(2), queries(50, 'GET /b', 25), queries(2, 'GET /c'));
 }
@@ -64,7 +66,7 @@ const last = (minutes: number, more = {}) =>
       facts(),
     ),
   );
-const known = (line: (number | null)[]) => line.filter((one) => one !== null);
+const known = (line: (number | null)[]) => line.filter((value) => value !== null);
 const skip = (minutes: number) => history.series.maintain((world.nowUnixMs += 60_000 * minutes));
 
 beforeEach(() => begin());
@@ -73,7 +75,7 @@ test('the slowest route comes first, with where its time goes, and a steady rate
   run(300);
   const { rows, total, lines, unobserved } = last(4);
   expect(rows[0]).toMatchObject({ name: 'GET /b', p50Ms: near(300), usual: { p50Ms: near(300) }, isSlow: false });
-  expect(rows[0]?.parts.slice(0, 3).map((one) => formatTimePart(one, rows[0]!.meanMs!))).toEqual([
+  expect(rows[0]?.parts.slice(0, 3).map((part) => formatTimePart(part, rows[0]!.meanMs!))).toEqual([
     '66% on PostgreSQL at db:5432 (4 calls)',
     '33% on the pool of PostgreSQL at db:5432',
     '1% on its event loop',

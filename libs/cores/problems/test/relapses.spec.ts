@@ -4,7 +4,8 @@
  * @slow
  */
 import type { CallReport, Failures } from '@muster/contracts';
-import { alertsBody, webhookBody } from '../src/notify/formats.js';
+import { alertsBody } from '../src/notify/alertmanager.js';
+import { webhookBody } from '../src/notify/webhook.js';
 import { identityOf } from '../src/notify/log-entry.js';
 import { dueNotifications } from '../src/notify/notifications.js';
 import { pagerDutyEvents } from '../src/notify/pagerduty.js';

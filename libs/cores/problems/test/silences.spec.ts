@@ -78,10 +78,10 @@ function database(state: 'up' | 'down' | 'optional', seconds: number, to = 'post
 }
 
 const silence = (request: SilenceRequest): SilenceResult => world.silence({ by: 'ada', ...request }, world.nowUnixMs);
-const changes = (): string[] => world.messages.flatMap((one) => one.notifications.map(({ change }) => change));
+const changes = (): string[] => world.messages.flatMap((message) => message.notifications.map(({ change }) => change));
 const last = () => world.messages.at(-1)!.notifications;
 const kinds = (): string[] => listedSilences(world.state, world.nowUnixMs).map(({ kind }) => kind);
-const pagerActions = (): string[] => pagerDutyEvents(last()[0]!, sender).map((one) => one.event_action);
+const pagerActions = (): string[] => pagerDutyEvents(last()[0]!, sender).map((event) => event.event_action);
 const past = () => problemHistory(world.state, { days: 30, limit: 10 }, world.nowUnixMs).problems;
 
 function end({ silence: { id } }: SilenceResult): void {
@@ -138,7 +138,7 @@ describe('an acknowledgement', () => {
     end(result);
     report([bug('export')], 5);
     expect(changes()).toEqual([OPENED, REMINDER, REMINDER, REMINDER]);
-    expect(new Set(world.messages.map((one) => identityOf(one.notifications))).size).toBe(4);
+    expect(new Set(world.messages.map((message) => identityOf(message.notifications))).size).toBe(4);
   });
 });
 
@@ -233,7 +233,7 @@ test('a pattern ends when many more of its hosts fail', () => {
   report(
     [],
     70,
-    calls.map((one) => ({ ...one, failures: REFUSED })),
+    calls.map((call) => ({ ...call, failures: REFUSED })),
     ['shop-1', 'billing-1'],
   );
   expect([kinds(), changes()[0]]).toEqual([[], OPENED]);

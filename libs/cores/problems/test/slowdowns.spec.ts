@@ -188,7 +188,7 @@ test('a slowdown that follows an outage has its own cause and start', () => {
   world.run(40);
   const endUnixMs = world.nowUnixMs;
   does({ ...queries(), idleMs: 500 });
-  expect(after(120).filter((one) => one !== 'closed')).toEqual([
+  expect(after(120).filter((title) => title !== 'closed')).toEqual([
     'PostgreSQL at db:5432 does not answer in time',
     'orders is slow',
   ]);

@@ -6,7 +6,7 @@
 import type { Failures, RouteReport } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { listedSilences } from '../src/index.js';
-import { silencesIn } from '../src/state/stored-silences.js';
+import { listSilences } from '../src/state/stored-silences.js';
 import { World } from '../testing/world.js';
 
 const SHOP = 'service/shop';
@@ -111,7 +111,7 @@ test('the log and a silence hold the id where release 1.3 looks for it', () => {
   fail([{}]);
   markExpected(LEGACY_ID);
   expect(world.state.told[0]?.extent?.symptoms).toContain(LEGACY_ID);
-  expect(silencesIn(world.state)).toMatchObject([{ symptom: { id: LEGACY_ID } }]);
+  expect(listSilences(world.state)).toMatchObject([{ symptom: { id: LEGACY_ID } }]);
 });
 
 test('a bug that release 1.3 has sent is neither sent nor listed again', () => {

@@ -42,15 +42,15 @@ export class NetworkedWorld extends World {
     for (let second = 0; second < seconds; second++) {
       const count = (this.count += 2);
       for (const [nodeId, { calls = [], inbound = {}, failure }] of this.pods) {
-        const failed = calls.find((one) => one.failures?.failed);
+        const failed = calls.find((call) => call.failures?.failed);
         const own = failure ?? (failed && { ...failed.failures!, via: failed.to });
         const results = {
           count,
           failed: 0,
-          calls: calls.map((one) => ({ n: 20, ms: 5, ...one })),
+          calls: calls.map((call) => ({ n: 20, ms: 5, ...call })),
           routes: own ? [{ route: 'GET /a', n: Math.max(20, own.failed), failures: own }] : [],
           peers: {
-            outbound: calls.map((one) => ({ host: /\/\/([^:]+)/.exec(one.to)?.[1], ...one })),
+            outbound: calls.map((call) => ({ host: /\/\/([^:]+)/.exec(call.to)?.[1], ...call })),
             inbound: Object.entries(inbound).map(([host, ips]) => ({ host, ips: [...ips], n: count })),
           },
         };

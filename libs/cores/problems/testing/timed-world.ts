@@ -36,10 +36,10 @@ class Process {
     const busyMs = cpuMs + gcMs + runQueueMs;
     let ms = busyMs + factor * idleMs;
     for (const { to, n, ms: eachMs, poolMs = 0 } of calls) {
-      const use = own.uses.find((one) => one.to === to) ?? { n: 0, ms: 0, poolMs: 0 };
+      const use = own.uses.find((known) => known.to === to) ?? { n: 0, ms: 0, poolMs: 0 };
       const call = { at: this.age, to, n, ms: factor * n * eachMs, poolMs: factor * n * poolMs };
       own.uses = [
-        ...own.uses.filter((one) => one !== use),
+        ...own.uses.filter((known) => known !== use),
         { to, n: use.n + n, ms: use.ms + call.ms, poolMs: use.poolMs! + call.poolMs },
       ];
       this.calls.push(call);
@@ -57,7 +57,7 @@ class Process {
     const calls = Array.from(
       Map.groupBy(this.calls, ({ to }) => to),
       ([to, own]) => {
-        const sum = (field: 'n' | 'ms' | 'poolMs') => own.reduce((total, one) => total + one[field], 0);
+        const sum = (field: 'n' | 'ms' | 'poolMs') => own.reduce((total, call) => total + call[field], 0);
         return { to, n: sum('n'), ms: sum('ms') / sum('n'), poolMs: sum('poolMs') / sum('n') };
       },
     );

@@ -42,7 +42,7 @@ export class World extends MemoryLeader {
 
   /** Adds HEALTHY members, numbered on from those that the service has. Returns their names. */
   add(service: string, count: number, more: Partial<Watched> = {}): string[] {
-    const from = [...this.members.values()].filter((one) => one.service === service).length;
+    const from = [...this.members.values()].filter((member) => member.service === service).length;
     return Array.from({ length: count }, (_, at) => {
       const nodeId = `${service}-${from + at + 1}`;
       const place = { service, zone: 'zone-a', tags: {}, httpUrl: 'http://127.0.0.1:1', probeUrl: null };

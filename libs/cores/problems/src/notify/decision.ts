@@ -1,204 +1,184 @@
 /**
- * The one rule for what is sent while a problem is open. It compares the current verdict with the one that the
- * receiver last got, and sends each lasting difference, in either direction (ADR 024).
+ * Decides what a receiver is sent while a problem is open. The current verdict is compared with the verdict that the
+ * receiver last got, and every lasting change is sent, whether for the worse or for the better (ADR 024). The rule is a
+ * list of cases, of which the first that applies decides.
  */
 import { FAULT_LASTS_MS, RISING_MS, UNFOLDING_MS } from '@muster/reports';
 import { isPage, rankOf } from '../severity/severity.js';
-import { culpritConditionId, PAGING, repairConditionId } from '../state/conditions.js';
+import { buildCulpritConditionId, buildRepairConditionId, PAGING } from '../state/conditions.js';
 import { hasSizeGrown, haveManyMoreGoneDown } from '../state/growth.js';
-import { leadingRepairOf, type Verdict } from '../state/verdict.js';
-import { explainsCrash, isExplanation, releasedFaultOf, type Repair } from '../verdict/fault.js';
 import type { LastSent } from '../state/last-sent.js';
+import { findLeadingRepair, type Verdict } from '../state/verdict.js';
+import { explainsCrash, isExplanation, releasedFaultOf } from '../verdict/fault.js';
+import {
+  areAllErrorsKnown,
+  compareWithLastSent,
+  type Comparison,
+  type DecisionContext,
+  hasEnded,
+  hasLeadingFaultEnded,
+  hasNewSymptom,
+  isFirstExplanation,
+  isNews,
+} from './comparison.js';
 
 /**
- * - `now-critical`: the problem has become critical, for the first time or again. It pages.
- * - `new-fault`: something else needs a repair. If the problem is critical, it pages again.
- * - `update`: the same trouble has grown, or more is known about it. It goes to the page that is open.
+ * The ways in which a problem can be worse than its receiver knows:
+ * - `now-critical`: The problem has become critical, for the first time or again. The receiver is paged.
+ * - `new-fault`: Something else needs a repair. If the problem is critical, the receiver is paged again.
+ * - `update`: The same trouble has grown, or more is known about it. The receiver gets a message, but no new page.
  */
 export type Worsening = 'now-critical' | 'new-fault' | 'update';
 
 /**
- * - `improvement`: the problem is no longer critical, or what the last message was about has ended. It never pages.
- * - `wait`: the problem may be improving, or have another fault. Nothing is sent until that is known, not even a reminder.
- * - `same`: the last message is still true.
+ * What to do about an open problem that has been sent before. Besides a worsening, the decision can be:
+ * - `improvement`: The problem is no longer critical, or is partly repaired. The receiver gets a message, but no page.
+ * - `wait`: The problem may be improving, or may have another fault. Nothing is sent until that is clear, not even a reminder.
+ * - `same`: The last message is still true.
  */
 export type Decision = Worsening | 'improvement' | 'wait' | 'same';
 
-/** Whether the decision calls somebody, given that the problem is critical. */
+/** True if this decision causes a new page, provided that the problem is critical. */
 export const isPaging = (decision: Decision | undefined): boolean =>
   decision === 'now-critical' || decision === 'new-fault';
-
-export interface DecisionContext {
-  readonly nowUnixMs: number;
-  /** The least time between two messages about details, so that those which arrive together share one. */
-  readonly waitMs: number;
-  /** The receiver routes by service, so each affected service must reach it at once. */
-  readonly isRouting: boolean;
-}
 
 export function decideNotification(current: Verdict, lastSent: LastSent, context: DecisionContext): Decision {
   const isMilder = rankOf(current.severity) < rankOf(lastSent.severity);
   if (isMilder) return PAGING in current.standing ? 'wait' : 'improvement';
-  const worsening = findWorsening(current, lastSent, context);
+  const comparison = compareWithLastSent(current, lastSent, context);
+  const worsening = findWorsening(comparison);
   if (worsening !== undefined) return worsening;
-  if (mayHaveNewFault(current, lastSent)) return 'wait';
-  if (!isPartlyRepaired(current, lastSent)) return 'same';
-  // One error may only have taken the place of another, and that is no good news.
-  const { failedShare } = current.size;
-  const failsAsMuch = failedShare > 0 && failedShare >= (lastSent.size?.failedShare ?? Infinity);
-  return failsAsMuch ? 'update' : 'improvement';
+  if (mayHaveNewFault(comparison)) return 'wait';
+  if (isPartlyRepaired(comparison)) return failsAsMuchAsBefore(comparison) ? 'update' : 'improvement';
+  return 'same';
 }
 
-/** Silences use this half of the rule to find out whether their problem has outgrown them. */
-export function findWorsening(current: Verdict, lastSent: LastSent, context: DecisionContext): Worsening | undefined {
-  const hasBecomeCritical = isNews(PAGING, current, lastSent) || hasReturnedSinceAcknowledgement(current, lastSent);
-  if (isPage(current.severity) && hasBecomeCritical) return 'now-critical';
-  if (hasNewFault(current, lastSent, context)) return 'new-fault';
-  const isUpdate =
-    haveRunningMembersFailed(current, lastSent) ||
-    isBetterExplained(current, lastSent, context) ||
-    hasGrown(current, lastSent, context);
-  if (!isUpdate) return undefined;
-  // An update would name the new fault, which would then count as sent without having paged.
-  return mayHaveNewFault(current, lastSent) ? 'new-fault' : 'update';
+/** Returns the way in which a problem is worse than its receiver was told, or undefined if the problem is not worse. */
+export function findWorsening(comparison: Comparison): Worsening | undefined {
+  if (hasBecomeCritical(comparison)) return 'now-critical';
+  if (hasNewFault(comparison)) return 'new-fault';
+  const needsUpdate = haveRunningMembersFailed(comparison) || isBetterExplained(comparison) || hasGrown(comparison);
+  if (!needsUpdate) return undefined;
+  // If a new fault is suspected, the update is sent as a new fault. Otherwise that fault would count as sent and never page.
+  return mayHaveNewFault(comparison) ? 'new-fault' : 'update';
 }
 
-/** A condition is news if the receiver has not heard of it, or if it has ended since then and begun anew. */
-function isNews(conditionId: string, { standing }: Verdict, { known }: LastSent): boolean {
-  const sinceUnixMs = standing[conditionId];
-  return sinceUnixMs !== undefined && sinceUnixMs > (known[conditionId] ?? -Infinity);
+function hasBecomeCritical(comparison: Comparison): boolean {
+  if (!isPage(comparison.current.severity)) return false;
+  return isNews(PAGING, comparison) || hasReturnedSinceAcknowledgement(comparison);
 }
 
-/** A damped return relies on the page that is still open, and an acknowledged page no longer calls anybody. */
-const hasReturnedSinceAcknowledgement = (
-  { dampedReturnAtUnixMs = -Infinity }: Verdict,
-  { acknowledgedAtUnixMs = Infinity }: LastSent,
-): boolean => dampedReturnAtUnixMs > acknowledgedAtUnixMs;
-
-/** The errors of one fault change while it begins and while it is repaired, so another fault must last to count. */
-function hasLasted(conditionId: string, { standing }: Verdict, { nowUnixMs }: DecisionContext): boolean {
-  return Math.abs(nowUnixMs - (standing[conditionId] ?? nowUnixMs)) >= FAULT_LASTS_MS;
+/**
+ * True if the problem has eased and become critical again since it was acknowledged. Such a return must page again,
+ * because the earlier page is acknowledged and no longer alerts anybody.
+ */
+function hasReturnedSinceAcknowledgement({ current, lastSent }: Comparison): boolean {
+  const { dampedReturnAtUnixMs = -Infinity } = current;
+  const { acknowledgedAtUnixMs = Infinity } = lastSent;
+  return dampedReturnAtUnixMs > acknowledgedAtUnixMs;
 }
 
-const hasEnded = (conditionId: string | undefined, { standing }: Verdict): boolean =>
-  conditionId !== undefined && !(conditionId in standing);
-
-/** The clock may have been set back since the last message. */
-const msSince = ({ atUnixMs }: LastSent, { nowUnixMs }: DecisionContext): number => Math.abs(nowUnixMs - atUnixMs);
-
-function hasNewFault(current: Verdict, lastSent: LastSent, context: DecisionContext): boolean {
-  // Crashes are certain and cannot flicker, so they do not have to last.
-  const hasCrashed = leadingRepairOf(current) === 'members' && haveRunningMembersFailed(current, lastSent);
-  const crashesAtStart = current.fault === 'start' && isNews(repairConditionId('start'), current, lastSent);
-  if (hasCrashed || crashesAtStart) return true;
-  // The routes that one fault breaks are noticed one by one, so those of the first seconds share a message.
-  if (hasNewError(current, lastSent) && msSince(lastSent, context) >= RISING_MS.until) return true;
-  const signs = [...listNewRepairs(current, lastSent).map(repairConditionId), ...listUnexplained(current, lastSent)];
-  return signs.some((conditionId) => hasLasted(conditionId, current, context));
+function hasNewFault(comparison: Comparison): boolean {
+  if (hasNewCrash(comparison)) return true;
+  // A new error is held back for some seconds after a message, because the routes that one fault breaks are noticed one by one.
+  if (comparison.hasNewError && comparison.msSinceSent >= RISING_MS.until) return true;
+  return comparison.signsOfNewFault.some((conditionId) => hasLasted(conditionId, comparison));
 }
 
-/** Lists the new symptoms of causes that have no known repair. The repair that was sent does not cover those. */
-function listUnexplained(current: Verdict, lastSent: LastSent): string[] {
-  if (lastSent.repairs.length === 0) return [];
-  const isLeadUnexplained = leadingRepairOf(current) === undefined && current.fault !== 'recovering';
-  return current.symptoms
-    .filter(({ isOfRoutes }, place) => (place === 0 ? isLeadUnexplained : current.hasUnexplainedOther && !isOfRoutes))
-    .map(({ conditionId }) => conditionId)
-    .filter((conditionId) => isNews(conditionId, current, lastSent));
+/** True if members have crashed since the last message. A crash counts as a new fault at once, because it cannot flicker. */
+function hasNewCrash(comparison: Comparison): boolean {
+  const { current } = comparison;
+  const haveMembersCrashed = findLeadingRepair(current) === 'members' && haveRunningMembersFailed(comparison);
+  const crashesAtStart = current.fault === 'start' && isNews(buildRepairConditionId('start'), comparison);
+  return haveMembersCrashed || crashesAtStart;
 }
 
-/** Whether there is a sign of another fault, however recent. */
-const mayHaveNewFault = (current: Verdict, lastSent: LastSent): boolean =>
-  hasNewError(current, lastSent) ||
-  listNewRepairs(current, lastSent).length > 0 ||
-  listUnexplained(current, lastSent).length > 0;
+/** True if there is any sign of a fault that the receiver does not know, even a sign that is too recent to be trusted. */
+const mayHaveNewFault = ({ hasNewError, signsOfNewFault }: Comparison): boolean =>
+  hasNewError || signsOfNewFault.length > 0;
 
-function hasNewError(current: Verdict, lastSent: LastSent): boolean {
-  // The first message may come before its error is listed as a symptom.
-  const isOfFirstMessage =
-    lastSent.leadingSymptom === undefined && leadingRepairOf(current) === leadingRepairOf(lastSent);
-  if (isOfFirstMessage) return false;
-  return current.symptoms.some(({ conditionId, isOfRoutes }) => isOfRoutes && isNews(conditionId, current, lastSent));
-}
+/**
+ * True if the condition has held for long enough to be trusted. The wait is needed because a single fault shows
+ * different errors while it begins and while it is being repaired.
+ */
+const hasLasted = (conditionId: string, { current, nowUnixMs }: Comparison): boolean =>
+  Math.abs(nowUnixMs - (current.standing[conditionId] ?? nowUnixMs)) >= FAULT_LASTS_MS;
 
-/** Lists the repairs that the last message gives its reader no reason to make. */
-function listNewRepairs(current: Verdict, lastSent: LastSent): Repair[] {
-  if (areAllErrorsKnown(current, lastSent) || isFirstExplanation(current, lastSent)) return [];
-  const isSentFaultRepaired = hasLeadingFaultEnded(current, lastSent);
-  return current.repairs.filter((repair) => {
-    const conditionId = repairConditionId(repair);
-    const isBack = isSentFaultRepaired && !lastSent.repairs.includes(repair) && !hasEnded(conditionId, current);
-    return isBack || isNews(conditionId, current, lastSent);
-  });
-}
-
-/** Whether the last message named no fault, and there is now one for the symptoms that it did name. */
-function isFirstExplanation(current: Verdict, lastSent: LastSent): boolean {
-  const repair = leadingRepairOf(current);
-  if (lastSent.repairs.length > 0 || repair === undefined) return false;
-  const hasNewSymptom =
-    lastSent.leadingSymptom !== undefined &&
-    current.symptoms.some(({ conditionId }) => isNews(conditionId, current, lastSent));
-  return !hasNewSymptom && isNews(repairConditionId(repair), current, lastSent);
-}
-
-/** The fault of failing routes is that of the worst one. It changes as they take turns, and that is no news. */
-const areAllErrorsKnown = (current: Verdict, lastSent: LastSent): boolean =>
-  current.symptoms.length > 0 &&
-  current.symptoms.every(({ conditionId, isOfRoutes }) => isOfRoutes && !isNews(conditionId, current, lastSent));
-
-function hasLeadingFaultEnded(current: Verdict, lastSent: LastSent): boolean {
-  const repair = leadingRepairOf(lastSent);
-  return repair !== undefined && hasEnded(repairConditionId(repair), current);
-}
-
-function haveRunningMembersFailed({ fault, size }: Verdict, { wereMembersRunning }: LastSent): boolean {
+/** True if the members were still running at the last message, and have since gone down, stalled or restarted. */
+function haveRunningMembersFailed({ current: { fault, size }, lastSent }: Comparison): boolean {
+  if (!lastSent.wereMembersRunning) return false;
   const haveRestarted = (fault === 'recovering' || explainsCrash(fault)) && size.memberCount > 0;
-  return wereMembersRunning && (size.downCount > 0 || fault === 'crash-loop' || fault === 'stalls' || haveRestarted);
+  return size.downCount > 0 || fault === 'crash-loop' || fault === 'stalls' || haveRestarted;
 }
 
-function isBetterExplained(current: Verdict, lastSent: LastSent, context: DecisionContext): boolean {
-  const { key, fault, culprit } = current;
-  if (msSince(lastSent, context) < context.waitMs || culprit === 'unknown' || fault === 'recovering') return false;
-  if (isExplanation(fault) && !lastSent.releasedFaults.some((sent) => sent === releasedFaultOf(fault))) return true;
-  const repair = leadingRepairOf(current);
-  if (!lastSent.hasCause) {
-    // Without a fault, a service is blamed only for want of another cause, and that changes as its figures do.
-    const isBlamedByDefault = key.startsWith('service/') && culprit === 'source' && repair === undefined;
-    return !isBlamedByDefault || msSince(lastSent, context) >= UNFOLDING_MS;
-  }
-  if (isFirstExplanation(current, lastSent) && !areAllErrorsKnown(current, lastSent)) return true;
-  return lastSent.culprit !== 'unknown' && hasEnded(culpritConditionId(lastSent.culprit), current);
+/** True if more is known about the cause of the problem than the last message said. */
+function isBetterExplained(comparison: Comparison): boolean {
+  const { current, lastSent, msSinceSent, waitMs } = comparison;
+  if (msSinceSent < waitMs || current.culprit === 'unknown' || current.fault === 'recovering') return false;
+  if (hasUnsentExplanation(comparison)) return true;
+  if (!lastSent.hasCause) return !isBlamedByDefault(current) || msSinceSent >= UNFOLDING_MS;
+  if (isFirstExplanation(comparison) && !areAllErrorsKnown(comparison)) return true;
+  return hasCulpritChanged(comparison);
 }
 
-function hasGrown(current: Verdict, lastSent: LastSent, context: DecisionContext): boolean {
-  const { size: sentSize, affected: sentAffected } = lastSent;
+/** True if the fault explains a more general fault, as an OOM kill explains a crash, and no message has named it yet. */
+const hasUnsentExplanation = ({ current: { fault }, lastSent }: Comparison): boolean =>
+  isExplanation(fault) && !lastSent.releasedFaults.some((sentFault) => sentFault === releasedFaultOf(fault));
+
+/**
+ * True if a service is blamed only because no other cause was found. Such blame often changes while the measurements
+ * develop, so it is sent later than other causes.
+ */
+const isBlamedByDefault = (verdict: Verdict): boolean =>
+  verdict.key.startsWith('service/') && verdict.culprit === 'source' && findLeadingRepair(verdict) === undefined;
+
+const hasCulpritChanged = ({ current, lastSent }: Comparison): boolean =>
+  lastSent.culprit !== 'unknown' && hasEnded(buildCulpritConditionId(lastSent.culprit), current);
+
+function hasGrown(comparison: Comparison): boolean {
+  const { current, lastSent, msSinceSent, waitMs, isRouting } = comparison;
+  const sentSize = lastSent.size;
   if (sentSize === undefined || current.fault === 'recovering') return false;
-  const isWorseOff = ({ key, severity }: Verdict['affected'][number]): boolean =>
-    rankOf(severity) > rankOf(sentAffected[key]);
-  if (context.isRouting && current.affected.some(isWorseOff)) return true;
-  if (msSince(lastSent, context) >= context.waitMs && haveManyMoreGoneDown(current.size, sentSize)) return true;
-  // The figures of new trouble grow for a while, although nothing gets worse.
-  if (msSince(lastSent, context) < UNFOLDING_MS) return false;
-  // After a repair, the totals still hold failures for some seconds, and no route explains them any more.
-  const isNewSymptom = (conditionId: string): boolean =>
-    isNews(conditionId, current, lastSent) &&
-    (current.culprit !== 'unknown' || hasLasted(conditionId, current, context));
-  return (
-    hasSizeGrown({ ...current.size, failedShare: current.lastingShare }, sentSize) ||
-    current.affected.some(({ key, severity }) => severity !== undefined && sentAffected[key] === undefined) ||
-    current.symptoms.some(({ conditionId }) => isNewSymptom(conditionId))
-  );
+  if (isRouting && isAnyAffectedWorseOff(comparison)) return true;
+  if (msSinceSent >= waitMs && haveManyMoreGoneDown(current.size, sentSize)) return true;
+  // Other growth is ignored for a while after a message, because the measurements of a new fault keep rising by themselves.
+  if (msSinceSent < UNFOLDING_MS) return false;
+  const lastingSize = { ...current.size, failedShare: current.lastingShare };
+  return hasSizeGrown(lastingSize, sentSize) || hasNewlyAffected(comparison) || hasTrustedNewSymptom(comparison);
 }
 
-/** Whether what the last message was about has ended, and trouble is left of which the receiver has heard before. */
-function isPartlyRepaired(current: Verdict, lastSent: LastSent): boolean {
-  const isAllKnown =
-    current.symptoms.length > 0 && current.symptoms.every(({ conditionId }) => !isNews(conditionId, current, lastSent));
-  if (!isAllKnown || current.fault === 'recovering') return false;
-  const repair = leadingRepairOf(current);
-  const leadsWithOtherRepair = repair !== undefined && lastSent.repairs.includes(repair);
-  const hasSymptomEnded = hasEnded(lastSent.leadingSymptom, current);
-  const isCurrent = current.symptoms.every(({ conditionId }) => !hasEnded(conditionId, current));
-  return isCurrent && (hasSymptomEnded || (leadsWithOtherRepair && hasLeadingFaultEnded(current, lastSent)));
+const isAnyAffectedWorseOff = ({ current, lastSent }: Comparison): boolean =>
+  current.affected.some(({ key, severity }) => rankOf(severity) > rankOf(lastSent.affected[key]));
+
+const hasNewlyAffected = ({ current, lastSent }: Comparison): boolean =>
+  current.affected.some(({ key, severity }) => severity !== undefined && lastSent.affected[key] === undefined);
+
+/**
+ * True if the problem shows a symptom that the receiver does not know. If the cause is unknown, the symptom must also
+ * have lasted, because failures stay in a service's totals for some seconds after a repair and look like a new symptom.
+ */
+function hasTrustedNewSymptom(comparison: Comparison): boolean {
+  const { symptoms, culprit } = comparison.current;
+  const isTrusted = (conditionId: string): boolean => culprit !== 'unknown' || hasLasted(conditionId, comparison);
+  return symptoms.some(({ conditionId }) => isNews(conditionId, comparison) && isTrusted(conditionId));
+}
+
+/** True if the main trouble of the last message has ended, and the receiver already knows all the symptoms that remain. */
+function isPartlyRepaired(comparison: Comparison): boolean {
+  const { current, lastSent } = comparison;
+  if (current.symptoms.length === 0 || hasNewSymptom(comparison) || current.fault === 'recovering') return false;
+  if (current.symptoms.some(({ conditionId }) => hasEnded(conditionId, current))) return false;
+  if (hasEnded(lastSent.leadingSymptom, current)) return true;
+  const repair = findLeadingRepair(current);
+  const leadsWithSentRepair = repair !== undefined && lastSent.repairs.includes(repair);
+  return leadsWithSentRepair && hasLeadingFaultEnded(comparison);
+}
+
+/**
+ * True if at least the same share of requests fails as the receiver was told. The end of one error is then no
+ * improvement, because another error has only taken its place.
+ */
+function failsAsMuchAsBefore({ current, lastSent }: Comparison): boolean {
+  const { failedShare } = current.size;
+  return failedShare > 0 && failedShare >= (lastSent.size?.failedShare ?? Infinity);
 }

@@ -1,6 +1,7 @@
 import { notificationSchema, type Problem } from '@muster/contracts';
 import { discordBody, googleChatBody, slackBody, teamsBody } from './chats.js';
-import { alertsBody, omittedAlert, webhookBody } from './formats.js';
+import { alertsBody, omittedAlert } from './alertmanager.js';
+import { webhookBody } from './webhook.js';
 import type { ProblemNotification } from './notification.js';
 import { isOmittedDue } from './notifications.js';
 import { pagerDutyEvents } from './pagerduty.js';

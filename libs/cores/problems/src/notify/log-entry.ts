@@ -1,92 +1,110 @@
-/** What a receiver's log says once a notification has reached it, and what identifies that notification. */
+/**
+ * Computes what the notification log records once a notification has reached its receiver. It also computes the page
+ * number and the identity of a notification, by which a receiver tells a retry from a new message.
+ */
 import type { Affected, Problem } from '@muster/contracts';
 import { isPage, rankOf } from '../severity/severity.js';
 import { PAGING, type TrackedProblem } from '../state/conditions.js';
-import { largerOf, sizeOf } from '../state/growth.js';
-import { pageOf, readLastSent } from '../state/last-sent.js';
-import { type Extent, type NotificationLogEntry, type ProblemEdit, withNamed } from '../state/problem-state.js';
-import { recordVerdict, verdictOf } from '../state/verdict.js';
+import { combineSizes, measureSize } from '../state/growth.js';
+import { readLastSent, readPageNumber } from '../state/last-sent.js';
+import {
+  addDiagnosisToExtent,
+  type Extent,
+  type NotificationLogEntry,
+  type ProblemEdit,
+} from '../state/problem-state.js';
+import { buildVerdict, recordVerdict } from '../state/verdict.js';
 import { isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
 
 const KINDS_OF_RUNNING_MEMBERS: readonly Problem['kind'][] = ['degraded', 'failing'];
+/** At most this many unconfirmed pages are remembered, which limits the resolves sent to a receiver that never answers. */
+const ATTEMPTED_PAGES_MAX = 5;
 
-/** An acknowledgement describes no problem, so it leaves the verdict that was sent as it is. */
-export function logEntryOf(
+/** Builds the entry that the notification log holds once this notification has reached the receiver. */
+export function buildLogEntry(
   notification: ProblemNotification,
   receiver: string,
   atUnixMs: number,
 ): NotificationLogEntry {
   const { lastSent, problem } = notification;
+  // A message that only announces an acknowledgement does not describe the problem, so the earlier log entry is kept.
+  const keepsEntry = lastSent !== null && isAcknowledgement(notification);
   return {
-    ...(lastSent && isAcknowledgement(notification)
-      ? { ...lastSent, receiver }
-      : describe(notification, receiver, atUnixMs)),
+    ...(keepsEntry ? { ...lastSent, receiver } : buildFreshEntry(notification, receiver, atUnixMs)),
     ...(problem.acknowledged && { acknowledgedAtUnixMs: problem.acknowledged.createdAtUnixMs }),
   };
 }
 
-function describe(notification: ProblemNotification, receiver: string, atUnixMs: number): NotificationLogEntry {
+function buildFreshEntry(notification: ProblemNotification, receiver: string, atUnixMs: number): NotificationLogEntry {
   const { problem, lastSent, audience = [], subjects, decision } = notification;
-  const isImprovement = decision === 'improvement';
-  const keepsSeverity = lastSent !== null && !isImprovement && rankOf(lastSent.severity) > rankOf(problem.severity);
-  const knew = lastSent === null ? {} : readLastSent(lastSent, problem).known;
+  const keepsSeverity =
+    lastSent !== null && decision !== 'improvement' && rankOf(lastSent.severity) > rankOf(problem.severity);
+  const areMembersRunning = KINDS_OF_RUNNING_MEMBERS.includes(problem.kind) && !problem.downCount;
+  const knownBefore = lastSent === null ? {} : readLastSent(lastSent, problem).known;
   return {
     receiver,
     key: problem.key,
     openedAtUnixMs: problem.openedAtUnixMs,
     severity: keepsSeverity ? lastSent.severity : problem.severity,
-    ...(KINDS_OF_RUNNING_MEMBERS.includes(problem.kind) && !problem.downCount && { wasAlive: true as const }),
-    extent: extentAfter(notification, audience),
-    verdict: { ...recordVerdict(verdictOf(problem, audience), knew), page: pageAfter(notification) },
+    ...(areMembersRunning && { wasAlive: true as const }),
+    extent: computeExtent(notification, audience),
+    verdict: { ...recordVerdict(buildVerdict(problem, audience), knownBefore), page: computePageNumber(notification) },
     ...(subjects && { subjects }),
     atUnixMs,
   };
 }
 
-/** The extent only grows from message to message, until an improvement says that the problem is smaller. */
-export function extentAfter(
+/**
+ * Returns the extent that the receiver knows after this notification. The extent normally only grows from one message
+ * to the next. A message about an improvement resets the size to the problem's current size.
+ */
+export function computeExtent(
   { problem, lastSent, decision }: ProblemNotification,
   audience: readonly Affected[],
 ): Extent {
-  const { adoptedSeverity: _adoptedSeverity, ...before } = lastSent?.extent ?? {};
-  const largest = decision === 'improvement' ? undefined : lastSent?.extent;
-  // An affected service keeps its alert while the problem is critical, because its failures may only pause.
-  const affected = { ...(largest === undefined && !isPage(problem.severity) ? {} : lastSent?.extent?.affected) };
+  const sentExtent = lastSent?.extent;
+  const { adoptedSeverity: _adoptedSeverity, ...carriedOver } = sentExtent ?? {};
+  const isImprovement = decision === 'improvement';
+  const currentSize = measureSize(problem);
+  const size = isImprovement || sentExtent === undefined ? currentSize : combineSizes(currentSize, sentExtent);
+  // Affected services stay listed for as long as the problem is critical, because their failures may only have paused.
+  const forgetsAffected = isImprovement && !isPage(problem.severity);
+  const affected = forgetsAffected ? {} : { ...sentExtent?.affected };
   for (const { key, severity } of audience)
     if (rankOf(severity) >= rankOf(affected[key])) affected[key] = severity ?? 'none';
-  return withNamed({ ...before, ...largerOf(sizeOf(problem), largest ?? sizeOf(problem)), affected }, problem);
+  return addDiagnosisToExtent({ ...carriedOver, ...size, affected }, problem);
 }
 
 /**
- * Returns the number of the latest page once this notification has arrived. A pager drops an alert that it knows, so
- * each page of a problem has a number of its own. Every attempt and every leader computes the same one.
+ * Returns the number of the problem's latest page once this notification has arrived. Each page needs a new number,
+ * because a paging service ignores an alert that it already knows. Retries and other leaders compute the same number.
  */
-export function pageAfter(notification: ProblemNotification): number | undefined {
+export function computePageNumber(notification: ProblemNotification): number | undefined {
   const { change, problem, lastSent, unconfirmed, supersedesAttempt, decision } = notification;
-  const lastPage = lastSent === null ? undefined : pageOf(lastSent);
-  const isNewPage = change === 'opened' || isPaging(decision);
-  if (!isNewPage || !isPage(problem.severity)) return lastPage;
-  // A receiver that takes only pages has no entry after an improvement, so its numbers go on from the relapse's time.
-  const nextPage = lastPage === undefined ? (relapsedAtOf(problem) ?? 0) : lastPage + 1;
-  const attemptedPage = unconfirmed && pageOf(unconfirmed);
-  return attemptedPage === undefined ? nextPage : Math.max(nextPage, attemptedPage + (supersedesAttempt ? 1 : 0));
+  const lastPage = lastSent === null ? undefined : readPageNumber(lastSent);
+  const isNewPage = (change === 'opened' || isPaging(decision)) && isPage(problem.severity);
+  if (!isNewPage) return lastPage;
+  // A receiver that takes only pages loses its log entry at an improvement. After a relapse, the time of the relapse
+  // therefore serves as a page number that has not been used before.
+  const nextPage = lastPage === undefined ? (findRelapseTime(problem) ?? 0) : lastPage + 1;
+  const attemptedPage = unconfirmed && readPageNumber(unconfirmed);
+  if (attemptedPage === undefined) return nextPage;
+  return Math.max(nextPage, supersedesAttempt ? attemptedPage + 1 : attemptedPage);
 }
 
-/** A receiver that never answers gets no more than this many resolves for the pages that it may have got. */
-const ATTEMPTED_PAGES_MAX = 5;
-
-/** Lists the pages that an unconfirmed entry stands for, the latest last. */
+/** Lists the numbers of the pages that may have reached the receiver without confirmation, with the latest page last. */
 export function listAttemptedPages(unconfirmed: NotificationLogEntry | undefined): number[] {
-  const page = unconfirmed && pageOf(unconfirmed);
-  return page === undefined ? [] : [...(unconfirmed?.verdict?.supersededPages ?? []), page].slice(-ATTEMPTED_PAGES_MAX);
+  const page = unconfirmed && readPageNumber(unconfirmed);
+  if (page === undefined) return [];
+  return [...(unconfirmed?.verdict?.supersededPages ?? []), page].slice(-ATTEMPTED_PAGES_MAX);
 }
 
-/** When the problem last became critical again after an improvement, or undefined if it never did. */
-export const relapsedAtOf = ({ conditions = [] }: TrackedProblem): number | undefined =>
+/** Returns when the problem last became critical again after an improvement, or undefined if that never happened. */
+export const findRelapseTime = ({ conditions = [] }: TrackedProblem): number | undefined =>
   conditions.find(({ id, pauseMs }) => id === PAGING && pauseMs !== undefined)?.sinceUnixMs;
 
-/** The edits that record a delivery to a receiver that takes every message at once. */
+/** Returns the edits that record these notifications as delivered. Use it only for a receiver whose deliveries cannot fail. */
 export const delivered = (
   notifications: readonly ProblemNotification[],
   receiver: string,
@@ -94,35 +112,41 @@ export const delivered = (
 ): ProblemEdit[] =>
   notifications.map((notification) => ({
     kind: notification.change === 'closed' ? 'settled' : 'told',
-    told: logEntryOf(notification, receiver, atUnixMs),
+    told: buildLogEntry(notification, receiver, atUnixMs),
   }));
 
-/** The same for every attempt and every leader, and different for any other set of notifications. */
+/**
+ * Returns a string that identifies a set of notifications. Every retry and every leader computes the same string, so
+ * that a receiver can drop duplicates.
+ */
 export const identityOf = (notifications: readonly ProblemNotification[]): string =>
   JSON.stringify(notifications.map((notification) => listIdentifyingParts(notification).join()).sort());
 
-/** The further parts are absent from ordinary notifications, whose identity is the same in every release. */
 function listIdentifyingParts(notification: ProblemNotification): unknown[] {
-  const { change, problem, lastSent, unconfirmed, decision } = notification;
-  const followsUnconfirmedPage =
-    change !== 'closed' && (notification.supersedesAttempt || unconfirmed?.verdict?.supersededPages !== undefined);
-  const saysOtherThanLastAttempt =
-    change !== 'closed' &&
-    !notification.supersedesAttempt &&
-    unconfirmed?.verdict !== undefined &&
-    (unconfirmed.severity !== problem.severity || unconfirmed.verdict.fault !== problem.faultKind);
-  const further = [
+  const { change, problem, lastSent, decision } = notification;
+  // An ordinary notification has none of these optional parts, so that its identity stays the same as in older releases.
+  const optionalParts = [
     problem.acknowledged?.createdAtUnixMs,
-    relapsedAtOf(problem),
+    findRelapseTime(problem),
     decision === 'improvement' ? decision : undefined,
-    followsUnconfirmedPage ? `page ${pageAfter(notification)}` : undefined,
-    saysOtherThanLastAttempt ? `${problem.severity}/${problem.faultKind}` : undefined,
+    followsUnconfirmedPage(notification) ? `page ${computePageNumber(notification)}` : undefined,
+    differsFromLastAttempt(notification) ? `${problem.severity}/${problem.faultKind}` : undefined,
   ];
   return [
     change,
     problem.key,
     problem.openedAtUnixMs,
     lastSent?.atUnixMs,
-    ...further.filter((part) => part !== undefined),
+    ...optionalParts.filter((part) => part !== undefined),
   ];
+}
+
+function followsUnconfirmedPage({ change, supersedesAttempt, unconfirmed }: ProblemNotification): boolean {
+  if (change === 'closed') return false;
+  return supersedesAttempt || unconfirmed?.verdict?.supersededPages !== undefined;
+}
+
+function differsFromLastAttempt({ change, problem, supersedesAttempt, unconfirmed }: ProblemNotification): boolean {
+  if (change === 'closed' || supersedesAttempt || unconfirmed?.verdict === undefined) return false;
+  return unconfirmed.severity !== problem.severity || unconfirmed.verdict.fault !== problem.faultKind;
 }

@@ -1,4 +1,4 @@
-/** One change of one problem, as it is sent to one receiver. */
+/** Defines a notification, which tells one receiver about one change of one problem. */
 import type { Affected, ProblemChange } from '@muster/contracts';
 import type { TrackedProblem } from '../state/conditions.js';
 import type { NotificationLogEntry } from '../state/problem-state.js';
@@ -8,34 +8,31 @@ import type { Unreached } from './routing.js';
 export interface ProblemNotification {
   readonly change: ProblemChange;
   readonly problem: TrackedProblem;
-  /** The last notification about it to this receiver; null for `opened`. */
+  /** The log entry of the last notification that this receiver got about the problem, or null if there was none. */
   readonly lastSent: NotificationLogEntry | null;
-  /** An earlier attempt that may have arrived, although no answer is recorded. */
+  /** The log entry of an earlier attempt that may have reached the receiver, although no answer is recorded. */
   readonly unconfirmed?: NotificationLogEntry;
-  /** The verdict would page a receiver that has got that attempt. */
+  /** Set if the problem has worsened so much since the unconfirmed attempt that it needs a new page even if that attempt arrived. */
   readonly supersedesAttempt?: true;
-  /** How the verdict differs from the one last sent. It is absent for openings, reminders, and the final closing. */
+  /** How the problem has changed since the last message. It is absent for first openings, reminders and final closings. */
   readonly decision?: Worsening | 'improvement';
-  /** The affected that are not muted, and have no message of their own. Default: none. */
+  /** The affected services and groups that this notification speaks for. Muted ones and those with their own message are left out. */
   readonly audience?: readonly Affected[];
-  /** What `select` has returned for it. */
+  /** The keys of the services and groups for which the routing has chosen this receiver. */
   readonly subjects?: readonly string[];
   readonly unreached?: readonly Unreached[];
 }
 
-/** Whether it only says who has the problem. Its `change` is `reminder`, because released receivers know no other. */
-export const isAcknowledgement = ({
-  change,
-  problem: { acknowledged },
-  lastSent,
-  decision,
-}: ProblemNotification): boolean =>
-  change === 'reminder' &&
-  decision === undefined &&
-  lastSent !== null &&
-  acknowledged !== undefined &&
-  acknowledged.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs;
+/**
+ * True if the notification only announces that somebody has acknowledged the problem. Such a notification is sent as a
+ * `reminder`, because existing receivers know no separate kind of change for it.
+ */
+export function isAcknowledgement({ change, problem, lastSent, decision }: ProblemNotification): boolean {
+  const isPlainReminder = change === 'reminder' && decision === undefined;
+  if (!isPlainReminder || lastSent === null || problem.acknowledged === undefined) return false;
+  return problem.acknowledged.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs;
+}
 
-/** Whether the receiver knows of an acknowledgement that has ended. */
-export const isUnacknowledged = ({ problem, lastSent }: ProblemNotification): boolean =>
+/** True if the receiver was told of an acknowledgement, and the problem is no longer acknowledged. */
+export const hasAcknowledgementEnded = ({ problem, lastSent }: ProblemNotification): boolean =>
   problem.acknowledged === undefined && lastSent?.acknowledgedAtUnixMs !== undefined;

@@ -96,7 +96,7 @@ test('whatever happens, openings and closings of a key alternate, and in the end
       world.isReceiverUp = true;
       for (
         let waited = 0;
-        waited < 700 && (waited < 80 || world.state.open.some((one) => one.closedAtUnixMs && !one.partOf));
+        waited < 700 && (waited < 80 || world.state.open.some((problem) => problem.closedAtUnixMs && !problem.partOf));
         waited++
       )
         world.run(1);

@@ -1,6 +1,7 @@
 /**
- * The notifications that are due: the difference between the problems and the notification log. There is no queue,
- * so a receiver that was away gets the current state, and no closing unless it may have got the opening.
+ * Finds the notifications that are due for one receiver, by comparing the problems with the notification log. There is
+ * no queue of messages. A receiver that was unreachable therefore gets only the current state, and it gets the closing
+ * of a problem only if it may have got the opening.
  */
 import type { Affected, Problem, ProblemChange } from '@muster/contracts';
 import { SETTLING_MS } from '@muster/reports';
@@ -8,200 +9,254 @@ import { isPage } from '../severity/severity.js';
 import type { TrackedProblem } from '../state/conditions.js';
 import { readLastSent } from '../state/last-sent.js';
 import { UNCONFIRMED } from '../state/log-name.js';
-import { isSame, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
+import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 import { worstFirst } from '../state/review.js';
-import { verdictOf, withCurrentSeverity } from '../state/verdict.js';
+import { applyCurrentSeverity, buildVerdict } from '../state/verdict.js';
 import { decideNotification, type Decision, isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
 import type { Selected, Selection } from './routing.js';
 
 export interface NotifyOptions {
   readonly nowUnixMs: number;
-  /** How long a new problem waits for others with the same cause. */
+  /** How long the opening of a new problem is delayed, so that problems with the same cause can share one message. */
   readonly waitMs: number;
-  /** 0: no reminders. */
+  /** The time between reminders of an open problem. The value 0 turns reminders off. */
   readonly repeatMs: number;
-  /** The receiver gets an alert for each affected service. Default: false. */
+  /** True if the receiver gets a separate alert for each affected service. The default is false. */
   readonly isRouting?: boolean;
-  /** Decides who gets an opening. What follows goes to all who got that. Default: the receiver gets everything. */
+  /**
+   * Decides whether this receiver gets the opening of a problem. Later messages go to every receiver that got the
+   * opening. By default, the receiver gets all problems.
+   */
   readonly select?: Selection | undefined;
 }
 
-/** A notification that is due once `waitedShare` reaches 1. */
+/** A notification that may still have to wait. `waitedShare` is the part of its delay that has passed, so it is due at 1. */
 type Pending = ProblemNotification & { readonly waitedShare: number };
 
-/** What one receiver knows of one open problem, and what it may be told. */
+/** Everything that decides what one receiver is sent about one open problem. */
 interface Situation {
   readonly problem: TrackedProblem;
   readonly lastSent: NotificationLogEntry | null;
   readonly unconfirmed: NotificationLogEntry | undefined;
   readonly audience: readonly Affected[];
   readonly selected: Partial<Selected>;
-  /** A silence or a mute covers the problem. */
+  /** True if a silence or a mute holds back messages about the problem. */
   readonly isHeld: boolean;
 }
 
-const CHANGES: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
-const OUTLASTING_EVERY_MS = 60_000;
+type SentSituation = Situation & { readonly lastSent: NotificationLogEntry };
 
-/** Empty until one notification is due. Then it batches those that have waited half their delay. */
+/** The entries of the notification log that belong to one receiver. */
+interface ReceiverEntries {
+  readonly confirmed: readonly NotificationLogEntry[];
+  readonly attempted: readonly NotificationLogEntry[];
+}
+
+const CHANGE_ORDER: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
+/** If a problem outlasts a silence or the problem that it was merged into, a reminder is due this long after the last message. */
+const OUTLASTING_REMINDER_MS = 60_000;
+const OMITTED_EVERY_MS = 60_000;
+
+/**
+ * Returns the notifications for the receiver's next message. The list is empty until at least one notification is due.
+ * The list then also includes notifications that have waited half of their delay, so that they share the message.
+ */
 export function dueNotifications(state: ProblemState, receiver: string, options: NotifyOptions): ProblemNotification[] {
-  const told = state.told.filter((entry) => entry.receiver === receiver);
-  const attempted = state.told.filter((entry) => entry.receiver === receiver + UNCONFIRMED);
-  const closings = state.closed.flatMap((problem): Pending | [] => {
-    const unconfirmed = findEntry(attempted, problem);
-    const lastSent = findEntry(told, problem) ?? unconfirmed;
-    return lastSent ? { change: 'closed', problem, lastSent, ...(unconfirmed && { unconfirmed }), waitedShare: 1 } : [];
-  });
-  const isMuted = (key: string): boolean => muteOf(state, key, options.nowUnixMs) !== undefined;
-  const sentKeys = new Set(told.map(({ key }) => key));
+  const entries = {
+    confirmed: state.told.filter((entry) => entry.receiver === receiver),
+    attempted: state.told.filter((entry) => entry.receiver === receiver + UNCONFIRMED),
+  };
+  const closings = state.closed.flatMap((problem) => findClosing(problem, entries) ?? []);
   const closingKeys = new Set(closings.map(({ problem }) => problem.key));
-  // A receiver may take the changes of one message in any order, so an opening waits for the closing of its key.
+  // A new problem waits until the closing of the last problem with its key has been sent, because a receiver may process
+  // the notifications of one message in any order.
   const open = state.open.filter(({ key, partOf }) => partOf === undefined && !closingKeys.has(key));
-  const changes = open.map(withCurrentSeverity).flatMap((problem) => {
-    const [lastSent, unconfirmed] = [findEntry(told, problem) ?? null, findEntry(attempted, problem)];
-    const selected: Partial<Selected> = options.select?.(problem) ?? {};
-    // An affected service whose own problem was sent already has an alert.
-    const audience = (problem.affected ?? []).filter(
-      ({ key }) => !isMuted(key) && !sentKeys.has(key) && selected.subjects?.includes(key) !== false,
-    );
-    const isHeld = problem.silenced !== undefined || isMutedFor(problem, audience, lastSent, isMuted);
-    const situation = { problem, lastSent, unconfirmed, audience, selected, isHeld };
-    const pending = findPending(situation, options);
-    if (pending === undefined) return [];
-    const supersedesAttempt = unconfirmed !== undefined && isPaging(decide(situation, unconfirmed, options));
-    return supersedesAttempt ? { ...pending, supersedesAttempt } : pending;
-  });
-  const all = [...changes, ...closings];
-  if (!all.some(({ waitedShare }) => waitedShare >= 1)) return [];
-  return all
+  const changes = listSituations(open, state, entries, options).flatMap(
+    (situation) => findPending(situation, options) ?? [],
+  );
+  const pending = [...changes, ...closings];
+  if (!pending.some(({ waitedShare }) => waitedShare >= 1)) return [];
+  return pending
     .filter(({ waitedShare }) => waitedShare >= 0.5)
-    .map(({ waitedShare: _share, ...notification }) => notification)
-    .sort((a, b) => CHANGES.indexOf(a.change) - CHANGES.indexOf(b.change) || worstFirst(a.problem, b.problem));
+    .map(({ waitedShare: _waitedShare, ...notification }) => notification)
+    .sort(compareNotifications);
+}
+
+function compareNotifications(first: ProblemNotification, second: ProblemNotification): number {
+  const byChange = CHANGE_ORDER.indexOf(first.change) - CHANGE_ORDER.indexOf(second.change);
+  return byChange || worstFirst(first.problem, second.problem);
 }
 
 const findEntry = (entries: readonly NotificationLogEntry[], problem: Problem): NotificationLogEntry | undefined =>
-  entries.find((entry) => isSame(entry, problem));
+  entries.find((entry) => isSameProblem(entry, problem));
 
-const shareOfWait = (sinceUnixMs: number, waitMs: number, { nowUnixMs }: NotifyOptions): number =>
-  waitMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / waitMs;
-
-function pendingOf(situation: Situation, change: ProblemChange, waitedShare = 1): Pending {
-  const { problem, lastSent, unconfirmed, audience, selected, isHeld } = situation;
-  const { takesOnlyPages: _takesOnlyPages, ...routing } = selected;
-  const notification = { change, problem, lastSent, audience: isHeld ? [] : audience, ...routing, waitedShare };
-  return unconfirmed === undefined ? notification : { ...notification, unconfirmed };
+function findClosing(problem: TrackedProblem, { confirmed, attempted }: ReceiverEntries): Pending | undefined {
+  const unconfirmed = findEntry(attempted, problem);
+  const lastSent = findEntry(confirmed, problem) ?? unconfirmed;
+  return lastSent && { change: 'closed', problem, lastSent, ...(unconfirmed && { unconfirmed }), waitedShare: 1 };
 }
 
-function findPending(situation: Situation, options: NotifyOptions): Pending | undefined {
-  const { problem, lastSent, unconfirmed, selected, isHeld } = situation;
-  const isOver = problem.closedAtUnixMs !== undefined;
-  if (lastSent === null) {
-    const isSelected = selected.subjects?.length !== 0 && (isPage(problem.severity) || !selected.takesOnlyPages);
-    if (isSelected && !isHeld) {
-      const waitMs = openingWaitMsOf(problem, options.waitMs);
-      return pendingOf(situation, 'opened', shareOfWait(problem.openedAtUnixMs, waitMs, options));
-    }
-    // An unconfirmed opening is not repeated now, but if it was a page, that page must still be resolved.
-    const isResolved =
-      unconfirmed !== undefined && !isOver && decide(situation, unconfirmed, options) === 'improvement';
-    return isResolved ? findChange({ ...situation, lastSent: unconfirmed }, 'improvement') : undefined;
-  }
-  if (isOver) return undefined;
-  const decision = decide(situation, lastSent, options);
-  // The receiver may have got an unconfirmed attempt, so a difference from that is sent too.
-  const ofAttempt = decision === 'same' && unconfirmed !== undefined ? decide(situation, unconfirmed, options) : 'same';
-  return (
-    findChange(situation, decision) ??
-    findChange({ ...situation, lastSent: unconfirmed ?? lastSent }, ofAttempt) ??
-    findReminder({ ...situation, lastSent }, decision === 'wait' || ofAttempt === 'wait', options)
-  );
-}
-
-function decide({ problem, audience }: Situation, entry: NotificationLogEntry, options: NotifyOptions): Decision {
-  const { nowUnixMs, waitMs, isRouting = false } = options;
-  const context = { nowUnixMs, waitMs, isRouting };
-  return decideNotification(verdictOf(problem, audience), readLastSent(entry, problem), context);
-}
-
-/** Turns a decision into the change that this receiver gets, if a silence lets it through. */
-function findChange(situation: Situation, decision: Decision): Pending | undefined {
-  if (decision === 'same' || decision === 'wait') return undefined;
-  const { problem, lastSent, unconfirmed, selected, isHeld } = situation;
-  const endsPage = isPage(lastSent?.severity) && !isPage(problem.severity);
-  // A silence holds back no end of a page, just as it holds back no closing.
-  if (isHeld && !endsPage) return undefined;
-  if (decision === 'improvement')
-    return { ...pendingOf(situation, endsPage && selected.takesOnlyPages ? 'closed' : 'reminder'), decision };
-  const mayHaveGotClosing = selected.takesOnlyPages && unconfirmed !== undefined && !isPage(unconfirmed.severity);
-  return { ...pendingOf(situation, mayHaveGotClosing ? 'opened' : 'worsened'), decision };
-}
-
-/** Finds what is due although the verdict is the same. While an improvement is awaited, only an acknowledgement is. */
-function findReminder(
-  situation: Situation & { readonly lastSent: NotificationLogEntry },
-  isWaiting: boolean,
+function listSituations(
+  problems: readonly TrackedProblem[],
+  state: ProblemState,
+  { confirmed, attempted }: ReceiverEntries,
   options: NotifyOptions,
-): Pending | undefined {
-  const { problem, lastSent, selected, isHeld } = situation;
-  const reminder = pendingOf(situation, 'reminder');
-  if (isHeld || isWaiting) {
-    // An acknowledgement must not announce an improvement that has not lasted yet.
-    const severity = isPage(lastSent.severity) ? lastSent.severity : problem.severity;
-    return isAcknowledgement(reminder) ? { ...reminder, problem: { ...problem, severity } } : undefined;
-  }
-  const standsInForFurtherTeam = selected.unreached?.some(({ subjects }) =>
-    subjects.some((key) => lastSent.subjects?.includes(key) === false),
-  );
-  if (standsInForFurtherTeam) return { ...pendingOf(situation, 'worsened'), decision: 'update' };
-  if (problem.acknowledged?.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs) return reminder;
-  if (problem.acknowledged !== undefined) return undefined;
-  const outlastsSilence = problem.timeline?.some(
-    ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= options.nowUnixMs,
-  );
-  const everyMs = outlastsSilence ? OUTLASTING_EVERY_MS : options.repeatMs;
-  return everyMs > 0 ? { ...reminder, waitedShare: shareOfWait(lastSent.atUnixMs, everyMs, options) } : undefined;
+): Situation[] {
+  const isMuted = (key: string): boolean => muteOf(state, key, options.nowUnixMs) !== undefined;
+  const sentKeys = new Set(confirmed.map(({ key }) => key));
+  return problems.map(applyCurrentSeverity).map((problem) => {
+    const lastSent = findEntry(confirmed, problem) ?? null;
+    const selected: Partial<Selected> = options.select?.(problem) ?? {};
+    // An affected service is left out if its own problem has been sent, because the receiver already has an alert for it.
+    const audience = (problem.affected ?? []).filter(
+      ({ key }) => !isMuted(key) && !sentKeys.has(key) && selected.subjects?.includes(key) !== false,
+    );
+    const isHeld = problem.silenced !== undefined || isProblemMuted(problem, audience, lastSent, isMuted);
+    return { problem, lastSent, unconfirmed: findEntry(attempted, problem), audience, selected, isHeld };
+  });
 }
 
-/**
- * Calls fail a little before enough work does, and a member that has just restarted has made none yet. Such a warning
- * waits longer, so that no page follows a second later.
- */
-const openingWaitMsOf = ({ kind, severity, affected }: Problem, waitMs: number): number =>
-  waitMs > 0 && (kind === 'failing' || kind === 'back') && affected !== undefined && !isPage(severity)
-    ? waitMs + SETTLING_MS
-    : waitMs;
-
-function isMutedFor(
+function isProblemMuted(
   { key, aliases = [], service, cause, affected = [] }: Problem,
   audience: readonly Affected[],
   lastSent: NotificationLogEntry | null,
   isMuted: (key: string) => boolean,
 ): boolean {
   if (/^(?:zone|cluster)\//.test(key)) return isMuted(key);
-  // These problems consist only of their services' trouble, so muting all those services mutes them.
+  // A problem of a host, a check or a connection is only the trouble of its services, so muting all of them mutes the problem.
   const isOfServices = /^(?:host|check)\//.test(key) || (key.startsWith('dependency/') && cause?.kind === 'connection');
-  if (isOfServices && affected.length > 0 && affected.every((one) => isMuted(one.key))) return true;
-  // A muted cause is still sent if it affects another service that no notification has named yet.
-  const isUnsent = (one: Affected): boolean =>
-    one.severity !== undefined && one.name !== service && lastSent?.extent?.affected[one.key] === undefined;
+  if (isOfServices && affected.length > 0 && affected.every((entry) => isMuted(entry.key))) return true;
+  // A muted problem is still sent if it harms another service of which the receiver has not been told yet.
+  const isUnsent = (entry: Affected): boolean =>
+    entry.severity !== undefined && entry.name !== service && lastSent?.extent?.affected[entry.key] === undefined;
   return [key, ...aliases].some(isMuted) && !audience.some(isUnsent);
 }
 
-const OMITTED_EVERY_MS = 60_000;
+function findPending(situation: Situation, options: NotifyOptions): Pending | undefined {
+  const { lastSent, unconfirmed } = situation;
+  const pending =
+    lastSent === null ? findFirstMessage(situation, options) : findFollowUp({ ...situation, lastSent }, options);
+  if (pending === undefined) return undefined;
+  const supersedesAttempt = unconfirmed !== undefined && isPaging(decide(situation, unconfirmed, options));
+  return supersedesAttempt ? { ...pending, supersedesAttempt } : pending;
+}
+
+/** Finds the notification for a receiver that is not known to have got any message about the problem. */
+function findFirstMessage(situation: Situation, options: NotifyOptions): Pending | undefined {
+  const { problem, unconfirmed, selected, isHeld } = situation;
+  const takesSeverity = isPage(problem.severity) || !selected.takesOnlyPages;
+  if (selected.subjects?.length !== 0 && takesSeverity && !isHeld) {
+    const delayMs = computeOpeningDelayMs(problem, options.waitMs);
+    return buildPending(situation, 'opened', computeWaitedShare(problem.openedAtUnixMs, delayMs, options));
+  }
+  if (unconfirmed === undefined || problem.closedAtUnixMs !== undefined) return undefined;
+  // An unconfirmed opening may have paged the receiver, so an improvement is sent even though the opening is not retried.
+  const hasImproved = decide(situation, unconfirmed, options) === 'improvement';
+  return hasImproved ? findChange({ ...situation, lastSent: unconfirmed }, 'improvement') : undefined;
+}
+
+/** Finds the next notification for a receiver that has already got a message about the problem. */
+function findFollowUp(situation: SentSituation, options: NotifyOptions): Pending | undefined {
+  const { problem, lastSent, unconfirmed } = situation;
+  if (problem.closedAtUnixMs !== undefined) return undefined;
+  const decision = decide(situation, lastSent, options);
+  if (decision !== 'same' || unconfirmed === undefined)
+    return findChange(situation, decision) ?? findReminder(situation, decision === 'wait', options);
+  // The receiver may have got the unconfirmed attempt, so the problem is also compared with what that attempt said.
+  const attemptDecision = decide(situation, unconfirmed, options);
+  return (
+    findChange({ ...situation, lastSent: unconfirmed }, attemptDecision) ??
+    findReminder(situation, attemptDecision === 'wait', options)
+  );
+}
+
+function decide({ problem, audience }: Situation, entry: NotificationLogEntry, options: NotifyOptions): Decision {
+  const { nowUnixMs, waitMs, isRouting = false } = options;
+  const context = { nowUnixMs, waitMs, isRouting };
+  return decideNotification(buildVerdict(problem, audience), readLastSent(entry, problem), context);
+}
+
+/** Turns a decision into a notification. Returns undefined if the decision needs no message, or a silence holds it back. */
+function findChange(situation: Situation, decision: Decision): Pending | undefined {
+  if (decision === 'same' || decision === 'wait') return undefined;
+  const { problem, lastSent, unconfirmed, selected, isHeld } = situation;
+  const endsPage = isPage(lastSent?.severity) && !isPage(problem.severity);
+  // The news that a problem is no longer critical is sent even during a silence, so that the receiver's page is resolved.
+  if (isHeld && !endsPage) return undefined;
+  if (decision === 'improvement')
+    return { ...buildPending(situation, endsPage && selected.takesOnlyPages ? 'closed' : 'reminder'), decision };
+  const mayHaveGotClosing = selected.takesOnlyPages && unconfirmed !== undefined && !isPage(unconfirmed.severity);
+  return { ...buildPending(situation, mayHaveGotClosing ? 'opened' : 'worsened'), decision };
+}
 
 /**
- * Problems beyond the limit cause no notification. So that they do not go unnoticed, their count gets a message of its
- * own when it has grown since the last message, once a minute at most.
+ * Finds a notification that is due although no change of the problem is sent, such as a reminder or an acknowledgement.
+ * `isWaiting` means that the problem may be changing. Only an acknowledgement is sent in that case.
+ */
+function findReminder(situation: SentSituation, isWaiting: boolean, options: NotifyOptions): Pending | undefined {
+  const { problem, lastSent, isHeld } = situation;
+  if (isHeld || isWaiting) return findAcknowledgement(situation);
+  if (standsInForFurtherTeam(situation)) return { ...buildPending(situation, 'worsened'), decision: 'update' };
+  const hasAcknowledgementChanged = problem.acknowledged?.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs;
+  if (hasAcknowledgementChanged) return buildPending(situation, 'reminder');
+  if (problem.acknowledged !== undefined) return undefined;
+  const everyMs = hasOutlastedSinceLastMessage(situation, options) ? OUTLASTING_REMINDER_MS : options.repeatMs;
+  if (everyMs <= 0) return undefined;
+  return buildPending(situation, 'reminder', computeWaitedShare(lastSent.atUnixMs, everyMs, options));
+}
+
+function findAcknowledgement(situation: SentSituation): Pending | undefined {
+  const { problem, lastSent } = situation;
+  const reminder = buildPending(situation, 'reminder');
+  if (!isAcknowledgement(reminder)) return undefined;
+  // A problem that was sent as critical is shown as critical here, so that an improvement is not announced before it has lasted.
+  const severity = isPage(lastSent.severity) ? lastSent.severity : problem.severity;
+  return { ...reminder, problem: { ...problem, severity } };
+}
+
+/** True if this default receiver must now cover for an unreachable team whose services its last message did not include. */
+const standsInForFurtherTeam = ({ selected: { unreached = [] }, lastSent }: SentSituation): boolean =>
+  unreached.some(({ subjects }) => subjects.some((key) => lastSent.subjects?.includes(key) === false));
+
+function hasOutlastedSinceLastMessage({ problem, lastSent }: SentSituation, { nowUnixMs }: NotifyOptions): boolean {
+  const { timeline = [] } = problem;
+  return timeline.some(
+    ({ kind, atUnixMs }) => kind === 'outlasting' && atUnixMs > lastSent.atUnixMs && atUnixMs <= nowUnixMs,
+  );
+}
+
+function buildPending(situation: Situation, change: ProblemChange, waitedShare = 1): Pending {
+  const { problem, lastSent, unconfirmed, audience, selected, isHeld } = situation;
+  const { takesOnlyPages: _takesOnlyPages, ...routing } = selected;
+  const notification = { change, problem, lastSent, audience: isHeld ? [] : audience, ...routing, waitedShare };
+  return unconfirmed === undefined ? notification : { ...notification, unconfirmed };
+}
+
+const computeWaitedShare = (sinceUnixMs: number, delayMs: number, { nowUnixMs }: NotifyOptions): number =>
+  delayMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / delayMs;
+
+/**
+ * Returns how long the opening of a problem is delayed. A warning about a failure or restart that affects other services
+ * waits longer, because it often becomes critical moments later, and the receiver should then get one message, not two.
+ */
+function computeOpeningDelayMs({ kind, severity, affected }: Problem, waitMs: number): number {
+  const mayBecomeCritical = (kind === 'failing' || kind === 'back') && affected !== undefined && !isPage(severity);
+  return waitMs > 0 && mayBecomeCritical ? waitMs + SETTLING_MS : waitMs;
+}
+
+/**
+ * True if a message about the number of problems beyond the limit of open problems is due. Such problems get no
+ * notifications of their own, so their number is sent whenever it has grown, but at most once a minute.
  */
 export const isOmittedDue = (count: number, last: { readonly count: number; readonly agoMs: number }): boolean =>
   count > last.count && last.agoMs >= OMITTED_EVERY_MS;
 
-/** The open problems that were sent before, for a receiver that needs them resent. */
+/** Lists a reminder for each open problem that the receiver has got. It is meant for receivers whose alerts expire unless repeated. */
 export function activeNotifications(state: ProblemState, receiver: string, select?: Selection): ProblemNotification[] {
-  const told = state.told.filter((entry) => entry.receiver === receiver);
-  return state.open.map(withCurrentSeverity).flatMap((problem) => {
-    const lastSent = findEntry(told, problem);
+  const confirmed = state.told.filter((entry) => entry.receiver === receiver);
+  return state.open.map(applyCurrentSeverity).flatMap((problem) => {
+    const lastSent = findEntry(confirmed, problem);
     return lastSent === undefined ? [] : [{ change: 'reminder', problem, lastSent, ...select?.(problem) } as const];
   });
 }

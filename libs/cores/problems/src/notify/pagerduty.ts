@@ -1,18 +1,31 @@
-/** Notifications as events of PagerDuty's Events API v2. */
-import type { Severity } from '@muster/contracts';
+/**
+ * Formats notifications as events for PagerDuty's Events API v2. PagerDuty notifies nobody when an existing alert is
+ * triggered again, so each page triggers a new alert and resolves the previous alert. Every alert that may be open is
+ * resolved, which is harmless because PagerDuty ignores a resolve that matches no alert.
+ */
+import type { Problem, Severity } from '@muster/contracts';
 import { affectedSentence } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
-import { pageOf } from '../state/last-sent.js';
+import { readPageNumber } from '../state/last-sent.js';
 import type { NotificationLogEntry } from '../state/problem-state.js';
-import { listAttemptedPages, pageAfter } from './log-entry.js';
-import { isAcknowledgement, isUnacknowledged, type ProblemNotification } from './notification.js';
-import { formatOmitted, linkOf, newsSentence, type Sender, shown, standInSentence, textOf, truncated } from './text.js';
+import { computePageNumber, listAttemptedPages } from './log-entry.js';
+import { hasAcknowledgementEnded, isAcknowledgement, type ProblemNotification } from './notification.js';
+import {
+  buildProblemLink,
+  formatNewSymptom,
+  formatOmitted,
+  formatStandIn,
+  prepareForReceiver,
+  type Sender,
+  textOf,
+  truncate,
+} from './text.js';
 
 const SUMMARY_LENGTH_MAX = 1024;
 const NAME_LENGTH_MAX = 255;
 
 export interface PagerDutyEvent {
-  /** Identifies the alert. It may be longer than a `dedup_key`, so the sender hashes it. */
+  /** The id of the alert. The sender must hash this id, because it can be longer than PagerDuty allows for a `dedup_key`. */
   readonly alert: string;
   readonly event_action: 'trigger' | 'acknowledge' | 'resolve';
   readonly payload?: object;
@@ -20,58 +33,75 @@ export interface PagerDutyEvent {
   readonly client_url?: string | undefined;
 }
 
-/**
- * A second trigger only adds to the log of an alert, and notifies nobody. So each page is a new alert, which replaces
- * the one before. PagerDuty drops a resolve that matches no alert, so every alert that may be open is resolved. No event
- * takes an acknowledgement back, so then the alert is resolved and triggered anew.
- */
-export function pagerDutyEvents(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
-  const { change, problem, lastSent, unconfirmed, decision } = notification;
-  const alertOf = (severity: Severity, page: number | undefined): string =>
-    [sender.cluster, problem.key, problem.openedAtUnixMs, severity, ...(isPage(severity) && page ? [page] : [])].join();
-  const sentAlertOf = (entry: NotificationLogEntry): string => alertOf(entry.severity, pageOf(entry));
-  const pageAlerts = listPossiblePages(notification).map((page) => alertOf('critical', page));
-  if (change === 'closed') return [...pageAlerts, alertOf('warning', undefined)].map(resolve);
-  // A warning that follows a page gets no alert, because a new alert would notify somebody of good news.
-  const wasPaged = [lastSent, unconfirmed].some((entry) => entry && pageOf(entry) !== undefined);
-  if (decision === 'improvement' && !isPage(problem.severity) && wasPaged) return pageAlerts.map(resolve);
-  if (lastSent && isAcknowledgement(notification)) return [acknowledge(sentAlertOf(lastSent))];
-  const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
-  const alert = alertOf(severity, pageAfter(notification));
-  const trigger = triggerOf(alert, severity, notification, sender);
-  const events = problem.acknowledged ? [trigger, acknowledge(alert)] : [trigger];
-  const replaced = new Set([lastSent, unconfirmed].flatMap((entry) => (entry ? sentAlertOf(entry) : [])));
-  for (const page of listAttemptedPages(unconfirmed)) replaced.add(alertOf('critical', page));
-  replaced.delete(alert);
-  if (replaced.size > 0) return [...events, ...Array.from(replaced, resolve)];
-  return isUnacknowledged(notification) ? [resolve(alert), trigger] : events;
-}
-
 const resolve = (alert: string): PagerDutyEvent => ({ alert, event_action: 'resolve' });
 const acknowledge = (alert: string): PagerDutyEvent => ({ alert, event_action: 'acknowledge' });
 
-function listPossiblePages({ lastSent, unconfirmed }: ProblemNotification): number[] {
-  return [...new Set([(lastSent && pageOf(lastSent)) ?? 0, ...listAttemptedPages(unconfirmed)])];
+export function pagerDutyEvents(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
+  const { change, problem, lastSent } = notification;
+  if (change === 'closed')
+    return [...listPageAlerts(notification, sender), buildAlertId(problem, 'warning', undefined, sender)].map(resolve);
+  // When a critical problem eases to a warning, no warning is triggered, because a new alert would wake somebody for good news.
+  if (endsPage(notification)) return listPageAlerts(notification, sender).map(resolve);
+  if (lastSent && isAcknowledgement(notification)) return [acknowledge(buildSentAlertId(problem, lastSent, sender))];
+  return triggerAlert(notification, sender);
 }
 
-function triggerOf(
+function endsPage({ problem, lastSent, unconfirmed, decision }: ProblemNotification): boolean {
+  const wasPaged = [lastSent, unconfirmed].some((entry) => entry && readPageNumber(entry) !== undefined);
+  return decision === 'improvement' && !isPage(problem.severity) && wasPaged;
+}
+
+/** Returns the events that trigger the problem's current alert, and that resolve the earlier alerts which it replaces. */
+function triggerAlert(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
+  const { problem, lastSent } = notification;
+  const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;
+  const alert = buildAlertId(problem, severity, computePageNumber(notification), sender);
+  const trigger = buildTrigger(alert, severity, notification, sender);
+  const events = problem.acknowledged ? [trigger, acknowledge(alert)] : [trigger];
+  const replaced = listEarlierAlerts(notification, sender).filter((earlier) => earlier !== alert);
+  if (replaced.length > 0) return [...events, ...replaced.map(resolve)];
+  // PagerDuty has no event that withdraws an acknowledgement, so the alert is resolved and then triggered again.
+  return hasAcknowledgementEnded(notification) ? [resolve(alert), trigger] : events;
+}
+
+function buildAlertId(problem: Problem, severity: Severity, page: number | undefined, { cluster }: Sender): string {
+  const pagePart = isPage(severity) && page ? [page] : [];
+  return [cluster, problem.key, problem.openedAtUnixMs, severity, ...pagePart].join();
+}
+
+const buildSentAlertId = (problem: Problem, entry: NotificationLogEntry, sender: Sender): string =>
+  buildAlertId(problem, entry.severity, readPageNumber(entry), sender);
+
+/** Lists the ids of all critical alerts of this problem that may be open at PagerDuty. */
+function listPageAlerts({ problem, lastSent, unconfirmed }: ProblemNotification, sender: Sender): string[] {
+  const pages = new Set([(lastSent && readPageNumber(lastSent)) ?? 0, ...listAttemptedPages(unconfirmed)]);
+  return Array.from(pages, (page) => buildAlertId(problem, 'critical', page, sender));
+}
+
+/** Lists the ids of the alerts that the last delivered message and any unconfirmed attempts have triggered. */
+function listEarlierAlerts({ problem, lastSent, unconfirmed }: ProblemNotification, sender: Sender): string[] {
+  const logged = [lastSent, unconfirmed].flatMap((entry) => (entry ? buildSentAlertId(problem, entry, sender) : []));
+  const attempted = listAttemptedPages(unconfirmed).map((page) => buildAlertId(problem, 'critical', page, sender));
+  return [...new Set([...logged, ...attempted])];
+}
+
+function buildTrigger(
   alert: string,
   severity: Severity,
   notification: ProblemNotification,
   sender: Sender,
 ): PagerDutyEvent {
-  const { problem } = notification;
-  const visible = shown(problem, sender);
-  const { key, openedAtUnixMs, title, reason, advice, service, cause, fault, kind } = visible;
-  const news = sender.hasReasons && newsSentence(notification);
+  const problem = prepareForReceiver(notification.problem, sender);
+  const { key, openedAtUnixMs, title, reason, impact, advice, service, cause, fault, kind } = problem;
+  const news = sender.hasReasons && formatNewSymptom(notification);
   return {
     alert,
     event_action: 'trigger',
     client: 'Muster',
-    client_url: linkOf(problem, sender) ?? undefined,
+    client_url: buildProblemLink(problem, sender) ?? undefined,
     payload: {
-      summary: truncated(news ? `${title}. ${news}` : title, SUMMARY_LENGTH_MAX),
-      source: truncated(cause?.name || key, NAME_LENGTH_MAX),
+      summary: truncate(news ? `${title}. ${news}` : title, SUMMARY_LENGTH_MAX),
+      source: truncate(cause?.name || key, NAME_LENGTH_MAX),
       severity,
       timestamp: sender.formatTime(openedAtUnixMs),
       component: service,
@@ -80,22 +110,19 @@ function triggerOf(
       custom_details: {
         problem: key,
         reason: reason || undefined,
-        impact: visible.impact,
-        affected: affectedSentence(visible) || undefined,
+        impact,
+        affected: affectedSentence(problem) || undefined,
         advice,
-        routing: standInSentence(notification) || undefined,
+        routing: formatStandIn(notification) || undefined,
         omitted: sender.omittedCount === 0 ? undefined : formatOmitted(sender.omittedCount),
       },
     },
   };
 }
 
-/** The test alert is resolved at once, so that it does not escalate. */
+/** Returns the events for a test alert. The alert is resolved at once, so that PagerDuty does not escalate it. */
 export function pagerDutyTest(sender: Sender): PagerDutyEvent[] {
   const alert = [sender.cluster, 'test', sender.nowUnixMs].join();
   const payload = { summary: textOf([], { ...sender, pageUrl: null }), source: sender.cluster, severity: 'info' };
-  return [
-    { alert, event_action: 'trigger', client: 'Muster', payload },
-    { alert, event_action: 'resolve' },
-  ];
+  return [{ alert, event_action: 'trigger', client: 'Muster', payload }, resolve(alert)];
 }

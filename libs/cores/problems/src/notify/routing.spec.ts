@@ -39,7 +39,11 @@ function company(routed = [named('pay', ['pay']), named('shop', ['shop'])]) {
     const groups = [groupIn('stuck', { members: ['web-1'] })];
     const routing = new Routing(receivers, state, { members: [...world.members.values()], groups, nowUnixMs });
     return receivers.flatMap(({ name }) => {
-      const due = dueNotifications(state, name, { ...SETTINGS, nowUnixMs, select: (one) => routing.select(name, one) });
+      const due = dueNotifications(state, name, {
+        ...SETTINGS,
+        nowUnixMs,
+        select: (problem) => routing.select(name, problem),
+      });
       state = edited(state, delivered(due, name, nowUnixMs));
       return due.map(({ change }) => `${name} ${change}`);
     });

@@ -1,34 +1,37 @@
 /**
- * Which receivers get a problem. Its subjects are its cause and everything that it affects. Each subject goes to the
- * receivers of its team, or else to the default receivers. These also stand in for a team that cannot be reached.
+ * Decides which receivers get a problem. The subjects of a problem are its cause and all services and groups that it
+ * affects. Each subject is routed to the receivers of the team that owns it. The default receivers get the subjects that
+ * no team takes, and the subjects of a team whose receivers cannot be reached.
  */
 import type { Problem, ReceiverRoute } from '@muster/contracts';
 import { teamsByService } from '@muster/explain';
 import { type Facts, groupKey, nameIn, serviceKey } from '../input/facts.js';
 import { isPage, rankOf } from '../severity/severity.js';
-import { receiverOf } from '../state/log-name.js';
-import { isSame, muteOf, type ProblemState } from '../state/problem-state.js';
+import { readReceiverName } from '../state/log-name.js';
+import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 
+/** A receiver as the routing sees it. */
 export interface Routed {
   readonly name: string;
-  /** Absent: a default receiver. */
+  /** The teams and the minimum severity for this receiver. A receiver without a route is a default receiver. */
   readonly route?: ReceiverRoute | undefined;
-  /** Present while it keeps failing: why, and the keys of the problems whose notifications wait for it. */
+  /** Set while the receiver keeps failing. It holds the reason, and the keys of the problems that could not be delivered. */
   readonly failure?: { readonly fault: string; readonly keys: ReadonlySet<string> } | undefined;
 }
 
-/** A team's receiver for which the default stands in. */
+/** A team's receiver that cannot be reached, so that the default receivers get its subjects instead. */
 export interface Unreached {
   readonly receiver: string;
   readonly fault: string;
   readonly subjects: readonly string[];
 }
 
+/** The result of routing one problem for one receiver. */
 export interface Selected {
-  /** The keys of the subjects for which a receiver gets a problem. Empty: the problem is not for it. */
+  /** The keys of the services and groups for which the receiver gets the problem. If the list is empty, it does not get it. */
   readonly subjects: readonly string[];
   readonly unreached?: readonly Unreached[];
-  /** The receiver takes no warnings, so it gets a closing when the problem is no longer critical. */
+  /** Set if the receiver takes only critical problems. Such a receiver gets a closing when a problem eases to a warning. */
   readonly takesOnlyPages?: true;
 }
 
@@ -36,101 +39,140 @@ export type Selection = (problem: Problem) => Selected;
 
 type Directory = Pick<Facts, 'members' | 'groups' | 'nowUnixMs'>;
 
-/** These causes belong to no team, so the default receivers get them even if all who suffer have one. */
+/** Matches the keys of causes that no team owns. The default receivers get these problems even if every victim has a team. */
 const INFRASTRUCTURE = /^(?:zone|host|kafka|cluster)\//;
-
-/** Subjects that the log keeps for one receiver and problem. More than a problem lists as affected. */
+/** The maximum number of subjects that are logged for one receiver and problem. It exceeds the limit of affected services. */
 const SUBJECTS_MAX = 200;
 
-/** Valid for one moment: it caches its answers. */
+/** Routes problems to receivers. An instance caches its answers, so create a new instance for each round of notifications. */
 export class Routing {
-  private readonly teams: ReadonlyMap<string, string>;
-  private readonly services: ReadonlyMap<string, string>;
-  private readonly selections = new Map<string, ReadonlyMap<string, Selected>>();
+  private readonly teamByService: ReadonlyMap<string, string>;
+  private readonly serviceByNodeId: ReadonlyMap<string, string>;
+  private readonly selectionsByKey = new Map<string, ReadonlyMap<string, Selected>>();
 
   constructor(
     private readonly receivers: readonly Routed[],
     private readonly state: Pick<ProblemState, 'told' | 'mutes'>,
     private readonly directory: Directory,
   ) {
-    this.teams = teamsByService(directory.members);
-    this.services = new Map(directory.members.map(({ nodeId, service }) => [nodeId, service]));
+    this.teamByService = teamsByService(directory.members);
+    this.serviceByNodeId = new Map(directory.members.map(({ nodeId, service }) => [nodeId, service]));
   }
 
   select(receiver: string, problem: Problem): Selected {
-    const selections = this.selections.get(problem.key) ?? this.distribute(problem);
-    this.selections.set(problem.key, selections);
+    const selections = this.selectionsByKey.get(problem.key) ?? this.distribute(problem);
+    this.selectionsByKey.set(problem.key, selections);
     return selections.get(receiver) ?? { subjects: [] };
   }
 
+  /** Distributes the subjects of a problem among all receivers, and returns the result by the name of the receiver. */
   private distribute(problem: Problem): Map<string, Selected> {
-    const known = this.subjectsOf(problem);
-    // A problem without subjects goes to the default, unless a team already has it.
-    const subjects = known.length === 0 ? [problem.key] : known;
-    const teams = new Map(subjects.map((key) => [key, this.teamsOf(key, problem)]));
-    const log = this.state.told.filter((entry) => isSame(entry, problem));
+    const knownSubjects = this.listSubjects(problem);
+    // A problem without subjects uses its own key as the subject. It goes to the default receivers unless a team has got it.
+    const hasNoSubjects = knownSubjects.length === 0;
+    const subjects = hasNoSubjects ? [problem.key] : knownSubjects;
+    const teamsBySubject = new Map(subjects.map((key) => [key, this.listTeams(key, problem)]));
+    const log = this.state.told.filter((entry) => isSameProblem(entry, problem));
     const selections = new Map<string, Selected>();
     const unclaimed = new Set(subjects);
     const failing: Unreached[] = [];
     for (const { name, route, failure } of this.receivers) {
-      const sent = log.find((entry) => receiverOf(entry) === name);
-      if (route === undefined || (sent === undefined && rankOf(problem.severity) < rankOf(route.minSeverity))) continue;
-      const limit = isPage(route.minSeverity) && { takesOnlyPages: true as const };
+      const sent = log.find((entry) => readReceiverName(entry) === name);
+      if (route === undefined || !takesSeverity(route, problem, sent)) continue;
+      // A receiver whose route names no team gets all subjects, but does not take them away from the default receivers.
       if (route.teams.length === 0) {
-        selections.set(name, { subjects: subjects.slice(0, SUBJECTS_MAX), ...limit });
+        selections.set(name, buildSelection(subjects, route));
         continue;
       }
-      // A subject stays with the team that was notified of it, also after its last member is forgotten.
-      const matching = subjects.filter((key) => teams.get(key)?.some((team) => route.teams.includes(team)));
-      const own = [...new Set([...matching, ...(sent?.subjects ?? [])])];
-      selections.set(name, { subjects: own.slice(0, SUBJECTS_MAX), ...limit });
-      const claimed = sent !== undefined && known.length === 0 ? subjects : own;
+      const teamSubjects = listTeamSubjects(route, teamsBySubject, sent);
+      selections.set(name, buildSelection(teamSubjects, route));
+      const claimed = sent !== undefined && hasNoSubjects ? subjects : teamSubjects;
       if (failure?.keys.has(problem.key)) failing.push({ receiver: name, fault: failure.fault, subjects: claimed });
       else for (const key of claimed) unclaimed.delete(key);
     }
-    const ofDefault = standingIn([...unclaimed].slice(0, SUBJECTS_MAX), failing);
-    for (const { name, route } of this.receivers) if (route === undefined) selections.set(name, ofDefault);
+    const defaultSelection = buildDefaultSelection([...unclaimed].slice(0, SUBJECTS_MAX), failing);
+    for (const { name, route } of this.receivers) if (route === undefined) selections.set(name, defaultSelection);
     return selections;
   }
 
-  /** A dependency has no team, so only its callers are subjects. */
-  private subjectsOf(problem: Problem): string[] {
-    const { key, service, affected = [] } = problem;
-    const isOwned = service !== undefined && !key.startsWith('dependency/');
-    const cause = INFRASTRUCTURE.test(key) || key.startsWith('group/') ? [key] : isOwned ? [serviceKey(service)] : [];
-    const others = [...affected.map((one) => one.key), ...this.servicesOf(problem).map(serviceKey)].filter(
-      (one) => muteOf(this.state, one, this.directory.nowUnixMs) === undefined,
+  /** Lists the keys of the problem's cause, and of all services and groups that it concerns and that are not muted. */
+  private listSubjects(problem: Problem): string[] {
+    const affectedKeys = (problem.affected ?? []).map(({ key }) => key);
+    const unmutedKeys = [...affectedKeys, ...this.listServices(problem).map(serviceKey)].filter(
+      (key) => muteOf(this.state, key, this.directory.nowUnixMs) === undefined,
     );
-    return [...new Set([...cause, ...others])];
+    return [...new Set([...listCauseSubjects(problem), ...unmutedKeys])];
   }
 
-  /** The services of the problem's own members. A problem names only ten members, and a zone has more. */
-  private servicesOf({ key, service, group, zone, nodeIds, closedAtUnixMs }: Problem): string[] {
-    if (service !== undefined) return [service];
-    if (group !== undefined) return [];
+  /** Lists the services to which the problem's own members belong. */
+  private listServices(problem: Problem): string[] {
+    if (problem.service !== undefined) return [problem.service];
+    if (problem.group !== undefined) return [];
+    const nodeIds = [...problem.nodeIds, ...this.listLostMembers(problem)];
+    return [...new Set(nodeIds.flatMap((nodeId) => this.serviceByNodeId.get(nodeId) ?? []))];
+  }
+
+  /**
+   * Lists all lost members if the problem is the loss of a zone or of the whole cluster. The problem itself names only
+   * ten members, which is not enough to find every team that is concerned.
+   */
+  private listLostMembers({ key, zone, closedAtUnixMs }: Problem): string[] {
     const isAreaLost = (zone !== undefined || key === 'cluster/silence') && closedAtUnixMs === undefined;
-    const lost = (isAreaLost ? this.directory.members : []).filter(
-      (member) => member.zone === (zone ?? member.zone) && (member.status === 'DOWN' || member.status === 'SUSPECT'),
-    );
-    const all = [...nodeIds, ...lost.map(({ nodeId }) => nodeId)];
-    return [...new Set(all.flatMap((nodeId) => this.services.get(nodeId) ?? []))];
+    if (!isAreaLost) return [];
+    return this.directory.members
+      .filter((member) => member.zone === (zone ?? member.zone))
+      .filter(({ status }) => status === 'DOWN' || status === 'SUSPECT')
+      .map(({ nodeId }) => nodeId);
   }
 
-  /** A consumer group belongs to the teams of its consumers. */
-  private teamsOf(key: string, problem: Problem): string[] {
-    const teamOf = (service = ''): string | [] => this.teams.get(service) ?? [];
-    if (key.startsWith('service/')) return [nameIn(key)].flatMap(teamOf);
+  /** Lists the teams that own a service or a consumer group. A consumer group belongs to the teams of its consumers. */
+  private listTeams(key: string, problem: Problem): string[] {
+    const findTeam = (service = ''): string | [] => this.teamByService.get(service) ?? [];
+    if (key.startsWith('service/')) return [nameIn(key)].flatMap(findTeam);
     if (!key.startsWith('group/')) return [];
     const consumers = (this.directory.groups ?? []).flatMap((group) => (groupKey(group) === key ? group.members : []));
-    const named = key === problem.key ? problem.nodeIds : [];
-    return [...consumers, ...named].flatMap((nodeId) => teamOf(this.services.get(nodeId)));
+    const namedMembers = key === problem.key ? problem.nodeIds : [];
+    return [...consumers, ...namedMembers].flatMap((nodeId) => findTeam(this.serviceByNodeId.get(nodeId)));
   }
 }
 
-/** A receiver that fails is left out if others of its team have all its subjects. */
-function standingIn(subjects: readonly string[], failing: readonly Unreached[]): Selected {
+/** Returns the subject that stands for the problem's cause, if any. A dependency has none, so it is routed by its callers. */
+function listCauseSubjects({ key, service }: Problem): string[] {
+  if (INFRASTRUCTURE.test(key) || key.startsWith('group/')) return [key];
+  return service === undefined || key.startsWith('dependency/') ? [] : [serviceKey(service)];
+}
+
+/** True if the problem is severe enough for the route. A receiver that has already got the problem keeps it at any severity. */
+const takesSeverity = (route: ReceiverRoute, problem: Problem, sent: NotificationLogEntry | undefined): boolean =>
+  sent !== undefined || rankOf(problem.severity) >= rankOf(route.minSeverity);
+
+/**
+ * Lists the subjects that belong to the teams of a route. The subjects that were already sent to the receiver are
+ * included, so that a service stays with its team after all its members have been forgotten.
+ */
+function listTeamSubjects(
+  route: ReceiverRoute,
+  teamsBySubject: ReadonlyMap<string, readonly string[]>,
+  sent: NotificationLogEntry | undefined,
+): string[] {
+  const matching = [...teamsBySubject]
+    .filter(([, teams]) => teams.some((team) => route.teams.includes(team)))
+    .map(([key]) => key);
+  return [...new Set([...matching, ...(sent?.subjects ?? [])])];
+}
+
+const buildSelection = (subjects: readonly string[], { minSeverity }: ReceiverRoute): Selected => ({
+  subjects: subjects.slice(0, SUBJECTS_MAX),
+  ...(isPage(minSeverity) && { takesOnlyPages: true }),
+});
+
+/**
+ * Builds the selection for the default receivers. A failing receiver is reported as unreached only for the subjects
+ * that no working receiver of a team has taken.
+ */
+function buildDefaultSelection(subjects: readonly string[], failing: readonly Unreached[]): Selected {
   const unreached = failing
-    .map((one) => ({ ...one, subjects: one.subjects.filter((key) => subjects.includes(key)) }))
-    .filter((one) => one.subjects.length > 0);
+    .map((receiver) => ({ ...receiver, subjects: receiver.subjects.filter((key) => subjects.includes(key)) }))
+    .filter((receiver) => receiver.subjects.length > 0);
   return { subjects, ...(unreached.length > 0 && { unreached }) };
 }

@@ -1,4 +1,7 @@
-/** The lines of a recording, each one JSON object. They hold inputs and no internal state, so later rules can replay them. */
+/**
+ * Defines the lines of a recording, each of which is one JSON object. A recording holds the inputs of the diagnosis and
+ * not its internal state, so that a later release can replay the recording with changed rules.
+ */
 import type { Watched } from '../input/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import type { LeaderSettings } from '../step/memory-leader.js';
@@ -6,24 +9,29 @@ import type { Input, Tick } from '../step/step.js';
 
 export const RECORDING_FORMAT = 1;
 
+/** The first line of a recording. */
 export interface Header {
   readonly kind: 'muster-recording';
   readonly format: number;
-  /** The problem that it was saved for. Without one, the key is empty and the time is that of saving. */
+  /** The key of the problem for which the recording was saved. It is empty if the recording is not for a specific problem. */
   readonly key: string;
+  /** The time at which the recorded problem opened. If `key` is empty, this is the time at which the recording was saved. */
   readonly openedAtUnixMs: number;
   readonly hasTexts: boolean;
   readonly settings: LeaderSettings;
 }
 
-/** Holds what has changed since the tick before. A checkpoint holds everything, and `stored`. */
+/**
+ * The line for one evaluation. It normally holds only what has changed since the previous evaluation. A checkpoint is a
+ * line that holds all facts and the stored problem state, so that a replay can begin there.
+ */
 export interface TickLine extends Pick<Tick, 'kind' | 'nowMs' | 'nowUnixMs'> {
   readonly facts: Partial<Omit<Tick['facts'], 'members'>> & Partial<Pick<ProblemState, 'mutes'>>;
   readonly memberCount: number;
-  /** Each with its index in the list. */
+  /** The members that have changed, each paired with its index in the full list of members. */
   readonly members: readonly (readonly [number, Watched])[];
   readonly stored?: ProblemState;
-  /** What the leader made of it, for a replay to compare with. */
+  /** One line for each problem that the recording leader stored at this tick. A replay compares its own results with these. */
   readonly verdicts: readonly string[];
 }
 
@@ -31,12 +39,15 @@ export type Line =
   | Header
   | Exclude<Input, Tick>
   | TickLine
-  /** Heartbeats and exits beyond the limit of a second. */
+  /** Counts the heartbeats and exit reports that were not recorded, because the recorder's limit per second was reached. */
   | { readonly kind: 'dropped'; readonly count: number }
   | { readonly kind: 'end' };
 
-/** Titles quote no error, so these are the same in a recording without texts. */
-export const verdictsOf = (edits: readonly ProblemEdit[]): string[] =>
+/**
+ * Describes each problem that the edits store in one line. The lines contain only titles, which quote no errors, so they
+ * stay the same when the texts are removed from a recording.
+ */
+export const summarizeEdits = (edits: readonly ProblemEdit[]): string[] =>
   edits.flatMap((edit) => {
     if (edit.kind !== 'put' || edit.isOnlyTracking) return [];
     const { key, severity, title, closedAtUnixMs } = edit.problem;

@@ -1,52 +1,63 @@
-/** Reduces each tick to what has changed since the one before. */
+/** Turns each tick into a line of a recording that holds only what has changed since the previous tick. */
 import type { Watched } from '../input/facts.js';
 import type { ProblemEdit, ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
 import type { StepState, Tick } from '../step/step.js';
-import { type TickLine, verdictsOf } from './lines.js';
+import { summarizeEdits, type TickLine } from './lines.js';
 
-/** Its first line is a checkpoint. */
+/** Encodes consecutive ticks. The first line of a new encoder holds the complete state, and later lines hold only changes. */
 export class TickEncoder {
-  private members: readonly Watched[] | undefined;
-  private readonly texts = new Map<string, string>();
+  private lastMembers: readonly Watched[] | undefined;
+  private readonly lastJsonByFact = new Map<string, string>();
 
   constructor(private readonly redact: StepState['redact']) {}
 
   encode({ kind, nowMs, nowUnixMs, stored, facts }: Tick, edits: readonly ProblemEdit[]): TickLine {
-    const { members, ...rest } = facts;
-    const before = this.members;
-    this.members = members;
-    // No verdict depends on the history.
+    const { members, ...otherFacts } = facts;
+    const isCheckpoint = this.lastMembers === undefined;
+    // The history of closed problems is not recorded, because no result of the diagnosis depends on it.
     const mutes = stored.mutes.filter((entry) => !('past' in entry));
-    const changed = Object.entries({ ...rest, mutes }).filter(([name, value]) => {
-      const [last, text] = [this.texts.get(name), JSON.stringify(value)];
-      this.texts.set(name, text);
-      return text !== last;
-    });
     return {
       kind,
       nowMs,
       nowUnixMs,
-      facts: Object.fromEntries(changed),
+      facts: this.takeChangedFacts({ ...otherFacts, mutes }),
       memberCount: members.length,
-      members: members.flatMap((member, at) =>
-        isSame(member, before?.[at]) ? [] : [[at, { ...member, reason: this.redact(member.reason) }] as const],
-      ),
-      ...(before === undefined && { stored: this.cleaned({ ...stored, mutes }) }),
-      verdicts: verdictsOf(edits),
+      members: this.takeChangedMembers(members),
+      ...(isCheckpoint && { stored: this.redactProblems({ ...stored, mutes }) }),
+      verdicts: summarizeEdits(edits),
     };
   }
 
-  /** Release 1.1.0 stored private values in problems, and in the reasons of members. */
-  private cleaned(stored: ProblemState): ProblemState {
-    const all = (problems: ProblemState['open']) => problems.map((problem) => redacted(problem, this.redact));
-    return { ...stored, open: all(stored.open), closed: all(stored.closed) };
+  private takeChangedFacts(facts: TickLine['facts']): TickLine['facts'] {
+    const changed = Object.entries(facts).filter(([name, value]) => {
+      const lastJson = this.lastJsonByFact.get(name);
+      const json = JSON.stringify(value);
+      this.lastJsonByFact.set(name, json);
+      return json !== lastJson;
+    });
+    return Object.fromEntries(changed);
+  }
+
+  private takeChangedMembers(members: readonly Watched[]): TickLine['members'] {
+    const { lastMembers } = this;
+    this.lastMembers = members;
+    return members.flatMap((member, index) => {
+      if (isUnchanged(member, lastMembers?.[index])) return [];
+      return [[index, { ...member, reason: this.redact(member.reason) }] as const];
+    });
+  }
+
+  /** Redacts the stored problems before they are recorded, because release 1.1.0 stored private values in problems. */
+  private redactProblems(stored: ProblemState): ProblemState {
+    const redactAll = (problems: ProblemState['open']) => problems.map((problem) => redacted(problem, this.redact));
+    return { ...stored, open: redactAll(stored.open), closed: redactAll(stored.closed) };
   }
 }
 
-/** Records are replaced when they change, but some are copied for each tick. */
-const isSame = (a: Watched, b: Watched | undefined): boolean =>
-  a === b ||
-  (b !== undefined &&
-    Object.keys(a).length === Object.keys(b).length &&
-    Object.entries(a).every(([name, value]) => b[name as keyof Watched] === value));
+/** True if a member's record has not changed. Fields are compared too, because some unchanged records are copied at each tick. */
+function isUnchanged(member: Watched, previous: Watched | undefined): boolean {
+  if (member === previous) return true;
+  if (previous === undefined || Object.keys(member).length !== Object.keys(previous).length) return false;
+  return Object.entries(member).every(([name, value]) => previous[name as keyof Watched] === value);
+}

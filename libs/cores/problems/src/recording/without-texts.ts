@@ -1,23 +1,37 @@
-/** Removes what applications and operators have written from a line of a recording. Names, codes and frames stay. */
+/**
+ * Removes the free text that applications and operators have written from a line of a recording, so that the recording
+ * can be shared. Names, error codes and stack frames are kept.
+ */
 import { lastWordsIn, withLastWords } from '@muster/explain';
 import type { Line } from './lines.js';
 
 const REMOVED = '…';
 const ERROR_CLASS = /^(?:[A-Z]\w*)?(?:Error|Exception)(?=: |$)/;
-/** Muster's own words open the reason of a status, and rules read them. A quotation follows a punctuation mark. */
-const OWN_WORDS = /^[^:;("'`]*/;
-const ownWordsOf = (text: string): string => OWN_WORDS.exec(text)?.[0].trim() ?? '';
+const FREE_TEXT_FIELDS = ['reason', 'detail', 'stderr'];
+/**
+ * Matches the start of a status reason, up to the first punctuation mark that can introduce a quotation. This part is
+ * kept in a recording, because Muster wrote it and the rules read it.
+ */
+const MUSTERS_WORDS = /^[^:;("'`]*/;
 
-function replacer(this: object, name: string, value: unknown): unknown {
-  if (name === 'variables' && 'libraries' in this) return undefined;
+const keepMustersWords = (text: string): string => MUSTERS_WORDS.exec(text)?.[0].trim() ?? '';
+
+export const withoutTexts = (line: Line): Line => JSON.parse(JSON.stringify(line, replaceText)) as Line;
+
+/** Replaces one field for `JSON.stringify`. The kind of record that holds the field, `this`, is recognised by its other fields. */
+function replaceText(this: object, name: string, value: unknown): unknown {
+  const isListOfVariables = name === 'variables' && 'libraries' in this;
+  if (isListOfVariables) return undefined;
   if (typeof value !== 'string' || value === '') return value;
-  if (name === 'by' && 'createdAtUnixMs' in this) return REMOVED;
+  const isAuthorOfSilence = name === 'by' && 'createdAtUnixMs' in this;
+  if (isAuthorOfSilence) return REMOVED;
   if (name === 'error') return `${ERROR_CLASS.exec(value)?.[0] ?? 'Error'}: ${REMOVED}`;
-  if (name !== 'reason' && name !== 'detail' && name !== 'stderr') return value;
-  const isOfStatus = 'incarnation' in this ? name === 'reason' : 'isTotal' in this;
-  if (!isOfStatus) return REMOVED;
-  const lastWords = name === 'reason' ? ownWordsOf(lastWordsIn(value)) : '';
-  return lastWords === '' ? ownWordsOf(value) : withLastWords(ownWordsOf(value), lastWords);
+  if (!FREE_TEXT_FIELDS.includes(name)) return value;
+  const isStatusText = 'incarnation' in this ? name === 'reason' : 'isTotal' in this;
+  return isStatusText ? shortenStatusText(name, value) : REMOVED;
 }
 
-export const withoutTexts = (line: Line): Line => JSON.parse(JSON.stringify(line, replacer)) as Line;
+function shortenStatusText(name: string, text: string): string {
+  const lastWords = name === 'reason' ? keepMustersWords(lastWordsIn(text)) : '';
+  return lastWords === '' ? keepMustersWords(text) : withLastWords(keepMustersWords(text), lastWords);
+}

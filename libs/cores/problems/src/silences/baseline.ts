@@ -1,52 +1,73 @@
-/** What a silence remembers of its problem. Growth is measured against that, by the rules for sending a problem again. */
+/**
+ * Decides whether a problem has outgrown its silence. A silence stores a baseline, which describes the problem as it was
+ * when the silence began. The problem has outgrown the silence if a receiver that knew only the baseline would be
+ * notified of a worsening.
+ */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { WORSE_SHARE } from '@muster/reports';
+import { compareWithLastSent } from '../notify/comparison.js';
 import { findWorsening } from '../notify/decision.js';
-import { logEntryOf } from '../notify/log-entry.js';
-import { isRepairCondition, lastingShareOf } from '../state/conditions.js';
+import { buildLogEntry } from '../notify/log-entry.js';
+import { computeLastingShare, isRepairCondition } from '../state/conditions.js';
 import { type LastSent, readLastSent } from '../state/last-sent.js';
 import type { NotificationLogEntry, StoredSilence } from '../state/problem-state.js';
-import { readSymptom, withRoutesOf } from '../state/symptom-ids.js';
-import { type Verdict, verdictOf } from '../state/verdict.js';
+import { addRoutes, readSymptom } from '../state/symptom-ids.js';
+import { buildVerdict, type Verdict } from '../state/verdict.js';
 
-/** The same for the same kind and subject, so that a repeated request replaces its silence. */
-export const idOf = (...parts: readonly unknown[]): string =>
+/** Hashes the given parts into an id. Equal parts give the same id, so that a repeated request replaces its own silence. */
+export const computeId = (...parts: readonly unknown[]): string =>
   fnv1a(JSON.stringify(parts)).toString(16).padStart(8, '0');
 
-/** A problem that lists no symptom counts as one. */
-export const symptomsOf = ({ symptoms = [], kind, fault, cause, title }: Problem): readonly ProblemSymptom[] =>
-  symptoms.length > 0 ? symptoms : [{ id: idOf(kind, fault, cause?.name), title }];
-
-/** The problem as it is now, and at least as large as it was `sent`. */
-export function baselineOf(problem: Problem, sent?: NotificationLogEntry): NotificationLogEntry {
-  const notification = { change: 'opened', problem, lastSent: sent ?? null, audience: problem.affected ?? [] } as const;
-  return logEntryOf(notification, '', sent?.atUnixMs ?? 0);
+/** Lists the symptoms by which a problem can be silenced. If the problem lists none, one symptom is made for the whole problem. */
+export function listSilenceableSymptoms(problem: Problem): readonly ProblemSymptom[] {
+  const { symptoms = [], kind, fault, cause, title } = problem;
+  if (symptoms.length > 0) return symptoms;
+  // The display name of the cause must stay a part of this id, because stored silences contain ids that were hashed from it.
+  // Rewording the name of a cause therefore makes those silences stop matching.
+  return [{ id: computeId(kind, fault, cause?.name), title }];
 }
 
-/** An expected error has reached another route, as one in a shared function does. */
+/** Builds the baseline of a silence from the current problem. If `sent` is given, the baseline is at least as large as `sent`. */
+export function buildBaseline(problem: Problem, sent?: NotificationLogEntry): NotificationLogEntry {
+  const notification = { change: 'opened', problem, lastSent: sent ?? null, audience: problem.affected ?? [] } as const;
+  return buildLogEntry(notification, '', sent?.atUnixMs ?? 0);
+}
+
+/** True if an error that was marked as expected now also occurs on a route that the silence does not cover. */
 export function hasSpread({ symptoms = [] }: Problem, silence: StoredSilence): boolean {
   const symptom = readSymptom(silence);
-  return silence.kind === 'expected' && symptom !== undefined && withRoutesOf(symptom, symptoms) !== symptom;
+  return silence.kind === 'expected' && symptom !== undefined && addRoutes(symptom, symptoms) !== symptom;
 }
 
-/** Other symptoms are no growth of a silence that is about one symptom. */
-export function hasGrown(problem: Problem, silence: StoredSilence, nowUnixMs: number): boolean {
+/** True if the problem has become clearly worse than it was when the silence began. */
+export function hasOutgrown(problem: Problem, silence: StoredSilence, nowUnixMs: number): boolean {
   const { kind, baseline, symptom, createdAtUnixMs } = silence;
-  // A share above one half cannot double, and must not hide a total outage for good.
-  if (symptom && lastingShareOf(problem) >= (baseline?.extent?.failedShare ?? 0) + WORSE_SHARE.more) return true;
   if (baseline === undefined) return true;
+  if (symptom !== undefined && hasShareRisen(problem, baseline)) return true;
+  // For a silence of one symptom, other symptoms do not count as growth, because each symptom is silenced separately.
   const compared = symptom === undefined ? problem : { ...problem, symptoms: [] };
-  const current = verdictOf(compared, problem.affected ?? []);
+  const current = buildVerdict(compared, problem.affected ?? []);
   const remembered = readLastSent(baseline, compared);
   const accepted =
     kind === 'acknowledged'
       ? { ...remembered, acknowledgedAtUnixMs: createdAtUnixMs }
       : acceptReturns(remembered, current);
-  return findWorsening(current, accepted, { nowUnixMs, waitMs: 0, isRouting: false }) !== undefined;
+  const comparison = compareWithLastSent(current, accepted, { nowUnixMs, waitMs: 0, isRouting: false });
+  return findWorsening(comparison) !== undefined;
 }
 
-/** An acknowledgement ends at a relapse. The other silences cover their trouble however often it returns. */
+/**
+ * True if the share of failed requests has risen by a fixed amount above the baseline. The share need not double here,
+ * because a share above 50% cannot double, and its silence would then hide a total outage for ever.
+ */
+const hasShareRisen = (problem: Problem, baseline: NotificationLogEntry): boolean =>
+  computeLastingShare(problem) >= (baseline.extent?.failedShare ?? 0) + WORSE_SHARE.more;
+
+/**
+ * Changes a baseline so that the return of known trouble does not count as a worsening. Expected and recurring trouble
+ * stays silenced however often it returns, whereas an acknowledgement ends at a relapse.
+ */
 const acceptReturns = (remembered: LastSent, { culprit }: Verdict): LastSent => ({
   ...remembered,
   known: Object.fromEntries(Object.keys(remembered.known).map((id) => [id, Infinity])),
@@ -55,8 +76,8 @@ const acceptReturns = (remembered: LastSent, { culprit }: Verdict): LastSent => 
   culprit,
 });
 
-/** Adds the faults of an earlier baseline, so that those of a recurring warning may take turns. */
-export function withEarlierFaults(
+/** Adds the faults of an earlier baseline to a new baseline, so that a recurring warning stays quiet if its faults alternate. */
+export function addEarlierFaults(
   baseline: NotificationLogEntry,
   earlier: NotificationLogEntry | undefined,
 ): NotificationLogEntry {

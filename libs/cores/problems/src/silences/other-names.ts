@@ -1,27 +1,29 @@
 /**
- * A server may be called by several names, and the key of its problem is one of those that are in use. A silence
- * follows the server, so it must not depend on which name that is.
+ * Matches silences with the problems of a server that has several names. The key of such a problem is one of the names
+ * that callers currently use, so the key can change. A silence must apply to the server under any of its names.
  */
 import type { Problem } from '@muster/contracts';
 import type { ProblemState, StoredSilence } from '../state/problem-state.js';
 
 type Named = Pick<StoredSilence, 'key' | 'aliases'>;
 
-export const listKeys = ({ key, aliases = [] }: Named): string[] => (key === undefined ? [] : [key, ...aliases]);
+const listKeys = ({ key, aliases = [] }: Named): string[] => (key === undefined ? [] : [key, ...aliases]);
 
-/** Whether the key of one of the two, each a problem or a silence, is among the keys of the other. */
-export const shareKey = (named: Named, other: Named): boolean =>
-  listKeys(named).includes(other.key ?? '') || listKeys(other).includes(named.key ?? '');
+/** True if the key of either argument is the key or an alias of the other. Each argument is a problem or a silence. */
+export const shareKey = (first: Named, second: Named): boolean =>
+  listKeys(first).includes(second.key ?? '') || listKeys(second).includes(first.key ?? '');
 
 /**
- * Whether a problem during this period of the maintenance has shown that the two keys name one server. Callers are
- * often stopped for the work, and then the next problem opens under the name that the remaining ones use.
+ * True if any problem during this maintenance has shown that the maintenance's key and the given problem's key name the
+ * same server. This matters when some callers are stopped for the work, and the remaining callers use another name.
  */
-export function isOtherNameIn({ key = '', window }: StoredSilence, problem: Problem, state: ProblemState): boolean {
-  if (!key.startsWith('dependency/') || !problem.key.startsWith('dependency/') || window === undefined) return false;
-  return [...state.open, ...state.closed].some((earlier) => {
-    const keys = listKeys(earlier);
-    const wasOpenInPeriod = (earlier.closedAtUnixMs ?? Infinity) >= window.fromUnixMs;
+export function isSameServerUnderOtherName(maintenance: StoredSilence, problem: Problem, state: ProblemState): boolean {
+  const { key = '', window } = maintenance;
+  const areDependencies = key.startsWith('dependency/') && problem.key.startsWith('dependency/');
+  if (!areDependencies || window === undefined) return false;
+  return [...state.open, ...state.closed].some((witness) => {
+    const keys = listKeys(witness);
+    const wasOpenInPeriod = (witness.closedAtUnixMs ?? Infinity) >= window.fromUnixMs;
     return wasOpenInPeriod && keys.includes(key) && keys.includes(problem.key);
   });
 }

@@ -1,26 +1,39 @@
-/** A warning that was sent leaves a silence for each of its symptoms, so that the same warning is not sent again. */
+/**
+ * Keeps a recurring warning from being sent again and again. When a warning that was sent closes, Muster stores a
+ * silence for each of its symptoms. If the same warning returns within a week, it is not sent unless it is clearly worse
+ * or lasts much longer.
+ */
 import type { Problem } from '@muster/contracts';
 import { isAccepted } from '@muster/explain';
 import { ABSENT_FAULT } from '../input/past.js';
 import { isPage } from '../severity/severity.js';
-import { unrefined } from '../state/history.js';
-import { sentAbout } from '../state/log-name.js';
+import { generalizeFault } from '../state/history.js';
+import { findLastDelivery } from '../state/log-name.js';
 import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-state.js';
-import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
+import { listSilences, putSilence, removeSilence } from '../state/stored-silences.js';
 import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.js';
-import { baselineOf, idOf, symptomsOf, withEarlierFaults } from './baseline.js';
+import { addEarlierFaults, buildBaseline, computeId, listSilenceableSymptoms } from './baseline.js';
+import { hasCrashedVictim } from './facts-in-text.js';
 import { shareKey } from './other-names.js';
 
-/** Long enough for what happens once a week, also if it ends a little later or the clocks have changed. */
+/** A warning is remembered for a week and two hours, so that a weekly warning is recognised even if it comes a little late. */
 const REMEMBERED_MS = (7 * 24 + 2) * 3_600_000;
-/** A nightly job varies by less than the factor. The minutes keep a brief fault quiet that repeats a few times. */
+/**
+ * A recurring warning is sent again once it lasts twice as long as before, and also five minutes longer. The factor allows
+ * for nightly jobs of varying length, and the minutes allow for a brief fault that repeats a few times.
+ */
 const LONGER = { times: 2, moreMs: 5 * 60_000 };
-/** Beyond it, the symptom that was seen longest ago is forgotten. */
+/** The maximum number of silences for recurring warnings. Beyond this limit, the symptom seen longest ago is forgotten. */
 const RECURRING_MAX = 100;
-/** All other kinds mean that members or records are lost, or that Muster cannot see. */
-const KINDS: readonly Problem['kind'][] = ['failing', 'degraded', 'stuck'];
+/** Only these kinds of problem can be silenced as recurring. The other kinds mean lost members, lost records or missing data. */
+const ROUTINE_KINDS: readonly Problem['kind'][] = ['failing', 'degraded', 'stuck'];
+/** These faults are sent every time: a crash, a crash at start, a job that is not done, and a service that gets no traffic. */
+const ALWAYS_SENT_FAULTS: readonly string[] = ['down', 'start', 'job', ABSENT_FAULT];
 
-/** Whether the silence of an earlier warning may apply to this problem, apart from its extent. */
+/**
+ * True if the problem can count as a repetition of the earlier warning that left this silence. The caller must still
+ * check that the symptoms match, and that the problem has not grown.
+ */
 export function isRepetition(
   problem: Problem,
   { lastedMs = 0 }: StoredSilence,
@@ -28,52 +41,69 @@ export function isRepetition(
   nowUnixMs: number,
 ): boolean {
   const isRecovering = problem.kind === 'back' && problem.memberCount === 0;
-  return (
-    (isRecovering || isRoutine(problem)) &&
-    nowUnixMs - problem.openedAtUnixMs < Math.max(LONGER.times * lastedMs, lastedMs + LONGER.moreMs) &&
-    !problem.timeline?.some(({ kind }) => kind === 'outlasting') &&
-    sentAbout(state, problem) === undefined
-  );
+  if (!isRecovering && !isRoutine(problem)) return false;
+  const allowedMs = Math.max(LONGER.times * lastedMs, lastedMs + LONGER.moreMs);
+  const isAsShortAsBefore = nowUnixMs - problem.openedAtUnixMs < allowedMs;
+  const hasOutlastedCover = problem.timeline?.some(({ kind }) => kind === 'outlasting');
+  return isAsShortAsBefore && !hasOutlastedCover && findLastDelivery(state, problem) === undefined;
 }
 
-/** Remembers the warnings that close now. */
+/** Returns the edits that store or prolong the silences for the warnings that are closing now. */
 export function recurringEdits(state: ProblemState, closing: readonly Problem[]): ProblemEdit[] {
   if (closing.length === 0) return [];
-  const before = silencesIn(state).filter(({ kind }) => kind === 'recurring');
-  const fresh = closing
-    .filter((one) => isRoutine(one) && one.partOf === undefined && !isAccepted(one))
-    .flatMap((one) => silencesAfter(one, before, state));
-  const kept = [...fresh, ...before.filter(({ id }) => fresh.every((one) => one.id !== id))]
+  const stored = listSilences(state).filter(({ kind }) => kind === 'recurring');
+  const renewed = closing
+    .filter((problem) => isRoutine(problem) && problem.partOf === undefined && !isAccepted(problem))
+    .flatMap((problem) => buildRecurringSilences(problem, stored, state));
+  const unchanged = stored.filter(({ id }) => renewed.every((silence) => silence.id !== id));
+  const kept = [...renewed, ...unchanged]
     .sort((a, b) => (b.untilUnixMs ?? 0) - (a.untilUnixMs ?? 0))
     .slice(0, RECURRING_MAX);
   return [
-    ...before.filter((one) => !kept.includes(one)).map(removeSilence),
-    ...kept.filter((one) => !before.includes(one)).map(putSilence),
+    ...stored.filter((silence) => !kept.includes(silence)).map(removeSilence),
+    ...kept.filter((silence) => !stored.includes(silence)).map(putSilence),
   ];
 }
 
-/** A warning that was not sent only prolongs its silences. Otherwise trouble could grow unnoticed, in small steps. */
-function silencesAfter(problem: Problem, before: readonly StoredSilence[], state: ProblemState): StoredSilence[] {
+/**
+ * Builds a silence for each symptom of a closing warning. A warning that was not sent only prolongs its existing
+ * silences and keeps their baselines, because otherwise the trouble could grow in small steps without ever being sent.
+ */
+function buildRecurringSilences(
+  problem: Problem,
+  stored: readonly StoredSilence[],
+  state: ProblemState,
+): StoredSilence[] {
   const { key, aliases, openedAtUnixMs, closedAtUnixMs = openedAtUnixMs } = problem;
-  const sent = sentAbout(state, problem);
+  const sent = findLastDelivery(state, problem);
   const untilUnixMs = closedAtUnixMs + REMEMBERED_MS;
-  return symptomsOf(problem).flatMap((symptom): StoredSilence[] => {
-    const last = before.find((silence) => shareKey(silence, problem) && isSameSymptom(symptom, readSymptom(silence)));
-    const id = last?.id ?? idOf('recurring', key, symptom.id);
-    if (sent === undefined) return last === undefined ? [] : [{ ...last, untilUnixMs }];
-    const note = { id, kind: 'recurring', by: 'Muster', reason: '', createdAtUnixMs: sent.atUnixMs };
-    const lastedMs = Math.max(closedAtUnixMs - openedAtUnixMs, last?.lastedMs ?? 0);
-    const ofThisTime = withEarlierFaults(baselineOf(problem, sent), sent);
-    const baseline = { ...withEarlierFaults(ofThisTime, last?.baseline), atUnixMs: 0 };
-    return [{ ...note, key, ...(aliases && { aliases }), ...storeSymptom(symptom), untilUnixMs, lastedMs, baseline }];
+  return listSilenceableSymptoms(problem).flatMap((symptom): StoredSilence | [] => {
+    const existing = stored.find(
+      (silence) => shareKey(silence, problem) && isSameSymptom(symptom, readSymptom(silence)),
+    );
+    if (sent === undefined) return existing === undefined ? [] : { ...existing, untilUnixMs };
+    const baseline = addEarlierFaults(buildBaseline(problem, sent), sent);
+    return {
+      id: existing?.id ?? computeId('recurring', key, symptom.id),
+      kind: 'recurring',
+      by: 'Muster',
+      reason: '',
+      createdAtUnixMs: sent.atUnixMs,
+      key,
+      ...(aliases && { aliases }),
+      ...storeSymptom(symptom),
+      untilUnixMs,
+      lastedMs: Math.max(closedAtUnixMs - openedAtUnixMs, existing?.lastedMs ?? 0),
+      baseline: { ...addEarlierFaults(baseline, existing?.baseline), atUnixMs: 0 },
+    };
   });
 }
 
-/** A crash is news each time, and so are a bad release, a job that stays undone, and an entry that nobody reaches. */
-const isRoutine = ({ severity, kind, downCount, fault, cause, affected = [] }: Problem): boolean =>
-  !isPage(severity) &&
-  KINDS.includes(kind) &&
-  downCount === undefined &&
-  !['down', 'start', 'job', ABSENT_FAULT].includes(unrefined(fault) ?? '') &&
-  cause?.kind !== 'version' &&
-  !affected.some(({ effect }) => effect.includes('crashed'));
+/** True if the problem is a warning that may be silenced when it recurs. Crashes and bad releases are sent every time. */
+function isRoutine(problem: Problem): boolean {
+  const { severity, kind, downCount, fault, cause } = problem;
+  if (isPage(severity) || !ROUTINE_KINDS.includes(kind)) return false;
+  const hasLostMembers = downCount !== undefined || hasCrashedVictim(problem);
+  const isAlwaysSent = ALWAYS_SENT_FAULTS.includes(generalizeFault(fault) ?? '') || cause?.kind === 'version';
+  return !hasLostMembers && !isAlwaysSent;
+}

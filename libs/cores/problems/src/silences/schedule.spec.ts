@@ -1,5 +1,5 @@
 import type { Schedule } from '@muster/contracts';
-import { nextWindow } from './schedule.js';
+import { findNextWindow } from './schedule.js';
 
 const BERLIN = { time: '02:30', timeZone: 'Europe/Berlin' };
 
@@ -24,5 +24,5 @@ test.each<[string, Schedule, string, string]>([
     '2027-01-18T01:30Z',
   ],
 ])('a period begins %s', (_, schedule, now, from) => {
-  expect(nextWindow(schedule, 3_600_000, Date.parse(now))?.fromUnixMs).toBe(Date.parse(from));
+  expect(findNextWindow(schedule, 3_600_000, Date.parse(now))?.fromUnixMs).toBe(Date.parse(from));
 });

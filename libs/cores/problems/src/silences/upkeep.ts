@@ -1,74 +1,98 @@
-/** What a tick changes about silences: it ends those that are outgrown or over, and moves a schedule to its next period. */
+/**
+ * Updates the stored silences at each tick. A silence is removed when it has expired, or when its problem has outgrown
+ * it. A repeated maintenance moves on to its next period.
+ */
 import type { Problem } from '@muster/contracts';
 import { RISING_MS } from '@muster/reports';
 import { AFTER_EXPECTED, AFTER_MAINTENANCE } from '../notify/text.js';
-import { withEntries } from '../state/history.js';
-import { isSame, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
-import { putSilence, removeSilence, silencesIn } from '../state/stored-silences.js';
+import { isSameProblem, type ProblemEdit, type ProblemState, type StoredSilence } from '../state/problem-state.js';
+import { listSilences, putSilence, removeSilence } from '../state/stored-silences.js';
 import { storeSymptom, upgradeSymptom } from '../state/symptom-ids.js';
-import { hasGrown, hasSpread } from './baseline.js';
+import { addToTimeline } from '../state/timeline.js';
+import { hasOutgrown, hasSpread } from './baseline.js';
 import { isOnHosts } from './host-pattern.js';
 import {
-  coveringAll,
+  computeNotes,
   hasExpired,
   isCausedBy,
   listMaintenances,
+  listSilencesIfAllCovered,
   MAINTENANCE_GRACE_MS,
-  noted,
-  notesOn,
+  replaceNotes,
 } from './matching.js';
 import { shareKey } from './other-names.js';
-import { nextWindow } from './schedule.js';
+import { findNextWindow } from './schedule.js';
 
-/** A pattern has grown when so many of its hosts fail at once. A few more are chance. */
+/**
+ * A silence for a pattern of hosts ends when twice as many hosts fail as at its start, and at least five more. A smaller
+ * increase can happen by chance.
+ */
 const MORE_HOSTS = { times: 2, more: 5 };
 
+/** The problems and silences at one tick. */
 export interface Moment {
   readonly state: ProblemState;
-  /** The open problems with their current text. */
+  /** The open problems in their current form, as opposed to the worst form that the state holds. */
   readonly present: readonly Problem[];
   readonly nowUnixMs: number;
 }
 
-/** Stores the notes of a problem that ends, so that it is not sent when its silence ends too. `before`: the tick before. */
+/**
+ * Changes the edits so that a problem which ends is stored as acknowledged or silenced if it was so at the previous tick,
+ * `before`. Otherwise a problem that ended during a silence would be sent as soon as the silence ends.
+ */
 export const withLastNotes = (edits: readonly ProblemEdit[], before: Moment): ProblemEdit[] =>
   edits.map((edit) => {
     if (edit.kind !== 'put') return edit;
     const { problem } = edit;
-    const last = before.present.find((one) => isSame(one, problem)) ?? problem;
-    const notes = problem.closedAtUnixMs === undefined ? {} : notesOn(last, before.state, before.nowUnixMs);
-    return { ...edit, problem: noted(problem, notes) };
+    const previous = before.present.find((candidate) => isSameProblem(candidate, problem)) ?? problem;
+    const notes = problem.closedAtUnixMs === undefined ? {} : computeNotes(previous, before.state, before.nowUnixMs);
+    return { ...edit, problem: replaceNotes(problem, notes) };
   });
 
+/** Returns the edits that bring all stored silences up to date. */
 export const upkeep = (moment: Moment): ProblemEdit[] =>
-  silencesIn(moment.state).flatMap((silence) => {
-    if (silence.kind === 'maintenance') return afterPeriod(silence, moment);
-    const risen = withFullFigures(upgradeSilence(silence, moment), moment);
-    if (!hasEnded(risen, moment)) return risen === silence ? [] : [putSilence(risen)];
-    const { kind, hosts } = silence;
-    const freed = moment.state.open.filter((one) => (hosts ? isOnHosts(hosts, one) : shareKey(silence, one)));
-    return [removeSilence(silence), ...outlasting(kind === 'expected' ? freed : [], AFTER_EXPECTED, moment.nowUnixMs)];
-  });
+  listSilences(moment.state).flatMap((silence) =>
+    silence.kind === 'maintenance' ? updateMaintenance(silence, moment) : updateSilence(silence, moment),
+  );
 
-function afterPeriod(silence: StoredSilence, { state, nowUnixMs }: Moment): ProblemEdit[] {
+/** Once a maintenance and its grace period have passed, moves it to its next period, or removes it if it does not repeat. */
+function updateMaintenance(silence: StoredSilence, { state, nowUnixMs }: Moment): ProblemEdit[] {
   const { window, schedule } = silence;
   if (window === undefined || nowUnixMs < window.untilUnixMs + MAINTENANCE_GRACE_MS) return [];
-  const next = schedule && nextWindow(schedule, window.untilUnixMs - window.fromUnixMs, nowUnixMs);
+  const nextWindow = schedule && findNextWindow(schedule, window.untilUnixMs - window.fromUnixMs, nowUnixMs);
   const isStillCovered = (problem: Problem): boolean => listMaintenances(problem, state, nowUnixMs).length > 0;
-  const caused = state.open.filter((problem) => isCausedBy(problem, silence) && !isStillCovered(problem));
+  const uncovered = state.open.filter((problem) => isCausedBy(problem, silence) && !isStillCovered(problem));
   return [
-    next ? putSilence({ ...silence, window: next }) : removeSilence(silence),
-    ...outlasting(caused, AFTER_MAINTENANCE, nowUnixMs),
+    nextWindow ? putSilence({ ...silence, window: nextWindow }) : removeSilence(silence),
+    ...markAsOutlasting(uncovered, AFTER_MAINTENANCE, nowUnixMs),
   ];
 }
 
-/** This entry of the timeline makes a reminder due for a problem that was sent before its silence. */
-const outlasting = (problems: readonly Problem[], text: string, atUnixMs: number): ProblemEdit[] =>
-  problems
-    .filter((one) => one.closedAtUnixMs === undefined)
-    .map((one) => ({ kind: 'put', problem: withEntries(one, [{ atUnixMs, kind: 'outlasting', text }]) }));
+function updateSilence(silence: StoredSilence, moment: Moment): ProblemEdit[] {
+  const updated = raiseBaseline(upgradeSilence(silence, moment), moment);
+  if (!hasEnded(updated, moment)) return updated === silence ? [] : [putSilence(updated)];
+  const { kind, hosts } = silence;
+  if (kind !== 'expected') return [removeSilence(silence)];
+  const uncovered = moment.state.open.filter((problem) =>
+    hosts ? isOnHosts(hosts, problem) : shareKey(silence, problem),
+  );
+  return [removeSilence(silence), ...markAsOutlasting(uncovered, AFTER_EXPECTED, moment.nowUnixMs)];
+}
 
-/** A silence of release 1.3 gets a stable id as soon as its symptom is seen, so that it outlasts a moved line. */
+/**
+ * Adds a timeline entry to each active problem to say that it has outlasted its silence. If the problem was sent before
+ * the silence began, this entry causes a reminder.
+ */
+const markAsOutlasting = (problems: readonly Problem[], text: string, atUnixMs: number): ProblemEdit[] =>
+  problems
+    .filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined)
+    .map((problem) => ({ kind: 'put', problem: addToTimeline(problem, [{ atUnixMs, kind: 'outlasting', text }]) }));
+
+/**
+ * Gives a stable symptom id to a silence that release 1.3 has stored, as soon as its symptom is seen. The silence then
+ * keeps working when a deployment moves the line of the error.
+ */
 function upgradeSilence(silence: StoredSilence, { present }: Moment): StoredSilence {
   const { key, symptom, stableSymptomId } = silence;
   if (symptom === undefined || stableSymptomId !== undefined) return silence;
@@ -76,35 +100,58 @@ function upgradeSilence(silence: StoredSilence, { present }: Moment): StoredSile
   return upgraded === symptom ? silence : { ...silence, ...storeSymptom(upgraded) };
 }
 
-/** The figures of a new problem go on rising though nothing gets worse. */
-function withFullFigures(silence: StoredSilence, { present, nowUnixMs }: Moment): StoredSilence {
+/**
+ * Raises the baseline of a silence to the problem's current size during the first seconds of the problem. The
+ * measurements of a new problem keep rising although nothing gets worse, and that rise must not end the silence.
+ */
+function raiseBaseline(silence: StoredSilence, { present, nowUnixMs }: Moment): StoredSilence {
   const { baseline } = silence;
   if (baseline?.extent === undefined || nowUnixMs - baseline.openedAtUnixMs > RISING_MS.until) return silence;
   const { extent } = baseline;
-  const problem = present.find((one) => isSame(one, baseline));
-  const failedShare = Math.max(problem?.failedShare ?? 0, extent.failedShare);
-  const memberCount = Math.max(problem && !problem.downCount ? problem.memberCount : 0, extent.memberCount);
+  const problem = present.find((candidate) => isSameProblem(candidate, baseline));
+  if (problem === undefined) return silence;
+  const failedShare = Math.max(problem.failedShare ?? 0, extent.failedShare);
+  const memberCount = Math.max(problem.downCount ? 0 : problem.memberCount, extent.memberCount);
   if (failedShare === extent.failedShare && memberCount === extent.memberCount) return silence;
   return { ...silence, baseline: { ...baseline, extent: { ...extent, failedShare, memberCount } } };
 }
 
-function hasEnded(silence: StoredSilence, { state, present, nowUnixMs }: Moment): boolean {
-  const { kind, key, baseline, hosts, hostCount = 0 } = silence;
-  if (hasExpired(silence, nowUnixMs)) return true;
-  if (hosts !== undefined) {
-    const count = present.filter((one) => isOnHosts(hosts, one)).length;
-    return count >= Math.max(MORE_HOSTS.times * hostCount, hostCount + MORE_HOSTS.more);
-  }
-  const problem = present.find((open) => open.key === key) ?? present.find((open) => shareKey(silence, open));
-  const written = state.open.find((open) => open.key === (kind === 'acknowledged' ? key : problem?.key));
-  if (kind === 'acknowledged' && !(written && baseline && isSame(written, baseline))) return true;
-  if (problem !== undefined && hasSpread(problem, silence)) return true;
-  if (written === undefined || problem === undefined || !hasGrown(problem, silence, nowUnixMs)) return false;
-  if (kind !== 'expected') return kind === 'acknowledged';
-  // The stored problem lists every symptom that it has had. With an unexpected one, the growth may be due to that.
-  const covering = coveringAll(
-    written,
-    silencesIn(state).filter((one) => one.kind === kind && shareKey(one, problem)),
-  );
-  return covering.some(({ id }) => id === silence.id) && covering.every((one) => hasGrown(problem, one, nowUnixMs));
+function hasEnded(silence: StoredSilence, moment: Moment): boolean {
+  if (hasExpired(silence, moment.nowUnixMs)) return true;
+  if (silence.hosts !== undefined) return doManyMoreHostsFail(silence.hosts, silence, moment);
+  if (silence.kind === 'acknowledged') return hasAcknowledgementEnded(silence, moment);
+  return silence.kind === 'expected' && hasExpectationEnded(silence, moment);
+}
+
+function doManyMoreHostsFail(pattern: string, { hostCount = 0 }: StoredSilence, { present }: Moment): boolean {
+  const failingCount = present.filter((problem) => isOnHosts(pattern, problem)).length;
+  return failingCount >= Math.max(MORE_HOSTS.times * hostCount, hostCount + MORE_HOSTS.more);
+}
+
+const findCurrentProblem = (silence: StoredSilence, { present }: Moment): Problem | undefined =>
+  present.find(({ key }) => key === silence.key) ?? present.find((problem) => shareKey(silence, problem));
+
+/** True if the acknowledged problem has closed, or has become clearly worse since it was acknowledged. */
+function hasAcknowledgementEnded(silence: StoredSilence, moment: Moment): boolean {
+  const { baseline } = silence;
+  const stored = moment.state.open.find(({ key }) => key === silence.key);
+  if (stored === undefined || baseline === undefined || !isSameProblem(stored, baseline)) return true;
+  const problem = findCurrentProblem(silence, moment);
+  return problem !== undefined && hasOutgrown(problem, silence, moment.nowUnixMs);
+}
+
+/** True if a symptom that was marked as expected has spread to another route, or has become clearly worse. */
+function hasExpectationEnded(silence: StoredSilence, moment: Moment): boolean {
+  const { state, nowUnixMs } = moment;
+  const problem = findCurrentProblem(silence, moment);
+  if (problem === undefined) return false;
+  if (hasSpread(problem, silence)) return true;
+  const stored = state.open.find(({ key }) => key === problem.key);
+  if (stored === undefined || !hasOutgrown(problem, silence, nowUnixMs)) return false;
+  // Growth ends the silence only if every symptom that the problem has ever had is expected. Otherwise the growth may be
+  // due to an unexpected symptom.
+  const expectations = listSilences(state).filter((other) => other.kind === 'expected' && shareKey(other, problem));
+  const covering = listSilencesIfAllCovered(stored, expectations);
+  const isAmongCovering = covering.some(({ id }) => id === silence.id);
+  return isAmongCovering && covering.every((other) => hasOutgrown(problem, other, nowUnixMs));
 }

@@ -1,10 +1,10 @@
 /**
- * Tracks what is lately true of a problem, so that notifications follow lasting changes and ignore flicker.
+ * Tracks what has lately been true of a problem, so that notifications follow lasting changes and ignore flicker.
  *
- * A condition is one such statement: that the problem is critical, needs a certain repair, has a certain culprit, or
- * has a certain symptom. It begins when it is first seen. It stands until it has not been seen for its calm time, and
- * then it has ended. If it is seen again after that, it begins anew, and its next calm time is twice the pause. So a
- * condition that flaps soon stands for good, and causes no more messages.
+ * A condition begins when an evaluation first sees it. The condition stands until no evaluation has seen it for a
+ * waiting period, the calm time, and then the condition has ended. If an ended condition is seen again, it begins anew,
+ * and its next calm time is twice as long as the pause was. A condition that flaps therefore soon stops ending, and
+ * causes no more messages.
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
 import { CALM_TIMES_MAX, FAULT_LASTS_MS, FLAPS_FROM_RETURNS } from '@muster/reports';
@@ -12,39 +12,69 @@ import { isPage } from '../severity/severity.js';
 import { type Repair, repairOf } from '../verdict/fault.js';
 import type { Culprit, Faults } from '../verdict/of-causes.js';
 import type { ShareSample, Size } from './growth.js';
-import { idsOfSymptom, isSymptomAmong } from './symptom-ids.js';
+import { isSymptomAmong, listSymptomIds } from './symptom-ids.js';
 
+/**
+ * A condition is one statement about a problem that is tracked over time: that the problem is critical, needs a certain
+ * repair, has a certain culprit, or shows a certain symptom.
+ */
 export interface Condition {
   readonly id: string;
-  /** When it began. A condition that begins anew has a later time, by which a receiver's log tells the two apart. */
+  /** The time at which the condition began. If the condition ends and begins again, it gets a later time. */
   readonly sinceUnixMs: number;
-  /** When it was first missed. It is absent while the condition is seen, and is stored only once that has ended. */
+  /** The time at which evaluations stopped seeing the condition. The field is absent while the condition is seen. */
   readonly goneAtUnixMs?: number;
   readonly hasEnded?: true;
-  /** Its longest recent pause. It is absent if the condition has never ended and begun anew. */
+  /** The longest recent pause between two occurrences of the condition. The field is absent until the condition recurs. */
   readonly pauseMs?: number;
   /**
-   * How often the problem has become critical again while its good news was held back, and when it last did. Only the
-   * condition `paging` has it, and the count stops once the problem is known to flap.
+   * Counts how often the problem became critical again before its improvement had been announced, and holds the time of
+   * the latest such return. Only the condition `paging` has this field. Counting stops once the problem is known to flap.
    */
   readonly dampedReturns?: { readonly count: number; readonly atUnixMs: number };
-  /** For a symptom, all ids that it has had. They change with its routes and with the line of its error. */
+  /** All ids that the tracked symptom has had. A symptom gets new ids when its routes or the line of its error change. */
   readonly symptomIds?: readonly string[];
 }
 
-/** A problem with the fields that only coordinators read. Releases up to 1.3 neither write nor read those. */
+/** The largest size that a problem has had during one measuring period of several minutes. */
+export interface Peak {
+  readonly sinceUnixMs: number;
+  readonly untilUnixMs: number;
+  readonly size: Size;
+}
+
+/** A problem with additional fields that only coordinators read. Releases up to 1.3 do not know these fields. */
 export interface TrackedProblem extends Problem, Partial<Omit<Faults, 'fault'>> {
   readonly conditions?: readonly Condition[];
-  /** Its largest size in the current period of some minutes. Only the leader knows it, and does not store it. */
-  readonly peak?: { readonly sinceUnixMs: number; readonly untilUnixMs: number; readonly size: Size };
-  /** Its shares of failures in the last seconds. Only the leader knows them. */
+  /** The largest recent size of the problem. The leader keeps this value in memory, and never stores it. */
+  readonly peak?: Peak;
+  /** The problem's share of failed requests at each of the latest evaluations. The leader keeps these only in memory. */
   readonly recentShares?: readonly ShareSample[];
 }
 
-/** Only a share that has lasted counts as growth, because it jumps for a moment when members are replaced. */
-export const lastingShareOf = ({ failedShare = 0, recentShares = [] }: TrackedProblem): number =>
+export interface TrackingContext {
+  readonly nowUnixMs: number;
+  readonly closeAfterMs: number;
+  /** The time from which a newly missing condition counts as gone. The default is the current time. */
+  readonly unseenSinceUnixMs?: number | undefined;
+}
+
+/** The id of the condition which states that a problem is critical. */
+export const PAGING = 'paging';
+
+/** The maximum number of conditions kept for one problem. A problem shows at most about 20 at the same time. */
+const CONDITIONS_MAX = 50;
+/** The maximum number of ids kept for one symptom. It suffices for a dozen deployments that move the line of an error. */
+const SYMPTOM_IDS_MAX = 50;
+
+/**
+ * Returns the lowest share of failed requests in the last seconds. Growth is judged by this value, because the current
+ * share jumps for a moment when members are replaced.
+ */
+export const computeLastingShare = ({ failedShare = 0, recentShares = [] }: TrackedProblem): number =>
   Math.min(failedShare, ...recentShares.map(({ share }) => share));
 
+/** Returns the problem without the fields that only coordinators read, so that it can be shown or sent to others. */
 export const withoutTracking = ({
   conditions: _conditions,
   peak: _peak,
@@ -54,140 +84,143 @@ export const withoutTracking = ({
   ...problem
 }: TrackedProblem): Problem => problem;
 
-/** The id of the condition that the problem is critical. */
-export const PAGING = 'paging';
-export const repairConditionId = (repair: Repair): string => `repair/${repair}`;
+export const buildRepairConditionId = (repair: Repair): string => `repair/${repair}`;
 export const isRepairCondition = (id: string): boolean => id.startsWith('repair/');
-export const culpritConditionId = (culprit: Culprit): string => `culprit/${culprit}`;
+export const buildCulpritConditionId = (culprit: Culprit): string => `culprit/${culprit}`;
 
-export const findSymptomCondition = (
-  symptom: ProblemSymptom,
-  conditions: readonly Condition[],
-): Condition | undefined =>
-  conditions.find(({ symptomIds }) => symptomIds !== undefined && isSymptomAmong(symptom, symptomIds));
+/** Returns the id of the condition that already tracks this symptom, or a new id if no condition tracks it yet. */
+export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: readonly Condition[]): string {
+  const condition = conditions.find(
+    ({ symptomIds }) => symptomIds !== undefined && isSymptomAmong(symptom, symptomIds),
+  );
+  return condition?.id ?? `symptom/${symptom.id}`;
+}
 
-export const symptomConditionId = (symptom: ProblemSymptom, conditions: readonly Condition[]): string =>
-  findSymptomCondition(symptom, conditions)?.id ?? `symptom/${symptom.id}`;
-
-/** The leading fault comes first. */
-export const repairsOf = ({ faultKind, otherFaults = [] }: TrackedProblem): Repair[] =>
+/** Lists the repairs that the problem's faults call for. The repair for the leading fault comes first. */
+export const listRepairs = ({ faultKind, otherFaults = [] }: TrackedProblem): Repair[] =>
   [faultKind, ...otherFaults].flatMap((fault) => repairOf(fault) ?? []);
 
-/** A problem that release 1.3 has stored says only whether its cause is known. */
-export const culpritOf = ({ culprit, cause }: TrackedProblem): Culprit =>
+/** Returns the problem's culprit. Release 1.3 stored no culprit, so for its problems one is derived from the cause. */
+export const readCulprit = ({ culprit, cause }: TrackedProblem): Culprit =>
   culprit ?? (cause?.kind === 'unknown' ? 'unknown' : 'source');
 
-/** Beyond this number, the conditions that were gone first are forgotten. A problem shows about 20 at a time at most. */
-const CONDITIONS_MAX = 50;
-/** This holds the ids of a symptom on all its routes, through a dozen releases that move its line. */
-const SYMPTOM_IDS_MAX = 50;
-
-export interface Tracking {
-  readonly nowUnixMs: number;
-  readonly closeAfterMs: number;
-  /** When a condition that is missed for the first time was last possible to see. Default: now. */
-  readonly unseenSinceUnixMs?: number | undefined;
+/**
+ * Returns the problem's conditions after the current evaluation. `previous` is undefined for a new problem, and for a
+ * problem that an older release has stored. In both cases, the conditions count as having begun when the problem opened.
+ */
+export function trackConditions(
+  previous: readonly Condition[] | undefined,
+  problem: TrackedProblem,
+  context: TrackingContext,
+): Condition[] {
+  const seen = collectSeenConditions(problem, previous ?? []);
+  const continued = (previous ?? []).flatMap((condition) => {
+    const symptomIds = seen.get(condition.id);
+    if (symptomIds === undefined) return markAsMissing(condition, context) ?? [];
+    const counted = countDampedReturn(condition, problem, context);
+    return addSymptomIds(markAsSeen(counted, context), symptomIds);
+  });
+  const sinceUnixMs = previous === undefined ? problem.openedAtUnixMs : context.nowUnixMs;
+  const begun = [...seen]
+    .filter(([id]) => continued.every((condition) => condition.id !== id))
+    .map(([id, symptomIds]) => addSymptomIds({ id, sinceUnixMs }, symptomIds));
+  return limitConditions([...continued, ...begun]);
 }
 
 /**
- * Returns the conditions after this evaluation. `before` is absent for a new problem, and for one that an older release
- * has stored. Its conditions then count from its opening.
+ * Returns the conditions that the problem shows now, as a map from condition id to symptom ids. The list of symptom ids
+ * is empty for a condition that is not about a symptom.
  */
-export function trackConditions(
-  before: readonly Condition[] | undefined,
+function collectSeenConditions(
   problem: TrackedProblem,
-  tracking: Tracking,
-): Condition[] {
-  const seen = listSeen(problem, before ?? []);
-  const continued = (before ?? []).flatMap((condition) => {
-    const symptomIds = seen.get(condition.id);
-    return symptomIds === undefined
-      ? missCondition(condition, tracking)
-      : seeCondition(countDampedReturn(condition, problem, tracking), symptomIds, tracking);
-  });
-  const sinceUnixMs = before === undefined ? problem.openedAtUnixMs : tracking.nowUnixMs;
-  const begun = [...seen]
-    .filter(([id]) => continued.every((condition) => condition.id !== id))
-    .map(([id, symptomIds]) => withSymptomIds({ id, sinceUnixMs }, symptomIds));
-  return withinLimit([...continued, ...begun]);
-}
-
-/** Maps the id of each condition that the problem shows now to its symptom ids, which are empty for the other kinds. */
-function listSeen(problem: TrackedProblem, conditions: readonly Condition[]): Map<string, readonly string[]> {
+  conditions: readonly Condition[],
+): Map<string, readonly string[]> {
   const ids = [
     ...(isPage(problem.severity) ? [PAGING] : []),
-    ...repairsOf(problem).map(repairConditionId),
-    culpritConditionId(culpritOf(problem)),
+    ...listRepairs(problem).map(buildRepairConditionId),
+    buildCulpritConditionId(readCulprit(problem)),
   ];
   const seen = new Map<string, readonly string[]>(ids.map((id) => [id, []]));
   for (const symptom of problem.symptoms ?? []) {
-    const id = symptomConditionId(symptom, conditions);
-    seen.set(id, [...(seen.get(id) ?? []), ...idsOfSymptom(symptom)]);
+    const id = chooseSymptomConditionId(symptom, conditions);
+    seen.set(id, [...(seen.get(id) ?? []), ...listSymptomIds(symptom)]);
   }
   return seen;
 }
 
-/** A return that is damped begins no condition anew. It is counted, because it must still end an acknowledgement. */
-function countDampedReturn(condition: Condition, problem: TrackedProblem, tracking: Tracking): Condition {
-  const { nowUnixMs, closeAfterMs, unseenSinceUnixMs = nowUnixMs } = tracking;
-  const { id, hasEnded, dampedReturns, goneAtUnixMs = unseenSinceUnixMs } = condition;
-  const goneMs = nowUnixMs - goneAtUnixMs;
-  const isDampedReturn = id === PAGING && !hasEnded && goneMs > 0 && goneMs >= closeAfterMs;
-  // The problem's own returns include this one, and those from before it opened.
-  const count = Math.max((dampedReturns?.count ?? 0) + 1, problem.returns?.count ?? 0);
-  if (!isDampedReturn || count > FLAPS_FROM_RETURNS) return condition;
+/**
+ * Counts the case that a problem becomes critical again while the announcement of its improvement is still held back.
+ * Such a return normally sends no new page, but it is counted because it must still end an acknowledgement.
+ */
+function countDampedReturn(condition: Condition, problem: TrackedProblem, context: TrackingContext): Condition {
+  if (condition.id !== PAGING || condition.hasEnded) return condition;
+  const { nowUnixMs, closeAfterMs, unseenSinceUnixMs = nowUnixMs } = context;
+  const goneMs = nowUnixMs - (condition.goneAtUnixMs ?? unseenSinceUnixMs);
+  const wasGoneLongEnough = goneMs > 0 && goneMs >= closeAfterMs;
+  if (!wasGoneLongEnough) return condition;
+  // The problem's own count of returns may be higher, because it includes returns from before the problem opened.
+  const count = Math.max((condition.dampedReturns?.count ?? 0) + 1, problem.returns?.count ?? 0);
+  if (count > FLAPS_FROM_RETURNS) return condition;
   return { ...condition, dampedReturns: { count, atUnixMs: nowUnixMs } };
 }
 
-function seeCondition(condition: Condition, symptomIds: readonly string[], tracking: Tracking): Condition {
+/** Updates a condition that the current evaluation sees. If the condition had ended, it begins anew with a later time. */
+function markAsSeen(condition: Condition, { nowUnixMs, closeAfterMs }: TrackingContext): Condition {
   const { goneAtUnixMs, hasEnded, ...standing } = condition;
-  if (goneAtUnixMs === undefined) return withSymptomIds(condition, symptomIds);
-  if (!hasEnded) return withSymptomIds(standing, symptomIds);
-  const { nowUnixMs, closeAfterMs } = tracking;
+  if (goneAtUnixMs === undefined) return condition;
+  if (!hasEnded) return standing;
   const pauseMs = Math.round(Math.abs(nowUnixMs - goneAtUnixMs));
-  const isFlapping = pauseMs < returnWindowMsOf(closeAfterMs);
+  // The new beginning must be later than the old beginning, even if the clock has been set back.
+  const sinceUnixMs = Math.max(nowUnixMs, condition.sinceUnixMs + 1);
+  const isFlapping = pauseMs < computeReturnWindowMs(closeAfterMs);
+  if (isFlapping) return { ...standing, sinceUnixMs, pauseMs: Math.max(pauseMs, condition.pauseMs ?? 0) };
   const { dampedReturns: _dampedReturns, ...withoutReturns } = standing;
-  const begunAnew = {
-    ...(isFlapping ? standing : withoutReturns),
-    // The clock may have been set back, and a later beginning must still have a later time.
-    sinceUnixMs: Math.max(nowUnixMs, condition.sinceUnixMs + 1),
-    pauseMs: isFlapping ? Math.max(pauseMs, condition.pauseMs ?? 0) : 0,
-  };
-  return withSymptomIds(begunAnew, symptomIds);
+  return { ...withoutReturns, sinceUnixMs, pauseMs: 0 };
 }
 
-/** Returns no condition if this one is forgotten. */
-function missCondition(condition: Condition, tracking: Tracking): Condition | [] {
-  const { nowUnixMs, closeAfterMs, unseenSinceUnixMs = nowUnixMs } = tracking;
+/**
+ * Updates a condition that the current evaluation does not see. Returns undefined if the condition has been gone so
+ * long that it can be forgotten.
+ */
+function markAsMissing(condition: Condition, context: TrackingContext): Condition | undefined {
+  const { nowUnixMs, closeAfterMs, unseenSinceUnixMs = nowUnixMs } = context;
   const { goneAtUnixMs = unseenSinceUnixMs } = condition;
   const goneMs = Math.abs(nowUnixMs - goneAtUnixMs);
-  if (!condition.hasEnded)
-    return { ...condition, goneAtUnixMs, ...(goneMs >= calmMsOf(condition, closeAfterMs) && { hasEnded: true }) };
-  // That the problem was critical is never forgotten, because each later page needs an identity of its own.
-  return condition.id === PAGING || goneMs < returnWindowMsOf(closeAfterMs) ? condition : [];
+  if (!condition.hasEnded) {
+    const endsNow = goneMs >= computeCalmMs(condition, closeAfterMs);
+    return { ...condition, goneAtUnixMs, ...(endsNow && { hasEnded: true }) };
+  }
+  // The condition `paging` is never forgotten, because it is needed to give each later page an identity of its own.
+  const isKept = condition.id === PAGING || goneMs < computeReturnWindowMs(closeAfterMs);
+  return isKept ? condition : undefined;
 }
 
-function calmMsOf({ id, pauseMs = 0 }: Condition, closeAfterMs: number): number {
-  // A fault ends sooner than the other conditions, so that its return after another fault pages in time.
+/** Returns how long a condition must go unseen before it counts as ended. */
+function computeCalmMs({ id, pauseMs = 0 }: Condition, closeAfterMs: number): number {
+  // A repair condition ends sooner than other conditions, so that a fault which returns after another fault pages in time.
   const leastMs = isRepairCondition(id) ? FAULT_LASTS_MS : closeAfterMs;
-  return Math.max(leastMs, dampedCalmMsOf(pauseMs, closeAfterMs));
+  return Math.max(leastMs, computeDampedCalmMs(pauseMs, closeAfterMs));
 }
 
-/** How long trouble must stay away after it has once returned from a pause of this length. */
-export const dampedCalmMsOf = (pauseMs: number, closeAfterMs: number): number =>
+/**
+ * Returns how long trouble that has returned before must stay away to count as over. That time is twice the earlier
+ * pause, up to a limit.
+ */
+export const computeDampedCalmMs = (pauseMs: number, closeAfterMs: number): number =>
   Math.min(2 * pauseMs, CALM_TIMES_MAX * closeAfterMs);
 
-/** Trouble that returns within this time flaps. Trouble that returns later is new. */
-export const returnWindowMsOf = (closeAfterMs: number): number => (CALM_TIMES_MAX * closeAfterMs) / 2;
+/** Returns the time within which returning trouble counts as flapping. Trouble that returns later counts as new. */
+export const computeReturnWindowMs = (closeAfterMs: number): number => (CALM_TIMES_MAX * closeAfterMs) / 2;
 
-function withSymptomIds(condition: Condition, symptomIds: readonly string[]): Condition {
-  const known = condition.symptomIds ?? [];
-  if (symptomIds.every((id) => known.includes(id))) return condition;
-  const earlier = known.filter((id) => !symptomIds.includes(id));
-  return { ...condition, symptomIds: [...new Set([...earlier, ...symptomIds])].slice(-SYMPTOM_IDS_MAX) };
+function addSymptomIds(condition: Condition, symptomIds: readonly string[]): Condition {
+  const knownIds = condition.symptomIds ?? [];
+  if (symptomIds.every((id) => knownIds.includes(id))) return condition;
+  const earlierIds = knownIds.filter((id) => !symptomIds.includes(id));
+  return { ...condition, symptomIds: [...new Set([...earlierIds, ...symptomIds])].slice(-SYMPTOM_IDS_MAX) };
 }
 
-function withinLimit(conditions: Condition[]): Condition[] {
+/** If a problem has too many conditions, drops the conditions that have been gone longest. `paging` is never dropped. */
+function limitConditions(conditions: Condition[]): Condition[] {
   const excess = conditions.length - CONDITIONS_MAX;
   if (excess <= 0) return conditions;
   const forgotten = conditions
@@ -197,22 +230,29 @@ function withinLimit(conditions: Condition[]): Condition[] {
   return conditions.filter((condition) => !forgotten.includes(condition));
 }
 
-/** A condition that is only missed is stored as if it were seen, so that flicker writes nothing to the Raft log. */
-export const storedConditions = (conditions: readonly Condition[]): Condition[] =>
+/**
+ * Returns the conditions in the form in which they are stored. A condition that is missing but has not ended is stored
+ * as if it were still seen, so that flicker causes no writes to the Raft log.
+ */
+export const prepareConditionsForStorage = (conditions: readonly Condition[]): Condition[] =>
   conditions.map((condition) => {
     const { goneAtUnixMs: _goneAtUnixMs, ...standing } = condition;
     return condition.hasEnded ? condition : standing;
   });
 
-/** Whether a condition has begun, ended or returned, or a symptom has a further id. */
-export const haveConditionsChanged = (stored: readonly Condition[] | undefined, now: readonly Condition[]): boolean =>
-  stored?.length !== now.length ||
-  now.some(({ id, sinceUnixMs, hasEnded, dampedReturns, symptomIds }, index) => {
-    const before = stored[index];
-    const isSame = before?.id === id && before.sinceUnixMs === sinceUnixMs && before.hasEnded === hasEnded;
-    return (
-      !isSame ||
-      before.dampedReturns?.count !== dampedReturns?.count ||
-      before.symptomIds?.join() !== symptomIds?.join()
-    );
-  });
+/** True if, compared with the stored conditions, a condition has begun, ended or returned, or a symptom has a new id. */
+export const haveConditionsChanged = (
+  stored: readonly Condition[] | undefined,
+  current: readonly Condition[],
+): boolean =>
+  stored?.length !== current.length || current.some((condition, index) => !isUnchanged(stored[index], condition));
+
+function isUnchanged(stored: Condition | undefined, current: Condition): boolean {
+  if (stored?.id !== current.id) return false;
+  return (
+    stored.sinceUnixMs === current.sinceUnixMs &&
+    stored.hasEnded === current.hasEnded &&
+    stored.dampedReturns?.count === current.dampedReturns?.count &&
+    stored.symptomIds?.join() === current.symptomIds?.join()
+  );
+}

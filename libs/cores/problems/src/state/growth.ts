@@ -1,51 +1,62 @@
-/** Decides whether the size of a problem has clearly grown. Factors keep a spreading fault to a few messages. */
+/**
+ * Decides whether a problem has grown enough to be sent again. Growth is measured by factors, so that a fault which
+ * keeps spreading causes only a few messages.
+ */
 import type { Problem } from '@muster/contracts';
 import { DOWN_TIMES, MEMBER_TIMES, WINDOW_MS, WORSE_SHARE } from '@muster/reports';
 
+/** The size of a problem: how many members it names, how many of them are down, and what share of requests fails. */
 export interface Size {
   readonly memberCount: number;
   readonly downCount: number;
   readonly failedShare: number;
 }
 
-export const sizeOf = ({ memberCount, downCount = 0, failedShare = 0 }: Problem): Size => ({
-  memberCount,
-  downCount,
-  failedShare,
-});
-
-/** Members that were already named, for example as suspects, do not count when they go down. */
-export const haveManyMoreGoneDown = (now: Size, before: Size): boolean =>
-  now.downCount > before.memberCount && now.downCount >= DOWN_TIMES * before.downCount;
-
-/** Each figure must grow both by a factor and by an amount, because small figures double by chance. */
-export function hasSizeGrown(now: Size, before: Size): boolean {
-  // A verdict that names no members, as that on a rise, says nothing about their number.
-  const hasMoreMembers =
-    before.memberCount > 0 &&
-    now.memberCount >= MEMBER_TIMES * before.memberCount &&
-    now.memberCount > before.memberCount + 1;
-  const hasHigherShare =
-    now.failedShare >= WORSE_SHARE.times * before.failedShare &&
-    now.failedShare >= before.failedShare + WORSE_SHARE.more;
-  return hasMoreMembers || hasHigherShare;
-}
-
-/** The share of failures at one evaluation. */
+/** The share of failed requests that a problem had at one evaluation. */
 export interface ShareSample {
   readonly atUnixMs: number;
   readonly share: number;
 }
 
-/** Adds the current share, and keeps the samples that are needed to cover one window of the figures. */
-export function addShareSample(samples: readonly ShareSample[], current: ShareSample): ShareSample[] {
-  const past = samples.filter(({ atUnixMs }) => atUnixMs < current.atUnixMs);
-  const firstNeeded = past.findLastIndex(({ atUnixMs }) => current.atUnixMs - atUnixMs >= WINDOW_MS);
-  return [...past.slice(Math.max(0, firstNeeded)), current];
+export const measureSize = ({ memberCount, downCount = 0, failedShare = 0 }: Problem): Size => ({
+  memberCount,
+  downCount,
+  failedShare,
+});
+
+/** Combines two sizes by taking the larger value of each field. */
+export const combineSizes = (first: Size, second: Size): Size => ({
+  memberCount: Math.max(first.memberCount, second.memberCount),
+  downCount: Math.max(first.downCount, second.downCount),
+  failedShare: Math.max(first.failedShare, second.failedShare),
+});
+
+/**
+ * True if clearly more members are down than before. The number that is down must also exceed the number of members
+ * that were named before, because it is no news when a member that was reported as suspect goes down.
+ */
+export const haveManyMoreGoneDown = (current: Size, previous: Size): boolean =>
+  current.downCount > previous.memberCount && current.downCount >= DOWN_TIMES * previous.downCount;
+
+/**
+ * True if the number of members or the share of failed requests has clearly grown. A value must grow both by a factor
+ * and by a fixed amount, because small values can double by chance.
+ */
+export function hasSizeGrown(current: Size, previous: Size): boolean {
+  // If the earlier problem named no members, their number was unknown, so a later number does not count as growth.
+  const hasMoreMembers =
+    previous.memberCount > 0 &&
+    current.memberCount >= MEMBER_TIMES * previous.memberCount &&
+    current.memberCount > previous.memberCount + 1;
+  const hasHigherShare =
+    current.failedShare >= WORSE_SHARE.times * previous.failedShare &&
+    current.failedShare >= previous.failedShare + WORSE_SHARE.more;
+  return hasMoreMembers || hasHigherShare;
 }
 
-export const largerOf = (a: Size, b: Size): Size => ({
-  memberCount: Math.max(a.memberCount, b.memberCount),
-  downCount: Math.max(a.downCount, b.downCount),
-  failedShare: Math.max(a.failedShare, b.failedShare),
-});
+/** Appends the current sample, and drops the old samples that are not needed to cover the last `WINDOW_MS`. */
+export function addShareSample(samples: readonly ShareSample[], current: ShareSample): ShareSample[] {
+  const earlier = samples.filter(({ atUnixMs }) => atUnixMs < current.atUnixMs);
+  const firstNeeded = earlier.findLastIndex(({ atUnixMs }) => current.atUnixMs - atUnixMs >= WINDOW_MS);
+  return [...earlier.slice(Math.max(0, firstNeeded)), current];
+}

@@ -1,5 +1,5 @@
 import type { Finding } from '../text/description.js';
-import { recorded } from './history.js';
+import { recordFinding } from './history.js';
 
 const finding = (title: string, more: Partial<Finding>): Finding => ({
   key: 'dependency/db:5432',
@@ -17,11 +17,11 @@ const finding = (title: string, more: Partial<Finding>): Finding => ({
 
 test("a server's fault is kept for the closing and the history, though more members were down before it was known", () => {
   const dropped = finding('It has dropped its connections', { memberCount: 3, downCount: 3 });
-  const stored = recorded(dropped, finding('It refuses the login', { fault: 'auth', memberCount: 2 }), 10_000);
+  const stored = recordFinding(dropped, finding('It refuses the login', { fault: 'auth', memberCount: 2 }), 10_000);
   expect(stored).toMatchObject({
     title: 'It refuses the login',
     fault: 'auth',
     timeline: [{ atUnixMs: 10_000, kind: 'changed', text: 'It refuses the login' }],
   });
-  expect(recorded(stored, dropped, 20_000)).toBe(stored);
+  expect(recordFinding(stored, dropped, 20_000)).toBe(stored);
 });

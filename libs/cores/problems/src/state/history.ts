@@ -1,109 +1,138 @@
-/** The history of a problem: its worst form, everything that it has affected, and its timeline. */
-import type { Problem, TimelineEntry } from '@muster/contracts';
+/**
+ * Decides what is stored about an open problem when a new finding arrives. The stored problem keeps its worst form so
+ * far, and collects every symptom and every affected service that it has had. A finding that adds nothing causes no write.
+ */
+import type { Affected, Problem, ProblemSymptom, TimelineEntry } from '@muster/contracts';
 import { rankOf } from '../severity/severity.js';
 import { AFFECTED_MAX } from '../text/affected.js';
 import type { Finding } from '../text/description.js';
 import { SYMPTOMS_MAX } from '../text/symptom-list.js';
 import { affectedEntries } from '../text/timeline.js';
 import { explainsCrash, repairOf } from '../verdict/fault.js';
-import { isSameSymptom, upgradeSymptom, withRoutesOf } from './symptom-ids.js';
+import { addRoutes, isSameSymptom, upgradeSymptom } from './symptom-ids.js';
+import { addToTimeline, hasEvidence, listNewEntries } from './timeline.js';
 
-const TIMELINE_MAX = 20;
-/** Two leaders date the same deployment a little differently. */
-const SAME_DEPLOYMENT_MS = 120_000;
-/** A share of failures is stored again when it has grown by this much. */
+/** The share of failed requests must differ by at least this much to make one form of a problem worse than another. */
 const SHARE_STEP = 0.1;
 
-/** A full timeline loses its middle. */
-export function withEntries(problem: Problem, entries: readonly TimelineEntry[]): Problem {
-  const timeline = [...(problem.timeline ?? []), ...entries].sort((a, b) => a.atUnixMs - b.atUnixMs);
-  timeline.splice(TIMELINE_MAX / 2, Math.max(0, timeline.length - TIMELINE_MAX));
-  return { ...problem, timeline };
-}
-
-/** The problem to store; `written` itself if the finding has nothing worth an entry of the log. */
-export function recorded(written: Problem, finding: Finding, nowUnixMs: number): Problem {
-  const { openedAtUnixMs, timeline = [], returns } = written;
-  const excess = excessOf(finding, written);
-  const isWorse = excess > 0 || (excess === 0 && finding.kind !== written.kind);
-  const affected = new Map(written.affected?.map((one) => [one.key, one]));
-  const added = (finding.affected ?? []).filter(({ key }) => !affected.has(key)).slice(0, AFFECTED_MAX - affected.size);
-  const worse = (finding.affected ?? []).filter(({ key, severity, evidence }) => {
-    const before = affected.get(key);
-    return before !== undefined && evidence !== '' && rankOf(severity) - rankOf(before.severity) >= (isWorse ? 0 : 1);
-  });
-  const found = finding.symptoms ?? [];
-  const listed = (written.symptoms ?? []).map((symptom) => withRoutesOf(upgradeSymptom(symptom, found), found));
-  const hasSpread = listed.some((one, at) => one !== written.symptoms?.[at]);
-  const news = found
-    .filter((symptom) => !listed.some((known) => isSameSymptom(symptom, known)))
-    .slice(0, SYMPTOMS_MAX - listed.length);
-  const isKnown = ({ text, atUnixMs }: TimelineEntry): boolean =>
-    timeline.some((one) => one.text === text && Math.abs(one.atUnixMs - atUnixMs) < SAME_DEPLOYMENT_MS);
-  const hasRoom = timeline.length < TIMELINE_MAX;
-  const isRecovering =
-    finding.kind === 'back' && written.kind !== 'back' && !timeline.some(({ kind }) => kind === 'recovering');
+/** Returns the problem to store after a new finding. Returns the object `stored` itself if nothing needs to be written. */
+export function recordFinding(stored: Problem, finding: Finding, nowUnixMs: number): Problem {
+  const comparison = compareForms(finding, stored);
+  const isReplacement = comparison > 0 || (comparison === 0 && finding.kind !== stored.kind);
+  const affected = mergeAffected(stored, finding, isReplacement);
+  const symptoms = mergeSymptoms(stored, finding);
+  const change = { isReplacement, hasOtherFault: isOtherFault(stored, finding) };
   const entries = [
-    ...(finding.timeline ?? []).filter((one) => hasRoom && !isKnown(one)),
-    ...((isWorse ||
-      (hasRoom && isOtherFault(written, finding) && timeline.every(({ text }) => text !== finding.title))) &&
-    finding.title !== written.title
-      ? [{ atUnixMs: nowUnixMs, kind: 'changed', text: finding.title }]
-      : []),
-    ...(isRecovering && hasRoom ? [{ atUnixMs: nowUnixMs, kind: 'recovering', text: finding.title }] : []),
-    ...affectedEntries(added, nowUnixMs),
+    ...listNewEntries(stored, finding, change, nowUnixMs),
+    ...affectedEntries(affected.added, nowUnixMs),
   ];
-  if (!isWorse && !hasSpread && entries.length + worse.length + news.length === 0) return written;
-  // Each affected entry keeps its first path, so that the entries stay a tree.
-  for (const one of [...added, ...worse]) {
-    const before = affected.get(one.key) ?? one;
-    affected.set(
-      one.key,
-      before.through === one.through ? one : { ...one, through: before.through, evidence: before.evidence },
-    );
-  }
-  // Kubernetes reports why a member has ended only after its problem has opened.
-  const isExplained = entries.some(({ kind }) => kind === 'pod') && finding.nodeIds.join() === written.nodeIds.join();
-  const kept = {
-    ...(isExplained && { reason: finding.reason, advice: finding.advice }),
-    ...(isExplained && explainsCrash(finding.fault) && { fault: finding.fault, faultKind: finding.faultKind }),
+  const hasChanged = isReplacement || symptoms.hasChanged || affected.hasChanged || entries.length > 0;
+  if (!hasChanged) return stored;
+  const { openedAtUnixMs, timeline = [], returns } = stored;
+  const problem = {
+    ...(isReplacement ? finding : stored),
+    ...takePodReport(stored, finding, entries),
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
-    ...(listed.length + news.length > 0 && { symptoms: [...listed, ...news] }),
-    ...(affected.size > 0 && { affected: [...affected.values()] }),
+    ...(symptoms.merged.length > 0 && { symptoms: symptoms.merged }),
+    ...(affected.merged.length > 0 && { affected: affected.merged }),
   };
-  return withEntries({ ...(isWorse ? finding : written), ...kept }, entries);
+  return addToTimeline(problem, entries);
 }
 
-/** An OOM kill or an eviction is a crash whose reason is known. */
-export const unrefined = (fault: string | undefined): string | undefined => (explainsCrash(fault) ? 'down' : fault);
+interface Merge<Item> {
+  readonly merged: Item[];
+  readonly hasChanged: boolean;
+}
 
-/** Whether the two are known to call for different repairs. A problem of release 1.3 has only the coarser `fault`. */
+/**
+ * Merges the finding's affected services and groups into the stored list. A stored entry is updated if its severity has
+ * risen. If the finding replaces the stored form of the problem, an entry of unchanged severity is updated too.
+ */
+function mergeAffected(
+  stored: Problem,
+  { affected: found = [] }: Finding,
+  isReplacement: boolean,
+): Merge<Affected> & { readonly added: Affected[] } {
+  const byKey = new Map(stored.affected?.map((entry) => [entry.key, entry]));
+  const added = found.filter(({ key }) => !byKey.has(key)).slice(0, AFFECTED_MAX - byKey.size);
+  const riseNeeded = isReplacement ? 0 : 1;
+  const updated = found.filter(hasEvidence).filter(({ key, severity }) => {
+    const known = byKey.get(key);
+    return known !== undefined && rankOf(severity) - rankOf(known.severity) >= riseNeeded;
+  });
+  for (const entry of [...added, ...updated]) {
+    const known = byKey.get(entry.key);
+    byKey.set(entry.key, known === undefined ? entry : keepFirstPath(known, entry));
+  }
+  return { merged: [...byKey.values()], added, hasChanged: added.length + updated.length > 0 };
+}
+
+/** Updates an affected service's entry, but keeps the path through which it was first affected, so that the entries stay a tree. */
+const keepFirstPath = (stored: Affected, found: Affected): Affected =>
+  stored.through === found.through ? found : { ...found, through: stored.through, evidence: stored.evidence };
+
+/** Appends the finding's new symptoms to the stored symptoms, and adds newly failing routes to the stored symptoms. */
+function mergeSymptoms({ symptoms: stored = [] }: Problem, { symptoms: found = [] }: Finding): Merge<ProblemSymptom> {
+  const updated = stored.map((symptom) => addRoutes(upgradeSymptom(symptom, found), found));
+  const added = found
+    .filter((symptom) => !updated.some((known) => isSameSymptom(symptom, known)))
+    .slice(0, SYMPTOMS_MAX - updated.length);
+  const hasChanged = added.length > 0 || updated.some((symptom, index) => symptom !== stored[index]);
+  return { merged: [...updated, ...added], hasChanged };
+}
+
+/**
+ * Returns the fields that the stored problem takes from a finding which brings a new report on why a pod ended.
+ * Kubernetes gives that report only after the problem has opened, so the stored reason, advice and fault lack it.
+ */
+function takePodReport(stored: Problem, finding: Finding, newEntries: readonly TimelineEntry[]): Partial<Problem> {
+  const hasNewReport = newEntries.some(({ kind }) => kind === 'pod');
+  if (!hasNewReport || finding.nodeIds.join() !== stored.nodeIds.join()) return {};
+  const { reason, advice, fault, faultKind } = finding;
+  return { reason, advice, ...(explainsCrash(fault) && { fault, faultKind }) };
+}
+
+/** Maps the faults for an OOM kill and an eviction to the general fault `down`. Any other fault is returned unchanged. */
+export const generalizeFault = (fault: string | undefined): string | undefined =>
+  explainsCrash(fault) ? 'down' : fault;
+
+/**
+ * True if the two problems are known to call for different repairs. If either problem has no `faultKind`, as one that
+ * release 1.3 has stored, the coarser field `fault` is compared instead.
+ */
 export function isOtherFault(problem: Finding, other: Finding): boolean {
-  const [fault, otherFault] =
-    problem.faultKind === undefined || other.faultKind === undefined
-      ? [unrefined(problem.fault), unrefined(other.fault)]
-      : [repairOf(problem.faultKind), repairOf(other.faultKind)];
-  return fault !== undefined && otherFault !== undefined && fault !== otherFault;
+  if (problem.faultKind === undefined || other.faultKind === undefined)
+    return areKnownAndDifferent(generalizeFault(problem.fault), generalizeFault(other.fault));
+  return areKnownAndDifferent(repairOf(problem.faultKind), repairOf(other.faultKind));
 }
 
-/** Whether its members are only SUSPECT. */
+const areKnownAndDifferent = (first: string | undefined, second: string | undefined): boolean =>
+  first !== undefined && second !== undefined && first !== second;
+
+/** True if the problem's members are only suspected of being lost, and none of them is known to be down. */
 const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' && downCount === undefined;
 
-function precisionOf({ cause, fault }: Finding): number {
+/** Rates how precisely a problem names its cause, from 0 for an unknown cause to 3 for a specific version. */
+function ratePrecision({ cause, fault }: Finding): number {
   if (cause?.kind === 'unknown') return 0;
-  // Crashes may point to a server before any call has shown what is wrong with it.
+  // A dependency without a fault rates low, because crashes can point to a server before calls show what is wrong with it.
   if (cause?.kind === 'dependency' && fault === undefined) return 1;
   return cause?.kind === 'version' ? 3 : 2;
 }
 
-/** Above 0 if the first is worse, or says more. The state keeps the first worst form of a problem. */
-const excessOf = (one: Finding, other: Finding): number =>
-  Number(one.kind !== 'back') - Number(other.kind !== 'back') ||
-  Number(isSuspicion(other)) - Number(isSuspicion(one)) ||
-  rankOf(one.severity) - rankOf(other.severity) ||
-  precisionOf(one) - precisionOf(other) ||
-  (one.downCount ?? 0) - (other.downCount ?? 0) ||
-  Math.trunc(((one.failedShare ?? 0) - (other.failedShare ?? 0)) / SHARE_STEP) ||
-  one.memberCount - other.memberCount;
+/**
+ * Compares two forms of one problem by a list of criteria, of which the first that differs decides. The result is
+ * positive if `found` is worse or more precise than `stored`, negative in the opposite case, and 0 for a tie.
+ */
+function compareForms(found: Finding, stored: Finding): number {
+  const byActivity = Number(found.kind !== 'back') - Number(stored.kind !== 'back');
+  const byCertainty = Number(!isSuspicion(found)) - Number(!isSuspicion(stored));
+  const bySeverity = rankOf(found.severity) - rankOf(stored.severity);
+  const byPrecision = ratePrecision(found) - ratePrecision(stored);
+  const byDownCount = (found.downCount ?? 0) - (stored.downCount ?? 0);
+  const byFailedShare = Math.trunc(((found.failedShare ?? 0) - (stored.failedShare ?? 0)) / SHARE_STEP);
+  const byMemberCount = found.memberCount - stored.memberCount;
+  return byActivity || byCertainty || bySeverity || byPrecision || byDownCount || byFailedShare || byMemberCount;
+}

@@ -1,31 +1,37 @@
 /**
- * The field `receiver` of an entry in the notification log. Releases up to 1.2 take the longer forms for receivers that
- * are no longer configured. They drop those entries and send the opening again, so it is not lost.
+ * Builds and reads the field `receiver` of an entry in the notification log. The field says who got the notification,
+ * and whether the delivery is confirmed:
  *
- * | form | the last notification has reached |
+ * | form | meaning |
  * |---|---|
- * | `email` | the receiver, with all its recipients |
- * | `email#ID` | this recipient, while another one is behind |
- * | `email?`, `email#ID?` | perhaps: an opening or a changed verdict was sent, and no answer is recorded |
+ * | `email` | All recipients of the receiver `email` have got the notification. |
+ * | `email#ID` | The recipient `ID` has got the notification, and the log of another recipient differs. |
+ * | `email?`, `email#ID?` | An opening or a changed verdict was sent, but no answer is recorded. |
+ *
+ * Releases up to 1.2 mistake the longer forms for receivers that are no longer configured. Those releases drop such an
+ * entry and send the opening again, so no opening is lost after a downgrade.
  */
 import type { Problem } from '@muster/contracts';
-import { isSame, type NotificationLogEntry, type ProblemState } from './problem-state.js';
+import { isSameProblem, type NotificationLogEntry, type ProblemState } from './problem-state.js';
 
-type Named = Pick<NotificationLogEntry, 'receiver'>;
+type NamedEntry = Pick<NotificationLogEntry, 'receiver'>;
 
+/** This suffix on a name in the notification log means that the message was sent, but no answer is recorded. */
 export const UNCONFIRMED = '?';
 
-/** An empty `recipient` stands for all. */
+/** Returns the name of a recipient in the notification log. An empty `recipient` stands for all recipients. */
 export const logName = (receiver: string, recipient: string): string =>
   recipient === '' ? receiver : `${receiver}#${recipient}`;
 
-export const isUnconfirmed = ({ receiver }: Named): boolean => receiver.endsWith(UNCONFIRMED);
+export const isUnconfirmed = ({ receiver }: NamedEntry): boolean => receiver.endsWith(UNCONFIRMED);
 
-export const confirmedName = (entry: Named): string =>
+/** Returns the name in a log entry, without the suffix that marks an unconfirmed delivery. */
+export const readConfirmedName = (entry: NamedEntry): string =>
   isUnconfirmed(entry) ? entry.receiver.slice(0, -UNCONFIRMED.length) : entry.receiver;
 
-export const receiverOf = (entry: Named): string => confirmedName(entry).split('#', 1)[0] ?? '';
+/** Returns the name of the receiver to which a log entry belongs, without any recipient or suffix. */
+export const readReceiverName = (entry: NamedEntry): string => readConfirmedName(entry).split('#', 1)[0] ?? '';
 
-/** The latest notification about the problem that has reached any receiver. */
-export const sentAbout = ({ told }: ProblemState, problem: Problem): NotificationLogEntry | undefined =>
-  told.findLast((entry) => isSame(entry, problem) && !isUnconfirmed(entry));
+/** Finds the log entry of the latest notification about the problem that is known to have reached any receiver. */
+export const findLastDelivery = ({ told }: ProblemState, problem: Problem): NotificationLogEntry | undefined =>
+  told.findLast((entry) => isSameProblem(entry, problem) && !isUnconfirmed(entry));

@@ -1,19 +1,22 @@
-/** Corrects entries of the notification log without a message, so that later changes are measured from the right mark. */
+/**
+ * Corrects entries of the notification log without sending a message. Later changes of a problem are measured against
+ * its log entry, so an entry with outdated values would cause needless messages or hide real growth.
+ */
 import { RISING_MS, UNFOLDING_MS } from '@muster/reports';
-import { returnWindowMsOf, type TrackedProblem } from './conditions.js';
-import { hasSizeGrown, haveManyMoreGoneDown, largerOf, sizeOf } from './growth.js';
+import { computeReturnWindowMs, type Peak, type TrackedProblem } from './conditions.js';
+import { combineSizes, hasSizeGrown, haveManyMoreGoneDown, measureSize } from './growth.js';
 import { assumeSentVerdict, isOfRelease12 } from './last-sent.js';
-import { type NotificationLogEntry, withNamed } from './problem-state.js';
+import { addDiagnosisToExtent, type NotificationLogEntry } from './problem-state.js';
 
 export interface UpkeepContext {
   readonly nowUnixMs: number;
-  /** Since when the leader has evaluated. Default: it has just begun. */
+  /** The time at which the current leader began to evaluate problems. The default is the current time. */
   readonly sinceUnixMs?: number;
-  /** How long a problem must be over before it closes. */
+  /** How long a problem must have been over before it closes. */
   readonly closeAfterMs: number;
 }
 
-/** Returns the corrected entry, or undefined if it needs no correction. */
+/** Returns the corrected log entry, or undefined if the entry needs no correction. */
 export const correctEntry = (
   entry: NotificationLogEntry,
   problem: TrackedProblem,
@@ -24,8 +27,8 @@ export const correctEntry = (
   lowerToRecentPeak(entry, problem, context);
 
 /**
- * Gives the entry of an older release the verdict that this release finds, so that only later changes are news. It
- * waits until the leader's figures are complete.
+ * Adds the current verdict to a log entry of an older release, so that only later changes cause a message. A new leader
+ * waits a while before it does this, because its first measurements are incomplete.
  */
 function adoptOlderEntry(
   entry: NotificationLogEntry,
@@ -33,22 +36,26 @@ function adoptOlderEntry(
   { nowUnixMs, sinceUnixMs = nowUnixMs }: UpkeepContext,
 ): NotificationLogEntry | undefined {
   const { extent, verdict } = entry;
+  if (verdict !== undefined || problem.conditions === undefined) return undefined;
   const waitMs = isOfRelease12(entry) ? UNFOLDING_MS : RISING_MS.from;
-  if (verdict !== undefined || problem.conditions === undefined || nowUnixMs - sinceUnixMs < waitMs) return undefined;
+  if (nowUnixMs - sinceUnixMs < waitMs) return undefined;
   const adopted = { ...entry, verdict: assumeSentVerdict(entry, problem) };
   if (extent === undefined || !isOfRelease12(entry)) return adopted;
-  return { ...adopted, extent: { ...withNamed(extent, problem), adoptedSeverity: problem.severity } };
+  return { ...adopted, extent: { ...addDiagnosisToExtent(extent, problem), adoptedSeverity: problem.severity } };
 }
 
-/** The figures cover 10 s, so they go on rising after a message although nothing gets worse. */
+/**
+ * Shortly after a message, raises the size in its log entry to the problem's current size. Measurements cover the last
+ * 10 s, so they keep rising for a while after a fault begins, and that rise must not count as growth.
+ */
 function raiseToFullFigures(
   entry: NotificationLogEntry,
   { failedShare = 0, memberCount, downCount }: TrackedProblem,
   { nowUnixMs }: UpkeepContext,
 ): NotificationLogEntry | undefined {
   const { extent, atUnixMs } = entry;
-  const agoMs = nowUnixMs - atUnixMs;
-  if (extent === undefined || agoMs < RISING_MS.from || agoMs > RISING_MS.until) return undefined;
+  const sentAgoMs = nowUnixMs - atUnixMs;
+  if (extent === undefined || sentAgoMs < RISING_MS.from || sentAgoMs > RISING_MS.until) return undefined;
   const full = {
     failedShare: Math.max(failedShare, extent.failedShare),
     memberCount: Math.max(downCount ? 0 : memberCount, extent.memberCount),
@@ -57,30 +64,38 @@ function raiseToFullFigures(
   return hasRisen ? { ...entry, extent: { ...extent, ...full } } : undefined;
 }
 
-/** Once a problem has stayed clearly smaller than it was sent, growing back to that size is news again. */
+/**
+ * Lowers the size in a log entry once the problem has stayed clearly smaller for a whole measuring period. If the
+ * problem later grows back to its old size, it is then sent again.
+ */
 function lowerToRecentPeak(
   entry: NotificationLogEntry,
   { peak }: TrackedProblem,
-  context: UpkeepContext,
+  { nowUnixMs, closeAfterMs }: UpkeepContext,
 ): NotificationLogEntry | undefined {
   const { extent, atUnixMs } = entry;
-  if (extent === undefined || peak === undefined || !isComplete(peak, context) || atUnixMs > peak.sinceUnixMs)
-    return undefined;
+  if (extent === undefined || peak === undefined) return undefined;
+  const wasSentDuringPeriod = atUnixMs > peak.sinceUnixMs;
+  if (wasSentDuringPeriod || !isPeriodComplete(peak, nowUnixMs, closeAfterMs)) return undefined;
   const hasShrunk = hasSizeGrown(extent, peak.size) || haveManyMoreGoneDown(extent, peak.size);
   return hasShrunk ? { ...entry, extent: { ...extent, ...peak.size } } : undefined;
 }
 
-type Peak = NonNullable<TrackedProblem['peak']>;
+const isPeriodComplete = ({ sinceUnixMs }: Peak, atUnixMs: number, closeAfterMs: number): boolean =>
+  Math.abs(atUnixMs - sinceUnixMs) >= computeReturnWindowMs(closeAfterMs);
 
-const isComplete = ({ sinceUnixMs }: Peak, { nowUnixMs, closeAfterMs }: UpkeepContext): boolean =>
-  Math.abs(nowUnixMs - sinceUnixMs) >= returnWindowMsOf(closeAfterMs);
-
-/** Adds the current size to the peak of the period. After the evaluation that completes a period, a new one begins. */
-export function trackPeak(last: TrackedProblem | undefined, problem: TrackedProblem, context: UpkeepContext): Peak {
-  const { peak } = last ?? {};
-  const { nowUnixMs } = context;
-  const wasComplete = peak !== undefined && isComplete(peak, { ...context, nowUnixMs: peak.untilUnixMs });
-  if (peak === undefined || wasComplete)
-    return { sinceUnixMs: nowUnixMs, untilUnixMs: nowUnixMs, size: sizeOf(problem) };
-  return { ...peak, untilUnixMs: nowUnixMs, size: largerOf(peak.size, sizeOf(problem)) };
+/**
+ * Returns the problem's largest size in the current measuring period, including this evaluation. A new period begins if
+ * the previous evaluation has completed the last period.
+ */
+export function trackPeak(
+  previous: TrackedProblem | undefined,
+  problem: TrackedProblem,
+  { nowUnixMs, closeAfterMs }: UpkeepContext,
+): Peak {
+  const peak = previous?.peak;
+  const size = measureSize(problem);
+  if (peak === undefined || isPeriodComplete(peak, peak.untilUnixMs, closeAfterMs))
+    return { sinceUnixMs: nowUnixMs, untilUnixMs: nowUnixMs, size };
+  return { ...peak, untilUnixMs: nowUnixMs, size: combineSizes(peak.size, size) };
 }

@@ -1,15 +1,18 @@
-/** Thirty days of closed problems, one short record each. They are stored in pages, so that a closing rewrites only one. */
+/**
+ * Keeps a short record of each problem that has closed in the last thirty days, and answers queries about these records.
+ * The records are stored in pages, so that a closing rewrites only one page instead of the whole history.
+ */
 import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
 import { isPage } from '../severity/severity.js';
 import { cut } from '../text/description.js';
-import { sentAbout } from './log-name.js';
+import { findLastDelivery } from './log-name.js';
 import { type HistoryPage, muteOf, type ProblemEdit, type ProblemState } from './problem-state.js';
 
 const DAY_MS = 86_400_000;
 const KEPT_MS = 30 * DAY_MS;
-/** About 12 KB in the log for each closing. */
+/** The number of records in one page of the history. Rewriting a full page adds about 12 KB to the Raft log. */
 const PAGE_LENGTH = 50;
-/** 2,000 problems, or 66 a day, in about 500 KB. */
+/** The maximum number of pages in the history. A full history holds 2,000 problems, and takes about 500 KB. */
 const PAGES_MAX = 40;
 const TITLE_LENGTH_MAX = 160;
 const SOURCES_MAX = 10;
@@ -20,51 +23,60 @@ export interface HistoryQuery {
   readonly key?: string | undefined;
 }
 
-/** Oldest first. */
-export const pagesIn = ({ mutes }: ProblemState): HistoryPage[] =>
+/** Lists the stored pages of the problem history, with the oldest page first. */
+export const listHistoryPages = ({ mutes }: ProblemState): HistoryPage[] =>
   mutes.filter((entry) => 'past' in entry).sort((a, b) => a.page - b.page);
 
-/** Adds the problems that close now, and drops the pages that are too old or too many. */
+/** Returns the edits that add the closing problems to the history, and that remove expired or surplus pages. */
 export function historyEdits(state: ProblemState, closing: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
-  const before = pagesIn(state);
-  const pages = before.filter(({ past }) => past.some((one) => nowUnixMs - one.closedAtUnixMs <= KEPT_MS));
-  for (const problem of closing) {
-    const last = pages.at(-1);
-    const { page, past } =
-      last && last.past.length < PAGE_LENGTH ? (pages.pop() as HistoryPage) : { page: (last?.page ?? 0) + 1, past: [] };
-    pages.push({ key: `history/${page}`, page, past: [...past, recordOf(problem, state)] });
-  }
-  const kept = pages.slice(-PAGES_MAX);
+  const storedPages = listHistoryPages(state);
+  const isRecent = ({ closedAtUnixMs }: PastProblem): boolean => nowUnixMs - closedAtUnixMs <= KEPT_MS;
+  let pages = storedPages.filter(({ past }) => past.some(isRecent));
+  for (const problem of closing) pages = appendRecord(pages, buildRecord(problem, state));
+  const keptPages = pages.slice(-PAGES_MAX);
+  const removedPages = storedPages.filter((page) => !keptPages.includes(page));
+  const changedPages = keptPages.filter((page) => !storedPages.includes(page));
   return [
-    ...before.filter((one) => !kept.includes(one)).map(({ key }) => ({ kind: 'unmute', key }) as const),
-    ...kept.filter((one) => !before.includes(one)).map((mute) => ({ kind: 'mute', mute }) as const),
+    ...removedPages.map(({ key }) => ({ kind: 'unmute', key }) as const),
+    ...changedPages.map((page) => ({ kind: 'mute', mute: page }) as const),
   ];
 }
 
-/** Includes the problems that are over and have not closed yet. */
+function appendRecord(pages: readonly HistoryPage[], record: PastProblem): HistoryPage[] {
+  const lastPage = pages.at(-1);
+  if (lastPage !== undefined && lastPage.past.length < PAGE_LENGTH)
+    return pages.with(-1, buildPage(lastPage.page, [...lastPage.past, record]));
+  return [...pages, buildPage((lastPage?.page ?? 0) + 1, [record])];
+}
+
+const buildPage = (page: number, past: readonly PastProblem[]): HistoryPage => ({ key: `history/${page}`, page, past });
+
+/** Answers a query for past problems. The answer includes problems that are over but have not closed yet. */
 export function problemHistory(
   state: ProblemState,
   { days, limit, key }: HistoryQuery,
   nowUnixMs: number,
 ): ProblemHistory {
-  const pages = pagesIn(state);
+  const pages = listHistoryPages(state);
   const stored = pages.flatMap(({ past }) => past);
-  const over = state.open.flatMap((one) => (one.closedAtUnixMs === undefined ? [] : recordOf(one, state)));
-  const keptSinceUnixMs = pages.length < PAGES_MAX ? 0 : Math.min(...stored.map((one) => one.closedAtUnixMs));
-  const sinceUnixMs = Math.max(nowUnixMs - days * DAY_MS, keptSinceUnixMs);
-  const all = [...stored, ...over]
-    .filter((one) => one.closedAtUnixMs >= sinceUnixMs && one.key === (key ?? one.key))
+  const over = state.open
+    .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)
+    .map((problem) => buildRecord(problem, state));
+  const isFull = pages.length >= PAGES_MAX;
+  const completeSinceUnixMs = isFull ? Math.min(...stored.map(({ closedAtUnixMs }) => closedAtUnixMs)) : 0;
+  const sinceUnixMs = Math.max(nowUnixMs - days * DAY_MS, completeSinceUnixMs);
+  const matching = [...stored, ...over]
+    .filter((record) => record.closedAtUnixMs >= sinceUnixMs && record.key === (key ?? record.key))
     .sort((a, b) => b.closedAtUnixMs - a.closedAtUnixMs);
-  const noisiest = Array.from(
-    Map.groupBy(all, (one) => one.key),
-    sourceOf,
-  )
-    .sort((a, b) => b.sentCount - a.sentCount || b.count - a.count || b.openMs - a.openMs)
-    .slice(0, SOURCES_MAX);
-  return { sinceUnixMs, problems: all.slice(0, limit), omittedCount: Math.max(0, all.length - limit), noisiest };
+  return {
+    sinceUnixMs,
+    problems: matching.slice(0, limit),
+    omittedCount: Math.max(0, matching.length - limit),
+    noisiest: listNoisiestSources(matching),
+  };
 }
 
-function recordOf(problem: Problem, state: ProblemState): PastProblem {
+function buildRecord(problem: Problem, state: ProblemState): PastProblem {
   const { key, severity, title, openedAtUnixMs, closedAtUnixMs = openedAtUnixMs, acknowledged, partOf } = problem;
   const silencedAs = problem.silenced?.kind ?? (muteOf(state, key, closedAtUnixMs) && 'muted');
   return {
@@ -73,18 +85,26 @@ function recordOf(problem: Problem, state: ProblemState): PastProblem {
     title: cut(title, TITLE_LENGTH_MAX),
     openedAtUnixMs,
     closedAtUnixMs,
-    wasSent: sentAbout(state, problem) !== undefined,
+    wasSent: findLastDelivery(state, problem) !== undefined,
     ...(silencedAs && { silencedAs }),
     ...(acknowledged && { acknowledgedBy: acknowledged.by }),
     ...(partOf && { partOf }),
   };
 }
 
-const sourceOf = ([key, past]: readonly [string, readonly PastProblem[]]): ProblemSource => ({
+/** Lists the keys with the most sent problems. Ties are broken by the number of problems, and then by their duration. */
+function listNoisiestSources(records: readonly PastProblem[]): ProblemSource[] {
+  const recordsByKey = Map.groupBy(records, ({ key }) => key);
+  return Array.from(recordsByKey, ([key, recordsOfKey]) => summarizeSource(key, recordsOfKey))
+    .sort((a, b) => b.sentCount - a.sentCount || b.count - a.count || b.openMs - a.openMs)
+    .slice(0, SOURCES_MAX);
+}
+
+const summarizeSource = (key: string, records: readonly PastProblem[]): ProblemSource => ({
   key,
-  title: past[0]?.title ?? '',
-  count: past.length,
-  sentCount: past.filter(({ wasSent }) => wasSent).length,
-  criticalCount: past.filter(({ severity }) => isPage(severity)).length,
-  openMs: past.reduce((sum, one) => sum + one.closedAtUnixMs - one.openedAtUnixMs, 0),
+  title: records[0]?.title ?? '',
+  count: records.length,
+  sentCount: records.filter(({ wasSent }) => wasSent).length,
+  criticalCount: records.filter(({ severity }) => isPage(severity)).length,
+  openMs: records.reduce((sum, record) => sum + record.closedAtUnixMs - record.openedAtUnixMs, 0),
 });

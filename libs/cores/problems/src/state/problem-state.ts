@@ -1,70 +1,62 @@
 /**
- * The problem state, a part of the agreed state: problems, silences, and the log of notifications sent.
- * A new leader continues from it, so it neither repeats nor forgets a message. Edits are deterministic.
+ * Defines the problem state, which holds the problems, the silences and the log of sent notifications, and applies edits
+ * to it. Coordinators replicate this state, so that a new leader neither repeats nor forgets a message. Applying an edit
+ * must therefore give the same result on every coordinator.
  */
 import type { Mute, PastProblem, Problem, Severity, Silence } from '@muster/contracts';
 import type { TrackedProblem } from './conditions.js';
-import { idsOfSymptom } from './symptom-ids.js';
+import { listSymptomIds } from './symptom-ids.js';
 import type { SentVerdict } from './verdict.js';
 
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
-  /** Its forms are explained in `log-name.ts`. */
+  /** The receiver's name, possibly followed by a recipient and by a mark for an unconfirmed delivery. See `log-name.ts`. */
   readonly receiver: string;
   readonly key: string;
   readonly openedAtUnixMs: number;
-  /** The severity that was last sent. Releases up to 1.3 keep the highest. */
+  /** The severity that was last sent. Releases up to 1.3 store the highest severity ever sent instead. */
   readonly severity: Severity;
-  /** The members still ran, so a later crash needs a notification. Older releases neither write nor read it. */
+  /** Set if the problem's members were still running at the time of the message, so that a later crash must be sent. */
   readonly wasAlive?: true;
-  /** The largest extent that was sent lately. Older releases neither write nor read it. */
+  /** The largest extent of the problem that was sent lately. Entries of older releases lack this field. */
   readonly extent?: Extent;
   readonly verdict?: SentVerdict;
-  /** The services and groups for which the receiver was chosen, by key. Only where there are named receivers. */
+  /** The keys of the services and groups for which this receiver was chosen. It is set only if routing is configured. */
   readonly subjects?: readonly string[];
-  /** The time of the acknowledgement that was sent. Releases up to 1.2 neither write nor read it. */
+  /** The time of the acknowledgement of which the receiver was told. Releases up to 1.2 do not know this field. */
   readonly acknowledgedAtUnixMs?: number;
   readonly atUnixMs: number;
 }
 
+/** The extent is what the messages to one receiver have said about a problem's size, faults, symptoms and victims. */
 export interface Extent extends Pick<Problem, 'memberCount'> {
   readonly downCount: number;
   readonly failedShare: number;
   readonly hasCause: boolean;
-  /** The faults that were named. Releases up to 1.1 neither write nor read it. */
+  /** The faults that the messages have named. Releases up to 1.1 do not know this field. */
   readonly faults?: readonly string[];
-  /** The ids of the symptoms that were listed. Releases up to 1.2 neither write nor read it. */
+  /** The ids of the symptoms that the messages have listed. Releases up to 1.2 do not know this field. */
   readonly symptoms?: readonly string[];
-  /** Where such a release has sent the notification: the severity that this one has found, and not sent again. */
+  /**
+   * Set only if release 1.2 or an earlier release sent the notification. The field holds the severity that the current
+   * release found after the upgrade. That severity counts as sent, so that the upgrade causes no second message.
+   */
   readonly adoptedSeverity?: Severity;
-  /** By key. `none`: it would have had no problem of its own. */
+  /**
+   * Maps the key of each affected service or group to its severity. The value is `none` if its trouble was too small to
+   * be a problem by itself.
+   */
   readonly affected: Readonly<Record<string, Severity | 'none'>>;
 }
 
-/** It holds all ids of a full list of symptoms. Beyond it, the oldest are forgotten. */
-const SYMPTOMS_KEPT_MAX = 250;
-
-/** Adds the cause, the fault and the symptoms that the problem names. */
-export function withNamed<T extends Partial<Extent>>(
-  extent: T,
-  { cause, fault, symptoms = [] }: Problem,
-): T & Pick<Extent, 'hasCause'> {
-  return {
-    ...extent,
-    hasCause: extent.hasCause === true || cause?.kind !== 'unknown',
-    faults: [...new Set([...(extent.faults ?? []), ...(fault ? [fault] : [])])],
-    symptoms: [...new Set([...(extent.symptoms ?? []), ...symptoms.flatMap(idsOfSymptom)])].slice(-SYMPTOMS_KEPT_MAX),
-  };
-}
-
 export interface StoredSilence extends Silence {
-  /** Its problem when it began, as if that had been sent to a receiver without a name. */
+  /** The problem as it was when the silence began, in the form of a log entry. Growth is measured against this entry. */
   readonly baseline?: NotificationLogEntry;
-  /** The id of its symptom that names no line. Release 1.3 neither writes nor reads it: see `symptom-ids.ts`. */
+  /** An id of the silenced symptom that does not depend on a line number. Release 1.3 does not know this field. */
   readonly stableSymptomId?: string;
-  /** Of a recurring warning: the longest that it has lasted when it was sent. */
+  /** Only for a recurring warning: the longest duration among the occurrences of the warning that were sent. */
   readonly lastedMs?: number;
-  /** Of a pattern: the hosts that had a problem when it began. */
+  /** Only for a pattern of hosts: how many matching hosts had a problem when the silence began. */
   readonly hostCount?: number;
 }
 
@@ -74,72 +66,102 @@ export interface HistoryPage {
   readonly past: readonly PastProblem[];
 }
 
-/** Releases up to 1.2 store all three forms, and act only on the first: see `stored-silences.ts`. */
+/**
+ * The list `mutes` holds three kinds of entries: mutes, silences, and pages of the problem history. Releases up to 1.2
+ * replicate all three kinds, but act only on mutes.
+ */
 export type MuteEntry = Mute | { readonly key: string; readonly silence: StoredSilence } | HistoryPage;
 
 export interface ProblemState {
-  /** Each in its worst form. One with `closedAtUnixMs` is over or merged, and reopens silently if its cause returns soon. */
+  /**
+   * The problems that have not closed, each in its worst form so far. A problem here that has `closedAtUnixMs` is over
+   * or merged into another problem, and continues without a new opening if its cause returns soon.
+   */
   readonly open: readonly TrackedProblem[];
-  /** Newest first. */
+  /** The closed problems, with the most recently closed first. */
   readonly closed: readonly TrackedProblem[];
   readonly mutes: readonly MuteEntry[];
-  /** The notification log. Snapshots and entries of the Raft log store it under this key. */
+  /** The log of sent notifications. The field must keep the name `told`, because stored data uses that name. */
   readonly told: readonly NotificationLogEntry[];
 }
 
 export type ProblemEdit =
-  /** `isOnlyTracking`: only the problem's conditions have changed, so a recording lists no verdict for it. */
+  /** Stores an open problem. `isOnlyTracking` marks an edit that changes only conditions, which recordings do not list. */
   | { readonly kind: 'put'; readonly problem: TrackedProblem; readonly isOnlyTracking?: true }
   | { readonly kind: 'close'; readonly problem: TrackedProblem }
   | { readonly kind: 'mute'; readonly mute: MuteEntry }
   | { readonly kind: 'unmute'; readonly key: string }
   | { readonly kind: 'told'; readonly told: NotificationLogEntry }
-  /** Removes an entry: the receiver got the closing, or is no longer configured. */
+  /** Removes an entry from the notification log, for example because its receiver has got the closing. */
   | { readonly kind: 'settled'; readonly told: NotificationLogEntry };
 
 export const EMPTY_PROBLEM_STATE: ProblemState = { open: [], closed: [], mutes: [], told: [] };
 export const OPEN_MAX = 200;
 export const MUTES_MAX = 200;
-/** Closed problems that are kept. Those whose closing is not yet delivered are kept beyond this limit. */
+/** The number of closed problems that are kept. An older problem is kept too until every receiver has got its closing. */
 export const CLOSED_MAX = 50;
+/** The maximum number of symptom ids in one log entry. It suffices for all ids of a problem with a full list of symptoms. */
+const SYMPTOM_IDS_KEPT_MAX = 250;
 
-type Opening = Pick<Problem, 'key' | 'openedAtUnixMs'>;
-export const isSame = (a: Opening, b: Opening): boolean => a.key === b.key && a.openedAtUnixMs === b.openedAtUnixMs;
+/** Adds the problem's fault and symptom ids to an extent, and notes in the extent whether a cause has been named. */
+export function addDiagnosisToExtent<T extends Partial<Extent>>(
+  extent: T,
+  { cause, fault, symptoms = [] }: Problem,
+): T & Pick<Extent, 'hasCause'> {
+  const faults = new Set([...(extent.faults ?? []), ...(fault ? [fault] : [])]);
+  const symptomIds = new Set([...(extent.symptoms ?? []), ...symptoms.flatMap(listSymptomIds)]);
+  return {
+    ...extent,
+    hasCause: extent.hasCause === true || cause?.kind !== 'unknown',
+    faults: [...faults],
+    symptoms: [...symptomIds].slice(-SYMPTOM_IDS_KEPT_MAX),
+  };
+}
 
+type ProblemIdentity = Pick<Problem, 'key' | 'openedAtUnixMs'>;
+
+/** True if both arguments refer to the same problem. A key can have many problems in turn, so opening times must match too. */
+export const isSameProblem = (first: ProblemIdentity, second: ProblemIdentity): boolean =>
+  first.key === second.key && first.openedAtUnixMs === second.openedAtUnixMs;
+
+/** Lists the actual mutes, and leaves out the silences and history pages that are stored in the same list. */
 export const plainMutes = ({ mutes }: Pick<ProblemState, 'mutes'>): Mute[] =>
   mutes.filter((entry) => 'untilUnixMs' in entry);
 
+/** Finds the mute of the given key, unless that mute has expired. */
 export const muteOf = ({ mutes }: Pick<ProblemState, 'mutes'>, key: string, nowUnixMs: number): Mute | undefined =>
   mutes.find((mute): mute is Mute => mute.key === key && 'untilUnixMs' in mute && mute.untilUnixMs > nowUnixMs);
 
+/** Applies the edits in order, and then drops the oldest closed problems if there are too many. */
 export function edited(before: ProblemState, edits: readonly ProblemEdit[]): ProblemState {
-  const state = edits.reduce(withEdit, before);
-  const isKept = (problem: Problem, at: number): boolean =>
-    at < CLOSED_MAX || state.told.some((entry) => isSame(entry, problem));
-  return { ...state, closed: state.closed.filter(isKept) };
+  const state = edits.reduce(applyEdit, before);
+  const isInLog = (problem: Problem): boolean => state.told.some((entry) => isSameProblem(entry, problem));
+  return { ...state, closed: state.closed.filter((problem, index) => index < CLOSED_MAX || isInLog(problem)) };
 }
 
-function withEdit(state: ProblemState, edit: ProblemEdit): ProblemState {
-  const without = <T extends { readonly key: string }>(list: readonly T[], key: string): T[] =>
-    list.filter((one) => one.key !== key);
-  const withoutEntry = (entry: NotificationLogEntry): NotificationLogEntry[] =>
-    state.told.filter((one) => one.receiver !== entry.receiver || !isSame(one, entry));
+function applyEdit(state: ProblemState, edit: ProblemEdit): ProblemState {
   switch (edit.kind) {
     case 'put':
-      return { ...state, open: [...without(state.open, edit.problem.key), edit.problem] };
+      return { ...state, open: [...removeKey(state.open, edit.problem.key), edit.problem] };
     case 'close':
       return {
         ...state,
-        open: without(state.open, edit.problem.key),
-        closed: [edit.problem, ...state.closed.filter((one) => !isSame(one, edit.problem))],
+        open: removeKey(state.open, edit.problem.key),
+        closed: [edit.problem, ...state.closed.filter((problem) => !isSameProblem(problem, edit.problem))],
       };
     case 'mute':
-      return { ...state, mutes: [...without(state.mutes, edit.mute.key), edit.mute] };
+      return { ...state, mutes: [...removeKey(state.mutes, edit.mute.key), edit.mute] };
     case 'unmute':
-      return { ...state, mutes: without(state.mutes, edit.key) };
+      return { ...state, mutes: removeKey(state.mutes, edit.key) };
     case 'told':
-      return { ...state, told: [...withoutEntry(edit.told), edit.told] };
+      return { ...state, told: [...removeLogEntry(state.told, edit.told), edit.told] };
     case 'settled':
-      return { ...state, told: withoutEntry(edit.told) };
+      return { ...state, told: removeLogEntry(state.told, edit.told) };
   }
 }
+
+const removeKey = <T extends { readonly key: string }>(items: readonly T[], key: string): T[] =>
+  items.filter((item) => item.key !== key);
+
+const removeLogEntry = (log: readonly NotificationLogEntry[], removed: NotificationLogEntry): NotificationLogEntry[] =>
+  log.filter((entry) => entry.receiver !== removed.receiver || !isSameProblem(entry, removed));

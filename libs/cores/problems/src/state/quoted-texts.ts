@@ -1,100 +1,119 @@
-/** Redacts or erases what a problem quotes of applications: their errors, and the paths of their routes. */
+/**
+ * Redacts or erases the texts that a problem quotes from applications, which are error messages and the paths of routes.
+ * These texts may contain private data.
+ */
 import type { Problem } from '@muster/contracts';
-import { pagesIn } from './past-problems.js';
+import { listHistoryPages } from './past-problems.js';
 import type { ProblemEdit, ProblemState } from './problem-state.js';
-import { putSilence, silencesIn } from './stored-silences.js';
+import { listSilences, putSilence } from './stored-silences.js';
 
-type Keyed = { readonly key?: string | undefined };
 type Rewrite = (text: string) => string;
+type KeyFilter = (item: { readonly key?: string | undefined }) => boolean;
 
 const ERASED = 'An operator has erased this text.';
 const ERASED_PATH = '/…';
-/** Without the punctuation that follows it in a sentence. */
+/** Matches the path in a route such as `GET /orders`, but not a punctuation mark that follows the path in a sentence. */
 const ROUTE_PATH = /(?<=\b[A-Z]{3,11} )\/\S*[^\s,.:]/g;
-/** Private-use characters, which stand in for names while a text is redacted. */
-const STAND_IN_FIRST = 0xe000;
+/** The first private-use character of Unicode. Such characters temporarily replace names while a text is redacted. */
+const PLACEHOLDER_FIRST = 0xe000;
 
-/** Only `reason` and `detail` quote errors. The other texts are Muster's own, but may name a route. */
-function rewritten<T extends Problem>(problem: T, quotation: Rewrite, path: Rewrite): T {
+/**
+ * Rewrites all texts of a problem. The fields `reason` and `detail` may quote errors, so they are rewritten as a whole.
+ * Muster words the other texts itself, so only the route paths in them are rewritten.
+ */
+function rewriteTexts<T extends Problem>(problem: T, rewriteQuotation: Rewrite, rewritePath: Rewrite): T {
   const { title, reason, advice, earlier, affected, timeline, impact, symptoms } = problem;
-  const prose: Rewrite = (text) => text.replaceAll(ROUTE_PATH, (found) => path(found));
+  const rewritePaths: Rewrite = (text) => text.replaceAll(ROUTE_PATH, (path) => rewritePath(path));
   return {
     ...problem,
-    title: prose(title),
-    reason: quotation(reason),
-    advice: prose(advice),
-    ...(earlier !== undefined && { earlier: prose(earlier) }),
-    ...(impact !== undefined && { impact: prose(impact) }),
-    ...(symptoms && { symptoms: symptoms.map((one) => ({ ...one, title: prose(one.title) })) }),
-    ...(timeline && { timeline: timeline.map((entry) => ({ ...entry, text: prose(entry.text) })) }),
+    title: rewritePaths(title),
+    reason: rewriteQuotation(reason),
+    advice: rewritePaths(advice),
+    ...(earlier !== undefined && { earlier: rewritePaths(earlier) }),
+    ...(impact !== undefined && { impact: rewritePaths(impact) }),
+    ...(symptoms && { symptoms: symptoms.map((symptom) => ({ ...symptom, title: rewritePaths(symptom.title) })) }),
+    ...(timeline && { timeline: timeline.map((entry) => ({ ...entry, text: rewritePaths(entry.text) })) }),
     ...(affected && {
-      affected: affected.map((one) => ({
-        ...one,
-        evidence: prose(one.evidence),
-        effect: prose(one.effect),
-        ...(one.detail !== undefined && { detail: quotation(one.detail) }),
+      affected: affected.map((entry) => ({
+        ...entry,
+        evidence: rewritePaths(entry.evidence),
+        effect: rewritePaths(entry.effect),
+        ...(entry.detail !== undefined && { detail: rewriteQuotation(entry.detail) }),
       })),
     }),
   };
 }
 
-/** Keeps the names of its members and its group, even if they look like tokens. */
+/** Redacts the texts that a problem quotes. The names of its members and its group are kept, even if they look like secrets. */
 export function redacted<T extends Problem>(problem: T, redact: Rewrite): T {
-  const standIn = (at: number): string => String.fromCodePoint(STAND_IN_FIRST + at);
-  const quotation: Rewrite = (text) => {
-    if (redact(text) === text) return text;
-    const names = [...problem.nodeIds, problem.group ?? ''].filter((name) => redact(name) !== name);
-    const masked = names.reduce((rest, name, at) => rest.replaceAll(name, standIn(at)), text);
-    return names.reduce((rest, name, at) => rest.replaceAll(standIn(at), () => name), redact(masked));
-  };
-  return rewritten(problem, quotation, redact);
+  const redactQuotation: Rewrite = (text) =>
+    redact(text) === text ? text : redactExceptNames(text, [...problem.nodeIds, problem.group ?? ''], redact);
+  return rewriteTexts(problem, redactQuotation, redact);
+}
+
+function redactExceptNames(text: string, names: readonly string[], redact: Rewrite): string {
+  const replacements = names
+    .filter((name) => redact(name) !== name)
+    .map((name, index) => ({ name, placeholder: String.fromCodePoint(PLACEHOLDER_FIRST + index) }));
+  let result = text;
+  for (const { name, placeholder } of replacements) result = result.replaceAll(name, placeholder);
+  result = redact(result);
+  for (const { name, placeholder } of replacements) result = result.replaceAll(placeholder, () => name);
+  return result;
 }
 
 export interface Erasure {
-  /** Must be applied as one entry. */
+  /** The edits that erase the texts. They must be applied together, as one entry of the Raft log. */
   readonly edits: readonly ProblemEdit[];
   readonly erasedCount: number;
 }
 
-/** Uses only edits that release 1.1.0 applies too. A `key` of null means every problem. */
+/**
+ * Returns the edits that erase the quoted texts from all problems with the given key, or from every problem if `key` is
+ * null. The function uses only kinds of edits that release 1.1.0 can apply too.
+ */
 export function erasure(state: ProblemState, key: string | null): Erasure {
-  const isMeant = (problem: Keyed): boolean => key === null || problem.key === key;
-  const erased = (problem: Problem): Problem =>
-    isMeant(problem)
-      ? rewritten(
-          problem,
-          () => ERASED,
-          () => ERASED_PATH,
-        )
-      : problem;
-  // `close` moves a problem to the front and removes the open one of its key. So all newer ones are closed again, and
-  // the open ones are put back.
-  const closed = state.closed.slice(0, state.closed.findLastIndex(isMeant) + 1).toReversed();
-  const open = state.open.filter((one) => isMeant(one) || closed.some((other) => other.key === one.key));
-  const all = [...closed, ...open, ...pagesIn(state).flatMap(({ past }) => past)];
+  const isSelected: KeyFilter = (item) => key === null || item.key === key;
+  const eraseIfSelected = (problem: Problem): Problem => (isSelected(problem) ? eraseTexts(problem) : problem);
+  // A `close` edit moves a problem to the front of the closed list. To keep the order, all newer problems are closed again.
+  const closed = state.closed.slice(0, state.closed.findLastIndex(isSelected) + 1).toReversed();
+  // A `close` edit also removes the open problem with the same key, so that open problem must be stored again.
+  const open = state.open.filter((problem) => isSelected(problem) || closed.some((other) => other.key === problem.key));
+  const erased = [...closed, ...open, ...listHistoryPages(state).flatMap(({ past }) => past)].filter(isSelected);
   return {
     edits: [
-      ...closed.map((one) => ({ kind: 'close', problem: erased(one) }) as const),
-      ...open.map((one) => ({ kind: 'put', problem: erased(one) }) as const),
-      ...erasedTitles(state, isMeant),
+      ...closed.map((problem) => ({ kind: 'close', problem: eraseIfSelected(problem) }) as const),
+      ...open.map((problem) => ({ kind: 'put', problem: eraseIfSelected(problem) }) as const),
+      ...eraseInHistory(state, isSelected),
+      ...eraseInSilences(state, isSelected),
     ],
-    erasedCount: new Set(all.filter(isMeant).map((one) => [one.key, one.openedAtUnixMs].join())).size,
+    erasedCount: new Set(erased.map((problem) => [problem.key, problem.openedAtUnixMs].join())).size,
   };
 }
 
-/** The history and the silences keep only titles. */
-function erasedTitles(state: ProblemState, isMeant: (one: Keyed) => boolean): ProblemEdit[] {
-  const erased = <T extends { readonly title: string }>(one: T): T => ({
-    ...one,
-    title: one.title.replaceAll(ROUTE_PATH, ERASED_PATH),
-  });
-  return [
-    ...pagesIn(state)
-      .filter(({ past }) => past.some(isMeant))
-      .map((page) => ({ ...page, past: page.past.map((one) => (isMeant(one) ? erased(one) : one)) }))
-      .map((mute) => ({ kind: 'mute', mute }) as const),
-    ...silencesIn(state).flatMap((one) =>
-      one.symptom && isMeant(one) ? putSilence({ ...one, symptom: erased(one.symptom) }) : [],
-    ),
-  ];
-}
+const eraseTexts = (problem: Problem): Problem =>
+  rewriteTexts(
+    problem,
+    () => ERASED,
+    () => ERASED_PATH,
+  );
+
+const erasePathsInTitle = <T extends { readonly title: string }>(item: T): T => ({
+  ...item,
+  title: item.title.replaceAll(ROUTE_PATH, ERASED_PATH),
+});
+
+const eraseInHistory = (state: ProblemState, isSelected: KeyFilter): ProblemEdit[] =>
+  listHistoryPages(state)
+    .filter(({ past }) => past.some(isSelected))
+    .map((page) => {
+      const past = page.past.map((record) => (isSelected(record) ? erasePathsInTitle(record) : record));
+      return { kind: 'mute', mute: { ...page, past } };
+    });
+
+const eraseInSilences = (state: ProblemState, isSelected: KeyFilter): ProblemEdit[] =>
+  listSilences(state).flatMap((silence) =>
+    silence.symptom && isSelected(silence)
+      ? putSilence({ ...silence, symptom: erasePathsInTitle(silence.symptom) })
+      : [],
+  );

@@ -1,25 +1,29 @@
-/** Compares the findings with the problem state: what opens, changes, is over, or closes. */
+/**
+ * Compares the findings of one evaluation with the stored problems, and returns the edits that bring the state up to
+ * date. A stored problem continues if there is a finding with its key. Otherwise the problem is merged into another
+ * problem, left unchanged for lack of facts, or ended. A finding without a stored problem opens a new problem.
+ */
 import type { ClusterProblems, Problem } from '@muster/contracts';
-import { WINDOW_MS } from '@muster/reports';
 import type { Outlook } from '../incidents/recovery.js';
 import { rankOf } from '../severity/severity.js';
 import type { Finding } from '../text/description.js';
-import { ACCEPTED, affectedEntries, mergedInto, outlasting, OVER, RETURNED } from '../text/timeline.js';
-import { repairOf } from '../verdict/fault.js';
-import {
-  dampedCalmMsOf,
-  repairConditionId,
-  returnWindowMsOf,
-  type TrackedProblem,
-  trackConditions,
-  withoutTracking,
-} from './conditions.js';
-import { isOtherFault, recorded, withEntries } from './history.js';
-import { confirmedName, isUnconfirmed } from './log-name.js';
+import { ACCEPTED, OVER } from '../text/timeline.js';
+import { trackConditions, type TrackedProblem, withoutTracking } from './conditions.js';
+import { recordFinding } from './history.js';
+import { endProblem, isUnrelatedFinding, mergeProblem, openProblem, resumeProblem } from './life-cycle.js';
+import { isUnconfirmed, readConfirmedName } from './log-name.js';
 import { correctEntry, type UpkeepContext } from './log-upkeep.js';
-import { type ProblemState, type ProblemEdit, CLOSED_MAX, isSame, OPEN_MAX, plainMutes } from './problem-state.js';
-import { isSameSymptom, withRoutesOf } from './symptom-ids.js';
-import { track } from './tracking.js';
+import {
+  CLOSED_MAX,
+  isSameProblem,
+  type NotificationLogEntry,
+  OPEN_MAX,
+  plainMutes,
+  type ProblemEdit,
+  type ProblemState,
+} from './problem-state.js';
+import { addRoutes } from './symptom-ids.js';
+import { trackProblem } from './tracking.js';
 
 export interface Findings extends Pick<Outlook, 'unknown' | 'covering'>, Partial<Pick<Outlook, 'accepted'>> {
   readonly found: readonly Finding[];
@@ -27,228 +31,168 @@ export interface Findings extends Pick<Outlook, 'unknown' | 'covering'>, Partial
 
 export interface Review {
   readonly edits: readonly ProblemEdit[];
-  /** The open problems with their current text. A changed figure alone is not written to the log. */
+  /** The open problems as they are now. They can differ from the stored problems, which keep their worst form. */
   readonly present: readonly TrackedProblem[];
-  /** Problems that found no room in the state. */
+  /** The new problems that are not stored, because the limit of open problems has been reached. */
   readonly omitted: readonly Problem[];
 }
 
 export interface Reviewing extends UpkeepContext {
-  /** The names in the notification log that are still configured: those of receivers, and of their recipients. */
+  /** The log names of all configured receivers and recipients. Log entries under any other name are removed. */
   readonly receivers: readonly string[];
 }
+
+/** The result of reviewing one stored problem. `present` is the problem as it is now, and is absent if the problem is over. */
+interface ProblemReview {
+  readonly edits: readonly ProblemEdit[];
+  readonly present?: TrackedProblem;
+}
+
+/**
+ * Unconfirmed log entries are kept only for this many of the most recently closed problems. Without this limit, a
+ * receiver that never answers would keep every closed problem in the state for ever.
+ */
+const UNCONFIRMED_CLOSED_MAX = OPEN_MAX;
 
 export const openKeys = ({ open }: ProblemState): Set<string> =>
   new Set(open.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined).map(({ key }) => key));
 
-/** `last`: `present` of the review before. */
+/** Compares the findings with the stored problems. Pass the field `present` of the previous review as `lastPresent`. */
 export function review(
   state: ProblemState,
   findings: Findings,
-  last: readonly TrackedProblem[],
-  reviewing: Reviewing,
+  lastPresent: readonly TrackedProblem[],
+  context: Reviewing,
 ): Review {
-  const { nowUnixMs } = reviewing;
-  const found = new Map(findings.found.map((finding) => [finding.key, finding]));
-  const edits = upkeep(state, reviewing);
+  const unmatched = new Map(findings.found.map((finding) => [finding.key, finding]));
+  const edits = [...removeExpiredMutes(state, context), ...removeStaleLogEntries(state, context)];
   const present: TrackedProblem[] = [];
-  for (const written of state.open) {
-    const finding = found.get(written.key);
-    found.delete(written.key);
-    const isOver = written.closedAtUnixMs !== undefined;
-    const partOf = findings.covering.get(written.key);
-    // Another fault is no return. It opens its own problem at the next review.
-    if (finding !== undefined && isOver && isUnrelated(written, finding, state, reviewing))
-      edits.push({ kind: 'close', problem: written });
-    else if (finding !== undefined) {
-      const problem = recorded(isOver ? resumed(written, nowUnixMs) : written, finding, nowUnixMs);
-      const previous = last.find((other) => isSame(other, written));
-      const tracked = track({ written, previous, toStore: problem, current: continued(problem, finding) }, reviewing);
-      if (problem !== written) edits.push({ kind: 'put', problem: tracked.toStore });
-      else if (tracked.hasChanged) edits.push({ kind: 'put', problem: tracked.toStore, isOnlyTracking: true });
-      present.push(tracked.current);
-    } else if (partOf !== undefined) edits.push(...merging(written, partOf, nowUnixMs));
-    else if (findings.unknown.has(written.key)) present.push(last.find((one) => isSame(one, written)) ?? written);
-    else edits.push(...ending(written, state, reviewing, findings.accepted?.has(written.key) ? ACCEPTED : OVER));
+  for (const stored of state.open) {
+    const finding = unmatched.get(stored.key);
+    unmatched.delete(stored.key);
+    const previous = lastPresent.find((problem) => isSameProblem(problem, stored));
+    const result =
+      finding === undefined
+        ? reviewWithoutFinding(stored, previous, findings, state, context)
+        : reviewWithFinding(stored, previous, finding, state, context);
+    edits.push(...result.edits);
+    if (result.present !== undefined) present.push(result.present);
   }
-  for (const entry of state.told.filter((told) => !isUnconfirmed(told))) {
-    const problem = present.find((candidate) => isSame(candidate, entry));
-    const corrected = problem && correctEntry(entry, problem, reviewing);
-    if (corrected !== undefined) edits.push({ kind: 'told', told: corrected });
-  }
-  const fresh = [...found.values()].map((finding) => opened(finding, state, reviewing)).sort(worstFirst);
-  const taken = fresh
+  edits.push(...correctLogEntries(state, present, context));
+  const newProblems = [...unmatched.values()].map((finding) => openProblem(finding, state, context)).sort(worstFirst);
+  const opened = newProblems
     .slice(0, Math.max(0, OPEN_MAX - state.open.length))
-    .map((problem) => ({ ...problem, conditions: trackConditions(undefined, problem, reviewing) }));
-  edits.push(...taken.map((problem) => ({ kind: 'put', problem }) as const));
-  return { edits, present: [...present, ...taken], omitted: fresh.slice(taken.length).map(withoutTracking) };
+    .map((problem) => ({ ...problem, conditions: trackConditions(undefined, problem, context) }));
+  edits.push(...opened.map((problem) => ({ kind: 'put', problem }) as const));
+  return { edits, present: [...present, ...opened], omitted: newProblems.slice(opened.length).map(withoutTracking) };
 }
 
-/**
- * Whether the finding has nothing to do with the problem that has just ended under its key. Faults that take turns are
- * one trouble that comes and goes, so the finding is compared with the recently closed problems of that key too.
- */
-function isUnrelated(
-  written: TrackedProblem,
+function reviewWithFinding(
+  stored: TrackedProblem,
+  previous: TrackedProblem | undefined,
   finding: Finding,
-  { closed }: ProblemState,
-  reviewing: Reviewing,
-): boolean {
-  if (written.partOf !== undefined) return false;
-  const { nowUnixMs, closeAfterMs } = reviewing;
-  const recent = closed.filter(
-    ({ key, closedAtUnixMs = 0 }) => key === written.key && nowUnixMs - closedAtUnixMs < returnWindowMsOf(closeAfterMs),
-  );
-  return [written, ...recent].every((earlier) => isOtherTrouble(earlier, finding));
+  state: ProblemState,
+  context: Reviewing,
+): ProblemReview {
+  const { nowUnixMs } = context;
+  const wasOver = stored.closedAtUnixMs !== undefined;
+  // An unrelated finding closes the ended problem at once. The next review then opens a new problem for that finding.
+  if (wasOver && isUnrelatedFinding(stored, finding, state, context))
+    return { edits: [{ kind: 'close', problem: stored }] };
+  const updated = recordFinding(wasOver ? resumeProblem(stored, nowUnixMs) : stored, finding, nowUnixMs);
+  const forms = { stored, previous, toStore: updated, current: buildCurrentForm(updated, finding) };
+  const { toStore, current, haveConditionsChanged } = trackProblem(forms, context);
+  if (updated !== stored) return { edits: [{ kind: 'put', problem: toStore }], present: current };
+  if (haveConditionsChanged)
+    return { edits: [{ kind: 'put', problem: toStore, isOnlyTracking: true }], present: current };
+  return { edits: [], present: current };
 }
 
-/** Whether the finding needs a repair that the earlier problem never needed, or shows only errors that it never had. */
-function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
-  const repair = repairOf(finding.faultKind);
-  const neededRepair = repair !== undefined && earlier.conditions?.some(({ id }) => id === repairConditionId(repair));
-  if (isOtherFault(earlier, finding) && !neededRepair) return true;
-  const [before, now] = [earlier.symptoms ?? [], finding.symptoms ?? []];
-  const concernsRoutes = [...before, ...now].some(({ routeIds }) => routeIds !== undefined);
-  const sharesSymptom = now.some((symptom) => before.some((known) => isSameSymptom(symptom, known)));
-  // A slowdown without a known repair cannot be compared by its fault, so its symptoms decide.
-  const wasUnexplained =
-    earlier.faultKind !== undefined && earlier.faultKind !== 'recovering' && repairOf(earlier.faultKind) === undefined;
-  const hasFirstRepair = wasUnexplained && repair !== undefined && !neededRepair;
-  return (concernsRoutes || hasFirstRepair) && before.length > 0 && now.length > 0 && !sharesSymptom;
+function reviewWithoutFinding(
+  stored: TrackedProblem,
+  previous: TrackedProblem | undefined,
+  { covering, unknown, accepted }: Findings,
+  state: ProblemState,
+  context: Reviewing,
+): ProblemReview {
+  const partOf = covering.get(stored.key);
+  if (partOf !== undefined) return { edits: mergeProblem(stored, partOf, context.nowUnixMs) };
+  if (unknown.has(stored.key)) return { edits: [], present: previous ?? stored };
+  return { edits: endProblem(stored, state, context, accepted?.has(stored.key) ? ACCEPTED : OVER) };
 }
 
-/** As many as can close at once. */
-const UNCONFIRMED_CLOSED_MAX = OPEN_MAX;
-
-function upkeep({ mutes, told, open, closed }: ProblemState, { nowUnixMs, receivers }: Reviewing): ProblemEdit[] {
-  const known = [...open, ...closed];
-  // A receiver that never answers may have got every opening, and would keep all closed problems for ever.
-  const recent = known.slice(0, open.length + UNCONFIRMED_CLOSED_MAX);
-  const stale = told.filter(
-    (one) =>
-      !receivers.includes(confirmedName(one)) || !(isUnconfirmed(one) ? recent : known).some((it) => isSame(it, one)),
-  );
-  return [
-    ...plainMutes({ mutes })
-      .filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs)
-      .map(({ key }) => ({ kind: 'unmute', key }) as const),
-    ...stale.map((one) => ({ kind: 'settled', told: one }) as const),
-  ];
+/** Builds the problem as it is now. It is the latest finding, plus the opening time and history of the stored problem. */
+function buildCurrentForm(stored: Problem, finding: Finding): Problem {
+  const { kind, title, openedAtUnixMs, timeline, returns, symptoms = [] } = stored;
+  const isRecovering = finding.kind === 'back' && kind !== 'back';
+  return {
+    ...finding,
+    ...(finding.symptoms && { symptoms: finding.symptoms.map((symptom) => addRoutes(symptom, symptoms)) }),
+    openedAtUnixMs,
+    ...(timeline && { timeline }),
+    ...(returns && { returns }),
+    ...(isRecovering && { earlier: title }),
+  };
 }
 
-const continued = (
-  { kind, title, openedAtUnixMs, timeline, returns, symptoms = [] }: Problem,
-  finding: Finding,
-): Problem => ({
-  ...finding,
-  ...(finding.symptoms && { symptoms: finding.symptoms.map((one) => withRoutesOf(one, symptoms)) }),
-  openedAtUnixMs,
-  ...(timeline && { timeline }),
-  ...(returns && { returns }),
-  ...(finding.kind === 'back' && kind !== 'back' ? { earlier: title } : {}),
-});
+const removeExpiredMutes = (state: ProblemState, { nowUnixMs }: Reviewing): ProblemEdit[] =>
+  plainMutes(state)
+    .filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs)
+    .map(({ key }) => ({ kind: 'unmute', key }));
 
-const returnsAfter = ({ returns, closedAtUnixMs = 0 }: Problem, nowUnixMs: number): Problem['returns'] => ({
-  count: (returns?.count ?? 0) + 1,
-  pauseMs: Math.max(returns?.pauseMs ?? 0, Math.round(nowUnixMs - closedAtUnixMs)),
-});
-
-function resumed(written: Problem, atUnixMs: number): Problem {
-  const { closedAtUnixMs = atUnixMs, partOf, ...problem } = written;
-  if (partOf !== undefined) return withEntries(problem, [{ atUnixMs, ...outlasting(partOf) }]);
-  // After so short a pause the figures still hold the earlier errors, so they cannot show that the same fault is back.
-  const isReturn = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
-  const returned = isReturn ? { ...problem, returns: returnsAfter(written, atUnixMs) } : problem;
-  return withEntries(returned, [{ atUnixMs, ...RETURNED }]);
+/** Returns edits that remove each log entry whose receiver is no longer configured, or whose problem is no longer kept. */
+function removeStaleLogEntries({ told, open, closed }: ProblemState, { receivers }: Reviewing): ProblemEdit[] {
+  const allProblems = [...open, ...closed];
+  const recentProblems = allProblems.slice(0, open.length + UNCONFIRMED_CLOSED_MAX);
+  const isStale = (entry: NotificationLogEntry): boolean => {
+    if (!receivers.includes(readConfirmedName(entry))) return true;
+    const problems = isUnconfirmed(entry) ? recentProblems : allProblems;
+    return !problems.some((problem) => isSameProblem(problem, entry));
+  };
+  return told.filter(isStale).map((entry) => ({ kind: 'settled', told: entry }));
 }
 
-/** A merged problem stays in the state, so that no closing is sent while its trouble lasts. */
-function merging(problem: Problem, partOf: string, atUnixMs: number): ProblemEdit[] {
-  if (problem.partOf === partOf) return [];
-  const merged = { ...problem, partOf, closedAtUnixMs: Math.max(atUnixMs, problem.openedAtUnixMs) };
-  return [
-    {
-      kind: 'put',
-      problem: withEntries(merged, [{ atUnixMs, ...mergedInto(partOf) }]),
-    },
-  ];
+const correctLogEntries = (
+  state: ProblemState,
+  present: readonly TrackedProblem[],
+  context: Reviewing,
+): ProblemEdit[] =>
+  state.told
+    .filter((entry) => !isUnconfirmed(entry))
+    .flatMap((entry) => {
+      const problem = present.find((candidate) => isSameProblem(candidate, entry));
+      const corrected = problem && correctEntry(entry, problem, context);
+      return corrected === undefined ? [] : { kind: 'told', told: corrected };
+    });
+
+/** Sorts problems by severity, highest first. Within one severity, known causes come first, and then newer problems. */
+export function worstFirst(first: Problem, second: Problem): number {
+  const bySeverity = rankOf(second.severity) - rankOf(first.severity);
+  const byKnownCause = Number(first.cause?.kind === 'unknown') - Number(second.cause?.kind === 'unknown');
+  const byAge = second.openedAtUnixMs - first.openedAtUnixMs;
+  return bySeverity || byKnownCause || byAge || (first.key < second.key ? -1 : 1);
 }
 
-function ending(
-  problem: Problem,
-  { open }: ProblemState,
-  { nowUnixMs, closeAfterMs }: Reviewing,
-  end: typeof OVER,
-): ProblemEdit[] {
-  const { closedAtUnixMs, partOf } = problem;
-  if (closedAtUnixMs === undefined) {
-    const atUnixMs = Math.max(nowUnixMs, problem.openedAtUnixMs);
-    return [
-      {
-        kind: 'put',
-        problem: withEntries({ ...problem, closedAtUnixMs: atUnixMs }, [{ atUnixMs, ...end }]),
-      },
-    ];
-  }
-  // A merged problem closes together with the problem that it is part of.
-  const whole = open.find((one) => one.key === partOf && one.partOf === undefined) ?? problem;
-  const isDue =
-    whole.closedAtUnixMs !== undefined && Math.abs(nowUnixMs - whole.closedAtUnixMs) >= calmMsOf(whole, closeAfterMs);
-  return isDue ? [{ kind: 'close', problem }] : [];
-}
-
-/** How long a problem must be over. Brief failures tend to return, and so does what has returned before. */
-function calmMsOf(
-  { returns, openedAtUnixMs, closedAtUnixMs = 0, downCount, kind }: Problem,
-  closeAfterMs: number,
-): number {
-  const isBrief =
-    (kind === 'failing' || kind === 'down') &&
-    downCount === undefined &&
-    closedAtUnixMs - openedAtUnixMs < closeAfterMs / 2;
-  return Math.max((isBrief ? 2 : 1) * closeAfterMs, dampedCalmMsOf(returns?.pauseMs ?? 0, closeAfterMs));
-}
-
-/** The new problem opens after the last problem of that key has closed, so that the two can be told apart. */
-function opened(finding: Finding, { closed }: ProblemState, { nowUnixMs, closeAfterMs }: Reviewing): Problem {
-  const last = closed.find(({ key }) => key === finding.key);
-  const before = last?.closedAtUnixMs ?? 0;
-  const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), before + 1);
-  const isReturn =
-    last !== undefined &&
-    (last.symptoms?.some((symptom) => isSameSymptom(symptom, finding.symptoms?.[0])) ?? last.kind === finding.kind) &&
-    (last.downCount === undefined || last.nodeIds.join() === finding.nodeIds.join()) &&
-    !isOtherFault(last, finding) &&
-    nowUnixMs - before < returnWindowMsOf(closeAfterMs);
-  return withEntries({ ...finding, openedAtUnixMs, ...(isReturn && { returns: returnsAfter(last, nowUnixMs) }) }, [
-    { atUnixMs: openedAtUnixMs, kind: 'opened', text: finding.title },
-    ...affectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),
-  ]);
-}
-
-export const worstFirst = (a: Problem, b: Problem): number =>
-  rankOf(b.severity) - rankOf(a.severity) ||
-  Number(a.cause?.kind === 'unknown') - Number(b.cause?.kind === 'unknown') ||
-  b.openedAtUnixMs - a.openedAtUnixMs ||
-  (a.key < b.key ? -1 : 1);
-
-/** The state with the current text of its open problems. */
+/** Returns the state with each active problem in its current form, instead of the worst form that is stored. */
 export const withPresent = (state: ProblemState, present: readonly TrackedProblem[]): ProblemState => ({
   ...state,
-  open: state.open.map((written) => {
-    const { closedAtUnixMs, timeline } = written;
-    const problem = closedAtUnixMs === undefined ? (present.find((one) => isSame(one, written)) ?? written) : written;
-    // The end of a maintenance adds to the timeline after the review.
-    return (timeline?.length ?? 0) > (problem.timeline?.length ?? 0) ? { ...problem, timeline } : problem;
-  }),
+  open: state.open.map((stored) => chooseCurrentForm(stored, present)),
 });
 
-/** To a reader, a problem is closed as soon as it is over. */
+function chooseCurrentForm(stored: TrackedProblem, present: readonly TrackedProblem[]): TrackedProblem {
+  if (stored.closedAtUnixMs !== undefined) return stored;
+  const current = present.find((problem) => isSameProblem(problem, stored)) ?? stored;
+  // The stored timeline is used if it is longer, because the end of a silence adds an entry to it after the review.
+  const hasLongerTimeline = (stored.timeline?.length ?? 0) > (current.timeline?.length ?? 0);
+  return hasLongerTimeline ? { ...current, timeline: stored.timeline } : current;
+}
+
+/** Lists the problems and mutes for display. A problem is listed as closed as soon as it is over, before it really closes. */
 export function listed(state: ProblemState, nowUnixMs: number): Pick<ClusterProblems, 'problems' | 'closed' | 'mutes'> {
-  const all = [...state.open, ...state.closed].map(withoutTracking);
+  const problems = [...state.open, ...state.closed].map(withoutTracking);
   return {
-    problems: all.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined).sort(worstFirst),
-    closed: all
+    problems: problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined).sort(worstFirst),
+    closed: problems
       .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)
       .sort((a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0))
       .slice(0, CLOSED_MAX),

@@ -1,29 +1,32 @@
 /**
- * When two symptoms are the same. An error with a place in the code has the id `BUG-ROUTE`, which names no line, and
- * the `legacyId` that release 1.3 computes from the line. Every other symptom has one id, the same in all releases.
+ * Decides whether two symptoms are the same. An error with a known place in the code has two ids. Its stable id has the
+ * form `BUG-ROUTE`, and does not depend on a line number. Its `legacyId` is the id that release 1.3 computes from the
+ * line number. Every other symptom has a single id, which is the same in all releases.
  */
 import type { ProblemSymptom, Silence } from '@muster/contracts';
 import { bugIdIn, joinBugAndRoute, ROUTES_MAX } from '../text/symptom-list.js';
 
-/** The ids that outlast a release which moves lines: one for each route. */
+type SilencedSymptom = Pick<Silence, 'symptom'> & { readonly stableSymptomId?: string };
+
+/** Lists the ids of a symptom that stay the same when a deployment moves lines of code. A bug has one such id per route. */
 function listStableIds({ id, legacyId, routeIds = [] }: ProblemSymptom): string[] {
   if (legacyId === undefined) return [id];
   return [...new Set([id, ...routeIds.map((routeId) => joinBugAndRoute(bugIdIn(id), routeId))])];
 }
 
-/** A legacy id is the same for all classes of error on one line, so this further id says which of them was meant. */
+/** Appends a bug id to a legacy id. A legacy id alone cannot tell apart different errors that are thrown on the same line. */
 const qualifyLegacyId = (legacyId: string, bugId = ''): string => `${legacyId}@${bugId}`;
 
-/** All ids to store for a symptom, so that `isSymptomAmong` and release 1.3 find it again. 23 at most. */
-export function idsOfSymptom(symptom: ProblemSymptom): string[] {
+/** Lists all ids that must be stored for a symptom, so that both this release and release 1.3 recognise it later. */
+export function listSymptomIds(symptom: ProblemSymptom): string[] {
   const { id, legacyId } = symptom;
   if (legacyId === undefined) return [id];
   return [...listStableIds(symptom), legacyId, qualifyLegacyId(legacyId, bugIdIn(id))];
 }
 
 /**
- * Whether the symptom is one of those whose ids were stored, by this release or by 1.3. The same error on the same line
- * counts on any route, because a bug in a shared function is one bug.
+ * True if the stored ids, which may come from release 1.3, include this symptom. The same error on the same line
+ * matches on any route, because a bug in a function that several routes share is still one bug.
  */
 export function isSymptomAmong(symptom: ProblemSymptom, storedIds: readonly string[]): boolean {
   const { id, legacyId } = symptom;
@@ -35,31 +38,38 @@ export function isSymptomAmong(symptom: ProblemSymptom, storedIds: readonly stri
 }
 
 export const isSameSymptom = (symptom: ProblemSymptom, other: ProblemSymptom | undefined): boolean =>
-  other !== undefined && isSymptomAmong(symptom, idsOfSymptom(other));
+  other !== undefined && isSymptomAmong(symptom, listSymptomIds(other));
 
-/** Adds the routes of those that are the same symptom. Returns `symptom` itself if it gains none. */
-export function withRoutesOf(symptom: ProblemSymptom, others: readonly ProblemSymptom[]): ProblemSymptom {
-  const same = [symptom, ...others.filter((other) => isSameSymptom(symptom, other))];
-  const routeIds = [...new Set(same.flatMap((each) => each.routeIds ?? []))].slice(0, ROUTES_MAX);
+/**
+ * Adds to a symptom the routes on which the same symptom appears in `others`. Returns the object `symptom` itself if
+ * there is no route to add.
+ */
+export function addRoutes(symptom: ProblemSymptom, others: readonly ProblemSymptom[]): ProblemSymptom {
+  const occurrences = [symptom, ...others.filter((other) => isSameSymptom(symptom, other))];
+  const routeIds = [...new Set(occurrences.flatMap((occurrence) => occurrence.routeIds ?? []))].slice(0, ROUTES_MAX);
   return routeIds.length === (symptom.routeIds?.length ?? 0) ? symptom : { ...symptom, routeIds };
 }
 
-/** Gives a symptom that release 1.3 has stored the stable id of its current form. Returns any other symptom itself. */
+/**
+ * Gives a stable id to a symptom that release 1.3 has stored, if that symptom is among the current symptoms. Any other
+ * symptom is returned unchanged.
+ */
 export function upgradeSymptom(stored: ProblemSymptom, current: readonly ProblemSymptom[]): ProblemSymptom {
   const match = current.find(({ legacyId }) => legacyId === stored.id);
   if (match === undefined) return stored;
-  // The id keeps to the stored routes, because a route that has only now begun to fail was never accepted.
+  // The new id is built from a stored route, so that a silence does not come to cover a route that began to fail later.
   const [routeId] = stored.routeIds ?? [];
   const id = routeId === undefined ? match.id : joinBugAndRoute(bugIdIn(match.id), routeId);
   return { ...stored, id, legacyId: stored.id };
 }
 
-type SilencedSymptom = Pick<Silence, 'symptom'> & { readonly stableSymptomId?: string };
-
-/** A silence stores the legacy id as the id of its symptom, because that is where a leader of release 1.3 looks. */
+/**
+ * Converts a symptom to the fields that a silence stores. The legacy id goes into `symptom.id`, because a leader of
+ * release 1.3 looks for it there, and the stable id goes into a separate field.
+ */
 export const storeSymptom = ({ legacyId, ...symptom }: ProblemSymptom): SilencedSymptom =>
   legacyId === undefined ? { symptom } : { symptom: { ...symptom, id: legacyId }, stableSymptomId: symptom.id };
 
-/** The reverse of `storeSymptom`. */
+/** Restores a symptom from the fields that a silence stores. Returns undefined if the silence is not about a symptom. */
 export const readSymptom = ({ symptom, stableSymptomId }: SilencedSymptom): ProblemSymptom | undefined =>
   symptom && stableSymptomId !== undefined ? { ...symptom, id: stableSymptomId, legacyId: symptom.id } : symptom;

@@ -1,48 +1,59 @@
-/** Carries the conditions of an open problem through one review, and notes its improvements and relapses. */
+/**
+ * Updates the conditions and the recent sizes of one open problem during a review. It also adds a timeline entry when
+ * the problem stops being critical, or becomes critical again.
+ */
 import { IMPROVED, RELAPSED } from '../text/timeline.js';
-import { haveConditionsChanged, storedConditions, trackConditions, type TrackedProblem } from './conditions.js';
+import {
+  haveConditionsChanged,
+  prepareConditionsForStorage,
+  trackConditions,
+  type TrackedProblem,
+} from './conditions.js';
 import { addShareSample } from './growth.js';
-import { withEntries } from './history.js';
 import { trackPeak, type UpkeepContext } from './log-upkeep.js';
+import { addToTimeline } from './timeline.js';
 import { hasImproved } from './verdict.js';
 
-/** The forms that one problem has during a review. */
-interface Forms {
-  /** As the agreed state has it. */
-  readonly written: TrackedProblem;
-  /** As the last review found it. It is absent if the problem was over, or the leader is new. */
+/** The four versions of one problem that exist while it is reviewed. */
+interface ProblemForms {
+  /** The problem as the replicated state holds it before this review. */
+  readonly stored: TrackedProblem;
+  /** The problem as the previous review found it. It is undefined if the problem was over, or if the leader is new. */
   readonly previous: TrackedProblem | undefined;
-  /** Its worst form, which the agreed state is to have. */
+  /** The worst form that the problem has had so far, which the replicated state will hold after this review. */
   readonly toStore: TrackedProblem;
-  /** As it is now. */
+  /** The problem as the current evaluation has found it. */
   readonly current: TrackedProblem;
 }
 
-interface Tracked extends Pick<Forms, 'toStore' | 'current'> {
-  /** The conditions differ from those that are written. */
-  readonly hasChanged: boolean;
+interface TrackedForms extends Pick<ProblemForms, 'toStore' | 'current'> {
+  /** True if the problem's conditions differ from the stored conditions, so that the problem must be written again. */
+  readonly haveConditionsChanged: boolean;
 }
 
-export function track({ written, previous, toStore, current }: Forms, context: UpkeepContext): Tracked {
+export function trackProblem(forms: ProblemForms, context: UpkeepContext): TrackedForms {
+  const { stored, previous, current } = forms;
   const { nowUnixMs, closeAfterMs } = context;
-  const tracking = { nowUnixMs, closeAfterMs, unseenSinceUnixMs: written.closedAtUnixMs };
-  const conditions = trackConditions(previous?.conditions ?? written.conditions, current, tracking);
-  const tracked = { ...toStore, conditions: storedConditions(conditions) };
-  const turn = hasImproved(tracked) ? IMPROVED : RELAPSED;
-  const hasTurned = hasImproved(tracked) !== hasImproved(written);
-  const noted = hasTurned ? withEntries(tracked, [{ atUnixMs: nowUnixMs, ...turn }]) : tracked;
+  const trackingContext = { nowUnixMs, closeAfterMs, unseenSinceUnixMs: stored.closedAtUnixMs };
+  const conditions = trackConditions(previous?.conditions ?? stored.conditions, current, trackingContext);
+  const conditionsToStore = prepareConditionsForStorage(conditions);
+  const toStore = noteImprovementOrRelapse(stored, { ...forms.toStore, conditions: conditionsToStore }, nowUnixMs);
+  const shareSample = { atUnixMs: nowUnixMs, share: current.failedShare ?? 0 };
   return {
-    toStore: noted,
+    toStore,
     current: {
       ...current,
-      ...(noted.timeline && { timeline: noted.timeline }),
+      ...(toStore.timeline && { timeline: toStore.timeline }),
       conditions,
       peak: trackPeak(previous, current, context),
-      recentShares: addShareSample(previous?.recentShares ?? [], {
-        atUnixMs: nowUnixMs,
-        share: current.failedShare ?? 0,
-      }),
+      recentShares: addShareSample(previous?.recentShares ?? [], shareSample),
     },
-    hasChanged: haveConditionsChanged(written.conditions, tracked.conditions),
+    haveConditionsChanged: haveConditionsChanged(stored.conditions, conditionsToStore),
   };
+}
+
+function noteImprovementOrRelapse(stored: TrackedProblem, updated: TrackedProblem, atUnixMs: number): TrackedProblem {
+  const isImproved = hasImproved(updated);
+  if (isImproved === hasImproved(stored)) return updated;
+  return addToTimeline(updated, [{ atUnixMs, ...(isImproved ? IMPROVED : RELAPSED) }]);
 }

@@ -1,120 +1,134 @@
-/** What matters to a receiver about a problem, without any of its words: as it is now, and as it was last sent. */
+/**
+ * Reduces a problem to its verdict, which holds the facts that matter to a receiver and none of the sentences. Whether a
+ * message is due is decided by comparing the current verdict with the verdict that was last sent.
+ */
 import type { Affected, Severity } from '@muster/contracts';
 import { isPage, LOWEST_SEVERITY } from '../severity/severity.js';
 import { type Fault, isFault, type Repair, repairOf } from '../verdict/fault.js';
 import type { Culprit } from '../verdict/of-causes.js';
 import {
-  culpritConditionId,
-  culpritOf,
-  lastingShareOf,
+  buildCulpritConditionId,
+  buildRepairConditionId,
+  chooseSymptomConditionId,
+  computeLastingShare,
+  listRepairs,
   PAGING,
-  repairConditionId,
-  repairsOf,
-  symptomConditionId,
+  readCulprit,
   type TrackedProblem,
 } from './conditions.js';
-import { type Size, sizeOf } from './growth.js';
+import { measureSize, type Size } from './growth.js';
 
-/** By the id of a condition, when it began. */
+/** Maps the id of each condition to the time at which that condition began. */
 export type Beginnings = Readonly<Record<string, number>>;
 
 export interface VerdictSymptom {
   readonly conditionId: string;
-  /** Whether it is the error of certain routes, handlers or jobs, as opposed to the state of a server or of members. */
+  /** True if the symptom is an error of specific routes, handlers or jobs, and false if it concerns a server or members. */
   readonly isOfRoutes: boolean;
 }
 
+/** The facts about a problem that decide whether a receiver is notified. A verdict contains no sentences. */
 export interface Verdict {
   readonly key: string;
   readonly severity: Severity;
-  /** The fault of the leading cause. It is absent if the evidence does not say. */
+  /** The fault of the problem's leading cause. It is undefined if the evidence does not show a fault. */
   readonly fault: Fault | undefined;
-  /** What all its causes call for. */
+  /** The repairs that are needed for all causes of the problem. */
   readonly repairs: readonly Repair[];
-  /** Whether a further cause is as severe as the leading one, and calls for no known repair. */
+  /** True if the problem has a second cause that is as severe as the leading cause, and for which no repair is known. */
   readonly hasUnexplainedOther: boolean;
   readonly culprit: Culprit;
-  /** The leading symptom comes first. */
+  /** The problem's symptoms, with the leading symptom first. */
   readonly symptoms: readonly VerdictSymptom[];
   readonly size: Size;
-  /** The least share of failures in the last seconds. */
+  /** The lowest share of failed requests that the problem has had in the last seconds. */
   readonly lastingShare: number;
   /** The affected services and groups that concern this receiver. */
   readonly affected: readonly Pick<Affected, 'key' | 'severity'>[];
-  /** The conditions that have not ended, also those that are not seen at this moment. */
+  /** The conditions that have not ended. This includes conditions that have been missing for only a short time. */
   readonly standing: Beginnings;
-  /** When it last became critical again although no good news had been sent. It is absent if it never did. */
+  /** The last time that the problem became critical again before its improvement was announced, if that ever happened. */
   readonly dampedReturnAtUnixMs: number | undefined;
 }
 
-/** The part of a verdict that a receiver's log keeps. Releases up to 1.3 neither write nor read it. */
+/** The part of a verdict that is stored in the notification log. Releases up to 1.3 do not know this record. */
 export interface SentVerdict {
   readonly fault?: Fault | undefined;
   /** The repairs that the last message has named. */
   readonly repairs: readonly Repair[];
   readonly culprit: Culprit;
-  /** The id of the condition of the last message's leading symptom. */
+  /** The condition id of the symptom that the last message listed first. */
   readonly leadingSymptom?: string | undefined;
-  /** The conditions of which the receiver has heard, in this message or an earlier one, and which still stood. */
+  /** The conditions of which any message has told the receiver, and which had not ended when the last message was sent. */
   readonly known: Beginnings;
-  /** Tells the problem's pages apart at PagerDuty and Alertmanager. The first is 0, and a warning has none yet. */
+  /**
+   * The number of the latest page for this problem, starting at 0. The number makes each page a separate alert at
+   * PagerDuty and Alertmanager. It is undefined while only warnings have been sent.
+   */
   readonly page?: number | undefined;
-  /** Only in an unconfirmed entry: the pages of earlier unconfirmed attempts, whose alerts may still be open. */
+  /** The page numbers of earlier unconfirmed attempts, whose alerts may still be open. Only unconfirmed entries have it. */
   readonly supersededPages?: readonly number[];
 }
 
-export function verdictOf(problem: TrackedProblem, affected: Verdict['affected']): Verdict {
+export function buildVerdict(problem: TrackedProblem, affected: Verdict['affected']): Verdict {
   const { key, severity, faultKind, otherFaults = [], symptoms = [], conditions = [] } = problem;
   const verdict = {
     key,
     severity,
     fault: isFault(faultKind) ? faultKind : undefined,
-    repairs: repairsOf(problem),
-    hasUnexplainedOther: otherFaults.some((other) => other !== 'recovering' && repairOf(other) === undefined),
-    culprit: culpritOf(problem),
+    repairs: listRepairs(problem),
+    hasUnexplainedOther: otherFaults.some((fault) => fault !== 'recovering' && repairOf(fault) === undefined),
+    culprit: readCulprit(problem),
     symptoms: symptoms.map((symptom) => ({
-      conditionId: symptomConditionId(symptom, conditions),
+      conditionId: chooseSymptomConditionId(symptom, conditions),
       isOfRoutes: symptom.routeIds !== undefined,
     })),
-    size: sizeOf(problem),
-    lastingShare: lastingShareOf(problem),
+    size: measureSize(problem),
+    lastingShare: computeLastingShare(problem),
     affected,
     dampedReturnAtUnixMs: conditions.find(({ id }) => id === PAGING)?.dampedReturns?.atUnixMs,
   };
-  // A problem that an older release has stored has no conditions until it is evaluated again.
-  const standing =
-    problem.conditions === undefined
-      ? listConditionIds(verdict).map((id) => [id, problem.openedAtUnixMs] as const)
-      : conditions.filter(({ hasEnded }) => !hasEnded).map(({ id, sinceUnixMs }) => [id, sinceUnixMs] as const);
-  return { ...verdict, standing: Object.fromEntries(standing) };
+  return { ...verdict, standing: collectStandingConditions(problem, verdict) };
 }
 
-/** Lists the conditions that a message about this verdict names. */
-export const listConditionIds = ({ severity, repairs, culprit, symptoms }: Omit<Verdict, 'standing'>): string[] => [
+function collectStandingConditions(problem: TrackedProblem, verdict: Omit<Verdict, 'standing'>): Beginnings {
+  const { conditions, openedAtUnixMs } = problem;
+  // An older release stores no conditions. For its problems, all current conditions count as standing since the opening.
+  if (conditions === undefined) return Object.fromEntries(listConditionIds(verdict).map((id) => [id, openedAtUnixMs]));
+  const standing = conditions.filter(({ hasEnded }) => !hasEnded);
+  return Object.fromEntries(standing.map(({ id, sinceUnixMs }) => [id, sinceUnixMs]));
+}
+
+/** Lists the ids of the conditions that a message about this verdict tells its receiver. */
+const listConditionIds = ({ severity, repairs, culprit, symptoms }: Omit<Verdict, 'standing'>): string[] => [
   ...(isPage(severity) ? [PAGING] : []),
-  ...repairs.map(repairConditionId),
-  culpritConditionId(culprit),
+  ...repairs.map(buildRepairConditionId),
+  buildCulpritConditionId(culprit),
   ...symptoms.map(({ conditionId }) => conditionId),
 ];
 
-/** Returns what a receiver knows after a message about this verdict. It `knew` the given conditions before. */
-export function recordVerdict(verdict: Verdict, knew: Beginnings = {}): SentVerdict {
+/**
+ * Returns what a receiver knows after a message about this verdict. `knownBefore` holds the conditions of which earlier
+ * messages have told the receiver.
+ */
+export function recordVerdict(verdict: Verdict, knownBefore: Beginnings = {}): SentVerdict {
   const { fault, repairs, culprit, symptoms, standing } = verdict;
-  const named = listConditionIds(verdict);
+  const namedIds = listConditionIds(verdict);
   const known = Object.entries(standing).filter(
-    ([id, sinceUnixMs]) => named.includes(id) || (knew[id] ?? -Infinity) >= sinceUnixMs,
+    ([id, sinceUnixMs]) => namedIds.includes(id) || (knownBefore[id] ?? -Infinity) >= sinceUnixMs,
   );
   return { fault, repairs, culprit, leadingSymptom: symptoms[0]?.conditionId, known: Object.fromEntries(known) };
 }
 
-export const leadingRepairOf = ({ fault }: Pick<SentVerdict, 'fault'>): Repair | undefined => repairOf(fault);
+export const findLeadingRepair = ({ fault }: Pick<SentVerdict, 'fault'>): Repair | undefined => repairOf(fault);
 
+/** True if the problem was critical earlier, and has since stayed below critical for long enough to count as improved. */
 export const hasImproved = ({ conditions = [] }: TrackedProblem): boolean =>
   conditions.some(({ id, hasEnded }) => id === PAGING && hasEnded);
 
 /**
- * Returns the problem with the severity that holds now. The state keeps the worst form of a problem, and that form
- * stands in for the current one once the problem is over, or while a new leader cannot judge it.
+ * Lowers the severity of a problem that is stored as critical but has improved since. This is needed because the state
+ * keeps a problem's worst form, which is all that is known once the problem is over or the leader has changed.
  */
-export const withCurrentSeverity = (problem: TrackedProblem): TrackedProblem =>
+export const applyCurrentSeverity = (problem: TrackedProblem): TrackedProblem =>
   isPage(problem.severity) && hasImproved(problem) ? { ...problem, severity: LOWEST_SEVERITY } : problem;

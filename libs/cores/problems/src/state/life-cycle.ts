@@ -1,0 +1,143 @@
+/**
+ * Decides the steps in the life of one problem. A problem opens with its first finding, and is over when an evaluation
+ * no longer finds it. The problem closes only after it has been over for a while. If its trouble returns before that,
+ * the same problem resumes, so that a fault which comes and goes does not send an opening and a closing each time.
+ */
+import type { Problem } from '@muster/contracts';
+import { WINDOW_MS } from '@muster/reports';
+import type { Finding } from '../text/description.js';
+import { affectedEntries, mergedInto, outlasting, type OVER, RETURNED } from '../text/timeline.js';
+import { repairOf } from '../verdict/fault.js';
+import {
+  buildRepairConditionId,
+  computeDampedCalmMs,
+  computeReturnWindowMs,
+  type TrackedProblem,
+} from './conditions.js';
+import { isOtherFault } from './history.js';
+import type { UpkeepContext } from './log-upkeep.js';
+import type { ProblemEdit, ProblemState } from './problem-state.js';
+import { isSameSymptom } from './symptom-ids.js';
+import { addToTimeline } from './timeline.js';
+
+/** Builds a new problem from its first finding. */
+export function openProblem(finding: Finding, { closed }: ProblemState, context: UpkeepContext): Problem {
+  const { nowUnixMs } = context;
+  const predecessor = closed.find(({ key }) => key === finding.key);
+  const lastClosedAtUnixMs = predecessor?.closedAtUnixMs ?? 0;
+  // A problem is identified by its key and opening time, so it must open later than the last problem of its key closed.
+  const openedAtUnixMs = Math.max(Math.min(finding.openedAtUnixMs, nowUnixMs), lastClosedAtUnixMs + 1);
+  const isReturn = predecessor !== undefined && isReturnOfClosedProblem(finding, predecessor, context);
+  const problem = { ...finding, openedAtUnixMs, ...(isReturn && { returns: countReturn(predecessor, nowUnixMs) }) };
+  return addToTimeline(problem, [
+    { atUnixMs: openedAtUnixMs, kind: 'opened', text: finding.title },
+    ...affectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),
+  ]);
+}
+
+function isReturnOfClosedProblem(finding: Finding, closed: Problem, context: UpkeepContext): boolean {
+  const leadingSymptom = finding.symptoms?.[0];
+  const looksAlike =
+    closed.symptoms?.some((symptom) => isSameSymptom(symptom, leadingSymptom)) ?? closed.kind === finding.kind;
+  const concernsOtherMembers = closed.downCount !== undefined && closed.nodeIds.join() !== finding.nodeIds.join();
+  return looksAlike && !concernsOtherMembers && !isOtherFault(closed, finding) && hasClosedRecently(closed, context);
+}
+
+const hasClosedRecently = ({ closedAtUnixMs = 0 }: Problem, { nowUnixMs, closeAfterMs }: UpkeepContext): boolean =>
+  nowUnixMs - closedAtUnixMs < computeReturnWindowMs(closeAfterMs);
+
+const countReturn = ({ returns, closedAtUnixMs = 0 }: Problem, nowUnixMs: number): Problem['returns'] => ({
+  count: (returns?.count ?? 0) + 1,
+  pauseMs: Math.max(returns?.pauseMs ?? 0, Math.round(nowUnixMs - closedAtUnixMs)),
+});
+
+/**
+ * True if a finding is unrelated to the problem that has just ended under the same key. The finding must also differ
+ * from the recently closed problems of that key, because faults that take turns count as one flapping problem.
+ */
+export function isUnrelatedFinding(
+  ended: TrackedProblem,
+  finding: Finding,
+  { closed }: ProblemState,
+  context: UpkeepContext,
+): boolean {
+  if (ended.partOf !== undefined) return false;
+  const recentlyClosed = closed.filter((problem) => problem.key === ended.key && hasClosedRecently(problem, context));
+  return [ended, ...recentlyClosed].every((earlier) => isOtherTrouble(earlier, finding));
+}
+
+/** True if the finding needs a repair that the earlier problem never needed, or shows only errors that are new. */
+function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
+  const repair = repairOf(finding.faultKind);
+  const neededSameRepair =
+    repair !== undefined && earlier.conditions?.some(({ id }) => id === buildRepairConditionId(repair));
+  if (isOtherFault(earlier, finding) && !neededSameRepair) return true;
+  if (!haveDisjointSymptoms(earlier, finding)) return false;
+  const symptoms = [...(earlier.symptoms ?? []), ...(finding.symptoms ?? [])];
+  if (symptoms.some(({ routeIds }) => routeIds !== undefined)) return true;
+  // An earlier slowdown without a known repair cannot be compared by its fault, so different symptoms are enough.
+  return hasFaultWithoutRepair(earlier) && repair !== undefined && !neededSameRepair;
+}
+
+/** True if both problems list symptoms, and they have no symptom in common. */
+function haveDisjointSymptoms({ symptoms: earlier = [] }: Problem, { symptoms: found = [] }: Finding): boolean {
+  if (earlier.length === 0 || found.length === 0) return false;
+  return !found.some((symptom) => earlier.some((known) => isSameSymptom(symptom, known)));
+}
+
+const hasFaultWithoutRepair = ({ faultKind }: TrackedProblem): boolean =>
+  faultKind !== undefined && faultKind !== 'recovering' && repairOf(faultKind) === undefined;
+
+/** Makes a problem active again that was over, or that was merged into another problem. */
+export function resumeProblem(stored: Problem, atUnixMs: number): Problem {
+  const { closedAtUnixMs = atUnixMs, partOf, ...problem } = stored;
+  if (partOf !== undefined) return addToTimeline(problem, [{ atUnixMs, ...outlasting(partOf) }]);
+  // A very short pause does not count as a return, because the measurements still contain the errors from before the pause.
+  const isReturn = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
+  const resumed = isReturn ? { ...problem, returns: countReturn(stored, atUnixMs) } : problem;
+  return addToTimeline(resumed, [{ atUnixMs, ...RETURNED }]);
+}
+
+/**
+ * Returns the edit that marks a problem as a part of the problem with the key `partOf`. The merged problem stays among
+ * the open problems, so that no closing is sent while its trouble lasts.
+ */
+export function mergeProblem(problem: Problem, partOf: string, atUnixMs: number): ProblemEdit[] {
+  if (problem.partOf === partOf) return [];
+  const merged = { ...problem, partOf, closedAtUnixMs: Math.max(atUnixMs, problem.openedAtUnixMs) };
+  return [{ kind: 'put', problem: addToTimeline(merged, [{ atUnixMs, ...mergedInto(partOf) }]) }];
+}
+
+/**
+ * Returns the edits for a problem that is no longer found. The problem is first marked as over, and a later call closes
+ * the problem once it has been over for long enough.
+ */
+export function endProblem(
+  problem: Problem,
+  { open }: ProblemState,
+  { nowUnixMs, closeAfterMs }: UpkeepContext,
+  lastEntry: typeof OVER,
+): ProblemEdit[] {
+  if (problem.closedAtUnixMs === undefined) {
+    const atUnixMs = Math.max(nowUnixMs, problem.openedAtUnixMs);
+    const over = addToTimeline({ ...problem, closedAtUnixMs: atUnixMs }, [{ atUnixMs, ...lastEntry }]);
+    return [{ kind: 'put', problem: over }];
+  }
+  // A merged problem closes at the same time as the problem into which it was merged.
+  const whole = open.find(({ key, partOf }) => key === problem.partOf && partOf === undefined) ?? problem;
+  if (whole.closedAtUnixMs === undefined) return [];
+  const isDue = Math.abs(nowUnixMs - whole.closedAtUnixMs) >= computeClosingDelayMs(whole, closeAfterMs);
+  return isDue ? [{ kind: 'close', problem }] : [];
+}
+
+/**
+ * Returns how long a problem must have been over before it closes. Brief failures and problems that have returned
+ * before wait longer than usual, because they are likely to return.
+ */
+function computeClosingDelayMs(problem: Problem, closeAfterMs: number): number {
+  const { returns, openedAtUnixMs, closedAtUnixMs = 0, downCount, kind } = problem;
+  const isFailureOfRunningMembers = (kind === 'failing' || kind === 'down') && downCount === undefined;
+  const wasBrief = closedAtUnixMs - openedAtUnixMs < closeAfterMs / 2;
+  const leastMs = isFailureOfRunningMembers && wasBrief ? 2 * closeAfterMs : closeAfterMs;
+  return Math.max(leastMs, computeDampedCalmMs(returns?.pauseMs ?? 0, closeAfterMs));
+}

@@ -1,0 +1,61 @@
+/**
+ * Merges the words of a new finding into a stored problem, chiefly into its timeline. This is the only file in `state/`
+ * that compares texts. It does so to avoid storing the same words twice.
+ */
+import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
+
+const TIMELINE_MAX = 20;
+/**
+ * Two equal timeline entries count as one event if their times differ by less than this, because two leaders compute
+ * slightly different times for the same deployment.
+ */
+const SAME_EVENT_MS = 120_000;
+
+/** Adds entries to the problem's timeline. If the timeline gets too long, entries are removed from its middle. */
+export function addToTimeline(problem: Problem, entries: readonly TimelineEntry[]): Problem {
+  const timeline = [...(problem.timeline ?? []), ...entries].sort((a, b) => a.atUnixMs - b.atUnixMs);
+  timeline.splice(TIMELINE_MAX / 2, Math.max(0, timeline.length - TIMELINE_MAX));
+  return { ...problem, timeline };
+}
+
+/** Says how a new finding differs from the stored problem. */
+export interface FindingChange {
+  /** True if the finding replaces the stored form of the problem. */
+  readonly isReplacement: boolean;
+  /** True if the finding calls for another repair than the stored problem does. */
+  readonly hasOtherFault: boolean;
+}
+
+/**
+ * Lists the entries that a finding adds to the stored timeline. Once the timeline is full, only a finding that replaces
+ * the stored form of the problem adds an entry.
+ */
+export function listNewEntries(
+  stored: Problem,
+  finding: Problem,
+  { isReplacement, hasOtherFault }: FindingChange,
+  nowUnixMs: number,
+): TimelineEntry[] {
+  const { timeline = [] } = stored;
+  const hasRoom = timeline.length < TIMELINE_MAX;
+  const entries = (finding.timeline ?? []).filter((entry) => hasRoom && !isInTimeline(entry, timeline));
+  const isUnlistedFault = hasRoom && hasOtherFault && timeline.every(({ text }) => text !== finding.title);
+  if ((isReplacement || isUnlistedFault) && finding.title !== stored.title)
+    entries.push({ atUnixMs: nowUnixMs, kind: 'changed', text: finding.title });
+  const beginsToRecover =
+    finding.kind === 'back' && stored.kind !== 'back' && !timeline.some(({ kind }) => kind === 'recovering');
+  if (hasRoom && beginsToRecover) entries.push({ atUnixMs: nowUnixMs, kind: 'recovering', text: finding.title });
+  return entries;
+}
+
+const isInTimeline = (entry: TimelineEntry, timeline: readonly TimelineEntry[]): boolean =>
+  timeline.some(
+    ({ kind, text, atUnixMs }) =>
+      kind === entry.kind && text === entry.text && Math.abs(atUnixMs - entry.atUnixMs) < SAME_EVENT_MS,
+  );
+
+/**
+ * True if an affected service or group comes with evidence that ties it to the cause. A service that is only recovering
+ * has no evidence, and must not overwrite its stored entry, which says how the service suffered.
+ */
+export const hasEvidence = ({ evidence }: Affected): boolean => evidence !== '';
