@@ -2,10 +2,9 @@ import { callReportSchema, topOperationsSchema } from '@muster/contracts';
 import { statementsIn } from '../integrations/statements.js';
 import { CallDetails } from './call-details.js';
 import { CallTable } from './call-table.js';
-import { followContext, within } from './context.js';
+import { followContext, routesBy, within } from './context.js';
 import { Histograms } from './histograms.js';
 import { withHolders } from './pools.js';
-import { routesBy } from './routed.js';
 import { Work } from './work.js';
 
 let nowMs: number;

@@ -4,6 +4,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Undo } from '../hooks/guards.js';
+import type { Routed, RouteOf } from './routed.js';
 import type { Work } from './work.js';
 
 const NODE_MAJOR_MIN = 24;
@@ -41,3 +42,11 @@ export function within<T>(work: Work | undefined, run: () => T): T {
     enter(before);
   }
 }
+
+/** Builds the function that looks up the route of some work. That function reports no route while contexts are off. */
+export const routesBy =
+  (nameOf: (work: Routed) => string | undefined): RouteOf =>
+  (work) => {
+    const route = work === undefined ? '' : nameOf(work);
+    return route === undefined || !hasContext() ? {} : { route };
+  };

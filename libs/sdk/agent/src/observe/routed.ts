@@ -1,5 +1,4 @@
 /** Work as calls and connections remember it. A request has no route at first, so that is looked up for a report. */
-import { hasContext } from './context.js';
 
 export interface Routed {
   readonly name: string | undefined;
@@ -8,10 +7,3 @@ export interface Routed {
 
 /** The route is empty for code outside of any work, and absent if it is not known. */
 export type RouteOf = (work: Routed | undefined) => { readonly route?: string };
-
-export const routesBy =
-  (nameOf: (work: Routed) => string | undefined): RouteOf =>
-  (work) => {
-    const route = work === undefined ? '' : nameOf(work);
-    return route === undefined || !hasContext() ? {} : { route };
-  };

@@ -1,7 +1,6 @@
 /** The calls to one target: their results, and how long those under way have been waiting. Its memory is bounded. */
 import { type CallReport, type CallStep, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import type { Failure } from './failure.js';
-import type { Histogram } from './histograms.js';
 import { Holders } from './holders.js';
 import type { OperationTable } from './operation-table.js';
 import { Pending } from './pending.js';
@@ -15,6 +14,11 @@ import type { Sockets } from './sockets.js';
 export interface Transport {
   readonly brokers?: readonly string[];
   readonly peer?: string;
+}
+
+/** The part of a histogram that a target uses. It is declared here because `histograms.ts` indirectly imports this file. */
+export interface DurationCounter {
+  add(durationMs: number, hasFailed: boolean): void;
 }
 
 /** Above the 20 s of the usual long poll. */
@@ -42,7 +46,7 @@ export class Target {
   readonly refusals = new Refusals();
   readonly silence = new Silence();
   readonly holders = new Holders();
-  durations: Histogram | undefined;
+  durations: DurationCounter | undefined;
   /** Only a database has them. */
   operations: OperationTable | undefined;
   /** Only a destination has one. */
