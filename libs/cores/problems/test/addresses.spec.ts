@@ -1,4 +1,4 @@
-/** Who stands behind an address. */
+/** Tests how the diagnosis finds out which service or server is behind an address. */
 import { findProblem } from '@muster/explain';
 import { dependenciesOf } from '@muster/reports';
 import { aliasesOf, edited } from '../src/index.js';
@@ -25,7 +25,7 @@ function listed(): Record<string, unknown> {
 describe('a service under another name', () => {
   const SERVICE = { to: 'http://shop-stock:80', ips: ['10.96.0.7'] };
 
-  test('is known by the requests that come from its callers, also after its last member is forgotten', () => {
+  test('a service under another name is known by the requests that come from its callers, also after its last member is forgotten', () => {
     world.change('web-1', { calls: [SERVICE] });
     world.change('stock-1', { inbound: { 'shop-stock': [ips.web] } });
     world.run(6);
@@ -44,14 +44,14 @@ describe('a service under another name', () => {
     ['it comes from a stranger', () => ({ 'shop-stock': ['10.9.9.9'] })],
     ["the caller's address passes on other names too", () => ({ 'shop-stock': [ips.web], 'shop.example': [ips.web] })],
     ['the name is of a public server', () => ({ 'shop-stock': [ips.web] }), { to: SERVICE.to }],
-  ])('is not claimed by a Host header if %s', (_, inbound, call = SERVICE) => {
+  ])('a service under another name is not claimed by a Host header if %s', (_, inbound, call = SERVICE) => {
     world.change('web-1', { calls: [call] });
     world.change('stock-1', { inbound: inbound() });
     world.run(6);
     expect(listed()).toEqual({ 'dependency/shop-stock:80': undefined });
   });
 
-  test('loses a name whose calls succeed elsewhere', () => {
+  test('a service under another name loses a name whose calls succeed elsewhere', () => {
     world.change('web-1', { calls: [SERVICE] });
     world.change('stock-1', { inbound: { 'shop-stock': [ips.web] } });
     world.run(6);
@@ -60,14 +60,14 @@ describe('a service under another name', () => {
     expect(listed()).toEqual({ 'dependency/shop-stock:80': undefined });
   });
 
-  test('is not blamed, nor is its caller, if the proxy that a setting names cannot be reached', () => {
+  test('a service under another name is not blamed, nor is its caller, if the proxy that a setting names cannot be reached', () => {
     world.facts = { ...world.facts, aliases: { 'edge:80': 'stock' } };
     world.change('web-1', { calls: [refused({ to: 'http://edge:80', step: 'connect' })] });
     world.run(10);
     expect(world.chains).toEqual(['dependency/edge:80 > web']);
   });
 
-  test('is nobody if two services get its requests', () => {
+  test('an address is assigned to no service if two services get its requests', () => {
     world.start('prices');
     world.change('web-1', { calls: [SERVICE] });
     for (const nodeId of ['stock-1', 'prices-1']) world.change(nodeId, { inbound: { 'shop-stock': [ips.web] } });
@@ -83,13 +83,16 @@ describe('a service under another name', () => {
     ['app-2.corp.example:4000', ['service/stock', 'dependency/app-2.corp.example:4000 > web'], ['10.1.0.2']],
     ['stock.other.svc:80', ['service/stock', 'dependency/stock.other.svc:80 > web']],
     ['api.example.com:80', ['service/stock > web']],
-  ])('is found by namespace, resolved address or setting: %s', (place, chains, resolved = []) => {
-    world.facts = { ...world.facts, aliases: { 'api.example.com:80': 'stock', 'typo:80': 'stok' } };
-    world.change('web-1', { calls: [{ to: `http://${place}`, ips: resolved, failures: failures('500') }] });
-    world.change('stock-1', { failure: BUG });
-    world.run(10);
-    expect(world.chains).toEqual(chains);
-  });
+  ])(
+    'a service under another name is found by namespace, resolved address or setting: %s',
+    (place, chains, resolved = []) => {
+      world.facts = { ...world.facts, aliases: { 'api.example.com:80': 'stock', 'typo:80': 'stok' } };
+      world.change('web-1', { calls: [{ to: `http://${place}`, ips: resolved, failures: failures('500') }] });
+      world.change('stock-1', { failure: BUG });
+      world.run(10);
+      expect(world.chains).toEqual(chains);
+    },
+  );
 });
 
 describe('two names of a database', () => {
@@ -100,7 +103,7 @@ describe('two names of a database', () => {
     world.run(10);
   }
 
-  test('are one problem, to which both keys lead, and both stay listed', () => {
+  test('two names of one database are one problem, to which both keys lead, and both stay listed', () => {
     stop();
     expect(world.chains).toEqual(['dependency/db:5432 > web > stock']);
     expect(world.open[0]?.reason).toContain('It is also called as pg.corp.example:5432.');
@@ -111,7 +114,7 @@ describe('two names of a database', () => {
     });
   });
 
-  test('are muted by either key', () => {
+  test('two names of one database are muted by either key', () => {
     const mute = { key: 'dependency/pg.corp.example:5432', untilUnixMs: Infinity, reason: '' };
     world.state = edited(world.state, [{ kind: 'mute', mute }]);
     world.change('web-1', { calls: [refused(DB!), refused(OTHER!)] });
@@ -119,7 +122,7 @@ describe('two names of a database', () => {
     expect([world.chains, world.sent]).toEqual([['dependency/db:5432 > web'], []]);
   });
 
-  test('stay two if one also leads to other servers, until a setting joins them', () => {
+  test('two names of one database stay two if one also leads to other servers, until a setting joins them', () => {
     stop({ ...OTHER!, ips: ['10.2.0.1', '10.2.0.2'] });
     expect(world.open).toHaveLength(2);
     world.facts = { ...world.facts, aliases: { 'pg.corp.example:5432': 'db:5432' } };
@@ -132,7 +135,7 @@ describe('two names of a database', () => {
 test.each([
   ['localhost', 'Each host or pod has its own localhost:5432: it fails for mail-1.'],
   ['db', 'It is the one in the namespace post.'],
-])('the successes of others at their own %s prove nothing', (host, sentence) => {
+])('successful calls by others to their own %s do not show that the server works', (host, sentence) => {
   const call = { to: `postgres://${host}:5432` };
   world.start('mail', 'post');
   for (const nodeId of ['web-1', 'stock-1']) world.change(nodeId, { calls: [call] });
@@ -147,20 +150,25 @@ test.each([
 describe('a Redis Cluster', () => {
   const node = (at: number, more?: Partial<Call>): Call => ({ to: `redis://10.3.0.${at}:6379`, cluster: 'c', ...more });
 
-  test.each([undefined, failures('CLUSTERDOWN')])('has one problem, which names the node that is away', (others) => {
-    world.change('web-1', { calls: [node(1, { failures: others }), node(2, { failures: others }), refused(node(3))] });
-    world.run(10);
-    expect(world.open).toMatchObject([
-      {
-        key: 'dependency/10.3.0.3:6379',
-        title: 'Redis at 10.3.0.3:6379 refuses connections',
-        reason: expect.stringContaining('one node of a cluster'),
-      },
-    ]);
-    expect(world.open[0]?.aliases).toBeUndefined();
-  });
+  test.each([undefined, failures('CLUSTERDOWN')])(
+    'a Redis Cluster has one problem, which names the node that is away',
+    (others) => {
+      world.change('web-1', {
+        calls: [node(1, { failures: others }), node(2, { failures: others }), refused(node(3))],
+      });
+      world.run(10);
+      expect(world.open).toMatchObject([
+        {
+          key: 'dependency/10.3.0.3:6379',
+          title: 'Redis at 10.3.0.3:6379 refuses connections',
+          reason: expect.stringContaining('one node of a cluster'),
+        },
+      ]);
+      expect(world.open[0]?.aliases).toBeUndefined();
+    },
+  );
 
-  test('gets another key when another node fails, so that a mute of the first hides nothing', () => {
+  test('a Redis Cluster gets another key when another node fails, so that a mute of the first hides nothing', () => {
     world.change('web-1', { calls: [refused(node(1)), node(2)] });
     world.run(10);
     world.change('web-1', { calls: [node(1), refused(node(2))] });
@@ -168,7 +176,7 @@ describe('a Redis Cluster', () => {
     expect(world.chains).toEqual(['dependency/10.3.0.2:6379 > web']);
   });
 
-  test('is not its namesake in another namespace', () => {
+  test('a Redis Cluster is not its namesake in another namespace', () => {
     world.start('mail', 'post');
     world.change('web-1', { calls: [refused(node(1))] });
     world.change('mail-1', { calls: [refused(node(2))] });
@@ -176,7 +184,7 @@ describe('a Redis Cluster', () => {
     expect(world.open).toHaveLength(2);
   });
 
-  test('is well when its callers have moved to another node', () => {
+  test('a Redis Cluster is well when its callers have moved to another node', () => {
     world.change('web-1', { calls: [refused(node(1))] });
     world.run(10);
     const old = node(1, { n: 0, failures: failures('ECONNREFUSED', { failed: 0, lastMs: 11_000, streakMs: 20_000 }) });
@@ -189,14 +197,14 @@ describe('a Redis Cluster', () => {
 test.each([
   ['one', 1],
   ['two', 2],
-])('the ids of Kafka clusters tell whether there are %s', (cluster, count) => {
+])('the ids of Kafka clusters decide whether there are %s', (cluster, count) => {
   world.change('web-1', { calls: [refused({ to: 'kafka://a:9092', cluster: 'one' })] });
   world.change('stock-1', { calls: [refused({ to: 'kafka://b:9092', cluster })] });
   world.run(10);
   expect(world.open).toHaveLength(count);
 });
 
-test('the key of a Sentinel stands for its primary', () => {
+test('the key of a Redis Sentinel refers to its primary', () => {
   const cluster = 'sentinel:26379/main';
   const calls = [{ to: 'redis://sentinel:26379', n: 0, cluster }, refused({ to: 'redis://10.3.0.1:6379', cluster })];
   world.change('web-1', { calls });
@@ -217,7 +225,7 @@ test.each([
   [['logs.s3.example.com', 'files.s3.example.com'], 1],
   [['pay.co.uk', 'tax.co.uk'], 2],
   [['pay.shop.svc.cluster.local', 'tax.shop.svc.cluster.local'], 2],
-])('%s, which fail alike, are %i', (hosts, count) => {
+])('%s that fail in the same way make %i problems', (hosts, count) => {
   world.change('web-1', { calls: hosts.map((host) => ({ to: `https://${host}:443`, failures: failures('500') })) });
   world.run(10);
   expect(world.open).toHaveLength(count);
@@ -241,33 +249,36 @@ describe('a server without an agent', () => {
     ['the counts differ', '10.1.0.99', { failed: 30 }, TWO],
     ['the service has failed for longer', '10.96.0.9', { streakMs: 90_000 }, TWO],
     ['only members call the service', '10.1.0.1', {}, TWO],
-  ])('is tied to the bug of a service, or not: %s', (_, source, more, chains) => {
+  ])('a server without an agent is tied to the bug of a service, or not: %s', (_, source, more, chains) => {
     fail(source, '500', () => world.change('stock-1', { failure: { ...BUG, ...more } }));
     expect(world.chains).toEqual(chains);
     expect(world.open[0]?.reason.includes('Inferred')).toBe(chains === ONE);
   });
 
-  test('is mentioned by the known cause, which comes first', () => {
+  test('a server without an agent is mentioned by the known cause, which comes first', () => {
     fail('10.1.0.1', '500', () => world.change('stock-1', { failure: BUG }));
     expect(world.sent).toEqual(['opened service/stock, opened dependency/edge:80']);
     expect(world.open[0]?.reason).toContain('Calls to edge:80 fail too');
   });
 
-  test.each(['DOWN', 'LEFT'] as const)('passes on that the service behind it is %s', (status) => {
-    fail('10.96.0.9', '502', () => world.set('stock-1', status, CRASH));
-    expect(world.chains).toEqual(ONE);
-    expect(world.open[0]?.dependencies).toEqual(['dependency/edge:80']);
-  });
+  test.each(['DOWN', 'LEFT'] as const)(
+    'a server without an agent passes on that the service behind it is %s',
+    (status) => {
+      fail('10.96.0.9', '502', () => world.set('stock-1', status, CRASH));
+      expect(world.chains).toEqual(ONE);
+      expect(world.open[0]?.dependencies).toEqual(['dependency/edge:80']);
+    },
+  );
 
   test.each([
     ['429', () => world.change('stock-1', { failure: BUG })],
     ['503', () => world.set('stock-1', 'LEFT')],
-  ])('keeps its %s beside a service that only strangers call', (code, inject) => {
+  ])('a server without an agent keeps its %s beside a service that only strangers call', (code, inject) => {
     fail('10.1.0.99', code, inject);
     expect(world.chains).toContain('dependency/edge:80 > web');
   });
 
-  test('is at fault itself if it refuses connections', () => {
+  test('a server without an agent is at fault itself if it refuses connections', () => {
     fail('10.96.0.9', 'ECONNREFUSED', () => world.set('stock-1', 'DOWN', CRASH));
     expect(world.chains.toSorted()).toEqual(TWO.toSorted());
   });
@@ -316,7 +327,7 @@ describe('the step at which calls fail', () => {
     ['connect', 'timeout', PAY, ['HTTP server at pay.example:443 does not accept connections in time']],
     ['tls', 'timeout', PAY, ['HTTP server at pay.example:443 does not finish the TLS handshake']],
     [undefined, 'throttled', PAY, ['HTTP server at pay.example:443 throttles its callers']],
-  ])('%s, with %s for %s', (step, code, hosts, titles) => {
+  ])('calls that fail at the step %s with %s for %s name that step', (step, code, hosts, titles) => {
     const calls = hosts.map((host) => ({ to: `https://${host}:443`, proxy: 'squid:3128' }));
     world.change('web-1', { calls: calls.map((call) => ({ ...call, step, failures: failures(code) })) });
     world.run(15);
@@ -327,7 +338,7 @@ describe('the step at which calls fail', () => {
   });
 });
 
-test('when Muster hears nobody, it pages once, and says that it may be cut off', () => {
+test('when Muster hears no member, it pages once and says that it may be cut off itself', () => {
   world.add('coordinator', 1);
   world.set(['web-1', 'stock-1'], 'DOWN', SILENCE);
   world.run(15);

@@ -1,5 +1,5 @@
 /**
- * web calls orders; orders and billing use one database.
+ * Tests how causes are found in a fleet where `web` calls `orders`, and `orders` and `billing` share a database.
  *
  * @slow
  */
@@ -106,7 +106,7 @@ describe('one cause', () => {
     expect(world.state.closed[0]?.timeline?.map(({ kind }) => kind)).toEqual(['opened', 'affected', 'over']);
   });
 
-  test('last words name the database, and the return of those who crashed on it is no news', () => {
+  test('crashes whose last words name the database belong to it, and the return of those members sends nothing', () => {
     const all = of('orders', 'billing');
     crash(all, 'error: terminating connection due to administrator command');
     world.run(6);
@@ -119,7 +119,7 @@ describe('one cause', () => {
     expect(world.sent).toEqual(['opened dependency/db:5432', 'closed dependency/db:5432']);
   });
 
-  test('health scores that are still low after a long outage are a part of it', () => {
+  test('health scores that are still low after a long outage belong to that outage', () => {
     databaseStops();
     world.set(of('web'), 'DEGRADED', 'it failed 100% of 20 operations in the last 3 s');
     world.run(90);
@@ -129,7 +129,7 @@ describe('one cause', () => {
     expect(world.messages[1]?.notifications).toMatchObject([{ decision: 'improvement' }]);
   });
 
-  test('members that crashed on the database stay with it while it is away, and are told if they stay down after it', () => {
+  test('members that crashed on the database belong to its problem, and get their own if they stay down after it', () => {
     databaseStops();
     crash(of('billing'), REFUSED.error);
     world.run(420);
@@ -168,7 +168,7 @@ describe('one cause', () => {
     expect([world.sent, paths()]).toEqual([['opened service/orders'], ['web < service/orders']]);
   });
 
-  test('a suspect whose callers suffer is the cause, unless it answers again soon', () => {
+  test('a suspect member whose callers suffer is the cause, unless it answers again soon', () => {
     report(of('web'), [call('http://orders:80', { code: 'timeout' })], [route('GET /', { code: '504' })]);
     world.set('orders-1', 'SUSPECT');
     world.run(6);
@@ -177,7 +177,7 @@ describe('one cause', () => {
     expect(titles()).toEqual(['orders-1 may be down']);
   });
 
-  test('waiting passes along calls that have not failed yet', () => {
+  test('a wait is traced along calls that have not failed yet', () => {
     const calls = [{ ...call(DB), overdue: 15, slow: 20 }];
     world.report(of('orders'), { results: { count: 0, failed: 0, calls, waiting: [{ route: 'POST /orders' }] } });
     report(of('web'), [{ ...call('http://orders:80'), slow: 30 }], [route('GET /', { code: 'hung' })]);
@@ -210,7 +210,7 @@ describe('one cause', () => {
     ]);
   });
 
-  test('members that share a host name it, whether they are lost or cannot call', () => {
+  test('members that share a host get one problem of that host, whether they are lost or cannot call', () => {
     report(['web-1', 'orders-1', 'billing-1'], [call(DB, REFUSED)]);
     world.run(10);
     expect(titles()).toEqual(['All 3 members of host h1 are failing']);
@@ -232,7 +232,7 @@ describe('one cause', () => {
   test.each([
     [0, 'orders reports no requests, so its side is not known.'],
     [9, 'orders reports no such failures.'],
-  ])('a target that counts %i requests a second: %s', (rate, sentence) => {
+  ])('the cause depends on whether the target counts requests (%i a second): %s', (rate, sentence) => {
     report(of('web'), [call('http://orders:80', { code: 'ECONNREFUSED' })]);
     for (let second = 0; second < 10; second++) {
       world.report(of('orders'), { results: { count: rate * second, failed: 0 } });
@@ -241,7 +241,7 @@ describe('one cause', () => {
     expect(world.open[0]?.reason).toContain(sentence);
   });
 
-  test('routes are not put down to one service while their member waits on two', () => {
+  test('failing routes are not blamed on one service while their member waits for two', () => {
     const hanging = (to: string): CallReport => ({ ...call(to), overdue: 15, slow: 20 });
     report(of('orders', 'billing'), [hanging(DB)]);
     const calls = ['http://orders:80', 'http://billing:80'].map(hanging);
@@ -270,7 +270,7 @@ describe('one cause', () => {
     expect(paths()).toContain('group orders < cluster/bus');
   });
 
-  test('requests over Kafka that nobody answers lead to the service that should', () => {
+  test('unanswered requests over Kafka are blamed on the service that should answer', () => {
     const asking = groupIn('idle', { group: 'web', topics: ['bill.reply'], members: ['web-1'] });
     for (const members of [['billing-1'], []]) {
       world.facts = { ...world.facts, groups: [asking, groupIn('idle', { topics: ['bill'], members })] };
@@ -282,7 +282,7 @@ describe('one cause', () => {
     expect([world.sent, paths()]).toEqual([['opened service/billing'], ['web < service/billing']]);
   });
 
-  test('members that stay down after their crash on the database are told, although its other callers are idle', () => {
+  test('members that stay down after crashing on the database are reported, although its other callers are idle', () => {
     report(of('orders'), [{ ...call(DB), n: 0 }]);
     crash(of('billing'), REFUSED.error);
     world.run(120);
@@ -303,7 +303,7 @@ describe('two causes', () => {
   test.each([
     [REFUSED.error, 1],
     [BUG.error, 2],
-  ])('a group that is stuck on "%s" while the database is away makes %i', (error, count) => {
+  ])('a group that is stuck on "%s" while the database is down makes %i problems', (error, count) => {
     databaseStops();
     world.facts = {
       ...world.facts,
@@ -339,7 +339,7 @@ describe('two causes', () => {
     expect(world.open).toHaveLength(2);
   });
 
-  test('a bug and a crash in services that suffer from the database are told too', () => {
+  test('a bug and a crash are reported separately in services that also suffer from the database', () => {
     databaseStops();
     world.run(10);
     report(of('billing'), [call(DB, REFUSED)], [route('GET /a', { error: REFUSED.error }), route('POST /pay', BUG)]);
@@ -352,7 +352,7 @@ describe('two causes', () => {
     ]);
   });
 
-  test('a crash on a bug is told at once, though another member quotes a lost connection', () => {
+  test('a crash on a bug is reported at once, although another member quotes a lost connection', () => {
     databaseStops();
     world.run(10);
     crash(['web-1'], BUG.error);
@@ -362,7 +362,7 @@ describe('two causes', () => {
     expect(world.open.filter((problem) => 'error' in problem)).toEqual([]);
   });
 
-  test('a symptom that outlives its cause is told before the cause closes', () => {
+  test('a symptom that outlives its cause is reported before the cause closes', () => {
     databaseStops();
     world.run(30);
     allWell();
@@ -418,7 +418,7 @@ describe('messages', () => {
     ).not.toContain('10.0.0.5');
   });
 
-  test('a muted cause is told once when a service suffers that is not muted', () => {
+  test('a muted cause is sent once if it harms a service that is not muted', () => {
     mute('service/orders');
     report(of('orders'), [], [route('GET /a', BUG)]);
     world.run(20);
@@ -437,7 +437,7 @@ describe('messages', () => {
     expect([world.open.length, world.sent]).toEqual([1, []]);
   });
 
-  test('two more crashes are news', () => {
+  test('two further crashes cause another message', () => {
     const [first, , ...more] = world.add('api', 4);
     for (const nodeIds of [first!, more]) {
       world.set(nodeIds, 'DOWN', CRASH);
@@ -460,7 +460,7 @@ describe('messages', () => {
     ]);
   });
 
-  test('the heap warning of a new version offers the rollback', () => {
+  test('the heap warning of a new version advises a rollback', () => {
     const fresh = world.add('billing', 1, { tags: { version: '2' } });
     for (let seq = 1; seq <= 5; seq++) {
       world.report(fresh, { seq, nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });

@@ -1,4 +1,4 @@
-/** Staging reports to the Muster of production. */
+/** Tests the messages of a cluster to which members of both staging and production report. */
 import { CRASH, World } from '../testing/world.js';
 
 const STAGING = { 'muster-environment': 'staging' };
@@ -14,24 +14,24 @@ function crash(...nodeIds: string[]) {
   return world.open;
 }
 
-test('one environment is never named', () => {
+test('the environment is not named if there is only one', () => {
   expect(crash('api-1')).toMatchObject([{ title: 'api-1 has crashed' }]);
 });
 
 test.each([
   ['api-1', 'production'],
   ['api-3', 'staging'],
-])('in a mixture, the title says that %s is in %s', (nodeId, name) => {
+])('with several environments, the title says that %s is in %s', (nodeId, name) => {
   world.add('api', 1, { tags: STAGING });
   expect(crash(nodeId)).toMatchObject([{ title: `${nodeId} has crashed (in ${name})` }]);
 });
 
-test('if both fail, the reason says who is where', () => {
+test('if members of both environments fail, the reason says which member is in which', () => {
   world.add('api', 1, { tags: STAGING });
   expect(crash('api-1', 'api-3')[0]?.reason).toMatch(/api-1 runs in production\. api-3 runs in staging\.$/);
 });
 
-test('a database that only staging calls is said to be there', () => {
+test('a database that only staging calls is said to be in staging', () => {
   const failures = { failed: 20, streak: 20, streakMs: 5000, lastMs: 0, code: 'ECONNREFUSED' };
   const calls = [{ to: 'postgres://db:5432', n: 20, ms: 1, failures }];
   world.report(world.add('api', 2, { tags: STAGING }), { results: { count: 0, failed: 0, calls } });
@@ -39,7 +39,7 @@ test('a database that only staging calls is said to be there', () => {
   expect(world.open).toMatchObject([{ title: 'PostgreSQL at db:5432 refuses connections (in staging)' }]);
 });
 
-test('so is a process that crashes before it is a member', () => {
+test('a process that crashes before it is a member is said to be in its environment', () => {
   const report = { nodeId: 'new', service: 'api', isAtStart: true, cause: 'exception', tags: STAGING };
   for (const incarnation of [1, 2, 3]) {
     world.reports.takeExit({ ...report, incarnation }, world.nowUnixMs);

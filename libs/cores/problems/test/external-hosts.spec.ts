@@ -25,7 +25,7 @@ test("customers' dead hosts send nothing, also when one more dies, and are marke
   ]);
 });
 
-test('a jump of their failing share is one warning, which names no customer', () => {
+test('a jump in the failing share of external hosts is one warning, which names no customer', () => {
   const world = hooks();
   world.change('hooks', customers(20));
   world.run(150, 5);
@@ -36,14 +36,14 @@ test('a jump of their failing share is one warning, which names no customer', ()
   expect(world.sent).toEqual(['opened service/hooks', 'closed service/hooks']);
 });
 
-test('work that fails on them is one page', () => {
+test('work that fails on external hosts causes one page', () => {
   const world = hooks();
   world.change('hooks', { ...customers(20), 'POST /a': { 500: 6, failure: { via: 'https://c9.example:443' } } });
   world.run(15);
   expect(world.open).toMatchObject([{ severity: 'critical', key: 'service/hooks', cause: { kind: 'external' } }]);
 });
 
-test('the payment provider beside them stays a dependency', () => {
+test('a payment provider among many external hosts stays a dependency', () => {
   const world = hooks();
   world.change('hooks', { [PROVIDER]: { 500: 3 } });
   world.run(20);

@@ -45,7 +45,7 @@ test.each([
   ['unknown', [groupIn('unknown')]],
   ['paused', [groupIn('paused')]],
   ['called flowing while its records grow old', [groupIn('flowing', { lagSeconds: 40 })]],
-])('a group that is %s has not been seen to move', (_, groups) => {
+])('the problem of a stuck group stays open while the group is %s', (_, groups) => {
   const { world, see } = stuck();
   see(groups, 600);
   expect([world.sent, world.open.length]).toEqual([['opened group/orders'], 1]);

@@ -38,7 +38,7 @@ test.each<[Partial<Job>, string, string]>([
 test.each<[string, Job[]]>([
   ['a run succeeds', [{ ...FAILING, failure: null, isWell: true }]],
   ['no instance has the job', []],
-])('its problem outlasts an election, and closes when %s', (_, jobs) => {
+])('the problem of a job outlasts an election, and closes when %s', (_, jobs) => {
   see([FAILING], 10);
   world.elect();
   see([], 20);

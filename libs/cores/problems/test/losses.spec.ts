@@ -1,4 +1,4 @@
-/** What Kubernetes knows of a crash comes two seconds after the verdict. */
+/** Tests crashes whose reason Kubernetes reports two seconds after the member is found to be down. */
 import { PodLookups, reportedOf } from '@muster/reports';
 import { CRASH, T0, World } from '../testing/world.js';
 
@@ -91,7 +91,7 @@ test('the next crash does not inherit the OOM kill', () => {
 test.each([
   ['', 137, 'It was ended by SIGKILL. Kubernetes reports: exit code 137,'],
   ['; last words: it threw', 1, 'It threw. Kubernetes reports: exit code 1,'],
-])('an exit code stands in only for missing last words (%#)', (words, exitCode, text) => {
+])('an exit code is shown only if there are no last words (%#)', (words, exitCode, text) => {
   world.set('shop-1', 'DOWN', CRASH + words);
   answer({ exitCode });
   expect(world.open[0]?.reason).toContain(text);

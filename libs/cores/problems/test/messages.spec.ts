@@ -1,5 +1,5 @@
 /**
- * Causes that pass through messages, jobs and checks.
+ * Tests causes whose effects spread through messages, jobs and health checks.
  *
  * @slow
  */
@@ -56,13 +56,13 @@ test.each<[string, Partial<Results>]>([
     { waiting: [{ route: 'handler of queue videos', via: DB }], calls: [HANGS] },
   ],
   ['The messages of api to stock get no answer > api', {}],
-])('a sender that gets no reply: %s', (expected, results) => {
+])('a sender that gets no reply is traced to its cause: %s', (expected, results) => {
   apiFails();
   stock(results);
   expect(after(6)).toEqual([expected]);
 });
 
-test('of two services with one pattern, the one whose handler waits is meant', () => {
+test('of two services with the same pattern, the service whose handler waits is blamed', () => {
   stock({ waiting: [{ route: HANDLER, via: '' }] }, world.add('users', 1)[0]);
   apiFails();
   expect(after(6)).toEqual([`users does not answer in ${HANDLER} > api`]);
@@ -76,7 +76,7 @@ test('a handler that takes long is no problem while nobody waits for it', () => 
 test.each([
   [DB, 'MongoDB at db:27017 does not answer'],
   ['', 'The consumer group orders is stuck'],
-])('a stuck consumer that waits for "%s": %s', (via, title) => {
+])('a stuck consumer that waits for "%s" is traced to its cause: %s', (via, title) => {
   world.facts = { ...world.facts, groups: [STUCK] };
   stock({ waiting: [{ route: HANDLER, via }], calls: [HANGS] });
   apiFails();
@@ -137,7 +137,7 @@ describe('the last consumer leaves', () => {
     world.set('stock-1', 'LEFT');
   });
 
-  test('which is a problem once messages have been sent to it for a minute, though another kind of worker stays', () => {
+  test('a queue whose last consumer has left is a problem after a minute of messages, although other workers stay', () => {
     stock({ subscriptions: 'yyyyyy' }, world.add('stock', 1)[0]);
     expect(after(55)).toEqual([]);
     expect(after(10)).toEqual([expect.stringContaining('stock has no consumer left')]);
@@ -147,7 +147,7 @@ describe('the last consumer leaves', () => {
     ['nothing is sent', () => report('api-1', { calls: [{ ...SENDS, n: 0 }] })],
     ['another service takes the messages', () => stock({}, world.add('users', 1)[0])],
     ['a new version has no handlers', () => world.add('stock', 1, { tags: { version: '2' } })],
-  ])('which is no problem if %s', (_, change) => {
+  ])('a queue whose last consumer has left is no problem if %s', (_, change) => {
     change();
     expect(after(120)).toEqual([]);
   });
@@ -166,7 +166,7 @@ test('a check belongs to the call on which it fails, whatever it is called', () 
   expect(after(6)).toEqual(['MongoDB at db:27017 does not answer in time > stock']);
 });
 
-test('a caller that is starved is the cause, and not its server', () => {
+test('a caller that is starved of CPU is blamed instead of its server', () => {
   stock({ calls: [{ to: DB, n: 0, ms: 0, local: { failures: failures({ class: 'starved' }) } }] });
   expect(after(6)).toEqual(['stock is too busy to read the answers of MongoDB at db:27017']);
 });
@@ -197,6 +197,6 @@ test('the 95th percentile is of the latest calls of all members together', () =>
     reports: world.reports.view(world.nowUnixMs),
     open: new Set(),
   });
-  // Bucket 20 is from 181 to 256 ms.
+  // The expected value lies in bucket 20 of the histogram, which covers 181 to 256 ms.
   expect(dependencies[0]?.callers[0]?.p95Ms).toBe(220);
 });

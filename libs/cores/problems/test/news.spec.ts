@@ -1,5 +1,5 @@
 /**
- * What is sent while a problem is open: a new symptom, and nothing else.
+ * Tests which changes of an open problem cause another message.
  *
  * @slow
  */
@@ -27,7 +27,7 @@ function report(routes: RouteReport[], seconds: number, calls: CallReport[] = []
   world.run(seconds);
 }
 
-test('a new bug beside an old one is sent with its route and its error, again when it returns, and no more if it flaps', () => {
+test('a new bug beside an old one is sent with its route and error, is sent again when it returns, and stays quiet if it flaps', () => {
   report([EXPORT], 600);
   for (let round = 0; round < 5; round++) {
     report([EXPORT, route('GET /checkout', 6, 20, bug('cart.ts:9'))], 100);
@@ -44,7 +44,7 @@ test.each([
   ['the same bug on another route', route('GET /report', 12, 15, bug('export.ts:7')), 100],
   ['a few errors of another route', route('GET /checkout', 4, 30, bug('cart.ts:9')), 100],
   ['a short series of them', route('GET /checkout', 6, 20, bug('cart.ts:9')), 15],
-])('%s is no news', (_, other, seconds) => {
+])('%s causes no further message', (_, other, seconds) => {
   report([EXPORT], 100);
   report([EXPORT, other], seconds);
   report([EXPORT], 100);
@@ -58,7 +58,7 @@ test('failures that are too few for one window are a problem once they have last
   expect(world.open).toMatchObject([{ title: 'shop fails GET /checkout' }]);
 });
 
-test('a heap that fills beside a failing route is news', () => {
+test('a heap that fills beside a failing route causes another message', () => {
   report([EXPORT], 100);
   world.report('shop-1', {
     results: { count: 0, failed: 0, routes: [EXPORT] },
@@ -70,7 +70,7 @@ test('a heap that fills beside a failing route is news', () => {
   );
 });
 
-test('a host that nobody calls any more is no news, nor is the end of another failure', () => {
+test('neither a host that is no longer called nor the end of another failure causes a message', () => {
   const failing = (to: string, code: string, lastMs: number): CallReport => ({
     to,
     n: lastMs === 0 ? 20 : 0,
@@ -106,7 +106,7 @@ test('a service that its own CPU overloads stays the cause when its queries time
   ]);
 });
 
-test('routes that wait for different services share the slow database of those', () => {
+test('routes that wait for different services are traced to the slow database that those services share', () => {
   const timed = new TimedWorld();
   for (const service of ['web', 'orders', 'catalog']) timed.start(service, 1);
   for (const ms of [2, 600]) {
@@ -144,14 +144,14 @@ describe('a problem that a release up to 1.2 has sent as a warning', () => {
     world.elect();
   });
 
-  test('is not sent again, although it is critical now, and a later bug is', () => {
+  test('a warning that release 1.2 has sent is not sent again although it is critical now, but a later bug is sent', () => {
     world.run(600);
     expect([world.sent, world.open[0]?.severity]).toEqual([['opened service/shop'], 'critical']);
     report([EXPORT, route('GET /checkout', 20, 20, bug('cart.ts:9'))], 5);
     expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);
   });
 
-  test('is sent at once if its member crashes', () => {
+  test('a warning that release 1.2 has sent is sent again at once if its member crashes', () => {
     world.set('shop-1', 'DOWN', CRASH);
     world.run(1);
     expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop']);

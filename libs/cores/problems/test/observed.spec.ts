@@ -1,4 +1,4 @@
-/** Causes from what agents have observed: the class of a failure, and the call on which work has failed. */
+/** Tests causes that follow from the class of a failure, and from the call on which an agent saw work fail. */
 import type { CallReport, Failures } from '@muster/contracts';
 import { CRASH, groupIn, World } from '../testing/world.js';
 
@@ -21,7 +21,7 @@ beforeEach(() => {
   world.add('orders', 1);
 });
 
-/** Returns each problem with those whose requests it fails. */
+/** Reports the given calls for some seconds, and returns each problem with the services whose requests it fails. */
 function report(calls: CallReport[], ofRoute?: Partial<Failures>, seconds = 6): string[] {
   const routes = ofRoute ? [{ route: 'GET /a', n: 20, failures: failures(ofRoute) }] : [];
   world.report('orders-1', { results: { count: 0, failed: 0, calls, routes } });
@@ -43,7 +43,7 @@ test.each<[string, CallReport, Partial<Failures>]>([
   ['a missing column', API_FAILS, { class: 'schema', via: API }],
   ['a timeout beside calls in the background', { ...API_FAILS, isBackground: true }, { class: 'timeout', via: '' }],
   ["a released agent's bug", call(API, { failures: failures({ streakMs: 90_000 }) }), { error: BUG.error }],
-])('a server that fails does not excuse %s', (_, calls, ofRoute) => {
+])('a failing server is not taken as the cause of %s', (_, calls, ofRoute) => {
   expect(report([calls], ofRoute)).toEqual(['dependency/api:443', 'service/orders']);
 });
 
@@ -71,7 +71,7 @@ test.each<[RegExp, CallReport, Partial<Failures>?]>([
     /^orders cannot use its client of PostgreSQL.*closed/,
     call(DB, { n: 0, local: { failures: failures({ class: 'local' }) } }),
   ],
-])('title and advice: %s', (...[expected, calls, ofRoute]) => {
+])('the title and the advice follow from the class of the failure: %s', (...[expected, calls, ofRoute]) => {
   report([calls], ofRoute);
   expect(world.open.map(({ title, advice }) => `${title}. ${advice}`)).toEqual([expect.stringMatching(expected)]);
 });
@@ -136,12 +136,12 @@ describe('calls that a restart refuses', () => {
     });
   beforeEach(() => void world.add('stock', 1, { httpUrl: STOCK }));
 
-  test('are not blamed on the network', () => {
+  test('calls that a restart refuses are not blamed on the network', () => {
     world.report('stock-1', {});
     expect(refused()).toEqual(['service/stock > orders']);
   });
 
-  test('are sent again when the new process turns out to crash at its start', () => {
+  test('calls that a restart refuses are sent again when the new process turns out to crash at its start', () => {
     world.set('stock-1', 'LEFT');
     refused();
     world.reports.takeExit(
@@ -170,7 +170,7 @@ describe('a member that answers 500, and then gets few requests from its callers
     return world.open.map(({ cause }) => cause?.kind);
   }
 
-  test('is blamed at once, although most of its last requests were good', () => {
+  test('a member that answers 500 and then gets few requests is blamed at once, although most of its last requests were good', () => {
     expect(causesAfterStreak({ good: 0 }, { good: 30, failed: 0 })).toEqual(['service']);
   });
 
@@ -178,7 +178,7 @@ describe('a member that answers 500, and then gets few requests from its callers
     ['its peers have had no request since', { good: 0 }, { good: 0, failed: 0 }],
     ['its peers fail too', { good: 0 }, { good: 25, failed: 5 }],
     ['it serves other routes, and may alone be asked for this one', { good: 20 }, { good: 20, failed: 0 }],
-  ])('is not blamed for its streak if %s', (_, own, peer) => {
+  ])('a member that answers 500 and then gets few requests is not blamed for its streak if %s', (_, own, peer) => {
     expect(causesAfterStreak(own, peer)).not.toContain('service');
   });
 });

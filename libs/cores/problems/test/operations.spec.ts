@@ -27,7 +27,7 @@ describe('queries that wait', () => {
     for (const service of ['site', 'jobs']) world.add(service, 1);
   });
 
-  test('name their table and route if later ones were answered, with the query that finds a lock', () =>
+  test('waiting queries name their table and route if later ones were answered, with the query that finds a lock', () =>
     expect(hang(waits('SELECT remarks', 9))).toMatchObject({
       key: 'dependency/db:5432',
       title: `SELECT remarks hangs on ${NAME}`,
@@ -38,7 +38,7 @@ describe('queries that wait', () => {
   test.each([
     ['none was overtaken', [waits('SELECT remarks', 0)], ''],
     ['they are on any table', [waits('SELECT remarks', 9), waits('SELECT orders', 9)], ' some queries'],
-  ])('blame the server if %s', (_, troubled, which) =>
+  ])('waiting queries blame the server if %s', (_, troubled, which) =>
     expect(hang(...troubled)).toMatchObject({
       title: `${NAME} does not answer${which}`,
       advice: expect.stringMatching(/^Check the server/),
@@ -50,7 +50,7 @@ describe('queries that wait', () => {
     ['is younger', { ms: 4000 }, false],
     ['waits there itself', { running: 'UPDATE remarks' }, false],
     ['has used another table', { operations: ['UPDATE orders'] }, false],
-  ])('and a transaction that %s', (_, more, isSuspect) => {
+  ])('waiting queries are judged together with a transaction that %s', (_, more, isSuspect) => {
     calls('jobs', { transactions: [{ route: 'job tidy', ms: 12_000, operations: ['UPDATE remarks'], ...more }] });
     expect(hang(waits('SELECT remarks', 9)).reason.includes('Suspect: a transaction in the job tidy of jobs-1')).toBe(
       isSuspect,
@@ -60,17 +60,17 @@ describe('queries that wait', () => {
   test.each([
     ['SELECT remarks', false],
     ['SELECT remarks FOR UPDATE', true],
-  ])('to write are held up by %s: %s', (operation, isSuspect) => {
+  ])('queries that wait to write are held up by %s: %s', (operation, isSuspect) => {
     calls('jobs', { transactions: [{ ms: 12_000, operations: [operation] }] });
     expect(hang(waits('UPDATE remarks', 9)).reason.includes('Suspect')).toBe(isSuspect);
   });
 
-  test.each([0, 50])('may be at a lock only if the server answers somebody: %i answers', (n) => {
+  test.each([0, 50])('waiting queries are put down to a lock only if the server answers somebody: %i answers', (n) => {
     calls('jobs', { n });
     expect(hang(waits('SELECT remarks', 0)).reason.includes('may be locked')).toBe(n > 0);
   });
 
-  test('at an exhausted pool name the route that holds it', () => {
+  test('queries that wait at an exhausted pool name the route that holds the pool', () => {
     calls('site', {
       local: { overdue: 20 },
       holders: [{ route: 'POST /a', n: 9, of: 10, ms: 40_000, idle: 9, ended: 9 }],
@@ -87,7 +87,7 @@ describe('queries that wait', () => {
     ['has always been the largest', () => 400, false],
     ['only piles up', (second: number) => Math.max(400, 40 * second), false],
     ['jumped later, as retries do', (second: number) => (second >= 20 ? 400 : 20), false],
-  ])('and a caller whose load %s', (_, demandAt, isSuspect) => {
+  ])('waiting queries are judged together with a caller whose load %s', (_, demandAt, isSuspect) => {
     for (let second = -90; second < 50; second++) {
       for (const [service, count] of [
         ['site', 20],
@@ -125,7 +125,7 @@ describe('a slowdown', () => {
     (...top: OperationFigures[]) =>
     (upMs: number) => ({ operations: { upMs, spanMs: 10_000, targets: [{ to: DB, top }] } });
 
-  test('of one operation among quick ones names it, with its route', () =>
+  test('a slowdown of one operation among quick ones names it, with its route', () =>
     expect(play(queries(4, 300), of(each('SELECT orders', 1200), each('SELECT users', 2)))).toMatchObject({
       title: `SELECT orders is slow on ${NAME}`,
       reason: expect.stringContaining('takes 1.2 s, usually 2 ms, such as in GET /a of site'),
@@ -140,21 +140,21 @@ describe('a slowdown', () => {
       'another route, which has always been slow,',
       [each('SELECT sums', 900, { usualMs: 900, route: 'GET /b' }), each('SELECT users', 2)],
     ],
-  ])('of %s is that of the server', (_, top) =>
+  ])('a slowdown of %s is that of the server', (_, top) =>
     expect(play(queries(4, 300), of(...top)).title).toBe(`${NAME} is slow`),
   );
 
-  test('by more queries names none, if most have no name', () =>
+  test('a slowdown by more queries names none, if most have no name', () =>
     expect(play(queries(400, 2), of(each('SELECT orders', 2), each('', 2, { n: 2970 }))).reason).not.toContain(
       'commonest',
     ));
 
-  test('does not name a quick operation for being frequent', () => {
+  test('a slowdown does not name a quick operation for being frequent', () => {
     const top = [each('SELECT users', 2, { n: 90_000, ms: 180_000 }), each('UPDATE a', 600), each('UPDATE b', 500)];
     expect(play(queries(4, 300), of(...top)).reason).not.toContain('SELECT users');
   });
 
-  test('by more queries says which', () =>
+  test('a slowdown by more queries says which', () =>
     expect(play(queries(400, 2), of(each('SELECT orders', 2), each('SELECT lines', 2, { n: 2970 }))).reason).toContain(
       'Its commonest query is SELECT lines: 99%',
     ));

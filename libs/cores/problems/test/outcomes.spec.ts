@@ -18,16 +18,19 @@ function shop(rates: Record<string, Rates>, seconds = 60): AnsweringWorld {
 }
 
 describe('successes that vanish', () => {
-  test.each([301, 400, 403, 404, 429])('page within 30 s if %i replaces them, until they return', (status) => {
-    const world = shop({ 'GET /a': { 200: 5 } });
-    world.change('shop', { 'GET /a': { 200: 0.1, [status]: 5 } });
-    world.run(25);
-    expect(world.sent).toEqual(['opened service/shop']);
-    expect(titles(world)).toEqual([`critical: shop answers its requests with ${status}`]);
-    world.change('shop', { 'GET /a': { 200: 5 } });
-    world.run(70);
-    expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
-  });
+  test.each([301, 400, 403, 404, 429])(
+    'a service pages within 30 s if status %i replaces its successes, until they return',
+    (status) => {
+      const world = shop({ 'GET /a': { 200: 5 } });
+      world.change('shop', { 'GET /a': { 200: 0.1, [status]: 5 } });
+      world.run(25);
+      expect(world.sent).toEqual(['opened service/shop']);
+      expect(titles(world)).toEqual([`critical: shop answers its requests with ${status}`]);
+      world.change('shop', { 'GET /a': { 200: 5 } });
+      world.run(70);
+      expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
+    },
+  );
 
   test.each<[string, Rates, Record<string, Rates>, string]>([
     ['is removed', { 200: 3 }, { 'POST /b': {}, [NO_ROUTE]: { 404: 3 } }, 'critical: shop answers POST /b with 404'],
@@ -39,7 +42,7 @@ describe('successes that vanish', () => {
     ],
     ['used to redirect', { 303: 3 }, { 'POST /b': { 401: 3 } }, 'critical: shop answers POST /b with 401'],
     ['has moved for good', { 200: 3 }, { 'POST /b': { 308: 3 } }, 'warning: shop answers POST /b with 308'],
-  ])('are found on one route that %s', (_, before, after, title) => {
+  ])('missing successes are found on one route that %s', (_, before, after, title) => {
     const world = shop({ 'GET /a': { 200: 20 }, 'POST /b': before });
     world.change('shop', after);
     world.run(30);
@@ -50,14 +53,14 @@ describe('successes that vanish', () => {
     ['a scanner', { [NO_ROUTE]: { 404: 100 } }],
     ['guessed passwords', { 'GET /a': { 200: 5, 401: 100 } }],
     ['the usual refusals that outlast a load test', { 'GET /a': { 401: 5 } }],
-  ])('are not seen in %s', (_, after) => {
+  ])('missing successes are not seen in %s', (_, after) => {
     const world = shop({ 'GET /a': { 200: 5, 401: 5 } });
     world.change('shop', after);
     world.run(200);
     expect(world.sent).toEqual([]);
   });
 
-  test('are not seen in the ten seconds in which a token is renewed', () => {
+  test('missing successes are not seen in the ten seconds in which a token is renewed', () => {
     const world = shop({ 'GET /a': { 200: 20 } });
     world.change('shop', { 'GET /a': { 401: 20 } });
     world.run(10);
@@ -66,7 +69,7 @@ describe('successes that vanish', () => {
     expect(world.sent).toEqual([]);
   });
 
-  test('are found a quarter of an hour after passwords were guessed', () => {
+  test('missing successes are found a quarter of an hour after passwords were guessed', () => {
     const world = shop({ 'POST /login': { 200: 1, 401: 15 } }, 600);
     world.change('shop', { 'POST /login': { 200: 1 } });
     world.run(900, 30);
@@ -75,7 +78,7 @@ describe('successes that vanish', () => {
     expect(world.sent).toEqual(['opened service/shop']);
   });
 
-  test('are found on a removed route soon after an hour without requests', () => {
+  test('missing successes are found on a removed route soon after an hour without requests', () => {
     const world = shop({ 'GET /a': { 200: 5 }, 'POST /b': { 200: 2 } });
     world.change('shop', { 'POST /b': {} });
     world.run(HOUR, 100);
@@ -86,7 +89,7 @@ describe('successes that vanish', () => {
     expect(titles(world)).toEqual(['critical: shop answers POST /b with 404']);
   });
 
-  test('are one problem with the callers that pass the status on', () => {
+  test('missing successes are one problem with the callers that pass the status on', () => {
     const world = new AnsweringWorld({
       web: { 'GET /a': { 200: 5 }, 'http://auth:80': { 200: 5 } },
       auth: { 'GET /session': { 200: 5 } },
@@ -99,7 +102,7 @@ describe('successes that vanish', () => {
     expect(world.open[0]?.affected).toMatchObject([{ name: 'web', severity: 'critical' }]);
   });
 
-  test('are found by a coordinator that has restarted meanwhile', () => {
+  test('missing successes are found by a coordinator that has restarted meanwhile', () => {
     const before = shop({ 'GET /a': { 200: 5 } });
     const world = new AnsweringWorld({ shop: { 'GET /a': { 403: 5 } } });
     for (const stored of before.reports.baselines.stored(before.nowUnixMs))
@@ -108,7 +111,7 @@ describe('successes that vanish', () => {
     expect(titles(world)).toEqual(['critical: shop answers its requests with 403']);
   });
 
-  test.each([403, 500])('to %i never become the usual', (status) => {
+  test.each([403, 500])('answers with status %i in place of successes never become the usual level', (status) => {
     const world = shop({ 'GET /a': { 200: 1 } });
     world.change('shop', { 'GET /a': { [status]: 1 } });
     world.run(26 * HOUR, 100);
@@ -124,7 +127,7 @@ describe('the share of failures', () => {
     failure,
   });
 
-  test('is told once when it rises to 5%, and again when it grows', () => {
+  test('a share of failures is sent once when it rises to 5%, and again when it grows', () => {
     const world = shop({ 'GET /a': failing(0) }, 600);
     world.change('shop', { 'GET /a': failing(0.05) });
     world.run(360, 5);
@@ -138,7 +141,7 @@ describe('the share of failures', () => {
     expect(world.open).toMatchObject([{ severity: 'critical' }]);
   });
 
-  test('is found to rise where each route has too few requests', () => {
+  test('a share of failures is found to rise where each route has too few requests', () => {
     const routes = (share: number) =>
       Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`GET /${at}`, failing(share, 0.25)]));
     const world = shop(routes(0), 600);
@@ -147,7 +150,7 @@ describe('the share of failures', () => {
     expect(world.sent).toEqual(['opened service/shop']);
   });
 
-  test('is one problem where it rises along calls', () => {
+  test('a share of failures is one problem where it rises along calls', () => {
     const orders = (share: number) => ({ 'GET /b': failing(share, 10, { via: DB }), [DB]: failing(share, 10, {}) });
     const web = (share: number) => ({
       'GET /a': failing(share, 10, { via: 'http://orders:80' }),
@@ -167,7 +170,7 @@ describe('the share of failures', () => {
     ['a known error on another line', 'a (a.js:7)', 4, []],
     ['a known error beyond chance', 'a (a.js:1)', 12, ['opened service/shop']],
     ['a new error', 'b (b.js:1)', 4, ['opened service/shop']],
-  ])('judges a streak of %s', (_, at, streak, sent) => {
+  ])('a streak of failures is judged against the usual share: %s', (_, at, streak, sent) => {
     const world = shop({ 'GET /a': failing(0.08) }, 300);
     delete world.rates['shop'];
     const failures = { ...bug(at), code: '500', failed: 1, streak, streakMs: 30_000, lastMs: 0 };
@@ -176,14 +179,14 @@ describe('the share of failures', () => {
     expect(world.sent).toEqual(sent);
   });
 
-  test('is not taken for retries once the successes that are left have become the usual', () => {
+  test('a share of failures is not taken for retries once the successes that are left have become the usual', () => {
     const world = shop({ 'GET /a': { 200: 20 }, 'GET /b': failing(0.7, 1.5) });
     world.run(600, 5);
     expect(world.sent).not.toContain('closed service/shop');
     expect(world.open).toHaveLength(1);
   });
 
-  test('excuses no second total outage where half of the work usually fails', () => {
+  test('a share of failures excuses no second total outage where half of the work usually fails', () => {
     const world = shop({ 'GET /a': failing(0.55), 'GET /b': { 200: 20 } }, 10);
     world.run(1.5 * HOUR, 50);
     expect(world.open).toEqual([]);
@@ -193,7 +196,7 @@ describe('the share of failures', () => {
     expect(world.open).toMatchObject([{ severity: 'critical' }]);
   });
 
-  test('is told if a known error fails every request after an idle night', () => {
+  test('a known error is sent if it fails every request after an idle night', () => {
     const world = shop({ 'GET /a': { 200: 5 }, 'GET /b': failing(0.04, 0.2) }, HOUR);
     world.change('shop', { 'GET /b': { 200: 0.001 } });
     world.run(3 * HOUR, 100);
@@ -202,7 +205,7 @@ describe('the share of failures', () => {
     expect(world.sent).toEqual(['opened service/shop']);
   });
 
-  test('that has risen does not keep the problem of a short outage open', () => {
+  test('a share of failures that has risen does not keep the problem of a short outage open', () => {
     const world = shop({ 'GET /a': { 200: 5 }, 'GET /b': failing(0, 0.2), [DB]: { 200: 5 } }, HOUR);
     world.change('shop', { 'GET /b': failing(0.06, 0.2) });
     world.run(2400, 10);
@@ -217,20 +220,23 @@ describe('the share of failures', () => {
     [5, ['opened critical']],
     // It takes ten seconds until a handful of requests has failed.
     [0.5, ['opened warning', 'worsened critical']],
-  ])('that rises on another route does not reopen an outage, at %d requests a second', (rate, start) => {
-    const well = { 'GET /a': failing(0, 2 * rate), 'GET /b': failing(0, rate), [DB]: { 200: 5 } };
-    const world = shop(well, 600);
-    world.change('shop', { 'GET /b': failing(1, rate, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
-    world.run(45, 5);
-    world.change('shop', { ...well, 'GET /a': failing(0.1, 2 * rate) });
-    world.run(600, 5);
-    expect(sentOf(world)).toEqual([
-      ...[...start, 'closed critical'].map((change) => `${change} dependency/db:5432`),
-      'opened warning service/shop',
-    ]);
-  });
+  ])(
+    'a share of failures that rises on another route does not reopen an outage, at %d requests a second',
+    (rate, start) => {
+      const well = { 'GET /a': failing(0, 2 * rate), 'GET /b': failing(0, rate), [DB]: { 200: 5 } };
+      const world = shop(well, 600);
+      world.change('shop', { 'GET /b': failing(1, rate, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
+      world.run(45, 5);
+      world.change('shop', { ...well, 'GET /a': failing(0.1, 2 * rate) });
+      world.run(600, 5);
+      expect(sentOf(world)).toEqual([
+        ...[...start, 'closed critical'].map((change) => `${change} dependency/db:5432`),
+        'opened warning service/shop',
+      ]);
+    },
+  );
 
-  test('that rises to 7% does not page for the failures of an outage just before', () => {
+  test('a share of failures that rises to 7% does not page for the failures of an outage just before', () => {
     const well = { 'GET /a': failing(0, 20), 'GET /b': failing(0, 15), [DB]: { 200: 5 } };
     const world = shop(well, 600);
     world.change('shop', { 'GET /b': failing(1, 15, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
@@ -244,7 +250,7 @@ describe('the share of failures', () => {
     ]);
   });
 
-  test('is not sent again when the last seconds show the same error', () => {
+  test('a share of failures is not sent again when the last seconds show the same error', () => {
     const world = shop({ 'GET /a': failing(0, 10), 'GET /b': { 200: 50 } }, 600);
     world.change('shop', { 'GET /a': failing(0.12, 10) });
     world.run(600, 5);
@@ -255,7 +261,7 @@ describe('the share of failures', () => {
     expect(world.sent).toEqual(['opened service/shop']);
   });
 
-  test('that rises to 15% is sent beside a route whose failures are expected', () => {
+  test('a share of failures that rises to 15% is sent beside a route whose failures are expected', () => {
     const world = shop({ 'GET /a': failing(0, 20), 'GET /export': failing(1, 1, bug('export (b.js:1)')) }, 300);
     world.silence({ kind: 'expected', key: 'service/shop', by: 'ada' }, world.nowUnixMs);
     world.change('shop', { 'GET /a': failing(0.15, 20) });
@@ -265,7 +271,7 @@ describe('the share of failures', () => {
     expect(world.open[0]?.silenced).toBeUndefined();
   });
 
-  test('of a blamed version becomes the usual too', () => {
+  test('a share of failures of a blamed version becomes the usual too', () => {
     const world = new World();
     const versions = ['1', '2'].map((version) => world.add('shop', 2, { tags: { version } }));
     for (let seq = 1; seq <= (2.2 * HOUR) / 20; seq++) {
@@ -283,7 +289,7 @@ describe('the share of failures', () => {
     expect(world.state.closed[0]?.timeline?.at(-1)?.kind).toBe('accepted');
   });
 
-  test('does not learn the first seconds of an incident as a known error', () => {
+  test('a share of failures does not learn the first seconds of an incident as a known error', () => {
     const { failures } = shop({ 'GET /a': {} }, 10).reports.baselines.services.get('shop')!.outcomes.all;
     const error = { ...bug('a'), code: '500', failed: 7, streak: 1, streakMs: 0, lastMs: 0 };
     failures.advance(60, 0, 30_000);
@@ -293,13 +299,13 @@ describe('the share of failures', () => {
     expect(failures.isUsual([{ n: 20, failures: error }])).toBe(false);
   });
 
-  test('is compared with nothing if it has been high from the start', () => {
+  test('a share of failures is compared with nothing if it has been high from the start', () => {
     const world = shop({ 'handler of queue mails': failing(0.17, 10) }, 400);
     expect(titles(world)).toEqual(['warning: shop fails the handler of queue mails often']);
     expect(world.open[0]?.reason).toContain('as since it was first seen');
   });
 
-  test('pages for a quiet route when its successes are missed, and not for the retries of one client', () => {
+  test('a share of failures pages for a quiet route when its successes are missed, and not for the retries of one client', () => {
     const world = shop({ 'GET /a': { 200: 20 }, 'GET /old': { 200: 0.05 } }, HOUR);
     world.change('shop', { 'GET /old': { 200: 0.05, 500: 1, failure: bug('old') } });
     world.run(60);
@@ -309,7 +315,7 @@ describe('the share of failures', () => {
     expect(titles(world)).toEqual(['critical: shop fails GET /old']);
   });
 
-  test('is not taken for a lasting one while one client retries on a quiet route every half hour', () => {
+  test('a share of failures is not taken for a lasting one while one client retries on a quiet route every half hour', () => {
     const world = shop({ 'GET /a': { 200: 2 }, 'GET /old': { 200: 0.02 } }, HOUR);
     for (let round = 0; round < 6; round++) {
       world.change('shop', { 'GET /old': { 200: 0.02, 500: 0.6, failure: bug('old') } });

@@ -1,5 +1,5 @@
 /**
- * The charts of `@muster/reports`, fed by the same members from which problems are found.
+ * Tests the charts of `@muster/reports` with the same simulated members that the diagnosis reads.
  *
  * @slow
  */
@@ -121,7 +121,7 @@ test('a member that returns after a long silence is not counted twice', () => {
   expect(last(15).total.count).toEqual(near(4000));
 });
 
-test('beyond its bytes, the oldest figures go', () => {
+test('the oldest figures are dropped when the history exceeds its size', () => {
   begin(true, 60_000);
   run(1500);
   expect(history.series.byteCount).toBeLessThanOrEqual(60_000);
@@ -175,7 +175,7 @@ test('errors of one kind share a line, whose message is neither stored nor left 
   expect(texts()).toEqual(['TypeError, at f (a.js:1)']);
 });
 
-test('what is not observed is said', () => {
+test('the performance view says what is not observed', () => {
   begin(false);
   world.add('orders', 1);
   run(20);
@@ -208,7 +208,7 @@ test('statuses, unknown paths and the most that waited at once outlast downsampl
   expect(Object.keys(last(300).lines).join()).not.toMatch(/waiting|refused|redirected/);
 });
 
-test('a slot that 1.2 has stored opens whole', () => {
+test('a slot that release 1.2 has stored is read completely', () => {
   const bytes = Buffer.from('[["GET /a","1",[0,15,2,1,400,40,10],[6,4],[["postgres://db:5432",10,100,300]]]]');
   history.series.restore({ table: 'service/orders', atUnixMs: world.nowUnixMs - 60_000, stepMs: 15_000, bytes });
   const { total } = last(15);

@@ -1,5 +1,5 @@
 /**
- * What a receiver hears when trouble has several steps: a partial repair, a relapse, or another fault behind the first.
+ * Tests what a receiver is sent after a partial repair, after a relapse, and when a second fault follows the first.
  *
  * @slow
  */
@@ -41,7 +41,7 @@ const listHeadings = () =>
     ({ notifications, atUnixMs }) => /\] \S+ (.*?) \(/.exec(textOf(notifications, senderAt(atUnixMs)))?.[1],
   );
 
-/** Each line is one message. Alerts are numbered in the order of their first event. */
+/** Lists the PagerDuty events, with one line for each message. Alerts are numbered in the order of their first event. */
 function listPagerDutyEvents(): string[] {
   const alerts: string[] = [];
   return world.messages.map(({ notifications, atUnixMs }) =>
@@ -92,11 +92,11 @@ describe('an outage that returns after a partial repair', () => {
     crashBoth(10);
   });
 
-  test('is sent as an improvement, and then as critical again', () => {
+  test('an outage that returns after a partial repair is sent as an improvement, and then as critical again', () => {
     expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical', 'Critical again']);
   });
 
-  test('uses only released changes at a webhook, and gives each message an id of its own', () => {
+  test('an outage that returns after a partial repair uses only released changes at a webhook, and gives each message an id of its own', () => {
     const bodies = world.messages.map(({ notifications, atUnixMs }) => webhookBody(notifications, senderAt(atUnixMs)));
     expect(bodies.map(({ data }) => data.problems.map(({ change, improved }) => [change, improved]))).toEqual([
       [['opened', undefined]],
@@ -107,11 +107,11 @@ describe('an outage that returns after a partial repair', () => {
     expect(new Set(world.messages.map(({ notifications }) => identityOf(notifications))).size).toBe(3);
   });
 
-  test('resolves the first page at PagerDuty, and triggers another alert', () => {
+  test('an outage that returns after a partial repair resolves the first page at PagerDuty, and triggers another alert', () => {
     expect(listPagerDutyEvents()).toEqual(['trigger 1', 'resolve 1', 'trigger 2, resolve 3']);
   });
 
-  test('fires an alert with new labels at Alertmanager', () => {
+  test('an outage that returns after a partial repair fires an alert with new labels at Alertmanager', () => {
     expect(listAlerts()).toEqual(['fires critical', 'ends critical, fires warning', 'ends warning, fires critical 1']);
   });
 });
@@ -159,20 +159,23 @@ describe('an acknowledged outage that has returned once before', () => {
   test.each([
     ['full', ['shop-1', 'shop-2']],
     ['partial', ['shop-1']],
-  ])('pages when it returns after a %s repair whose good news is still held back', (_, nodeIds) => {
-    crashBoth(40);
-    repair(nodeIds, 70);
-    crashBoth(20);
-    acknowledge();
-    world.run(5);
-    repair(nodeIds, 60);
-    expect(listHeadings().at(-1)).toBe('Acknowledged by ada');
-    crashBoth(10);
-    expect(listHeadings().slice(-2)).toEqual(['Acknowledged by ada', 'Critical again']);
-    expect(listPagerDutyEvents().at(-1)).toMatch(/^trigger \d, resolve \d$/);
-  });
+  ])(
+    'an acknowledged outage that has returned before pages when it returns after a %s repair whose good news is still held back',
+    (_, nodeIds) => {
+      crashBoth(40);
+      repair(nodeIds, 70);
+      crashBoth(20);
+      acknowledge();
+      world.run(5);
+      repair(nodeIds, 60);
+      expect(listHeadings().at(-1)).toBe('Acknowledged by ada');
+      crashBoth(10);
+      expect(listHeadings().slice(-2)).toEqual(['Acknowledged by ada', 'Critical again']);
+      expect(listPagerDutyEvents().at(-1)).toMatch(/^trigger \d, resolve \d$/);
+    },
+  );
 
-  test('stops paging once it is acknowledged as flapping', () => {
+  test('an acknowledged outage that has returned before stops paging once it is acknowledged as flapping', () => {
     for (let round = 0; round < 12; round++) {
       crashBoth(20);
       acknowledge();
@@ -200,7 +203,7 @@ describe('a bug on a route', () => {
     },
   });
   const totals = { count: 0, failed: 0 };
-  /** Each member serves ten requests a second. All fail while a route does. */
+  /** Makes each member serve ten requests a second. All these requests fail while any route is failing. */
   const report = (routes: ReturnType<typeof failing>[], seconds: number): void => {
     for (let second = 0; second < seconds; second++) {
       Object.assign(totals, { count: totals.count + 10, failed: totals.failed + (routes.length > 0 ? 10 : 0) });
@@ -209,19 +212,19 @@ describe('a bug on a route', () => {
     }
   };
 
-  test('is not sent again when it is repaired, and only the totals still hold its failures', () => {
+  test('a bug on a route is not sent again when it is repaired, and only the totals still hold its failures', () => {
     report([failing('GET /a', 'a (a.js:1)')], 100);
     report([], 60);
     expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
   });
 
-  test('is not called repaired when another one takes its place', () => {
+  test('a bug on a route is not called repaired when another one takes its place', () => {
     report([failing('GET /a', 'a (a.js:1)'), failing('GET /b', 'b (b.js:1)')], 70);
     report([failing('GET /a', 'b (b.js:1)'), failing('GET /b', 'b (b.js:1)')], 70);
     expect(listHeadings()).toEqual(['Critical', 'Critical, updated']);
   });
 
-  test('is named in the page, although the title names an older one', () => {
+  test('a bug on a route is named in the page, although the title names an older one', () => {
     report([failing('GET /a', 'a (a.js:1)')], 70);
     report([failing('GET /a', 'a (a.js:1)'), failing('GET /b', 'b (b.js:1)')], 10);
     const {
@@ -248,7 +251,7 @@ describe('a database that stops refusing connections', () => {
   test.each([
     ['is read-only', READ_ONLY, 'read-only'],
     ['has a full disk', DISK_FULL, 'server-disk-full'],
-  ])('and %s pages again', (_, error, faultKind) => {
+  ])('a database that stops refusing connections and %s pages again', (_, error, faultKind) => {
     failCalls(REFUSED, 60);
     failCalls(error, 20);
     expect(world.messages.map(({ notifications }) => notifications[0]?.problem)).toMatchObject([
@@ -258,7 +261,7 @@ describe('a database that stops refusing connections', () => {
     expect(listPagerDutyEvents()).toEqual(['trigger 1', 'trigger 2, resolve 1']);
   });
 
-  test('and is read-only is not called acknowledged by a message that leaves before the next tick', () => {
+  test('a database that turns read-only is not called acknowledged by a message that leaves before the next tick', () => {
     failCalls(REFUSED, 60);
     world.silence({ kind: 'acknowledged', key: 'dependency/db:5432', by: 'ada' }, world.nowUnixMs);
     failCalls(READ_ONLY, 15);
@@ -267,7 +270,7 @@ describe('a database that stops refusing connections', () => {
     expect(due.map(({ decision, problem }) => [decision, problem.acknowledged])).toEqual([['new-fault', undefined]]);
   });
 
-  test('pages for each further fault while the answers of PagerDuty are lost, and resolves every page', () => {
+  test('each further fault of a database pages while the answers of PagerDuty are lost, and every page is resolved', () => {
     world.isReceiverUp = false;
     const attempts: string[][] = [];
     for (const error of [REFUSED, REFUSED, READ_ONLY, READ_ONLY, DISK_FULL]) {
@@ -292,7 +295,7 @@ describe('a database that stops refusing connections', () => {
     expect(new Set(attempts.map(([identity]) => identity)).size).toBe(3);
   });
 
-  test('and is read-only for the few seconds of a failover is no news', () => {
+  test('a database that is read-only for the few seconds of a failover causes no further message', () => {
     failCalls(REFUSED, 60);
     failCalls(READ_ONLY, 8);
     failCalls(REFUSED, 60);
@@ -312,7 +315,7 @@ describe('a problem that release 1.3 has sent', () => {
     world.elect();
   }
 
-  test('is not sent again, however often the releases take turns as leader', () => {
+  test('a problem that release 1.3 has sent is not sent again, however often the releases take turns as leader', () => {
     failCalls(REFUSED, 60);
     for (const seconds of [2, 10, 120, 120]) {
       storeAsRelease13();
@@ -321,7 +324,7 @@ describe('a problem that release 1.3 has sent', () => {
     expect(world.sent).toEqual(['opened dependency/db:5432']);
   });
 
-  test('pages for another fault after the upgrade, and resolves the alert that release 1.3 has triggered', () => {
+  test('a problem that release 1.3 has sent pages for another fault after the upgrade, and resolves the alert that release 1.3 has triggered', () => {
     failCalls(REFUSED, 60);
     storeAsRelease13();
     world.run(30);
@@ -329,7 +332,7 @@ describe('a problem that release 1.3 has sent', () => {
     expect(listPagerDutyEvents()).toEqual(['trigger 1', 'trigger 2, resolve 1']);
   });
 
-  test('is sent as improved if its page stayed open after a partial repair', () => {
+  test('a problem that release 1.3 has sent is sent as improved if its page stayed open after a partial repair', () => {
     crashBoth(60);
     restartOne(5);
     storeAsRelease13();

@@ -1,4 +1,4 @@
-/** Rollouts of a service whose version never changes. */
+/** Tests rollouts of a service whose version number never changes. */
 import { World } from '../testing/world.js';
 
 const [OLD, NEW, OTHER, NEXT] = ['5c4b7d9f8', '7d9f8c6b5', '66b8d4c7f', '9f8b5c4d6'];
@@ -14,7 +14,7 @@ let world: World;
 let running: { nodeIds: string[]; seq: number; count: number; failed: number; share: number }[];
 beforeEach(() => void ([world, running] = [new World(), []]));
 
-/** Two members that fail this share of their requests. */
+/** Starts two members that fail the given share of their requests. */
 function start(tags: Record<string, string>, share = 0): (typeof running)[number] {
   const pods = { nodeIds: world.add('shop', 2, { tags }), seq: 0, count: 0, failed: 0, share };
   running.push(pods);

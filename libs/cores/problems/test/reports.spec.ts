@@ -1,5 +1,5 @@
 /**
- * Problems that follow from what members report of their calls, routes, limits and exits.
+ * Tests the problems that follow from what members report of their calls, routes, limits and exits.
  *
  * @slow
  */
@@ -73,7 +73,7 @@ test.each<[string, Partial<Beat>]>([
   ['idle connections that break together', calling('tcp://db:3306', { failures: streak(20, 5) })],
   ['a streak of long ago', calling(DB, { n: 0, failures: streak(9, 400_000, { failed: 0, lastMs: 300_000 }) })],
   ['5 % of a route that fail', routing(1000, streak(1, 0, { failed: 50 }))],
-])('%s: no problem', (_, beat) => {
+])('no problem opens in this case: %s', (_, beat) => {
   world.report(['orders-1', 'orders-2'], beat);
   expect(titles()).toEqual([]);
 });
@@ -89,7 +89,7 @@ test.each([
   expect(titles()).toEqual([title]);
 });
 
-test('a service that has left is a problem only when none of it is left and it is called', () => {
+test('a service that has left is a problem only if it has no member left and is still called', () => {
   const failing = calling('http://billing-host-1:3000', { failures: streak(20, 5000) });
   world.set('billing-1', 'LEFT');
   world.report('orders-1', failing);
@@ -131,7 +131,7 @@ test("crashes at start are one problem through Kubernetes' back-off, also of a s
   expect(world.sent).toEqual(['opened service/new', 'closed service/new']);
 });
 
-test('a heap near its limit is a warning once it has lasted, and the crash after it is told too', () => {
+test('a heap near its limit is a warning once it has lasted, and the crash after it is sent too', () => {
   world.report('orders-1', { nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
   expect([titles(), titles(), titles()]).toEqual([[], [], ['warning: orders-1 is running out of heap']]);
   world.run(10);
@@ -143,7 +143,7 @@ test('a heap near its limit is a warning once it has lasted, and the crash after
   expect(world.sent).toEqual(['opened service/orders', 'worsened service/orders']);
 });
 
-test('repeated stalls are not called an end, and do not hide the full heap that causes them', () => {
+test('repeated stalls are not reported as a crash, and do not hide the full heap that causes them', () => {
   world.set('orders-1', 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
   expect(titles()).toEqual(['warning: orders-1 stalls again and again']);
   expect(world.open[0]?.advice).toContain('CPU limit');

@@ -10,7 +10,7 @@ const failing = (cause: string, detail: string, sinceUnixMs = T0) => ({
   failing: { cause, detail, isTotal: cause !== 'slow', isOut: false, sinceUnixMs },
 });
 
-test('a crash is told once within 10 s, with its reason and what to do, and closes when the member is steady again', () => {
+test('a crash is sent once within 10 s, with its reason and advice, and closes when the member is steady again', () => {
   const world = fleet();
   world.set('web-2', 'DOWN', CRASH);
   world.run(600);
@@ -48,7 +48,7 @@ test('a crash is told once within 10 s, with its reason and what to do, and clos
   expect(world.sent).toEqual(['opened service/web', 'closed service/web']);
 });
 
-test('a crash is told even if the member is back before the next look, or replaced before the message', () => {
+test('a crash is sent even if the member is back before the next evaluation, or is replaced before the message', () => {
   const world = fleet();
   world.add('api', 2);
   world.set('web-1', 'JOINING', 'back after DOWN', { failedAtUnixMs: T0 - 400 });
@@ -59,14 +59,14 @@ test('a crash is told even if the member is back before the next look, or replac
   expect(world.sent).toEqual(['opened service/api, opened service/web']);
 });
 
-test('a member that returns long after it was replaced is no news', () => {
+test('a member that returns long after it was replaced causes no message', () => {
   const world = fleet();
   world.set('web-1', 'JOINING', 'back after DOWN', { failedAtUnixMs: T0 - 600_000 });
   world.run(60);
   expect(world.sent).toEqual([]);
 });
 
-test('a crash loop is one problem, and is told again only when "is back" is no longer true, and when it becomes critical', () => {
+test('a crash loop is one problem, and is sent again only when "is back" is no longer true, and when it becomes critical', () => {
   const world = fleet();
   for (let round = 0; round < 10; round++) {
     world.set('web-1', 'DOWN', CRASH, { marks: round > 1 ? ['damped'] : [] });
@@ -100,7 +100,7 @@ test.each([
   expect(world.sent).toEqual([]);
 });
 
-test('a rollout of any length says nothing, also with a minimum and checks that fail at the start', () => {
+test('a rollout of any length sends nothing, even with a minimum and with checks that fail at the start', () => {
   const world = new World();
   for (const nodeId of world.add('web', 20, { tags: { minMembers: '20' } })) {
     world.set(nodeId, 'LEAVING');
@@ -115,7 +115,7 @@ test('a rollout of any length says nothing, also with a minimum and checks that 
   expect(world.sent).toEqual([]);
 });
 
-test('a service that is scaled below its minimum is told after the grace; the setting overrides the tag', () => {
+test('a service that is scaled below its minimum is sent after the grace period, and the setting overrides the tag', () => {
   const world = fleet({ minMembers: '2' });
   world.set(['web-1', 'web-2'], 'LEFT', 'left');
   world.run(59);
@@ -144,7 +144,7 @@ test('the newest process sets the minimum, a tag that is no number sets none, an
   }
 });
 
-test('failing requests are a problem at once; slowness, a start that never ends and a degraded service after the grace', () => {
+test('failing requests are a problem at once, but slowness, an endless start and a degraded service wait for the grace period', () => {
   const world = fleet();
   world.set('web-1', 'DEGRADED', '', failing('errors', 'it answered 40 of 40 requests with 500'));
   world.add('slow', 2);
@@ -177,7 +177,7 @@ test("a member's text is put on one line, without control characters, and cut", 
   expect([reason.length <= 700, reason.isWellFormed()]).toEqual([true, true]);
 });
 
-test('a lost coordinator is told with the margin that is left, and closes in the words that were told', () => {
+test('a lost coordinator is sent with the margin that is left, and its closing repeats the words that were sent', () => {
   const world = new World();
   world.add('coordinator', 3);
   world.facts = { ...world.facts, minMembers: { coordinator: 3 } };

@@ -1,4 +1,4 @@
-/** The severity follows from what users suffer, whatever the cause. */
+/** Tests that the severity follows from what users suffer, whatever the cause. */
 import type { CallReport, Failures, Results, RouteReport } from '@muster/contracts';
 import { TimedWorld } from '../testing/timed-world.js';
 import { CRASH, World } from '../testing/world.js';
@@ -29,7 +29,7 @@ let world: World;
 let totals: Map<string, { count: number; failed: number }>;
 beforeEach(() => ([world, totals] = [new World(), new Map()]));
 
-/** For 15 s each member gets `rate` requests a second, of which those of its routes fail. */
+/** For 15 s each member gets `rate` requests a second, and the requests to its listed routes fail. */
 function serve(members: Record<string, Partial<Results> & { rate: number }>): string[] {
   for (let second = 0; second < 15; second++) {
     for (const [nodeId, { rate, ...results }] of Object.entries(members)) {
@@ -47,7 +47,7 @@ test.each([
   ['two in five requests fail', 10, route(40, 100), 'critical: 40% of the requests of shop fail.'],
   ['a small route fails a third of its requests', 100, route(20, 60), 'warning: Some work of shop fails.'],
   ['a small route mostly fails', 100, route(20, 30), 'critical: GET /a of shop mostly fails.'],
-])('%s', (_, rate, failing, expected) => {
+])('the severity follows from the harm: %s', (_, rate, failing, expected) => {
   world.add('shop', 1);
   expect(serve({ 'shop-1': { rate, routes: [failing] } })).toEqual([expected]);
 });
@@ -55,12 +55,15 @@ test.each([
 test.each([
   [0, 'critical: 100% of the requests of shop fail.'],
   [200, 'warning: Some work of shop fails.'],
-])('one member fails all its requests, and the other gets %d a second', (rate, expected) => {
-  world.add('shop', 2);
-  const failing = route(100, 100, { class: 'other', via: '', streak: 100, streakMs: 10_000 });
-  expect(serve({ 'shop-1': { rate: 10, routes: [failing] }, 'shop-2': { rate } })).toEqual([expected]);
-  expect(world.open[0]?.advice.includes('The other members answer')).toBe(rate > 0);
-});
+])(
+  'the severity follows the share of all requests when one member fails and the other gets %d a second',
+  (rate, expected) => {
+    world.add('shop', 2);
+    const failing = route(100, 100, { class: 'other', via: '', streak: 100, streakMs: 10_000 });
+    expect(serve({ 'shop-1': { rate: 10, routes: [failing] }, 'shop-2': { rate } })).toEqual([expected]);
+    expect(world.open[0]?.advice.includes('The other members answer')).toBe(rate > 0);
+  },
+);
 
 test.each<[string, Partial<Results> & { rate: number }, string]>([
   ['whose callers stay well', { rate: 10, calls: [refused(CACHE)] }, 'warning: No request is seen to fail.'],
@@ -94,12 +97,12 @@ test.each<[string, Partial<Results> & { rate: number }, string]>([
     { rate: 10, subscriptions: 'abc123', calls: [refused(CACHE), { to: KAFKA, n: 1, ms: 1 }] },
     'warning: No request is seen to fail.',
   ],
-])('a server %s', (_, results, expected) => {
+])('the severity follows from the harm when a server %s', (_, results, expected) => {
   world.add('shop', 1);
   expect(serve({ 'shop-1': results })).toEqual([expected]);
 });
 
-test('the share of a victim is of one window, however the windows of agent and coordinator differ', () => {
+test('the share of an affected service covers one window, however the windows of agent and coordinator differ', () => {
   world.add('shop', 1);
   const routes = [route(100, 100, { class: 'connect', via: CACHE })];
   for (let second = 1; second <= 15; second++) {
@@ -112,14 +115,14 @@ test('the share of a victim is of one window, however the windows of agent and c
 test.each([
   ['another server', {}, 'warning'],
   ['only a worker', { httpUrl: null }, 'critical'],
-])('a server crashes, and %s is left', (_, other, severity) => {
+])('the severity of a crashed server depends on what is left: %s', (_, other, severity) => {
   world.add('shop', 1, other);
   world.set(world.add('shop', 1), 'DOWN', CRASH);
   world.run(1);
   expect(world.open).toMatchObject([{ severity }]);
 });
 
-test('one lost coordinator of three is lost reserve', () => {
+test('the loss of one coordinator of three counts as lost reserve', () => {
   world.facts = { ...world.facts, minMembers: { coordinator: 3 } };
   world.set(world.add('coordinator', 3)[0]!, 'DOWN', CRASH);
   world.run(1);
@@ -131,13 +134,13 @@ describe('the tag paging', () => {
     [' Never', 2, 'warning'],
     ['always', 1, 'critical'],
     ['sometimes', 1, 'warning'],
-  ])('%s, with %d of two members down', (paging, count, severity) => {
+  ])('the tag paging=%s decides the severity with %d of two members down', (paging, count, severity) => {
     world.set(world.add('shop', 2, { tags: { paging } }).slice(0, count), 'DOWN', CRASH);
     world.run(1);
     expect(world.open).toMatchObject([{ severity }]);
   });
 
-  test('of one service does not keep the harm of another from paging', () => {
+  test('the tag paging of one service does not keep the harm to another service from paging', () => {
     world.add('lab', 1, { tags: { paging: 'never' } });
     world.add('shop', 1);
     const failing = { rate: 10, calls: [refused(CACHE)], routes: [route(50, 100, { class: 'connect', via: CACHE })] };
@@ -145,7 +148,7 @@ describe('the tag paging', () => {
     expect(serve({ 'lab-1': failing, 'shop-1': failing })).toEqual(['critical: 50% of the requests of shop fail.']);
   });
 
-  test('always also pages for a server that fails beside its work', () => {
+  test('the tag paging=always also pages for a server that fails without failing any work', () => {
     world.add('shop', 1, { tags: { paging: 'always' } });
     expect(serve({ 'shop-1': { rate: 10, calls: [refused(CACHE)] } })).toEqual([
       'critical: No request is seen to fail.',

@@ -1,5 +1,5 @@
 /**
- * Several silences of one subject, the limit of silences, and servers with several names.
+ * Tests overlapping silences of one subject, the limit of silences, and servers with several names.
  *
  * @slow
  */
@@ -37,7 +37,7 @@ describe('two maintenances of one key', () => {
   const LONG = { kind: 'maintenance', key: WEB, forMs: 4 * HOUR_MS } as const;
   const SHORT = { ...LONG, forMs: MINUTE_MS };
 
-  test('both hold, and the answer says until when the key is covered', () => {
+  test('two maintenances of one key both hold, and the answer says until when the key is covered', () => {
     const long = silence(LONG).silence;
     expect(silence(SHORT)).toMatchObject({ overlapping: [long], coveredUntilUnixMs: long.untilUnixMs });
     crash();
@@ -50,13 +50,13 @@ describe('two maintenances of one key', () => {
     ['length', SHORT],
     ['author', { ...LONG, by: 'bob' }],
     ['reason', { ...LONG, reason: 'deploy' }],
-  ])('that differ in their %s end separately', (_, request) => {
+  ])('two maintenances of one key that differ in their %s end separately', (_, request) => {
     const first = silence(LONG).silence;
     expect(end(silence(request))).toMatchObject({ overlapping: [first], coveredUntilUnixMs: first.untilUnixMs });
     expect(listIds()).toEqual([first.id]);
   });
 
-  test('are one if the request is repeated, which extends it', () => {
+  test('a repeated request for a maintenance extends that maintenance', () => {
     const { id } = silence(SHORT).silence;
     world.run(10);
     const again = silence(SHORT);
@@ -64,12 +64,12 @@ describe('two maintenances of one key', () => {
     expect(again.silence.untilUnixMs).toBe(world.nowUnixMs + MINUTE_MS);
   });
 
-  test('cover it up to the first gap', () => {
+  test('several maintenances cover their key up to the first gap', () => {
     for (const minutes of [4, 2, 1]) silence({ ...SHORT, fromUnixMs: world.nowUnixMs + minutes * MINUTE_MS });
     expect(silence(SHORT).coveredUntilUnixMs).toBe(world.nowUnixMs + 3 * MINUTE_MS);
   });
 
-  test('on one schedule are one only if they have the same length, also if release 1.3 has stored the first', () => {
+  test('two maintenances on one schedule are merged only if they have the same length, also if release 1.3 has stored the first', () => {
     const nightly = { ...LONG, schedule: { time: '02:30', timeZone: 'UTC' } };
     const stored = { ...silence(nightly).silence, id: 'older' };
     world.state = edited({ ...world.state, mutes: [] }, [putSilence(stored)]);
@@ -124,7 +124,7 @@ test('a schedule in an ambiguous zone is refused with a suggestion', () => {
 });
 
 describe('a database with two names', () => {
-  /** `web` calls it by these hosts. It has a fallback unless `isNeeded`, so the problem is a warning. */
+  /** Makes `web` call the database by these host names. `web` has a fallback unless `isNeeded`, so the problem is a warning. */
   function call(hosts: readonly string[], state: 'up' | 'down', seconds: number): void {
     const calls = hosts.map((host): Call => ({
       to: `postgres://${host}:5432`,
@@ -137,12 +137,12 @@ describe('a database with two names', () => {
   const [BOTH, SECOND] = [['db', 'pg.corp.example'], ['pg.corp.example']];
   const listOpenings = (): string[] => world.sent.filter((line) => line.includes('opened'));
 
-  test.each(['acknowledged', 'expected'] as const)('can be %s by either name', (kind) => {
+  test.each(['acknowledged', 'expected'] as const)('a database with two names can be %s by either name', (kind) => {
     call(BOTH, 'down', 30);
     expect(silence({ kind, key: OTHER_NAME })).toMatchObject({ silence: { key: DB }, keys: [DB] });
   });
 
-  test('stays expected when only its other name is called, and hides no other server', () => {
+  test('a database with two names stays expected when only its other name is called, and hides no other server', () => {
     call(BOTH, 'down', 30);
     silence({ kind: 'expected', key: DB });
     call(BOTH, 'up', 120);
@@ -152,7 +152,7 @@ describe('a database with two names', () => {
     expect(listOpenings().at(-1)).toBe('opened dependency/reports:5432');
   });
 
-  test('stays expected when a name that is preferred as its key comes into use', () => {
+  test('a database with two names stays expected when a name that is preferred as its key comes into use', () => {
     call(SECOND, 'down', 30);
     silence({ kind: 'expected', key: OTHER_NAME });
     call(SECOND, 'up', 120);
@@ -160,20 +160,20 @@ describe('a database with two names', () => {
     expect([world.open.map(({ key }) => key), listOpenings()]).toEqual([[DB], [`opened ${OTHER_NAME}`]]);
   });
 
-  test('matches a pattern of hosts by either name', () => {
+  test('a database with two names matches a pattern of hosts by either name', () => {
     silence({ kind: 'expected', hosts: '*.corp.example' });
     call(BOTH, 'down', 60);
     expect([world.open.map(({ key }) => key), world.sent]).toEqual([[DB], []]);
   });
 
-  test('is a recurring warning under its other name', () => {
+  test('a database with two names is a recurring warning under its other name', () => {
     call(BOTH, 'down', 60);
     call(BOTH, 'up', 400);
     call(SECOND, 'down', 60);
     expect([world.open.map(({ key }) => key), listOpenings()]).toEqual([[OTHER_NAME], [`opened ${DB}`]]);
   });
 
-  test('stays in maintenance when the announced name is no longer called', () => {
+  test('a database with two names stays in maintenance when the announced name is no longer called', () => {
     silence({ kind: 'maintenance', key: DB, forMs: HOUR_MS });
     call(BOTH, 'down', 30);
     call(BOTH, 'up', 400);
@@ -181,7 +181,7 @@ describe('a database with two names', () => {
     expect([world.open.map(({ key }) => key), world.sent]).toEqual([[OTHER_NAME], []]);
   });
 
-  test('stays acknowledged when the name in its key is no longer called', () => {
+  test('a database with two names stays acknowledged when the name in its key is no longer called', () => {
     call(BOTH, 'down', 30);
     silence({ kind: 'acknowledged', key: DB });
     call(SECOND, 'down', 400);

@@ -1,5 +1,5 @@
 /**
- * shop and billing use one database. What is sent under each kind of silence?
+ * Tests what is sent under each kind of silence, in a fleet where `shop` and `billing` share a database.
  *
  * @slow
  */
@@ -98,7 +98,7 @@ describe('an acknowledgement', () => {
     report([bug('export')], 2);
   });
 
-  test('reaches each kind of receiver once, as plain text', () => {
+  test('an acknowledgement reaches each kind of receiver once, as plain text', () => {
     silence(request);
     world.elect();
     report([bug('export')], 20);
@@ -110,7 +110,7 @@ describe('an acknowledgement', () => {
     expect(JSON.stringify(alertsBody(last(), [], sender))).toContain('Acknowledged by ada');
   });
 
-  test('stops the reminders of its problem only', () => {
+  test('an acknowledgement stops the reminders of its problem only', () => {
     world.set(world.add('mail', 1), 'DOWN', CRASH);
     world.set(world.add('web', 1), 'DOWN', CRASH);
     report([]);
@@ -119,20 +119,20 @@ describe('an acknowledgement', () => {
     expect(world.sent.slice(-2)).toEqual(['reminder service/mail', 'reminder service/web']);
   });
 
-  test('ends when the problem closes, and stays in the history', () => {
+  test('an acknowledgement ends when the problem closes, and stays in the history', () => {
     report([]);
     expect([changes(), kinds()]).toEqual([[OPENED, REMINDER, CLOSED], ['recurring']]);
     expect(past()).toMatchObject([{ key: SHOP, wasSent: true, acknowledgedBy: 'ada' }]);
   });
 
-  test('ends when the problem worsens, and PagerDuty gets a new alert', () => {
+  test('an acknowledgement ends when the problem worsens, and PagerDuty gets a new alert', () => {
     report([bug('export'), bug('cart')]);
     expect([changes(), kinds()]).toEqual([[OPENED, REMINDER, WORSENED], []]);
     expect(textOf(last(), sender)).toContain('It is no longer acknowledged.');
     expect(pagerActions()).toEqual(['resolve', 'trigger']);
   });
 
-  test('is taken over and taken back, each in a message with its own id', () => {
+  test('an acknowledgement is taken over and taken back, each in a message with its own id', () => {
     silence({ ...request, by: 'bob' });
     report([bug('export')], 2);
     end(result);
@@ -157,13 +157,13 @@ describe('an expected symptom', () => {
     world.messages.length = 0;
   });
 
-  test('is not sent when it returns, however long it lasts', () => {
+  test('an expected symptom is not sent when it returns, however long it lasts', () => {
     report([bug('export')], 500);
     report([], 400);
     expect([changes(), past()[0]]).toMatchObject([[], { wasSent: false, silencedAs: 'expected' }]);
   });
 
-  test('hides no other symptom, and outlives it', () => {
+  test('an expected symptom hides no other symptom, and outlives it', () => {
     report([bug('export')]);
     report([bug('export'), bug('cart', 900)]);
     expect(changes()).toEqual([OPENED]);
@@ -171,7 +171,7 @@ describe('an expected symptom', () => {
     expect(() => silence({ kind: 'expected', key: SHOP })).toThrow(/several symptoms: .*GET \/cart/);
   });
 
-  test('hides no other route that throws at the same line, unless that is expected too', () => {
+  test('an expected symptom hides no other route that throws at the same line, unless that is expected too', () => {
     const cart = { ...bug('export'), route: 'GET /cart' };
     report([bug('export'), cart]);
     expect([changes(), kinds()]).toEqual([[OPENED], ['recurring']]);
@@ -182,18 +182,18 @@ describe('an expected symptom', () => {
     expect([changes(), kinds()]).toEqual([[OPENED], ['expected', 'recurring']]);
   });
 
-  test('hides no crash', () => {
+  test('an expected symptom hides no crash', () => {
     world.set(world.add('shop', 1), 'DOWN', CRASH);
     report([bug('export')]);
     expect(changes()[0]).toBe(OPENED);
   });
 
-  test('ends when it grows', () => {
+  test('an expected symptom ends when it grows', () => {
     report([bug('export', 900)]);
     expect([changes(), kinds()]).toEqual([[OPENED], ['recurring']]);
   });
 
-  test('that fails most requests still ends when all fail', () => {
+  test('an expected symptom that fails most requests still ends when all fail', () => {
     report([bug('export', 600)]);
     silence({ kind: 'expected', key: SHOP });
     report([bug('export', 600)]);
@@ -203,14 +203,14 @@ describe('an expected symptom', () => {
     expect([changes(), kinds()]).toEqual([[REMINDER], ['recurring']]);
   });
 
-  test('is no mute, neither in the list nor to an older release, which goes by key and expiry', () => {
+  test('an expected symptom is no mute, neither in the list nor to an older release, which goes by key and expiry', () => {
     expect(listed(world.state, world.nowUnixMs).mutes).toEqual([]);
     expect(world.state.mutes).toHaveLength(3);
     for (const { key, untilUnixMs } of world.state.mutes as Mute[])
       expect([key, untilUnixMs]).toEqual([expect.stringMatching(/^(silence|history)\//), undefined]);
   });
 
-  test('loses its path in an erasure, as the history does', () => {
+  test('an expected symptom loses its path in an erasure, as the history does', () => {
     expect(JSON.stringify(edited(world.state, erasure(world.state, SHOP).edits))).not.toContain('/export');
   });
 });
@@ -243,7 +243,7 @@ describe('maintenance', () => {
   const request = { kind: 'maintenance', key: DB, forMs: 60_000 } as const;
   beforeEach(() => database('up', 20));
 
-  test('covers the callers, also if the problem closes only after it', () => {
+  test('a maintenance covers the callers, also if the problem closes only after it', () => {
     const result = silence(request);
     database('down', 40);
     expect(world.open).toMatchObject([{ key: DB, severity: 'critical', affected: [{}, {}] }]);
@@ -256,7 +256,7 @@ describe('maintenance', () => {
   test.each([
     [0, [OPENED]],
     [20, [OPENED, REMINDER]],
-  ])('sends what is still broken afterwards, if that began %d s before it', (seconds, sent) => {
+  ])('a maintenance sends what is still broken afterwards, if that began %d s before it', (seconds, sent) => {
     database('down', seconds);
     silence(request);
     database('down', 89);
@@ -266,7 +266,7 @@ describe('maintenance', () => {
     expect(textOf(last(), sender)).toContain('It is still open after the maintenance.');
   });
 
-  test('keeps its failures out of the problem of a chronic route, also when the calls are well again', () => {
+  test('a maintenance keeps its failures out of the problem of a chronic route, also when the calls are well again', () => {
     const to = 'postgres://db:5432';
     const hung = { ...REFUSED, failed: 984, code: 'hung', class: 'timeout', via: to };
     const routes = (more = {}) => [bug('export'), { route: 'GET /a', n: 984, failures: { ...hung, ...more } }];
@@ -290,7 +290,7 @@ describe('maintenance', () => {
     expect(world.sent).toEqual([`opened ${SHOP}`]);
   });
 
-  test('does not put the mark of a member down to a route with a long streak of failures', () => {
+  test('a maintenance does not put the mark of a member down to a route with a long streak of failures', () => {
     const to = 'postgres://db:5432';
     const failures = { ...bug('export', 2).failures, streak: 2000, streakMs: 3 * HOUR_MS };
     const chronic = { route: 'GET /export', n: 2, failures };
@@ -308,13 +308,13 @@ describe('maintenance', () => {
     expect(impact()).toBe('GET /export of shop mostly fails.');
   });
 
-  test('of a service does not cover what that service depends on', () => {
+  test('a maintenance of a service does not cover what that service depends on', () => {
     silence({ ...request, key: SHOP });
     database('down', 20);
     expect(world.sent).toEqual([`opened ${DB}`]);
   });
 
-  test('on a schedule covers its periods, and not the time between', () => {
+  test('a maintenance on a schedule covers its periods, and not the time between', () => {
     const { window } = silence({ ...request, schedule: { time: '03:00', timeZone: 'Europe/Berlin' } }).silence;
     const counts = [0, DAY_MS, 3 * DAY_MS, 3 * DAY_MS + HOUR_MS].map((afterMs) => {
       world.nowUnixMs = window!.fromUnixMs + afterMs;
@@ -338,7 +338,7 @@ describe('a recurring warning', () => {
   }
   beforeEach(() => void recur(0));
 
-  test('is not sent while it returns within a week, and says why', () => {
+  test('a recurring warning is not sent while it returns within a week, and says why', () => {
     world.elect();
     expect([1, 7, 7, 8].map((days) => recur(days * DAY_MS).length)).toEqual([0, 0, 0, 2]);
     report([bug('export')]);
@@ -349,22 +349,22 @@ describe('a recurring warning', () => {
     ['has a new symptom', [bug('export'), bug('cart')], 70],
     ['is critical', [bug('export', 900)], 70],
     ['lasts clearly longer', [bug('export')], 400],
-  ])('is sent if it %s', (_, routes, seconds) => {
+  ])('a recurring warning is sent if it %s', (_, routes, seconds) => {
     expect(recur(DAY_MS, routes, seconds)).toEqual([OPENED, CLOSED]);
   });
 
-  test('cannot grow unnoticed in small steps', () => {
+  test('a recurring warning cannot grow unnoticed in small steps', () => {
     expect([250, 450].map((seconds) => recur(DAY_MS, [bug('export')], seconds).length)).toEqual([0, 2]);
   });
 
-  test('is sent if no receiver got it before', () => {
+  test('a recurring warning is sent if no receiver got it before', () => {
     world.isReceiverUp = false;
     recur(DAY_MS, [bug('cart')]);
     world.isReceiverUp = true;
     expect(recur(DAY_MS, [bug('cart')])).toEqual([OPENED, CLOSED]);
   });
 
-  test('is never a crash or a critical problem', () => {
+  test('a recurring warning is never a crash or a critical problem', () => {
     expect([1, 2].map(() => recur(DAY_MS, [bug('cart', 900)]).length)).toEqual([2, 2]);
     world.add('mail', 2);
     for (const status of ['DOWN', 'HEALTHY', 'DOWN'] as const) {
@@ -386,7 +386,7 @@ test.each<[SilenceRequest, string]>([
   [{ ...NIGHTLY, schedule: { time: '2:00', timeZone: 'Berlin' } }, "'Berlin' is not a time zone"],
   [{ ...NIGHTLY, forMs: DAY_MS }, '22 hours at most'],
   [{ ...NIGHTLY, schedule: undefined, fromUnixMs: 5 }, 'over already'],
-])('%j is refused: %s', (request, message) => {
+])('the request %j is refused: %s', (request, message) => {
   expect(() => silence(request)).toThrow(message);
 });
 

@@ -18,7 +18,7 @@ function begin({ hasContext = true, seed = 1, tags = {}, count = 2 } = {}): void
   does(queries());
 }
 
-/** The titles of all messages so far. */
+/** Runs the world for the given time, and returns the titles of all messages sent so far. */
 function after(seconds: number): string[] {
   world.run(seconds);
   return world.messages.flatMap(({ notifications }) =>
@@ -80,7 +80,7 @@ test('a cause that shows briefly does not replace one that has long been unconfi
   expect(after(150)).toEqual([SLOW_DB, 'closed']);
 });
 
-describe.each([true, false])('where calls are followed: %s', (hasContext) => {
+describe.each([true, false])('slowdowns, with calls traced to their work: %s', (hasContext) => {
   test.each<[string, Piece, number?]>([
     [SLOW_DB, queries(130)],
     [SLOW_DB, queries(150, 4, 900)],
@@ -151,7 +151,7 @@ describe.each([true, false])('where calls are followed: %s', (hasContext) => {
 test.each([
   [undefined, 'answers slowly'],
   [true, 'does not answer'],
-])('with calls overdue at the pool, and old figures %s, a server %s', (old, words) => {
+])('with calls overdue at the pool and old figures %s, a server %s', (old, words) => {
   const plain = new World();
   plain.add('orders', 1);
   const calls = [{ to: DB, n: 130, ms: 300, old, overdue: 33, slow: 200, queued: 122 }];
@@ -248,13 +248,16 @@ describe('a rollout', () => {
     for (const nodeId of ['orders-1', 'orders-2']) world.stop(nodeId);
   };
 
-  test.each([queries(3, 200), queries(130), { idleMs: 600 }])('of a slower version blames it: %j', (piece) => {
-    rollOut();
-    does(piece);
-    expect(after(60)).toEqual(['Version 2 of orders is slower than 1']);
-  });
+  test.each([queries(3, 200), queries(130), { idleMs: 600 }])(
+    'a rollout of a slower version blames it: %j',
+    (piece) => {
+      rollOut();
+      does(piece);
+      expect(after(60)).toEqual(['Version 2 of orders is slower than 1']);
+    },
+  );
 
-  test('that is slower is not over while it is stopped, and is blamed again after its restart', () => {
+  test('a rollout that is slower is not over while it is stopped, and is blamed again after its restart', () => {
     rollOut();
     does(queries(3, 200));
     world.run(90);
@@ -265,21 +268,21 @@ describe('a rollout', () => {
     expect(world.open).toMatchObject([{ cause: { kind: 'version' }, fault: 'slow-calls' }]);
   });
 
-  test('is not blamed for a later slowdown', () => {
+  test('a rollout is not blamed for a later slowdown', () => {
     rollOut();
     world.run(40);
     does(queries(130));
     expect(after(60)).toEqual([SLOW_DB]);
   });
 
-  test('is not blamed for a database that others find slow too', () => {
+  test('a rollout is not blamed for a database that others find slow too', () => {
     another('billing', queries());
     rollOut();
     for (const service of ['orders', 'billing']) does(queries(130), 3, service);
     expect(after(120)).toEqual([SLOW_DB]);
   });
 
-  test('with one cold start after the other sends nothing', () => {
+  test('a rollout with one cold start after the other sends nothing', () => {
     world.run(60);
     does((_, age) => queries(age < 25 ? 300 : 2));
     for (let at = 1; at < 8; at++) {
@@ -331,7 +334,7 @@ test.each(SEEDS)('a burst during a batch has not lasted as long as that (seed %d
   expect(after(60)).toEqual([]);
 });
 
-test('nothing is learned from an incident or from idleness, and a new leader goes on', () => {
+test('nothing is learned from an incident or from idleness, and a new leader keeps what was learned', () => {
   world.run(60);
   does(queries(130));
   world.run(600);
@@ -340,7 +343,7 @@ test('nothing is learned from an incident or from idleness, and a new leader goe
   does({}, 0);
   world.run(1800);
   does(queries(130));
-  // The second time, it is a recurring warning.
+  // The second slowdown is not sent, because it counts as a recurring warning.
   expect(after(60)).toEqual([SLOW_DB, 'closed']);
   expect(world.open).toMatchObject([{ title: SLOW_DB, reason: expect.stringContaining('usually 2 ms') }]);
 });
@@ -380,7 +383,7 @@ test.each([
 test.each<[string, number, number]>([
   [SLOW_DB, 25, 9],
   ['orders falls behind: more records than usual', 2, 90],
-])('a consumer that keeps falling behind: %s', (title, ms, perSecond) => {
+])('a consumer that keeps falling behind is traced to its cause: %s', (title, ms, perSecond) => {
   const route = 'handler Orders.take';
   const lag = (state: 'falling-behind' | 'catching-up' | 'flowing') =>
     (world.facts = {
@@ -431,13 +434,13 @@ describe('a caller that still tries a member that is down', () => {
     world.stop('orders-3', 'DOWN');
   });
 
-  test('is part of that problem while it waits for it', () => {
+  test('a caller that still tries a member that is down is part of that problem while it waits for it', () => {
     tries({}, 3000, 'EHOSTUNREACH');
     expect(after(120)).toEqual([expect.stringContaining('orders-3')]);
     expect(world.open[0]?.affected).toMatchObject([{ name: 'web' }]);
   });
 
-  test('takes its own callers into that problem', () => {
+  test('a caller that still tries a member that is down takes its own callers into that problem', () => {
     const to = 'http://web:80';
     another('edge', { calls: [{ to, n: 1, ms: 12 }] });
     world.run(60);
@@ -448,7 +451,7 @@ describe('a caller that still tries a member that is down', () => {
     expect(world.open).toMatchObject([{ affected: [{ name: 'web' }, { name: 'edge' }] }]);
   });
 
-  test('has slowdowns of its own if it is refused at once', () => {
+  test('a caller that still tries a member that is down has slowdowns of its own if it is refused at once', () => {
     tries({ cpuMs: 300 }, 1, 'ECONNREFUSED');
     expect(after(120)).toEqual([expect.stringContaining('orders-3'), 'web is slow: its own code keeps the CPU busy']);
   });

@@ -1,5 +1,5 @@
 /**
- * Which errors are the same bug, across releases of the application and of Muster.
+ * Tests which errors count as the same bug, across releases of the application and of Muster.
  *
  * @slow
  */
@@ -12,7 +12,7 @@ import { World } from '../testing/world.js';
 const SHOP = 'service/shop';
 const [OPENED, WORSENED, CLOSED] = ['opened', 'worsened', 'closed'].map((change) => `${change} ${SHOP}`);
 const [BEFORE, MOVED] = ['exportAll (export.ts:7)', 'exportAll (export.ts:8)'];
-/** What release 1.3 computes for the bug at `BEFORE`. */
+/** The symptom id that release 1.3 computes for the bug at `BEFORE`. */
 const LEGACY_ID = fnv1a(`bug,${BEFORE}`).toString(36);
 
 type Bug = Partial<Failures> & { route?: string };
@@ -62,7 +62,7 @@ test.each<[string, Bug, Bug]>([
   ['a caught error', catchAt(BEFORE), catchAt(MOVED)],
   ['an error of an agent that sends no class', { class: undefined }, { class: undefined, at: MOVED }],
   ['an error with a changing message', {}, { at: MOVED, error: 'TypeError: y' }],
-])('a release that moves %s is no news, and ends no silence', (_, before, after) => {
+])('a release that moves %s causes no message, and ends no silence', (_, before, after) => {
   fail([before]);
   const { id } = world.open[0]!.symptoms![0]!;
   fail([after]);

@@ -33,7 +33,7 @@ test('a broken ingress is one page for all services behind it, until requests re
   expect(world.sent).toEqual(['opened service/web', 'closed service/web']);
 });
 
-test('a small entry that alone gets no more requests may be retired, and pages nobody', () => {
+test('a small public service that alone gets no more requests may have been retired, and pages nobody', () => {
   const world = fleet(25);
   world.change('api', at(0));
   world.run(60);

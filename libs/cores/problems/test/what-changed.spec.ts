@@ -1,5 +1,5 @@
 /**
- * Trouble that begins with a restart: what differs from before, and whose fault an address is.
+ * Tests trouble that begins with a restart. Messages must say what has changed, and who is to blame for a bad address.
  *
  * @slow
  */
@@ -62,7 +62,7 @@ const changes = (): (string | undefined)[] =>
 beforeEach(() => beginWith(works(CACHE)));
 
 describe('a service that cannot reach a new address', () => {
-  test('is the cause, also for its callers', () => {
+  test('a service that cannot reach a new address is the cause, also for its callers', () => {
     world.add('web', 1);
     restart(fails(LOCAL), LOST);
     report('web-1', fails('http://billing:80', { class: 'remote', code: '500' }));
@@ -83,27 +83,30 @@ describe('a service that cannot reach a new address', () => {
   test.each([
     ['the setting is mended', () => restart(works(CACHE))],
     ['a server starts there', () => report('billing-1', { ...fails(LOCAL, { streak: 0 }), n: 25 })],
-  ])('has one problem through an election, a restart and a quiet time, until %s', (_, mend) => {
-    restart(fails(LOCAL), LOST, undefined, 200);
-    world.elect();
-    restart(fails(LOCAL), LOST);
-    world.report('billing-1', {
-      results: {
-        count: 0,
-        failed: 0,
-        calls: [{ ...fails(LOCAL, { failed: 0, lastMs: 60_000, streakMs: 90_000 }), n: 0 }],
-      },
-    });
-    world.run(40);
-    expect(keys()).toEqual(['service/billing']);
-    mend();
-    world.run(8);
-    report('billing-1', works(LOCAL));
-    world.run(90);
-    expect(world.sent).toEqual(['opened service/billing', 'closed service/billing']);
-  });
+  ])(
+    'a service that cannot reach a new address has one problem through an election, a restart and a quiet time, until %s',
+    (_, mend) => {
+      restart(fails(LOCAL), LOST, undefined, 200);
+      world.elect();
+      restart(fails(LOCAL), LOST);
+      world.report('billing-1', {
+        results: {
+          count: 0,
+          failed: 0,
+          calls: [{ ...fails(LOCAL, { failed: 0, lastMs: 60_000, streakMs: 90_000 }), n: 0 }],
+        },
+      });
+      world.run(40);
+      expect(keys()).toEqual(['service/billing']);
+      mend();
+      world.run(8);
+      report('billing-1', works(LOCAL));
+      world.run(90);
+      expect(world.sent).toEqual(['opened service/billing', 'closed service/billing']);
+    },
+  );
 
-  test('is the cause when its new pods crash on it at start', () => {
+  test('a service that cannot reach a new address is the cause when its new pods crash on it at start', () => {
     for (const nodeId of ['pod-a', 'pod-b']) crash(nodeId, 'PORT', { class: 'connect', via: 'tcp://127.0.0.1:6379' });
     world.run(10);
     expect(world.open).toMatchObject([
@@ -113,18 +116,21 @@ describe('a service that cannot reach a new address', () => {
 });
 
 describe('the server stays the cause', () => {
-  test('if it was called before the restart', () => {
+  test('the server stays the cause if it was called before the restart', () => {
     restart(fails(CACHE), LOST);
     expect(keys()).toEqual(['dependency/cache:6379']);
   });
 
-  test.each([CACHE, 'redis://other-seed:6379'])('if %s had failed before the restart', (to) => {
-    beginWith(fails(to));
-    restart(fails(CACHE));
-    expect(keys()).toEqual(['dependency/cache:6379']);
-  });
+  test.each([CACHE, 'redis://other-seed:6379'])(
+    'the server stays the cause if %s had failed before the restart',
+    (to) => {
+      beginWith(fails(to));
+      restart(fails(CACHE));
+      expect(keys()).toEqual(['dependency/cache:6379']);
+    },
+  );
 
-  test('if it has answered since the restart', () => {
+  test('the server stays the cause if it has answered since the restart', () => {
     restart({ ...works(LOCAL), n: 0 });
     for (const call of [works(LOCAL), fails(LOCAL)]) {
       report('billing-1', call);
@@ -145,7 +151,7 @@ describe('the server stays the cause', () => {
   test.each([
     ['refuses the login', fails('redis://new:443', { class: 'auth' })],
     ['may be the receiver of a webhook', fails('https://new:443')],
-  ])('if it %s', (_, call) => {
+  ])('the server stays the cause if it %s', (_, call) => {
     restart(call);
     expect(keys()).toEqual(['dependency/new:443']);
   });
@@ -157,7 +163,7 @@ test.each<[Partial<Environment>, string | undefined]>([
   [{ variables: 'PORT', isTruncated: true }, 'KEY is no longer set'],
   [{ variables: 'A B KEY PORT' }, 'REDIS_URL is no longer set; A and B are newly set'],
   [{ node: '24.2.0', libraries: 'pg@8.2.0' }, 'Node went from 22.1.0 to 24.2.0; pg went from 8.1.0 to 8.2.0'],
-])('a bug after a restart with %j is told with: %s', (changed, text) => {
+])('the message about a bug after a restart with %j says: %s', (changed, text) => {
   restart(works(CACHE), changed, BUG);
   world.run(200);
   expect(changes()).toEqual([text && `${text}; the version is the same.`]);
@@ -198,7 +204,7 @@ test.each([
   },
 );
 
-test('a slowdown that begins with a start is told with what changed', () => {
+test('the message about a slowdown that begins with a start says what changed', () => {
   const timed = (world = new TimedWorld());
   timed.programs['billing'] = { perSecond: 5, piece: (nodeId) => ({ idleMs: nodeId === 'billing-1' ? 20 : 900 }) };
   timed.environment = USUAL;

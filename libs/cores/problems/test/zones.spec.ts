@@ -1,7 +1,7 @@
 /** @slow */
 import { CRASH, SILENCE, T0, World } from '../testing/world.js';
 
-/** Ten services with ten members in each of three zones. Returns the members of each zone. */
+/** Builds ten services with ten members in each of three zones. Returns the members of each zone. */
 function fleet(): { world: World; zones: [string[], string[], string[]] } {
   const world = new World();
   const zoneOf = (zone: string): string[] =>
@@ -76,7 +76,7 @@ test('a service that crashes everywhere is no problem of the zones that it fills
   expect(world.open.map(({ title }) => title)).toEqual(['web is down: 20 members of web have crashed']);
 });
 
-test('a problem that was told is merged into that of its zone without a closing, and is told again if it outlasts it', () => {
+test("a problem that was sent is merged into that of its zone without a closing, and is sent again if it outlasts the zone's", () => {
   const { world, zones } = fleet();
   const [first = '', ...others] = zones[1];
   world.set(first, 'DOWN', CRASH);

@@ -1,8 +1,8 @@
-/** Services of one member each, whose routes answer at given rates, and report that as agents do. */
+/** Simulates services of one member each. Their routes answer at given rates, and the members report that as agents do. */
 import type { Failures, Histogram, Results } from '@muster/contracts';
 import { World } from './world.js';
 
-/** By status: how many a second. */
+/** Maps each HTTP status to the number of answers per second that have this status. */
 export type Rates = Record<number, number> & { failure?: Partial<Failures> };
 
 /** The name for requests that reach no route. */
@@ -43,7 +43,7 @@ class Counter {
 }
 
 export class AnsweringWorld extends World {
-  /** By service, and by route or target. */
+  /** The current rates of answers, by the name of the service and then by route or call target. */
   readonly rates: Record<string, Record<string, Rates>> = {};
   private readonly counters = new Map<string, Counter>();
   private second = 0;
@@ -61,7 +61,7 @@ export class AnsweringWorld extends World {
     Object.assign(this.rates[service]!, rates);
   }
 
-  /** Heartbeats come once in a step. */
+  /** Advances virtual time. Each member sends one heartbeat in each step. */
   override run(seconds: number, stepSeconds = 1): void {
     for (let passed = 0; passed < seconds; passed += stepSeconds) {
       this.second += stepSeconds;
@@ -91,7 +91,7 @@ export class AnsweringWorld extends World {
     return { ...totals, ...lists };
   }
 
-  /** As a Poisson process, by the generator of Park and Miller. */
+  /** Adds requests that arrive as a Poisson process. The random numbers come from Park and Miller's generator. */
   private arrive(counter: Counter, rates: [string, number][], seconds: number): void {
     const random = (): number => (this.seed = (this.seed * 48_271) % 2_147_483_647) / 2_147_483_647;
     const all = rates.reduce((sum, [, rate]) => sum + rate, 0);

@@ -1,4 +1,4 @@
-/** Pods with addresses of their own, whose agents report their peers. */
+/** Simulates pods that each have their own IP address, and whose agents report their peers. */
 import type { CallReport, Failures, Outbound } from '@muster/contracts';
 import { World } from './world.js';
 
@@ -6,9 +6,9 @@ export type Call = Omit<CallReport, 'n' | 'ms'> & Partial<CallReport> & Outbound
 
 export interface Pod {
   readonly calls?: readonly Call[];
-  /** By `Host`: where its requests come from. */
+  /** Maps each `Host` header that the pod receives to the IP addresses from which those requests come. */
   readonly inbound?: Readonly<Record<string, readonly string[]>>;
-  /** Of its one route. Default: that of its first failing call. */
+  /** The failures of the pod's only route. By default, they are the failures of the pod's first failing call. */
   readonly failure?: Failures;
 }
 
@@ -26,7 +26,7 @@ export class NetworkedWorld extends World {
   private readonly pods = new Map<string, Pod>();
   private count = 0;
 
-  /** Returns its IP address. */
+  /** Starts one pod of the service, and returns the IP address of that pod. */
   start(service: string, namespace = 'shop'): string {
     const ip = `10.1.0.${this.members.size + 1}`;
     this.add(service, 1, { httpUrl: `http://${ip}:3000`, tags: namespace ? { namespace } : {} });
@@ -37,7 +37,7 @@ export class NetworkedWorld extends World {
     this.pods.set(nodeId, { ...this.pods.get(nodeId), ...pod });
   }
 
-  /** Each pod gets two requests a second. */
+  /** Advances virtual time, during which each pod gets two requests a second. */
   override run(seconds: number): void {
     for (let second = 0; second < seconds; second++) {
       const count = (this.count += 2);
@@ -54,7 +54,7 @@ export class NetworkedWorld extends World {
             inbound: Object.entries(inbound).map(([host, ips]) => ({ host, ips: [...ips], n: count })),
           },
         };
-        // A heartbeat with an old number is ignored.
+        // A member that is not HEALTHY is made silent by giving its heartbeats an old sequence number, so that they are ignored.
         this.report(nodeId, this.members.get(nodeId)?.status === 'HEALTHY' ? { results } : { seq: 0 });
       }
       super.run(1);
@@ -65,7 +65,7 @@ export class NetworkedWorld extends World {
     return this.stepState.carried.learned.names;
   }
 
-  /** Each open problem, with those that it affects. */
+  /** One line for each open problem, with its key followed by the names of the services that it affects. */
   get chains(): string[] {
     return this.open.map(({ key, affected = [] }) => [key, ...affected.map(({ name }) => name)].join(' > '));
   }

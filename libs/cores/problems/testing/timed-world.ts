@@ -1,15 +1,15 @@
-/** Members that do made-up work, and report its durations as agents do. */
+/** Simulates members that do work, and that report the durations of this work as agents do. */
 import type { Beat, Environment, Histogram, Usage } from '@muster/contracts';
 import type { Watched } from '../src/index.js';
 import { World } from './world.js';
 
-/** One request, message or job. Its parts follow each other. */
+/** One request, message or job. Its parts run one after another, so their durations add up. */
 export interface Piece {
   route?: string;
   cpuMs?: number;
   gcMs?: number;
   runQueueMs?: number;
-  /** Spent on nothing that is observed. */
+  /** The time that the work spends waiting for something that the agent does not observe. */
   idleMs?: number;
   calls?: { to: string; n: number; ms: number; poolMs?: number }[];
 }
@@ -17,7 +17,7 @@ export interface Piece {
 export interface Program {
   perSecond: number;
   piece: (nodeId: string, ageSeconds: number) => Piece;
-  /** Replaces parts of what it reports. */
+  /** These fields replace the simulated values in the results that the member reports. */
   results?: Partial<Beat['results']>;
 }
 
@@ -73,9 +73,9 @@ class Process {
 }
 
 export class TimedWorld extends World {
-  /** By member, or else by service. */
+  /** The programs that members run, by node id or service name. A program for a node id overrides that of the member's service. */
   readonly programs: Record<string, Program> = {};
-  /** Of the processes that start from now on. */
+  /** The environment that each process reports if it starts from now on. */
   environment: Environment | undefined;
   private readonly processes = new Map<string, Process>();
 
@@ -86,7 +86,7 @@ export class TimedWorld extends World {
     super();
   }
 
-  /** The generator of Park and Miller. */
+  /** Returns the next random number between 0 and 1 from Park and Miller's generator. */
   readonly random = (): number => (this.seed = (this.seed * 48_271) % 2_147_483_647) / 2_147_483_647;
 
   start(service: string, count: number, more: Partial<Watched> = {}): void {
@@ -98,7 +98,7 @@ export class TimedWorld extends World {
     this.processes.delete(nodeId);
   }
 
-  /** Arrivals are those of a Poisson process, and waits vary by 30 %. */
+  /** Advances virtual time. Work arrives as a Poisson process, and each wait varies by up to 30%. */
   override run(seconds: number): void {
     const gap = (): number => -Math.log(this.random());
     for (let second = 0; second < seconds; second++) {

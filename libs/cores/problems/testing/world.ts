@@ -1,4 +1,4 @@
-/** A leader's loop in virtual time: facts are reviewed once a second, and one receiver is notified. */
+/** Simulates a leader in virtual time. The leader evaluates the facts once a second, and notifies one receiver. */
 import type { Beat, ConsumerGroup, MemberStatus, Problem } from '@muster/contracts';
 import { type Facts, listed, MemoryLeader, type Watched } from '../src/index.js';
 
@@ -40,7 +40,7 @@ export class World extends MemoryLeader {
     super(SETTINGS);
   }
 
-  /** Adds HEALTHY members, numbered on from those that the service has. Returns their names. */
+  /** Adds HEALTHY members to a service, and returns their names. Their numbers continue after the service's existing members. */
   add(service: string, count: number, more: Partial<Watched> = {}): string[] {
     const from = [...this.members.values()].filter((member) => member.service === service).length;
     return Array.from({ length: count }, (_, at) => {
@@ -64,19 +64,19 @@ export class World extends MemoryLeader {
       });
   }
 
-  /** From now on, their heartbeats have these fields. */
+  /** Makes the given members send these fields in all their future heartbeats. */
   report(nodeIds: string | readonly string[], fields: Partial<Beat>): void {
     for (const nodeId of [nodeIds].flat()) this.beats.set(nodeId, fields);
   }
 
-  /** As after a member has been gone for long. */
+  /** Removes all knowledge of a member, as a coordinator does when the member has been gone for a long time. */
   forget(nodeId: string): void {
     this.members.delete(nodeId);
     this.beats.delete(nodeId);
     this.reports.forget([nodeId]);
   }
 
-  /** Everything that is not in the problem state is lost. */
+  /** Simulates the election of a new leader, which does not know what earlier evaluations kept outside the problem state. */
   elect(): void {
     this.take({ kind: 'election' });
     this.facts = { ...this.facts, sinceUnixMs: this.nowUnixMs };
@@ -106,7 +106,7 @@ export class World extends MemoryLeader {
     return listed(this.current, this.nowUnixMs).problems;
   }
 
-  /** One line for each message. */
+  /** The messages sent so far, each as one line that lists its changes and their keys. */
   get sent(): string[] {
     return this.messages.map(({ notifications }) =>
       notifications.map(({ change, problem }) => `${change} ${problem.key}`).join(', '),

@@ -50,7 +50,7 @@ test('a message has the reason, what to do and a link', () => {
   ]);
 });
 
-test('a problem that is over before it is told gives no advice', () => {
+test('a problem that is over before it is sent gives no advice', () => {
   const text = textOf([{ ...closed, change: 'opened', lastSent: null }], sender);
   expect(text).toMatch(/seems to be over already .* It was: .*\nAt the time: It failed/);
   expect(text).not.toContain('What to do');
@@ -79,7 +79,7 @@ test('a text spells out eight problems, and counts the rest', () => {
   );
 });
 
-test('an alert that worsens ends its earlier self, and one that opens again comes after its end', () => {
+test('a worsened problem ends its earlier alert, and a reopened alert is listed after the end of the old alert', () => {
   const shapeOf = (alerts: object[]): unknown[] =>
     (alerts as { labels: { severity: string }; endsAt: string }[]).map(({ labels, endsAt }) => [
       labels.severity,
@@ -112,7 +112,7 @@ test.each([
   },
 );
 
-test('every format says why the default gets the problem of a team', () => {
+test('every format says why a default receiver gets the problem of a team', () => {
   const unreached = [{ receiver: 'pay/slack', fault: 'it answered 404', subjects: [problem.key] }];
   const standIn = { ...opened, unreached };
   const bodies = [
@@ -204,7 +204,7 @@ describe.each([
     },
   );
 
-  test('with a count alone is no trial', () => {
+  test('a message with only a count of omitted problems is not a test message', () => {
     expect(JSON.stringify(format([], { ...sender, omittedCount: 3 }))).toContain('Critical: 3 open problems beyond');
     expect(JSON.stringify(format([], sender))).toContain('This is a test message');
   });

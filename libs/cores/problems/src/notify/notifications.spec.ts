@@ -10,7 +10,7 @@ function fleet(): World {
   return world;
 }
 
-test('a receiver that was away gets the present state: no problem that came and went, and the closing of one it knows', () => {
+test('a receiver that was away gets no problem that came and went, but gets the closing of a problem that it knows', () => {
   const world = fleet();
   world.set('a-1', 'DOWN', CRASH);
   world.run(10);
@@ -29,7 +29,7 @@ test('a receiver that was away gets the present state: no problem that came and 
   expect(world.state.closed).toHaveLength(50);
 });
 
-test('a muted problem is listed and not told until the mute ends; the closing of one that was told is', () => {
+test('a muted problem is listed but not sent until the mute ends, and the closing of a sent problem is still sent', () => {
   const world = fleet();
   world.set('a-1', 'DOWN', CRASH);
   world.run(10);
@@ -68,7 +68,7 @@ test('a problem that opens again has a new identity, even if its cause is dated 
   expect(new Set(world.messages.map(({ notifications }) => identityOf(notifications))).size).toBe(3);
 });
 
-test('the book takes the critical problems first when there are too many', () => {
+test('the state takes the critical problems first when there are too many', () => {
   const world = new World();
   for (let at = 0; at < 250; at++) world.set(world.add(`s${at}`, at < 240 ? 2 : 1)[0] ?? '', 'DOWN', CRASH);
   world.run(10);

@@ -24,7 +24,7 @@ const DB: Problem = {
 };
 const BILLING: Problem = { ...DB, key: 'service/billing', service: 'billing' };
 
-/** Only the problem state lasts from one step to the next, as across a change of leader. */
+/** Builds a fleet with teams. Only the problem state is kept between steps, as if the leader changed each time. */
 function company(routed = [named('pay', ['pay']), named('shop', ['shop'])]) {
   const world = new World();
   world.add('billing', 12, { tags: { team: 'pay' } });
@@ -89,7 +89,7 @@ test('a team that is affected later gets an opening, and the closing although it
   expect(close(BILLING)).toEqual(['pay closed', 'shop closed']);
 });
 
-test('a pager gets an opening when the problem becomes critical; until then the default has it', () => {
+test('a pager gets an opening when the problem becomes critical, and until then the default receiver has the problem', () => {
   const { put, close } = company([named('pager', ['pay'], 'critical')]);
   expect(put(BILLING)).toEqual(['default opened']);
   expect(put({ ...BILLING, severity: 'critical' })).toEqual(['default worsened', 'pager opened']);
@@ -117,7 +117,7 @@ test('a receiver without a team takes nothing away from the default', () => {
   expect(put({ ...BILLING, severity: 'critical' })).toEqual(['default opened', 'pager opened']);
 });
 
-test('the newest tagged process decides, unless it has left and others have not', () => {
+test('the newest tagged process decides the team of a service, unless that process has left and others have not', () => {
   const { world, put, close } = company();
   const canary = world.add('billing', 1, { tags: { team: 'shop' } });
   world.add('billing', 1);

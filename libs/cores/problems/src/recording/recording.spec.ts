@@ -120,7 +120,7 @@ test('a full recorder forgets the oldest, and a replay says so and repeats no me
   });
 });
 
-test('of a large fleet, the heartbeats that report trouble are kept first', () => {
+test('in a large fleet, the heartbeats that report trouble are kept first', () => {
   const world = new RecordedWorld({ lengthPerSecond: 6000 }, 50);
   world.run(20);
   world.report('shop-50', FAILING);
@@ -131,7 +131,7 @@ test('of a large fleet, the heartbeats that report trouble are kept first', () =
   });
 });
 
-test('a replay that judges otherwise says where', () => {
+test('a replay that disagrees with the recording says at which tick', () => {
   const world = new RecordedWorld();
   world.report('shop-1', FAILING);
   world.run(20);

@@ -9,6 +9,6 @@ test.each([
   ['ab*bc', 'dependency/abc:1', false],
   ['db', 'dependency/db2:5432', false],
   ['db*', 'service/db', false],
-])('%s against %s is %s', (pattern, key, expected) => {
+])('matching %s against %s gives %s', (pattern, key, expected) => {
   expect(matchesHosts(pattern, key)).toBe(expected);
 });

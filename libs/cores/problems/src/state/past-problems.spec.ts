@@ -22,7 +22,7 @@ function stateWith(count: number): ProblemState {
   return state;
 }
 
-test('the latest problems are listed, and the sources count all', () => {
+test('the history lists the latest problems, and counts all problems for its noisiest sources', () => {
   expect(problemHistory(stateWith(90), QUERY, 100)).toMatchObject({
     problems: [{ title: 'problem 89' }, { title: 'problem 88' }],
     omittedCount: 88,
