@@ -3,7 +3,7 @@
  *
  * @slow
  */
-import { listBrokenProperties } from '../testing/mix-properties.js';
+import { listBreaches } from '../testing/mix-properties.js';
 import { HEALTHY, type Mix } from '../testing/mix.js';
 import { playMix } from '../testing/play-mix.js';
 
@@ -16,7 +16,7 @@ const shareOf = (index: number, { goodByMember, goodCount }: ReturnType<typeof p
   (goodByMember[index] ?? 0) / goodCount;
 
 test('in 200 mixes, the router completes about as much as round robin or more, and loads equal members equally', () => {
-  expect(Array.from({ length: 200 }, (_, index) => listBrokenProperties(index + 1)).flat()).toEqual([]);
+  expect(Array.from({ length: 200 }, (_, index) => listBreaches(index + 1)).flat()).toEqual([]);
 });
 
 describe.each(SEEDS)('seed %d', (seed) => {

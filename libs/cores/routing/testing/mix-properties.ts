@@ -12,22 +12,31 @@ const LOSS_WITHOUT_HEALTHY_MAX = 0.1;
 /** A healthy member's good requests may differ by this share from the mean of the healthy members. */
 const IMBALANCE_MAX = 0.5;
 
-/** Returns one line for each property that the mix of a seed breaks. */
-export function listBrokenProperties(seed: number): string[] {
+export interface Breach {
+  readonly property: 'completion' | 'balance' | 'naming';
+  readonly text: string;
+}
+
+export function listBreaches(seed: number): Breach[] {
   const mix = drawMix(seed);
   const routed = playMix(mix, 'router');
   const inTurn = playMix(mix, 'round-robin');
-  const broken: string[] = [];
+  const breaches: Breach[] = [];
+  const add = (property: Breach['property'], text: string): void =>
+    void breaches.push({ property, text: `seed ${seed}: ${text}, in ${JSON.stringify(mix)}` });
   const lossMax = mix.members.some(({ behaviour }) => behaviour === 'healthy') ? LOSS_MAX : LOSS_WITHOUT_HEALTHY_MAX;
   if (inTurn.completedCount - routed.completedCount > lossMax * routed.goodCount)
-    broken.push(`the router completes ${routed.completedCount} requests, and round robin ${inTurn.completedCount}`);
+    add(
+      'completion',
+      `the router completes ${routed.completedCount} requests, and round robin ${inTurn.completedCount}`,
+    );
   const healthyLoads = routed.goodByMember.filter((_, index) => mix.members[index]?.behaviour === 'healthy');
   const meanLoad = healthyLoads.reduce((sum, load) => sum + load, 0) / healthyLoads.length;
   if (healthyLoads.some((load) => Math.abs(load - meanLoad) > IMBALANCE_MAX * meanLoad))
-    broken.push(`healthy members get ${healthyLoads.join(', ')} requests`);
+    add('balance', `healthy members get ${healthyLoads.join(', ')} requests`);
   for (const index of routed.named)
-    if (neverFails(mix, index)) broken.push(`member ${index} is named, although it never fails and is not slow`);
-  return broken.map((line) => `seed ${seed}: ${line}, in ${JSON.stringify(mix)}`);
+    if (neverFails(mix, index)) add('naming', `member ${index} is named, although it never fails and is not slow`);
+  return breaches;
 }
 
 function neverFails({ members, badKind, badShare }: Mix, index: number): boolean {
