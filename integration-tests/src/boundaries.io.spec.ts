@@ -14,6 +14,10 @@ const { FileImports } = await tool<{
   FileImports: new () => { add(file: string, specifier: string): void; problems(): string[] };
 }>('cycles');
 
+const { findUnreadable } = await tool<{
+  findUnreadable: (where: string, source: object, isTest: boolean) => { line: number; text: string }[];
+}>('readability');
+
 const parsed = (code: string): object => ts.createSourceFile('file.ts', code, ts.ScriptTarget.Latest, true);
 const REPORT_TEXTS = textExportsOf(
   parsed("export { headlineOf } from './text/targets.js'; export { sumOf } from './failing.js';"),
@@ -25,6 +29,8 @@ test.each([
   ['symptoms/a.ts', "import type { Link } from '../links/graph.js';", 'the order is'],
   ['text/a.ts', "export { review } from '../state/review.js';", 'the order is'],
   ['input/prose.ts', "import { step } from '../index.js';", 'the order is'],
+  ['state/a.ts', "import { wordCause } from '../text/table.js';", 'read the verdict'],
+  ['silences/a.ts', "import type { Words } from '../text/words.js';", 'read the verdict'],
   ['links/a.ts', "const text = 'It does not answer';", 'sentences are built'],
   ['state/a.ts', 'const text = `${name} fails`;', 'sentences are built'],
   ['step/a.ts', "import { formatCount as count } from '@muster/explain';", "'formatCount'"],
@@ -65,4 +71,25 @@ test('a circle of files is named, and two paths to one file are none', () => {
   expect(imports.problems()).toEqual([
     `files import each other: ${['text/b', 'c', 'text/b'].map(fileOf).join(' -> ')}`,
   ]);
+});
+
+describe('in a new folder', () => {
+  const findIn = (code: string): string[] =>
+    findUnreadable('libs/cores/new/src/a.ts', parsed(code), false).map(({ text }) => text);
+  const withCases = (ending: string): string =>
+    `function f(kind) { switch (kind) { ${Array.from({ length: 20 }, (_, n) => `case ${n}: return;`).join(' ')} ${ending} } }`;
+
+  test.each(['(one) => 1', '([one]) => 1', '({ a: one }) => 1'])('the parameter in %s is refused', (code) => {
+    expect(findIn(code)).toEqual([expect.stringContaining("name the parameter 'one'")]);
+  });
+
+  test('a complexity of 20 is allowed, and one of 21 is not', () => {
+    expect(findIn(`(a) => a${' && a'.repeat(19)}`)).toEqual([]);
+    expect(findIn(`(a) => a${' && a'.repeat(20)}`)).toEqual([expect.stringContaining('a complexity of 21')]);
+  });
+
+  test('an exhaustive switch counts once, and a switch with a default counts each case', () => {
+    expect(findIn(withCases(''))).toEqual([]);
+    expect(findIn(withCases('default: return;'))).toHaveLength(1);
+  });
 });

@@ -11,6 +11,11 @@ const DRIVERS = ['state', 'step'];
 const PROSE_READER = 'input/prose.ts';
 /** Redacts and erases finished texts. */
 const REWRITER = 'state/quoted-texts.ts';
+/** These files make the names of suspects, which are stored identifiers, and shorten texts without reading them. */
+const NAME_MAKERS = ['verdict/suspects.ts', 'input/limits.ts'];
+/** These folders decide after the text is made. They may add entries to a timeline, and use nothing else of text/. */
+const LATE_DECIDERS = ['state', 'notify', 'silences'];
+const TIMELINE_WORDS = 'text/timeline.js';
 const SEVERITY_HOME = 'severity/severity.ts';
 
 const PROSE_FIELDS = ['reason', 'detail', 'title', 'advice', 'effect', 'evidence', 'impact', 'lastWords', 'error'];
@@ -30,15 +35,21 @@ export function diagnosisFaultsIn(where, source, reportTexts) {
   if (!where.startsWith(ROOT)) return [];
   const file = where.slice(ROOT.length);
   const isStage = STAGES.includes(folderOf(file));
-  if (!isStage && !DRIVERS.includes(folderOf(file))) return [];
-  const hasWords = folderOf(file) === 'text' || file === PROSE_READER || file === REWRITER;
+  const withLine = ([node, text]) => ({
+    line: source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1,
+    text,
+  });
+  const textUses = LATE_DECIDERS.includes(folderOf(file)) ? importsFromText(file, source) : [];
+  if (!isStage && !DRIVERS.includes(folderOf(file))) return textUses.map(withLine);
+  const hasWords = folderOf(file) === 'text' || [PROSE_READER, REWRITER, ...NAME_MAKERS].includes(file);
   const nodes = nodesOf(source);
   return [
+    ...textUses,
     ...laterImports(file, source),
     ...(hasWords ? [] : [...textImports(source, reportTexts), ...sentences(nodes)]),
     ...(hasWords || !isStage ? [] : proseReads(nodes)),
     ...(file === SEVERITY_HOME ? [] : severities(nodes)),
-  ].map(([node, text]) => ({ line: source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1, text }));
+  ].map(withLine);
 }
 
 function nodesOf(source) {
@@ -59,6 +70,12 @@ const laterImports = (file, source) =>
       node,
       `must not import '${specifier}': the order is ${STAGES.join(', ')}, the rest`,
     ]);
+
+const importsFromText = (file, source) =>
+  importsOf(source)
+    .map(({ node, specifier }) => ({ node, specifier, target: posix.join(posix.dirname(file), specifier) }))
+    .filter(({ target }) => folderOf(target) === 'text' && target !== TIMELINE_WORDS)
+    .map(({ node, specifier }) => [node, `must not import '${specifier}': decisions read the verdict, and no text`]);
 
 /** Of `@muster/explain`, only the predicates count as free of text. */
 const textImports = (source, reportTexts) =>

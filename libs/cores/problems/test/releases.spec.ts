@@ -31,7 +31,7 @@ function run(seconds: number, step = 5): void {
   }
 }
 
-const rollout = () => world.reports.view(world.nowUnixMs).deploymentsOf('shop')?.rollout;
+const rollout = () => world.reports.view(world.nowUnixMs).findDeployments('shop')?.rollout;
 
 function rollOut(old: Record<string, string>, next: Record<string, string>, share: number): string[] {
   start(old);
@@ -148,6 +148,6 @@ test('a start is compared with the release that it replaces, also just after ano
   const [nodeId = ''] = start(tagsOf('shop', NEXT)).nodeIds;
   run(5);
   const view = world.reports.view(world.nowUnixMs);
-  const now = view.startOf({ service: 'shop', nodeId })!;
-  expect(view.startsOf('shop')?.before(now, now.startedMs)?.tags).toEqual(tagsOf('shop', NEW));
+  const now = view.findLatestStart({ service: 'shop', nodeId })!;
+  expect(view.findStarts('shop')?.findEarlierStart(now, now.startedMs)?.tags).toEqual(tagsOf('shop', NEW));
 });

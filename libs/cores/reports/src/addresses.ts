@@ -3,7 +3,7 @@
  */
 import type { MemberRecord } from '@muster/contracts';
 import { namespaceIn } from '@muster/membership';
-import { findSystemByPort, systemOf } from './systems.js';
+import { findSystemByPort, findSystemByScheme } from './systems.js';
 
 export type Member = Omit<MemberRecord, 'v'>;
 
@@ -53,7 +53,7 @@ export function addressIn(url: string): Address | null {
   return { scheme, place: host.replace(LOOPBACK, 'localhost') + port };
 }
 
-export const hostIn = (place: string): string => place.replace(PORT, '');
+export const stripPort = (place: string): string => place.replace(PORT, '');
 
 export const isPrivateName = ({ place }: Address): boolean =>
   !place.startsWith('localhost:') && SERVICE_HOST.test(place);
@@ -61,30 +61,30 @@ export const isPrivateName = ({ place }: Address): boolean =>
 export const isPrivateIp = (url: string): boolean => PRIVATE_IP.test(addressIn(url)?.place ?? '');
 
 /** Returns the product name of a server, such as `PostgreSQL`. The scheme decides, or else the well-known port. */
-export function productOf({ scheme, place }: Address): string {
+export function findProductName({ scheme, place }: Address): string {
   const port = Number(place.slice(place.lastIndexOf(':') + 1));
-  const system = systemOf(scheme) ?? findSystemByPort(port);
+  const system = findSystemByScheme(scheme) ?? findSystemByPort(port);
   return system?.product ?? 'Server';
 }
 
-export const nameOf = (address: Address): string => `${productOf(address)} at ${address.place}`;
+export const formatAddressName = (address: Address): string => `${findProductName(address)} at ${address.place}`;
 
 /** Returns the name under which the target URL of a call is shown to people. */
-export function targetNameOf(url: string): string {
+export function formatTargetName(url: string): string {
   if (isDestination(url)) return 'the receiver of its messages';
   const address = addressIn(url);
   if (address === null) return url;
-  return address.scheme === 'muster' ? address.place : nameOf(address);
+  return address.scheme === 'muster' ? address.place : formatAddressName(address);
 }
 
 /** Returns the key `dependency/HOST:PORT` for a URL, or undefined if the URL is a `muster:` URL or names no server. */
-export function dependencyKeyOf(url: string): string | undefined {
+export function buildDependencyKey(url: string): string | undefined {
   const address = addressIn(url);
   return address === null || address.scheme === 'muster' ? undefined : `dependency/${address.place}`;
 }
 
 /** Returns a function that finds the owner of an address among these members, or null if no member owns the address. */
-export function ownersAmong(members: readonly Member[]): (address: Address) => Owner | null {
+export function createOwnerFinder(members: readonly Member[]): (address: Address) => Owner | null {
   const membersByService = Map.groupBy(members, ({ service }) => service);
   const memberByPlace = indexByPlace(members);
   return ({ scheme, place }) => {

@@ -5,7 +5,7 @@
 import type { CallReport } from '@muster/contracts';
 import { WINDOW_MS } from './failing.js';
 import { JUMP, SURGE_TIMES, TOGETHER_MS, WARM_MS } from './policy.js';
-import { systemOf } from './systems.js';
+import { findSystemByScheme } from './systems.js';
 
 /** A jump is a rise in the number of calls to several times the earlier number, within seconds. */
 export interface Jump {
@@ -28,12 +28,12 @@ const SAMPLES_MAX = JUMP.historyMs / SAMPLE_EVERY_MS;
  * stalled server causes no jump in this number, because pending calls pile up only by their usual number in each
  * window.
  */
-export const demandOf = ({ n, slow = 0 }: CallReport): number => Math.max(n, slow);
+export const computeCallDemand = ({ n, slow = 0 }: CallReport): number => Math.max(n, slow);
 
 const isFarAbove = (demand: number, earlierDemand: number): boolean =>
   demand >= SURGE_TIMES * earlierDemand + JUMP.more;
 
-const isDatabaseUrl = (url: string): boolean => systemOf(url.slice(0, url.indexOf(':')))?.isDatabase === true;
+const isDatabaseUrl = (url: string): boolean => findSystemByScheme(url.slice(0, url.indexOf(':')))?.isDatabase === true;
 
 export class CallJumps {
   private historyByUrl = new Map<string, TargetHistory>();
@@ -44,7 +44,7 @@ export class CallJumps {
   constructor(private readonly isNewLoad: boolean) {}
 
   /** Returns the latest jump in the calls to that URL, for as long as the number of calls stays high. */
-  of(url: string): Jump | undefined {
+  findJump(url: string): Jump | undefined {
     return this.historyByUrl.get(url)?.jump;
   }
 
@@ -57,7 +57,7 @@ export class CallJumps {
     this.historyByUrl = new Map();
     for (const call of calls) {
       if (!isDatabaseUrl(call.to)) continue;
-      this.historyByUrl.set(call.to, addSample(previous.get(call.to), demandOf(call), canJump, nowMs));
+      this.historyByUrl.set(call.to, addSample(previous.get(call.to), computeCallDemand(call), canJump, nowMs));
     }
   }
 }

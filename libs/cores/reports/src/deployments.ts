@@ -5,7 +5,7 @@
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { ROLLOUT_GAP_MS, VERSION_GONE_MS } from './policy.js';
-import { trackOf } from './releases.js';
+import { identifyTrack } from './releases.js';
 import { type Rollout, Rollouts } from './rollouts.js';
 import { computeAgeMs, Starts } from './starts.js';
 
@@ -52,7 +52,7 @@ export class Deployments {
   private findOrAddReleases({ tags }: Beat, nowMs: number): Rollouts | undefined {
     if (releaseIn(tags) === undefined) return undefined;
     const { releasesByTrack } = this;
-    const track = trackOf(tags);
+    const track = identifyTrack(tags);
     if (!releasesByTrack.has(track)) {
       if (releasesByTrack.size >= TRACKS_MAX) this.forgetEndedTracks(nowMs);
       if (releasesByTrack.size < TRACKS_MAX) releasesByTrack.set(track, new Rollouts(releaseIn, track));

@@ -23,7 +23,7 @@ interface Subscriptions {
 }
 
 /** Lists the URLs of the message patterns and queues to which the reporting member subscribes. */
-export const destinationsOf = (report: Report | undefined): string[] =>
+export const listSubscribedDestinations = (report: Report | undefined): string[] =>
   (report?.subscriptions.match(/.{6}/g) ?? []).map((digest) => `${DESTINATION}://${digest}`);
 
 export function findReceivers(members: readonly Member[], reports: ReportsView): Receivers {
@@ -48,7 +48,7 @@ function collectSubscriptions(members: readonly Member[], reports: ReportsView):
   const parsedLists = new Set<string>();
   for (const member of members) {
     const { service } = member;
-    const report = reports.of(member);
+    const report = reports.findReport(member);
     for (const { to, peer } of report?.calls ?? []) {
       if (peer !== undefined) peerByDestination.set(to, `tcp://${peer}`);
     }
@@ -58,7 +58,7 @@ function collectSubscriptions(members: readonly Member[], reports: ReportsView):
     const list = service + report.subscriptions;
     if (parsedLists.has(list)) continue;
     parsedLists.add(list);
-    for (const url of destinationsOf(report)) {
+    for (const url of listSubscribedDestinations(report)) {
       servicesByDestination.set(url, (servicesByDestination.get(url) ?? new Set<string>()).add(service));
     }
   }

@@ -4,7 +4,7 @@
  * run of failures with no success in between.
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
-import { classOf } from './legacy.js';
+import { classifyFailure } from './legacy.js';
 import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK } from './policy.js';
 
 /** Figures are the counts that one member reports for one route or one target. */
@@ -33,13 +33,13 @@ export interface Judging {
   readonly only?: 'streaks' | 'quiet' | undefined;
 }
 
-export const sumOf = <T>(items: readonly T[], getValue: (item: T) => number | undefined): number =>
+export const sumBy = <T>(items: readonly T[], getValue: (item: T) => number | undefined): number =>
   items.reduce((total, item) => total + (getValue(item) ?? 0), 0);
 
 /**
  * Groups the items by key, and returns the largest group. If several groups are equally large, the first group wins.
  */
-export function commonest<T>(items: readonly T[], getKey: (item: T) => string): T[] {
+export function findLargestGroup<T>(items: readonly T[], getKey: (item: T) => string): T[] {
   let largest: T[] = [];
   for (const group of Map.groupBy(items, getKey).values()) {
     if (group.length > largest.length) largest = group;
@@ -48,7 +48,7 @@ export function commonest<T>(items: readonly T[], getKey: (item: T) => string): 
 }
 
 /** Counts the failures in the current window, or the failures of the current streak if the streak has more. */
-export const failureCountOf = (failures: Failures | undefined): number =>
+export const countFailuresOrStreak = (failures: Failures | undefined): number =>
   Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
 
 const measureStreakMs = ({ failures }: Figures): number => (failures?.streakMs ?? 0) - (failures?.lastMs ?? 0);
@@ -57,22 +57,25 @@ const isTroubled = ({ overdue = 0, failures }: Figures): boolean => overdue > 0 
 
 /** True if the server gives no answer at all, not even an error: calls hang, time out or cannot connect. */
 export const isUnreached = ({ overdue, failures }: Figures): boolean =>
-  Boolean(overdue) || (failures !== undefined && ['connect', 'timeout'].includes(classOf(failures)));
+  Boolean(overdue) || (failures !== undefined && ['connect', 'timeout'].includes(classifyFailure(failures)));
 
 /**
  * If some servers do not answer, returns only the failing calls to those servers; otherwise returns all failing calls.
  * The other calls are left out because the healthy nodes of a cluster answer with errors while one node is away.
  */
-export function leadingOf<T extends Figures & OfServer>(failing: readonly T[]): readonly T[] {
+export function preferUnreachedCalls<T extends Figures & OfServer>(failing: readonly T[]): readonly T[] {
   const unreached = failing.filter(isUnreached);
-  return unreached.length === 0 ? failing : witnessesOf(failing, unreached);
+  return unreached.length === 0 ? failing : keepCallsToSameServers(failing, unreached);
 }
 
 /**
  * Keeps the calls that go to the same servers as the `reference` calls, because calls to other servers prove nothing
  * about those servers. If `reference` is empty, all calls are kept.
  */
-export function witnessesOf<T extends OfServer>(calls: readonly T[], reference: readonly OfServer[]): readonly T[] {
+export function keepCallsToSameServers<T extends OfServer>(
+  calls: readonly T[],
+  reference: readonly OfServer[],
+): readonly T[] {
   const servers = new Set(reference.map(({ server }) => server));
   return servers.size === 0 ? calls : calls.filter(({ server }) => servers.has(server));
 }
@@ -81,7 +84,7 @@ export function witnessesOf<T extends OfServer>(calls: readonly T[], reference: 
  * Takes one report from each member of a service. Returns the failing reports if they add up to an outage, or else
  * none.
  */
-export function failingAmong<T extends Figures>(reports: readonly T[], judging: Judging): T[] {
+export function selectOutageReports<T extends Figures>(reports: readonly T[], judging: Judging): T[] {
   const troubled = reports.filter(isTroubled);
   if (troubled.length === 0) return [];
   const stuck = troubled.filter(({ isStuck }) => isStuck);
@@ -110,14 +113,16 @@ function selectLastingStreaks<T extends Figures>(reports: readonly T[], inStreak
 function isSharedStreak(inStreak: readonly Figures[], memberCount: number): boolean {
   const hasEnoughMembers = inStreak.length >= Math.min(memberCount, QUIET_STREAK.count);
   const hasMostMembers = inStreak.length * 2 > memberCount;
-  const hasEnoughFailures = sumOf(inStreak, countStreak) >= QUIET_STREAK.count;
-  return hasEnoughMembers && hasMostMembers && hasEnoughFailures && sinceMsOf(inStreak) >= QUIET_STREAK.lastingMs;
+  const hasEnoughFailures = sumBy(inStreak, countStreak) >= QUIET_STREAK.count;
+  return (
+    hasEnoughMembers && hasMostMembers && hasEnoughFailures && measureTroubleMs(inStreak) >= QUIET_STREAK.lastingMs
+  );
 }
 
 function failsOften(reports: readonly Figures[], isOpen: boolean): boolean {
-  const failed = sumOf(reports, ({ failures }) => failures?.failed);
-  const overdue = sumOf(reports, (figures) => figures.overdue);
-  const total = overdue + sumOf(reports, ({ n }) => n);
+  const failed = sumBy(reports, ({ failures }) => failures?.failed);
+  const overdue = sumBy(reports, (figures) => figures.overdue);
+  const total = overdue + sumBy(reports, ({ n }) => n);
   if (overdue === 0 && hasStopped(reports, failed)) return false;
   const { count, share } = isOpen ? MANY_FAILURES.until : MANY_FAILURES.from;
   const hasManyFailures = failed + overdue >= count && failed + overdue >= share * total;
@@ -135,7 +140,7 @@ export function hasStopped(reports: readonly Figures[], failed: number): boolean
 }
 
 /** Returns for how long the trouble has lasted at least, judging by the longest streak and by any overdue calls. */
-export const sinceMsOf = (failing: readonly Figures[]): number =>
+export const measureTroubleMs = (failing: readonly Figures[]): number =>
   failing.reduce(
     (longestMs, { overdue, failures }) => Math.max(longestMs, overdue ? OVERDUE.afterMs : 0, failures?.streakMs ?? 0),
     0,

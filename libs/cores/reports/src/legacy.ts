@@ -29,7 +29,7 @@ export const buildMatchText = ({ class: reportedClass, code, error = '' }: Failu
  * Returns the class that the agent has reported, or else a class guessed from the error text. An unknown class from a
  * newer agent is returned unchanged, and then matches no rule.
  */
-export function classOf(failure: Failure): FailureClass {
+export function classifyFailure(failure: Failure): FailureClass {
   return (failure.class as FailureClass | undefined) ?? guessClass(buildMatchText(failure));
 }
 
@@ -43,7 +43,7 @@ export const isConnectionLost = (text = ''): boolean => CONNECTION_LOST.test(tex
 /**
  * True if the text contains the error message of these failures. The name of the error, before the colon, is ignored.
  */
-export function quotes(text: string | undefined, failures: Failures | undefined): boolean {
+export function containsFailureMessage(text: string | undefined, failures: Failures | undefined): boolean {
   const error = failures?.error;
   if (text === undefined || error === undefined) return false;
   const separatorIndex = error.indexOf(': ');

@@ -196,7 +196,7 @@ export function buildReport(received: Received, nowMs: number): Report {
     busiest: readIfRecent(received.usage, nowMs)?.busiest,
     jumps: received.jumps,
     requests: countRequests(received),
-    requestsWithin: (ms) => countRequests(received, nowMs - ms),
+    countRequestsWithin: (ms) => countRequests(received, nowMs - ms),
     hasWork: received.hasWork,
     nearLimits: received.nearLimits ?? NONE,
     nearForMs: nowMs - received.nearSinceMs,

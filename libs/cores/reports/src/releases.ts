@@ -32,7 +32,7 @@ export function identifyWorkload(tags: Tags): string {
  * Returns an id for the combination of a process's workload and version. The version is included because a change of
  * version is already tracked as a rollout of its own.
  */
-export const trackOf = (tags: Tags): string => `${tags['version'] ?? ''}\n${identifyWorkload(tags)}`;
+export const identifyTrack = (tags: Tags): string => `${tags['version'] ?? ''}\n${identifyWorkload(tags)}`;
 
 /**
  * True if two processes have the same workload and version, but different releases. The result is false if the release
@@ -42,5 +42,5 @@ export function isOtherRelease(tags: Tags, otherTags: Tags): boolean {
   const release = releaseIn(tags);
   const otherRelease = releaseIn(otherTags);
   if (release === undefined || otherRelease === undefined) return false;
-  return release !== otherRelease && trackOf(tags) === trackOf(otherTags);
+  return release !== otherRelease && identifyTrack(tags) === identifyTrack(otherTags);
 }

@@ -76,14 +76,14 @@ test.each([
   reports.takeBeat(buildBeat({ hasIgnoredStop: true, vitals: { memory: 0.99 } }), 0);
   if (ending !== null) reports.takeExit({ ...who, isAtStart: false, ...ending }, 0);
   reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
-  expect(reports.view(1).earlierLastWords('a')).toBe(words);
+  expect(reports.view(1).findEarlierLastWords('a')).toBe(words);
 });
 
 test('a process that left in order near its heap limit did not run out of heap', () => {
   const reports = new Reports();
   reports.takeBeat(buildBeat({ state: 'left', nearLimits: [{ resource: 'heap', used: 95, limit: 100 }] }), 0);
   reports.takeBeat(buildBeat({ incarnation: 2 }), 1);
-  expect(reports.view(1).earlierLastWords('a')).toBeUndefined();
+  expect(reports.view(1).findEarlierLastWords('a')).toBeUndefined();
 });
 
 test('crashes at start are counted apart from the crashes before them', () => {
@@ -97,7 +97,7 @@ test('a coordinator that starts during a rollout sees which version is the new o
   const reports = new Reports();
   reports.takeBeat(buildBeat({ tags: { version: 'new' }, seq: 61, sentUnixMs: 0 }), 0);
   reports.takeBeat(buildBeat({ nodeId: 'b', tags: { version: 'old' }, seq: 9000, sentUnixMs: 9e12 }), 0);
-  expect(reports.view(0).deploymentsOf('shop')?.rollout).toEqual({
+  expect(reports.view(0).findDeployments('shop')?.rollout).toEqual({
     version: 'new',
     previous: 'old',
     agoMs: 60_000,
@@ -108,10 +108,10 @@ test('a coordinator that starts during a rollout sees which version is the new o
 test('an orderly restart counts as a deployment, but a start after a crash does not', () => {
   const reports = new Reports();
   for (const incarnation of [1, 2]) reports.takeBeat(buildBeat({ incarnation }), 0);
-  expect(reports.view(0).deploymentsOf('shop')?.restartAgoMs).toBe(Infinity);
+  expect(reports.view(0).findDeployments('shop')?.restartAgoMs).toBe(Infinity);
   reports.takeBeat(buildBeat({ incarnation: 2, seq: 2, state: 'left' }), 0);
   reports.takeBeat(buildBeat({ incarnation: 3 }), 1000);
-  expect(reports.view(5000).deploymentsOf('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
+  expect(reports.view(5000).findDeployments('shop')).toEqual({ rollout: null, restartAgoMs: 4000 });
 });
 
 test.each([

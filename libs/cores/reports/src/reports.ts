@@ -110,22 +110,22 @@ export class Reports {
     const { receivedByNode, deploymentsByService, crashes } = this;
     crashes.expire(nowMs);
     return {
-      of: (member) => {
+      findReport: (member) => {
         const received = this.findReceived(member);
         return received && buildReport(received, nowMs);
       },
-      earlierLastWords: (nodeId) => {
+      findEarlierLastWords: (nodeId) => {
         const received = receivedByNode.get(nodeId);
         return addPodToLastWords(received?.earlierLastWords, received?.earlierPod?.facts);
       },
-      podOf: (member) => {
+      findPodFacts: (member) => {
         const pod = findEndedPod(member, receivedByNode.get(member.nodeId));
         return pod?.facts && { ...pod.facts, agoMs: nowMs - pod.lastBeatAtMs };
       },
-      ageMs: (nodeId) => nowMs - (receivedByNode.get(nodeId)?.firstAtMs ?? -Infinity),
-      deploymentsOf: (service) => deploymentsByService.get(service)?.buildView(nowMs),
-      startsOf: (service) => deploymentsByService.get(service)?.starts,
-      startOf: (node) => {
+      measureAgeMs: (nodeId) => nowMs - (receivedByNode.get(nodeId)?.firstAtMs ?? -Infinity),
+      findDeployments: (service) => deploymentsByService.get(service)?.buildView(nowMs),
+      findStarts: (service) => deploymentsByService.get(service)?.starts,
+      findLatestStart: (node) => {
         const series = crashes.find(node);
         return series?.isAtStart ? series.start : receivedByNode.get(node.nodeId)?.start;
       },

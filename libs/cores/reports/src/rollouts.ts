@@ -16,7 +16,7 @@ import {
   VERSION_GONE_MS,
   WARM_MS,
 } from './policy.js';
-import { trackOf } from './releases.js';
+import { identifyTrack } from './releases.js';
 import { isInTotals } from './routes.js';
 import { computeAgeMs } from './starts.js';
 import { addCounts, ALL_ROUTES, type Blame, type Counts, createCounts, VersionTest } from './version-test.js';
@@ -37,7 +37,7 @@ export interface Rollout {
 
 /** True if the process runs the version or release that the rollout has introduced. */
 export const isOfRollout = ({ tags }: Pick<Beat, 'tags'>, { version, track }: Rollout): boolean =>
-  track === undefined ? tags['version'] === version : releaseIn(tags) === version && trackOf(tags) === track;
+  track === undefined ? tags['version'] === version : releaseIn(tags) === version && identifyTrack(tags) === track;
 
 interface SeenVersion {
   readonly version: string;

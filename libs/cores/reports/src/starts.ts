@@ -3,7 +3,7 @@
  * process fails, rules compare the new process with an earlier process to find out what has changed.
  */
 import type { Beat, CallReport, Environment, ExitReport } from '@muster/contracts';
-import { type Address, addressIn, productOf } from './addresses.js';
+import { type Address, addressIn, findProductName } from './addresses.js';
 import { RECOVERY_MS, ROLLOUT_GAP_MS, SINCE_START_MS, STARTED_MS, TESTED_MS } from './policy.js';
 import { identifyWorkload, isOtherRelease } from './releases.js';
 
@@ -39,7 +39,7 @@ export interface NewAddress extends Change {
   answeredMs?: number;
 }
 
-export type StartsView = Pick<Starts, 'before' | 'newAddresses'>;
+export type StartsView = Pick<Starts, 'findEarlierStart' | 'newAddresses'>;
 
 const ENDED_MAX = 32;
 const PLACES_MAX = 256;
@@ -70,9 +70,9 @@ export function listAddressesOnlyIn(start: Start, other: Start): Address[] {
  * Lists the servers that a new address may have replaced: servers of the same kind that only the earlier process
  * called.
  */
-export const replacedBy = (address: Address, { before, now }: Change): Address[] =>
+export const listReplacedAddresses = (address: Address, { before, now }: Change): Address[] =>
   listAddressesOnlyIn(before, now).filter(
-    (former) => productOf(former) === productOf(address) || former.scheme === address.scheme,
+    (former) => findProductName(former) === findProductName(address) || former.scheme === address.scheme,
   );
 
 export class Starts {
@@ -132,7 +132,7 @@ export class Starts {
    * Finds the process to compare `start` with, among the processes that ran last before `atMs`. Of equally similar
    * processes the oldest is chosen, because younger processes may belong to the same rollout as `start`.
    */
-  before(start: Start, atMs: number): Start | undefined {
+  findEarlierStart(start: Start, atMs: number): Start | undefined {
     const hasComparableRole = ({ role }: Start): boolean => start.role === 'crashed' || role === start.role;
     const earlier = [...this.current, ...this.ended].filter(
       (candidate) => atMs - candidate.startedMs >= STARTED_MS && hasComparableRole(candidate),
@@ -162,7 +162,7 @@ export class Starts {
     if (this.calledPlaces.has(place)) return;
     this.rememberPlace(place);
     if (isAnswered || nowMs - start.startedMs > SINCE_START_MS) return;
-    const before = this.before(start, start.startedMs);
+    const before = this.findEarlierStart(start, start.startedMs);
     if (before?.calls === undefined) return;
     const wasCalledBefore = listAddresses(before).some((earlier) => earlier.place === place);
     if (!wasCalledBefore) this.newAddressByPlace.set(place, { address, before, now: start });

@@ -46,7 +46,7 @@ const SYSTEMS: readonly System[] = [
   { product: 'Memcached', port: 11_211 },
 ];
 
-export const systemOf = (scheme: string): System | undefined =>
+export const findSystemByScheme = (scheme: string): System | undefined =>
   SYSTEMS.find(({ schemes }) => schemes?.includes(scheme));
 
 export const findSystemByPort = (port: number): System | undefined => SYSTEMS.find((system) => system.port === port);

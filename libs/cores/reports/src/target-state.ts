@@ -1,6 +1,12 @@
 /** This file decides how the calls to a target fail: with which error, at which step, and for which of the callers. */
 import type { Failures } from '@muster/contracts';
-import { commonest, failureCountOf, leadingOf, sumOf, witnessesOf } from './failing.js';
+import {
+  findLargestGroup,
+  countFailuresOrStreak,
+  preferUnreachedCalls,
+  sumBy,
+  keepCallsToSameServers,
+} from './failing.js';
 import { MINOR_SHARE, ORDINARY_SHARE } from './policy.js';
 import type { Calls, Target } from './targets.js';
 
@@ -17,30 +23,30 @@ export interface TargetState {
 
 export const countCallingMembers = (calls: readonly Calls[]): number => new Set(calls.map(({ from }) => from)).size;
 
-export const servicesOf = (calls: readonly Calls[]): string[] =>
+export const listCallingServices = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ from }) => from.service))].sort();
 
 /**
  * Returns the failure whose code is reported by the most members. Members are counted rather than failures, so that the
  * figures of a single member cannot decide the result.
  */
-export function worstOf(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
+export function findCommonestFailure(calls: readonly Pick<Calls, 'failures'>[]): Failures | undefined {
   if (calls.length <= 1) return calls[0]?.failures;
   const mostFailedFirst = calls
     .map(({ failures }) => failures)
     .filter((failures) => failures !== undefined)
-    .sort((a, b) => failureCountOf(b) - failureCountOf(a));
-  return commonest(mostFailedFirst, ({ code }) => code)[0];
+    .sort((a, b) => countFailuresOrStreak(b) - countFailuresOrStreak(a));
+  return findLargestGroup(mostFailedFirst, ({ code }) => code)[0];
 }
 
 /**
  * Returns the step, such as `lookup` or `connect`, at which most of the calls fail or wait. The result is empty if the
  * calls get as far as waiting for the answer.
  */
-export function stepOf(calls: readonly Calls[]): string {
+export function findFailingStep(calls: readonly Calls[]): string {
   // Agents up to release 1.2 report no step, so a failed DNS lookup is recognized by its error code.
   const steps = calls.map(({ step, failures }) => step ?? (failures?.code === 'EAI_AGAIN' ? 'lookup' : ''));
-  return commonest(steps, (step) => step)[0] ?? '';
+  return findLargestGroup(steps, (step) => step)[0] ?? '';
 }
 
 /**
@@ -58,9 +64,11 @@ export function isConnections({ to, overdue, slow, failures }: Calls): boolean {
  * a Kafka client may only mean that the client is connected.
  */
 export function listSucceedingServices(target: Target): string[] {
-  const calls = witnessesOf(target.calls, target.failing);
-  const troubledServices = servicesOf([...target.failing, ...calls.filter(showsTrouble)]);
-  const activeServices = servicesOf(calls.filter((call) => hasRecentCalls(call) && !call.to.startsWith('kafka:')));
+  const calls = keepCallsToSameServers(target.calls, target.failing);
+  const troubledServices = listCallingServices([...target.failing, ...calls.filter(showsTrouble)]);
+  const activeServices = listCallingServices(
+    calls.filter((call) => hasRecentCalls(call) && !call.to.startsWith('kafka:')),
+  );
   return activeServices.filter((service) => !troubledServices.includes(service));
 }
 
@@ -75,18 +83,18 @@ function showsTrouble({ n, overdue, slow, failures }: Calls): boolean {
  * Returns the error to show for the failing calls. Returns undefined if nearly all calls only wait, because the few
  * calls that fail are then everyday errors.
  */
-export function errorOf(failing: readonly Calls[]): Failures | undefined {
+export function findErrorToShow(failing: readonly Calls[]): Failures | undefined {
   const hasRelevantError = ({ failures, slow = 0 }: Calls): boolean =>
-    failures?.failed === 0 || failureCountOf(failures) >= ORDINARY_SHARE * slow;
-  return worstOf(leadingOf(failing).filter(hasRelevantError));
+    failures?.failed === 0 || countFailuresOrStreak(failures) >= ORDINARY_SHARE * slow;
+  return findCommonestFailure(preferUnreachedCalls(failing).filter(hasRelevantError));
 }
 
 /** True if calls still complete, and the overdue calls are no more than the calls that wait for a pooled connection. */
 export const isAnswered = ({ n, old, overdue = 0, queued = 0 }: Calls): boolean =>
   n > 0 && overdue <= (old ? 0 : queued);
 
-export function stateOf(target: Target): TargetState {
-  const error = errorOf(target.failing);
+export function computeTargetState(target: Target): TargetState {
+  const error = findErrorToShow(target.failing);
   return {
     isPartial: failsOnlyForSome(target),
     isWaiting: error === undefined || error.code === 'pool-timeout',
@@ -96,22 +104,25 @@ export function stateOf(target: Target): TargetState {
 
 function failsOnlyForSome(target: Target): boolean {
   const { failing } = target;
-  const calls = witnessesOf(target.calls, failing);
+  const calls = keepCallsToSameServers(target.calls, failing);
   const faultless = calls.filter((call) => hasRecentCalls(call) && !call.overdue && !call.slow && !call.failures);
   if (faultless.length > calls.length / 2) return true;
-  const failsForSeveralServices = servicesOf(failing).length > 1;
+  const failsForSeveralServices = listCallingServices(failing).length > 1;
   return !failsForSeveralServices && listSucceedingServices(target).length > 0 && doOthersFailFarLess(calls, failing);
 }
 
 /** True if the other services fail much less often than the failing service, and are not just below the threshold. */
 function doOthersFailFarLess(calls: readonly Calls[], failing: readonly Calls[]): boolean {
-  const failingServices = servicesOf(failing);
+  const failingServices = listCallingServices(failing);
   const otherCalls = calls.filter(({ from }) => !failingServices.includes(from.service));
   return computeTroubledShare(otherCalls) < MINOR_SHARE * Math.min(1, computeTroubledShare(failing));
 }
 
 function computeTroubledShare(calls: readonly Calls[]): number {
-  const troubledCount = sumOf(calls, ({ failures, overdue = 0, slow = overdue }) => slow + failureCountOf(failures));
-  const endedCount = sumOf(calls, ({ n }) => n);
+  const troubledCount = sumBy(
+    calls,
+    ({ failures, overdue = 0, slow = overdue }) => slow + countFailuresOrStreak(failures),
+  );
+  const endedCount = sumBy(calls, ({ n }) => n);
   return troubledCount / Math.max(1, endedCount);
 }

@@ -1,10 +1,10 @@
 /** This file builds the answer to `GET /cluster/dependencies`, which lists each target of calls with its callers. */
 import type { CallerFigures, CallTarget, ClusterDependencies } from '@muster/contracts';
 import { computePercentileMs, createBuckets } from './durations.js';
-import { sumOf } from './failing.js';
-import { countCallingMembers, servicesOf, worstOf } from './target-state.js';
-import { type Calls, type Target, type TargetFacts, targetsOf } from './targets.js';
-import { formatFailure, headlineOf, summaryOf } from './text/targets.js';
+import { sumBy } from './failing.js';
+import { countCallingMembers, listCallingServices, findCommonestFailure } from './target-state.js';
+import { type Calls, type Target, type TargetFacts, listCallTargets } from './targets.js';
+import { formatFailure, formatTargetHeadline, formatTargetSummary } from './text/targets.js';
 import type { ReportsView } from './view.js';
 
 const LISTED_MAX = 500;
@@ -16,7 +16,7 @@ const LISTED_MAX = 500;
  */
 export function dependenciesOf(facts: TargetFacts, aliases?: ReadonlyMap<string, string[]>): ClusterDependencies {
   const { reports } = facts;
-  const targets = targetsOf(facts).filter(({ calls }) => calls.length > 0);
+  const targets = listCallTargets(facts).filter(({ calls }) => calls.length > 0);
   const listed = targets.sort(compareImportance).slice(0, LISTED_MAX).sort(compareForDisplay);
   return {
     dependencies: listed
@@ -58,32 +58,32 @@ function buildRow(target: Target, reports: ReportsView): CallTarget {
     key,
     name,
     state: decideState(target),
-    reason: isFailing(target) ? `${headlineOf(target)}. ${summaryOf(target)}` : '',
+    reason: isFailing(target) ? `${formatTargetHeadline(target)}. ${formatTargetSummary(target)}` : '',
     callers: [...Map.groupBy(calls, ({ from }) => from.service)]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([service, serviceCalls]) => buildCallerFigures(service, serviceCalls, reports)),
-    ...(target.isExternal && { externalOf: servicesOf(calls)[0] }),
+    ...(target.isExternal && { externalOf: listCallingServices(calls)[0] }),
   };
 }
 
 function buildCallerFigures(service: string, calls: readonly Calls[], reports: ReportsView): CallerFigures {
-  const count = sumOf(calls, ({ n }) => n);
+  const count = sumBy(calls, ({ n }) => n);
   const computeMean = (field: 'ms' | 'poolMs'): number => {
-    const totalMs = sumOf(calls, (call) => call.n * (call[field] ?? 0));
+    const totalMs = sumBy(calls, (call) => call.n * (call[field] ?? 0));
     return Math.round((10 * totalMs) / Math.max(1, count)) / 10;
   };
   const buckets = createBuckets();
   for (const { from, to, n } of calls) {
-    if (n > 0) reports.of(from)?.durations?.addRecent(to, buckets);
+    if (n > 0) reports.findReport(from)?.durations?.addRecent(to, buckets);
   }
   const p95Ms = computePercentileMs(buckets, 0.95);
-  const failure = worstOf(calls);
+  const failure = findCommonestFailure(calls);
   return {
     service,
     memberCount: countCallingMembers(calls),
     count,
-    failed: sumOf(calls, ({ failures }) => failures?.failed),
-    overdue: sumOf(calls, ({ overdue = 0, local }) => overdue + (local?.overdue ?? 0)),
+    failed: sumBy(calls, ({ failures }) => failures?.failed),
+    overdue: sumBy(calls, ({ overdue = 0, local }) => overdue + (local?.overdue ?? 0)),
     meanMs: computeMean('ms'),
     ...(p95Ms !== undefined && { p95Ms }),
     poolWaitMs: computeMean('poolMs'),

@@ -4,9 +4,24 @@
  */
 import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
-import { addressIn, DESTINATION, isDestination, type Member, nameOf, type Owner, ownersAmong } from './addresses.js';
+import {
+  addressIn,
+  DESTINATION,
+  isDestination,
+  type Member,
+  formatAddressName,
+  type Owner,
+  createOwnerFinder,
+} from './addresses.js';
 import { findReceivers, type Receivers } from './destinations.js';
-import { commonest, failingAmong, type Judging, leadingOf, type OfServer, witnessesOf } from './failing.js';
+import {
+  findLargestGroup,
+  selectOutageReports,
+  type Judging,
+  preferUnreachedCalls,
+  type OfServer,
+  keepCallsToSameServers,
+} from './failing.js';
 import { STARTED_MS } from './policy.js';
 import type { ReportsView } from './view.js';
 
@@ -66,7 +81,7 @@ interface Resolved {
  * Lists all targets that members call. `identify` can merge several addresses into one target. Without `identify`, each
  * address that belongs to no service is a separate dependency.
  */
-export function targetsOf(facts: TargetFacts, identify?: Identify): Target[] {
+export function listCallTargets(facts: TargetFacts, identify?: Identify): Target[] {
   const { reports, open } = facts;
   const targets = collectTargets(facts, identify);
   for (const target of targets) {
@@ -85,10 +100,10 @@ function collectTargets({ members, reports }: TargetFacts, identify: Identify | 
   // Failed calls to a restarting member are excused, because its callers fail over to the other members of the service.
   const isExcused = ({ failures }: CallReport, callee: Member | undefined): boolean => {
     if (failures === undefined || callee === undefined || !servedServices.has(callee.service)) return false;
-    return !isServing(callee) || reports.ageMs(callee.nodeId) < Math.max(STARTED_MS, failures.lastMs);
+    return !isServing(callee) || reports.measureAgeMs(callee.nodeId) < Math.max(STARTED_MS, failures.lastMs);
   };
   for (const caller of members) {
-    const report = caller.status === 'LEFT' || caller.isReplaced === true ? undefined : reports.of(caller);
+    const report = caller.status === 'LEFT' || caller.isReplaced === true ? undefined : reports.findReport(caller);
     if (report === undefined) continue;
     const isCurrent = !report.isStale && caller.status !== 'DOWN';
     for (const call of report.calls) {
@@ -145,16 +160,16 @@ function nameByMajority(target: Target): void {
     addressIn(url)?.place === place ? callsToUrl : [],
   );
   const callsWithDriver = callsToPlace.filter(({ to }) => !to.startsWith('tcp:'));
-  const [commonestCall] = commonest(callsWithDriver, ({ to }) => to);
+  const [commonestCall] = findLargestGroup(callsWithDriver, ({ to }) => to);
   const address = addressIn(commonestCall?.to ?? '');
-  if (address !== null) Object.assign(target, { name: nameOf(address), ...address });
+  if (address !== null) Object.assign(target, { name: formatAddressName(address), ...address });
 }
 
 /** Chooses which address of a dependency to show. An address that fails is preferred. */
 function choosePlace({ calls, failing, place }: Target): string {
   // Failed connections come first, because a Kafka client counts its sends under any broker, even if another is lost.
-  const unconnected = failing.length === 0 ? [] : witnessesOf(calls, failing).filter(({ step }) => step);
-  const evidence = unconnected.length > 0 ? unconnected : leadingOf(failing);
+  const unconnected = failing.length === 0 ? [] : keepCallsToSameServers(calls, failing).filter(({ step }) => step);
+  const evidence = unconnected.length > 0 ? unconnected : preferUnreachedCalls(failing);
   const failingPlaces = evidence.map(({ to }) => addressIn(to)?.place);
   return failingPlaces.includes(place) ? place : (failingPlaces[0] ?? place);
 }
@@ -165,7 +180,7 @@ function findFailingCalls({ calls, scheme, service }: Target, isOpen: boolean): 
   const only = scheme === 'tcp' || service !== null ? 'streaks' : undefined;
   const hasTrouble = calls.some(({ failures, overdue }) => (only ? failures?.streak : (failures ?? overdue)));
   if (!hasTrouble) return [];
-  const failing = [...failingAmong(calls, { isOpen, only }), ...findFailingByGroup(calls, { isOpen, only })];
+  const failing = [...selectOutageReports(calls, { isOpen, only }), ...findFailingByGroup(calls, { isOpen, only })];
   if (failing.length === 0) return [];
   // Once the calls of some members hang, members whose calls have only begun to wait count as failing too.
   const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
@@ -192,7 +207,7 @@ function findFailingByGroup(calls: readonly Calls[], { isOpen, only }: Judging):
     // After a failover, old failures must not keep the problem open, because the callers never try the old server
     // again.
     const hasFailedOver = group.every(usesOtherServer);
-    return failingAmong(group, { isOpen: isOpen && !hasFailedOver, only });
+    return selectOutageReports(group, { isOpen: isOpen && !hasFailedOver, only });
   });
 }
 
@@ -215,7 +230,7 @@ export function createResolver(
   targets: Map<string, Target>,
 ): Resolver {
   const cache = new Map<string, Resolved | null>();
-  let findOwner: ReturnType<typeof ownersAmong> | undefined;
+  let findOwner: ReturnType<typeof createOwnerFinder> | undefined;
   let receivers: Receivers | undefined;
   const findReceiver = (url: string): Owner | null => {
     if (!isDestination(url) && !url.startsWith('tcp:')) return null;
@@ -227,11 +242,11 @@ export function createResolver(
     const receiver = findReceiver(url);
     const address = addressIn(url) ?? (receiver && { scheme: DESTINATION, place: url });
     if (address === null) return null;
-    findOwner ??= ownersAmong(members);
+    findOwner ??= createOwnerFinder(members);
     const owner = findOwner(address) ?? receiver;
     const service = owner?.service ?? null;
     const key = service === null ? `dependency/${address.place}` : `service/${service}`;
-    const naming = { name: service ?? nameOf(address), ...address };
+    const naming = { name: service ?? formatAddressName(address), ...address };
     const target = targets.get(key) ?? { key, service, ...naming, calls: [], excused: [], failing: [] };
     // A target that is known only as plain TCP takes its name and scheme from any caller whose driver is known.
     if (target.scheme === 'tcp') Object.assign(target, naming);

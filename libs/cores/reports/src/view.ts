@@ -39,14 +39,14 @@ export interface Report {
   readonly operations: TopOperations | undefined;
   /** This is the busiest route in the latest usage report. The field is undefined if that report is too old. */
   readonly busiest: Usage['busiest'];
-  readonly jumps: Pick<CallJumps, 'of'> | undefined;
+  readonly jumps: Pick<CallJumps, 'findJump'> | undefined;
   /** Counts the requests that the process has handled in about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
   /**
    * Counts the requests that have ended in the last `ms`, looking back about 10 s at most. Up to 2 s at the start of
    * that time may be missing from the count.
    */
-  readonly requestsWithin: (ms: number) => Tally;
+  readonly countRequestsWithin: (ms: number) => Tally;
   /** True if the member has ever reported a request, message or job, which proves that its agent can see its work. */
   readonly hasWork: boolean;
   readonly nearLimits: readonly NearLimit[];
@@ -87,22 +87,22 @@ export interface Crashes extends Pick<ExitReport, 'class' | 'via'> {
 }
 
 export interface ReportsView {
-  of(member: Process): Report | undefined;
+  findReport(member: Process): Report | undefined;
   /** Returns a phrase that says why the previous process of the node ended, if the reason is known. */
-  earlierLastWords(nodeId: string): string | undefined;
+  findEarlierLastWords(nodeId: string): string | undefined;
   /**
    * Returns what Kubernetes knows about the end of a member that is down or has left. For a running member, the facts
    * are about the end of its previous process.
    */
-  podOf(member: ProcessStatus): (PodFacts & { readonly agoMs: number }) | undefined;
+  findPodFacts(member: ProcessStatus): (PodFacts & { readonly agoMs: number }) | undefined;
   /**
    * Returns the time since the first heartbeat of the node's current process arrived, or Infinity if none has arrived.
    */
-  ageMs(nodeId: string): number;
-  deploymentsOf(service: string): DeploymentsView | undefined;
-  startsOf(service: string): StartsView | undefined;
+  measureAgeMs(nodeId: string): number;
+  findDeployments(service: string): DeploymentsView | undefined;
+  findStarts(service: string): StartsView | undefined;
   /** Returns the latest process of a node, even if that process crashed during startup. */
-  startOf(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
+  findLatestStart(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
   readonly crashes: readonly Crashes[];
   /** Maps each service to its baselines. All times in the baselines use the same monotonic clock as `nowMs`. */
   readonly baselines: ReadonlyMap<string, BaselinesView>;

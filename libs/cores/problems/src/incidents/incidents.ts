@@ -1,89 +1,107 @@
-/** Walks from each cause back along the links. All causes with one key, and all that they explain, are one incident. */
-import type { Affected } from '@muster/contracts';
+/**
+ * Decides which causes count, and groups them into incidents.
+ *
+ * A cause counts if it is material or explains a material symptom, and if it has settled. All causes with one key form
+ * one incident, together with every symptom whose links lead to those causes.
+ */
+import type { AffectedVerdict } from '../input/past.js';
 import { isHarmful } from '../links/by-calls.js';
 import type { Cause } from '../links/cause.js';
 import type { Graph, Link } from '../links/graph.js';
-import { type CallsSymptom, isSlowness, only, type Symptom } from '../symptoms/symptom.js';
+import { getTraits } from '../links/traits.js';
+import { type CallsSymptom, isSlowness, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { isSettled } from './settling.js';
 
-/** A service or group that suffers from an incident. */
+/** A victim is a service or consumer group that suffers from an incident whose cause lies elsewhere. */
 export interface Victim {
   readonly key: string;
   readonly symptoms: readonly Symptom[];
-  /** Its step towards the cause. One on which it fails comes before one on which only calls do. */
+  /** Holds the link that leads from this victim towards the cause. */
   readonly link: Link;
 }
 
 export interface Incident {
   readonly key: string;
   readonly causes: readonly Cause[];
-  /** All that lead to those causes, the nearest first. */
+  /** Holds all symptoms whose links lead to the causes, ordered by their distance from the causes. */
   readonly symptoms: readonly Symptom[];
-  /** The nearest first. */
+  /** Holds the victims, ordered by their distance from the causes. */
   readonly victims: readonly Victim[];
-  /** The calls of its own service that fail too, and are no part of it. */
-  readonly beside: readonly CallsSymptom[];
-  /** The calls that reach it through a server without an agent. */
-  readonly passedOn: readonly CallsSymptom[];
-  /** It has harmed them, and they are not well yet. */
-  readonly recovering: readonly Affected[];
+  /** Holds the failing calls of the incident's own service that this incident does not explain. */
+  readonly unrelatedCalls: readonly CallsSymptom[];
+  /** Holds the failing calls that reach the cause through a server without an agent, such as a proxy. */
+  readonly passedOnCalls: readonly CallsSymptom[];
+  /** Holds the services and groups that this incident harmed earlier, and that are not well yet. */
+  readonly recovering: readonly AffectedVerdict[];
 }
 
-/** Many members make these material together, though each may only be a suspect. */
-const OF_PLACES: readonly Cause['kind'][] = ['zone', 'place', 'check'];
+export function findIncidents(graph: Graph, context: Context): Incident[] {
+  const causesByKey = Map.groupBy(selectCauses(graph, context), ({ key }) => key);
+  return Array.from(causesByKey, ([key, causes]) => buildIncident(key, causes, graph));
+}
 
-export const isEvident = ({ kind, symptoms }: Cause): boolean =>
-  OF_PLACES.includes(kind) || symptoms.some(({ isMaterial }) => isMaterial);
+/** Returns true if the cause would be a problem even if no other service suffered from it. */
+const isMaterialCause = (cause: Cause): boolean =>
+  getTraits(cause).isMaterialTogether || cause.symptoms.some(({ isMaterial }) => isMaterial);
 
-export function incidentsOf(graph: Graph, context: Context): Incident[] {
+/** Ranks material causes first, and the other causes by their weight. */
+const rankCause = (cause: Cause): number =>
+  isMaterialCause(cause) ? Number.MAX_VALUE : (cause.weight ?? Number.MAX_SAFE_INTEGER);
+
+function selectCauses(graph: Graph, context: Context): Cause[] {
+  const selected: Cause[] = [];
   const explained = new Set<Symptom>();
-  const rankOf = (cause: Cause): number =>
-    isEvident(cause) ? Infinity : Math.min(cause.weight ?? Infinity, Number.MAX_SAFE_INTEGER);
-  const causes = graph.causes
-    .toSorted((a, b) => rankOf(b) - rankOf(a) || 0)
-    .filter((cause) => {
-      const material = [...graph.symptomsOf([cause])].filter(({ isMaterial }) => isMaterial);
-      // A cause that would be no problem alone counts only if it explains what nothing else does.
-      if (!isEvident(cause) && material.every((one) => explained.has(one))) return false;
-      for (const one of material) explained.add(one);
-      return isSettled(cause, material, graph, context);
-    });
-  return Array.from(
-    Map.groupBy(causes, ({ key }) => key),
-    ([key, own]) => incidentOf(key, own, graph),
-  );
+  for (const cause of graph.causes.toSorted((left, right) => rankCause(right) - rankCause(left))) {
+    const materialSymptoms = [...graph.collectExplained([cause])].filter(({ isMaterial }) => isMaterial);
+    // A cause that is not material counts only if it explains a material symptom that no earlier cause explains.
+    const explainsMore = materialSymptoms.some((symptom) => !explained.has(symptom));
+    if (!isMaterialCause(cause) && !explainsMore) continue;
+    for (const symptom of materialSymptoms) explained.add(symptom);
+    if (isSettled(cause, materialSymptoms, graph, context)) selected.push(cause);
+  }
+  return selected;
 }
 
-function incidentOf(key: string, causes: readonly Cause[], graph: Graph): Incident {
-  const links = graph.upstreamOf(causes);
+function buildIncident(key: string, causes: readonly Cause[], graph: Graph): Incident {
+  const links = graph.collectLinksTo(causes);
   const symptoms = new Set(links.map(({ from }) => from));
-  const victims = [...Map.groupBy(links, ({ from }) => from.key)].flatMap(([one, own]): Victim | [] => {
-    const all = [...new Set(own.map(({ from }) => from))];
-    const leaving = own.filter(({ to }) => to.key !== one);
-    const link = leaving.find(({ from }) => from.kind !== 'calls' || isHarmful(from, graph)) ?? leaving[0];
-    const isShown = all.some((it) => it.kind !== 'crash' || it.isMaterial);
-    return one === key || !/^(?:service|group)\//.test(one) || link === undefined || !isShown
-      ? []
-      : { key: one, symptoms: all, link };
-  });
-  const order = new Map(links.map((link, at) => [link, at]));
-  victims.sort((a, b) => (order.get(a.link) ?? 0) - (order.get(b.link) ?? 0));
-  const beside = only('calls', graph.on(key)).filter(
-    (one) => one.isFailing && !one.target.isExternal && !symptoms.has(one),
+  const unrelatedCalls = filterByKind('calls', graph.listSymptomsAt(key)).filter(
+    (calls) => calls.isFailing && !calls.target.isExternal && !symptoms.has(calls),
   );
-  const passedOn = only(
-    'calls',
-    links.flatMap(({ from, basis }) => (basis === 'upstream' ? from : [])),
-  );
-  return { key, causes, symptoms: [...symptoms], victims, beside, passedOn, recovering: [] };
+  const passedOn = links.filter(({ basis }) => basis === 'upstream').map(({ from }) => from);
+  return {
+    key,
+    causes,
+    symptoms: [...symptoms],
+    victims: findVictims(key, links, graph),
+    unrelatedCalls,
+    passedOnCalls: filterByKind('calls', passedOn),
+    recovering: [],
+  };
 }
 
-/** 2: something of it fails. 1: it waits. 0: only its calls fail. */
-export function effectOf({ symptoms }: Pick<Victim, 'symptoms'>): number {
-  const isFailure = (one: Symptom): boolean =>
-    one.kind !== 'calls' && !isSlowness(one) && (one.kind !== 'group' || one.isMaterial);
-  return symptoms.some(isFailure)
-    ? 2
-    : Number(symptoms.some((one) => isSlowness(one) || (one.kind === 'calls' && one.isWaiting)));
+function findVictims(incidentKey: string, links: readonly Link[], graph: Graph): Victim[] {
+  const distances = new Map(links.map((link, distance) => [link, distance]));
+  return [...Map.groupBy(links, ({ from }) => from.key)]
+    .filter(([key]) => key !== incidentKey && /^(?:service|group)\//.test(key))
+    .flatMap(([key, linksOfKey]) => buildVictim(key, linksOfKey, graph) ?? [])
+    .sort((left, right) => (distances.get(left.link) ?? 0) - (distances.get(right.link) ?? 0));
+}
+
+function buildVictim(key: string, links: readonly Link[], graph: Graph): Victim | undefined {
+  const symptoms = [...new Set(links.map(({ from }) => from))];
+  const hasOnlyMinorCrashes = symptoms.every(({ kind, isMaterial }) => kind === 'crash' && !isMaterial);
+  const outgoing = links.filter(({ to }) => to.key !== key);
+  // A link on which the victim's work fails says more than a link on which only its calls fail.
+  const link = outgoing.find(({ from }) => from.kind !== 'calls' || isHarmful(from, graph)) ?? outgoing[0];
+  return link === undefined || hasOnlyMinorCrashes ? undefined : { key, symptoms, link };
+}
+
+/** Returns false if only calls of the victim fail, while its own work neither fails nor waits. */
+export const isSuffering = ({ symptoms }: Victim): boolean => symptoms.some(showsSuffering);
+
+function showsSuffering(symptom: Symptom): boolean {
+  if (symptom.kind === 'calls') return symptom.isWaiting;
+  return symptom.kind !== 'group' || symptom.isMaterial || isSlowness(symptom);
 }

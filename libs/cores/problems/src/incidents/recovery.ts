@@ -1,148 +1,187 @@
-/** The one rule of recovery: what becomes of an open problem whose cause is no longer seen, and of those it has harmed. */
-import type { Problem } from '@muster/contracts';
-import { dependencyKeyOf, FAILURES_MIN, isHandler, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
-import { hasWaited } from '../input/errors.js';
-import { nameIn } from '../input/facts.js';
-import { isSlowdown, keysOf, type Memory } from '../input/past.js';
+/**
+ * Decides what becomes of each open problem whose cause is no longer found.
+ *
+ * Symptoms end later than their cause. Until they have a cause of their own, they stay with the problem that harmed
+ * them. The first rule in `FATE_RULES` that applies decides about a problem. If no rule applies, the problem is over.
+ */
+import { buildDependencyKey, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { type Facts, extractKeyName, type Watched } from '../input/facts.js';
+import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys } from '../input/past.js';
 import type { Graph } from '../links/graph.js';
 import { isGroupUnjudged } from '../symptoms/of-consumers.js';
 import { isJobUnjudged } from '../symptoms/of-jobs.js';
-import { isAfterFailure, slowWorkOf } from '../symptoms/of-slow-work.js';
-import { type CallsSymptom, isSlowness, only, type Symptom } from '../symptoms/symptom.js';
+import { type CallsSymptom, isSlowness, type Symptom } from '../symptoms/symptom.js';
+import { listRollouts } from '../topology/rollouts.js';
 import type { Context } from '../topology/topology.js';
-import { effectOf, type Incident } from './incidents.js';
-import { rolloutsOf } from '../topology/rollouts.js';
+import type { Incident } from './incidents.js';
+import { holdsUpWork } from './memory.js';
 
 export interface Outlook {
-  /** Also those of which only the recovery is left. */
+  /** Holds the incidents that were found, and one for each problem whose victims are still recovering. */
   readonly incidents: readonly Incident[];
-  /** Keys about which the facts say nothing. Their problems stay as they are. */
+  /** Holds the keys that this evaluation cannot judge. Their problems stay as they are. */
   readonly unknown: ReadonlySet<string>;
-  /** For each key whose trouble belongs to another problem: the key of that one. */
+  /** Maps each key whose trouble is part of another problem to the key of that other problem. */
   readonly covering: ReadonlyMap<string, string>;
-  /** Problems that end because their level has become the usual one. */
+  /** Holds the keys of problems that end because their level of slowness or failures has become the usual level. */
   readonly accepted: ReadonlySet<string>;
 }
 
-/** Symptoms end later than their cause. Until they have a cause of their own, they stay with its problem. */
-export function outlookOf(found: readonly Incident[], graph: Graph, context: Context): Outlook {
-  const { past } = context;
-  const incidents = new Map(found.map((one) => [one.key, one]));
-  const [covering, slowed] = [new Map<string, string>(), new Map<string, string>()];
-  for (const { key, symptoms } of found.toReversed())
-    for (const one of symptoms) {
-      if (one.isMaterial && !isSlowness(one)) covering.set(one.key, key);
-      // An address may have got a problem before it was known who stands behind it.
-      if (one.kind === 'calls' && one.isFailing)
-        for (const alias of aliasKeysOf(one)) if (past.open.has(alias)) covering.set(alias, key);
-      if (isSlowness(one) || holdsUpWork(one)) slowed.set(one.key, key);
-    }
-  const left = new Set(graph.symptoms.filter((one) => one.isMaterial && !isSlowness(one)).map(({ key }) => key));
-  for (const key of [...incidents.keys(), ...covering.keys()]) left.delete(key);
-  const [unknown, accepted] = [new Set(left), new Set<string>()];
-  for (const problem of past.problems) {
-    const { key, affected = [] } = problem;
+/** Holds what the rules know about an open problem that has no incident in this evaluation. */
+interface Situation extends Context {
+  readonly problem: JudgedProblem;
+  /** Holds the services and groups that the problem has harmed, and whose symptoms go on. */
+  readonly recovering: readonly AffectedVerdict[];
+  /** If true, the problem's own key has failures that belong to another problem or have no settled cause yet. */
+  readonly hasFailures: boolean;
+  /** Maps each key whose work is slow or held up to the key of the incident that explains the delay. */
+  readonly delayedBy: ReadonlyMap<string, string>;
+}
+
+type Fate =
+  | { readonly kind: 'follows-its-failures' | 'accepted' | 'unknown' | 'recovering' }
+  | { readonly kind: 'merged'; readonly into: string };
+
+const FATE_RULES: readonly ((situation: Situation) => Fate | undefined)[] = [
+  followRemainingFailures,
+  mergeSlowdown,
+  acceptNewLevel,
+  keepUnjudged,
+  awaitRecovery,
+];
+
+export function assessOpenProblems(found: readonly Incident[], graph: Graph, context: Context): Outlook {
+  const incidents = new Map(found.map((incident) => [incident.key, incident]));
+  const { covering, delayedBy } = mapKeysToIncidents(found, context);
+  const failingKeys = graph.symptoms.filter(isFailure).map(({ key }) => key);
+  const unexplained = new Set(failingKeys.filter((key) => !incidents.has(key) && !covering.has(key)));
+  const unknown = new Set(unexplained);
+  const accepted = new Set<string>();
+  for (const problem of context.past.problems) {
+    const { key } = problem;
+    const recovering = listRecovering(problem, unexplained, context);
+    for (const victim of recovering) covering.set(victim.key, key);
     const incident = incidents.get(key);
-    const recovering = affected.filter(
-      (one) => left.has(one.key) && (one.severity ?? past.harmed.get(one.key)?.by === key),
-    );
-    for (const one of recovering) covering.set(one.key, key);
-    const whole = isSlowdown(problem)
-      ? keysOf(problem)
-          .map((one) => slowed.get(one))
-          .find(Boolean)
-      : undefined;
-    if (incident !== undefined) incidents.set(key, { ...incident, recovering });
-    else if (covering.has(key) || left.has(key)) continue;
-    else if (whole !== undefined) covering.set(key, whole);
-    else if (keysOf(problem).some((one) => wasAccepted(one, problem, context))) accepted.add(key);
-    else if (isUnjudged(problem, context)) unknown.add(key);
-    else if (recovering.length > 0)
-      incidents.set(key, {
-        key,
-        causes: [{ kind: 'recovery', key, symptoms: [], problem }],
-        symptoms: [],
-        victims: [],
-        beside: [],
-        passedOn: [],
-        recovering,
-      });
+    if (incident !== undefined) {
+      incidents.set(key, { ...incident, recovering });
+      continue;
+    }
+    const hasFailures = covering.has(key) || unexplained.has(key);
+    const fate = findFate({ ...context, problem, recovering, hasFailures, delayedBy });
+    if (fate?.kind === 'merged') covering.set(key, fate.into);
+    if (fate?.kind === 'accepted') accepted.add(key);
+    if (fate?.kind === 'unknown') unknown.add(key);
+    if (fate?.kind === 'recovering') incidents.set(key, buildRecoveryIncident(problem, recovering));
   }
   return { incidents: [...incidents.values()], unknown, covering, accepted };
 }
 
-const aliasKeysOf = ({ calls, target }: CallsSymptom): string[] =>
-  [...new Set(calls.map(({ to }) => to))]
-    .flatMap((to) => dependencyKeyOf(to) ?? [])
-    .filter((one) => one !== target.key);
+function findFate(situation: Situation): Fate | undefined {
+  for (const rule of FATE_RULES) {
+    const fate = rule(situation);
+    if (fate !== undefined) return fate;
+  }
+  return undefined;
+}
 
-/** Whether nothing could show now that the problem is over. */
-function isUnjudged(problem: Problem, { facts, topology }: Context): boolean {
-  const { key, service, openedAtUnixMs } = problem;
+/** A problem whose key still fails is merged into the problem that explains those failures, or else stays as it is. */
+function followRemainingFailures({ hasFailures }: Situation): Fate | undefined {
+  return hasFailures ? { kind: 'follows-its-failures' } : undefined;
+}
+
+/** A slowdown becomes part of another incident if that incident now explains why the same work is delayed. */
+function mergeSlowdown({ problem, delayedBy }: Situation): Fate | undefined {
+  if (!isSlowdown(problem)) return undefined;
+  const [into] = listConcernedKeys(problem).flatMap((key) => delayedBy.get(key) ?? []);
+  return into === undefined ? undefined : { kind: 'merged', into };
+}
+
+/** A problem ends as accepted, and not as repaired, if it ends only because the baseline has adopted its level. */
+function acceptNewLevel({ problem, facts }: Situation): Fate | undefined {
+  return listConcernedKeys(problem).some((key) => wasJustAccepted(key, problem, facts))
+    ? { kind: 'accepted' }
+    : undefined;
+}
+
+/** A problem stays as it is while no evidence could show that it is over. */
+function keepUnjudged(situation: Situation): Fate | undefined {
+  return isUnjudged(situation) ? { kind: 'unknown' } : undefined;
+}
+
+/** A problem stays open while services that it harmed still have symptoms. */
+function awaitRecovery({ recovering }: Situation): Fate | undefined {
+  return recovering.length > 0 ? { kind: 'recovering' } : undefined;
+}
+
+const isFailure = (symptom: Symptom): boolean => symptom.isMaterial && !isSlowness(symptom);
+
+/** Finds the incident that explains the failures of each key, and its delays. If several do, the first incident wins. */
+function mapKeysToIncidents(
+  incidents: readonly Incident[],
+  { past }: Context,
+): Record<'covering' | 'delayedBy', Map<string, string>> {
+  const covering = new Map<string, string>();
+  const delayedBy = new Map<string, string>();
+  for (const incident of incidents.toReversed())
+    for (const symptom of incident.symptoms) {
+      if (isFailure(symptom)) covering.set(symptom.key, incident.key);
+      // An address may have got its own problem before Muster knew which service or server stands behind it.
+      const aliasKeys = symptom.kind === 'calls' && symptom.isFailing ? listAliasKeys(symptom) : [];
+      for (const aliasKey of aliasKeys) if (past.open.has(aliasKey)) covering.set(aliasKey, incident.key);
+      if (isSlowness(symptom) || holdsUpWork(symptom)) delayedBy.set(symptom.key, incident.key);
+    }
+  return { covering, delayedBy };
+}
+
+const listAliasKeys = ({ calls, target }: CallsSymptom): string[] =>
+  [...new Set(calls.map(({ to }) => to))]
+    .flatMap((url) => buildDependencyKey(url) ?? [])
+    .filter((key) => key !== target.key);
+
+function listRecovering(
+  { key, affected = [] }: JudgedProblem,
+  unexplained: ReadonlySet<string>,
+  { past }: Context,
+): AffectedVerdict[] {
+  const wasHarmed = (victim: AffectedVerdict): boolean =>
+    victim.severity !== undefined || past.harmed.get(victim.key)?.by === key;
+  return affected.filter((victim) => unexplained.has(victim.key) && wasHarmed(victim));
+}
+
+function buildRecoveryIncident(problem: JudgedProblem, recovering: readonly AffectedVerdict[]): Incident {
+  const { key } = problem;
+  const cause = { kind: 'recovery', key, symptoms: [], problem } as const;
+  return { key, causes: [cause], symptoms: [], victims: [], unrelatedCalls: [], passedOnCalls: [], recovering };
+}
+
+function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts): boolean {
+  if (reports === undefined) return false;
+  const baselines = key.startsWith('service/') ? reports.baselines.get(extractKeyName(key)) : undefined;
+  const usualOutcomes = problem.kind === 'failing' ? baselines?.outcomes : undefined;
+  const rollouts = problem.cause?.kind === 'version' ? listRollouts(extractKeyName(key), reports) : [];
+  return [isSlowdown(problem) ? baselines : usualOutcomes, ...rollouts].some(
+    (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms,
+  );
+}
+
+function isUnjudged({ problem, facts, topology }: Situation): boolean {
+  const { key, service } = problem;
   if (key.startsWith('group/')) return isGroupUnjudged(key, facts);
   if (/^(?:job|script)\//.test(key)) return isJobUnjudged(key, facts);
-  const { all = [], servingCount = 0 } = service === undefined ? {} : topology.service(service);
-  // A process that hangs in its shutdown reports no more failures, and serves nobody.
-  if (servingCount === 0 && all.some(({ status }) => status === 'LEAVING')) return true;
-  // All callers of a dependency may have crashed.
-  if (!isSlowdown(problem))
-    return key.startsWith('dependency/') && topology.targets.some((one) => one.key === key && one.calls.length === 0);
-  // A coordinator that has just started has no samples yet.
-  if (openedAtUnixMs < facts.sinceUnixMs && facts.nowUnixMs - facts.sinceUnixMs < SLOW_IDLE_MS) return true;
-  // A service that does not run has not recovered. After a while it counts as removed.
-  return (
-    all.every(({ status }) => status === 'LEFT') &&
-    all.some((one) => facts.nowUnixMs - one.changedAtUnixMs < SLOW_WINDOW.quietMs)
-  );
+  const { all: members = [], servingCount = 0 } = service === undefined ? {} : topology.getService(service);
+  // A process that hangs in its shutdown reports no more failures, although it serves nobody.
+  if (servingCount === 0 && members.some(({ status }) => status === 'LEAVING')) return true;
+  if (isSlowdown(problem)) return isSlowdownUnjudged(problem, members, facts);
+  // A dependency cannot be judged while nobody calls it, as when all its callers have crashed.
+  const isUncalled = topology.targets.some((target) => target.key === key && target.calls.length === 0);
+  return key.startsWith('dependency/') && isUncalled;
 }
 
-function wasAccepted(key: string, problem: Problem, { facts: { reports } }: Context): boolean {
-  const baselines = key.startsWith('service/') ? reports?.baselines.get(nameIn(key)) : undefined;
-  const learned = isSlowdown(problem) ? baselines : problem.kind === 'failing' ? baselines?.outcomes : undefined;
-  const rollouts = problem.cause?.kind === 'version' ? rolloutsOf(nameIn(key), reports) : [];
-  return [learned, ...rollouts].some(
-    (one) => (reports?.nowMs ?? 0) - (one?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms,
-  );
-}
-
-/** Work that hangs is slow too. A member that stays down, a request that fails at once, or one of many, delays nothing. */
-function holdsUpWork(symptom: Symptom): boolean {
-  if (symptom.kind === 'work')
-    return (
-      symptom.isMaterial &&
-      symptom.failures.streak >= FAILURES_MIN &&
-      (hasWaited(symptom.failures) || isHandler(symptom.route))
-    );
-  if (symptom.kind === 'calls') return symptom.isWaiting && symptom.calls.some(({ isBackground }) => !isBackground);
-  if (symptom.kind === 'member')
-    return symptom.condition === 'stalls' || (symptom.isMaterial && symptom.service.servingCount === 0);
-  return symptom.kind === 'client' || (symptom.kind === 'group' && symptom.condition === 'stuck');
-}
-
-/** What the next evaluation must know of this one. */
-export function memoryAfter({ incidents }: Outlook, context: Context): Memory {
-  const { facts, past, topology } = context;
-  const harmed = new Map(past.harmed);
-  const heldUp = new Map(
-    [...past.heldUp].filter(([key]) => {
-      const service = topology.serviceAt(key);
-      return service && (slowWorkOf(service, facts).length > 0 || isAfterFailure(service, context));
-    }),
-  );
-  // Until a member serves again, no new work replaces the samples of the failure.
-  for (const [key, { by }] of past.heldUp)
-    if (topology.serviceAt(key)?.servingCount === 0) heldUp.set(key, { by, atUnixMs: facts.nowUnixMs });
-  for (const { key: by, causes, symptoms, victims, recovering } of incidents) {
-    const now = { by, atUnixMs: facts.nowUnixMs };
-    for (const { key } of [...victims.filter((one) => effectOf(one) > 0), ...recovering]) harmed.set(key, now);
-    for (const { target } of only('calls', symptoms))
-      if (target.service === null && target.key !== by) harmed.set(target.key, now);
-    if (causes.some(({ kind }) => kind === 'address')) harmed.set(by, now);
-    for (const { group } of only('group', symptoms).filter((one) => one.isMaterial))
-      harmed.set(topology.consumerOf(group)?.key ?? '', now);
-    if (causes.some(({ kind }) => kind === 'slow')) continue;
-    for (const one of symptoms.filter(holdsUpWork))
-      heldUp.set((one.kind === 'group' ? topology.consumerOf(one.group) : one)?.key ?? '', now);
-  }
-  return { seenSince: past.seenSince, openAt: past.openAt, harmed, heldUp };
+function isSlowdownUnjudged({ openedAtUnixMs }: JudgedProblem, members: readonly Watched[], facts: Facts): boolean {
+  const { nowUnixMs, sinceUnixMs } = facts;
+  // A coordinator that has just started has too few samples to say that an older slowdown is over.
+  if (openedAtUnixMs < sinceUnixMs && nowUnixMs - sinceUnixMs < SLOW_IDLE_MS) return true;
+  // A service whose members have all left has not recovered. After a while it counts as removed, and the problem ends.
+  const hasLeftRecently = members.some(({ changedAtUnixMs }) => nowUnixMs - changedAtUnixMs < SLOW_WINDOW.quietMs);
+  return hasLeftRecently && members.every(({ status }) => status === 'LEFT');
 }

@@ -1,92 +1,144 @@
-/** The one rule of settling: how long a cause waits for better evidence before it is a problem. */
-import type { Problem } from '@muster/contracts';
+/**
+ * Decides whether a cause has settled, which means that it has waited long enough for better evidence to be a problem.
+ *
+ * A slowdown must last for a time that depends on the slow work. Any other cause waits as long as the first rule in
+ * `WAIT_RULES` says that applies to it. Most causes do not wait at all.
+ */
 import { FAILURES_MIN, isJob, LEVELS, RECOVERY_MS, SETTLING_MS, SLOW_LASTING_MS, SUSPECT_MS } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
-import { lastWordsOf, mentionIn } from '../input/prose.js';
+import type { Facts } from '../input/facts.js';
+import type { Past } from '../input/past.js';
+import { readLastWords, parseMention } from '../input/prose.js';
 import { mayBeOfServer } from '../links/by-names.js';
 import type { Cause, SlowCause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
 import { isBatch } from '../links/slow-verdict.js';
-import { only, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
+import { getTraits } from '../links/traits.js';
+import { type MemberSymptom, filterByKind, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 
-/** `material`: the symptoms that it explains. */
-export function isSettled(cause: Cause, material: readonly Symptom[], graph: Graph, context: Context): boolean {
+interface NewCause extends Context {
+  readonly cause: Cause;
+  /** Holds the material symptoms that the cause explains, directly or through other symptoms. */
+  readonly materialSymptoms: readonly Symptom[];
+  readonly graph: Graph;
+}
+
+/** Returns how many milliseconds the cause must wait, or undefined if the rule does not apply to it. */
+type WaitRule = (newCause: NewCause) => number | undefined;
+
+const WAIT_RULES: readonly WaitRule[] = [waitAfterEndedCalls, waitAfterIncident, waitForSuspects, waitForUnknownCause];
+
+export function isSettled(cause: Cause, materialSymptoms: readonly Symptom[], graph: Graph, context: Context): boolean {
   const { facts, past } = context;
-  const isSlow = material.every((one) => one.kind === 'slow');
-  if (cause.kind === 'slow' && isSlow)
-    return (
-      past.problems.some((problem) => problem.key === cause.key && isKnownToBeSlow(problem, context)) ||
-      material.some((one) => hasLasted(one, cause, graph))
-    );
-  // A reader without reports evaluates once.
-  if (past.open.has(cause.key) || facts.reports === undefined) return true;
-  const waitMs = waitMsOf(cause, material, graph, context);
-  // The figures hold failures for 10 s after the last one.
-  const work = only('work', material);
-  const isGoingOn =
-    waitMs < RECOVERY_MS ||
-    work.length === 0 ||
-    work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
-  return waitMs === 0 || (past.lastedMs(`cause/${cause.key}`) >= waitMs && isGoingOn);
+  if (cause.kind === 'slow' && materialSymptoms.every((symptom) => symptom.kind === 'slow'))
+    return isKnownToBeSlow(cause, past) || materialSymptoms.some((symptom) => hasLasted(symptom, cause, graph));
+  if (past.open.has(cause.key)) return true;
+  // A gateway or command line that has no reports evaluates only once, so it cannot wait.
+  if (facts.reports === undefined) return true;
+  const waitMs = findWaitMs({ ...context, cause, materialSymptoms, graph });
+  if (waitMs === 0) return true;
+  const hasWaited = past.measureLastingMs(`cause/${cause.key}`) >= waitMs;
+  return hasWaited && (waitMs < RECOVERY_MS || !haveFailuresEnded(materialSymptoms));
 }
 
-/** A server whose answers were late a moment ago is still in the same trouble, so its slowdown need not last first. */
-const isKnownToBeSlow = ({ key, faultKind }: Problem, { past }: Context): boolean =>
-  past.slow.has(key) || faultKind === 'unresponsive';
-
-function waitMsOf(cause: Cause, material: readonly Symptom[], graph: Graph, context: Context): number {
-  const { harmed, open } = context.past;
-  const { key, kind, symptoms, isUnknown } = cause;
-  // After an incident, its last failures drop out of the figures of callers and targets at different times.
-  const isAfterIncident = symptoms.some((one) => one.isMaterial)
-    ? harmed.has(key)
-    : material.length > 0 &&
-      material.every((one) => one.kind !== 'calls' && (harmed.has(one.key) || open.has(one.key)));
-  // The same holds for work that has failed on calls which work again.
-  const isOfEndedCalls = kind === 'work' && symptoms.every((one) => graph.from(one).length > 1);
-  if (isOfEndedCalls || (isAfterIncident && kind !== 'slow' && !symptoms.some((one) => isNewFault(one, context))))
-    return isOwnError(cause) && !isOfEndedCalls ? SETTLING_MS : RECOVERY_MS;
-  if (symptoms.every((one) => one.kind === 'member' && one.condition === 'suspect') && kind !== 'zone')
-    return SUSPECT_MS;
-  return key.startsWith('service/') && (isUnknown || kind === 'connection' || kind === 'restart') ? SETTLING_MS : 0;
+function findWaitMs(newCause: NewCause): number {
+  for (const rule of WAIT_RULES) {
+    const waitMs = rule(newCause);
+    if (waitMs !== undefined) return waitMs;
+  }
+  return getTraits(newCause.cause).settleMs;
 }
 
-/** The service's own code goes on throwing. */
-const isOwnError = (cause: Cause): boolean =>
+/**
+ * Work that is also linked to something else has failed on calls that work again. Such a cause waits until those old
+ * failures have left the figures.
+ */
+function waitAfterEndedCalls({ cause, graph }: NewCause): number | undefined {
+  const hasOtherLinks =
+    cause.kind === 'work' && cause.symptoms.every((symptom) => graph.listLinksFrom(symptom).length > 1);
+  return hasOtherLinks ? RECOVERY_MS : undefined;
+}
+
+/**
+ * A cause that appears just after an incident waits, unless its fault is clearly new. The last failures of an incident
+ * leave the figures of callers and targets at different times, and would otherwise look like a new problem.
+ */
+function waitAfterIncident(newCause: NewCause): number | undefined {
+  const { cause, facts } = newCause;
+  if (cause.kind === 'slow' || !isAfterIncident(newCause)) return undefined;
+  if (cause.symptoms.some((symptom) => isNewFault(symptom, facts))) return undefined;
+  return isStillThrowing(cause) ? SETTLING_MS : RECOVERY_MS;
+}
+
+/** Members that are only SUSPECT wait, because they often answer again. A whole zone of suspects does not wait. */
+function waitForSuspects({ cause }: NewCause): number | undefined {
+  const hasOnlySuspects = cause.symptoms.every(
+    (symptom) => symptom.kind === 'member' && symptom.condition === 'suspect',
+  );
+  return hasOnlySuspects && cause.kind !== 'zone' ? SUSPECT_MS : undefined;
+}
+
+/** A service whose failures have no known cause waits, because the next heartbeats may show the cause. */
+function waitForUnknownCause({ cause }: NewCause): number | undefined {
+  return cause.isUnknown && cause.key.startsWith('service/') ? SETTLING_MS : undefined;
+}
+
+/** Returns true if another problem has recently harmed everything that makes this cause count. */
+function isAfterIncident({ cause, materialSymptoms, past: { harmed, open } }: NewCause): boolean {
+  if (cause.symptoms.some(({ isMaterial }) => isMaterial)) return harmed.has(cause.key);
+  const wasHarmed = ({ kind, key }: Symptom): boolean => kind !== 'calls' && (harmed.has(key) || open.has(key));
+  return materialSymptoms.length > 0 && materialSymptoms.every(wasHarmed);
+}
+
+/** Returns true if the service's own code has thrown its error again a moment ago. */
+const isStillThrowing = (cause: Cause): boolean =>
   cause.kind === 'work' &&
   cause.blame === 'error' &&
   cause.symptoms.some(({ failures }) => failures.lastMs < SETTLING_MS / 2);
 
-/** Whether it cannot be the after-effect of a failure elsewhere. */
-function isNewFault(symptom: Symptom, { facts }: Context): boolean {
-  if (symptom.kind === 'crash') return !mayBeOfServer(symptom.crash);
-  if (symptom.kind === 'work') {
-    const { failures } = symptom;
-    return isDefect(failures) && failures.failed >= FAILURES_MIN && failures.lastMs < SETTLING_MS;
-  }
-  if (symptom.kind !== 'member') return ['limit', 'version', 'unconsumed'].includes(symptom.kind);
-  const { member, condition } = symptom;
-  const words = member.status === 'DOWN' ? lastWordsOf(member) : facts.reports?.earlierLastWords(member.nodeId);
-  return (
-    ['down', 'damped', 'back'].includes(condition) &&
-    !mentionIn(words).isOfConnection &&
-    !(words && facts.reports?.crashes.some((one) => one.nodeId === member.nodeId && one.isDeliberate))
-  );
+/** Returns true if the failing work has been well for a while. The figures keep a failure for 10 s after it happened. */
+function haveFailuresEnded(symptoms: readonly Symptom[]): boolean {
+  const work = filterByKind('work', symptoms);
+  return work.length > 0 && !work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
 }
 
-/** Bursts and cold starts show in the service itself, and pass. So do batches, and caches that fill. */
+/** Returns true if the symptom cannot be an after-effect of a failure elsewhere. */
+function isNewFault(symptom: Symptom, facts: Facts): boolean {
+  if (symptom.kind === 'crash') return !mayBeOfServer(symptom.crash);
+  if (symptom.kind === 'member') return isOwnLoss(symptom, facts);
+  if (symptom.kind !== 'work') return ['limit', 'version', 'unconsumed'].includes(symptom.kind);
+  const { failures } = symptom;
+  return isDefect(failures) && failures.failed >= FAILURES_MIN && failures.lastMs < SETTLING_MS;
+}
+
+/** Returns true if the member was lost, and its last words show neither a lost connection nor a deliberate exit. */
+function isOwnLoss({ member, condition }: MemberSymptom, { reports }: Facts): boolean {
+  if (!['down', 'damped', 'back'].includes(condition)) return false;
+  const lastWords = member.status === 'DOWN' ? readLastWords(member) : reports?.findEarlierLastWords(member.nodeId);
+  if (!lastWords) return true;
+  const hasExitedDeliberately = reports?.crashes.some((crash) => crash.nodeId === member.nodeId && crash.isDeliberate);
+  return !parseMention(lastWords).isOfConnection && !hasExitedDeliberately;
+}
+
+/** A slowdown does not have to last first if its key already has a problem of slowness or of missing answers. */
+const isKnownToBeSlow = (cause: SlowCause, past: Past): boolean =>
+  past.problems.some(({ key, faultKind }) => key === cause.key && (past.slow.has(key) || faultKind === 'unresponsive'));
+
+/**
+ * Returns true if the work has been slow for long enough. Slowness inside a service must last longer than that of a
+ * server, because bursts and cold starts pass by themselves. Batches and caches that fill take longer still.
+ */
 function hasLasted(symptom: SlowSymptom, { breakdown, rollout }: SlowCause, graph: Graph): boolean {
   const { work } = symptom;
   if (work === undefined) return false;
-  const own = graph.from(symptom)[0]?.alone?.fault ?? breakdown.fault;
-  const mayBeBatch = isBatch(work) && !['target', 'pool', 'starved'].includes(own);
-  const mayPass =
-    work.level !== LEVELS[0] && [own, breakdown.fault].some((one) => ['calls', 'traffic', 'pool'].includes(one));
-  if (rollout === undefined && (mayBeBatch || mayPass)) return work.lastedMs >= SLOW_LASTING_MS.batch;
+  const routeFault = graph.listLinksFrom(symptom)[0]?.alone?.fault ?? breakdown.fault;
+  const mayBeBatch = isBatch(work) && !['target', 'pool', 'starved'].includes(routeFault);
+  const isOnlyTail = work.level !== LEVELS[0];
+  const isFromDemand = [routeFault, breakdown.fault].some((fault) => ['calls', 'traffic', 'pool'].includes(fault));
+  const mayPass = mayBeBatch || (isOnlyTail && isFromDemand);
+  if (rollout === undefined && mayPass) return work.lastedMs >= SLOW_LASTING_MS.batch;
   const isOutside = (breakdown.fault === 'target' || breakdown.fault === 'connection') && !work.isSinceStart;
-  return (
-    work.lastedMs >=
-    Math.max(work.level.lastingMs, SLOW_LASTING_MS[isJob(work.name) ? 'job' : isOutside ? 'target' : 'own'])
-  );
+  const requestLastingMs = isOutside ? SLOW_LASTING_MS.target : SLOW_LASTING_MS.own;
+  return work.lastedMs >= Math.max(work.level.lastingMs, isJob(work.name) ? SLOW_LASTING_MS.job : requestLastingMs);
 }

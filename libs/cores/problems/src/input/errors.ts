@@ -1,6 +1,6 @@
 /** Decides from the class and the code of a failure who can be at fault, and whether two failures are the same bug. */
 import type { FailureClass, Failures, HandledError } from '@muster/contracts';
-import { classOf } from '@muster/reports';
+import { classifyFailure } from '@muster/reports';
 import { readErrorClass } from './prose.js';
 
 const SERVER_CLASSES: readonly FailureClass[] = ['connect', 'timeout', 'auth', 'overload', 'remote'];
@@ -8,24 +8,25 @@ const CALLER_CLASSES: readonly FailureClass[] = ['schema', 'local', 'disk', 'sta
 const DEFECT_CLASSES: readonly FailureClass[] = ['bug', 'schema', 'disk'];
 
 /** True if the failure came after a wait, either for an answer or for a connection of a pool. */
-export const hasWaited = (failure: Failures): boolean => classOf(failure) === 'timeout' || failure.class === 'pool';
+export const hasWaited = (failure: Failures): boolean =>
+  classifyFailure(failure) === 'timeout' || failure.class === 'pool';
 
 /** True if the failure has a class that outgoing calls produce, such as a refused connection or a timeout. */
-export const isPassedOn = (failure: Failures): boolean => SERVER_CLASSES.includes(classOf(failure));
+export const isPassedOn = (failure: Failures): boolean => SERVER_CLASSES.includes(classifyFailure(failure));
 
 /** True if the failure is an error that JavaScript raises for a programming mistake, such as a `TypeError`. */
-export const isBug = (failure: Failures): boolean => classOf(failure) === 'bug';
+export const isBug = (failure: Failures): boolean => classifyFailure(failure) === 'bug';
 
 /** True if the agent has observed that the failure lies in the process itself, so that no server is to blame. */
 export function isOwnFault(failure: Failures): boolean {
   const isBugOutsideCalls = isBug(failure) && failure.via === '';
-  return CALLER_CLASSES.includes(classOf(failure)) || isBugOutsideCalls;
+  return CALLER_CLASSES.includes(classifyFailure(failure)) || isBugOutsideCalls;
 }
 
 /**
  * True if the failure lies in the code, the database schema or the disk. Neither load nor an outage causes a defect.
  */
-export const isDefect = (failure: Failures): boolean => DEFECT_CLASSES.includes(classOf(failure));
+export const isDefect = (failure: Failures): boolean => DEFECT_CLASSES.includes(classifyFailure(failure));
 
 /** True if the failure is an HTTP 5xx status, which shows that the called side did answer. */
 export const isErrorStatus = (failure: Failures | undefined): boolean => /^5\d\d$/.test(failure?.code ?? '');
@@ -37,7 +38,7 @@ export const isGatewayStatus = (failure: Failures | undefined): boolean => /^50[
  * Returns the place in the code where a failure arose. If the code caught another error first, the place of the caught
  * error is included, because one catch block handles many different errors.
  */
-export function placeOf({ at, handled }: Partial<Failures> = {}): string | undefined {
+export function findErrorPlace({ at, handled }: Partial<Failures> = {}): string | undefined {
   if (handled === undefined || handled.isByTime) return at;
   return [at, handled.at ?? handled.source].join();
 }
@@ -62,7 +63,7 @@ const stripFrame = (frame = ''): string =>
  */
 export function identifyBug(failure: Failures): string {
   const { handled } = failure;
-  const failureClass = classOf(failure);
+  const failureClass = classifyFailure(failure);
   // The error's class name is part of the id only for errors of the program, because one outage raises many classes.
   const isProgramError = failureClass === 'bug' || failureClass === 'other';
   const describe = (thrown: Failures | HandledError, frame: string | undefined): string[] => [

@@ -60,27 +60,28 @@ export interface Facts {
 }
 
 /** Returns the member's report, or undefined if the member is down, has left, or has only outdated figures. */
-export function freshReportOf(member: Watched, { reports }: Pick<Facts, 'reports'>): Report | undefined {
+export function getFreshReport(member: Watched, { reports }: Pick<Facts, 'reports'>): Report | undefined {
   const isGone = member.status === 'DOWN' || member.status === 'LEFT';
-  const report = isGone ? undefined : reports?.of(member);
+  const report = isGone ? undefined : reports?.findReport(member);
   return report?.isStale === false ? report : undefined;
 }
 
-export const serviceKey = (name: string): string => `service/${name}`;
-export const groupKey = ({ group }: ConsumerGroup): string => `group/${group}`;
+export const buildServiceKey = (name: string): string => `service/${name}`;
+export const buildConsumerGroupKey = ({ group }: ConsumerGroup): string => `group/${group}`;
 export const MAJORITY_KEY = 'cluster/majority';
 export const BUS_KEY = 'cluster/bus';
 export const DNS_KEY = 'dependency/dns';
 
 /** Returns the part of a problem key after the first slash, such as `orders` for `service/orders`. */
-export const nameIn = (key: string): string => key.slice(key.indexOf('/') + 1);
+export const extractKeyName = (key: string): string => key.slice(key.indexOf('/') + 1);
 
 /** Returns the names of the services that the members belong to, sorted and without duplicates. */
-export const servicesOf = (members: readonly Pick<Watched, 'service'>[]): string[] =>
+export const listServiceNames = (members: readonly Pick<Watched, 'service'>[]): string[] =>
   [...new Set(members.map(({ service }) => service))].sort();
 
-export const earliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
-export const latest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));
+export const findEarliest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.min(a, b));
+export const findLatest = (timesUnixMs: readonly number[]): number => timesUnixMs.reduce((a, b) => Math.max(a, b));
 
 /** Converts the age of an event into the Unix time of the event. */
-export const timeOf = (agoMs: number, { nowUnixMs }: Pick<Facts, 'nowUnixMs'>): number => Math.round(nowUnixMs - agoMs);
+export const convertToUnixMs = (agoMs: number, { nowUnixMs }: Pick<Facts, 'nowUnixMs'>): number =>
+  Math.round(nowUnixMs - agoMs);

@@ -1,83 +1,117 @@
-/** What earlier evaluations have found. A new leader has only the open problems. */
-import type { Problem } from '@muster/contracts';
+/**
+ * Holds what earlier evaluations have found: the verdicts of the open problems, and a memory of recent harm.
+ *
+ * The memory is not replicated, so a new leader starts with the open problems alone.
+ */
+import type { Affected, Problem, ProblemSymptom } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { MARK_LASTS_MS, RECOVERY_MS } from '@muster/reports';
 import type { Facts } from './facts.js';
+import { ADDRESS_FAULT, SLOW_FAULT } from './fault.js';
 
-/** `by`: the key of the problem. */
-export type Harmed = ReadonlyMap<string, { readonly by: string; readonly atUnixMs: number }>;
+type Sentences = 'title' | 'reason' | 'advice' | 'impact' | 'earlier' | 'timeline';
 
-/** What one evaluation hands to the next. */
+export type AffectedVerdict = Pick<Affected, 'key' | 'through' | 'severity'>;
+
+/** A problem without its sentences. Rules get earlier problems in this form, so that no rewording can change a verdict. */
+export interface JudgedProblem extends Omit<Problem, Sentences | 'symptoms' | 'affected'> {
+  readonly symptoms?: readonly Omit<ProblemSymptom, 'title'>[] | undefined;
+  readonly affected?: readonly AffectedVerdict[] | undefined;
+}
+
+export interface LastHarm {
+  /** Holds the key of the problem that did the harm. */
+  readonly by: string;
+  readonly atUnixMs: number;
+}
+
+/** Holds what one evaluation hands to the next. */
 export interface Memory {
-  /** By any id: since when it has been seen in every evaluation. */
+  /** Maps the id of an observation to the time since which every evaluation has made that observation. */
   readonly seenSince: ReadonlyMap<string, number>;
-  /** By key: when its problem was last open. */
+  /** Maps the key of a problem to the last time at which that problem was open. */
   readonly openAt: ReadonlyMap<string, number>;
-  /** By key: when a problem has last harmed it. */
-  readonly harmed: Harmed;
-  /** By key: when a failure has last kept its work waiting. */
-  readonly heldUp: Harmed;
+  /** Maps the key of a service, group or server to the last time at which a problem harmed it. */
+  readonly harmed: ReadonlyMap<string, LastHarm>;
+  /** Maps the key of a service to the last time at which a failure kept its work waiting. */
+  readonly heldUp: ReadonlyMap<string, LastHarm>;
 }
 
 export const NO_MEMORY: Memory = { seenSince: new Map(), openAt: new Map(), harmed: new Map(), heldUp: new Map() };
 
-export const SLOW_FAULT = 'slow-';
-export const ADDRESS_FAULT = 'address';
-export const ABSENT_FAULT = 'no-traffic';
+export const isSlowdown = ({ fault }: JudgedProblem): boolean => fault?.startsWith(SLOW_FAULT) === true;
 
-export const isSlowdown = ({ fault }: Problem): boolean => fault?.startsWith(SLOW_FAULT) === true;
-export const keysOf = ({ key, affected = [] }: Problem): string[] => [key, ...affected.map((one) => one.key)];
+/** Lists the key of a problem, and the keys of the services and groups that the problem affects. */
+export const listConcernedKeys = ({ key, affected = [] }: JudgedProblem): string[] => [
+  key,
+  ...affected.map((entry) => entry.key),
+];
 
-/** The form in which the symptoms of a problem list a route. */
-export const identifyRoute = (route: string): string => fnv1a(route).toString(36);
+/** Returns the short hash under which a problem lists a route or a symptom. Stored problems and silences hold these. */
+export const hashId = (identity: string): string => fnv1a(identity).toString(36);
 
 export class Past implements Memory {
-  readonly problems: readonly Problem[];
-  /** Keeping a problem open takes less evidence than opening it. */
+  /** Holds the problems that are open and not over. */
+  readonly problems: readonly JudgedProblem[];
+  /** Holds the keys of the open problems. Rules ask for less evidence to keep a problem open than to open it. */
   readonly open: ReadonlySet<string>;
-  /** The keys that an open slowdown has or affects. */
+  /** Holds the keys of the open slowdowns, and of everything that those slowdowns affect. */
   readonly slow: ReadonlySet<string>;
   readonly seenSince = new Map<string, number>();
   readonly openAt: Map<string, number>;
-  readonly harmed: Map<string, { readonly by: string; readonly atUnixMs: number }>;
-  readonly heldUp: Harmed;
+  readonly harmed: Map<string, LastHarm>;
+  readonly heldUp: Memory['heldUp'];
   private readonly nowUnixMs: number;
   private readonly seenBefore: Memory['seenSince'];
 
-  constructor({ nowUnixMs, reports }: Facts, problems: readonly Problem[], memory: Memory) {
+  constructor(facts: Facts, problems: readonly JudgedProblem[], memory: Memory) {
+    const { nowUnixMs } = facts;
     this.nowUnixMs = nowUnixMs;
     this.seenBefore = memory.seenSince;
     this.heldUp = memory.heldUp;
     this.problems = problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined);
-    this.slow = new Set(this.problems.filter(isSlowdown).flatMap(keysOf));
-    // The problem of a wrong address stands for the dependency there.
-    const addresses = this.problems.flatMap(({ fault, service = '' }) =>
-      fault === ADDRESS_FAULT ? [...(reports?.startsOf(service)?.newAddresses.keys() ?? [])] : [],
-    );
-    this.open = new Set([...this.problems.map(({ key }) => key), ...addresses.map((place) => `dependency/${place}`)]);
+    this.slow = new Set(this.problems.filter(isSlowdown).flatMap(listConcernedKeys));
+    this.open = new Set([
+      ...this.problems.map(({ key }) => key),
+      ...this.problems.flatMap((problem) => listWrongAddressKeys(problem, facts)),
+    ]);
     this.openAt = new Map([...memory.openAt].filter(([, atUnixMs]) => this.agoMs(atUnixMs) < MARK_LASTS_MS));
     this.harmed = new Map([...memory.harmed].filter(([, { atUnixMs }]) => this.agoMs(atUnixMs) < RECOVERY_MS));
-    for (const { key: by, affected = [] } of this.problems) {
-      this.openAt.set(by, nowUnixMs);
-      for (const { key, severity } of affected) if (severity) this.harmed.set(key, { by, atUnixMs: nowUnixMs });
+    for (const problem of this.problems) {
+      this.openAt.set(problem.key, nowUnixMs);
+      for (const { key, severity } of problem.affected ?? [])
+        if (severity) this.harmed.set(key, { by: problem.key, atUnixMs: nowUnixMs });
     }
   }
 
-  /** Whether the open problem of that key says that this route fails. */
+  /** Returns true if the open problem with this key already lists the route as failing. */
   isReported(key: string, route: string): boolean {
-    const { symptoms = [] } = this.problems.find((problem) => problem.key === key) ?? {};
-    return symptoms.some(({ routeIds }) => routeIds?.includes(identifyRoute(route)));
+    const { symptoms = [] } = this.findProblem(key) ?? {};
+    return symptoms.some(({ routeIds }) => routeIds?.includes(hashId(route)));
   }
 
-  /** Notes that something is seen now, and returns for how long it has been. */
-  lastedMs(id: string): number {
+  findProblem(key: string): JudgedProblem | undefined {
+    return this.problems.find((problem) => problem.key === key);
+  }
+
+  /** Records that this evaluation has made an observation, and returns for how long every evaluation has made it. */
+  measureLastingMs(id: string): number {
     const sinceUnixMs = this.seenBefore.get(id) ?? this.nowUnixMs;
     this.seenSince.set(id, sinceUnixMs);
     return this.agoMs(sinceUnixMs);
   }
 
-  /** The clock may have been set back. */
+  /** Returns the distance from now to a time. The result is never negative, because the clock may have been set back. */
   agoMs(atUnixMs: number): number {
     return Math.abs(this.nowUnixMs - atUnixMs);
   }
+}
+
+/**
+ * Lists the keys of the servers that a service with a wrong address tries to call. These keys count as open too, so
+ * that the problem stays open while no call is made.
+ */
+function listWrongAddressKeys({ fault, service = '' }: JudgedProblem, { reports }: Facts): string[] {
+  if (fault !== ADDRESS_FAULT) return [];
+  return Array.from(reports?.findStarts(service)?.newAddresses.keys() ?? [], (place) => `dependency/${place}`);
 }

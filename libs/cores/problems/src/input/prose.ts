@@ -5,11 +5,11 @@
  */
 import type { ConsumerGroup, Failures, Problem } from '@muster/contracts';
 import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, reasonsOf, stuckHandlerIn } from '@muster/explain';
-import { addressIn, type Crashes, isConnectionLost, quotes } from '@muster/reports';
+import { addressIn, type Crashes, isConnectionLost, containsFailureMessage } from '@muster/reports';
 import type { Watched } from './facts.js';
 
 /** Returns the way in which a member was lost, such as `ended`, `frozen`, `silent`, or `ordered` by an operator. */
-export const lossOf = ({ reason }: Watched): ReturnType<typeof causeOf>['kind'] => causeOf(reason).kind;
+export const readLossKind = ({ reason }: Watched): ReturnType<typeof causeOf>['kind'] => causeOf(reason).kind;
 
 /** True if the member runs again after a failure, and has not been admitted to the cluster yet. */
 export const isBack = ({ status, reason }: Watched): boolean =>
@@ -19,7 +19,7 @@ export const isBack = ({ status, reason }: Watched): boolean =>
 export const wasRestarted = ({ reason }: Watched): boolean => !reason.startsWith('beats again');
 
 /** Returns the member's last words, which are the error with which its process ended, or else an empty string. */
-export const lastWordsOf = ({ reason }: Watched): string => lastWordsIn(reason);
+export const readLastWords = ({ reason }: Watched): string => lastWordsIn(reason);
 
 /** Returns the name of the health check that the member fails. Returns undefined for a member that is down. */
 export const readFailedCheck = ({ failing, status }: Watched): string | undefined =>
@@ -54,12 +54,12 @@ export interface Mention {
   readonly fingerprint: string;
   readonly isOfConnection: boolean;
   /** Returns the URL that the error text refers to, or undefined if no single URL of the list fits. */
-  readonly among: (urls: readonly string[]) => string | undefined;
+  readonly findUrlAmong: (urls: readonly string[]) => string | undefined;
   /** True if the error text contains the error of the given failures. */
-  readonly repeats: (failures: Failures | undefined) => boolean;
+  readonly isQuoting: (failures: Failures | undefined) => boolean;
 }
 
-export function mentionIn(text = ''): Mention {
+export function parseMention(text = ''): Mention {
   const places = (text.match(ADDRESS) ?? [])
     .filter((match) => !SOURCE_LINE.test(match))
     .flatMap((match) => addressIn(`tcp://${match.replace('::1', 'localhost')}`)?.place ?? []);
@@ -73,20 +73,20 @@ export function mentionIn(text = ''): Mention {
     place: places[0],
     fingerprint: places[0] ?? text.replace(/\d+/g, ''),
     isOfConnection: isConnectionLost(text),
-    among(urls) {
+    findUrlAmong(urls) {
       const fitting = new Set(urls.filter(places.length > 0 ? fitsByPort : fitsByProduct));
       const exact = urls.find((url) => places.includes(addressIn(url)?.place ?? ''));
       return exact ?? (fitting.size === 1 ? [...fitting][0] : undefined);
     },
-    repeats: (failures) => quotes(text, failures),
+    isQuoting: (failures) => containsFailureMessage(text, failures),
   };
 }
 
 /** Returns an id that is equal for members whose health checks fail with the same text. */
 export const identifyCheckError = ({ failing }: Watched): string | undefined => failing?.detail;
-export const parseCheckError = ({ failing }: Watched): Mention => mentionIn(failing?.detail);
-export const parseLastWords = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => mentionIn(lastWords);
-export const parseConsumerReason = ({ reason }: { readonly reason: string }): Mention => mentionIn(reason);
+export const parseCheckError = ({ failing }: Watched): Mention => parseMention(failing?.detail);
+export const parseLastWords = ({ lastWords }: Pick<Crashes, 'lastWords'>): Mention => parseMention(lastWords);
+export const parseConsumerReason = ({ reason }: { readonly reason: string }): Mention => parseMention(reason);
 
 /** True if the stated reason for a stuck consumer is that its message handler does not return. */
 export const isHandlerHeld = ({ reason }: { readonly reason: string }): boolean => stuckHandlerIn(reason) !== undefined;
@@ -97,9 +97,10 @@ export const isHandlerTooSlow = (group: ConsumerGroup): boolean =>
 
 /**
  * True if the name of the problem's cause ends with the given `HOST:PORT`, as `Kafka at broker:9092` does. A stored
- * problem has no other field that says which of several brokers the problem is named after.
+ * problem has no other field that says which of several brokers it is named after. The verdict makes that name.
  */
-export const isCauseNamedAfter = ({ cause }: Problem, place: string): boolean => cause?.name.endsWith(place) === true;
+export const isCauseNamedAfter = ({ cause }: Pick<Problem, 'cause'>, place: string): boolean =>
+  cause?.name.endsWith(place) === true;
 
 /** Returns the class name at the start of an error message, such as `TypeError`, or else an empty string. */
 export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string =>
@@ -111,4 +112,7 @@ export const readUnclassifiedError = (failures: Failures): string | undefined =>
 
 /** True if a route's error message quotes the error of the calls. This works only for agents that send no class. */
 export const repeatsError = (routeFailures: Failures, callFailures: Failures | undefined): boolean =>
-  quotes(readUnclassifiedError(routeFailures), callFailures);
+  containsFailureMessage(readUnclassifiedError(routeFailures), callFailures);
+
+/** Returns true if an affected service, as release 1.3 has stored it, is described as having crashed. */
+export const readsAsCrashed = ({ effect }: { readonly effect: string }): boolean => effect.includes('crashed');

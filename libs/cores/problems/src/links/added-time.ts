@@ -8,12 +8,12 @@ import {
   addUse,
   BUSY_SHARE,
   CLEAR_SHARE,
-  concurrencyOf,
+  computeConcurrency,
   GROWN_TIMES,
   noTotals,
-  noUse,
+  createUse,
   SLOW_FROM,
-  sumOf,
+  sumBy,
   SURGE_TIMES,
   type Target,
   type Totals,
@@ -56,17 +56,17 @@ export interface AddedTime {
 type FindTarget = (url: string) => Target | undefined;
 
 /** Divides the part by the whole, and returns 0 if the whole is 0. */
-export const per = (part: number, whole: number): number => (whole > 0 ? part / whole : 0);
+export const divideOrZero = (part: number, whole: number): number => (whole > 0 ? part / whole : 0);
 
 /** Returns the factor by which a measure has grown over its usual value, or 1 if either value is zero. */
-export const growthOf = <T>({ now, usual }: Comparison<T>, measure: (figures: T) => number): number =>
-  per(measure(now), measure(usual)) || 1;
-export const rateOf = ({ n, spanMs }: Totals): number => per(n, spanMs);
-export const meanMsOf = ({ ms, n }: Pick<Totals, 'ms' | 'n'>): number => per(ms, n);
+export const computeGrowth = <T>({ now, usual }: Comparison<T>, measure: (figures: T) => number): number =>
+  divideOrZero(measure(now), measure(usual)) || 1;
+export const computeWorkRate = ({ n, spanMs }: Totals): number => divideOrZero(n, spanMs);
+export const computeMeanDurationMs = ({ ms, n }: Pick<Totals, 'ms' | 'n'>): number => divideOrZero(ms, n);
 const computeThreadMs = ({ cpuMs, runQueueMs }: Totals): number => cpuMs + runQueueMs;
 
 /** Returns the share of the time in which the main thread was running or waiting for a CPU. */
-export const computeThreadShare = (totals: Totals): number => per(computeThreadMs(totals), totals.spanMs);
+export const computeThreadShare = (totals: Totals): number => divideOrZero(computeThreadMs(totals), totals.spanMs);
 
 /**
  * Sums up the figures per millisecond. The usual figures are scaled to the current amount of work, so that both
@@ -75,8 +75,8 @@ export const computeThreadShare = (totals: Totals): number => per(computeThreadM
 function normalize(comparisons: readonly Comparison[]): Comparison {
   const sum = { now: noTotals(), usual: noTotals() };
   for (const { now, usual } of comparisons.filter((comparison) => comparison.usual.n > 0)) {
-    addTotals(sum.now, now, per(1, now.spanMs));
-    addTotals(sum.usual, usual, rateOf(now) / usual.n);
+    addTotals(sum.now, now, divideOrZero(1, now.spanMs));
+    addTotals(sum.usual, usual, computeWorkRate(now) / usual.n);
   }
   return sum;
 }
@@ -102,9 +102,9 @@ export function analyzeAddedTime(
   const addedMs = slowWork.now.ms - slowWork.usual.ms;
   // Traffic is also measured by the time that it costs, because more requests to one costly route hardly change the
   // count.
-  const usualSlowConcurrency = sumOf(slow, ({ usual }) => concurrencyOf(usual));
-  const usualConcurrency = Math.max(concurrencyOf(load.usual), usualSlowConcurrency);
-  const trafficGrowth = Math.max(growthOf(rate, Number), per(slowWork.usual.ms, usualConcurrency));
+  const usualSlowConcurrency = sumBy(slow, ({ usual }) => computeConcurrency(usual));
+  const usualConcurrency = Math.max(computeConcurrency(load.usual), usualSlowConcurrency);
+  const trafficGrowth = Math.max(computeGrowth(rate, Number), divideOrZero(slowWork.usual.ms, usualConcurrency));
 
   const isLoopBusy = slowWork.now.busyMs - slowWork.usual.busyMs >= BUSY_SHARE * addedMs;
   // Waiting for a CPU is checked separately, because the event loop counts as idle during that wait.
@@ -119,7 +119,7 @@ export function analyzeAddedTime(
   const [wait] = waits;
   // All large waits are added up, because one slow database may delay the work both directly and through another
   // service.
-  const waitedMs = sumOf(waits, (other) => (other.addedMs >= CLEAR_SHARE * addedMs ? other.addedMs : 0));
+  const waitedMs = sumBy(waits, (other) => (other.addedMs >= CLEAR_SHARE * addedMs ? other.addedMs : 0));
   if (wait === undefined || waitedMs < addedMs / 2)
     return { fault: trafficGrowth >= SURGE_TIMES ? 'traffic' : 'unknown', addedMs };
   const fault = findFaultOfCalls(wait, trafficGrowth);
@@ -133,7 +133,7 @@ function findFaultOfCalls(wait: Wait, trafficGrowth: number): Fault {
   if (trafficGrowth >= Math.max(SURGE_TIMES, callCountGrowth)) return 'traffic';
   const isMostlyAtServer = now.poolMs - usual.poolMs <= now.ms - usual.ms;
   if (!isMostlyAtServer) return 'pool';
-  return callCountGrowth > Math.max(growthOf(wait, meanMsOf), GROWN_TIMES) ? 'calls' : 'target';
+  return callCountGrowth > Math.max(computeGrowth(wait, computeMeanDurationMs), GROWN_TIMES) ? 'calls' : 'target';
 }
 
 /** Finds out why the event loop is busy. Returns undefined if the busy loop does not explain the added time. */
@@ -141,10 +141,10 @@ function analyzeEventLoop(load: Comparison, trafficGrowth: number, addedMs: numb
   const { now, usual } = load;
   const isBlocked = computeThreadShare(now) < CLEAR_SHARE * Math.min(1, addedMs);
   if (isBlocked) return { fault: 'unknown', addedMs, isBlocked };
-  const ownFault = per(now.gcMs, computeThreadMs(now)) > 1 / 2 ? 'gc' : 'cpu';
+  const ownFault = divideOrZero(now.gcMs, computeThreadMs(now)) > 1 / 2 ? 'gc' : 'cpu';
   const fault = findMostGrown([
-    [ownFault, growthOf(load, ({ cpuMs, n }) => per(cpuMs, n))],
-    ['starved', growthOf(load, (totals) => per(computeThreadMs(totals), totals.cpuMs))],
+    [ownFault, computeGrowth(load, ({ cpuMs, n }) => divideOrZero(cpuMs, n))],
+    ['starved', computeGrowth(load, (totals) => divideOrZero(computeThreadMs(totals), totals.cpuMs))],
     ['traffic', trafficGrowth],
   ]);
   // An event loop that is always this busy explains nothing, because the work may be waiting for something else.
@@ -166,14 +166,14 @@ function analyzePool(
   const poolCalls = processWaits.find(({ target }) => target === wait.target) ?? wait;
   const fault = findMostGrown([
     ['traffic', trafficGrowth],
-    ['calls', keepsConnectionBusy(poolCalls) ? growthOf(poolCalls, ({ n }) => n) : 1],
-    ['target', keepsConnectionBusy(poolCalls) ? growthOf(poolCalls, meanMsOf) : 1],
+    ['calls', keepsConnectionBusy(poolCalls) ? computeGrowth(poolCalls, ({ n }) => n) : 1],
+    ['target', keepsConnectionBusy(poolCalls) ? computeGrowth(poolCalls, computeMeanDurationMs) : 1],
   ]);
   if (fault !== undefined) return { fault, wait: { ...poolCalls, addedMs: wait.addedMs } };
   // Another slow target is blamed before the pool, because a transaction keeps its connection while it calls that
   // target.
   const slowTarget = processWaits.find(
-    (other) => keepsConnectionBusy(other) && growthOf(other, meanMsOf) >= SLOW_FROM.normal.times,
+    (other) => keepsConnectionBusy(other) && computeGrowth(other, computeMeanDurationMs) >= SLOW_FROM.normal.times,
   );
   return slowTarget === undefined ? { fault: 'pool', wait } : { fault: 'target', wait: slowTarget };
 }
@@ -185,7 +185,7 @@ function listWaits(work: Comparison, findTarget: FindTarget): Wait[] {
     for (const use of work[side].uses ?? []) {
       const target = findTarget(use.to);
       if (target === undefined) continue;
-      const sums = callsByTarget.get(target) ?? { now: noUse(use.to), usual: noUse(use.to) };
+      const sums = callsByTarget.get(target) ?? { now: createUse(use.to), usual: createUse(use.to) };
       addUse(sums[side], use);
       callsByTarget.set(target, sums);
     }

@@ -1,10 +1,25 @@
 /**
  * Selects the members and the periods whose figures describe a slowdown, and has `added-time.ts` analyse those figures.
  */
-import { concurrencyOf, GROWN_TIMES, isHandler, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
+import {
+  computeConcurrency,
+  GROWN_TIMES,
+  isHandler,
+  SLOW_INTERVALS,
+  SLOW_WINDOW,
+  type SlowWork,
+} from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { type AddedTime, analyzeAddedTime, type Comparison, growthOf, meanMsOf, per, rateOf } from './added-time.js';
+import {
+  type AddedTime,
+  analyzeAddedTime,
+  type Comparison,
+  computeGrowth,
+  computeMeanDurationMs,
+  divideOrZero,
+  computeWorkRate,
+} from './added-time.js';
 
 /** A breakdown says where some work of one service spends its added time, and holds the figures behind that result. */
 export interface Breakdown extends AddedTime {
@@ -22,7 +37,8 @@ export interface Breakdown extends AddedTime {
   readonly peers: readonly Watched[];
 }
 
-const computeAddedMs = ({ now, usual }: Comparison): number => concurrencyOf(now) - rateOf(now) * meanMsOf(usual);
+const computeAddedMs = ({ now, usual }: Comparison): number =>
+  computeConcurrency(now) - computeWorkRate(now) * computeMeanDurationMs(usual);
 
 /**
  * Analyses the given slow work of a service. With an empty list, all work since `sinceMs` is analysed instead. Returns
@@ -44,20 +60,22 @@ export function computeBreakdown(
   const slowIds = new Set(slow.flatMap(({ nodeIds }) => nodeIds).filter((nodeId) => !peerIds.has(nodeId)));
   const measuredIds = worst && slowIds;
   const recentMs = chooseRecentStart(beganMs, facts.reports.nowMs);
-  const recent = baselines.load.since(recentMs, measuredIds);
+  const recent = baselines.load.sumSince(recentMs, measuredIds);
   const load = {
     // If there are no recent figures, the whole slowdown is used, because a process with a busy event loop skips
     // reports.
-    now: recent.n > 0 ? recent : baselines.load.since(beganMs, measuredIds),
-    usual: worst?.isAgainstPeers ? baselines.load.since(recentMs, peerIds) : baselines.load.before(beganMs),
+    now: recent.n > 0 ? recent : baselines.load.sumSince(beganMs, measuredIds),
+    usual: worst?.isAgainstPeers ? baselines.load.sumSince(recentMs, peerIds) : baselines.load.sumUsualBefore(beganMs),
   };
   // The usual rate is scaled up to the members that do this work, because the baseline averages over all members, which
   // may include idle workers.
-  const measureRate = (nodeIds?: ReadonlySet<string>): number => rateOf(baselines.load.since(recentMs, nodeIds));
-  const scale = worst && !worst.isAgainstPeers ? per(measureRate(new Set([...slowIds, ...peerIds])), measureRate()) : 1;
-  const rate = { now: rateOf(load.now), usual: rateOf(load.usual) * Math.max(1, scale) };
+  const measureRate = (nodeIds?: ReadonlySet<string>): number =>
+    computeWorkRate(baselines.load.sumSince(recentMs, nodeIds));
+  const scale =
+    worst && !worst.isAgainstPeers ? divideOrZero(measureRate(new Set([...slowIds, ...peerIds])), measureRate()) : 1;
+  const rate = { now: computeWorkRate(load.now), usual: computeWorkRate(load.usual) * Math.max(1, scale) };
   return {
-    ...analyzeAddedTime(worst ? slow : [load], load, rate, (url) => topology.targetAt(url, service)),
+    ...analyzeAddedTime(worst ? slow : [load], load, rate, (url) => topology.findTargetByUrl(url, service)),
     service,
     slow,
     sinceMs: beganMs,
@@ -86,8 +104,8 @@ export function isLongPoll({ fault, isBlocked, slow }: Breakdown): boolean {
 }
 
 function behavesLikeLongPoll(work: SlowWork): boolean {
-  const hasRateHalved = growthOf(work, rateOf) < 1 / 2;
+  const hasRateHalved = computeGrowth(work, computeWorkRate) < 1 / 2;
   const isSlowerWithoutPilingUp =
-    growthOf(work, meanMsOf) >= GROWN_TIMES && growthOf(work, concurrencyOf) < GROWN_TIMES;
+    computeGrowth(work, computeMeanDurationMs) >= GROWN_TIMES && computeGrowth(work, computeConcurrency) < GROWN_TIMES;
   return !isHandler(work.name) && (hasRateHalved || isSlowerWithoutPilingUp);
 }

@@ -15,10 +15,10 @@ import {
   SLOW_INTERVALS,
   SLOW_WINDOW,
 } from '@muster/reports';
-import { buildSlowSymptom, isAfterFailure, isMedianSlow, slowWorkOf } from '../symptoms/of-slow-work.js';
-import { type GroupSymptom, only, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
+import { buildSlowSymptom, isAfterFailure, isMedianSlow, listSlowWork } from '../symptoms/of-slow-work.js';
+import { type GroupSymptom, filterByKind, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
-import { growthOf, meanMsOf, rateOf } from './added-time.js';
+import { computeGrowth, computeMeanDurationMs, computeWorkRate } from './added-time.js';
 import { type Breakdown, computeBreakdown, isLongPoll } from './breakdown.js';
 import type { Explainer, Graph } from './graph.js';
 import { blameSlowdowns, type JudgedSlowdown, linkConsequences } from './slow-causes.js';
@@ -28,7 +28,7 @@ import { isBatch, judgeSlowdown, type SlowVerdict } from './slow-verdict.js';
 type ConfirmedVerdict = SlowVerdict & { readonly confirmedAtUnixMs: number };
 
 /** Maps the id of each slow service, route or group to its verdict. One evaluation passes this map to the next. */
-export type Verdicts = ReadonlyMap<string, ConfirmedVerdict>;
+export type SlowVerdicts = ReadonlyMap<string, ConfirmedVerdict>;
 
 const identifyCause = ({ key, breakdown, rollout }: SlowVerdict): string =>
   [key, breakdown.fault, rollout?.version].join();
@@ -37,12 +37,12 @@ const identifyCause = ({ key, breakdown, rollout }: SlowVerdict): string =>
 export class AddedTimeExplainer {
   readonly verdicts = new Map<string, ConfirmedVerdict>();
 
-  constructor(private readonly previousVerdicts: Verdicts) {}
+  constructor(private readonly previousVerdicts: SlowVerdicts) {}
 
   readonly explain: Explainer = (graph, context) => {
-    const slowByService = Map.groupBy(graph.unlinked('slow'), ({ service }) => service);
+    const slowByService = Map.groupBy(graph.listUnlinked('slow'), ({ service }) => service);
     const slowdowns = [...slowByService].flatMap(([service, symptoms]) => this.judgeRoutes(service, symptoms, context));
-    const lagging = graph.unlinked('group').filter(({ condition }) => condition === 'lags');
+    const lagging = graph.listUnlinked('group').filter(({ condition }) => condition === 'lags');
     slowdowns.push(...lagging.flatMap((lag) => this.judgeLag(lag, graph, context) ?? []));
     slowdowns.push(...this.judgeSuddenOverloads(slowdowns, graph, context));
     const chainEnds = this.followChains(slowdowns, graph, context);
@@ -67,7 +67,7 @@ export class AddedTimeExplainer {
     const quietMs = origin.slow.length === 0 ? 0 : nowMs - Math.max(...origin.slow.map(({ lastMs }) => lastMs));
     // A new verdict must also last without a break. When two paths lead to one cause, chance picks the path, so the
     // previous verdict can be right although it has not been confirmed for long.
-    const hasLasted = past.lastedMs(`cause/${id}/${identifyCause(verdict)}`) - quietMs >= SLOW_INTERVALS.ms;
+    const hasLasted = past.measureLastingMs(`cause/${id}/${identifyCause(verdict)}`) - quietMs >= SLOW_INTERVALS.ms;
     const isOpen = [breakdown, origin].some(({ service }) => past.slow.has(service.key));
     if (previous !== undefined && isOpen && identifyCause(previous) !== identifyCause(verdict)) {
       const isPreviousRecent = past.agoMs(previous.confirmedAtUnixMs) - quietMs < keptMs;
@@ -111,17 +111,19 @@ export class AddedTimeExplainer {
   /** Decides whether a consumer group falls behind because each record takes longer, or because more records arrive. */
   private judgeLag(lag: GroupSymptom, graph: Graph, context: Context): JudgedSlowdown | undefined {
     const { facts, past, topology } = context;
-    const service = topology.consumerOf(lag.group);
+    const service = topology.findConsumer(lag.group);
     if (service === undefined || facts.reports?.baselines.get(service.name)?.isOff !== false) return undefined;
-    const slowHandlers = slowWorkOf(service, facts).filter(({ name }) => isAwaitedHandler(name));
+    const slowHandlers = listSlowWork(service, facts).filter(({ name }) => isAwaitedHandler(name));
     // The start is moved back by about a minute, because the lag had been growing for that long before its trend
     // showed.
     const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - SLOW_WINDOW.ms;
     const measured = computeBreakdown(service, slowHandlers, sinceMs, context);
     if (measured === undefined) return undefined;
 
-    const rateGrowth = growthOf(measured.load, rateOf);
-    const isSlower = slowHandlers.length > 0 || growthOf(measured.load, meanMsOf) >= Math.max(GROWN_TIMES, rateGrowth);
+    const rateGrowth = computeGrowth(measured.load, computeWorkRate);
+    const isSlower =
+      slowHandlers.length > 0 ||
+      computeGrowth(measured.load, computeMeanDurationMs) >= Math.max(GROWN_TIMES, rateGrowth);
     const recordCount = measured.load.now.n;
     const hasMoreRecords = rateGrowth > 1 + ORDINARY_SHARE && exceedsCount(recordCount, recordCount / rateGrowth);
     const fault = hasMoreRecords ? 'traffic' : 'unknown';
@@ -141,7 +143,7 @@ export class AddedTimeExplainer {
     const { reports } = context.facts;
     if (reports === undefined) return [];
     const timeouts = graph
-      .unlinked('work')
+      .listUnlinked('work')
       .filter(({ isMaterial, failures }) => isMaterial && failures.class === 'timeout');
     return [...new Set(timeouts.map(({ service }) => service))].flatMap((service) => {
       const baselines = reports.baselines.get(service.name);
@@ -149,7 +151,7 @@ export class AddedTimeExplainer {
       // Skip a service that a failure elsewhere has held up, because its waiting work ends all at once and looks slow.
       if (isAfterFailure(service, context) && context.past.heldUp.get(service.key)?.by !== service.key) return [];
       const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - SLOW_WINDOW.ms / 2, context);
-      if (breakdown === undefined || growthOf(breakdown.load, meanMsOf) < DRASTIC.times) return [];
+      if (breakdown === undefined || computeGrowth(breakdown.load, computeMeanDurationMs) < DRASTIC.times) return [];
       const symptom = graph.add(buildSlowSymptom(service, breakdown.sinceMs, context));
       return { symptom, ...this.settleVerdict(service.key, breakdown, context) };
     });
@@ -169,7 +171,7 @@ export class AddedTimeExplainer {
           : this.findOrAddCallee(slowdown, callee, slowdowns, graph, context);
       if (next === undefined) {
         chainEnds.push(slowdown);
-      } else if (graph.symptomsOf([symptom]).has(next)) {
+      } else if (graph.collectExplained([symptom]).has(next)) {
         // If services wait for each other in a circle, the chain ends here with an unknown fault.
         const unknown: Breakdown = { ...breakdown, fault: 'unknown' };
         chainEnds.push({ ...slowdown, key: symptom.key, callee: undefined, breakdown: unknown });
@@ -196,7 +198,9 @@ export class AddedTimeExplainer {
     );
     if (existing !== undefined) return existing.symptom;
     const origin = caller.origin ?? caller.alone;
-    const symptom = graph.add(buildSlowSymptom(context.topology.service(callee.service.name), callee.sinceMs, context));
+    const symptom = graph.add(
+      buildSlowSymptom(context.topology.getService(callee.service.name), callee.sinceMs, context),
+    );
     slowdowns.push({ symptom, origin, ...this.settleVerdict(caller.key, callee, context, { origin }) });
     return symptom;
   }
@@ -216,8 +220,9 @@ function waitsForOtherTarget(route: Breakdown, whole: Breakdown): boolean {
  * fails.
  */
 function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph: Graph): Symptom | undefined {
-  const failingAtStep = only('calls', graph.on(symptom.key)).find(
-    (calls) => calls.target.key === breakdown.wait?.target.key && graph.from(calls)[0]?.basis === 'shared-step',
+  const failingAtStep = filterByKind('calls', graph.listSymptomsAt(symptom.key)).find(
+    (calls) =>
+      calls.target.key === breakdown.wait?.target.key && graph.listLinksFrom(calls)[0]?.basis === 'shared-step',
   );
-  return failingAtStep ?? only('dependency', graph.materialOn(key))[0];
+  return failingAtStep ?? filterByKind('dependency', graph.listMaterialAt(key))[0];
 }

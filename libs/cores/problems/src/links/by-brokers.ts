@@ -2,20 +2,20 @@
  * Merges Kafka brokers that fail together into one cause. A client that reports no cluster id names its Kafka after the
  * first broker that it reached, so one Kafka can appear as several dependencies, and also as Muster's own bus.
  */
-import { productOf, TOGETHER_MS } from '@muster/reports';
-import { BUS_KEY, earliest, nameIn } from '../input/facts.js';
+import { findProductName, TOGETHER_MS } from '@muster/reports';
+import { BUS_KEY, findEarliest, extractKeyName } from '../input/facts.js';
 import { isCauseNamedAfter } from '../input/prose.js';
 import type { Context } from '../topology/topology.js';
 import type { ServerCause } from './cause.js';
 import type { Graph } from './graph.js';
 
 export const findStartOfTrouble = ({ symptoms }: ServerCause): number =>
-  earliest(symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
+  findEarliest(symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
 
 function isKafka(server: ServerCause): boolean {
   const address =
-    server.kind === 'dropped' ? server.address : { scheme: server.target.scheme, place: nameIn(server.key) };
-  return productOf(address) === 'Kafka';
+    server.kind === 'dropped' ? server.address : { scheme: server.target.scheme, place: extractKeyName(server.key) };
+  return findProductName(address) === 'Kafka';
 }
 
 /** Blames the Kafka brokers among the candidates as one cause, and returns the candidates that this cause includes. */
@@ -28,7 +28,7 @@ export function blameKafkaBrokers(
   // The broker that the open problem is named after stays first, so that the problem goes on describing the same
   // broker.
   const isNamed = ({ key }: ServerCause): boolean =>
-    openProblem !== undefined && isCauseNamedAfter(openProblem, nameIn(key));
+    openProblem !== undefined && isCauseNamedAfter(openProblem, extractKeyName(key));
   const brokers = candidates.filter(isKafka);
   const [first, ...others] = [...brokers.filter(isNamed), ...brokers.filter((broker) => !isNamed(broker))];
   if (first === undefined) return [];
@@ -40,15 +40,15 @@ export function blameKafkaBrokers(
       .flatMap((symptom) => graph.listDirectEffects(symptom))
       .every((effect) => openProblem?.affected?.some(({ key }) => key === effect.key));
   const hasClusterId = (broker: ServerCause): boolean =>
-    broker.kind === 'dependency' && broker.target.calls.some((calls) => topology.clusterOf(calls) !== undefined);
+    broker.kind === 'dependency' && broker.target.calls.some((calls) => topology.findClusterId(calls) !== undefined);
   // Two candidates that both have a cluster id are different Kafkas, because equal ids would already have joined them.
   const sameKafka = others
     .filter((broker) => !hasClusterId(broker) || !hasClusterId(first))
     .filter((broker) => beganTogether(findStartOfTrouble(broker)) || harmsOnlyKnownVictims(broker));
   const servers = [first, ...sameKafka] as const;
 
-  const kafkaBusOutages = graph.unlinked('bus').filter(({ outage }) => outage.isKafka);
-  const musterOutages = [...kafkaBusOutages, ...graph.unlinked('kafka')].filter(({ sinceUnixMs }) =>
+  const kafkaBusOutages = graph.listUnlinked('bus').filter(({ outage }) => outage.isKafka);
+  const musterOutages = [...kafkaBusOutages, ...graph.listUnlinked('kafka')].filter(({ sinceUnixMs }) =>
     beganTogether(sinceUnixMs),
   );
   const isBus = musterOutages.some(({ kind }) => kind === 'bus');

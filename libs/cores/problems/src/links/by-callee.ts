@@ -12,14 +12,14 @@ import {
   isHandler,
   MINOR_SHARE,
   SETTLING_MS,
-  sumOf,
+  sumBy,
   type Target,
-  worstOf,
+  findCommonestFailure,
 } from '@muster/reports';
 import { isErrorStatus } from '../input/errors.js';
-import { freshReportOf } from '../input/facts.js';
+import { getFreshReport } from '../input/facts.js';
 import { countRecentFailures } from '../symptoms/of-calls.js';
-import { type CallsSymptom, only, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { type CallsSymptom, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import { isAnswering } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import { groupNotableCalls, isHarmful } from './by-calls.js';
@@ -35,13 +35,13 @@ const isSentThroughBroker = ({ calls }: CallsSymptom): boolean => calls.some(({ 
 const countBadCalls = ({ failed, slow }: CallsSymptom): number => failed + slow;
 
 export function explainByCallee(graph: Graph, { topology }: Context): void {
-  const stoppedGroups = only('group', graph.symptoms).filter(
+  const stoppedGroups = filterByKind('group', graph.symptoms).filter(
     ({ condition }) => condition !== 'lags' && condition !== 'unfed',
   );
   for (const [target, callers] of groupNotableCalls(graph)) {
     if (target.service === null) continue;
-    const callee = topology.service(target.service);
-    const groups = stoppedGroups.filter(({ group }) => topology.consumerOf(group) === callee);
+    const callee = topology.getService(target.service);
+    const groups = stoppedGroups.filter(({ group }) => topology.findConsumer(group) === callee);
     for (const calls of callers) graph.link(calls, findCalleeTrouble(calls, callers, callee, graph, groups), 'call');
   }
 }
@@ -57,11 +57,13 @@ export function findCalleeTrouble(
   graph: Graph,
   stoppedGroups: readonly Symptom[] = [],
 ): Symptom[] {
-  const passedOn = only('calls', graph.on(callee.key)).filter((inner) => isPassedOnTo(inner, calls, graph));
+  const passedOn = filterByKind('calls', graph.listSymptomsAt(callee.key)).filter((inner) =>
+    isPassedOnTo(inner, calls, graph),
+  );
   const hasOtherExplanation = passedOn.length > 0;
   const answersWithPassedErrors = hasOtherExplanation && callee.expected.some(isAnswering);
   const material = graph
-    .materialOn(callee.key)
+    .listMaterialAt(callee.key)
     .filter((symptom) => accountsFor(symptom, calls, answersWithPassedErrors));
   const strong = [...material, ...(isSentThroughBroker(calls) ? stoppedGroups : [])];
   const own = strong.length > 0 ? strong : findConfirmation(calls, callers, callee, graph, hasOtherExplanation);
@@ -91,7 +93,7 @@ function accountsFor(symptom: Symptom, caller: CallsSymptom, hasOtherExplanation
   }
   // A missing member sends no answers, so it is not blamed for error statuses or slow calls that have another
   // explanation.
-  const failure = worstOf(caller.calls);
+  const failure = findCommonestFailure(caller.calls);
   const isSlowOrErrorStatus = failure === undefined || isErrorStatus(failure);
   return !(hasOtherExplanation && isSlowOrErrorStatus);
 }
@@ -108,15 +110,17 @@ function findConfirmation(
   graph: Graph,
   hasOtherExplanation: boolean,
 ): Symptom[] {
-  const symptoms = graph.on(callee.key);
+  const symptoms = graph.listSymptomsAt(callee.key);
   const away = symptoms.filter(suggestsMissingMember);
   if ((away.length > 0 && !hasOtherExplanation) || calls.isUnconnected) return away;
-  const rejected = only('rejected', symptoms).filter(({ status }) => String(status) === worstOf(calls.calls)?.code);
+  const rejected = filterByKind('rejected', symptoms).filter(
+    ({ status }) => String(status) === findCommonestFailure(calls.calls)?.code,
+  );
   if (rejected.length > 0) return rejected;
-  const work = only('work', symptoms).filter(graph.isUnlinked);
+  const work = filterByKind('work', symptoms).filter(graph.isUnlinked);
   if (isConfirmedByWork(calls, callers, work)) return work;
   const awaitsReply = isSentThroughBroker(calls) && calls.isWaiting;
-  return awaitsReply && !hasOtherExplanation ? only('handler', symptoms) : [];
+  return awaitsReply && !hasOtherExplanation ? filterByKind('handler', symptoms) : [];
 }
 
 const suggestsMissingMember = (symptom: Symptom): boolean =>
@@ -134,11 +138,11 @@ function isConfirmedByWork(
     isHandler(route) && failures.streak >= FAILURES_MIN && failures.failed > 0;
   if (isSentThroughBroker(calls) && work.some(isFailingHandler)) return true;
   const countFailed = (report: Calls): number => report.failures?.failed || countRecentFailures(report);
-  const callersBadCount = sumOf(callers, (caller) => caller.slow + sumOf(caller.calls, countFailed));
+  const callersBadCount = sumBy(callers, (caller) => caller.slow + sumBy(caller.calls, countFailed));
   // Fewer failures suffice if the called service reports exactly the status that its callers receive.
-  const hasSameCode = work.some(({ failures }) => failures.code === worstOf(calls.calls)?.code);
+  const hasSameCode = work.some(({ failures }) => failures.code === findCommonestFailure(calls.calls)?.code);
   const leastCount = hasSameCode ? FAILURES_MIN : HANDFUL;
-  return sumOf(work, countRecentFailures) >= Math.max(leastCount, callersBadCount / 2);
+  return sumBy(work, countRecentFailures) >= Math.max(leastCount, callersBadCount / 2);
 }
 
 /**
@@ -149,7 +153,7 @@ export function explainByCallers(graph: Graph, context: Context): void {
     if (target.service === null) continue;
     const evidence = collectEvidence(target, callers, graph);
     if (evidence === undefined) continue;
-    const callee = context.topology.service(target.service);
+    const callee = context.topology.getService(target.service);
     const kind = chooseCalleeKind(evidence, callee);
     const service = kind === 'connection' ? (evidence.symptoms[0]?.service ?? callee) : callee;
     const restsOnCallersAlone = kind === 'callers' || kind === 'connection';
@@ -171,8 +175,8 @@ function chooseCalleeKind({ symptoms: callers, target }: Evidence, callee: Servi
  * an error status, or if they do connect and the called service reports no calls of its own.
  */
 function mayPassOnFailure({ symptoms, target }: Evidence, callee: Service, { facts }: Context): boolean {
-  if (isErrorStatus(worstOf(target.failing))) return true;
-  const reportsNoCalls = callee.all.every((member) => !freshReportOf(member, facts)?.calls.length);
+  if (isErrorStatus(findCommonestFailure(target.failing))) return true;
+  const reportsNoCalls = callee.all.every((member) => !getFreshReport(member, facts)?.calls.length);
   return reportsNoCalls && !symptoms.every(({ isUnconnected }) => isUnconnected);
 }
 
@@ -195,7 +199,7 @@ export function collectEvidence(target: Target, callers: readonly CallsSymptom[]
   const highestShare = Math.max(...callers.map(computeBadShare));
   const symptoms = callers.filter((caller) => computeBadShare(caller) >= CLEAR_SHARE * highestShare);
   const failing = symptoms.flatMap(({ calls }) => calls);
-  const weight = sumOf(symptoms, (caller) => weighCalls(caller, graph));
+  const weight = sumBy(symptoms, (caller) => weighCalls(caller, graph));
   const isOver = !symptoms.some(({ isWaiting }) => isWaiting) && failing.every((report) => haveEnded(report, target));
   if (weight < FAILURES_MIN || isOver) return undefined;
   const calls = [...new Set([...target.calls, ...failing])];
@@ -206,9 +210,9 @@ export function collectEvidence(target: Target, callers: readonly CallsSymptom[]
  * Counts the failures behind the calls. Calls that block a handler or make a health check fail have infinite weight.
  */
 function weighCalls(calls: CallsSymptom, graph: Graph): number {
-  const links = graph.into(calls);
+  const links = graph.listLinksInto(calls);
   if (calls.isBlocking || links.some(({ basis }) => basis === 'named')) return Infinity;
-  const failedWorkCount = sumOf(links, ({ from, basis }) =>
+  const failedWorkCount = sumBy(links, ({ from, basis }) =>
     from.kind === 'work' && basis === 'same-work' ? from.failures.failed : 0,
   );
   return Math.max(countBadCalls(calls), failedWorkCount);

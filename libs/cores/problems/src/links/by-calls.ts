@@ -2,10 +2,10 @@
  * Links failing work to the calls on which the work fails. Work is linked only to calls of the same member, so that a
  * member with false reports cannot explain away the failures of another member.
  */
-import { FAILURES_MIN, sumOf, type Target } from '@muster/reports';
+import { FAILURES_MIN, sumBy, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
 import { countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
-import { type CallsSymptom, only, type WorkSymptom } from '../symptoms/symptom.js';
+import { type CallsSymptom, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Basis, Graph, MemberCalls } from './graph.js';
 import { inferFailedCalls } from './inferred.js';
@@ -16,14 +16,14 @@ export function explainByCalls(graph: Graph, context: Context): void {
 }
 
 function linkFailingWork(graph: Graph, { past }: Context): void {
-  const hasTrouble = (key: string): boolean => past.open.has(key) || graph.materialOn(key).length > 0;
-  const candidates = graph.unlinked('work').flatMap((work) => {
+  const hasTrouble = (key: string): boolean => past.open.has(key) || graph.listMaterialAt(key).length > 0;
+  const candidates = graph.listUnlinked('work').flatMap((work) => {
     const { basis, failedCalls } = findFailedCalls(work, graph, hasTrouble);
     return [...new Set(failedCalls.map(({ symptom }) => symptom))].map((calls) => ({ work, calls, basis }));
   });
   for (const [calls, links] of Map.groupBy(candidates, (candidate) => candidate.calls)) {
     // Isolated failures of an otherwise healthy service are not linked, because every system has a few failing calls.
-    const failedCount = sumOf(links, ({ work }) => countRecentFailures(work));
+    const failedCount = sumBy(links, ({ work }) => countRecentFailures(work));
     if (!hasTrouble(calls.key) && failedCount < FAILURES_MIN) continue;
     for (const { work, basis } of links) graph.link(work, [calls], basis);
   }
@@ -31,11 +31,11 @@ function linkFailingWork(graph: Graph, { past }: Context): void {
 
 /** Links each member that is marked as slow to the slow calls that the member waits for. */
 function linkSlowMembers(graph: Graph): void {
-  for (const marked of graph.unlinked('member')) {
+  for (const marked of graph.listUnlinked('member')) {
     const { failing, nodeId } = marked.member;
     if (marked.condition !== 'marked' || failing?.cause !== 'slow') continue;
     const waiting = graph
-      .callsOf(nodeId)
+      .listMemberCalls(nodeId)
       .filter(({ symptom, calls }) => symptom.isWaiting && countSlowCalls(calls) > 0);
     graph.link(marked, [...new Set(waiting.map(({ symptom }) => symptom))], 'inferred');
   }
@@ -51,23 +51,23 @@ function findFailedCalls(
   hasTrouble: (key: string) => boolean,
 ): { basis: Basis; failedCalls: MemberCalls[] } {
   const { failures, member } = work;
-  const memberCalls = isOwnFault(failures) ? [] : graph.callsOf(member.nodeId);
+  const memberCalls = isOwnFault(failures) ? [] : graph.listMemberCalls(member.nodeId);
   if (failures.via && failures.class !== 'pool')
     return { basis: 'same-work', failedCalls: memberCalls.filter(({ calls }) => calls.to === failures.via) };
   // Work that failed on none of its own calls may still wait for a call of other work, or fail at a circuit breaker.
   // Background calls are ruled out in that case, because no request makes them.
   const candidates = memberCalls.filter(({ calls }) => failures.via === undefined || !calls.isBackground);
-  const memberRoutes = only('work', graph.ofMember(member.nodeId));
+  const memberRoutes = filterByKind('work', graph.listMemberSymptoms(member.nodeId));
   return { basis: 'inferred', failedCalls: inferFailedCalls(work, memberRoutes, candidates, hasTrouble) };
 }
 
 /** True if the calls explain a symptom other than further calls, such as a failing route or a failing health check. */
 export const isHarmful = (calls: CallsSymptom, graph: Graph): boolean =>
-  graph.into(calls).some(({ from }) => from.kind !== 'calls');
+  graph.listLinksInto(calls).some(({ from }) => from.kind !== 'calls');
 
 /** Returns the unexplained calls that are notable, which means that they fail, keep work waiting, or do other harm. */
 export const listNotableCalls = (graph: Graph): CallsSymptom[] =>
-  graph.unlinked('calls').filter((calls) => calls.isFailing || calls.isWaiting || isHarmful(calls, graph));
+  graph.listUnlinked('calls').filter((calls) => calls.isFailing || calls.isWaiting || isHarmful(calls, graph));
 
 export const groupNotableCalls = (graph: Graph): Map<Target, CallsSymptom[]> =>
   Map.groupBy(listNotableCalls(graph), ({ target }) => target);

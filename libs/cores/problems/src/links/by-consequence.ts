@@ -39,7 +39,7 @@ export function explainByConsequence(graph: Graph): void {
 function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Graph): Symptom | undefined {
   if (symptom.kind === 'shortage') return findOriginOfShortage(inService);
   if (!('member' in symptom)) return undefined;
-  const onMember = graph.ofMember(symptom.member.nodeId).filter(({ isMaterial }) => isMaterial);
+  const onMember = graph.listMemberSymptoms(symptom.member.nodeId).filter(({ isMaterial }) => isMaterial);
   if (symptom.kind === 'limit') return onMember.find((other) => hasCondition(other, 'down', 'damped'));
   const limit = onMember.find(({ kind }) => kind === 'limit');
   if (symptom.kind === 'member') return findOriginOfCondition(symptom, inService, limit);

@@ -3,8 +3,8 @@
  * The candidate is replaced if its callers have a wrong address. Candidates are merged if they are brokers of one
  * Kafka, or names of one HTTP server. All other candidates are blamed as they are.
  */
-import { addressIn, CRASH_RECENT_MS, stateOf, type Target, worstOf } from '@muster/reports';
-import { type CallsSymptom, type DependencySymptom, only, type Symptom } from '../symptoms/symptom.js';
+import { addressIn, CRASH_RECENT_MS, computeTargetState, type Target, findCommonestFailure } from '@muster/reports';
+import { type CallsSymptom, type DependencySymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { blameKafkaBrokers } from './by-brokers.js';
 import { collectEvidence } from './by-callee.js';
@@ -34,14 +34,14 @@ export function explainByDependency(graph: Graph, context: Context): void {
  */
 function linkCallsToDependencies(graph: Graph, context: Context): ServerCause[] {
   const callersByKey = Map.groupBy(listNotableCalls(graph), ({ target }) => target.key);
-  return graph.unlinked('dependency').flatMap((dependency) => {
+  return graph.listUnlinked('dependency').flatMap((dependency) => {
     const callers = callersByKey.get(dependency.key) ?? [];
     for (const caller of callers) graph.link(caller, [dependency], 'call');
     const areAllFailuresExplained = dependency.isMaterial && !callers.some(({ isFailing }) => isFailing);
     if (!areAllFailuresExplained) return buildServerCause(dependency, callers, graph, context) ?? [];
     // A dependency is not blamed if all its failing calls already have another explanation. It follows those calls
     // instead.
-    const explainedCalls = only('calls', graph.symptoms).filter(
+    const explainedCalls = filterByKind('calls', graph.symptoms).filter(
       ({ isFailing, target }) => isFailing && target === dependency.target,
     );
     graph.link(dependency, explainedCalls, 'consequence');
@@ -65,7 +65,7 @@ function buildServerCause(
     symptoms: [dependency],
     target: failingTarget,
     weight,
-    isPartial: stateOf(failingTarget).isPartial,
+    isPartial: computeTargetState(failingTarget).isPartial,
     isUnknown: mayPassOnFailure(failingTarget, graph, context),
   });
   if (isMaterial && target !== undefined) {
@@ -73,7 +73,7 @@ function buildServerCause(
     return buildFromCalls({ ...target, failing: target.failing.filter(({ from }) => callerNames.has(from.service)) });
   }
 
-  const crashes = only('crash', graph.listDirectEffects(dependency));
+  const crashes = filterByKind('crash', graph.listDirectEffects(dependency));
   const lastCrash = crashes.at(-1)?.crash;
   const isWorking = isWorkingDespiteCrashes(target, crashes);
   if (lastCrash !== undefined && (isWorking || callers.length === 0)) {
@@ -91,14 +91,15 @@ function buildServerCause(
  * True if the target answers with errors that may come from a server behind the target, as a pooler or HTTP server can.
  */
 const mayBeIntermediary = (target: Target): boolean =>
-  isPoolerError(target) || (target.scheme === 'http' && !SOCKET_ERROR_CODE.test(worstOf(target.failing)?.code ?? ''));
+  isPoolerError(target) ||
+  (target.scheme === 'http' && !SOCKET_ERROR_CODE.test(findCommonestFailure(target.failing)?.code ?? ''));
 
 /**
  * True if the target may only pass on a failure from elsewhere, so that the cause counts as unknown. HTTP 502 and 504
  * always mean that. Other errors of an intermediary mean that while something else in the cluster fails too.
  */
 function mayPassOnFailure(target: Target, graph: Graph, { past }: Context): boolean {
-  if (/^50[24]$/.test(worstOf(target.failing)?.code ?? '')) return true;
+  if (/^50[24]$/.test(findCommonestFailure(target.failing)?.code ?? '')) return true;
   if (!mayBeIntermediary(target)) return false;
   // A cause that was unknown stays unknown, because the end of the other failure does not prove the target guilty.
   const wasInDoubt = past.problems.some(({ key, cause }) => key === target.key && cause?.kind === 'unknown');

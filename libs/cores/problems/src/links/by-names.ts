@@ -13,17 +13,17 @@ import {
   type Target,
   TOGETHER_MS,
 } from '@muster/reports';
-import { type Facts, serviceKey, type Watched } from '../input/facts.js';
+import { type Facts, buildServiceKey, type Watched } from '../input/facts.js';
 import {
   identifyCheckError,
-  lastWordsOf,
-  mentionIn,
+  readLastWords,
+  parseMention,
   parseCheckError,
   parseLastWords,
   readFailedCheck,
 } from '../input/prose.js';
 import { countCalls, countFailedOrSlowCalls } from '../symptoms/of-calls.js';
-import { type Condition, type CrashSymptom, only, type Symptom } from '../symptoms/symptom.js';
+import { type Condition, type CrashSymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Graph } from './graph.js';
 
@@ -49,11 +49,11 @@ function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolea
   const { nodeId, isAtStart, lastAgoMs, via } = crash;
   // A crash of the listed process is always current, because its exit report may arrive before the member is marked
   // down.
-  const isOfListedProcess = lastAgoMs <= (reports?.ageMs(nodeId) ?? 0);
+  const isOfListedProcess = lastAgoMs <= (reports?.measureAgeMs(nodeId) ?? 0);
   if (isAtStart || isOfListedProcess) return true;
   const member = service.all.find((candidate) => candidate.nodeId === nodeId);
-  const words = member?.status === 'DOWN' ? lastWordsOf(member) : reports?.earlierLastWords(nodeId);
-  return via || crash.isDeliberate ? Boolean(words) : mentionIn(words).isOfConnection;
+  const words = member?.status === 'DOWN' ? readLastWords(member) : reports?.findEarlierLastWords(nodeId);
+  return via || crash.isDeliberate ? Boolean(words) : parseMention(words).isOfConnection;
 }
 
 /**
@@ -64,7 +64,9 @@ function findNamedUrl({ crash }: CrashSymptom, knownUrls: readonly string[]): st
   const { via, targets } = crash;
   if (via) return knownUrls.find((url) => (addressIn(url)?.place ?? url) === addressIn(via)?.place) ?? via;
   const mention = parseLastWords(crash);
-  return mention.among(targets) ?? mention.among(knownUrls) ?? (mention.place && `tcp://${mention.place}`);
+  return (
+    mention.findUrlAmong(targets) ?? mention.findUrlAmong(knownUrls) ?? (mention.place && `tcp://${mention.place}`)
+  );
 }
 
 /**
@@ -77,12 +79,13 @@ function findUrlFailedBeforeExit(
   { past, topology }: Context,
 ): string | undefined {
   const failedUrls = crash.targets.filter((url) => {
-    const key = topology.targetAt(url, service)?.key ?? '';
+    const key = topology.findTargetByUrl(url, service)?.key ?? '';
     if (!key.startsWith('dependency/') || url.startsWith('http')) return false;
     const openProblem = past.problems.find(
-      (problem) => problem.key === key && problem.affected?.some((victim) => victim.key === serviceKey(crash.service)),
+      (problem) =>
+        problem.key === key && problem.affected?.some((victim) => victim.key === buildServiceKey(crash.service)),
     );
-    const [dependency] = only('dependency', graph.materialOn(key));
+    const [dependency] = filterByKind('dependency', graph.listMaterialAt(key));
     const exitDelayMs = sinceUnixMs - (openProblem?.openedAtUnixMs ?? dependency?.sinceUnixMs ?? Infinity);
     return exitDelayMs > -SETTLING_MS && exitDelayMs < TOGETHER_MS;
   });
@@ -107,7 +110,7 @@ export function explainByLastWords(graph: Graph, context: Context): void {
     const target = context.topology.targets.find((candidate) => candidate.key === key);
     const crashes = named.map(({ symptom }) => symptom);
     for (const symptom of selectBlamableCrashes(crashes, key, target, graph, context)) {
-      if (key.startsWith('dependency/') && graph.on(key).length === 0)
+      if (key.startsWith('dependency/') && graph.listSymptomsAt(key).length === 0)
         graph.add({ kind: 'dependency', key, target, url, isMaterial: false, sinceUnixMs: symptom.sinceUnixMs });
       graph.link(symptom, listLinkableSymptoms(key, graph), symptom.crash.isDeliberate ? 'inferred' : 'named');
       if (!graph.isUnlinked(symptom)) linkMemberToCrash(symptom, graph);
@@ -121,10 +124,10 @@ export function explainByLastWords(graph: Graph, context: Context): void {
 function listNamedServers(graph: Graph, context: Context): { symptom: CrashSymptom; url: string; key: string }[] {
   const { facts, topology } = context;
   const crashes = graph
-    .unlinked('crash')
+    .listUnlinked('crash')
     .filter((symptom) => mayBeOfServer(symptom.crash) && isCurrent(symptom, facts));
   if (crashes.length === 0) return [];
-  const keysByUrl = topology.keysByUrl();
+  const keysByUrl = topology.indexKeysByUrl();
   const knownUrls = [...new Set([...keysByUrl.keys(), ...crashes.flatMap(({ crash }) => crash.targets)])];
   return crashes.flatMap((symptom) => {
     const { crash, service } = symptom;
@@ -132,13 +135,14 @@ function listNamedServers(graph: Graph, context: Context): { symptom: CrashSympt
       ? findUrlFailedBeforeExit(symptom, graph, context)
       : findNamedUrl(symptom, knownUrls);
     const url = found ?? '';
-    const key = topology.targetAt(url, service)?.key ?? keysByUrl.get(url) ?? topology.keyOfUnknown(url, service);
+    const key =
+      topology.findTargetByUrl(url, service)?.key ?? keysByUrl.get(url) ?? topology.findKeyOfUnreported(url, service);
     return key === undefined || key === symptom.key ? [] : { symptom, url, key };
   });
 }
 
 function linkMemberToCrash(crashSymptom: CrashSymptom, graph: Graph): void {
-  for (const symptom of only('member', graph.ofMember(crashSymptom.crash.nodeId)))
+  for (const symptom of filterByKind('member', graph.listMemberSymptoms(crashSymptom.crash.nodeId)))
     if (!RUNNING_CONDITIONS.includes(symptom.condition)) graph.link(symptom, [crashSymptom], 'consequence');
 }
 
@@ -150,7 +154,7 @@ function selectBlamableCrashes(
   graph: Graph,
   { past }: Context,
 ): CrashSymptom[] {
-  if (graph.materialOn(key).length > 0) return crashes;
+  if (graph.listMaterialAt(key).length > 0) return crashes;
   // Crashes alone open a problem only for a dependency, and only if at least two processes have crashed recently. A
   // single process that crashes on a lost connection is at fault itself.
   const recentCount = crashes.filter(({ crash }) => crash.lastAgoMs < CRASH_RECENT_MS).length;
@@ -160,32 +164,32 @@ function selectBlamableCrashes(
   // Once the server works for other callers, a process that stays down or keeps crashing at its start is at fault
   // itself.
   const isDown = (nodeId: string): boolean =>
-    only('member', graph.ofMember(nodeId)).some(({ member }) => member.status === 'DOWN');
+    filterByKind('member', graph.listMemberSymptoms(nodeId)).some(({ member }) => member.status === 'DOWN');
   const staysDown = ({ nodeId, lastAgoMs }: Crashes): boolean => isDown(nodeId) && lastAgoMs >= RESTART_MS;
   return crashes.filter(({ crash }) => !crash.isAtStart && !staysDown(crash));
 }
 
 /** Returns the symptoms of a dependency or service that can explain a crash or a failing check. Slowness cannot. */
 const listLinkableSymptoms = (key: string, graph: Graph): Symptom[] =>
-  graph.on(key).filter(({ kind, isMaterial }) => kind === 'dependency' || (isMaterial && kind !== 'slow'));
+  graph.listSymptomsAt(key).filter(({ kind, isMaterial }) => kind === 'dependency' || (isMaterial && kind !== 'slow'));
 
 /**
  * Links a failing health check to the call on which the check fails. If there is no such call, the check is linked to
  * the server or service that its error or its name refers to, provided that this server or service is completely down.
  */
 export function explainByChecks(graph: Graph, { facts, topology }: Context): void {
-  const failing = graph.unlinked('member').filter(({ member }) => readFailedCheck(member) !== undefined);
+  const failing = graph.listUnlinked('member').filter(({ member }) => readFailedCheck(member) !== undefined);
   if (failing.length === 0) return;
-  const keysByUrl = topology.keysByUrl();
+  const keysByUrl = topology.indexKeysByUrl();
   const knownUrls = [...keysByUrl.keys()];
   const isDown = (key: string): boolean =>
-    graph.materialOn(key).length > 0 && (topology.serviceAt(key)?.servingCount ?? 0) === 0;
+    graph.listMaterialAt(key).length > 0 && (topology.findServiceByKey(key)?.servingCount ?? 0) === 0;
   for (const sameError of Map.groupBy(failing, ({ member }) => identifyCheckError(member)).values()) {
     const [first] = sameError;
-    const keyInError = first && keysByUrl.get(parseCheckError(first.member).among(knownUrls) ?? '');
+    const keyInError = first && keysByUrl.get(parseCheckError(first.member).findUrlAmong(knownUrls) ?? '');
     for (const symptom of sameError) {
       const calls = findCallsOfCheck(symptom.member, graph, facts);
-      const keyInName = serviceKey(readFailedCheck(symptom.member) ?? '');
+      const keyInName = buildServiceKey(readFailedCheck(symptom.member) ?? '');
       const downKey = [keyInError ?? '', keyInName].find((key) => key !== symptom.key && isDown(key));
       graph.link(symptom, calls ? [calls] : listLinkableSymptoms(downKey ?? '', graph), 'named');
     }
@@ -198,14 +202,16 @@ export function explainByChecks(graph: Graph, { facts, topology }: Context): voi
  */
 function findCallsOfCheck(member: Watched, graph: Graph, { reports }: Facts): Symptom | undefined {
   const troubled = graph
-    .callsOf(member.nodeId)
+    .listMemberCalls(member.nodeId)
     .filter(({ calls }) => calls.failures?.streak || countFailedOrSlowCalls(calls) >= CLEAR_SHARE * countCalls(calls));
   const troubledUrls = troubled.map(({ calls }) => calls.to);
   const mention = parseCheckError(member);
-  const observedUrl = reports?.of(member)?.failedChecks.find(({ via }) => troubledUrls.some((url) => url === via))?.via;
+  const observedUrl = reports
+    ?.findReport(member)
+    ?.failedChecks.find(({ via }) => troubledUrls.some((url) => url === via))?.via;
   const url =
     observedUrl ??
-    troubled.find(({ calls }) => mention.repeats(calls.failures))?.calls.to ??
-    mention.among(troubledUrls);
+    troubled.find(({ calls }) => mention.isQuoting(calls.failures))?.calls.to ??
+    mention.findUrlAmong(troubledUrls);
   return troubled.find(({ calls }) => calls.to === url)?.symptom;
 }

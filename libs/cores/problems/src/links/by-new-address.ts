@@ -2,9 +2,16 @@
  * Decides whether a service has a wrong address for a server. That is assumed if the service has called the address
  * only since its restart, and has never reached a server there. The service is then blamed instead of the server.
  */
-import { addressIn, classOf, type NewAddress, replacedBy, servicesOf, worstOf } from '@muster/reports';
-import { nameIn } from '../input/facts.js';
-import { only } from '../symptoms/symptom.js';
+import {
+  addressIn,
+  classifyFailure,
+  type NewAddress,
+  listReplacedAddresses,
+  listCallingServices,
+  findCommonestFailure,
+} from '@muster/reports';
+import { extractKeyName } from '../input/facts.js';
+import { filterByKind } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { AddressCause, ServerCause } from './cause.js';
 import type { Graph } from './graph.js';
@@ -17,22 +24,24 @@ const ANSWERED_CLASSES = new Set<string | undefined>(['auth', 'overload', 'remot
  */
 export function findWrongAddressCauses(server: ServerCause, graph: Graph, context: Context): AddressCause[] {
   const { key, symptoms, weight } = server;
-  const calls = only('dependency', symptoms)[0]?.target?.calls ?? [];
+  const calls = filterByKind('dependency', symptoms)[0]?.target?.calls ?? [];
   const troubled = calls.filter(({ failures, overdue, slow }) => failures ?? overdue ?? slow);
-  const directEffects = [...graph.symptomsOf(symptoms)].filter((symptom) => graph.from(symptom)[0]?.to.key === key);
-  const crashes = only('crash', directEffects);
-  const worst = worstOf(troubled);
-  if (ANSWERED_CLASSES.has(worst ? classOf(worst) : crashes.at(-1)?.crash.class)) return [];
+  const directEffects = [...graph.collectExplained(symptoms)].filter(
+    (symptom) => graph.listLinksFrom(symptom)[0]?.to.key === key,
+  );
+  const crashes = filterByKind('crash', directEffects);
+  const worst = findCommonestFailure(troubled);
+  if (ANSWERED_CLASSES.has(worst ? classifyFailure(worst) : crashes.at(-1)?.crash.class)) return [];
 
   const failingMembers = [...troubled.map(({ from }) => from), ...crashes.map(({ crash }) => crash)];
   // Unless some caller gets answers, the address must be new to idle callers too, which may not have noticed an outage.
   const isAnswered = calls.some(({ n, old, failures }) => n > 0 && !old && !failures);
-  const otherCallers = isAnswered ? [] : servicesOf(calls);
+  const otherCallers = isAnswered ? [] : listCallingServices(calls);
   const callerNames = [...otherCallers, ...failingMembers.map(({ service }) => service)];
   if (!callerNames.every((name) => findNewAddress(name, key, context))) return [];
 
   return [...Map.groupBy(failingMembers, ({ service }) => service)].flatMap(([name, members]): AddressCause | [] => {
-    const service = context.topology.service(name);
+    const service = context.topology.getService(name);
     const added = findNewAddress(name, key, context);
     if (added === undefined) return [];
     const nodeIds = [...new Set(members.map(({ nodeId }) => nodeId))];
@@ -44,13 +53,13 @@ export function findWrongAddressCauses(server: ServerCause, graph: Graph, contex
  * Returns the change with which the service began to call the dependency, if that change looks like a wrong setting.
  */
 function findNewAddress(serviceName: string, key: string, { facts, past, topology }: Context): NewAddress | undefined {
-  const added = facts.reports?.startsOf(serviceName)?.newAddresses.get(nameIn(key));
+  const added = facts.reports?.findStarts(serviceName)?.newAddresses.get(extractKeyName(key));
   // An address that has answered still counts while its problem is open, because old failures stay in the figures.
-  const isOpen = past.open.has(key) && past.open.has(topology.service(serviceName).key);
+  const isOpen = past.open.has(key) && past.open.has(topology.getService(serviceName).key);
   if (added === undefined || (added.answeredMs !== undefined && !isOpen)) return undefined;
 
   const { address, before } = added;
-  const formerPlaces = replacedBy(address, added).map(({ place }) => place);
+  const formerPlaces = listReplacedAddresses(address, added).map(({ place }) => place);
   // The new address is not blamed if the former address failed too. During an outage, a restarted client may simply
   // report another host of the same cluster.
   const streakUrls = (before.calls ?? []).map(({ to, failures }) => (failures?.streak ? to : ''));

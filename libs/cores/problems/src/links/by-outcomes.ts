@@ -4,12 +4,12 @@
  */
 import { type Calls, MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
-import { ABSENT_FAULT } from '../input/past.js';
+import { ABSENT_FAULT } from '../input/fault.js';
 import {
   type AbsentSymptom,
   ANY_ROUTE,
   type CallsSymptom,
-  only,
+  filterByKind,
   type RiseSymptom,
   type Symptom,
   type WorkSymptom,
@@ -25,7 +25,7 @@ const computeFailureRate = ({ rise }: RiseSymptom): number => rise.failed / rise
 
 /** Returns the candidates that the symptom can be linked to without creating a circle of links. */
 function excludeCycles<T extends Symptom>(from: Symptom, candidates: readonly T[], graph: Graph): T[] {
-  const effects = graph.symptomsOf([from]).add(from);
+  const effects = graph.collectExplained([from]).add(from);
   return candidates.filter((candidate) => !effects.has(candidate));
 }
 
@@ -39,18 +39,18 @@ const isMadeForWork = ({ isBackground, n, overdue }: Calls): boolean => !isBackg
  * refusals of another service, or may refuse all users because the lookup of their sessions fails.
  */
 export function explainRejections(graph: Graph, { past, topology }: Context): void {
-  const rejections = graph.unlinked('rejected');
+  const rejections = graph.listUnlinked('rejected');
   for (const rejection of rejections) {
     const { key } = rejection;
     const refusingCallees = rejections.filter(
       (other) =>
-        other.key !== key && beganTogether(rejection, other) && topology.usualCallersOf(other.service).has(key),
+        other.key !== key && beganTogether(rejection, other) && topology.listUsualCallers(other.service).has(key),
     );
     const couldExplain = (calls: CallsSymptom): boolean => {
       const isNeededAndFailing = calls.isFailing && !calls.target.isExternal && calls.calls.some(isMadeForWork);
       return isNeededAndFailing && (beganTogether(rejection, calls) || past.harmed.get(key)?.by === calls.target.key);
     };
-    const failingCalls = only('calls', graph.on(key)).filter(couldExplain);
+    const failingCalls = filterByKind('calls', graph.listSymptomsAt(key)).filter(couldExplain);
     if (rejection.isMaterial || refusingCallees.length > 0)
       graph.link(rejection, excludeCycles(rejection, [...refusingCallees, ...failingCalls], graph), 'inferred');
   }
@@ -62,7 +62,7 @@ export function explainRejections(graph: Graph, { past, topology }: Context): vo
  */
 export function explainRises(graph: Graph, context: Context): void {
   // This set grows during the loop, because a rise that explains another rise is followed too.
-  const followed = new Set(graph.unlinked('rise').filter(({ isMaterial }) => isMaterial));
+  const followed = new Set(graph.listUnlinked('rise').filter(({ isMaterial }) => isMaterial));
   for (const rise of followed) {
     const { basis, reasons } = findReasonsForRise(rise, findFailingTarget(rise, context), graph);
     graph.link(rise, reasons, basis);
@@ -72,13 +72,13 @@ export function explainRises(graph: Graph, context: Context): void {
       if (route === ANY_ROUTE) return isLeftOver === true;
       return basis !== 'consequence' && route === rise.route && failures.via === rise.failures.via;
     };
-    for (const work of only('work', graph.materialOn(rise.key)).filter(isPartOfRise))
+    for (const work of filterByKind('work', graph.listMaterialAt(rise.key)).filter(isPartOfRise))
       graph.link(work, [rise], 'same-work');
-    for (const further of only('rise', reasons)) followed.add(further);
+    for (const further of filterByKind('rise', reasons)) followed.add(further);
   }
   // A caller's rise is linked before it is material, so that the caller does not cause a second notification minutes
   // later.
-  for (const early of graph.unlinked('rise').filter((rise) => !followed.has(rise))) {
+  for (const early of graph.listUnlinked('rise').filter((rise) => !followed.has(rise))) {
     const risesAtTarget = [...followed].filter(({ key }) => key === findFailingTarget(early, context)?.key);
     graph.link(early, risesAtTarget, 'same-work');
   }
@@ -88,7 +88,7 @@ export function explainRises(graph: Graph, context: Context): void {
 /** Returns the target of the call on which the route mostly fails, unless the failure is the service's own fault. */
 function findFailingTarget({ failures, service }: RiseSymptom, { topology }: Context): Target | undefined {
   if (!failures.via || isOwnFault(failures) || failures.class === 'pool') return undefined;
-  return topology.targetAt(failures.via, service);
+  return topology.findTargetByUrl(failures.via, service);
 }
 
 /**
@@ -118,10 +118,11 @@ function findReasonsForRise(
   target: Target | undefined,
   graph: Graph,
 ): { basis: Basis; reasons: Symptom[] } {
-  const sameTrouble = graph.on(rise.key).filter((symptom) => isSameTrouble(symptom, rise, target));
+  const sameTrouble = graph.listSymptomsAt(rise.key).filter((symptom) => isSameTrouble(symptom, rise, target));
   if (sameTrouble.length > 0) return { basis: 'consequence', reasons: sameTrouble };
-  if (target?.isExternal) return { basis: 'same-work', reasons: only('external', graph.on(rise.key)) };
-  const atTarget = graph.on(target?.key ?? '').filter((symptom) => {
+  if (target?.isExternal)
+    return { basis: 'same-work', reasons: filterByKind('external', graph.listSymptomsAt(rise.key)) };
+  const atTarget = graph.listSymptomsAt(target?.key ?? '').filter((symptom) => {
     if (symptom.kind === 'rise') return computeFailureRate(symptom) >= MINOR_SHARE * computeFailureRate(rise);
     return symptom.isMaterial && FAILURE_KINDS.includes(symptom.kind);
   });
@@ -141,9 +142,9 @@ function isSameTrouble(symptom: Symptom, { route, failures }: RiseSymptom, targe
  * Public services that lose their traffic together get one cause, because the fault probably lies in front of them all.
  */
 export function explainAbsentTraffic(graph: Graph, context: Context): void {
-  const absences = graph.unlinked('absent');
+  const absences = graph.listUnlinked('absent');
   for (const absence of absences) {
-    const callers = absences.filter(({ key }) => context.topology.usualCallersOf(absence.service).has(key));
+    const callers = absences.filter(({ key }) => context.topology.listUsualCallers(absence.service).has(key));
     if (absence.isEntry) graph.link(absence, findSimultaneousOutages(absence, graph, context).slice(0, 1), 'inferred');
     else graph.link(absence, excludeCycles(absence, callers, graph), 'call');
   }

@@ -2,17 +2,17 @@
  * Gives one cause to members of several services that fail together in the same place, which is a host or a zone, or
  * that fail the same health check.
  */
-import { MINOR_SHARE, sumOf, TOGETHER_MIN, TOGETHER_MS } from '@muster/reports';
-import { earliest, latest, servicesOf, type Watched } from '../input/facts.js';
-import { isBack, lastWordsOf, parseCheckError, readFailedCheck } from '../input/prose.js';
-import { type CallsSymptom, membersOf, type Symptom } from '../symptoms/symptom.js';
+import { MINOR_SHARE, sumBy, TOGETHER_MIN, TOGETHER_MS } from '@muster/reports';
+import { findEarliest, findLatest, listServiceNames, type Watched } from '../input/facts.js';
+import { isBack, readLastWords, parseCheckError, readFailedCheck } from '../input/prose.js';
+import { type CallsSymptom, listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
 import { TRAITS } from '../topology/members.js';
 import type { Context, Topology } from '../topology/topology.js';
 import type { PlaceCause } from './cause.js';
 import type { Graph } from './graph.js';
 
 /** Returns a list with the time at which the member's trouble began, or an empty list for a healthy member. */
-export const troubledSinceOf = ({ failing, status, changedAtUnixMs }: Watched): number[] =>
+export const listTroubleStart = ({ failing, status, changedAtUnixMs }: Watched): number[] =>
   status === 'HEALTHY' && failing === undefined ? [] : [failing?.sinceUnixMs ?? changedAtUnixMs];
 
 /**
@@ -20,13 +20,13 @@ export const troubledSinceOf = ({ failing, status, changedAtUnixMs }: Watched): 
  * host.
  */
 export const isLostSilently = (member: Watched): boolean =>
-  member.status === 'SUSPECT' || (member.status === 'DOWN' && lastWordsOf(member) === '');
+  member.status === 'SUSPECT' || (member.status === 'DOWN' && readLastWords(member) === '');
 
 const isLostOrBack = (member: Watched): boolean => isLostSilently(member) || isBack(member);
 
 function didTroubleBeginTogether(members: readonly Watched[]): boolean {
-  const startTimes = members.flatMap(troubledSinceOf);
-  return startTimes.length === 0 || latest(startTimes) - earliest(startTimes) <= TOGETHER_MS;
+  const startTimes = members.flatMap(listTroubleStart);
+  return startTimes.length === 0 || findLatest(startTimes) - findEarliest(startTimes) <= TOGETHER_MS;
 }
 
 export function explainBySharedPlace(graph: Graph, context: Context): void {
@@ -41,7 +41,7 @@ function blamePlaces(trait: PlaceCause['trait'], graph: Graph, { past, topology 
   for (const [value, members] of Map.groupBy(troubled, TRAITS[trait])) {
     const key = `${trait}/${value}`;
     const isOpen = past.open.has(key);
-    if (value === undefined || (!isOpen && servicesOf(members).length < 2)) continue;
+    if (value === undefined || (!isOpen && listServiceNames(members).length < 2)) continue;
     // A zone whose members are lost is skipped here, because `explainByZone` decides about lost zones.
     if (trait === 'zone' && (members.every(isLostOrBack) || graph.causes.some((cause) => cause.key === key))) continue;
     membersByPlace ??= Map.groupBy(listExpectedMembers(topology), TRAITS[trait]);
@@ -59,12 +59,17 @@ const listExpectedMembers = ({ services }: Topology): Watched[] => services.flat
 
 /** Returns the members that are lost or marked as failing for no known reason, or whose calls to a dependency fail. */
 function findTroubledMembers(graph: Graph): Set<Watched> {
-  const unexplained = [...graph.unlinked('member'), ...graph.unlinked('work').filter(({ isMaterial }) => isMaterial)];
-  const unwell = membersOf(unexplained).filter((member) => isLostOrBack(member) || member.failing !== undefined);
+  const unexplained = [
+    ...graph.listUnlinked('member'),
+    ...graph.listUnlinked('work').filter(({ isMaterial }) => isMaterial),
+  ];
+  const unwell = listMembersWithSymptoms(unexplained).filter(
+    (member) => isLostOrBack(member) || member.failing !== undefined,
+  );
   const failingCallers = graph
-    .unlinked('dependency')
+    .listUnlinked('dependency')
     .flatMap(({ target }) => target?.failing.map(({ from }) => from) ?? [])
-    .filter(({ nodeId }) => graph.callsOf(nodeId).some(({ symptom }) => graph.isUnlinked(symptom)));
+    .filter(({ nodeId }) => graph.listMemberCalls(nodeId).some(({ symptom }) => graph.isUnlinked(symptom)));
   return new Set([...unwell, ...failingCallers]);
 }
 
@@ -83,10 +88,10 @@ function isPlaceToBlame(
   if (!areEnough || !didTroubleBeginTogether(troubled)) return false;
   if (troubled.every((member) => member.status === 'SUSPECT' || isBack(member))) return false;
 
-  const services = servicesOf(troubled);
-  const memberCount = sumOf(services, (name) => topology.service(name).expected.length);
+  const services = listServiceNames(troubled);
+  const memberCount = sumBy(services, (name) => topology.getService(name).expected.length);
   const elsewhereCount = memberCount - residents.filter(({ service }) => services.includes(service)).length;
-  const troubledCount = sumOf(services, (name) => {
+  const troubledCount = sumBy(services, (name) => {
     const members = troubledByService.get(name) ?? [];
     return isWhollyLost ? members.filter(isLostSilently).length : members.length;
   });
@@ -100,25 +105,25 @@ function collectSymptoms(members: readonly Watched[], graph: Graph): Symptom[] {
   const failsOnlyHere = ({ calls, target, isFailing }: CallsSymptom): boolean =>
     calls.every((report) => nodeIds.has(report.from.nodeId) || (isFailing && !target.failing.includes(report)));
   const callSymptoms = [...nodeIds]
-    .flatMap((nodeId) => graph.callsOf(nodeId).map(({ symptom }) => symptom))
+    .flatMap((nodeId) => graph.listMemberCalls(nodeId).map(({ symptom }) => symptom))
     .filter(failsOnlyHere);
-  const memberSymptoms = [...nodeIds].flatMap((nodeId) => graph.ofMember(nodeId));
+  const memberSymptoms = [...nodeIds].flatMap((nodeId) => graph.listMemberSymptoms(nodeId));
   return [...memberSymptoms, ...new Set(callSymptoms)].filter(graph.isUnlinked);
 }
 
 /** Blames a health check that began to fail in several services at the same time, and with the same error. */
 export function explainBySharedCheck(graph: Graph, { past }: Context): void {
-  for (const [check, symptoms] of Map.groupBy(graph.unlinked('member'), ({ member }) => readFailedCheck(member))) {
+  for (const [check, symptoms] of Map.groupBy(graph.listUnlinked('member'), ({ member }) => readFailedCheck(member))) {
     if (check === undefined) continue;
     const key = `check/${check}`;
-    const members = membersOf(symptoms);
+    const members = listMembersWithSymptoms(symptoms);
     // Members that are still starting, and members whose checks a coordinator runs, are no evidence of a shared fault.
     const witnesses = members.filter(({ status, checked }) => status !== 'JOINING' && checked === undefined);
-    if (servicesOf(witnesses).length < 2) continue;
+    if (listServiceNames(witnesses).length < 2) continue;
     // Checks with the same name are unrelated if their errors name different addresses, or differ in every service.
     const namedPlaces = new Set(members.flatMap((member) => parseCheckError(member).place ?? []));
     const witnessesByError = Map.groupBy(witnesses, (member) => parseCheckError(member).fingerprint);
-    const isErrorShared = [...witnessesByError.values()].some((sameError) => servicesOf(sameError).length > 1);
+    const isErrorShared = [...witnessesByError.values()].some((sameError) => listServiceNames(sameError).length > 1);
     const isSameFault = namedPlaces.size <= 1 && isErrorShared && didTroubleBeginTogether(witnesses);
     if (past.open.has(key) || isSameFault) graph.blame({ kind: 'check', key, check, symptoms }, 'shared-place');
   }

@@ -3,17 +3,24 @@
  * evidence against the targets.
  */
 import { namespaceIn } from '@muster/membership';
-import { addressIn, hostIn, isPrivateName, stepOf, type Target, worstOf } from '@muster/reports';
+import {
+  addressIn,
+  stripPort,
+  isPrivateName,
+  findFailingStep,
+  type Target,
+  findCommonestFailure,
+} from '@muster/reports';
 import { DNS_KEY } from '../input/facts.js';
 import type { CallsSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
-import { outboundOf } from '../topology/upstreams.js';
+import { findOutbound } from '../topology/upstreams.js';
 import { listNotableCalls } from './by-calls.js';
 import type { Graph } from './graph.js';
 
 export function explainBySharedStep(graph: Graph, context: Context): void {
   const notable = new Set(listNotableCalls(graph));
-  for (const [key, failingAtStep] of Map.groupBy(graph.unlinked('calls'), (calls) => findStepKey(calls, context))) {
+  for (const [key, failingAtStep] of Map.groupBy(graph.listUnlinked('calls'), (calls) => findStepKey(calls, context))) {
     if (key === undefined) continue;
     // Calls to external hosts are no evidence against DNS or a proxy, because some of those hosts are always broken.
     const witnesses = failingAtStep.filter(({ target }) => !target.isExternal);
@@ -21,7 +28,7 @@ export function explainBySharedStep(graph: Graph, context: Context): void {
     const isBlamed = context.past.open.has(key) || isStepBroken(witnesses);
     if (!isBlamed || !witnesses.some((calls) => notable.has(calls))) continue;
     // The cause also takes the calls whose target is the proxy itself, because an agent may report those separately.
-    const callsToProxy = graph.unlinked('calls').filter(({ target }) => target.key === key);
+    const callsToProxy = graph.listUnlinked('calls').filter(({ target }) => target.key === key);
     const symptoms = [...new Set([...failingAtStep, ...callsToProxy])];
     graph.blame({ kind: key === DNS_KEY ? 'dns' : 'egress', key, symptoms }, 'shared-step');
   }
@@ -29,22 +36,23 @@ export function explainBySharedStep(graph: Graph, context: Context): void {
 
 /** Returns the key of DNS or of the egress proxy if the calls fail at that step, and undefined otherwise. */
 function findStepKey({ calls, target }: CallsSymptom, { facts, topology }: Context): string | undefined {
-  const step = stepOf(calls);
+  const step = findFailingStep(calls);
   if (step === 'proxy') {
-    const [proxy] = calls.flatMap((report) => outboundOf(report, facts)?.proxy ?? []);
+    const [proxy] = calls.flatMap((report) => findOutbound(report, facts)?.proxy ?? []);
     const place = proxy && addressIn(`tcp://${proxy}`)?.place;
     return place ? `dependency/${place}` : undefined;
   }
   // DNS is not blamed for "no such name", because that is a valid answer. DNS is not blamed for a stopped service
   // either, because Docker forwards the name of a stopped container to an outside resolver that may not answer.
-  const isNameGone = worstOf(calls)?.code === 'ENOTFOUND' || topology.serviceAt(target.key)?.servingCount === 0;
+  const isNameGone =
+    findCommonestFailure(calls)?.code === 'ENOTFOUND' || topology.findServiceByKey(target.key)?.servingCount === 0;
   return step === 'lookup' && !isNameGone ? DNS_KEY : undefined;
 }
 
 /** True if lookups fail for the names of several owners, or for a name that the cluster's own resolver must know. */
 function isDnsBroken(witnesses: readonly CallsSymptom[]): boolean {
   // Names without a dot are not counted as owners, because stopped Docker containers make such lookups fail too.
-  const withDomain = witnesses.filter(({ target }) => hostIn(target.place).includes('.'));
+  const withDomain = witnesses.filter(({ target }) => stripPort(target.place).includes('.'));
   return hasSeveralOwners(withDomain) || witnesses.some(isInternalName);
 }
 
@@ -58,7 +66,7 @@ const hasSeveralOwners = (witnesses: readonly CallsSymptom[]): boolean =>
  * Returns the last two labels of a public host, or the whole of a private host. One vendor's hosts can fail together.
  */
 function identifyOwner(target: Target): string {
-  const host = hostIn(target.place);
+  const host = stripPort(target.place);
   return isPrivateName(target) ? host : host.split('.').slice(-2).join('.');
 }
 

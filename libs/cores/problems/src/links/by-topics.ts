@@ -5,10 +5,10 @@
 import type { ConsumerGroup } from '@muster/contracts';
 import { FAILURES_MIN, isHandler } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
-import { type Facts, freshReportOf, groupKey } from '../input/facts.js';
+import { type Facts, getFreshReport, buildConsumerGroupKey } from '../input/facts.js';
 import { isHandlerHeld, parseConsumerReason } from '../input/prose.js';
 import { countSlowCalls } from '../symptoms/of-calls.js';
-import { only, type Symptom } from '../symptoms/symptom.js';
+import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Graph, MemberCalls } from './graph.js';
 
@@ -20,9 +20,9 @@ const REPLY_SUFFIX = '.reply';
  * stuck for another reason, such as a poison record, is a separate fault that must still be reported.
  */
 export function explainStuckGroups(graph: Graph, { facts }: Context): void {
-  for (const stuck of graph.unlinked('group').filter(({ condition }) => condition === 'stuck')) {
+  for (const stuck of graph.listUnlinked('group').filter(({ condition }) => condition === 'stuck')) {
     const blockingCalls = (stuck.group.reasons ?? []).map((consumer) =>
-      graph.callsOf(consumer.nodeId ?? '').find((calls) => holdsUpConsumer(calls, consumer, graph, facts)),
+      graph.listMemberCalls(consumer.nodeId ?? '').find((calls) => holdsUpConsumer(calls, consumer, graph, facts)),
     );
     const [first] = blockingCalls;
     if (first !== undefined && !blockingCalls.includes(undefined)) graph.link(stuck, [first.symptom], 'call');
@@ -35,11 +35,13 @@ function holdsUpConsumer(
   graph: Graph,
   facts: Facts,
 ): boolean {
-  const { waiting = [], routes = [] } = freshReportOf(calls.from, facts) ?? {};
+  const { waiting = [], routes = [] } = getFreshReport(calls.from, facts) ?? {};
   const waitingHandlers = waiting.filter(({ route, via }) => isHandler(route) && via !== undefined);
   if (waitingHandlers.some(({ via }) => via === calls.to)) return symptom.isWaiting || symptom.isFailing;
   const failingHandlers = routes.filter(({ route, failures }) => isHandler(route) && failures.via !== undefined);
-  const hasLinkedHandler = graph.into(symptom).some(({ from }) => from.kind === 'work' && isHandler(from.route));
+  const hasLinkedHandler = graph
+    .listLinksInto(symptom)
+    .some(({ from }) => from.kind === 'work' && isHandler(from.route));
   const areHandlerCallsObserved = waitingHandlers.length + failingHandlers.length > 0;
   if (areHandlerCallsObserved) {
     // The report is read directly too, because a member that has just restarted consumes before its work gets symptoms.
@@ -49,19 +51,19 @@ function holdsUpConsumer(
     return hasLinkedHandler || failsOnTheseCalls || symptom.isBlocking;
   }
   if (isHandlerHeld(consumer)) return symptom.isWaiting && countSlowCalls(calls) > 0;
-  return hasLinkedHandler || (symptom.isFailing && parseConsumerReason(consumer).repeats(calls.failures));
+  return hasLinkedHandler || (symptom.isFailing && parseConsumerReason(consumer).isQuoting(calls.failures));
 }
 
 /** Adds a symptom for each group that reads a topic to which sends fail, so that the group is listed as affected. */
 export function explainUnfedGroups(graph: Graph, { facts }: Context): void {
-  for (const { calls, isFailing, target, sinceUnixMs } of only('calls', graph.symptoms)) {
+  for (const { calls, isFailing, target, sinceUnixMs } of filterByKind('calls', graph.symptoms)) {
     const topic = isFailing ? calls.find(({ failures }) => failures?.topic)?.failures?.topic : undefined;
     if (topic === undefined) continue;
     const readers = (facts.groups ?? []).filter(({ topics }) => topics?.includes(topic));
     for (const group of readers) {
-      const key = groupKey(group);
+      const key = buildConsumerGroupKey(group);
       const unfed = graph.add({ kind: 'group', condition: 'unfed', key, group, sinceUnixMs, isMaterial: false });
-      graph.link(unfed, only('dependency', graph.on(target.key)), 'topic', { topic });
+      graph.link(unfed, filterByKind('dependency', graph.listSymptomsAt(target.key)), 'topic', { topic });
     }
   }
 }
@@ -79,7 +81,10 @@ export function explainMissingReplies(graph: Graph, context: Context): void {
     for (const requester of requesters) {
       const topic = responder.topics?.find((requestTopic) => requester.topics?.includes(requestTopic + REPLY_SUFFIX));
       if (topic === undefined) continue;
-      for (const work of only('work', graph.on(context.topology.consumerOf(requester)?.key ?? '')))
+      for (const work of filterByKind(
+        'work',
+        graph.listSymptomsAt(context.topology.findConsumer(requester)?.key ?? ''),
+      ))
         if (hasWaited(work.failures) && !work.failures.via) graph.link(work, reasons, 'topic', { topic });
     }
   }
@@ -89,10 +94,12 @@ export function explainMissingReplies(graph: Graph, context: Context): void {
  * Returns the symptoms that explain why a group sends no replies: its service is down, or else the group has stopped.
  */
 function findReasonsForSilence(group: ConsumerGroup, graph: Graph, { topology }: Context): Symptom[] {
-  const service = topology.consumerOf(group);
+  const service = topology.findConsumer(group);
   if (service?.servingCount === 0) {
-    const losses = graph.materialOn(service.key).filter(({ kind }) => kind === 'member' || kind === 'crash');
+    const losses = graph.listMaterialAt(service.key).filter(({ kind }) => kind === 'member' || kind === 'crash');
     if (losses.length > 0) return losses;
   }
-  return only('group', graph.materialOn(groupKey(group))).filter(({ condition }) => condition !== 'lags');
+  return filterByKind('group', graph.listMaterialAt(buildConsumerGroupKey(group))).filter(
+    ({ condition }) => condition !== 'lags',
+  );
 }

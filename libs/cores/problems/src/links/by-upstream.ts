@@ -2,11 +2,19 @@
  * Links failing calls to a server without an agent, such as a proxy, to a troubled service behind that server. Such a
  * service is called an upstream. A link is made only if both sides began to fail together, and in similar numbers.
  */
-import { HANDFUL, SAME_COUNT_SHARE, SETTLING_MS, sumOf, type Target, TOGETHER_MS, worstOf } from '@muster/reports';
+import {
+  HANDFUL,
+  SAME_COUNT_SHARE,
+  SETTLING_MS,
+  sumBy,
+  type Target,
+  TOGETHER_MS,
+  findCommonestFailure,
+} from '@muster/reports';
 import { isGatewayStatus } from '../input/errors.js';
-import { freshReportOf, latest, type Watched } from '../input/facts.js';
-import { keysOf } from '../input/past.js';
-import { type CallsSymptom, only, type Symptom } from '../symptoms/symptom.js';
+import { getFreshReport, findLatest, type Watched } from '../input/facts.js';
+import { listConcernedKeys } from '../input/past.js';
+import { type CallsSymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import { isAnswering } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { UpstreamEvidence } from '../topology/upstreams.js';
@@ -52,13 +60,13 @@ export function explainByUpstream(graph: Graph, context: Context): void {
 
 function findPaths(target: Target, callers: readonly CallsSymptom[], graph: Graph, context: Context): Path[] {
   const { topology } = context;
-  return [...topology.upstreamsOf(target)].flatMap(([name, knownBy]): Path | [] => {
-    const service = topology.service(name);
+  return [...topology.listUpstreams(target)].flatMap(([name, knownBy]): Path | [] => {
+    const service = topology.getService(name);
     if (callers.some(({ key }) => key === service.key)) return [];
     const trouble = [...new Set(callers.flatMap((caller) => findCalleeTrouble(caller, callers, service, graph)))];
     if (trouble.length === 0 && !isGone(service)) return [];
     // A service whose trouble is a result of these failing calls cannot also be their cause.
-    const effects = graph.symptomsOf(callers);
+    const effects = graph.collectExplained(callers);
     if (trouble.some((symptom) => effects.has(symptom))) return [];
     const path = { target, callers, service, knownBy, trouble };
     return isPlausible(path) && doFiguresAgree(path, graph, context) ? path : [];
@@ -81,7 +89,7 @@ function isPlausible({ callers, service, knownBy, trouble }: Path): boolean {
   const isEmptyVirtualIp = knownBy === 'name' && isGone(service);
   if (callers.every(({ isUnconnected }) => isUnconnected) && !isEmptyVirtualIp) return false;
   // A 4xx status or throttling is the server's own refusal, and not a failure that the server passes on.
-  if (REFUSAL_CODE.test(worstOf(callers.flatMap(({ calls }) => calls))?.code ?? '')) return false;
+  if (REFUSAL_CODE.test(findCommonestFailure(callers.flatMap(({ calls }) => calls))?.code ?? '')) return false;
   // A service that is only guessed to be behind the server must show trouble, because it may have been shut down on
   // purpose.
   return knownBy !== 'stranger' || trouble.length > 0;
@@ -105,7 +113,7 @@ function isInOpenProblem({ target, callers, service }: Path, { past }: Context):
   return past.problems.some(
     (problem) =>
       problem.dependencies?.includes(target.key) &&
-      [service, ...callers].every(({ key }) => keysOf(problem).includes(key)),
+      [service, ...callers].every(({ key }) => listConcernedKeys(problem).includes(key)),
   );
 }
 
@@ -114,41 +122,41 @@ function isInOpenProblem({ target, callers, service }: Path, { past }: Context):
  */
 function doCountsMatch(callers: readonly CallsSymptom[], { failed, missed }: Unaccounted): boolean {
   const badCount = countBadCalls(callers);
-  const callCount = sumOf(callers, ({ count }) => count);
+  const callCount = sumBy(callers, ({ count }) => count);
   const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= SAME_COUNT_SHARE * Math.max(callCount, HANDFUL);
   if (missed > failed)
-    return isGatewayStatus(worstOf(callers.flatMap(({ calls }) => calls))) || isSame(missed, callCount);
+    return isGatewayStatus(findCommonestFailure(callers.flatMap(({ calls }) => calls))) || isSame(missed, callCount);
   // Counts of waiting calls may differ by a factor of two, because the two sides call a request slow at different ages.
   return callers.some(({ isWaiting }) => isWaiting) ? failed <= 2 * badCount : isSame(failed, badCount);
 }
 
 /** Counts the calls that are slow, or that have failed in the last report window. */
 const countBadCalls = (callers: readonly CallsSymptom[]): number =>
-  sumOf(callers, ({ slow, calls }) => slow + sumOf(calls, ({ failures }) => failures?.failed));
+  sumBy(callers, ({ slow, calls }) => slow + sumBy(calls, ({ failures }) => failures?.failed));
 
 function countUnaccounted(service: Service, graph: Graph, { facts }: Context): Unaccounted {
-  const symptoms = graph.on(service.key);
-  const waitingWork = service.expected.flatMap((member) => freshReportOf(member, facts)?.waiting ?? []);
+  const symptoms = graph.listSymptomsAt(service.key);
+  const waitingWork = service.expected.flatMap((member) => getFreshReport(member, facts)?.waiting ?? []);
   const badWorkCount =
-    sumOf(only('work', symptoms), ({ failures }) => failures.failed) + sumOf(waitingWork, ({ n }) => n);
-  const waitingCallCount = countBadCalls(only('calls', symptoms).filter(({ isWaiting }) => isWaiting));
+    sumBy(filterByKind('work', symptoms), ({ failures }) => failures.failed) + sumBy(waitingWork, ({ n }) => n);
+  const waitingCallCount = countBadCalls(filterByKind('calls', symptoms).filter(({ isWaiting }) => isWaiting));
 
   const lastChangeUnixMs = findLastChange(service);
   const isRecentlyLost = (member: Watched): boolean =>
     !isAnswering(member) && lastChangeUnixMs - member.changedAtUnixMs < TOGETHER_MS;
-  const missedCount = sumOf(service.all.filter(isRecentlyLost), (member) =>
-    isGone(service) || member.status !== 'LEFT' ? facts.reports?.of(member)?.requests.count : 0,
+  const missedCount = sumBy(service.all.filter(isRecentlyLost), (member) =>
+    isGone(service) || member.status !== 'LEFT' ? facts.reports?.findReport(member)?.requests.count : 0,
   );
 
-  const directCallers = only('calls', graph.symptoms).filter(({ target }) => target.key === service.key);
+  const directCallers = filterByKind('calls', graph.symptoms).filter(({ target }) => target.key === service.key);
   return {
     failed: Math.max(0, Math.max(badWorkCount, waitingCallCount) - countBadCalls(directCallers)),
-    missed: Math.max(0, missedCount - sumOf(directCallers, ({ count }) => count)),
+    missed: Math.max(0, missedCount - sumBy(directCallers, ({ count }) => count)),
   };
 }
 
 const findLastChange = (service: Service): number =>
-  latest([0, ...service.all.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
+  findLatest([0, ...service.all.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
 
 /**
  * Returns the time between the start of the callers' failures and the nearest start of trouble in the upstream service.

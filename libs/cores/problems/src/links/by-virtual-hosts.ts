@@ -2,10 +2,10 @@
  * Merges host names of one HTTP server into one cause, if they fail at the same time with the same error. Examples are
  * the buckets of an object store, and the hosts behind one ingress.
  */
-import { hostIn, isPrivateName, TOGETHER_MS, worstOf } from '@muster/reports';
+import { stripPort, isPrivateName, TOGETHER_MS, findCommonestFailure } from '@muster/reports';
 import { extractPort, hasVirtualHosts, isIp } from '../topology/hosts.js';
 import type { Context } from '../topology/topology.js';
-import { outboundOf } from '../topology/upstreams.js';
+import { findOutbound } from '../topology/upstreams.js';
 import { findStartOfTrouble } from './by-brokers.js';
 import type { DependencyCause, ServerCause } from './cause.js';
 import type { Graph } from './graph.js';
@@ -51,10 +51,10 @@ function blameTogether(hosts: readonly DependencyCause[], graph: Graph, { past }
  */
 function identifyServerAndError({ target }: DependencyCause, { facts }: Context): string {
   const { place, failing } = target;
-  const host = hostIn(place);
-  const outbound = failing.flatMap((calls) => outboundOf(calls, facts) ?? []);
+  const host = stripPort(place);
+  const outbound = failing.flatMap((calls) => findOutbound(calls, facts) ?? []);
   const ips = new Set(outbound.flatMap((connection) => (connection.proxy ? [] : (connection.ips ?? []))));
   const parentDomain = isPrivateName(target) || isIp(host) ? undefined : PARENT_DOMAIN.exec(host)?.[1];
   const server = [...ips].sort().join() || (parentDomain ?? place);
-  return [server, extractPort(place), worstOf(failing)?.code].join();
+  return [server, extractPort(place), findCommonestFailure(failing)?.code].join();
 }

@@ -4,8 +4,8 @@
  */
 import { isOwnService } from '@muster/explain';
 import { LOST_SHARE, TOGETHER_MIN } from '@muster/reports';
-import { type Facts, servicesOf, type Watched } from '../input/facts.js';
-import { isBack, lastWordsOf, lossOf } from '../input/prose.js';
+import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
+import { isBack, readLastWords, readLossKind } from '../input/prose.js';
 import { isServing } from '../topology/members.js';
 import type { Context } from '../topology/topology.js';
 import type { ZoneCause } from './cause.js';
@@ -16,7 +16,7 @@ type Zone = Pick<ZoneCause, 'zone' | 'members' | 'lost' | 'back'>;
 
 const buildZoneKey = ({ zone }: Zone): string => (zone === null ? 'cluster/silence' : `zone/${zone}`);
 const isDownOrSuspect = ({ status }: Watched): boolean => status === 'DOWN' || status === 'SUSPECT';
-const isSilent = (member: Watched): boolean => isDownOrSuspect(member) && lossOf(member) === 'silent';
+const isSilent = (member: Watched): boolean => isDownOrSuspect(member) && readLossKind(member) === 'silent';
 
 function describeZone(zone: string | null, members: readonly Watched[]): Zone {
   return { zone, members, lost: members.filter(isDownOrSuspect), back: members.filter(isBack) };
@@ -36,10 +36,10 @@ export function explainByZone(graph: Graph, { facts, past, topology }: Context):
   const isCutOff = applications.length > 1 && applications.every(isSilent);
   // The loss of all members is detected without a brake too, because a small cluster is too small to trigger a brake.
   const isAllLost =
-    isCutOff && servicesOf(applications).length > 1 && applications.some(({ status }) => status === 'DOWN');
+    isCutOff && listServiceNames(applications).length > 1 && applications.some(({ status }) => status === 'DOWN');
   const blame = (zone: Zone, isBraked: boolean): void => {
     const symptoms = [...zone.lost, ...zone.back]
-      .flatMap(({ nodeId }) => graph.ofMember(nodeId))
+      .flatMap(({ nodeId }) => graph.listMemberSymptoms(nodeId))
       .filter(graph.isUnlinked);
     graph.blame({ kind: 'zone', key: buildZoneKey(zone), symptoms, ...zone, isBraked, isCutOff }, 'shared-place');
   };
@@ -69,7 +69,7 @@ function findBrakedZones(members: readonly Watched[], { brakes }: Facts): Set<st
 /** True if most members of the zone are down, while members in other zones still serve. */
 function isNewlyLost(zone: Zone, zones: readonly Zone[]): boolean {
   // A member that reported an error before it ended is not counted, because its host was still working.
-  const down = zone.lost.filter((member) => member.status === 'DOWN' && lastWordsOf(member) === '');
+  const down = zone.lost.filter((member) => member.status === 'DOWN' && readLastWords(member) === '');
   if (down.length < TOGETHER_MIN || down.length <= LOST_SHARE.from * zone.members.length) return false;
   const lostServices = new Set(down.map(({ service }) => service));
   const servingElsewhere = zones.flatMap((other) => (other === zone ? [] : other.members.filter(isServing)));

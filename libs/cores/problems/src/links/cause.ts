@@ -1,7 +1,11 @@
-/** Where a chain of links ends. A new kind needs an explainer here, and a row in `text/table.ts`. */
-import type { Problem } from '@muster/contracts';
+/**
+ * Defines the evidence that each kind of cause carries. A cause is where a chain of links ends.
+ *
+ * The kinds themselves are the rows of `traits.ts`. A kind that this file does not name is a `ServiceCause`.
+ */
 import type { Address, Calls, NewAddress, Rollout, Target } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
+import type { JudgedProblem } from '../input/past.js';
 import type {
   CallsSymptom,
   CrashSymptom,
@@ -15,123 +19,160 @@ import type {
 } from '../symptoms/symptom.js';
 import type { Service } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
+import type { CauseKind } from './traits.js';
 
-export interface Of<K extends string, S extends Symptom = Symptom> {
-  readonly kind: K;
-  /** The key of its problem. */
+interface BaseCause<Kind extends CauseKind, Direct extends Symptom = Symptom> {
+  readonly kind: Kind;
+  /** Holds the key of the problem that this cause opens. */
   readonly key: string;
-  /** Those that link to it directly. */
-  readonly symptoms: readonly S[];
-  /** The evidence ends here, and names nobody. */
+  /** Holds the symptoms that link directly to this cause. */
+  readonly symptoms: readonly Direct[];
+  /** If true, the evidence ends at this cause without showing who is to blame. */
   readonly isUnknown?: boolean;
-  /** For a cause that is not material by itself: the failures that point to it. Of two, the heavier one counts. */
+  /**
+   * Counts the failures that point to a cause that is not material by itself. If two such causes explain the same
+   * symptoms, only the cause with the greater weight opens a problem.
+   */
   readonly weight?: number;
 }
 
-/** It lies in the service that has the symptoms. */
-type Own<K extends string, S extends Symptom> = Of<K, S> & { readonly service: Service };
+/** Describes a cause that lies in one service. */
+export interface ServiceCause<Kind extends CauseKind, Direct extends Symptom = Symptom> extends BaseCause<
+  Kind,
+  Direct
+> {
+  readonly service: Service;
+}
 
-/** The `failing` calls of its target are those that it accounts for. */
-export interface DependencyCause extends Of<'dependency'> {
+/** Describes a server that is no member, and whose callers fail. */
+export interface DependencyCause extends BaseCause<'dependency'> {
+  /** Holds the server. Its list `failing` has only the calls that this cause explains. */
   readonly target: Target;
-  /** Others get their answers, so the way to the server is blamed. */
+  /** If true, other callers still get answers, so the connection to the server is blamed instead of the server. */
   readonly isPartial: boolean;
 }
 
-/** Processes have crashed on a server whose calls are not seen to fail. */
-export interface DroppedCause extends Of<'dropped'> {
+/** Describes a server that the last words of crashed processes name, although no call to it is seen to fail. */
+export interface DroppedCause extends BaseCause<'dropped'> {
   readonly address: Address;
   readonly crashes: readonly CrashSymptom[];
 }
 
 export type ServerCause = DependencyCause | DroppedCause;
 
-/** The service has called this server only since its restart, and never reached it. */
-export interface AddressCause extends Own<'address', Symptom> {
+/** Describes a wrong address: the service has called this server only since its restart, and has never reached it. */
+export interface AddressCause extends ServiceCause<'address'> {
   readonly server: ServerCause;
   readonly added: NewAddress;
   readonly nodeIds: readonly string[];
 }
 
-/** One Kafka, which clients and coordinators know by different brokers. */
-export interface BrokersCause extends Of<'brokers'> {
+/** Describes one failing Kafka cluster, which its clients know by the addresses of different brokers. */
+export interface BrokersCause extends BaseCause<'brokers'> {
   readonly servers: readonly [ServerCause, ...ServerCause[]];
+  /** If true, the leading coordinator has lost its connection to Kafka too. */
   readonly isBus: boolean;
 }
 
-/** Names of one HTTP server. */
-export interface VirtualHostsCause extends Of<'virtual-hosts'> {
+/** Describes one failing HTTP server that is called under several names. */
+export interface VirtualHostsCause extends BaseCause<'virtual-hosts'> {
   readonly servers: readonly [DependencyCause, ...DependencyCause[]];
 }
 
-/**
- * The calls to a service fail, and it reports nothing of the kind. `unanswered`: no member serves. `restart`: they went
- * to one that was away. `messages`: they are sent through a broker. `callers`: several agree. `connection`: one is alone.
- */
-export type CalleeKind = 'unanswered' | 'restart' | 'messages' | 'callers' | 'connection';
-export type CalleeCause<K extends CalleeKind> = Own<K, CallsSymptom> & { readonly target: Target };
+/** Says why calls to a service fail, although that service reports no failures itself. */
+export type CalleeKind =
+  /** No member of the called service serves. */
+  | 'unanswered'
+  /** The calls went to a member while that member was restarting. */
+  | 'restart'
+  /** The calls are messages that pass through a broker. */
+  | 'messages'
+  /** Several calling services see the failures, so the called service is blamed. */
+  | 'callers'
+  /** Only one calling service sees the failures, so its connection is blamed. */
+  | 'connection';
+export type CalleeCause<Kind extends CalleeKind> = ServiceCause<Kind, CallsSymptom> & { readonly target: Target };
 
-/** Most members of a zone are lost, or those of all zones (null) have fallen silent. */
-export interface ZoneCause extends Of<'zone'> {
+/** Describes the loss of most members of a zone. */
+export interface ZoneCause extends BaseCause<'zone'> {
+  /** Holds the name of the zone, or null if members of all zones have fallen silent together. */
   readonly zone: string | null;
   readonly members: readonly Watched[];
-  /** DOWN or SUSPECT. */
+  /** Holds the members that are DOWN or SUSPECT. */
   readonly lost: readonly Watched[];
   readonly back: readonly Watched[];
   readonly isBraked: boolean;
-  /** Muster hears no member besides its own, so it may be the one that is lost. */
+  /** If true, Muster hears only its own members, so Muster itself may be cut off while the others work. */
   readonly isCutOff: boolean;
 }
 
-/** Members of several services fail on one host or in one zone, and the same services are well elsewhere. */
-export interface PlaceCause extends Of<'place'> {
+/** Describes a host or zone where members of several services fail, while the same services are well elsewhere. */
+export interface PlaceCause extends BaseCause<'place'> {
   readonly trait: 'host' | 'zone';
   readonly value: string;
   readonly members: readonly Watched[];
   readonly memberCount: number;
 }
 
-export interface CheckCause extends Of<'check', MemberSymptom> {
+export interface CheckCause extends BaseCause<'check', MemberSymptom> {
   readonly check: string;
 }
 
-/**
- * What is known of failing work. `error`: the service's code has thrown. `class`: the class of the failure names the
- * fault. `call`: it has failed on calls that look well. `hang`: it waits for none of its calls, and `silence`: for none
- * that is observed. `outlier`: the other members answer.
- */
-export type Blame = 'unsubscribed' | 'class' | 'call' | 'error' | 'hang' | 'silence' | 'outlier' | 'unknown';
+/** Says what is known about why the work of a service fails. */
+export type Blame =
+  /** A consumer has lost its subscription. */
+  | 'unsubscribed'
+  /** The class of the failure names the fault, such as a full disk. */
+  | 'class'
+  /** The work fails on calls to a target that otherwise looks well. */
+  | 'call'
+  /** The code of the service has thrown an error. */
+  | 'error'
+  /** The work hangs, and is known to wait for none of its calls. */
+  | 'hang'
+  /** The work hangs, and may wait for a call that the agent cannot observe. */
+  | 'silence'
+  /** The work fails on some members only, while the other members answer. */
+  | 'outlier'
+  | 'unknown';
 
-export interface WorkCause extends Own<'work', WorkSymptom> {
-  /** The symptoms of each route, the worst route first. `blame` is of that one. */
+export interface WorkCause extends ServiceCause<'work', WorkSymptom> {
+  /** Holds the symptoms of each route, with the worst route first. */
   readonly routes: readonly (readonly WorkSymptom[])[];
+  /** Says why the worst route fails. */
   readonly blame: Blame;
 }
 
-/** More fails than usual: on the calls to `target`, or else in the service itself. */
-export interface RiseCause extends Of<'rise', RiseSymptom> {
+export interface VersionCause extends ServiceCause<'version', VersionSymptom | WorkSymptom> {
+  readonly version: VersionSymptom;
+}
+
+/** Describes work that fails more often than usual. */
+export interface RiseCause extends BaseCause<'rise', RiseSymptom> {
+  /** Holds the target of the calls on which the work fails. Without a target, the work fails in the service itself. */
   readonly target: Target | undefined;
 }
 
-export interface SlowCause extends Of<'slow', SlowSymptom> {
-  /** Of the service in which, or at whose calls, the time is added. */
+export interface SlowCause extends BaseCause<'slow', SlowSymptom> {
+  /** Says where the added time is spent, in the last slow service of the chain of calls. */
   readonly breakdown: Breakdown;
-  /** Set if a version is the cause. */
+  /** Holds the rollout if a new version is to blame. */
   readonly rollout: Rollout | undefined;
-  /** The calls of other members to the same target. */
+  /** Holds the calls of other members to the same target, which show whether the target is slow for everybody. */
   readonly others: Readonly<Record<'slow' | 'quick', readonly Calls[]>> | undefined;
   readonly members: readonly Watched[];
-  /** Only a consumer group shows it: no work is slow by itself. */
+  /** If true, only the lag of a consumer group shows the slowdown, and no single handler is slow enough to count. */
   readonly isOnlyLag: boolean;
 }
 
-/** The cause of that problem is no longer seen, and some of those that it has harmed are not well yet. */
-export interface RecoveryCause extends Of<'recovery'> {
-  readonly problem: Problem;
+/** Stands in for a cause that has ended, while some services that it harmed are not well yet. */
+export interface RecoveryCause extends BaseCause<'recovery'> {
+  readonly problem: JudgedProblem;
 }
 
+/** Lists the kinds of cause that are a condition of some members of one service. */
 export type MemberKind = 'damped' | 'stalls' | 'lost' | 'marked' | 'back' | 'not-ready' | 'weak';
-/** A symptom of these kinds that nothing explains is its own cause. */
+/** Lists the kinds of a service's symptoms that become their own cause if nothing else explains them. */
 export type PlainKind =
   | 'crash'
   | 'client'
@@ -142,27 +183,35 @@ export type PlainKind =
   | 'rejected'
   | 'absent'
   | 'external';
+/** Lists the kinds of symptoms that belong to no service, and become their own cause if nothing else explains them. */
 export type LoneKind = 'group' | 'job' | 'bus' | 'kafka' | 'backlog';
 
-export type Cause =
+type CauseWithEvidence =
   | ServerCause
   | AddressCause
   | BrokersCause
   | VirtualHostsCause
-  | Of<'dns', CallsSymptom>
-  | Of<'egress', CallsSymptom>
-  | { [K in CalleeKind]: CalleeCause<K> }[CalleeKind]
+  | BaseCause<'dns', CallsSymptom>
+  | BaseCause<'egress', CallsSymptom>
+  | { [Kind in CalleeKind]: CalleeCause<Kind> }[CalleeKind]
   | ZoneCause
   | PlaceCause
   | CheckCause
-  | Of<'cycle', CallsSymptom>
+  | BaseCause<'cycle', CallsSymptom>
   | WorkCause
-  | (Own<'version', VersionSymptom | WorkSymptom> & { readonly version: VersionSymptom })
+  | VersionCause
   | RiseCause
   | SlowCause
   | RecoveryCause
-  | { [K in MemberKind]: Own<K, MemberSymptom> }[MemberKind]
-  | { [K in PlainKind]: Own<K, SymptomOf<K>> }[PlainKind]
-  | { [K in LoneKind]: Of<K, SymptomOf<K>> }[LoneKind];
+  | { [Kind in MemberKind]: ServiceCause<Kind, MemberSymptom> }[MemberKind]
+  | { [Kind in PlainKind]: ServiceCause<Kind, SymptomOf<Kind>> }[PlainKind]
+  | { [Kind in LoneKind]: BaseCause<Kind, SymptomOf<Kind>> }[LoneKind];
 
-export type CauseOf<K extends Cause['kind']> = Extract<Cause, { readonly kind: K }>;
+type CausesByKind = {
+  [Kind in CauseKind]: Kind extends CauseWithEvidence['kind']
+    ? Extract<CauseWithEvidence, { readonly kind: Kind }>
+    : ServiceCause<Kind>;
+};
+
+export type CauseOf<Kind extends CauseKind> = CausesByKind[Kind];
+export type Cause = CauseOf<CauseKind>;

@@ -1,6 +1,6 @@
 /** Holds the symptoms of one evaluation, and the links that explainers make from symptoms to symptoms and to causes. */
 import type { Calls } from '@muster/reports';
-import { type CallsSymptom, only, type Symptom, type SymptomOf } from '../symptoms/symptom.js';
+import { type CallsSymptom, filterByKind, type Symptom, type SymptomOf } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
 import type { Cause } from './cause.js';
@@ -109,51 +109,51 @@ export class Graph {
   }
 
   /** Returns the symptoms of the service, dependency or group that has the given key. */
-  on(key: string): readonly Symptom[] {
+  listSymptomsAt(key: string): readonly Symptom[] {
     return this.symptomsByKey.get(key) ?? [];
   }
 
-  materialOn(key: string): Symptom[] {
-    return this.on(key).filter(({ isMaterial }) => isMaterial);
+  listMaterialAt(key: string): Symptom[] {
+    return this.listSymptomsAt(key).filter(({ isMaterial }) => isMaterial);
   }
 
-  ofMember(nodeId: string): readonly Symptom[] {
+  listMemberSymptoms(nodeId: string): readonly Symptom[] {
     return this.symptomsByNodeId.get(nodeId) ?? [];
   }
 
   /** Returns the reports of a member's calls that fail or wait. */
-  callsOf(nodeId: string): readonly MemberCalls[] {
+  listMemberCalls(nodeId: string): readonly MemberCalls[] {
     return this.callsByNodeId.get(nodeId) ?? [];
   }
 
-  from(symptom: Symptom): readonly Link[] {
+  listLinksFrom(symptom: Symptom): readonly Link[] {
     return this.outgoing.get(symptom) ?? [];
   }
 
-  into(node: Node): readonly Link[] {
+  listLinksInto(node: Node): readonly Link[] {
     return this.incoming.get(node) ?? [];
   }
 
   /** Returns the symptoms that have a direct link to the node. */
   listDirectEffects(node: Node): Symptom[] {
-    return this.into(node).map(({ from }) => from);
+    return this.listLinksInto(node).map(({ from }) => from);
   }
 
   /** True if no link starts at the symptom, which means that nothing explains the symptom yet. */
   readonly isUnlinked = (symptom: Symptom): boolean => !this.outgoing.has(symptom);
 
-  unlinked<K extends Symptom['kind']>(kind: K): SymptomOf<K>[] {
-    return only(kind, this.symptoms).filter(this.isUnlinked);
+  listUnlinked<K extends Symptom['kind']>(kind: K): SymptomOf<K>[] {
+    return filterByKind(kind, this.symptoms).filter(this.isUnlinked);
   }
 
   /**
    * Returns all links that lead to the given nodes, directly or through other symptoms, with the nearest links first.
    */
-  upstreamOf(nodes: readonly Node[]): Link[] {
+  collectLinksTo(nodes: readonly Node[]): Link[] {
     const links: Link[] = [];
     const queue = new Set(nodes);
     for (const node of queue)
-      for (const link of this.into(node)) {
+      for (const link of this.listLinksInto(node)) {
         links.push(link);
         queue.add(link.from);
       }
@@ -161,7 +161,7 @@ export class Graph {
   }
 
   /** Returns all symptoms that the given nodes explain, directly or indirectly, with the nearest symptoms first. */
-  symptomsOf(nodes: readonly Node[]): Set<Symptom> {
-    return new Set(this.upstreamOf(nodes).map(({ from }) => from));
+  collectExplained(nodes: readonly Node[]): Set<Symptom> {
+    return new Set(this.collectLinksTo(nodes).map(({ from }) => from));
   }
 }

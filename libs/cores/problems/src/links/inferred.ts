@@ -5,7 +5,7 @@
  * Do not extend these guesses. To correct a wrong link, make the agent report the right link.
  */
 import type { Failures } from '@muster/contracts';
-import { type Calls, CLEAR_SHARE, failureCountOf, ORDINARY_SHARE, sumOf, WINDOW_MS } from '@muster/reports';
+import { type Calls, CLEAR_SHARE, countFailuresOrStreak, ORDINARY_SHARE, sumBy, WINDOW_MS } from '@muster/reports';
 import { hasWaited, isBug, isErrorStatus, isPassedOn } from '../input/errors.js';
 import { readUnclassifiedError, repeatsError } from '../input/prose.js';
 import { countCalls, countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
@@ -21,7 +21,7 @@ const NEARLY_ALL_SHARE = 0.8;
 /** Calls with a mean duration below this limit are too quick to have made a request time out. */
 const QUICK_CALL_MS = 100;
 
-const countWindowFailures = (failures: Failures): number => failures.failed || failureCountOf(failures);
+const countWindowFailures = (failures: Failures): number => failures.failed || countFailuresOrStreak(failures);
 const looksLikeCallFailure = (failures: Failures): boolean => hasWaited(failures) || isPassedOn(failures);
 
 /**
@@ -38,7 +38,7 @@ export function inferFailedCalls(
   const fitting = memberCalls.filter((candidate) => couldExplain(candidate, route, hasTrouble));
   const quoted = fitting.filter(({ calls }) => repeatsError(failures, calls.failures));
   const best = quoted.length > 0 ? quoted : fitting;
-  const badCount = sumOf(best, ({ calls }) => countBadCalls(calls, failures));
+  const badCount = sumBy(best, ({ calls }) => countBadCalls(calls, failures));
   // An error message of the application itself is linked to calls only if nearly every such error has a failed call.
   const isOwnError = !looksLikeCallFailure(failures) && quoted.length === 0 && failures.error !== undefined;
   if (isOwnError && badCount < NEARLY_ALL_SHARE * countSameErrors(route, memberRoutes) - 2) return [];
@@ -92,7 +92,7 @@ function doFailAtOnce(calls: Calls): boolean {
 const doAllFail = ({ n, failures }: Calls): boolean => (failures?.streak ?? 0) >= Math.max(STREAK_MIN, n);
 
 const countSameErrors = (route: WorkSymptom, memberRoutes: readonly WorkSymptom[]): number =>
-  sumOf(memberRoutes, ({ failures }) => (isSameError(failures, route.failures) ? failures.failed : 0));
+  sumBy(memberRoutes, ({ failures }) => (isSameError(failures, route.failures) ? failures.failed : 0));
 
 function isSameError(a: Failures, b: Failures): boolean {
   if (a.class === undefined) return readUnclassifiedError(a) === readUnclassifiedError(b);

@@ -16,7 +16,7 @@ import { OWN_FAULTS } from './phases/own-faults.js';
 import { SHARED_INFRASTRUCTURE } from './phases/shared-infrastructure.js';
 import { buildSlowdownsPhase } from './phases/slowdowns.js';
 
-export function linked(symptoms: readonly Symptom[], context: Context, addedTime: AddedTimeExplainer): Graph {
+export function linkSymptoms(symptoms: readonly Symptom[], context: Context, addedTime: AddedTimeExplainer): Graph {
   const graph = new Graph(symptoms);
   if (!symptoms.some(needsExplanation)) return graph;
   const phases: readonly Phase[] = [

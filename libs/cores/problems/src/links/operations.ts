@@ -3,9 +3,9 @@
  * verb with a table, such as `SELECT orders`, or a command alone.
  */
 import type { TroubledOperation } from '@muster/contracts';
-import { type Calls, CLEAR_SHARE, GROWN_TIMES, HANDFUL, stateOf, sumOf, type Target } from '@muster/reports';
-import { type Facts, freshReportOf } from '../input/facts.js';
-import { meanMsOf } from './added-time.js';
+import { type Calls, CLEAR_SHARE, GROWN_TIMES, HANDFUL, computeTargetState, sumBy, type Target } from '@muster/reports';
+import { type Facts, getFreshReport } from '../input/facts.js';
+import { computeMeanDurationMs } from './added-time.js';
 
 /** Names the service that runs an operation, and the route if the route is known. */
 export interface Owned {
@@ -36,11 +36,11 @@ export interface Stall {
   readonly isServerAlive: boolean;
 }
 
-export const tableOf = (operation: string): string | undefined => operation.split(' ')[1];
+export const extractTable = (operation: string): string | undefined => operation.split(' ')[1];
 const identifyOperation = ({ service, of }: Pick<Timed, 'service' | 'of'>): string => `${service} ${of}`;
 const countTroubled = ({ waiting, failed }: TroubledOperation): number => waiting + failed;
 
-export function stallOf(target: Target): Stall {
+export function analyzeStall(target: Target): Stall {
   const oldestFirst = target.calls
     .flatMap(({ troubled = [], from }) => troubled.map((operation) => ({ ...operation, service: from.service })))
     .sort((a, b) => b.ms - a.ms);
@@ -48,32 +48,32 @@ export function stallOf(target: Target): Stall {
     .flatMap((reports) => {
       const [oldest] = reports;
       if (!oldest?.of) return [];
-      const sum = (field: 'waiting' | 'overtaken' | 'failed'): number => sumOf(reports, (report) => report[field]);
+      const sum = (field: 'waiting' | 'overtaken' | 'failed'): number => sumBy(reports, (report) => report[field]);
       return { ...oldest, waiting: sum('waiting'), overtaken: sum('overtaken'), failed: sum('failed') };
     })
     .sort((a, b) => countTroubled(b) - countTroubled(a));
-  const waitingCount = sumOf(oldestFirst, ({ waiting }) => waiting);
+  const waitingCount = sumBy(oldestFirst, ({ waiting }) => waiting);
   const areMostOvertaken = (reports: readonly TroubledOperation[]): boolean =>
-    2 * sumOf(reports, ({ overtaken }) => overtaken) > waitingCount;
-  const operationsByTable = Map.groupBy(operations, ({ of }) => tableOf(of));
+    2 * sumBy(reports, ({ overtaken }) => overtaken) > waitingCount;
+  const operationsByTable = Map.groupBy(operations, ({ of }) => extractTable(of));
   const [table] = [...operationsByTable].find(([, onTable]) => areMostOvertaken(onTable)) ?? [];
-  return { operations, table, isServerAlive: areMostOvertaken(oldestFirst) || stateOf(target).isPartial };
+  return { operations, table, isServerAlive: areMostOvertaken(oldestFirst) || computeTargetState(target).isPartial };
 }
 
 /** Sums up the timed operations behind the given calls. The operation with the largest total time comes first. */
-export function timedOf(calls: readonly Calls[], facts: Facts): Timed[] {
+export function listTimedOperations(calls: readonly Calls[], facts: Facts): Timed[] {
   const longestFirst = calls
     .flatMap(({ from, to }) => {
-      const { top = [] } = freshReportOf(from, facts)?.operations?.targets.find((target) => target.to === to) ?? {};
+      const { top = [] } = getFreshReport(from, facts)?.operations?.targets.find((target) => target.to === to) ?? {};
       return top.map((operation) => ({ ...operation, service: from.service }));
     })
     .sort((a, b) => b.ms - a.ms);
   return [...Map.groupBy(longestFirst, identifyOperation).values()]
     .flatMap((reports) => {
       const [longest] = reports;
-      const n = sumOf(reports, (report) => report.n);
-      const ms = sumOf(reports, (report) => report.ms);
-      const usualTotalMs = sumOf(reports, (report) => report.n * (report.usualMs ?? meanMsOf(report)));
+      const n = sumBy(reports, (report) => report.n);
+      const ms = sumBy(reports, (report) => report.ms);
+      const usualTotalMs = sumBy(reports, (report) => report.n * (report.usualMs ?? computeMeanDurationMs(report)));
       const usualMs = ms > GROWN_TIMES * usualTotalMs ? usualTotalMs / n : undefined;
       return longest ? { ...longest, n, ms, usualMs } : [];
     })
@@ -89,12 +89,12 @@ export interface SlowOperation {
 /**
  * Returns the operation that takes longer than `limitMs`, if most operations on other tables stay within that limit.
  */
-export function slowOperationOf(
+export function findSlowOperation(
   operations: readonly Timed[],
   limitMs: number,
   slowRoutes: readonly string[],
 ): SlowOperation | undefined {
-  const isQuick = (operation: Timed): boolean => meanMsOf(operation) <= limitMs;
+  const isQuick = (operation: Timed): boolean => computeMeanDurationMs(operation) <= limitMs;
   // An operation that has always been slow counts only if a slow route runs it, because the operation may be new there.
   const mayBeNew = ({ usualMs, route = '' }: Timed): boolean => usualMs !== undefined || slowRoutes.includes(route);
   const slowOperations = operations.filter((operation) => !isQuick(operation) && mayBeNew(operation));
@@ -103,23 +103,23 @@ export function slowOperationOf(
   // The same service must get some quick answers, because otherwise the delay may be in the network to the server.
   if (!operations.some((operation) => operation.service === slow.service && isQuick(operation))) return undefined;
 
-  const slowTable = tableOf(slow.of);
-  const isOnSlowTable = ({ of }: Timed): boolean => (tableOf(of) ?? of) === (slowTable ?? slow.of);
+  const slowTable = extractTable(slow.of);
+  const isOnSlowTable = ({ of }: Timed): boolean => (extractTable(of) ?? of) === (slowTable ?? slow.of);
   // A query is compared only with operations that have a table, because even an overloaded server answers BEGIN at
   // once.
-  const isComparable = ({ of }: Timed): boolean => tableOf(of) !== undefined || slowTable === undefined;
+  const isComparable = ({ of }: Timed): boolean => extractTable(of) !== undefined || slowTable === undefined;
   const others = operations.filter((operation) => !isOnSlowTable(operation) && isComparable(operation));
   const quick = others.filter(isQuick);
-  const quickCount = sumOf(quick, ({ n }) => n);
-  const slowElsewhereMs = sumOf(slowOperations, (operation) => (isOnSlowTable(operation) ? 0 : operation.ms));
-  const isOnlySlowTable = slowElsewhereMs < CLEAR_SHARE * sumOf(slowOperations, ({ ms }) => ms);
-  const areMostOthersQuick = quickCount >= Math.max(HANDFUL, sumOf(others, ({ n }) => n) / 2);
+  const quickCount = sumBy(quick, ({ n }) => n);
+  const slowElsewhereMs = sumBy(slowOperations, (operation) => (isOnSlowTable(operation) ? 0 : operation.ms));
+  const isOnlySlowTable = slowElsewhereMs < CLEAR_SHARE * sumBy(slowOperations, ({ ms }) => ms);
+  const areMostOthersQuick = quickCount >= Math.max(HANDFUL, sumBy(others, ({ n }) => n) / 2);
   if (!isOnlySlowTable || !areMostOthersQuick) return undefined;
-  return { slow, quickMs: sumOf(quick, ({ ms }) => ms) / quickCount };
+  return { slow, quickMs: sumBy(quick, ({ ms }) => ms) / quickCount };
 }
 
 /** Returns the named operation that takes more than half of the total time of all the operations. */
-export function mostOf(operations: readonly Timed[]): Timed | undefined {
-  const totalMs = sumOf(operations, ({ ms }) => ms);
+export function findDominantOperation(operations: readonly Timed[]): Timed | undefined {
+  const totalMs = sumBy(operations, ({ ms }) => ms);
   return operations.find(({ of, ms }) => of !== '' && 2 * ms > totalMs);
 }

@@ -1,10 +1,19 @@
 /** Decides how much is known about failing work that no call explains, and whether the service itself is to blame. */
 import type { Failures } from '@muster/contracts';
-import { classOf, CLEAR_SHARE, isHandler, isJob, OUTLIER_TIMES, sumOf, type Tally, worstOf } from '@muster/reports';
+import {
+  classifyFailure,
+  CLEAR_SHARE,
+  isHandler,
+  isJob,
+  OUTLIER_TIMES,
+  sumBy,
+  type Tally,
+  findCommonestFailure,
+} from '@muster/reports';
 import { isPassedOn } from '../input/errors.js';
-import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
-import { failedOf, requestsOf } from '../symptoms/of-work.js';
-import { ANY_ROUTE, membersOf, only, type WorkSymptom } from '../symptoms/symptom.js';
+import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
+import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
+import { ANY_ROUTE, listMembersWithSymptoms, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
 import { isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { Blame, WorkCause } from './cause.js';
@@ -17,12 +26,12 @@ const SELF_EXPLAINING_CLASSES = ['schema', 'pool', 'local', 'starved', 'disk'];
  * Groups symptoms by route, with the route that has the most failures first. Scheduled jobs and unnamed routes come
  * last. A failed job counts as failing until its next run, and must not outrank the routes that fail now.
  */
-export function byRoute(symptoms: readonly WorkSymptom[]): WorkSymptom[][] {
+export function groupByRoute(symptoms: readonly WorkSymptom[]): WorkSymptom[][] {
   const comesLast = ([first]: readonly WorkSymptom[]): boolean =>
     isJob(first?.route ?? '') || first?.route === ANY_ROUTE;
   return [...Map.groupBy(symptoms, ({ route }) => route).values()].sort((a, b) => {
     if (comesLast(a) !== comesLast(b)) return comesLast(a) ? 1 : -1;
-    return failedOf(b) - failedOf(a);
+    return countRouteFailures(b) - countRouteFailures(a);
   });
 }
 
@@ -32,12 +41,12 @@ export function buildWorkCause(
   graph: Graph,
   { facts }: Context,
 ): WorkCause {
-  const allRoutes = byRoute(symptoms);
+  const allRoutes = groupByRoute(symptoms);
   const routes = symptoms.some(({ isMaterial }) => isMaterial) ? allRoutes : allRoutes.slice(0, 1);
   const worstRoute = routes[0]?.[0]?.route ?? ANY_ROUTE;
-  const failure = worstRoute === ANY_ROUTE ? undefined : worstOf(routes[0] ?? []);
-  const members = membersOf(routes.flat());
-  const unexplained = only('work', graph.on(service.key)).filter(graph.isUnlinked);
+  const failure = worstRoute === ANY_ROUTE ? undefined : findCommonestFailure(routes[0] ?? []);
+  const members = listMembersWithSymptoms(routes.flat());
+  const unexplained = filterByKind('work', graph.listSymptomsAt(service.key)).filter(graph.isUnlinked);
   const blame =
     (failure && findBlame(failure, worstRoute, members, facts)) ??
     (areOutliers(members, service, unexplained, failure?.streakMs ?? 0, facts) ? 'outlier' : 'unknown');
@@ -50,7 +59,7 @@ export function buildWorkCause(
 /** Returns what the failure itself reveals about the fault, or undefined if the failure reveals nothing. */
 function findBlame(failure: Failures, route: string, members: readonly Watched[], facts: Facts): Blame | undefined {
   if (failure.code === 'unsubscribed') return 'unsubscribed';
-  if (SELF_EXPLAINING_CLASSES.includes(classOf(failure))) return 'class';
+  if (SELF_EXPLAINING_CLASSES.includes(classifyFailure(failure))) return 'class';
   if (failure.via) return 'call';
   if (isThrownByService(failure, members, facts)) return 'error';
   const isHung = failure.code === 'hung';
@@ -64,7 +73,7 @@ function isThrownByService(failure: Failures, members: readonly Watched[], facts
   if (failure.error === undefined || isPassedOn(failure)) return false;
   // An error without a place in the service's code may come from a driver of which the agent sees only TCP connections.
   const hasUnobservedDriver = (member: Watched): boolean =>
-    freshReportOf(member, facts)?.calls.some(({ to }) => to.startsWith('tcp:')) === true;
+    getFreshReport(member, facts)?.calls.some(({ to }) => to.startsWith('tcp:')) === true;
   const mayComeFromDriver = failure.class === 'other' && failure.at === undefined && members.some(hasUnobservedDriver);
   return !mayComeFromDriver;
 }
@@ -72,7 +81,7 @@ function isThrownByService(failure: Failures, members: readonly Watched[], facts
 /** True if the agents time every call of the members, and no call that work could wait for is slow or failing. */
 function areAllCallsSeenWell(failure: Failures, members: readonly Watched[], facts: Facts): boolean {
   return members.every((member) =>
-    freshReportOf(member, facts)?.calls.every(({ to, slow, failures, isBackground }) => {
+    getFreshReport(member, facts)?.calls.every(({ to, slow, failures, isBackground }) => {
       const isTroubled = Boolean(slow || failures?.streak);
       return isTimed(to, failure) && (isBackground || !isTroubled);
     }),
@@ -99,12 +108,12 @@ function areOutliers(
   const elsewhere = countUnexplainedFailures(others, unexplained, facts);
   // Peers without requests prove nothing while the failing members do get requests. The failing members may have no
   // requests either, because callers pause a member that fails.
-  const areOnlyPeersIdle = elsewhere.count === 0 && requestsOf(members, facts).count > 0;
+  const areOnlyPeersIdle = elsewhere.count === 0 && tallyRequests(members, facts).count > 0;
   if (elsewhere.failed === 0 && !areOnlyPeersIdle && members.every(({ failing }) => failing?.isTotal)) return true;
 
   const standsOutWithin = (withinMs: number): boolean => {
     const { count, failed } = countUnexplainedFailures(members, unexplained, facts, withinMs);
-    const expectedElsewhere = (requestsOf(others, facts, withinMs).count * failed) / Math.max(1, count);
+    const expectedElsewhere = (tallyRequests(others, facts, withinMs).count * failed) / Math.max(1, count);
     return failed >= CLEAR_SHARE * count && expectedElsewhere >= OUTLIER_TIMES * (1 + elsewhere.failed);
   };
   // The period of the failure streak is also judged alone, because a member that callers avoid mostly has old
@@ -119,8 +128,8 @@ function countUnexplainedFailures(
   facts: Facts,
   withinMs?: number,
 ): Tally {
-  const { count, failed } = requestsOf(members, facts, withinMs);
+  const { count, failed } = tallyRequests(members, facts, withinMs);
   const counted = new Set(members);
-  const unexplainedCount = sumOf(unexplained, ({ member, failures }) => (counted.has(member) ? failures.failed : 0));
+  const unexplainedCount = sumBy(unexplained, ({ member, failures }) => (counted.has(member) ? failures.failed : 0));
   return { count, failed: Math.min(failed, unexplainedCount) };
 }

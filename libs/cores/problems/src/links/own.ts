@@ -3,8 +3,8 @@
  * If links run in a circle, the services in the circle get one cause together.
  */
 import { FAILURES_MIN } from '@muster/reports';
-import { failedOf } from '../symptoms/of-work.js';
-import { isSlowness, only, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { countRouteFailures } from '../symptoms/of-work.js';
+import { isSlowness, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Cause } from './cause.js';
 import { type Graph, isCause } from './graph.js';
@@ -23,11 +23,12 @@ function findCauseKind(symptom: Symptom): string {
 }
 
 export function explainByOwnFault(graph: Graph, context: Context): void {
-  const isEndOfChain = (symptom: Symptom): boolean => graph.isUnlinked(symptom) && graph.into(symptom).length > 0;
+  const isEndOfChain = (symptom: Symptom): boolean =>
+    graph.isUnlinked(symptom) && graph.listLinksInto(symptom).length > 0;
   const candidates = graph.symptoms.filter(
     (symptom) => !isPointer(symptom) && (symptom.isMaterial || isEndOfChain(symptom)),
   );
-  const explained = graph.symptomsOf([...graph.causes, ...candidates]);
+  const explained = graph.collectExplained([...graph.causes, ...candidates]);
   const unexplained = candidates.filter((symptom) => !explained.has(symptom) && !isLeftOver(symptom, graph, context));
   const ordinaryErrors = findOrdinaryErrors(unexplained, explained);
   const blamed = unexplained.filter((symptom) => !ordinaryErrors.has(symptom));
@@ -41,11 +42,11 @@ export function explainByOwnFault(graph: Graph, context: Context): void {
  */
 function findOrdinaryErrors(unexplained: readonly Symptom[], explained: ReadonlySet<Symptom>): Set<Symptom> {
   const identifyRoute = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
-  const explainedWork = only('work', [...explained]).filter(({ isMaterial }) => isMaterial);
+  const explainedWork = filterByKind('work', [...explained]).filter(({ isMaterial }) => isMaterial);
   const explainedRoutes = new Set(explainedWork.map(identifyRoute));
   return new Set(
-    [...Map.groupBy(only('work', unexplained), identifyRoute)].flatMap(([route, work]) =>
-      explainedRoutes.has(route) && failedOf(work) < FAILURES_MIN ? work : [],
+    [...Map.groupBy(filterByKind('work', unexplained), identifyRoute)].flatMap(([route, work]) =>
+      explainedRoutes.has(route) && countRouteFailures(work) < FAILURES_MIN ? work : [],
     ),
   );
 }
@@ -58,7 +59,7 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
     // A route is left over if it failed on calls to the problem's target and has succeeded since. The old failures stay
     // in the route's figures for a few more seconds.
     const { via, streak } = symptom.failures;
-    if (via && streak === 0 && topology.targetAt(via, symptom.service)?.key === harmingKey) return true;
+    if (via && streak === 0 && topology.findTargetByUrl(via, symptom.service)?.key === harmingKey) return true;
   }
   if (symptom.kind === 'work' || graph.isUnlinked(symptom)) return symptom.isLeftOver === true;
   // A member that is still down after the cause has ended is a new fault, because the member should have recovered too.
@@ -71,21 +72,21 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
  * members.
  */
 function buildOwnCauses(key: string, ownSymptoms: readonly Symptom[], graph: Graph, context: Context): Cause[] {
-  const [version] = only('version', ownSymptoms);
-  const work = only('work', ownSymptoms);
+  const [version] = filterByKind('version', ownSymptoms);
+  const work = filterByKind('work', ownSymptoms);
   const versionWork = work.filter(({ member }) => version?.members.includes(member));
   const otherWork = work.filter((symptom) => !versionWork.includes(symptom));
   // Beside a failing version, a few failures on members of other versions are ordinary errors, and get no cause.
   const areOthersWell =
-    version !== undefined && failedOf(otherWork) < FAILURES_MIN && !otherWork.some(({ isStuck }) => isStuck);
+    version !== undefined && countRouteFailures(otherWork) < FAILURES_MIN && !otherWork.some(({ isStuck }) => isStuck);
   const remaining = ownSymptoms.filter(
     (symptom) => symptom.kind !== 'work' || (otherWork.includes(symptom) && !areOthersWell),
   );
   return [...Map.groupBy(remaining, findCauseKind)].map(([kind, sameKind]) => {
     const material = sameKind.filter(({ isMaterial }) => isMaterial);
     const symptoms = material.length > 0 ? material : sameKind;
-    const service = context.topology.serviceAt(key);
-    if (kind === 'work' && service) return buildWorkCause(service, only('work', symptoms), graph, context);
+    const service = context.topology.findServiceByKey(key);
+    if (kind === 'work' && service) return buildWorkCause(service, filterByKind('work', symptoms), graph, context);
     // The cause is unknown if all its symptoms already have links, because those links have led to no cause.
     const isUnknown = !symptoms.some(graph.isUnlinked);
     const versionFields = kind === 'version' && { version, symptoms: [...symptoms, ...versionWork] };
@@ -95,17 +96,17 @@ function buildOwnCauses(key: string, ownSymptoms: readonly Symptom[], graph: Gra
 
 /** Gives a cause to services that blame each other in a circle, because their chain of links has no end. */
 export function explainByCycle(graph: Graph, context: Context): void {
-  let explained = graph.symptomsOf(graph.causes);
+  let explained = graph.collectExplained(graph.causes);
   for (const start of graph.symptoms.filter(({ isMaterial, kind }) => isMaterial && kind !== 'slow')) {
     if (explained.has(start)) continue;
     const causes = buildCycleCauses(findCycle(start, graph), graph, context);
     for (const cause of causes) graph.blame(cause, 'own');
-    if (causes.length > 0) explained = graph.symptomsOf(graph.causes);
+    if (causes.length > 0) explained = graph.collectExplained(graph.causes);
   }
 }
 
 function buildCycleCauses(cycle: readonly Symptom[], graph: Graph, context: Context): Cause[] {
-  const calls = only('calls', cycle);
+  const calls = filterByKind('calls', cycle);
   const isCycleOfCalls = calls.length > 1;
   const candidates = isCycleOfCalls ? cycle : cycle.filter((symptom) => !isPointer(symptom));
   // A key that already has an open problem is preferred, so that the problem does not move to another service.
@@ -123,7 +124,7 @@ function buildCycleCauses(cycle: readonly Symptom[], graph: Graph, context: Cont
  */
 function findCycle(start: Symptom, graph: Graph): Symptom[] {
   const path = [start];
-  for (let next = graph.from(start)[0]?.to; next && !isCause(next); next = graph.from(next)[0]?.to) {
+  for (let next = graph.listLinksFrom(start)[0]?.to; next && !isCause(next); next = graph.listLinksFrom(next)[0]?.to) {
     if (path.includes(next)) return path.slice(path.indexOf(next));
     path.push(next);
   }

@@ -1,7 +1,7 @@
 /** Turns the verdicts on slow work into causes, and decides which failures are only consequences of a slowdown. */
-import { worstOf } from '@muster/reports';
+import { findCommonestFailure } from '@muster/reports';
 import { hasWaited, isDefect } from '../input/errors.js';
-import { lossOf } from '../input/prose.js';
+import { readLossKind } from '../input/prose.js';
 import type { CallsSymptom, SlowSymptom, Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import type { Fault } from './added-time.js';
@@ -86,7 +86,7 @@ export function linkConsequences(slowdown: JudgedSlowdown, graph: Graph, { past 
     if (isOpen) return followsFromOpenSlowdown(symptom);
     return symptom.kind === 'work' && symptom.failures.class === 'timeout';
   };
-  for (const symptom of graph.on(slow.key))
+  for (const symptom of graph.listSymptomsAt(slow.key))
     if (graph.isUnlinked(symptom) && isConsequence(symptom)) graph.link(symptom, [slow], 'consequence');
 }
 
@@ -99,7 +99,7 @@ function followsFromOpenSlowdown(symptom: Symptom): boolean {
  * True if an overloaded process can cause the symptom. That includes all work that began to fail later, except defects.
  */
 function followsFromOverload(symptom: Symptom, slow: SlowSymptom, graph: Graph): boolean {
-  if (symptom.kind === 'member') return lossOf(symptom.member) === 'frozen';
+  if (symptom.kind === 'member') return readLossKind(symptom.member) === 'frozen';
   if (symptom.kind === 'work') return !isDefect(symptom.failures) && symptom.sinceUnixMs >= slow.sinceUnixMs;
   if (symptom.kind === 'calls') return isOnlyCallerWaiting(symptom, graph);
   return followsFromOpenSlowdown(symptom);
@@ -111,7 +111,7 @@ function followsFromOverload(symptom: Symptom, slow: SlowSymptom, graph: Graph):
  */
 function isOnlyCallerWaiting({ service, target, calls }: CallsSymptom, graph: Graph): boolean {
   if (target.failing.some(({ from }) => from.service !== service.name)) return false;
-  const failure = worstOf(calls);
-  const isTargetTroubled = target.service !== null && graph.materialOn(target.key).length > 0;
+  const failure = findCommonestFailure(calls);
+  const isTargetTroubled = target.service !== null && graph.listMaterialAt(target.key).length > 0;
   return (failure === undefined || hasWaited(failure)) && !isTargetTroubled;
 }

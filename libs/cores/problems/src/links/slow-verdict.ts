@@ -6,7 +6,7 @@
 import {
   BUSY_SHARE,
   CLEAR_SHARE,
-  concurrencyOf,
+  computeConcurrency,
   GROWN_TIMES,
   HANDFUL,
   isJob,
@@ -14,15 +14,15 @@ import {
   isOfRollout,
   type Rollout,
   type SlowWork,
-  sumOf,
-  trackOf,
-  witnessesOf,
+  sumBy,
+  identifyTrack,
+  keepCallsToSameServers,
 } from '@muster/reports';
-import { slowWorkOf } from '../symptoms/of-slow-work.js';
+import { listSlowWork } from '../symptoms/of-slow-work.js';
 import { TRAITS } from '../topology/members.js';
-import { sharedRolloutOf } from '../topology/rollouts.js';
+import { findSharedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { computeThreadShare, growthOf, meanMsOf, type Wait } from './added-time.js';
+import { computeThreadShare, computeGrowth, computeMeanDurationMs, type Wait } from './added-time.js';
 import { type Breakdown, computeBreakdown, isLongPoll } from './breakdown.js';
 import type { SlowCause } from './cause.js';
 
@@ -47,7 +47,7 @@ export function judgeSlowdown(breakdown: Breakdown, context: Context): SlowVerdi
   const waitsForOpenSlowdown = fault === 'traffic' && target.service !== null && context.past.slow.has(target.key);
   if (fault !== 'target' && !waitsForOpenSlowdown) return buildFinalVerdict(breakdown, context);
 
-  const calledService = context.topology.serviceAt(target.key);
+  const calledService = context.topology.findServiceByKey(target.key);
   if (calledService === service) return buildFinalVerdict({ ...breakdown, fault: 'unknown' }, context);
   const callee = calledService && computeCalleeBreakdown(calledService, breakdown, context);
   if (callee && accountsForWait(callee, breakdown, wait)) return buildCalleeVerdict(target.key, breakdown, callee);
@@ -71,7 +71,7 @@ function judgeTargetOrConnection(
     const key = areOthersSlow ? wait.target.key : breakdown.service.key;
     return buildFinalVerdict(asConnection, context, key, others);
   }
-  const areOthersQuick = !areOthersSlow && sumOf(others.quick, ({ n }) => n) >= HANDFUL;
+  const areOthersQuick = !areOthersSlow && sumBy(others.quick, ({ n }) => n) >= HANDFUL;
   return buildFinalVerdict(areOthersQuick ? asConnection : breakdown, context, wait.target.key, others);
 }
 
@@ -97,9 +97,9 @@ function buildFinalVerdict(
  */
 function findSlowUpstream(caller: Breakdown, wait: Wait, context: Context): Breakdown | undefined {
   const { topology } = context;
-  for (const [name, knownBy] of topology.upstreamsOf(wait.target)) {
+  for (const [name, knownBy] of topology.listUpstreams(wait.target)) {
     if (knownBy === 'stranger') continue;
-    const upstream = computeCalleeBreakdown(topology.service(name), caller, context);
+    const upstream = computeCalleeBreakdown(topology.getService(name), caller, context);
     if (upstream === undefined || name === caller.service.name) continue;
     // A service that itself waits for the proxy or for the caller is only affected, although it is behind the same
     // proxy.
@@ -111,7 +111,7 @@ function findSlowUpstream(caller: Breakdown, wait: Wait, context: Context): Brea
 
 /** Returns the breakdown of a called service, without batches and long polls, or undefined if its work is not timed. */
 function computeCalleeBreakdown(service: Service, { sinceMs }: Breakdown, context: Context): Breakdown | undefined {
-  const slowWork = slowWorkOf(service, context.facts).filter((work) => {
+  const slowWork = listSlowWork(service, context.facts).filter((work) => {
     const alone = isBatch(work) ? undefined : computeBreakdown(service, [work], sinceMs, context);
     return alone !== undefined && !isLongPoll(alone);
   });
@@ -124,8 +124,8 @@ function computeCalleeBreakdown(service: Service, { sinceMs }: Breakdown, contex
  * front of the service, and only the caller can measure that time.
  */
 function accountsForWait({ addedMs, members, load }: Breakdown, caller: Breakdown, wait: Wait): boolean {
-  const utilization = Math.max(computeThreadShare(load.now), concurrencyOf(load.now) * members.length);
-  const isSaturated = utilization >= BUSY_SHARE && growthOf(load, concurrencyOf) >= GROWN_TIMES;
+  const utilization = Math.max(computeThreadShare(load.now), computeConcurrency(load.now) * members.length);
+  const isSaturated = utilization >= BUSY_SHARE && computeGrowth(load, computeConcurrency) >= GROWN_TIMES;
   const addsEnoughTime = addedMs * members.length >= CLEAR_SHARE * wait.addedMs * caller.members.length;
   return isSaturated || addsEnoughTime;
 }
@@ -134,16 +134,16 @@ function accountsForWait({ addedMs, members, load }: Breakdown, caller: Breakdow
  * Returns the call duration above which a caller counts as having the same delay: the usual plus part of the added
  * time.
  */
-export const delayedFromMs = ({ now, usual }: Wait): number =>
-  meanMsOf(usual) + CLEAR_SHARE * (meanMsOf(now) - meanMsOf(usual));
+export const computeDelayLimitMs = ({ now, usual }: Wait): number =>
+  computeMeanDurationMs(usual) + CLEAR_SHARE * (computeMeanDurationMs(now) - computeMeanDurationMs(usual));
 
 /** Divides the calls that other members make to the same servers into slow calls and quick calls. */
 function classifyOtherCallers({ members }: Breakdown, wait: Wait): OtherCallers {
   const { target } = wait;
-  const limitMs = delayedFromMs(wait);
+  const limitMs = computeDelayLimitMs(wait);
   const slowNodeIds = new Set(members.map(({ nodeId }) => nodeId));
   const delayed = target.calls.filter(({ from, ms }) => slowNodeIds.has(from.nodeId) && ms > limitMs);
-  const otherCalls = witnessesOf(target.calls, delayed).filter(
+  const otherCalls = keepCallsToSameServers(target.calls, delayed).filter(
     ({ from, to, n }) => n > 0 && !slowNodeIds.has(from.nodeId) && !to.startsWith('tcp:'),
   );
   const { slow = [], quick = [] } = Object.groupBy(otherCalls, ({ ms }) => (ms > limitMs ? 'slow' : 'quick'));
@@ -158,11 +158,11 @@ function findSlowerRollout(
   { service, fault, slow: [worst], members, peers }: Breakdown,
   { facts }: Context,
 ): Rollout | undefined {
-  const rollout = sharedRolloutOf(service.name, members, facts);
+  const rollout = findSharedRollout(service.name, members, facts);
   if (rollout === undefined || worst === undefined || fault === 'traffic' || fault === 'starved') return undefined;
   const hasQuickMember = peers.some((peer) => isOfRollout(peer, rollout));
   if (members.length === 0 || hasQuickMember) return undefined;
-  const hasOlderPeer = peers.some(({ tags }) => rollout.track === undefined || trackOf(tags) === rollout.track);
+  const hasOlderPeer = peers.some(({ tags }) => rollout.track === undefined || identifyTrack(tags) === rollout.track);
   const isSlowSinceRollout = worst.isSinceStart && (facts.reports?.nowMs ?? 0) - worst.sinceMs <= rollout.agoMs;
   return isSlowSinceRollout || (members.length > 1 && hasOlderPeer) ? rollout : undefined;
 }

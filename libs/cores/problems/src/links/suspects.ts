@@ -3,9 +3,17 @@
  * only a hint and never changes the cause, because agents cannot see the locks or the load inside a server.
  */
 import type { Holder, OpenTransaction, Usage } from '@muster/contracts';
-import { type Calls, demandOf, servicesOf, sumOf, type Target, TOGETHER_MS, WINDOW_MS } from '@muster/reports';
-import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
-import { type Stall, tableOf } from './operations.js';
+import {
+  type Calls,
+  computeCallDemand,
+  listCallingServices,
+  sumBy,
+  type Target,
+  TOGETHER_MS,
+  WINDOW_MS,
+} from '@muster/reports';
+import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
+import { type Stall, extractTable } from './operations.js';
 
 /** A blocker is an open transaction that may hold a lock, together with its operation on the locked table. */
 export type Blocker = OpenTransaction & { readonly from: Calls['from']; readonly operation: string };
@@ -26,10 +34,10 @@ function compareBlockers(a: Blocker, b: Blocker): number {
 /**
  * Returns an open transaction that has used the stalled table, began before the waits, and does not wait there itself.
  */
-export function blockerOf({ calls }: Target, stall: Stall): Blocker | undefined {
+export function findBlocker({ calls }: Target, stall: Stall): Blocker | undefined {
   const { operations } = stall;
-  const table = stall.table ?? tableOf(operations[0]?.of ?? '');
-  const usesTable = (operation = ''): boolean => table !== undefined && tableOf(operation) === table;
+  const table = stall.table ?? extractTable(operations[0]?.of ?? '');
+  const usesTable = (operation = ''): boolean => table !== undefined && extractTable(operation) === table;
   const longestWaitMs = Math.max(...operations.map(({ of, ms }) => (usesTable(of) ? ms : 0)));
   const candidates = calls.flatMap(({ from, transactions = [] }) =>
     transactions
@@ -43,13 +51,13 @@ export function blockerOf({ calls }: Target, stall: Stall): Blocker | undefined 
 }
 
 /** Returns the route that holds the most connections, summed over the connection pools in the given call reports. */
-export function holderOf(calls: readonly Calls[]): Holder | undefined {
+export function findHolder(calls: readonly Calls[]): Holder | undefined {
   const oldestFirst = calls.flatMap(({ holders = [] }) => holders).sort((a, b) => b.ms - a.ms);
-  const inUseCount = sumOf(calls, ({ holders }) => holders?.[0]?.of);
+  const inUseCount = sumBy(calls, ({ holders }) => holders?.[0]?.of);
   return [...Map.groupBy(oldestFirst, ({ route }) => route).values()]
     .flatMap((holders) => {
       const [oldest] = holders;
-      const sum = (field: 'n' | 'idle' | 'ended'): number => sumOf(holders, (holder) => holder[field]);
+      const sum = (field: 'n' | 'idle' | 'ended'): number => sumBy(holders, (holder) => holder[field]);
       return oldest ? { ...oldest, of: inUseCount, n: sum('n'), idle: sum('idle'), ended: sum('ended') } : [];
     })
     .sort((a, b) => b.n - a.n)[0];
@@ -68,33 +76,33 @@ export interface Overloader {
  * Returns the only service whose calls to the target jumped when the trouble began. The added calls must outnumber the
  * calls of all other services together.
  */
-export function overloaderOf({ calls }: Target, beganAgoMs: number, facts: Facts): Overloader | undefined {
+export function findOverloader({ calls }: Target, beganAgoMs: number, facts: Facts): Overloader | undefined {
   const beganMs = (facts.reports?.nowMs ?? 0) - beganAgoMs;
   const jumped = calls.flatMap((report) => {
-    const jump = freshReportOf(report.from, facts)?.jumps?.of(report.to);
+    const jump = getFreshReport(report.from, facts)?.jumps?.findJump(report.to);
     if (!jump) return [];
     // A jump still counts if it is seen up to one window after the trouble began, because a jump takes that long to
     // show.
     const isAtStartOfTrouble = jump.atMs <= beganMs + WINDOW_MS && jump.atMs >= beganMs - TOGETHER_MS;
     return isAtStartOfTrouble ? { ...report, ...jump } : [];
   });
-  const [service, otherService] = servicesOf(jumped);
-  if (service === undefined || otherService !== undefined || servicesOf(calls).length < 2) return undefined;
-  const now = sumOf(calls, (report) => (report.from.service === service ? demandOf(report) : 0));
-  const added = sumOf(jumped, (report) => demandOf(report) - report.before);
-  const ofOthers = sumOf(calls, demandOf) - now;
+  const [service, otherService] = listCallingServices(jumped);
+  if (service === undefined || otherService !== undefined || listCallingServices(calls).length < 2) return undefined;
+  const now = sumBy(calls, (report) => (report.from.service === service ? computeCallDemand(report) : 0));
+  const added = sumBy(jumped, (report) => computeCallDemand(report) - report.before);
+  const ofOthers = sumBy(calls, computeCallDemand) - now;
   return added > ofOthers ? { service, now, before: now - added, ofOthers } : undefined;
 }
 
 /** Returns the route whose own code takes more than half of the time in which the members' event loops are busy. */
-export function busiestOf(members: readonly Watched[], facts: Facts): Usage['busiest'] {
-  const reports = members.flatMap((member) => facts.reports?.of(member)?.busiest ?? []);
-  const busyMs = sumOf(reports, (report) => report.busyMs);
+export function findBusiestRoute(members: readonly Watched[], facts: Facts): Usage['busiest'] {
+  const reports = members.flatMap((member) => facts.reports?.findReport(member)?.busiest ?? []);
+  const busyMs = sumBy(reports, (report) => report.busyMs);
   const reportsByRoute = Map.groupBy(reports, ({ route }) => route);
   return Array.from(reportsByRoute, ([route, routeReports]) => ({
     route,
     busyMs,
-    n: sumOf(routeReports, ({ n }) => n),
-    ms: sumOf(routeReports, ({ ms }) => ms),
+    n: sumBy(routeReports, ({ n }) => n),
+    ms: sumBy(routeReports, ({ ms }) => ms),
   })).find(({ ms }) => ms > busyMs / 2);
 }

@@ -5,7 +5,7 @@
  */
 import type { Problem, Severity } from '@muster/contracts';
 import { affectedSentence, impactSentence } from '@muster/explain';
-import { nameIn } from '../input/facts.js';
+import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
 import { type Extent, isSameProblem, type NotificationLogEntry } from '../state/problem-state.js';
@@ -152,7 +152,7 @@ function listLabelSets({ key, group, zone, service }: Problem, state: AlertState
   const affectedLabels = Object.entries(state.affected).map(([affectedKey, severity]) => ({
     ...buildSeverityLabels(severity === 'none' ? 'warning' : severity, state.page),
     problem: affectedKey,
-    [affectedKey.startsWith('group/') ? 'group' : 'service']: nameIn(affectedKey),
+    [affectedKey.startsWith('group/') ? 'group' : 'service']: extractKeyName(affectedKey),
     cause: key,
   }));
   return [problemLabels, ...affectedLabels];

@@ -4,12 +4,12 @@
  * list of cases, of which the first that applies decides.
  */
 import { FAULT_LASTS_MS, RISING_MS, UNFOLDING_MS } from '@muster/reports';
-import { isPage, rankOf } from '../severity/severity.js';
+import { isPage, rankSeverity } from '../severity/severity.js';
 import { buildCulpritConditionId, buildRepairConditionId, PAGING } from '../state/conditions.js';
 import { hasSizeGrown, haveManyMoreGoneDown } from '../state/growth.js';
 import type { LastSent } from '../state/last-sent.js';
 import { findLeadingRepair, type Verdict } from '../state/verdict.js';
-import { explainsCrash, isExplanation, releasedFaultOf } from '../verdict/fault.js';
+import { explainsCrash, isExplanation, toReleasedFault } from '../input/fault.js';
 import {
   areAllErrorsKnown,
   compareWithLastSent,
@@ -43,7 +43,7 @@ export const isPaging = (decision: Decision | undefined): boolean =>
   decision === 'now-critical' || decision === 'new-fault';
 
 export function decideNotification(current: Verdict, lastSent: LastSent, context: DecisionContext): Decision {
-  const isMilder = rankOf(current.severity) < rankOf(lastSent.severity);
+  const isMilder = rankSeverity(current.severity) < rankSeverity(lastSent.severity);
   if (isMilder) return PAGING in current.standing ? 'wait' : 'improvement';
   const comparison = compareWithLastSent(current, lastSent, context);
   const worsening = findWorsening(comparison);
@@ -123,7 +123,7 @@ function isBetterExplained(comparison: Comparison): boolean {
 
 /** True if the fault explains a more general fault, as an OOM kill explains a crash, and no message has named it yet. */
 const hasUnsentExplanation = ({ current: { fault }, lastSent }: Comparison): boolean =>
-  isExplanation(fault) && !lastSent.releasedFaults.some((sentFault) => sentFault === releasedFaultOf(fault));
+  isExplanation(fault) && !lastSent.releasedFaults.some((sentFault) => sentFault === toReleasedFault(fault));
 
 /**
  * True if a service is blamed only because no other cause was found. Such blame often changes while the measurements
@@ -148,7 +148,7 @@ function hasGrown(comparison: Comparison): boolean {
 }
 
 const isAnyAffectedWorseOff = ({ current, lastSent }: Comparison): boolean =>
-  current.affected.some(({ key, severity }) => rankOf(severity) > rankOf(lastSent.affected[key]));
+  current.affected.some(({ key, severity }) => rankSeverity(severity) > rankSeverity(lastSent.affected[key]));
 
 const hasNewlyAffected = ({ current, lastSent }: Comparison): boolean =>
   current.affected.some(({ key, severity }) => severity !== undefined && lastSent.affected[key] === undefined);

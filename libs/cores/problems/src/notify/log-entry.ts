@@ -3,7 +3,7 @@
  * number and the identity of a notification, by which a receiver tells a retry from a new message.
  */
 import type { Affected, Problem } from '@muster/contracts';
-import { isPage, rankOf } from '../severity/severity.js';
+import { isPage, rankSeverity } from '../severity/severity.js';
 import { PAGING, type TrackedProblem } from '../state/conditions.js';
 import { combineSizes, measureSize } from '../state/growth.js';
 import { readLastSent, readPageNumber } from '../state/last-sent.js';
@@ -39,7 +39,7 @@ export function buildLogEntry(
 function buildFreshEntry(notification: ProblemNotification, receiver: string, atUnixMs: number): NotificationLogEntry {
   const { problem, lastSent, audience = [], subjects, decision } = notification;
   const keepsSeverity =
-    lastSent !== null && decision !== 'improvement' && rankOf(lastSent.severity) > rankOf(problem.severity);
+    lastSent !== null && decision !== 'improvement' && rankSeverity(lastSent.severity) > rankSeverity(problem.severity);
   const areMembersRunning = KINDS_OF_RUNNING_MEMBERS.includes(problem.kind) && !problem.downCount;
   const knownBefore = lastSent === null ? {} : readLastSent(lastSent, problem).known;
   return {
@@ -72,7 +72,7 @@ export function computeExtent(
   const forgetsAffected = isImprovement && !isPage(problem.severity);
   const affected = forgetsAffected ? {} : { ...sentExtent?.affected };
   for (const { key, severity } of audience)
-    if (rankOf(severity) >= rankOf(affected[key])) affected[key] = severity ?? 'none';
+    if (rankSeverity(severity) >= rankSeverity(affected[key])) affected[key] = severity ?? 'none';
   return addDiagnosisToExtent({ ...carriedOver, ...size, affected }, problem);
 }
 
@@ -105,7 +105,7 @@ export const findRelapseTime = ({ conditions = [] }: TrackedProblem): number | u
   conditions.find(({ id, pauseMs }) => id === PAGING && pauseMs !== undefined)?.sinceUnixMs;
 
 /** Returns the edits that record these notifications as delivered. Use it only for a receiver whose deliveries cannot fail. */
-export const delivered = (
+export const recordDelivery = (
   notifications: readonly ProblemNotification[],
   receiver: string,
   atUnixMs: number,

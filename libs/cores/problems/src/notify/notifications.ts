@@ -10,7 +10,7 @@ import type { TrackedProblem } from '../state/conditions.js';
 import { readLastSent } from '../state/last-sent.js';
 import { UNCONFIRMED } from '../state/log-name.js';
 import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
-import { worstFirst } from '../state/review.js';
+import { compareWorstFirst } from '../state/review.js';
 import { applyCurrentSeverity, buildVerdict } from '../state/verdict.js';
 import { decideNotification, type Decision, isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
@@ -85,7 +85,7 @@ export function dueNotifications(state: ProblemState, receiver: string, options:
 
 function compareNotifications(first: ProblemNotification, second: ProblemNotification): number {
   const byChange = CHANGE_ORDER.indexOf(first.change) - CHANGE_ORDER.indexOf(second.change);
-  return byChange || worstFirst(first.problem, second.problem);
+  return byChange || compareWorstFirst(first.problem, second.problem);
 }
 
 const findEntry = (entries: readonly NotificationLogEntry[], problem: Problem): NotificationLogEntry | undefined =>

@@ -1,7 +1,7 @@
 import type { Affected, Problem, Severity } from '@muster/contracts';
 import { CRASH, groupIn, SETTINGS, T0, World } from '../../testing/world.js';
 import { edited, EMPTY_PROBLEM_STATE, type ProblemEdit } from '../state/problem-state.js';
-import { delivered } from './log-entry.js';
+import { recordDelivery } from './log-entry.js';
 import { dueNotifications } from './notifications.js';
 import { type Routed, Routing } from './routing.js';
 
@@ -44,7 +44,7 @@ function company(routed = [named('pay', ['pay']), named('shop', ['shop'])]) {
         nowUnixMs,
         select: (problem) => routing.select(name, problem),
       });
-      state = edited(state, delivered(due, name, nowUnixMs));
+      state = edited(state, recordDelivery(due, name, nowUnixMs));
       return due.map(({ change }) => `${name} ${change}`);
     });
   };

@@ -5,8 +5,8 @@
  */
 import type { Problem, ReceiverRoute } from '@muster/contracts';
 import { teamsByService } from '@muster/explain';
-import { type Facts, groupKey, nameIn, serviceKey } from '../input/facts.js';
-import { isPage, rankOf } from '../severity/severity.js';
+import { type Facts, buildConsumerGroupKey, extractKeyName, buildServiceKey } from '../input/facts.js';
+import { isPage, rankSeverity } from '../severity/severity.js';
 import { readReceiverName } from '../state/log-name.js';
 import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 
@@ -98,7 +98,7 @@ export class Routing {
   /** Lists the keys of the problem's cause, and of all services and groups that it concerns and that are not muted. */
   private listSubjects(problem: Problem): string[] {
     const affectedKeys = (problem.affected ?? []).map(({ key }) => key);
-    const unmutedKeys = [...affectedKeys, ...this.listServices(problem).map(serviceKey)].filter(
+    const unmutedKeys = [...affectedKeys, ...this.listServices(problem).map(buildServiceKey)].filter(
       (key) => muteOf(this.state, key, this.directory.nowUnixMs) === undefined,
     );
     return [...new Set([...listCauseSubjects(problem), ...unmutedKeys])];
@@ -128,9 +128,11 @@ export class Routing {
   /** Lists the teams that own a service or a consumer group. A consumer group belongs to the teams of its consumers. */
   private listTeams(key: string, problem: Problem): string[] {
     const findTeam = (service = ''): string | [] => this.teamByService.get(service) ?? [];
-    if (key.startsWith('service/')) return [nameIn(key)].flatMap(findTeam);
+    if (key.startsWith('service/')) return [extractKeyName(key)].flatMap(findTeam);
     if (!key.startsWith('group/')) return [];
-    const consumers = (this.directory.groups ?? []).flatMap((group) => (groupKey(group) === key ? group.members : []));
+    const consumers = (this.directory.groups ?? []).flatMap((group) =>
+      buildConsumerGroupKey(group) === key ? group.members : [],
+    );
     const namedMembers = key === problem.key ? problem.nodeIds : [];
     return [...consumers, ...namedMembers].flatMap((nodeId) => findTeam(this.serviceByNodeId.get(nodeId)));
   }
@@ -139,12 +141,12 @@ export class Routing {
 /** Returns the subject that stands for the problem's cause, if any. A dependency has none, so it is routed by its callers. */
 function listCauseSubjects({ key, service }: Problem): string[] {
   if (INFRASTRUCTURE.test(key) || key.startsWith('group/')) return [key];
-  return service === undefined || key.startsWith('dependency/') ? [] : [serviceKey(service)];
+  return service === undefined || key.startsWith('dependency/') ? [] : [buildServiceKey(service)];
 }
 
 /** True if the problem is severe enough for the route. A receiver that has already got the problem keeps it at any severity. */
 const takesSeverity = (route: ReceiverRoute, problem: Problem, sent: NotificationLogEntry | undefined): boolean =>
-  sent !== undefined || rankOf(problem.severity) >= rankOf(route.minSeverity);
+  sent !== undefined || rankSeverity(problem.severity) >= rankSeverity(route.minSeverity);
 
 /**
  * Lists the subjects that belong to the teams of a route. The subjects that were already sent to the receiver are

@@ -14,7 +14,7 @@ import {
   plain,
 } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
-import { type TrackedProblem, withoutTracking } from '../state/conditions.js';
+import { type TrackedProblem, removeTrackingFields } from '../state/conditions.js';
 import { OPEN_MAX } from '../state/problem-state.js';
 import { isSymptomAmong } from '../state/symptom-ids.js';
 import { NO_ZONE } from '../topology/members.js';
@@ -53,7 +53,7 @@ export const buildProblemLink = ({ key }: Problem, { pageUrl }: Sender): string 
 
 /** Removes the internal fields from a problem. If the sender must not send reasons, the quoted errors are removed too. */
 export function prepareForReceiver(tracked: TrackedProblem, { hasReasons }: Pick<Sender, 'hasReasons'>): Problem {
-  const problem = withoutTracking(tracked);
+  const problem = removeTrackingFields(tracked);
   if (hasReasons) return problem;
   const affected = problem.affected?.map(({ detail: _detail, ...entry }) => entry);
   return { ...problem, reason: '', ...(affected && { affected }) };

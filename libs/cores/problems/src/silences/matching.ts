@@ -4,14 +4,14 @@
  */
 import type { Problem, Silence, SilenceNote } from '@muster/contracts';
 import { hasKey } from '@muster/explain';
-import { nameIn } from '../input/facts.js';
+import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { isSameProblem, type ProblemState, type StoredSilence } from '../state/problem-state.js';
 import { listSilences } from '../state/stored-silences.js';
 import { isSameSymptom, readSymptom } from '../state/symptom-ids.js';
-import { SYMPTOMS_MAX } from '../text/symptom-list.js';
+import { isConnectionTo } from '../verdict/suspects.js';
+import { SYMPTOMS_MAX } from '../input/limits.js';
 import { hasOutgrown, listSilenceableSymptoms } from './baseline.js';
-import { isConnectionTo } from './facts-in-text.js';
 import { isOnHosts } from './host-pattern.js';
 import { isSameServerUnderOtherName, shareKey } from './other-names.js';
 import { isRepetition } from './recurring.js';
@@ -116,8 +116,8 @@ export function listSilencesIfAllCovered(
 export function isCausedBy(problem: Problem, { key = '' }: StoredSilence): boolean {
   if (hasKey(problem, key)) return true;
   if (!key.startsWith('service/')) return false;
-  const service = nameIn(key);
+  const service = extractKeyName(key);
   // The field `service` names the owner only for groups, jobs and scripts. In other problems, it may name a victim.
   if (/^(?:group|job|script)\//.test(problem.key)) return problem.service === service;
-  return isConnectionTo(problem, service) && problem.symptoms === undefined;
+  return isConnectionTo(problem.cause, service) && problem.symptoms === undefined;
 }

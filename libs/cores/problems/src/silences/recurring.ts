@@ -5,15 +5,16 @@
  */
 import type { Problem } from '@muster/contracts';
 import { isAccepted } from '@muster/explain';
-import { ABSENT_FAULT } from '../input/past.js';
+import { ABSENT_FAULT } from '../input/fault.js';
+import { readsAsCrashed } from '../input/prose.js';
 import { isPage } from '../severity/severity.js';
+import type { TrackedProblem } from '../state/conditions.js';
 import { generalizeFault } from '../state/history.js';
 import { findLastDelivery } from '../state/log-name.js';
 import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-state.js';
 import { listSilences, putSilence, removeSilence } from '../state/stored-silences.js';
 import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.js';
 import { addEarlierFaults, buildBaseline, computeId, listSilenceableSymptoms } from './baseline.js';
-import { hasCrashedVictim } from './facts-in-text.js';
 import { shareKey } from './other-names.js';
 
 /** A warning is remembered for a week and two hours, so that a weekly warning is recognised even if it comes a little late. */
@@ -49,7 +50,7 @@ export function isRepetition(
 }
 
 /** Returns the edits that store or prolong the silences for the warnings that are closing now. */
-export function recurringEdits(state: ProblemState, closing: readonly Problem[]): ProblemEdit[] {
+export function rememberClosingWarnings(state: ProblemState, closing: readonly Problem[]): ProblemEdit[] {
   if (closing.length === 0) return [];
   const stored = listSilences(state).filter(({ kind }) => kind === 'recurring');
   const renewed = closing
@@ -100,10 +101,14 @@ function buildRecurringSilences(
 }
 
 /** True if the problem is a warning that may be silenced when it recurs. Crashes and bad releases are sent every time. */
-function isRoutine(problem: Problem): boolean {
+function isRoutine(problem: TrackedProblem): boolean {
   const { severity, kind, downCount, fault, cause } = problem;
   if (isPage(severity) || !ROUTINE_KINDS.includes(kind)) return false;
   const hasLostMembers = downCount !== undefined || hasCrashedVictim(problem);
   const isAlwaysSent = ALWAYS_SENT_FAULTS.includes(generalizeFault(fault) ?? '') || cause?.kind === 'version';
   return !hasLostMembers && !isAlwaysSent;
 }
+
+/** A problem without a culprit was stored by release 1.3, which recorded crashes of affected services only in words. */
+const hasCrashedVictim = ({ crashedKeys, culprit, affected = [] }: TrackedProblem): boolean =>
+  culprit === undefined ? affected.some(readsAsCrashed) : crashedKeys !== undefined;

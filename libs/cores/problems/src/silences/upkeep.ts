@@ -41,7 +41,7 @@ export interface Moment {
  * Changes the edits so that a problem which ends is stored as acknowledged or silenced if it was so at the previous tick,
  * `before`. Otherwise a problem that ended during a silence would be sent as soon as the silence ends.
  */
-export const withLastNotes = (edits: readonly ProblemEdit[], before: Moment): ProblemEdit[] =>
+export const keepLastNotes = (edits: readonly ProblemEdit[], before: Moment): ProblemEdit[] =>
   edits.map((edit) => {
     if (edit.kind !== 'put') return edit;
     const { problem } = edit;
@@ -51,7 +51,7 @@ export const withLastNotes = (edits: readonly ProblemEdit[], before: Moment): Pr
   });
 
 /** Returns the edits that bring all stored silences up to date. */
-export const upkeep = (moment: Moment): ProblemEdit[] =>
+export const updateSilences = (moment: Moment): ProblemEdit[] =>
   listSilences(moment.state).flatMap((silence) =>
     silence.kind === 'maintenance' ? updateMaintenance(silence, moment) : updateSilence(silence, moment),
   );

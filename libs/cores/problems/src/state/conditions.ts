@@ -9,8 +9,8 @@
 import type { Problem, ProblemSymptom } from '@muster/contracts';
 import { CALM_TIMES_MAX, FAULT_LASTS_MS, FLAPS_FROM_RETURNS } from '@muster/reports';
 import { isPage } from '../severity/severity.js';
-import { type Repair, repairOf } from '../verdict/fault.js';
-import type { Culprit, Faults } from '../verdict/of-causes.js';
+import { type Repair, findRepair } from '../input/fault.js';
+import type { Culprit, TrackingFields } from '../verdict/verdict.js';
 import type { ShareSample, Size } from './growth.js';
 import { isSymptomAmong, listSymptomIds } from './symptom-ids.js';
 
@@ -44,7 +44,7 @@ export interface Peak {
 }
 
 /** A problem with additional fields that only coordinators read. Releases up to 1.3 do not know these fields. */
-export interface TrackedProblem extends Problem, Partial<Omit<Faults, 'fault'>> {
+export interface TrackedProblem extends Problem, TrackingFields {
   readonly conditions?: readonly Condition[];
   /** The largest recent size of the problem. The leader keeps this value in memory, and never stores it. */
   readonly peak?: Peak;
@@ -75,12 +75,13 @@ export const computeLastingShare = ({ failedShare = 0, recentShares = [] }: Trac
   Math.min(failedShare, ...recentShares.map(({ share }) => share));
 
 /** Returns the problem without the fields that only coordinators read, so that it can be shown or sent to others. */
-export const withoutTracking = ({
+export const removeTrackingFields = ({
   conditions: _conditions,
   peak: _peak,
   recentShares: _recentShares,
   otherFaults: _otherFaults,
   culprit: _culprit,
+  crashedKeys: _crashedKeys,
   ...problem
 }: TrackedProblem): Problem => problem;
 
@@ -98,7 +99,7 @@ export function chooseSymptomConditionId(symptom: ProblemSymptom, conditions: re
 
 /** Lists the repairs that the problem's faults call for. The repair for the leading fault comes first. */
 export const listRepairs = ({ faultKind, otherFaults = [] }: TrackedProblem): Repair[] =>
-  [faultKind, ...otherFaults].flatMap((fault) => repairOf(fault) ?? []);
+  [faultKind, ...otherFaults].flatMap((fault) => findRepair(fault) ?? []);
 
 /** Returns the problem's culprit. Release 1.3 stored no culprit, so for its problems one is derived from the cause. */
 export const readCulprit = ({ culprit, cause }: TrackedProblem): Culprit =>

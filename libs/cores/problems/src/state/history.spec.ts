@@ -1,4 +1,4 @@
-import type { Finding } from '../text/description.js';
+import type { Finding } from '../verdict/verdict.js';
 import { recordFinding } from './history.js';
 
 const finding = (title: string, more: Partial<Finding>): Finding => ({

@@ -3,12 +3,12 @@
  * far, and collects every symptom and every affected service that it has had. A finding that adds nothing causes no write.
  */
 import type { Affected, Problem, ProblemSymptom, TimelineEntry } from '@muster/contracts';
-import { rankOf } from '../severity/severity.js';
-import { AFFECTED_MAX } from '../text/affected.js';
-import type { Finding } from '../text/description.js';
-import { SYMPTOMS_MAX } from '../text/symptom-list.js';
-import { affectedEntries } from '../text/timeline.js';
-import { explainsCrash, repairOf } from '../verdict/fault.js';
+import { rankSeverity } from '../severity/severity.js';
+import { AFFECTED_MAX } from '../input/limits.js';
+import type { Finding, TrackingFields } from '../verdict/verdict.js';
+import { SYMPTOMS_MAX } from '../input/limits.js';
+import { wordAffectedEntries } from '../text/timeline.js';
+import { explainsCrash, findRepair } from '../input/fault.js';
 import { addRoutes, isSameSymptom, upgradeSymptom } from './symptom-ids.js';
 import { addToTimeline, hasEvidence, listNewEntries } from './timeline.js';
 
@@ -16,7 +16,7 @@ import { addToTimeline, hasEvidence, listNewEntries } from './timeline.js';
 const SHARE_STEP = 0.1;
 
 /** Returns the problem to store after a new finding. Returns the object `stored` itself if nothing needs to be written. */
-export function recordFinding(stored: Problem, finding: Finding, nowUnixMs: number): Problem {
+export function recordFinding(stored: Problem & TrackingFields, finding: Finding, nowUnixMs: number): Problem {
   const comparison = compareForms(finding, stored);
   const isReplacement = comparison > 0 || (comparison === 0 && finding.kind !== stored.kind);
   const affected = mergeAffected(stored, finding, isReplacement);
@@ -24,19 +24,23 @@ export function recordFinding(stored: Problem, finding: Finding, nowUnixMs: numb
   const change = { isReplacement, hasOtherFault: isOtherFault(stored, finding) };
   const entries = [
     ...listNewEntries(stored, finding, change, nowUnixMs),
-    ...affectedEntries(affected.added, nowUnixMs),
+    ...wordAffectedEntries(affected.added, nowUnixMs),
   ];
-  const hasChanged = isReplacement || symptoms.hasChanged || affected.hasChanged || entries.length > 0;
+  const podFault = takePodFault(stored, finding);
+  const hasChanged = isReplacement || symptoms.hasChanged || affected.hasChanged || entries.length > 0 || podFault;
   if (!hasChanged) return stored;
   const { openedAtUnixMs, timeline = [], returns } = stored;
+  const { crashedKeys: _replacedBelow, ...worstForm } = isReplacement ? finding : stored;
   const problem = {
-    ...(isReplacement ? finding : stored),
+    ...worstForm,
     ...takePodReport(stored, finding, entries),
+    ...podFault,
     openedAtUnixMs,
     timeline,
     ...(returns && { returns }),
     ...(symptoms.merged.length > 0 && { symptoms: symptoms.merged }),
     ...(affected.merged.length > 0 && { affected: affected.merged }),
+    ...(affected.crashedKeys.length > 0 && { crashedKeys: affected.crashedKeys }),
   };
   return addToTimeline(problem, entries);
 }
@@ -51,22 +55,30 @@ interface Merge<Item> {
  * risen. If the finding replaces the stored form of the problem, an entry of unchanged severity is updated too.
  */
 function mergeAffected(
-  stored: Problem,
-  { affected: found = [] }: Finding,
+  stored: Finding,
+  { affected: found = [], crashedKeys: foundCrashed = [] }: Finding,
   isReplacement: boolean,
-): Merge<Affected> & { readonly added: Affected[] } {
+): Merge<Affected> & { readonly added: Affected[]; readonly crashedKeys: string[] } {
   const byKey = new Map(stored.affected?.map((entry) => [entry.key, entry]));
   const added = found.filter(({ key }) => !byKey.has(key)).slice(0, AFFECTED_MAX - byKey.size);
   const riseNeeded = isReplacement ? 0 : 1;
   const updated = found.filter(hasEvidence).filter(({ key, severity }) => {
     const known = byKey.get(key);
-    return known !== undefined && rankOf(severity) - rankOf(known.severity) >= riseNeeded;
+    return known !== undefined && rankSeverity(severity) - rankSeverity(known.severity) >= riseNeeded;
   });
+  const crashedKeys = new Set(stored.crashedKeys);
   for (const entry of [...added, ...updated]) {
+    if (foundCrashed.includes(entry.key)) crashedKeys.add(entry.key);
+    else crashedKeys.delete(entry.key);
     const known = byKey.get(entry.key);
     byKey.set(entry.key, known === undefined ? entry : keepFirstPath(known, entry));
   }
-  return { merged: [...byKey.values()], added, hasChanged: added.length + updated.length > 0 };
+  return {
+    merged: [...byKey.values()],
+    added,
+    crashedKeys: [...crashedKeys],
+    hasChanged: added.length + updated.length > 0,
+  };
 }
 
 /** Updates an affected service's entry, but keeps the path through which it was first affected, so that the entries stay a tree. */
@@ -85,14 +97,22 @@ function mergeSymptoms({ symptoms: stored = [] }: Problem, { symptoms: found = [
 
 /**
  * Returns the fields that the stored problem takes from a finding which brings a new report on why a pod ended.
- * Kubernetes gives that report only after the problem has opened, so the stored reason, advice and fault lack it.
+ * Kubernetes gives that report only after the problem has opened, so the stored reason and advice lack it.
  */
 function takePodReport(stored: Problem, finding: Finding, newEntries: readonly TimelineEntry[]): Partial<Problem> {
   const hasNewReport = newEntries.some(({ kind }) => kind === 'pod');
-  if (!hasNewReport || finding.nodeIds.join() !== stored.nodeIds.join()) return {};
-  const { reason, advice, fault, faultKind } = finding;
-  return { reason, advice, ...(explainsCrash(fault) && { fault, faultKind }) };
+  return hasNewReport && haveSameMembers(stored, finding) ? { reason: finding.reason, advice: finding.advice } : {};
 }
+
+/** Returns the fault of a finding that says why the same members ended, unless the stored problem has that fault already. */
+function takePodFault(stored: Problem, finding: Finding): Pick<Problem, 'fault' | 'faultKind'> | undefined {
+  const { fault, faultKind } = finding;
+  const isNewExplanation = explainsCrash(fault) && fault !== stored.fault && haveSameMembers(stored, finding);
+  return isNewExplanation ? { fault, faultKind } : undefined;
+}
+
+const haveSameMembers = (stored: Problem, finding: Finding): boolean =>
+  finding.nodeIds.join() === stored.nodeIds.join();
 
 /** Maps the faults for an OOM kill and an eviction to the general fault `down`. Any other fault is returned unchanged. */
 export const generalizeFault = (fault: string | undefined): string | undefined =>
@@ -105,7 +125,7 @@ export const generalizeFault = (fault: string | undefined): string | undefined =
 export function isOtherFault(problem: Finding, other: Finding): boolean {
   if (problem.faultKind === undefined || other.faultKind === undefined)
     return areKnownAndDifferent(generalizeFault(problem.fault), generalizeFault(other.fault));
-  return areKnownAndDifferent(repairOf(problem.faultKind), repairOf(other.faultKind));
+  return areKnownAndDifferent(findRepair(problem.faultKind), findRepair(other.faultKind));
 }
 
 const areKnownAndDifferent = (first: string | undefined, second: string | undefined): boolean =>
@@ -129,7 +149,7 @@ function ratePrecision({ cause, fault }: Finding): number {
 function compareForms(found: Finding, stored: Finding): number {
   const byActivity = Number(found.kind !== 'back') - Number(stored.kind !== 'back');
   const byCertainty = Number(!isSuspicion(found)) - Number(!isSuspicion(stored));
-  const bySeverity = rankOf(found.severity) - rankOf(stored.severity);
+  const bySeverity = rankSeverity(found.severity) - rankSeverity(stored.severity);
   const byPrecision = ratePrecision(found) - ratePrecision(stored);
   const byDownCount = (found.downCount ?? 0) - (stored.downCount ?? 0);
   const byFailedShare = Math.trunc(((found.failedShare ?? 0) - (stored.failedShare ?? 0)) / SHARE_STEP);

@@ -3,8 +3,8 @@
  * fields. Whatever such an entry cannot tell is assumed to have been sent, so that an upgrade sends nothing twice.
  */
 import type { Severity } from '@muster/contracts';
-import { isPage, rankOf } from '../severity/severity.js';
-import { releasedFaultOf, repairOf } from '../verdict/fault.js';
+import { isPage, rankSeverity } from '../severity/severity.js';
+import { toReleasedFault, findRepair } from '../input/fault.js';
 import { buildRepairConditionId, chooseSymptomConditionId, PAGING, type TrackedProblem } from './conditions.js';
 import type { Size } from './growth.js';
 import type { Extent, NotificationLogEntry } from './problem-state.js';
@@ -53,7 +53,10 @@ export function readLastSent(entry: NotificationLogEntry, problem: TrackedProble
 
 function raiseSeverities(affected: Extent['affected'], least: Severity | undefined): Extent['affected'] {
   if (least === undefined) return affected;
-  const raised = Object.entries(affected).map(([key, sent]) => [key, rankOf(sent) < rankOf(least) ? least : sent]);
+  const raised = Object.entries(affected).map(([key, sent]) => [
+    key,
+    rankSeverity(sent) < rankSeverity(least) ? least : sent,
+  ]);
   return Object.fromEntries(raised) as Extent['affected'];
 }
 
@@ -89,8 +92,8 @@ function listUnsentConditions(
 }
 
 function listUnsentRepair(fault: SentVerdict['fault'], sentFaults: readonly string[]): string[] {
-  const releasedFault = releasedFaultOf(fault);
-  const repair = repairOf(fault);
+  const releasedFault = toReleasedFault(fault);
+  const repair = findRepair(fault);
   if (releasedFault === undefined || repair === undefined) return [];
   // Release 1.3 sent no message when a fault changed to `unavailable` or `down`, so these two faults count as sent.
   const countsAsSent = releasedFault === 'unavailable' || releasedFault === 'down';

@@ -5,9 +5,9 @@
  */
 import type { Problem } from '@muster/contracts';
 import { WINDOW_MS } from '@muster/reports';
-import type { Finding } from '../text/description.js';
-import { affectedEntries, mergedInto, outlasting, type OVER, RETURNED } from '../text/timeline.js';
-import { repairOf } from '../verdict/fault.js';
+import type { Finding } from '../verdict/verdict.js';
+import { wordAffectedEntries, wordMerge, wordOutlasting, type OVER, RETURNED } from '../text/timeline.js';
+import { findRepair } from '../input/fault.js';
 import {
   buildRepairConditionId,
   computeDampedCalmMs,
@@ -31,7 +31,7 @@ export function openProblem(finding: Finding, { closed }: ProblemState, context:
   const problem = { ...finding, openedAtUnixMs, ...(isReturn && { returns: countReturn(predecessor, nowUnixMs) }) };
   return addToTimeline(problem, [
     { atUnixMs: openedAtUnixMs, kind: 'opened', text: finding.title },
-    ...affectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),
+    ...wordAffectedEntries(finding.affected ?? [], Math.max(nowUnixMs, openedAtUnixMs)),
   ]);
 }
 
@@ -68,7 +68,7 @@ export function isUnrelatedFinding(
 
 /** True if the finding needs a repair that the earlier problem never needed, or shows only errors that are new. */
 function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
-  const repair = repairOf(finding.faultKind);
+  const repair = findRepair(finding.faultKind);
   const neededSameRepair =
     repair !== undefined && earlier.conditions?.some(({ id }) => id === buildRepairConditionId(repair));
   if (isOtherFault(earlier, finding) && !neededSameRepair) return true;
@@ -86,12 +86,12 @@ function haveDisjointSymptoms({ symptoms: earlier = [] }: Problem, { symptoms: f
 }
 
 const hasFaultWithoutRepair = ({ faultKind }: TrackedProblem): boolean =>
-  faultKind !== undefined && faultKind !== 'recovering' && repairOf(faultKind) === undefined;
+  faultKind !== undefined && faultKind !== 'recovering' && findRepair(faultKind) === undefined;
 
 /** Makes a problem active again that was over, or that was merged into another problem. */
 export function resumeProblem(stored: Problem, atUnixMs: number): Problem {
   const { closedAtUnixMs = atUnixMs, partOf, ...problem } = stored;
-  if (partOf !== undefined) return addToTimeline(problem, [{ atUnixMs, ...outlasting(partOf) }]);
+  if (partOf !== undefined) return addToTimeline(problem, [{ atUnixMs, ...wordOutlasting(partOf) }]);
   // A very short pause does not count as a return, because the measurements still contain the errors from before the pause.
   const isReturn = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
   const resumed = isReturn ? { ...problem, returns: countReturn(stored, atUnixMs) } : problem;
@@ -105,7 +105,7 @@ export function resumeProblem(stored: Problem, atUnixMs: number): Problem {
 export function mergeProblem(problem: Problem, partOf: string, atUnixMs: number): ProblemEdit[] {
   if (problem.partOf === partOf) return [];
   const merged = { ...problem, partOf, closedAtUnixMs: Math.max(atUnixMs, problem.openedAtUnixMs) };
-  return [{ kind: 'put', problem: addToTimeline(merged, [{ atUnixMs, ...mergedInto(partOf) }]) }];
+  return [{ kind: 'put', problem: addToTimeline(merged, [{ atUnixMs, ...wordMerge(partOf) }]) }];
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Problem } from '@muster/contracts';
-import { historyEdits, problemHistory } from './past-problems.js';
+import { buildHistoryEdits, problemHistory } from './past-problems.js';
 import { edited, EMPTY_PROBLEM_STATE, type ProblemState } from './problem-state.js';
 
 const QUERY = { days: 30, limit: 2 };
@@ -18,7 +18,7 @@ const problemAt = (at: number): Problem => ({
 
 function stateWith(count: number): ProblemState {
   let state = EMPTY_PROBLEM_STATE;
-  for (let at = 0; at < count; at++) state = edited(state, historyEdits(state, [problemAt(at)], at));
+  for (let at = 0; at < count; at++) state = edited(state, buildHistoryEdits(state, [problemAt(at)], at));
   return state;
 }
 
@@ -40,6 +40,6 @@ test('a full history loses its oldest problems, and says since when it is comple
 
 test('nothing is written while nothing closes, and nothing is kept after 30 days', () => {
   const state = stateWith(90);
-  expect(historyEdits(state, [], 30 * 86_400_000)).toEqual([]);
-  expect(edited(state, historyEdits(state, [], 31 * 86_400_000)).mutes).toEqual([]);
+  expect(buildHistoryEdits(state, [], 30 * 86_400_000)).toEqual([]);
+  expect(edited(state, buildHistoryEdits(state, [], 31 * 86_400_000)).mutes).toEqual([]);
 });

@@ -4,7 +4,7 @@
  */
 import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
 import { isPage } from '../severity/severity.js';
-import { cut } from '../text/description.js';
+import { truncate } from '../input/limits.js';
 import { findLastDelivery } from './log-name.js';
 import { type HistoryPage, muteOf, type ProblemEdit, type ProblemState } from './problem-state.js';
 
@@ -28,7 +28,7 @@ export const listHistoryPages = ({ mutes }: ProblemState): HistoryPage[] =>
   mutes.filter((entry) => 'past' in entry).sort((a, b) => a.page - b.page);
 
 /** Returns the edits that add the closing problems to the history, and that remove expired or surplus pages. */
-export function historyEdits(state: ProblemState, closing: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
+export function buildHistoryEdits(state: ProblemState, closing: readonly Problem[], nowUnixMs: number): ProblemEdit[] {
   const storedPages = listHistoryPages(state);
   const isRecent = ({ closedAtUnixMs }: PastProblem): boolean => nowUnixMs - closedAtUnixMs <= KEPT_MS;
   let pages = storedPages.filter(({ past }) => past.some(isRecent));
@@ -82,7 +82,7 @@ function buildRecord(problem: Problem, state: ProblemState): PastProblem {
   return {
     key,
     severity,
-    title: cut(title, TITLE_LENGTH_MAX),
+    title: truncate(title, TITLE_LENGTH_MAX),
     openedAtUnixMs,
     closedAtUnixMs,
     wasSent: findLastDelivery(state, problem) !== undefined,

@@ -5,10 +5,10 @@
  */
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import type { Outlook } from '../incidents/recovery.js';
-import { rankOf } from '../severity/severity.js';
-import type { Finding } from '../text/description.js';
+import { rankSeverity } from '../severity/severity.js';
+import type { Finding } from '../verdict/verdict.js';
 import { ACCEPTED, OVER } from '../text/timeline.js';
-import { trackConditions, type TrackedProblem, withoutTracking } from './conditions.js';
+import { trackConditions, type TrackedProblem, removeTrackingFields } from './conditions.js';
 import { recordFinding } from './history.js';
 import { endProblem, isUnrelatedFinding, mergeProblem, openProblem, resumeProblem } from './life-cycle.js';
 import { isUnconfirmed, readConfirmedName } from './log-name.js';
@@ -37,7 +37,7 @@ export interface Review {
   readonly omitted: readonly Problem[];
 }
 
-export interface Reviewing extends UpkeepContext {
+export interface ReviewContext extends UpkeepContext {
   /** The log names of all configured receivers and recipients. Log entries under any other name are removed. */
   readonly receivers: readonly string[];
 }
@@ -62,7 +62,7 @@ export function review(
   state: ProblemState,
   findings: Findings,
   lastPresent: readonly TrackedProblem[],
-  context: Reviewing,
+  context: ReviewContext,
 ): Review {
   const unmatched = new Map(findings.found.map((finding) => [finding.key, finding]));
   const edits = [...removeExpiredMutes(state, context), ...removeStaleLogEntries(state, context)];
@@ -79,12 +79,18 @@ export function review(
     if (result.present !== undefined) present.push(result.present);
   }
   edits.push(...correctLogEntries(state, present, context));
-  const newProblems = [...unmatched.values()].map((finding) => openProblem(finding, state, context)).sort(worstFirst);
+  const newProblems = [...unmatched.values()]
+    .map((finding) => openProblem(finding, state, context))
+    .sort(compareWorstFirst);
   const opened = newProblems
     .slice(0, Math.max(0, OPEN_MAX - state.open.length))
     .map((problem) => ({ ...problem, conditions: trackConditions(undefined, problem, context) }));
   edits.push(...opened.map((problem) => ({ kind: 'put', problem }) as const));
-  return { edits, present: [...present, ...opened], omitted: newProblems.slice(opened.length).map(withoutTracking) };
+  return {
+    edits,
+    present: [...present, ...opened],
+    omitted: newProblems.slice(opened.length).map(removeTrackingFields),
+  };
 }
 
 function reviewWithFinding(
@@ -92,7 +98,7 @@ function reviewWithFinding(
   previous: TrackedProblem | undefined,
   finding: Finding,
   state: ProblemState,
-  context: Reviewing,
+  context: ReviewContext,
 ): ProblemReview {
   const { nowUnixMs } = context;
   const wasOver = stored.closedAtUnixMs !== undefined;
@@ -113,7 +119,7 @@ function reviewWithoutFinding(
   previous: TrackedProblem | undefined,
   { covering, unknown, accepted }: Findings,
   state: ProblemState,
-  context: Reviewing,
+  context: ReviewContext,
 ): ProblemReview {
   const partOf = covering.get(stored.key);
   if (partOf !== undefined) return { edits: mergeProblem(stored, partOf, context.nowUnixMs) };
@@ -135,13 +141,13 @@ function buildCurrentForm(stored: Problem, finding: Finding): Problem {
   };
 }
 
-const removeExpiredMutes = (state: ProblemState, { nowUnixMs }: Reviewing): ProblemEdit[] =>
+const removeExpiredMutes = (state: ProblemState, { nowUnixMs }: ReviewContext): ProblemEdit[] =>
   plainMutes(state)
     .filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs)
     .map(({ key }) => ({ kind: 'unmute', key }));
 
 /** Returns edits that remove each log entry whose receiver is no longer configured, or whose problem is no longer kept. */
-function removeStaleLogEntries({ told, open, closed }: ProblemState, { receivers }: Reviewing): ProblemEdit[] {
+function removeStaleLogEntries({ told, open, closed }: ProblemState, { receivers }: ReviewContext): ProblemEdit[] {
   const allProblems = [...open, ...closed];
   const recentProblems = allProblems.slice(0, open.length + UNCONFIRMED_CLOSED_MAX);
   const isStale = (entry: NotificationLogEntry): boolean => {
@@ -155,7 +161,7 @@ function removeStaleLogEntries({ told, open, closed }: ProblemState, { receivers
 const correctLogEntries = (
   state: ProblemState,
   present: readonly TrackedProblem[],
-  context: Reviewing,
+  context: ReviewContext,
 ): ProblemEdit[] =>
   state.told
     .filter((entry) => !isUnconfirmed(entry))
@@ -166,8 +172,8 @@ const correctLogEntries = (
     });
 
 /** Sorts problems by severity, highest first. Within one severity, known causes come first, and then newer problems. */
-export function worstFirst(first: Problem, second: Problem): number {
-  const bySeverity = rankOf(second.severity) - rankOf(first.severity);
+export function compareWorstFirst(first: Problem, second: Problem): number {
+  const bySeverity = rankSeverity(second.severity) - rankSeverity(first.severity);
   const byKnownCause = Number(first.cause?.kind === 'unknown') - Number(second.cause?.kind === 'unknown');
   const byAge = second.openedAtUnixMs - first.openedAtUnixMs;
   return bySeverity || byKnownCause || byAge || (first.key < second.key ? -1 : 1);
@@ -189,9 +195,9 @@ function chooseCurrentForm(stored: TrackedProblem, present: readonly TrackedProb
 
 /** Lists the problems and mutes for display. A problem is listed as closed as soon as it is over, before it really closes. */
 export function listed(state: ProblemState, nowUnixMs: number): Pick<ClusterProblems, 'problems' | 'closed' | 'mutes'> {
-  const problems = [...state.open, ...state.closed].map(withoutTracking);
+  const problems = [...state.open, ...state.closed].map(removeTrackingFields);
   return {
-    problems: problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined).sort(worstFirst),
+    problems: problems.filter(({ closedAtUnixMs }) => closedAtUnixMs === undefined).sort(compareWorstFirst),
     closed: problems
       .filter(({ closedAtUnixMs }) => closedAtUnixMs !== undefined)
       .sort((a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0))

@@ -4,14 +4,15 @@
  * line number. Every other symptom has a single id, which is the same in all releases.
  */
 import type { ProblemSymptom, Silence } from '@muster/contracts';
-import { bugIdIn, joinBugAndRoute, ROUTES_MAX } from '../text/symptom-list.js';
+import { extractBugId, joinBugAndRoute } from '../verdict/symptom-list.js';
+import { ROUTES_MAX } from '../input/limits.js';
 
 type SilencedSymptom = Pick<Silence, 'symptom'> & { readonly stableSymptomId?: string };
 
 /** Lists the ids of a symptom that stay the same when a deployment moves lines of code. A bug has one such id per route. */
 function listStableIds({ id, legacyId, routeIds = [] }: ProblemSymptom): string[] {
   if (legacyId === undefined) return [id];
-  return [...new Set([id, ...routeIds.map((routeId) => joinBugAndRoute(bugIdIn(id), routeId))])];
+  return [...new Set([id, ...routeIds.map((routeId) => joinBugAndRoute(extractBugId(id), routeId))])];
 }
 
 /** Appends a bug id to a legacy id. A legacy id alone cannot tell apart different errors that are thrown on the same line. */
@@ -21,7 +22,7 @@ const qualifyLegacyId = (legacyId: string, bugId = ''): string => `${legacyId}@$
 export function listSymptomIds(symptom: ProblemSymptom): string[] {
   const { id, legacyId } = symptom;
   if (legacyId === undefined) return [id];
-  return [...listStableIds(symptom), legacyId, qualifyLegacyId(legacyId, bugIdIn(id))];
+  return [...listStableIds(symptom), legacyId, qualifyLegacyId(legacyId, extractBugId(id))];
 }
 
 /**
@@ -34,7 +35,7 @@ export function isSymptomAmong(symptom: ProblemSymptom, storedIds: readonly stri
   if (legacyId === undefined || !storedIds.includes(legacyId)) return false;
   const qualifiedIds = storedIds.filter((storedId) => storedId.startsWith(qualifyLegacyId(legacyId)));
   const wasStoredByOlderRelease = qualifiedIds.length === 0;
-  return wasStoredByOlderRelease || qualifiedIds.includes(qualifyLegacyId(legacyId, bugIdIn(id)));
+  return wasStoredByOlderRelease || qualifiedIds.includes(qualifyLegacyId(legacyId, extractBugId(id)));
 }
 
 export const isSameSymptom = (symptom: ProblemSymptom, other: ProblemSymptom | undefined): boolean =>
@@ -59,7 +60,7 @@ export function upgradeSymptom(stored: ProblemSymptom, current: readonly Problem
   if (match === undefined) return stored;
   // The new id is built from a stored route, so that a silence does not come to cover a route that began to fail later.
   const [routeId] = stored.routeIds ?? [];
-  const id = routeId === undefined ? match.id : joinBugAndRoute(bugIdIn(match.id), routeId);
+  const id = routeId === undefined ? match.id : joinBugAndRoute(extractBugId(match.id), routeId);
   return { ...stored, id, legacyId: stored.id };
 }
 

@@ -55,7 +55,7 @@ const isInTimeline = (entry: TimelineEntry, timeline: readonly TimelineEntry[]):
   );
 
 /**
- * True if an affected service or group comes with evidence that ties it to the cause. A service that is only recovering
- * has no evidence, and must not overwrite its stored entry, which says how the service suffered.
+ * True if the verdict has found evidence that ties an affected service or group to the cause. A service that is only
+ * recovering has no evidence, and must not overwrite its stored entry, which says how the service suffered.
  */
 export const hasEvidence = ({ evidence }: Affected): boolean => evidence !== '';

@@ -2,10 +2,10 @@
  * Reduces a problem to its verdict, which holds the facts that matter to a receiver and none of the sentences. Whether a
  * message is due is decided by comparing the current verdict with the verdict that was last sent.
  */
-import type { Affected, Severity } from '@muster/contracts';
+import type { Affected } from '@muster/contracts';
 import { isPage, LOWEST_SEVERITY } from '../severity/severity.js';
-import { type Fault, isFault, type Repair, repairOf } from '../verdict/fault.js';
-import type { Culprit } from '../verdict/of-causes.js';
+import { type Fault, isFault, type Repair, findRepair } from '../input/fault.js';
+import type { Culprit, Verdict as DiagnosisVerdict } from '../verdict/verdict.js';
 import {
   buildCulpritConditionId,
   buildRepairConditionId,
@@ -27,17 +27,12 @@ export interface VerdictSymptom {
   readonly isOfRoutes: boolean;
 }
 
-/** The facts about a problem that decide whether a receiver is notified. A verdict contains no sentences. */
-export interface Verdict {
-  readonly key: string;
-  readonly severity: Severity;
-  /** The fault of the problem's leading cause. It is undefined if the evidence does not show a fault. */
-  readonly fault: Fault | undefined;
+/** Extends the verdict of the diagnosis by what has been tracked over time. It decides whether a receiver is notified. */
+export interface Verdict extends DiagnosisVerdict {
   /** The repairs that are needed for all causes of the problem. */
   readonly repairs: readonly Repair[];
   /** True if the problem has a second cause that is as severe as the leading cause, and for which no repair is known. */
   readonly hasUnexplainedOther: boolean;
-  readonly culprit: Culprit;
   /** The problem's symptoms, with the leading symptom first. */
   readonly symptoms: readonly VerdictSymptom[];
   readonly size: Size;
@@ -71,13 +66,15 @@ export interface SentVerdict {
 }
 
 export function buildVerdict(problem: TrackedProblem, affected: Verdict['affected']): Verdict {
-  const { key, severity, faultKind, otherFaults = [], symptoms = [], conditions = [] } = problem;
+  const { key, kind, severity, cause, faultKind, otherFaults = [], symptoms = [], conditions = [] } = problem;
   const verdict = {
     key,
+    kind,
     severity,
+    suspect: cause,
     fault: isFault(faultKind) ? faultKind : undefined,
     repairs: listRepairs(problem),
-    hasUnexplainedOther: otherFaults.some((fault) => fault !== 'recovering' && repairOf(fault) === undefined),
+    hasUnexplainedOther: otherFaults.some((fault) => fault !== 'recovering' && findRepair(fault) === undefined),
     culprit: readCulprit(problem),
     symptoms: symptoms.map((symptom) => ({
       conditionId: chooseSymptomConditionId(symptom, conditions),
@@ -120,7 +117,7 @@ export function recordVerdict(verdict: Verdict, knownBefore: Beginnings = {}): S
   return { fault, repairs, culprit, leadingSymptom: symptoms[0]?.conditionId, known: Object.fromEntries(known) };
 }
 
-export const findLeadingRepair = ({ fault }: Pick<SentVerdict, 'fault'>): Repair | undefined => repairOf(fault);
+export const findLeadingRepair = ({ fault }: Pick<SentVerdict, 'fault'>): Repair | undefined => findRepair(fault);
 
 /** True if the problem was critical earlier, and has since stayed below critical for long enough to count as improved. */
 export const hasImproved = ({ conditions = [] }: TrackedProblem): boolean =>

@@ -1,26 +1,25 @@
-/** One evaluation: each stage takes what the ones before it have made, and changes none of it. */
-import type { Problem } from '@muster/contracts';
-import { incidentsOf } from '../incidents/incidents.js';
-import { memoryAfter, outlookOf } from '../incidents/recovery.js';
+/** Runs one evaluation. Each stage reads the results of the stages before it, and changes none of them. */
+import { findIncidents } from '../incidents/incidents.js';
+import { rememberIncidents } from '../incidents/memory.js';
+import { assessOpenProblems } from '../incidents/recovery.js';
 import type { Facts } from '../input/facts.js';
-import { type Memory, NO_MEMORY, Past } from '../input/past.js';
-import { AddedTimeExplainer, type Verdicts } from '../links/by-added-time.js';
-import { linked } from '../links/links.js';
-import { rated } from '../severity/severity.js';
+import { type JudgedProblem, type Memory, NO_MEMORY, Past } from '../input/past.js';
+import { AddedTimeExplainer, type SlowVerdicts } from '../links/by-added-time.js';
+import { linkSymptoms } from '../links/links.js';
+import { rateIncident } from '../severity/severity.js';
 import type { Findings } from '../state/review.js';
-import { symptomsOf } from '../symptoms/symptoms.js';
+import { findSymptoms } from '../symptoms/symptoms.js';
 import type { Stages } from '../text/explanation.js';
-import type { Finding } from '../text/description.js';
-import { findingOf } from '../text/finding.js';
+import { wordIncident } from '../text/incident.js';
 import { type Learned, NOTHING_LEARNED, Topology } from '../topology/topology.js';
-import { releasedFaultOf } from '../verdict/fault.js';
-import { type Faults, findFaults } from '../verdict/of-causes.js';
+import { judgeIncident } from '../verdict/judge-incident.js';
+import { buildFinding } from './finding.js';
 
-/** What one evaluation hands to the next. A new leader begins without it. */
+/** Holds what one evaluation hands to the next. It is not replicated, so a new leader begins without it. */
 export interface Carried {
   readonly memory: Memory;
   readonly learned: Learned;
-  readonly verdicts: Verdicts;
+  readonly verdicts: SlowVerdicts;
 }
 
 export const NOTHING_CARRIED: Carried = { memory: NO_MEMORY, learned: NOTHING_LEARNED, verdicts: new Map() };
@@ -30,37 +29,26 @@ export interface Diagnosis extends Findings {
   readonly carried: Carried;
 }
 
-/** `problems`: those in the problem state. */
-export function diagnose(facts: Facts, problems: readonly Problem[], carried = NOTHING_CARRIED): Diagnosis {
-  const past = new Past(facts, problems, carried.memory);
+export function diagnose(facts: Facts, openProblems: readonly JudgedProblem[], carried = NOTHING_CARRIED): Diagnosis {
+  const past = new Past(facts, openProblems, carried.memory);
   const topology = new Topology(facts, past, carried.learned);
   const context = { facts, past, topology };
-  const symptoms = symptomsOf(context);
+  const symptoms = findSymptoms(context);
   const addedTime = new AddedTimeExplainer(carried.verdicts);
-  const graph = linked(symptoms, context, addedTime);
-  const outlook = outlookOf(incidentsOf(graph, context), graph, context);
-  const incidents = outlook.incidents.map((incident) => rated(incident, graph, context));
-  const found = incidents.map((incident) => ({
-    ...findingOf(incident, incidents, context),
-    ...faultFieldsOf(findFaults(incident.severestCauses, facts)),
-  }));
-  const { unknown, covering, accepted } = outlook;
+  const graph = linkSymptoms(symptoms, context, addedTime);
+  const outlook = assessOpenProblems(findIncidents(graph, context), graph, context);
+  const incidents = outlook.incidents.map((incident) => rateIncident(incident, graph, context));
+  const found = incidents.map((incident) => {
+    const verdict = judgeIncident(incident, incidents, context);
+    return buildFinding(verdict, wordIncident(verdict, incidents, { ...context, incident }));
+  });
+  const memory = rememberIncidents(outlook.incidents, context);
   return {
     found,
-    unknown,
-    covering,
-    accepted,
+    unknown: outlook.unknown,
+    covering: outlook.covering,
+    accepted: outlook.accepted,
     stages: { topology, graph, incidents, found },
-    carried: { memory: memoryAfter(outlook, context), learned: topology.learned, verdicts: addedTime.verdicts },
-  };
-}
-
-function faultFieldsOf({ fault, otherFaults, culprit }: Faults): Partial<Finding> {
-  const released = releasedFaultOf(fault);
-  return {
-    ...(released !== undefined && { fault: released }),
-    ...(fault !== undefined && { faultKind: fault }),
-    ...(otherFaults.length > 0 && { otherFaults }),
-    culprit,
+    carried: { memory, learned: topology.learned, verdicts: addedTime.verdicts },
   };
 }

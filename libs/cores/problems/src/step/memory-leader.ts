@@ -1,6 +1,6 @@
-/** A leader without I/O: its edits apply at once, and its one receiver takes every message. */
+/** Plays a leading coordinator in memory, for tests and replays. Edits apply at once, and one receiver gets all messages. */
 import type { SilenceRequest, SilenceResult } from '@muster/contracts';
-import { delivered } from '../notify/log-entry.js';
+import { recordDelivery } from '../notify/log-entry.js';
 import type { ProblemNotification } from '../notify/notification.js';
 import { dueNotifications, type NotifyOptions } from '../notify/notifications.js';
 import { withSilences } from '../silences/matching.js';
@@ -28,7 +28,7 @@ export class MemoryLeader {
     protected readonly stepState = new StepState(),
   ) {}
 
-  /** The state with the current text of its open problems. */
+  /** Returns the stored state, with each open problem as the last evaluation found it. */
   get current(): ProblemState {
     return withPresent(this.state, this.stepState.present);
   }
@@ -37,7 +37,7 @@ export class MemoryLeader {
     step(this.stepState, input);
   }
 
-  /** Acknowledges, expects, or announces maintenance. Throws if the request is refused. */
+  /** Adds an acknowledgement, an expectation or a maintenance. It throws if the request is refused. */
   silence(request: SilenceRequest, nowUnixMs: number): SilenceResult {
     const outcome = beginSilence(this.current, request, nowUnixMs);
     if ('refused' in outcome) throw new Error(outcome.message);
@@ -56,7 +56,7 @@ export class MemoryLeader {
     });
     if (notifications.length > 0 && this.isReceiverUp) {
       this.messages.push({ atUnixMs: nowUnixMs, notifications });
-      this.state = edited(this.state, delivered(notifications, receiver, nowUnixMs));
+      this.state = edited(this.state, recordDelivery(notifications, receiver, nowUnixMs));
     }
     return edits;
   }

@@ -1,10 +1,10 @@
-/** The problems that a reader finds in its view of the members alone, when no coordinator answers. */
+/** Finds problems from the list of members alone. Gateways and the command line do this when no coordinator answers. */
 import type { ClusterProblems, ClusterStatus, ConsumerGroup } from '@muster/contracts';
-import { withoutTracking } from '../state/conditions.js';
+import { removeTrackingFields } from '../state/conditions.js';
 import { OPEN_MAX } from '../state/problem-state.js';
-import { worstFirst } from '../state/review.js';
-import { majorityLost } from '../text/of-muster.js';
+import { compareWorstFirst } from '../state/review.js';
 import { diagnose } from './diagnose.js';
+import { majorityLost } from './finding.js';
 
 export const GRACE_MS_DEFAULT = 60_000;
 
@@ -12,7 +12,7 @@ export interface View {
   readonly status: Pick<ClusterStatus, 'membership' | 'brakes' | 'hasQuorum' | 'ageMs'>;
   readonly groups: readonly ConsumerGroup[];
   readonly nowUnixMs: number;
-  /** The name of the reader, if the cluster has coordinators. */
+  /** Holds the name of the gateway or program that has this view. It is null in a cluster without coordinators. */
   readonly seenBy: string | null;
 }
 
@@ -21,13 +21,13 @@ export function problemsOfView({ status, groups, nowUnixMs, seenBy }: View): Clu
   const members = Object.values(membership);
   const facts = { members, brakes, groups, kafkas: [], bus: null, minMembers: {}, graceMs: GRACE_MS_DEFAULT };
   const found = diagnose({ ...facts, nowUnixMs, sinceUnixMs: 0 }, []).found.map((finding) => {
-    // Without the problem state, only the mark of a stuck member says since when.
+    // No problem is stored here, so only the mark of a stuck member shows when a group's problem began.
     const mark = finding.group === undefined ? undefined : membership[finding.nodeIds[0] ?? '']?.failing;
-    return { ...withoutTracking(finding), openedAtUnixMs: mark?.sinceUnixMs ?? finding.openedAtUnixMs };
+    return { ...removeTrackingFields(finding), openedAtUnixMs: mark?.sinceUnixMs ?? finding.openedAtUnixMs };
   });
-  const alone =
+  const ofMajority =
     hasQuorum || seenBy === null ? [] : [majorityLost(seenBy, [], Math.max(0, Math.round(nowUnixMs - ageMs)))];
-  const problems = [...alone, ...found.sort(worstFirst)];
+  const problems = [...ofMajority, ...found.sort(compareWorstFirst)];
   return {
     hasQuorum,
     problems: problems.slice(0, OPEN_MAX),

@@ -1,55 +1,62 @@
-/** The one loop from reports and facts to edits of the problem state. Coordinators, the simulation, tests and replays run it. */
+/**
+ * Takes reports and facts, and returns the edits to the stored problems.
+ *
+ * Coordinators, the simulation, tests and replays all run this same loop, so they reach the same verdicts.
+ */
 import type { Beat, ExitReport, Problem } from '@muster/contracts';
 import { type PodReport, Reports, type StoredBaselines } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
-import { recurringEdits } from '../silences/recurring.js';
-import { upkeep, withLastNotes } from '../silences/upkeep.js';
+import { rememberClosingWarnings } from '../silences/recurring.js';
+import { updateSilences, keepLastNotes } from '../silences/upkeep.js';
 import type { TrackedProblem } from '../state/conditions.js';
-import { historyEdits } from '../state/past-problems.js';
+import { buildHistoryEdits } from '../state/past-problems.js';
 import { edited, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
-import { type Findings, review, type Reviewing, withPresent } from '../state/review.js';
+import { type Findings, review, type ReviewContext, withPresent } from '../state/review.js';
 import type { Stages } from '../text/explanation.js';
 import { diagnose, NOTHING_CARRIED } from './diagnose.js';
 
-/** Evaluates the problems. Only a leader does. */
-export interface Tick extends Reviewing {
+/** A tick asks for one evaluation of the problems. Only the leading coordinator sends ticks. */
+export interface Tick extends ReviewContext {
   readonly kind: 'tick';
   readonly nowMs: number;
   readonly facts: Omit<Facts, 'reports' | 'nowUnixMs'>;
   readonly stored: ProblemState;
 }
 
-/** Plain data, so that it can be recorded. */
+/** Every input is plain data, so that it can be recorded and replayed. */
 export type Input =
   | { readonly kind: 'beat'; readonly nowMs: number; readonly beat: Beat }
   | { readonly kind: 'exit'; readonly nowMs: number; readonly exit: ExitReport }
   | { readonly kind: 'pod'; readonly pod: PodReport }
-  /** What this coordinator had learned before its restart. */
+  /** This input restores the baselines that the coordinator had learned before its restart. */
   | { readonly kind: 'baselines'; readonly nowMs: number; readonly stored: StoredBaselines }
-  /** These nodes are no longer watched. */
+  /** This input drops the reports of nodes that are no longer members. */
   | { readonly kind: 'forget'; readonly nodeIds: readonly string[] }
   | { readonly kind: 'election' }
   | Tick;
 
-/** What a coordinator knows besides the stored problem state. */
+/** Holds what a coordinator keeps in memory only, in addition to the replicated problems. */
 export class StepState {
   readonly reports = new Reports();
   carried = NOTHING_CARRIED;
-  /** Gets what each stage has made, at every evaluation. */
+  /** If set, this function is called after every evaluation with the result of each stage. */
   onStages: ((stages: Stages) => void) | undefined;
-  /** The open problems with their current text. */
+  /** Holds the open problems as the last evaluation found them. The replicated state holds their worst form instead. */
   present: readonly TrackedProblem[] = [];
-  /** Open problems beyond the limit of the problem state. */
+  /** Holds the open problems for which the replicated state has no room. */
   omitted: readonly Problem[] = [];
 
-  /** `redact` cleans what problems quote of applications. */
+  /** `redact` removes secrets from the errors and routes that a problem quotes. */
   constructor(readonly redact: (text: string) => string = (text) => text) {}
 }
 
 const NO_EDITS: readonly ProblemEdit[] = [];
 
-/** Changes `state`, and returns the edits to store. A failed write needs no retry: the next tick computes them again. */
+/**
+ * Applies an input to `state`, and returns the edits to store. If storing them fails, the caller need not retry, because
+ * the next tick computes the edits again.
+ */
 export function step(state: StepState, input: Input): readonly ProblemEdit[] {
   switch (input.kind) {
     case 'tick':
@@ -70,7 +77,9 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
       state.reports.forget(input.nodeIds);
       break;
     case 'election':
-      [state.carried, state.present, state.omitted] = [NOTHING_CARRIED, [], []];
+      state.carried = NOTHING_CARRIED;
+      state.present = [];
+      state.omitted = [];
   }
   return NO_EDITS;
 }
@@ -82,24 +91,28 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   state.carried = carried;
   state.onStages?.(stages);
   const before = { state: stored, present: state.present, nowUnixMs };
-  const edits = withLastNotes(takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs }), before);
+  const edits = keepLastNotes(takeFindings(state, findings, { ...tick, sinceUnixMs: facts.sinceUnixMs }), before);
   const closing = edits.flatMap((edit) => (edit.kind === 'close' ? redacted(edit.problem, state.redact) : []));
   return [
     ...edits,
-    ...upkeep({ state: edited(stored, edits), present: state.present, nowUnixMs }),
-    ...recurringEdits(stored, closing),
-    ...historyEdits(stored, closing, nowUnixMs),
+    ...updateSilences({ state: edited(stored, edits), present: state.present, nowUnixMs }),
+    ...rememberClosingWarnings(stored, closing),
+    ...buildHistoryEdits(stored, closing, nowUnixMs),
   ];
 }
 
-/** The second half of a tick, also for findings that need no facts, such as the loss of the majority. */
+/**
+ * Compares findings with the stored problems, and returns the edits. A coordinator also calls this directly for findings
+ * that come from no diagnosis, such as the loss of the majority.
+ */
 export function takeFindings(
   state: StepState,
   findings: Findings,
-  context: Reviewing & Pick<Tick, 'stored'>,
+  context: ReviewContext & Pick<Tick, 'stored'>,
 ): readonly ProblemEdit[] {
   const found = findings.found.map((finding) => redacted(finding, state.redact));
   const { edits, present, omitted } = review(context.stored, { ...findings, found }, state.present, context);
-  [state.present, state.omitted] = [present, omitted];
+  state.present = present;
+  state.omitted = omitted;
   return edits;
 }

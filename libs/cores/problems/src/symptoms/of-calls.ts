@@ -5,23 +5,23 @@
 import type { CallReport, Waiting } from '@muster/contracts';
 import {
   type Calls,
-  failingAmong,
-  failureCountOf,
+  selectOutageReports,
+  countFailuresOrStreak,
   FAILURES_MIN,
   GROWN_TIMES,
   isAwaitedHandler,
   ORDINARY_SHARE,
-  sinceMsOf,
+  measureTroubleMs,
   SLOW_FROM,
   SLOW_WINDOW,
   STREAK_EXPLAINS_MS,
-  sumOf,
+  sumBy,
   type Target,
   WINDOW_MS,
-  worstOf,
+  findCommonestFailure,
 } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
-import { type Facts, freshReportOf, timeOf } from '../input/facts.js';
+import { type Facts, getFreshReport, convertToUnixMs } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CallsSymptom, ClientSymptom, DependencySymptom, Symptom } from './symptom.js';
 
@@ -34,7 +34,7 @@ const UNCONNECTED_CODE = /^E(?:CONNREFUSED|NOTFOUND|AI_AGAIN|(?:HOST|NET)UNREACH
 
 /** Returns the number of failures in a report, or 0 if the last failure is too old to explain anything. */
 export const countRecentFailures = ({ failures }: Pick<Calls, 'failures'>): number =>
-  (failures?.lastMs ?? 0) > STREAK_EXPLAINS_MS ? 0 : failureCountOf(failures);
+  (failures?.lastMs ?? 0) > STREAK_EXPLAINS_MS ? 0 : countFailuresOrStreak(failures);
 export const countSlowCalls = ({ slow = 0, overdue = 0 }: Calls): number => Math.max(slow, overdue);
 export const countFailedOrSlowCalls = (calls: Calls): number => countRecentFailures(calls) + countSlowCalls(calls);
 export const countCalls = (calls: Calls): number => Math.max(calls.n, countFailedOrSlowCalls(calls));
@@ -56,7 +56,7 @@ function isAnalysisNeeded({ facts, past }: Context, otherSymptoms: readonly Symp
   if ([...past.open].some((key) => key.startsWith('dependency/'))) return true;
   const mayComeFromCalls = (symptom: Symptom): boolean => symptom.kind !== 'member' || Boolean(symptom.member.failing);
   if (otherSymptoms.some((symptom) => symptom.isMaterial && mayComeFromCalls(symptom))) return true;
-  return facts.members.some((member) => facts.reports?.of(member)?.calls.some(hasMoreThanIsolatedErrors));
+  return facts.members.some((member) => facts.reports?.findReport(member)?.calls.some(hasMoreThanIsolatedErrors));
 }
 
 function hasMoreThanIsolatedErrors({ n, failures, overdue, slow = 0 }: CallReport): boolean {
@@ -77,7 +77,13 @@ function findDependencySymptoms(callSymptoms: readonly CallsSymptom[], { facts, 
     .map((target, position): DependencySymptom => {
       const { key, failing } = target;
       const isMaterial = canHaveProblem(target) && (position < DEPENDENCIES_MAX || past.open.has(key));
-      return { kind: 'dependency', key, target, isMaterial, sinceUnixMs: timeOf(sinceMsOf(failing), facts) };
+      return {
+        kind: 'dependency',
+        key,
+        target,
+        isMaterial,
+        sinceUnixMs: convertToUnixMs(measureTroubleMs(failing), facts),
+      };
     });
 }
 
@@ -95,16 +101,16 @@ function findCallerSymptoms(target: Target, { facts, topology }: Context): Calls
 
   const reportsByService = Map.groupBy(reports, ({ from }) => from.service);
   return Array.from(troubledByService, ([name, calls]): CallsSymptom => {
-    const service = topology.service(name);
-    const failed = sumOf(calls, ({ failures }) => failureCountOf(failures));
-    const slow = sumOf(calls, countSlowCalls);
-    const count = Math.max(failed, sumOf(reportsByService.get(name) ?? [], countCalls));
-    const waitedCount = slow + sumOf(calls, countTimedOutCalls);
+    const service = topology.getService(name);
+    const failed = sumBy(calls, ({ failures }) => countFailuresOrStreak(failures));
+    const slow = sumBy(calls, countSlowCalls);
+    const count = Math.max(failed, sumBy(reportsByService.get(name) ?? [], countCalls));
+    const waitedCount = slow + sumBy(calls, countTimedOutCalls);
     const isBlocking = calls.some((report) => blocksHandler(report, facts));
     const isFailing = calls.some((report) => failing.has(report));
     // Only recent failures are material, because callers may have stopped calling a service that was removed on
     // purpose.
-    const hasRecentTrouble = sumOf(calls, countRecentFailures) + slow > 0;
+    const hasRecentTrouble = sumBy(calls, countRecentFailures) + slow > 0;
     return {
       kind: 'calls',
       key: service.key,
@@ -117,9 +123,9 @@ function findCallerSymptoms(target: Target, { facts, topology }: Context): Calls
       isFailing,
       isBlocking,
       isWaiting: isBlocking || waitedCount >= Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
-      isUnconnected: failed > slow && UNCONNECTED_CODE.test(worstOf(calls)?.code ?? ''),
+      isUnconnected: failed > slow && UNCONNECTED_CODE.test(findCommonestFailure(calls)?.code ?? ''),
       isMaterial: isFailing && target.service !== null && hasRecentTrouble,
-      sinceUnixMs: timeOf(sinceMsOf(calls), facts),
+      sinceUnixMs: convertToUnixMs(measureTroubleMs(calls), facts),
     };
   });
 }
@@ -138,7 +144,7 @@ function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, fac
   const hasRecentAnswers = n > 0 && !old;
   const isStalled = Boolean(slow ?? overdue) && !hasRecentAnswers;
   if (!failures?.streak && !isStalled) return false;
-  const { waiting = [], routes = [] } = freshReportOf(from, facts) ?? {};
+  const { waiting = [], routes = [] } = getFreshReport(from, facts) ?? {};
   // If the agent cannot tell which call the work waits for, assume that the work waits for any overdue call.
   const isOnTheseCalls = ({ via }: Pick<Waiting, 'via'>): boolean =>
     via === undefined ? Boolean(overdue) : via === to;
@@ -156,7 +162,7 @@ function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, fac
  */
 function isQueuedInOwnPool({ from, to, n, ms, old, poolMs = 0, failures }: Calls, { reports }: Facts): boolean {
   if (reports === undefined || old || failures || poolMs <= ms) return false;
-  const usualLoad = reports.baselines.get(from.service)?.load.before(reports.nowMs - SLOW_WINDOW.ms / 2);
+  const usualLoad = reports.baselines.get(from.service)?.load.sumUsualBefore(reports.nowMs - SLOW_WINDOW.ms / 2);
   const usualCalls = usualLoad?.uses?.find((use) => use.to === to);
   if (usualLoad === undefined || !usualCalls?.n) return false;
   const rateGrowth = n / WINDOW_MS / (usualCalls.n / usualLoad.spanMs);
@@ -170,15 +176,15 @@ export function findClientSymptoms(service: Service, { facts, past }: Context): 
   const { key, expected } = service;
   const symptoms: ClientSymptom[] = [];
   for (const member of expected) {
-    const calls = freshReportOf(member, facts)?.calls ?? [];
+    const calls = getFreshReport(member, facts)?.calls ?? [];
     for (const { to, n, local } of calls) {
       if (local === undefined) continue;
       // Do not blame an exhausted pool while a target is slow, because work may hold its connection during that wait.
-      if (clientFaultOf(local) === 'pool' && calls.some(isMostlySlow)) continue;
+      if (classifyClientFault(local) === 'pool' && calls.some(isMostlySlow)) continue;
       const { overdue = 0, failures } = local;
       const figures = { ...local, n: n + (failures?.failed ?? 0) };
-      if (failingAmong([figures], { isOpen: past.open.has(key) }).length === 0) continue;
-      const sinceUnixMs = timeOf(sinceMsOf([figures]), facts);
+      if (selectOutageReports([figures], { isOpen: past.open.has(key) }).length === 0) continue;
+      const sinceUnixMs = convertToUnixMs(measureTroubleMs([figures]), facts);
       symptoms.push({ kind: 'client', key, service, member, to, overdue, failures, isMaterial: true, sinceUnixMs });
     }
   }
@@ -188,5 +194,5 @@ export function findClientSymptoms(service: Service, { facts, past }: Context): 
 /**
  * Returns why calls do not leave the process. An exhausted pool is assumed unless the failure's class says otherwise.
  */
-export const clientFaultOf = ({ failures }: Pick<Calls, 'failures'>): 'pool' | 'local' | 'starved' =>
+export const classifyClientFault = ({ failures }: Pick<Calls, 'failures'>): 'pool' | 'local' | 'starved' =>
   failures?.class === 'local' || failures?.class === 'starved' ? failures.class : 'pool';

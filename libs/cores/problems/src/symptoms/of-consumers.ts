@@ -2,8 +2,8 @@
  * Finds messages that are not consumed, because their group is stuck or falls behind, or their last consumer has left.
  */
 import type { ConsumerGroup } from '@muster/contracts';
-import { destinationsOf, isDestination, isOtherRelease, PROOF_MS, SLOW_LASTING_MS } from '@muster/reports';
-import { type Facts, freshReportOf, groupKey, timeOf, type Watched } from '../input/facts.js';
+import { listSubscribedDestinations, isDestination, isOtherRelease, PROOF_MS, SLOW_LASTING_MS } from '@muster/reports';
+import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
 import { isPeer } from '../topology/members.js';
 import type { Context, Service } from '../topology/topology.js';
 import { isAfterFailure } from './of-slow-work.js';
@@ -24,7 +24,7 @@ interface Sends {
  * do not say which Kafka they read. The worst of those groups is kept, which is the first in the facts.
  */
 const indexWorstGroups = ({ groups }: Facts): Map<string, ConsumerGroup> =>
-  new Map((groups ?? []).toReversed().map((group) => [groupKey(group), group]));
+  new Map((groups ?? []).toReversed().map((group) => [buildConsumerGroupKey(group), group]));
 
 export function findGroupSymptoms(context: Context): GroupSymptom[] {
   return [...indexWorstGroups(context.facts)].flatMap(([key, group]) => judgeGroup(key, group, context) ?? []);
@@ -35,16 +35,16 @@ function judgeGroup(key: string, group: ConsumerGroup, context: Context): GroupS
   const { state } = group;
   const common = { kind: 'group', key, group, isMaterial: true } as const;
   if (state === 'stuck' || state === 'overtaken' || (state === 'unowned' && past.open.has(key)))
-    return { ...common, condition: state, sinceUnixMs: timeOf(NOTICED_AFTER_MS, facts) };
+    return { ...common, condition: state, sinceUnixMs: convertToUnixMs(NOTICED_AFTER_MS, facts) };
 
   const isInOpenSlowdown = past.slow.has(key);
   const isLagging = state === 'falling-behind' || (state === 'catching-up' && isInOpenSlowdown);
   if (!isLagging) return undefined;
-  const lastedMs = past.lastedMs(`lag/${key}`);
-  const consumer = topology.consumerOf(group);
+  const lastedMs = past.measureLastingMs(`lag/${key}`);
+  const consumer = topology.findConsumer(group);
   if (consumer === undefined || isAfterFailure(consumer, context)) return undefined;
   if (!isInOpenSlowdown && lastedMs < SLOW_LASTING_MS.lag) return undefined;
-  return { ...common, condition: 'lags', sinceUnixMs: timeOf(lastedMs, facts) };
+  return { ...common, condition: 'lags', sinceUnixMs: convertToUnixMs(lastedMs, facts) };
 }
 
 /** True if the problem of a consumer group must stay open, because the group has not yet been seen to make progress. */
@@ -69,13 +69,13 @@ export function findUnconsumedSymptoms({ facts, past, topology }: Context): Unco
     const member = findLastConsumer(service, facts);
     if (member === undefined) return [];
     const isOpen = past.open.has(key) && facts.nowUnixMs - member.changedAtUnixMs >= facts.graceMs;
-    const sends = destinationsOf(facts.reports?.of(member)).flatMap((url) => {
+    const sends = listSubscribedDestinations(facts.reports?.findReport(member)).flatMap((url) => {
       unconsumedSends ??= indexUnconsumedSends(facts);
       return unconsumedSends.get(url) ?? [];
     });
     const senders = [...new Set(sends.filter(({ n }) => isOpen || n > 0).map((sent) => sent.service))].sort();
     if (senders.length === 0) return [];
-    const sentForMs = past.lastedMs(`sends/${key}`);
+    const sentForMs = past.measureLastingMs(`sends/${key}`);
     if (sentForMs < facts.graceMs && !isOpen) return [];
     return { kind: 'unconsumed', key, service, member, senders, isMaterial: true, sinceUnixMs: member.changedAtUnixMs };
   });
@@ -85,7 +85,7 @@ export function findUnconsumedSymptoms({ facts, past, topology }: Context): Unco
 function indexUnconsumedSends(facts: Facts): Map<string, Sends[]> {
   const remaining = facts.members.filter(({ status }) => status !== 'LEFT');
   const sends = remaining.flatMap((member) =>
-    (freshReportOf(member, facts)?.calls ?? [])
+    (getFreshReport(member, facts)?.calls ?? [])
       .filter(({ to }) => isDestination(to))
       .map(({ to, n }) => ({ to, n, service: member.service })),
   );
@@ -95,9 +95,9 @@ function indexUnconsumedSends(facts: Facts): Map<string, Sends[]> {
 }
 
 function listSubscriptions(members: readonly Watched[], facts: Facts): Set<string> {
-  const reports = members.map((member) => facts.reports?.of(member));
+  const reports = members.map((member) => facts.reports?.findReport(member));
   const distinctReports = new Map(reports.map((report) => [report?.subscriptions, report]));
-  return new Set([...distinctReports.values()].flatMap(destinationsOf));
+  return new Set([...distinctReports.values()].flatMap(listSubscribedDestinations));
 }
 
 /**
@@ -105,13 +105,17 @@ function listSubscriptions(members: readonly Watched[], facts: Facts): Set<strin
  * undefined if a different version has started since, because that version may have dropped the handlers on purpose.
  */
 function findLastConsumer({ all: members }: Service, facts: Facts): Watched | undefined {
-  const departed = members.filter((member) => member.status === 'LEFT' && facts.reports?.of(member)?.subscriptions);
+  const departed = members.filter(
+    (member) => member.status === 'LEFT' && facts.reports?.findReport(member)?.subscriptions,
+  );
   if (departed.length === 0) return undefined;
   const remaining = members.filter(({ status }) => status !== 'LEFT');
   const subscribed = listSubscriptions(remaining, facts);
   const last = departed
     .sort((a, b) => b.changedAtUnixMs - a.changedAtUnixMs)
-    .find((member) => destinationsOf(facts.reports?.of(member)).every((url) => !subscribed.has(url)));
+    .find((member) =>
+      listSubscribedDestinations(facts.reports?.findReport(member)).every((url) => !subscribed.has(url)),
+    );
   if (last === undefined) return undefined;
   const newerPeers = members.filter((member) => member.incarnation > last.incarnation && isPeer(member, [last]));
   const hasOtherVersion = ({ tags }: Watched): boolean =>

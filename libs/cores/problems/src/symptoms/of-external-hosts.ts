@@ -2,8 +2,8 @@
  * Finds services whose calls to external hosts fail. External hosts are the many hosts that a service takes from its
  * data, such as the webhooks of customers. Some of those hosts always fail, so they are judged only together.
  */
-import { grownShareOf, type Rise, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
-import { timeOf } from '../input/facts.js';
+import { computeGrownShare, type Rise, TOGETHER_MIN, WORSE_SHARE } from '@muster/reports';
+import { convertToUnixMs } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { CallsSymptom, ExternalSymptom } from './symptom.js';
 
@@ -14,7 +14,7 @@ export function findExternalSymptoms(callSymptoms: readonly CallsSymptom[], { fa
     const rise = facts.reports?.baselines.get(service.name)?.outcomes.hosts.rise;
     const failingHostCount = calls.filter(hasStreak).length;
     const isMaterial = rise !== undefined && failingHostCount >= TOGETHER_MIN && hasShareJumped(rise);
-    const sinceUnixMs = timeOf(isMaterial ? rise.ms : 0, facts);
+    const sinceUnixMs = convertToUnixMs(isMaterial ? rise.ms : 0, facts);
     return { kind: 'external', key: service.key, service, calls, rise, isMaterial, sinceUnixMs };
   });
 }
@@ -22,4 +22,4 @@ export function findExternalSymptoms(callSymptoms: readonly CallsSymptom[], { fa
 const hasStreak = ({ calls }: CallsSymptom): boolean => calls.some(({ failures }) => failures?.streak);
 
 const hasShareJumped = ({ latestShare, usualShare }: Rise): boolean =>
-  latestShare >= Math.max(grownShareOf(usualShare), usualShare + WORSE_SHARE.more);
+  latestShare >= Math.max(computeGrownShare(usualShare), usualShare + WORSE_SHARE.more);

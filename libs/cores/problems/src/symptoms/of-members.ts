@@ -1,10 +1,10 @@
 /** Finds members that are lost, unhealthy or too few, versions that fail, and processes that crash or near a limit. */
 import { roleOf } from '@muster/membership';
 import { type Crashes, isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
-import { type Facts, latest, timeOf, type Watched } from '../input/facts.js';
-import { isBack, isScoredForFailures, lastWordsOf, lossOf } from '../input/prose.js';
+import { type Facts, findLatest, convertToUnixMs, type Watched } from '../input/facts.js';
+import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
-import { rolloutsOf } from '../topology/rollouts.js';
+import { listRollouts } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CrashSymptom, LimitSymptom, MemberSymptom, ShortageSymptom, VersionSymptom } from './symptom.js';
 
@@ -33,7 +33,7 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   const { facts, past } = context;
   const { status, marks } = member;
   if (marks.includes('damped')) {
-    const isFrozen = status === 'SUSPECT' && lossOf(member) === 'frozen';
+    const isFrozen = status === 'SUSPECT' && readLossKind(member) === 'frozen';
     return { condition: isFrozen ? 'stalls' : 'damped', isMaterial: true };
   }
   if (status === 'DOWN') return { condition: 'down', isMaterial: true };
@@ -64,11 +64,19 @@ function judgeWeakMember(member: Watched): Judgement {
 
 function findLimitSymptom(member: Watched, service: Service, { facts, past }: Context): LimitSymptom | undefined {
   const { key } = service;
-  const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = facts.reports?.of(member) ?? {};
+  const { nearLimits: [limit] = [], nearForMs = 0, isStale = true } = facts.reports?.findReport(member) ?? {};
   if (limit === undefined || nearForMs < NEAR_MS) return undefined;
   // An outdated report still keeps a problem open, because a process near its limit may be too busy to send a new one.
   if (isStale && !past.open.has(key)) return undefined;
-  return { kind: 'limit', key, service, member, limit, isMaterial: true, sinceUnixMs: timeOf(nearForMs, facts) };
+  return {
+    kind: 'limit',
+    key,
+    service,
+    member,
+    limit,
+    isMaterial: true,
+    sinceUnixMs: convertToUnixMs(nearForMs, facts),
+  };
 }
 
 /**
@@ -79,18 +87,18 @@ export function findShortageSymptoms(service: Service, { facts, past }: Context)
   if (service.needed === null) return [];
   const { key } = service;
   const changing = service.all.filter(({ status }) => ['JOINING', 'LEAVING', 'LEFT'].includes(status));
-  const sinceUnixMs = latest([facts.sinceUnixMs, ...changing.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
+  const sinceUnixMs = findLatest([facts.sinceUnixMs, ...changing.map(({ changedAtUnixMs }) => changedAtUnixMs)]);
   const isMaterial = past.open.has(key) || facts.nowUnixMs - sinceUnixMs >= facts.graceMs;
   return [{ kind: 'shortage', key, service, isMaterial, sinceUnixMs }];
 }
 
 /** Returns a symptom for the newest rollout that fails more than the previous version and still has running members. */
 export function findVersionSymptoms(service: Service, { facts }: Context): VersionSymptom[] {
-  for (const rollout of rolloutsOf(service.name, facts.reports)) {
+  for (const rollout of listRollouts(service.name, facts.reports)) {
     const { blame, agoMs } = rollout;
     if (blame === null) continue;
     const members = service.expected.filter((member) => isOfRollout(member, rollout) && member.status !== 'DOWN');
-    const common = { key: service.key, service, isMaterial: true, sinceUnixMs: timeOf(agoMs, facts) };
+    const common = { key: service.key, service, isMaterial: true, sinceUnixMs: convertToUnixMs(agoMs, facts) };
     if (members.length > 0) return [{ kind: 'version', ...common, rollout: { ...rollout, blame }, members }];
   }
   return [];
@@ -101,12 +109,19 @@ export function findCrashSymptoms({ facts, topology }: Context): CrashSymptom[] 
   if (facts.reports === undefined) return [];
   const reported = facts.reports.crashes;
   return [...reconstructOlderCrashes(reported, facts), ...reported].map((crash) => {
-    const service = topology.service(crash.service);
+    const service = topology.getService(crash.service);
     const { lastAgoMs, gapMs, isAtStart, count, firstAgoMs } = crash;
     const loopOverAfterMs = Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs);
     const isOngoing = service.servingCount === 0 || lastAgoMs < loopOverAfterMs;
     const isMaterial = isOngoing && (isAtStart || count >= LOOP_FROM);
-    return { kind: 'crash', key: service.key, service, crash, isMaterial, sinceUnixMs: timeOf(firstAgoMs, facts) };
+    return {
+      kind: 'crash',
+      key: service.key,
+      service,
+      crash,
+      isMaterial,
+      sinceUnixMs: convertToUnixMs(firstAgoMs, facts),
+    };
   });
 }
 
@@ -117,13 +132,13 @@ function reconstructOlderCrashes(reported: readonly Crashes[], { members, report
   const reportedIds = new Set(reported.map(({ nodeId }) => nodeId));
   return members
     .filter((member) => member.status === 'DOWN' && !isExcused(member))
-    .filter((member) => !reportedIds.has(member.nodeId) && lastWordsOf(member) !== '')
+    .filter((member) => !reportedIds.has(member.nodeId) && readLastWords(member) !== '')
     .map((member) => {
       const { nodeId, service, changedAtUnixMs } = member;
       const agoMs = nowUnixMs - changedAtUnixMs;
       const times = { firstAgoMs: agoMs, lastAgoMs: agoMs, gapMs: 0 };
-      const targets = reports?.of(member)?.calls.map(({ to }) => to) ?? [];
-      const lastWords = lastWordsOf(member);
+      const targets = reports?.findReport(member)?.calls.map(({ to }) => to) ?? [];
+      const lastWords = readLastWords(member);
       return { nodeId, service, count: 1, isAtStart: false, version: undefined, lastWords, targets, ...times };
     });
 }

@@ -1,6 +1,6 @@
 /** Finds trouble that limits what Muster itself can see: a lost bus, a watched Kafka that is away, or a backlog. */
 import { BUS_AWAY_MS } from '@muster/reports';
-import { BUS_KEY, timeOf } from '../input/facts.js';
+import { BUS_KEY, convertToUnixMs } from '../input/facts.js';
 import type { Context } from '../topology/topology.js';
 import type { OwnSymptom } from './symptom.js';
 
@@ -33,6 +33,6 @@ function findBacklog({ facts, past }: Context): OwnSymptom[] {
   // outage.
   const hasBusProblem = bus !== null || past.open.has(BUS_KEY);
   if (backlog.cause === 'bus' && hasBusProblem) return [];
-  const sinceUnixMs = timeOf(backlog.forMs, facts);
+  const sinceUnixMs = convertToUnixMs(backlog.forMs, facts);
   return [{ kind: 'backlog', key: 'cluster/behind', backlog, isMaterial: true, sinceUnixMs }];
 }

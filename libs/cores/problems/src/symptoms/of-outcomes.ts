@@ -5,16 +5,16 @@
 import {
   ALL_ROUTES,
   CLEAR_SHARE,
-  failedShareOf,
+  computeTallyShare,
   FAILURES_MIN,
   isInTotals,
   isRequest,
   isTarget,
   type Outcomes,
   type Rise,
-  sumOf,
+  sumBy,
 } from '@muster/reports';
-import { freshReportOf, timeOf, type Watched } from '../input/facts.js';
+import { getFreshReport, convertToUnixMs, type Watched } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { findVersionSymptoms } from './of-members.js';
 import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type RiseSymptom } from './symptom.js';
@@ -49,8 +49,8 @@ export function findRiseSymptoms(service: Service, context: Context): RiseSympto
       const failures = outcomes.failures.leading;
       if (rise === undefined || failures === undefined) return [];
       // A route on which most requests fail is left to the figures of the last seconds, which show its recovery sooner.
-      if (failedShareOf(rise) > 1 / 2) return [];
-      const sinceUnixMs = timeOf(Math.min(rise.ms, serviceRise?.ms ?? Infinity), facts);
+      if (computeTallyShare(rise) > 1 / 2) return [];
+      const sinceUnixMs = convertToUnixMs(Math.min(rise.ms, serviceRise?.ms ?? Infinity), facts);
       return { kind: 'rise', key, service, route, rise, failures, isMaterial: rise.isLasting, sinceUnixMs };
     })
     .sort((a, b) => b.rise.failed - a.rise.failed)
@@ -78,7 +78,7 @@ function findPartOfServiceRise(route: string, { failures }: Outcomes, serviceRis
   const isContributing =
     failures.isFailingWithin(serviceRise.ms) &&
     recent.failed >= FAILURES_MIN &&
-    failedShareOf(recent) >= usualShare + failedShareOf(serviceRise) / 2;
+    computeTallyShare(recent) >= usualShare + computeTallyShare(serviceRise) / 2;
   return isContributing ? { ...serviceRise, ...recent, usualShare } : undefined;
 }
 
@@ -88,10 +88,10 @@ export function findRejectionSymptoms(service: Service, { facts }: Context): Rej
   return [{ name: ANY_ROUTE, outcomes: serviceOutcomes.all }, ...serviceOutcomes.unusual]
     .flatMap(({ name: route, outcomes }): RejectedSymptom | [] => {
       const rejection = outcomes.answers?.rejection;
-      const status = rejection && serviceOutcomes.statusOf(outcomes, rejection);
+      const status = rejection && serviceOutcomes.findRejectionStatus(outcomes, rejection);
       if (rejection === undefined || status === undefined) return [];
       const isMaterial = rejection.isLasting;
-      const sinceUnixMs = timeOf(rejection.sinceMs, facts);
+      const sinceUnixMs = convertToUnixMs(rejection.sinceMs, facts);
       return { kind: 'rejected', key: service.key, service, route, status, rejection, isMaterial, sinceUnixMs };
     })
     .sort((a, b) => computeExpectedRate(b) - computeExpectedRate(a))
@@ -112,16 +112,16 @@ export function findAbsenceSymptoms(service: Service, context: Context): AbsentS
   // Traffic has not stopped while requests hang. The figures only look empty, because a request is counted when it
   // ends.
   const hasHangingRequest = (member: Watched): boolean =>
-    freshReportOf(member, facts)?.waiting.some(({ route }) => isRequest(route)) === true;
+    getFreshReport(member, facts)?.waiting.some(({ route }) => isRequest(route)) === true;
   if (service.expected.some(hasHangingRequest)) return [];
 
   const outsideCount = countOutsideRequests(service, context);
   const isEntry = outsideCount > countUsualRequests(baselines.outcomes.all) / 2;
-  const share = isEntry ? outsideCount / sumOf(topology.services, (other) => countOutsideRequests(other, context)) : 0;
+  const share = isEntry ? outsideCount / sumBy(topology.services, (other) => countOutsideRequests(other, context)) : 0;
   // A small entry counts only once its daily pattern is known, because its traffic may stop every evening.
   const isUnexpected = absence.isDayKnown || share >= CLEAR_SHARE;
   const isMaterial = isEntry && absence.isLasting && isUnexpected;
-  const sinceUnixMs = timeOf(absence.sinceMs, facts);
+  const sinceUnixMs = convertToUnixMs(absence.sinceMs, facts);
   return [{ kind: 'absent', key: service.key, service, absence, isEntry, share, isMaterial, sinceUnixMs }];
 }
 
@@ -130,7 +130,7 @@ const countUsualRequests = ({ failures }: Outcomes): number => failures.state.us
 /** Estimates how many requests the service receives from outside the cluster in about one day. */
 function countOutsideRequests(service: Service, { facts, topology }: Context): number {
   const series = [...(facts.reports?.baselines.get(service.name)?.series.values() ?? [])];
-  const requestCount = sumOf(series, ({ name, outcomes }) => (isRequest(name) ? countUsualRequests(outcomes) : 0));
-  const fromMembersCount = sumOf([...topology.usualCallersOf(service).values()], (count) => count);
+  const requestCount = sumBy(series, ({ name, outcomes }) => (isRequest(name) ? countUsualRequests(outcomes) : 0));
+  const fromMembersCount = sumBy([...topology.listUsualCallers(service).values()], (count) => count);
   return Math.max(0, requestCount - fromMembersCount);
 }

@@ -2,14 +2,14 @@
  * Finds routes, handlers and jobs that take much longer than their baselines, unless a recent failure explains that.
  */
 import { LEVELS, RECOVERY_MS, SLOW_INTERVALS, SLOW_WINDOW, type SlowWork } from '@muster/reports';
-import { type Facts, timeOf } from '../input/facts.js';
+import { type Facts, convertToUnixMs } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { SlowSymptom } from './symptom.js';
 
 /** At most this many slow routes of a service get a symptom, because each costs CPU time and a few show the cause. */
 const ROUTES_MAX = 8;
 
-export const slowWorkOf = ({ name }: Service, { reports }: Facts): readonly SlowWork[] =>
+export const listSlowWork = ({ name }: Service, { reports }: Facts): readonly SlowWork[] =>
   reports?.baselines.get(name)?.slow ?? [];
 
 /** True if at least half of the route's requests are slow, and not only its slowest few. */
@@ -18,7 +18,7 @@ export const isMedianSlow = ({ level }: SlowWork): boolean => level === LEVELS[0
 const computeAgeMs = (atMs: number, { reports }: Facts): number => (reports?.nowMs ?? atMs) - atMs;
 
 export function findSlowSymptoms(service: Service, context: Context): SlowSymptom[] {
-  const slowWork = slowWorkOf(service, context.facts);
+  const slowWork = listSlowWork(service, context.facts);
   if (slowWork.length === 0 || isAfterFailure(service, context)) return [];
   const isExternal = context.facts.reports?.baselines.get(service.name)?.isExternal;
   // A route that calls external hosts counts only if its median is slow, because some external hosts are always slow.
@@ -36,7 +36,7 @@ export function findSlowSymptoms(service: Service, context: Context): SlowSympto
  */
 export function buildSlowSymptom(service: Service, sinceMs: number, { facts, past }: Context): SlowSymptom {
   const recoveredUnixMs = (past.heldUp.get(service.key)?.atUnixMs ?? -Infinity) + RECOVERY_MS;
-  const beganUnixMs = timeOf(computeAgeMs(sinceMs, facts), facts);
+  const beganUnixMs = convertToUnixMs(computeAgeMs(sinceMs, facts), facts);
   const sinceUnixMs = recoveredUnixMs <= facts.nowUnixMs ? Math.max(beganUnixMs, recoveredUnixMs) : beganUnixMs;
   return { kind: 'slow', key: service.key, service, sinceMs, sinceUnixMs, isMaterial: false };
 }
@@ -51,7 +51,7 @@ export function isAfterFailure(service: Service, { facts, past }: Context): bool
   const hasSlowdownOutlastedFailure = past.slow.has(service.key) && !past.open.has(heldUp.by);
   if (hasSlowdownOutlastedFailure) return false;
 
-  const slowWork = slowWorkOf(service, facts);
+  const slowWork = listSlowWork(service, facts);
   const failureAgoMs = past.agoMs(heldUp.atUnixMs);
   const lastSlowAgoMs =
     slowWork.length === 0 ? 0 : Math.min(...slowWork.map(({ lastMs }) => computeAgeMs(lastMs, facts)));

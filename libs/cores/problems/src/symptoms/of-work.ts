@@ -5,9 +5,9 @@
  */
 import type { RouteReport } from '@muster/contracts';
 import {
-  classOf,
-  failingAmong,
-  failureCountOf,
+  classifyFailure,
+  selectOutageReports,
+  countFailuresOrStreak,
   FAILURES_MIN,
   type Figures,
   hasStopped,
@@ -22,15 +22,15 @@ import {
   MINOR_SHARE,
   ORDINARY_SHARE,
   QUIET_STREAK,
-  sinceMsOf,
-  sumOf,
+  measureTroubleMs,
+  sumBy,
   type Tally,
-  worstOf,
+  findCommonestFailure,
 } from '@muster/reports';
 import { isBug } from '../input/errors.js';
-import { type Facts, freshReportOf, groupKey, timeOf, type Watched } from '../input/facts.js';
+import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
 import { isAnswering, isPeer } from '../topology/members.js';
-import { sharedRolloutOf } from '../topology/rollouts.js';
+import { findSharedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { ANY_ROUTE, type HandlerSymptom, type WorkSymptom } from './symptom.js';
 import { compareWithUsual } from './usual-failures.js';
@@ -51,13 +51,15 @@ interface RouteJudgement {
 
 const NO_FAILURES = { failed: 0, streak: 0, streakMs: 0 };
 
-export const failedOf = (reports: readonly Pick<MemberRoute, 'failures'>[]): number =>
-  sumOf(reports, ({ failures }) => failureCountOf(failures));
+export const countRouteFailures = (reports: readonly Pick<MemberRoute, 'failures'>[]): number =>
+  sumBy(reports, ({ failures }) => countFailuresOrStreak(failures));
 
 /** Returns the number of requests that a report covers. A streak of failures may be longer than the report's window. */
-export const countOf = ({ n, failures }: Pick<MemberRoute, 'n' | 'failures'>): number => Math.max(n, failures.streak);
+export const countRouteRequests = ({ n, failures }: Pick<MemberRoute, 'n' | 'failures'>): number =>
+  Math.max(n, failures.streak);
 
-const computeFailedShare = (report: MemberRoute): number => failedOf([report]) / Math.max(1, countOf(report));
+const computeFailedShare = (report: MemberRoute): number =>
+  countRouteFailures([report]) / Math.max(1, countRouteRequests(report));
 
 const findHighestShare = (reports: readonly MemberRoute[]): number =>
   reports.reduce((highest, report) => Math.max(highest, computeFailedShare(report)), 0);
@@ -72,9 +74,9 @@ const isMarkedForErrors = ({ failing, status }: Watched): boolean =>
   failing?.cause === 'errors' && status !== 'JOINING';
 
 /** Counts the requests and the failed requests of the members in about the last 10 s, or in a shorter given time. */
-export function requestsOf(members: readonly Watched[], facts: Facts, withinMs = Infinity): Tally {
-  const tallies = members.map((member) => freshReportOf(member, facts)?.requestsWithin(withinMs));
-  return { count: sumOf(tallies, (tally) => tally?.count), failed: sumOf(tallies, (tally) => tally?.failed) };
+export function tallyRequests(members: readonly Watched[], facts: Facts, withinMs = Infinity): Tally {
+  const tallies = members.map((member) => getFreshReport(member, facts)?.countRequestsWithin(withinMs));
+  return { count: sumBy(tallies, (tally) => tally?.count), failed: sumBy(tallies, (tally) => tally?.failed) };
 }
 
 export function findWorkSymptoms(service: Service, context: Context): WorkSymptom[] {
@@ -115,7 +117,7 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
         isMarked: marked.has(report),
         isEstablished: established.has(report),
         isLeftOver: !failing.has(report) && hasFewRecentFailures(report, facts),
-        sinceUnixMs: Math.min(timeOf(sinceMsOf([report]), facts), markedUnixMs ?? Infinity),
+        sinceUnixMs: Math.min(convertToUnixMs(measureTroubleMs([report]), facts), markedUnixMs ?? Infinity),
       };
     });
   });
@@ -132,8 +134,8 @@ function judgeRoute(
   const { facts, past } = context;
   const { key } = service;
   const peerLoads = estimatePeerLoads(reports, answering, facts);
-  const total = sumOf(reports, countOf) * (1 + sumOf(peerLoads, (load) => load) / reports.length);
-  const reportedCount = sumOf(reports, ({ n }) => n);
+  const total = sumBy(reports, countRouteRequests) * (1 + sumBy(peerLoads, (load) => load) / reports.length);
+  const reportedCount = sumBy(reports, ({ n }) => n);
   const peerFigures = peerLoads.map((load) => ({ n: Math.floor((load * reportedCount) / reports.length) }));
   const figures = [...reports, ...peerFigures];
   const { isUsual, isOnTop } = compareWithUsual(service, reports, figures, context);
@@ -142,8 +144,8 @@ function judgeRoute(
     route === ANY_ROUTE || isUsual ? [] : findFailingReports(reports, figures, isOpen);
   const enoughToStayOpen = findFailing(true);
   // Failures that are too few to open a problem at once still open a problem if their share stays high for long enough.
-  const hasHighShare = failedOf(enoughToStayOpen) >= MANY_FAILURES.from.share * total;
-  const isLasting = hasHighShare && past.lastedMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
+  const hasHighShare = countRouteFailures(enoughToStayOpen) >= MANY_FAILURES.from.share * total;
+  const isLasting = hasHighShare && past.measureLastingMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
   const established = new Set(isLasting ? enoughToStayOpen : findFailing(false));
   const continuing = !isUsual && past.isReported(key, route) ? findContinuing(reports) : [];
   const failing = new Set([...established, ...(past.open.has(key) ? enoughToStayOpen : []), ...continuing]);
@@ -151,7 +153,7 @@ function judgeRoute(
 }
 
 function hasFewRecentFailures({ member, failures }: MemberRoute, facts: Facts): boolean {
-  const { count, failed } = requestsOf([member], facts);
+  const { count, failed } = tallyRequests([member], facts);
   return Math.min(failed, failures.failed) < Math.max(FAILURES_MIN, ORDINARY_SHARE * count);
 }
 
@@ -163,7 +165,7 @@ export function findHandlerSymptoms(service: Service, { facts }: Context): Handl
   const { key, expected } = service;
   const symptoms: HandlerSymptom[] = [];
   for (const member of expected) {
-    const { waiting = [], calls = [] } = freshReportOf(member, facts) ?? {};
+    const { waiting = [], calls = [] } = getFreshReport(member, facts) ?? {};
     const handler = waiting.find(({ route, via }) => {
       if (!isAwaitedHandler(route)) return false;
       // If the agent cannot tell what the handler waits for, any slow call of the member may be the reason.
@@ -178,7 +180,7 @@ export function findHandlerSymptoms(service: Service, { facts }: Context): Handl
 
 /** Returns the failing routes of a member. A member that has failures but names no route gets one `ANY_ROUTE` entry. */
 function listFailingRoutes(member: Watched, facts: Facts): readonly RouteReport[] {
-  const { routes = [], calls = [], requests } = freshReportOf(member, facts) ?? {};
+  const { routes = [], calls = [], requests } = getFreshReport(member, facts) ?? {};
   const { count = 0, failed = 0, status = '' } = requests ?? {};
   // Ignore a route's old streak of connection errors once the server answers again. A rarely used route keeps its
   // streak until its next request, which may come long after the outage.
@@ -198,7 +200,7 @@ function listFailingRoutes(member: Watched, facts: Facts): readonly RouteReport[
 function isInStuckGroup({ all: members }: Service, { facts, past }: Context): boolean {
   if (members.some(({ failing }) => failing?.cause === 'stuck')) return true;
   return (facts.groups ?? []).some((group) => {
-    const isTroubled = group.state === 'stuck' || past.openAt.has(groupKey(group));
+    const isTroubled = group.state === 'stuck' || past.openAt.has(buildConsumerGroupKey(group));
     return isTroubled && members.some(({ nodeId }) => group.members.includes(nodeId));
   });
 }
@@ -210,10 +212,10 @@ function isInStuckGroup({ all: members }: Service, { facts, past }: Context): bo
 function estimatePeerLoads(reports: readonly MemberRoute[], answering: readonly Watched[], facts: Facts): number[] {
   const members = reports.map(({ member }) => member);
   const reporting = new Set(members);
-  const meanCount = isInTotals(reports[0]?.route ?? '') ? requestsOf(members, facts).count / members.length : 0;
+  const meanCount = isInTotals(reports[0]?.route ?? '') ? tallyRequests(members, facts).count / members.length : 0;
   return answering
     .filter((member) => !reporting.has(member) && isPeer(member, members))
-    .map((peer) => (meanCount === 0 ? 1 : (freshReportOf(peer, facts)?.requests.count ?? 0) / meanCount));
+    .map((peer) => (meanCount === 0 ? 1 : (getFreshReport(peer, facts)?.requests.count ?? 0) / meanCount));
 }
 
 /** Returns the reports of the members on which the route fails. With `isOpen`, lower thresholds apply. */
@@ -222,14 +224,14 @@ function findFailingReports(
   figures: readonly Figures[],
   isOpen: boolean,
 ): MemberRoute[] {
-  if (failedOf(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
+  if (countRouteFailures(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
   // A long-running job from a queue is not a failure, because nobody waits for the job and some jobs do take long.
   const isLongQueueJob = ({ route, isStuck, failures }: MemberRoute): boolean =>
     isOfQueue(route) && !isStuck && failures.code === 'hung';
   if (reports.every(isLongQueueJob)) return [];
   // Handlers and jobs fail only by a long-lasting streak, because a Kafka client's instant retries inflate the count.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
-  const failing = new Set(failingAmong(figures, { isOpen, only }));
+  const failing = new Set(selectOutageReports(figures, { isOpen, only }));
   // A member with a far lower failure share than the worst member has only ordinary errors, and is left out.
   const leastShare = MINOR_SHARE * findHighestShare(reports);
   return reports.filter(
@@ -245,7 +247,7 @@ function findContinuing(reports: readonly MemberRoute[]): MemberRoute[] {
   const withOwnErrors = reports.filter(
     ({ route, failures }) => isRequest(route) && failures.failed > 0 && !failures.via,
   );
-  const failed = sumOf(withOwnErrors, ({ failures }) => failures.failed);
+  const failed = sumBy(withOwnErrors, ({ failures }) => failures.failed);
   // A single failure suffices if no request succeeded, because members that were just started have had few requests.
   const hasNoSuccess = failed > 0 && withOwnErrors.every(({ n, failures }) => failures.failed === n);
   if (!hasNoSuccess && (failed < FAILURES_MIN || hasStopped(withOwnErrors, failed))) return [];
@@ -265,11 +267,11 @@ function addSameVersion(
 ): MemberRoute[] {
   const [first] = noticed;
   const noticedMembers = noticed.map(({ member }) => member);
-  const rollout = first && sharedRolloutOf(service.name, noticedMembers, facts);
+  const rollout = first && findSharedRollout(service.name, noticedMembers, facts);
   if (rollout === undefined) return noticed;
   const runsNewVersion = ({ member }: MemberRoute): boolean => isOfRollout(member, rollout);
   const earlierReports = service.expected.flatMap((member) =>
-    (freshReportOf(member, facts)?.earlierRoutes ?? [])
+    (getFreshReport(member, facts)?.earlierRoutes ?? [])
       .filter(({ route }) => route === first?.route)
       .map(({ route, failures }) => ({ member, route, n: 0, failures: { ...failures, ...NO_FAILURES } })),
   );
@@ -285,6 +287,6 @@ function addSameVersion(
 }
 
 function identifyWorstError(reports: readonly MemberRoute[]): string {
-  const failure = worstOf(reports);
-  return failure ? [classOf(failure), failure.code, failure.at].join() : '';
+  const failure = findCommonestFailure(reports);
+  return failure ? [classifyFailure(failure), failure.code, failure.at].join() : '';
 }

@@ -230,11 +230,11 @@ export type Symptom =
 
 export type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>;
 
-export const only = <K extends Symptom['kind']>(kind: K, symptoms: readonly Symptom[]): SymptomOf<K>[] =>
+export const filterByKind = <K extends Symptom['kind']>(kind: K, symptoms: readonly Symptom[]): SymptomOf<K>[] =>
   symptoms.filter((symptom): symptom is SymptomOf<K> => symptom.kind === kind);
 
 /** Returns the members that have the given symptoms, without duplicates. */
-export const membersOf = (symptoms: readonly OfMember[]): Watched[] => [
+export const listMembersWithSymptoms = (symptoms: readonly OfMember[]): Watched[] => [
   ...new Map(symptoms.map(({ member }) => [member.nodeId, member])).values(),
 ];
 

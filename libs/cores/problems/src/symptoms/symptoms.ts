@@ -11,7 +11,7 @@ import { findMusterSymptoms } from './of-muster.js';
 import { findAbsenceSymptoms, findRejectionSymptoms, findRiseSymptoms } from './of-outcomes.js';
 import { findSlowSymptoms } from './of-slow-work.js';
 import { findHandlerSymptoms, findWorkSymptoms } from './of-work.js';
-import { only, type Symptom } from './symptom.js';
+import { filterByKind, type Symptom } from './symptom.js';
 
 /** Each of these functions is called once for every service, and returns symptoms of that service. */
 const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonly Symptom[])[] = [
@@ -27,7 +27,7 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findAbsenceSymptoms,
 ];
 
-export function symptomsOf(context: Context): Symptom[] {
+export function findSymptoms(context: Context): Symptom[] {
   const symptoms = [
     ...context.topology.services.flatMap((service) => SERVICE_FINDERS.flatMap((find) => find(service, context))),
     ...findCrashSymptoms(context),
@@ -38,7 +38,7 @@ export function symptomsOf(context: Context): Symptom[] {
   return [
     ...symptoms,
     ...callSymptoms,
-    ...findExternalSymptoms(only('calls', callSymptoms), context),
+    ...findExternalSymptoms(filterByKind('calls', callSymptoms), context),
     ...findJobSymptoms(context),
     ...findMusterSymptoms(context),
   ];

@@ -31,7 +31,7 @@ export function compareWithUsual(
   if (outcomes === undefined || reports.some(isAtStandstill)) return { isUsual: false, isOnTop: false };
 
   const lastFailureAgoMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
-  const lastedMs = past.lastedMs(`failing/${key}/${route}`) - lastFailureAgoMs;
+  const lastedMs = past.measureLastingMs(`failing/${key}/${route}`) - lastFailureAgoMs;
   const isBrief = lastedMs < PERIOD.ms;
   const isOnTop = reports.every(isThrownByRoute) && outcomes.isOnTop(figures, isBrief);
   // Extra failures are tolerated for a while, because a retrying client soon gives up. A known error is tolerated for

@@ -1,117 +1,151 @@
-/** How each victim of an incident suffers, and what ties it to the cause. */
+/** Says how each affected service or group suffers, and which evidence ties it to the cause. */
 import type { Affected } from '@muster/contracts';
-import { formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { commonest, formatFailure, isConnections, isInTotals, nounsOf, worstOf } from '@muster/reports';
+import { capital, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import {
+  findLargestGroup,
+  formatFailure,
+  isConnections,
+  isInTotals,
+  chooseCallNouns,
+  findCommonestFailure,
+} from '@muster/reports';
 import type { Victim } from '../incidents/incidents.js';
-import { type Facts, freshReportOf, nameIn } from '../input/facts.js';
-import { isCause, type Link } from '../links/graph.js';
-import type { RatedIncident } from '../severity/severity.js';
-import { type CallsSymptom, membersOf, only } from '../symptoms/symptom.js';
-import { cut, nounOf, TITLE_LENGTH_MAX } from './description.js';
-import { formatShareOf, formatSlowWork, formatWait } from './of-slowdowns.js';
+import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
+import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
+import { isCause } from '../links/graph.js';
+import { type CallsSymptom, listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
+import { hasCrashedOnCause } from '../verdict/affected.js';
+import type { AffectedParty, Evidence } from '../verdict/verdict.js';
+import { chooseVerb, chooseWorkNoun } from './phrases.js';
+import { formatAddedShare, formatSlowWork, formatWait } from './slow-figures.js';
+import type { Wording, WordingContext } from './words.js';
 
-export const AFFECTED_MAX = 100;
+export type AffectedWords = Pick<Affected, 'name' | 'evidence' | 'effect' | 'detail'>;
+type Effect = Pick<Affected, 'effect' | 'detail'>;
 
-export function affectedOf(incident: RatedIncident, facts: Facts): Affected[] {
-  const known = new Set<string>();
-  const throughOf = (key: string, through: string): string =>
-    known.add(key).has(through) && through !== key ? through : incident.key;
-  const victims = incident.victims.slice(0, AFFECTED_MAX).map((victim): Affected => {
-    const { key, link, symptoms } = victim;
-    const { severity, harm } = incident.ratings.get(key) ?? {};
-    const isOwnProblem = symptoms.some((one) => one.isMaterial && one.kind !== 'calls');
-    return {
-      key,
-      name: key.startsWith('group/') ? `group ${plain(nameIn(key))}` : nameIn(key),
-      through: throughOf(key, link.to.key),
-      evidence: plain(evidenceOf(link)),
-      ...effectOf(victim, harm?.failedShare, facts),
-      ...(isOwnProblem && { severity }),
-    };
-  });
-  const recovering = incident.recovering
-    .filter(({ key }) => !known.has(key))
-    .map(({ key, name, through, severity }) => ({
-      key,
-      name,
-      through: throughOf(key, through),
-      evidence: '',
-      effect: 'not recovered yet',
-      ...(severity && { severity }),
-    }));
-  return [...victims, ...recovering].slice(0, AFFECTED_MAX);
+const formatPartyName = (key: string): string =>
+  key.startsWith('group/') ? `group ${plain(extractKeyName(key))}` : extractKeyName(key);
+
+export function wordAffected(party: AffectedParty, { incident, facts }: WordingContext): AffectedWords {
+  const { key, victim, evidence } = party;
+  const name = formatPartyName(key);
+  if (victim === undefined) return { name, evidence: '', effect: 'not recovered yet' };
+  const failedShare = incident.ratings.get(key)?.harm.failedShare;
+  return { name, evidence: evidence ? plain(formatEvidence(evidence)) : '', ...wordEffect(victim, failedShare, facts) };
 }
 
-function evidenceOf({ from, to, basis, breakdown, topic }: Link): string {
-  if (from.kind === 'calls')
-    return formatCalls(from) + (basis === 'upstream' ? ` at ${from.target.place} (inferred)` : '');
-  if (to.kind === 'calls') return formatCalls(to);
-  if (breakdown?.wait) return formatWait(breakdown, breakdown.wait);
-  if (from.kind === 'group' && from.condition === 'lags')
-    return from.group.state === 'catching-up' ? 'its lag shrinks' : 'its lag grows';
-  if (basis === 'topic') return from.kind === 'group' ? `reads the topic ${topic}` : `no replies to ${topic}`;
-  if (from.kind === 'crash' && basis === 'inferred') return 'it exited when that failed';
-  if (basis === 'named') return from.kind === 'crash' ? 'last words name it' : 'a check names it';
-  return '';
+export const wordRecovery: Wording<'recovery'> = ({ problem: { cause } }, { incident: { recovering } }) => {
+  const names = recovering.map(({ key }) => formatPartyName(key));
+  const failure = cause === undefined || cause.kind === 'unknown' ? 'this failure' : `the failure of ${cause.name}`;
+  return {
+    title: `${formatNames(names)} ${chooseVerb(names.length, 'is', 'are')} recovering from ${failure}`,
+    reason: `${capital(failure)} is no longer seen.`,
+    advice: 'Wait. Whatever does not recover is reported by itself.',
+  };
+};
+
+function formatEvidence(evidence: Evidence): string {
+  switch (evidence.kind) {
+    case 'calls':
+      return formatCalls(evidence.calls) + (evidence.isInferred ? ` at ${evidence.calls.target.place} (inferred)` : '');
+    case 'wait':
+      return formatWait(evidence.breakdown, evidence.wait);
+    case 'growing-lag':
+      return 'its lag grows';
+    case 'shrinking-lag':
+      return 'its lag shrinks';
+    case 'topic':
+      return `reads the topic ${evidence.topic}`;
+    case 'replies':
+      return `no replies to ${evidence.topic}`;
+    case 'exit':
+      return 'it exited when that failed';
+    case 'last-words':
+      return 'last words name it';
+    case 'check':
+      return 'a check names it';
+  }
 }
 
-/** `48 of 50 queries fail`. */
+/** Returns a phrase such as `48 of 50 queries fail`. */
 function formatCalls({ target, calls, count, failed, slow }: CallsSymptom): string {
-  const verb = failed >= slow ? (failed === 1 ? 'fails' : 'fail') : `${slow === 1 ? 'is' : 'are'} slow or unanswered`;
-  const nouns = nounsOf(calls.every(isConnections) ? { scheme: 'tcp' } : target, calls);
+  const verb =
+    failed >= slow ? chooseVerb(failed, 'fails', 'fail') : `${chooseVerb(slow, 'is', 'are')} slow or unanswered`;
+  const nouns = chooseCallNouns(calls.every(isConnections) ? { scheme: 'tcp' } : target, calls);
   return `${formatNumber(Math.max(failed, slow))} of ${formatCount(count, ...nouns)} ${verb}`;
 }
 
-function effectOf(
-  { symptoms, link }: Victim,
-  failedShare: number | undefined,
-  facts: Facts,
-): Pick<Affected, 'effect' | 'detail'> {
-  const [crashes, members, work] = [only('crash', symptoms), only('member', symptoms), only('work', symptoms)];
-  const counted = (count: number, one: string, many = one): string =>
-    `${formatCount(count, 'member')} ${count === 1 ? one : many}`;
-  const group = only('group', symptoms)[0];
-  if (link.from.kind === 'crash' && link.basis !== 'shared-place')
-    return { effect: counted(crashes.length, 'crashed on it') };
-  if (members.some(({ member }) => member.failing?.cause === 'check'))
-    return { effect: counted(members.length, 'fails a check', 'fail a check') };
-  if (link.to.kind === 'zone' && link.to.isCutOff)
-    return { effect: counted(membersOf(members).length, 'is silent', 'are silent') };
-  if (link.basis === 'shared-place' && members.length > 0)
-    return { effect: counted(membersOf(members).length, 'has failed', 'have failed') };
-  if (group?.condition === 'lags')
-    return {
-      effect: `${formatCount(group.group.lagRecords ?? 0, 'record')} and ${formatSeconds(1000 * (group.group.lagSeconds ?? 0))} behind`,
-    };
-  if (group) return { effect: group.condition === 'unfed' ? 'it misses records' : 'it is stuck' };
-  const [rejected] = only('rejected', symptoms);
-  if (rejected) return { effect: plain(`it answers ${rejected.route || 'its requests'} with ${rejected.status}`) };
-  if (link.from.kind === 'absent') return { effect: 'its requests have stopped' };
-  const worst = commonest([...work, ...only('rise', symptoms)], ({ route }) => route);
-  const [route = '', failure] = [worst[0]?.route, worstOf(worst)];
-  if (failure !== undefined) {
-    const verb = [...work, ...worst].every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
-    return {
-      effect: `${failedShare && isInTotals(route) ? formatShare(failedShare) : 'some'} of its ${nounOf(route)}s ${verb}`,
-      ...(route && { detail: cut(`${route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
-    };
-  }
-  const { breakdown } = link;
-  if (breakdown === undefined) return { effect: waitingIn(only('calls', symptoms), facts) };
-  const { wait } = breakdown;
-  const spent =
-    wait && isCause(link.to) ? `; ${formatShareOf(breakdown, wait)} is spent on its ${nounsOf(wait.target)[1]}` : '';
-  return { effect: plain(formatSlowWork(breakdown) + spent) };
+/** Describes only the most telling effect. Lost members come first, then consumers, then requests that fail or wait. */
+function wordEffect(victim: Victim, failedShare: number | undefined, facts: Facts): Effect {
+  const effect = formatLostMembers(victim) ?? formatGroupEffect(victim) ?? formatMissingSuccesses(victim);
+  if (effect !== undefined) return { effect };
+  return wordFailingWork(victim, failedShare) ?? { effect: formatDelay(victim, facts) };
 }
 
-/** Where agents do not say what their routes wait for, those are named only if the service waits on nothing else. */
-function waitingIn(all: readonly CallsSymptom[], facts: Facts): string {
-  const own = all.filter(({ isWaiting }) => isWaiting);
-  const waiting = own
+function formatLostMembers(victim: Victim): string | undefined {
+  const { symptoms, link } = victim;
+  const ofMembers = filterByKind('member', symptoms);
+  const formatMembers = (count: number, singular: string, plural: string): string =>
+    `${formatCount(count, 'member')} ${chooseVerb(count, singular, plural)}`;
+  if (hasCrashedOnCause(victim))
+    return `${formatCount(filterByKind('crash', symptoms).length, 'member')} crashed on it`;
+  if (ofMembers.some(({ member }) => member.failing?.cause === 'check'))
+    return formatMembers(ofMembers.length, 'fails a check', 'fail a check');
+  const memberCount = listMembersWithSymptoms(ofMembers).length;
+  if (link.to.kind === 'zone' && link.to.isCutOff) return formatMembers(memberCount, 'is silent', 'are silent');
+  if (link.basis === 'shared-place' && memberCount > 0) return formatMembers(memberCount, 'has failed', 'have failed');
+  return undefined;
+}
+
+function formatGroupEffect({ symptoms }: Victim): string | undefined {
+  const [symptom] = filterByKind('group', symptoms);
+  if (symptom === undefined) return undefined;
+  if (symptom.condition !== 'lags') return symptom.condition === 'unfed' ? 'it misses records' : 'it is stuck';
+  const { lagRecords, lagSeconds } = symptom.group;
+  return `${formatCount(lagRecords ?? 0, 'record')} and ${formatSeconds(1000 * (lagSeconds ?? 0))} behind`;
+}
+
+function formatMissingSuccesses({ symptoms, link }: Victim): string | undefined {
+  const [rejected] = filterByKind('rejected', symptoms);
+  if (rejected) return plain(`it answers ${rejected.route || 'its requests'} with ${rejected.status}`);
+  return link.from.kind === 'absent' ? 'its requests have stopped' : undefined;
+}
+
+function wordFailingWork({ symptoms }: Victim, failedShare: number | undefined): Effect | undefined {
+  const work = filterByKind('work', symptoms);
+  const worstRoute = findLargestGroup([...work, ...filterByKind('rise', symptoms)], ({ route }) => route);
+  const failure = findCommonestFailure(worstRoute);
+  if (failure === undefined) return undefined;
+  const route = worstRoute[0]?.route ?? '';
+  const verb = [...work, ...worstRoute].every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
+  const part = failedShare && isInTotals(route) ? formatShare(failedShare) : 'some';
+  return {
+    effect: `${part} of its ${chooseWorkNoun(route)}s ${verb}`,
+    ...(route && { detail: truncate(`${route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
+  };
+}
+
+function formatDelay({ symptoms, link: { breakdown, to } }: Victim, facts: Facts): string {
+  if (breakdown === undefined) return formatWaitingRoutes(filterByKind('calls', symptoms), facts);
+  const { wait } = breakdown;
+  const spent =
+    wait && isCause(to)
+      ? `; ${formatAddedShare(breakdown, wait)} is spent on its ${chooseCallNouns(wait.target)[1]}`
+      : '';
+  return plain(formatSlowWork(breakdown) + spent);
+}
+
+/**
+ * Names the routes that wait for these calls. Older agents do not say what a route waits for, so their routes are named
+ * only if the service waits for a single target.
+ */
+function formatWaitingRoutes(symptoms: readonly CallsSymptom[], facts: Facts): string {
+  const awaited = symptoms.filter(({ isWaiting }) => isWaiting);
+  const waiting = awaited
     .flatMap(({ calls }) => calls)
-    .flatMap(({ from, to }) => freshReportOf(from, facts)?.waiting.filter(({ via = to }) => via === to) ?? []);
+    .flatMap(({ from, to }) => getFreshReport(from, facts)?.waiting.filter(({ via = to }) => via === to) ?? []);
   if (waiting.length === 0) return '';
-  if (own.length > 1 && !waiting.every(({ via }) => via)) return 'some of its requests wait';
+  if (awaited.length > 1 && !waiting.every(({ via }) => via)) return 'some of its requests wait';
   const routes = [...new Set(waiting.map(({ route }) => route))].sort();
-  return plain(`${formatNames(routes)} ${routes.length === 1 ? 'waits' : 'wait'}`);
+  return plain(`${formatNames(routes)} ${chooseVerb(routes.length, 'waits', 'wait')}`);
 }

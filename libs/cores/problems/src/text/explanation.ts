@@ -1,14 +1,14 @@
-/** What each stage has made in one evaluation, for `muster replay --explain`. */
+/** Prints what each stage has found in one evaluation, for `muster replay --explain`. */
 import { formatCount, formatMs, formatNames, formatShare, plain } from '@muster/explain';
-import { classOf, failureCountOf } from '@muster/reports';
-import { meanMsOf } from '../links/added-time.js';
+import { classifyFailure, countFailuresOrStreak } from '@muster/reports';
+import { computeMeanDurationMs } from '../links/added-time.js';
 import type { Cause } from '../links/cause.js';
 import { type Graph, isCause, type Link } from '../links/graph.js';
 import type { RatedIncident } from '../severity/severity.js';
-import { countOf } from '../symptoms/of-work.js';
+import { countRouteRequests } from '../symptoms/of-work.js';
 import type { Symptom, SymptomOf } from '../symptoms/symptom.js';
 import type { Topology } from '../topology/topology.js';
-import type { Finding } from './description.js';
+import type { Finding } from '../verdict/verdict.js';
 
 export interface Stages {
   readonly topology: Topology;
@@ -17,84 +17,92 @@ export interface Stages {
   readonly found: readonly Finding[];
 }
 
-/** By stage, in their order. */
+/** Holds the lines that describe each stage. */
 export type Explanation = Readonly<
   Record<'topology' | 'symptoms' | 'links' | 'incidents' | 'severity' | 'text', readonly string[]>
 >;
 
-/** For each stage. */
+/** The explanation of one stage has at most this many lines, and then says how many it leaves out. */
 const LINES_MAX = 60;
 
+type NameNode = (node: Symptom | Cause) => string;
+
 export function explanationOf({ topology, graph, incidents, found }: Stages): Explanation {
-  const numbers = new Map(graph.symptoms.map((one, at) => [one, `S${at + 1}`]));
-  const nameOf = (node: Symptom | Cause): string => (isCause(node) ? formatCause(node) : (numbers.get(node) ?? ''));
-  const counted = new Set(incidents.flatMap(({ causes }) => causes));
-  const explained = new Set(incidents.flatMap(({ symptoms }) => symptoms));
-  const isNeeded = (cause: Cause): boolean =>
-    [...graph.symptomsOf([cause])].some((one) => one.isMaterial && !explained.has(one));
-  const lines = (all: readonly string[]): string[] => [
-    ...all.slice(0, LINES_MAX).map(plain),
-    ...(all.length > LINES_MAX ? [`and ${all.length - LINES_MAX} more`] : []),
-  ];
+  const numbers = new Map(graph.symptoms.map((symptom, index) => [symptom, `S${index + 1}`]));
+  const nameNode: NameNode = (node) => (isCause(node) ? formatCause(node) : (numbers.get(node) ?? ''));
+  const formatSymptomLine = (symptom: Symptom): string =>
+    `${nameNode(symptom)} ${symptom.kind} on ${symptom.key}${symptom.isMaterial ? ', material' : ''}: ${formatSymptom(symptom)}`;
   return {
-    topology: lines([
-      ...topology.services.map(
-        ({ key, servingCount, expected }) =>
-          `${key}: ${servingCount} of ${formatCount(expected.length, 'member')} serving`,
-      ),
-      ...topology.targets
-        .filter(({ calls }) => calls.length > 0)
-        .map(
-          ({ key, calls }) =>
-            `${key}: called by ${formatNames([...new Set(calls.map(({ from }) => from.service))], 5)}`,
-        ),
-    ]),
-    symptoms: lines(
-      graph.symptoms.map(
-        (one) => `${nameOf(one)} ${one.kind} on ${one.key}${one.isMaterial ? ', material' : ''}: ${formatSymptom(one)}`,
-      ),
+    topology: limitLines(formatTopology(topology)),
+    symptoms: limitLines(graph.symptoms.map(formatSymptomLine)),
+    links: limitLines(
+      graph.links.map((link) => `${nameNode(link.from)} -> ${nameNode(link.to)} (${formatBasis(link)})`),
     ),
-    links: lines(graph.links.map((link) => `${nameOf(link.from)} -> ${nameOf(link.to)} (${formatBasis(link)})`)),
-    incidents: lines([
-      ...incidents.map(({ key, causes, symptoms, victims }) => {
-        const affected =
-          victims.length === 0
-            ? ''
-            : `; it affects ${formatNames(
-                victims.map((one) => one.key),
-                5,
-              )}`;
-        return `${key}: ${causes.map(formatCause).join(' and ')} explains ${formatNames(symptoms.map(nameOf), 12) || 'no symptom'}${affected}`;
-      }),
-      ...graph.causes
-        .filter((one) => !counted.has(one))
-        .map(
-          (one) =>
-            `${formatCause(one)} is no incident: ${isNeeded(one) ? 'it has not settled' : 'it explains nothing material that is left'}`,
-        ),
+    incidents: limitLines([
+      ...incidents.map((incident) => formatIncident(incident, nameNode)),
+      ...formatUncountedCauses(graph, incidents),
     ]),
-    severity: lines(
-      incidents.flatMap(({ key, severity, harm, ratings }) => [
-        `${key} is ${severity}, for the harm ${harm.kind} on ${harm.key}`,
-        ...[...ratings]
-          .filter(([, one]) => one.harm.kind !== 'none')
-          .map(
-            ([
-              on,
-              {
-                harm: { kind, failedShare },
-                severity: own,
-              },
-            ]) => `${on}: harm ${kind}${failedShare ? ` (${formatShare(failedShare)} fail)` : ''}, ${own}`,
-          ),
-      ]),
+    severity: limitLines(incidents.flatMap(formatRatings)),
+    text: limitLines(
+      found.map(({ key, title }, index) => `${key}, from the row ${incidents[index]?.causes[0]?.kind}: ${title}`),
     ),
-    text: lines(found.map(({ key, title }, at) => `${key}, from the row ${incidents[at]?.causes[0]?.kind}: ${title}`)),
   };
 }
 
-const formatCause = (cause: Cause): string =>
-  `cause ${cause.kind}${cause.kind === 'work' ? `/${cause.blame}` : cause.kind === 'slow' ? `/${cause.breakdown.fault}` : ''} at ${cause.key}`;
+const limitLines = (lines: readonly string[]): string[] => [
+  ...lines.slice(0, LINES_MAX).map(plain),
+  ...(lines.length > LINES_MAX ? [`and ${lines.length - LINES_MAX} more`] : []),
+];
+
+function formatTopology({ services, targets }: Topology): string[] {
+  const ofServices = services.map(
+    ({ key, servingCount, expected }) => `${key}: ${servingCount} of ${formatCount(expected.length, 'member')} serving`,
+  );
+  const ofTargets = targets
+    .filter(({ calls }) => calls.length > 0)
+    .map(
+      ({ key, calls }) => `${key}: called by ${formatNames([...new Set(calls.map(({ from }) => from.service))], 5)}`,
+    );
+  return [...ofServices, ...ofTargets];
+}
+
+function formatIncident({ key, causes, symptoms, victims }: RatedIncident, nameNode: NameNode): string {
+  const victimKeys = victims.map((victim) => victim.key);
+  const affected = victimKeys.length === 0 ? '' : `; it affects ${formatNames(victimKeys, 5)}`;
+  const explained = formatNames(symptoms.map(nameNode), 12) || 'no symptom';
+  return `${key}: ${causes.map(formatCause).join(' and ')} explains ${explained}${affected}`;
+}
+
+/** Says for each cause that belongs to no incident why it does not count. */
+function formatUncountedCauses(graph: Graph, incidents: readonly RatedIncident[]): string[] {
+  const counted = new Set(incidents.flatMap(({ causes }) => causes));
+  const explained = new Set(incidents.flatMap(({ symptoms }) => symptoms));
+  return graph.causes
+    .filter((cause) => !counted.has(cause))
+    .map((cause) => {
+      const isNeeded = [...graph.collectExplained([cause])].some(
+        (symptom) => symptom.isMaterial && !explained.has(symptom),
+      );
+      const why = isNeeded ? 'it has not settled' : 'it explains nothing material that is left';
+      return `${formatCause(cause)} is no incident: ${why}`;
+    });
+}
+
+function formatRatings({ key, severity, harm, ratings }: RatedIncident): string[] {
+  const lines = [`${key} is ${severity}, for the harm ${harm.kind} on ${harm.key}`];
+  for (const [suffererKey, rating] of ratings) {
+    const { kind, failedShare } = rating.harm;
+    const share = failedShare ? ` (${formatShare(failedShare)} fail)` : '';
+    if (kind !== 'none') lines.push(`${suffererKey}: harm ${kind}${share}, ${rating.severity}`);
+  }
+  return lines;
+}
+
+function formatCause(cause: Cause): string {
+  if (cause.kind === 'work') return `cause work/${cause.blame} at ${cause.key}`;
+  if (cause.kind === 'slow') return `cause slow/${cause.breakdown.fault} at ${cause.key}`;
+  return `cause ${cause.kind} at ${cause.key}`;
+}
 
 const formatBasis = ({ basis, breakdown }: Link): string =>
   breakdown ? `${basis}: ${breakdown.fault}${breakdown.wait ? ` at ${breakdown.wait.target.key}` : ''}` : basis;
@@ -121,12 +129,12 @@ function formatSymptom(symptom: Symptom): string {
     case 'work': {
       const { member, route, failures } = symptom;
       const via = failures.via === undefined ? 'calls not followed' : `via ${failures.via || 'no call'}`;
-      return `${route || 'any route'} on ${member.nodeId}, ${failureCountOf(failures)} of ${countOf(symptom)} fail, ${classOf(failures)} ${failures.code}, ${via}`;
+      return `${route || 'any route'} on ${member.nodeId}, ${countFailuresOrStreak(failures)} of ${countRouteRequests(symptom)} fail, ${classifyFailure(failures)} ${failures.code}, ${via}`;
     }
     case 'calls': {
       const { target, failed, slow, count, isFailing, isWaiting, isBlocking } = symptom;
       const states = Object.entries({ failing: isFailing, waiting: isWaiting, blocking: isBlocking }).flatMap(
-        ([name, is]) => (is ? name : []),
+        ([state, holds]) => (holds ? state : []),
       );
       return [`to ${target.key}`, `${failed} of ${count} fail`, `${slow} slow`, ...states].join(', ');
     }
@@ -139,7 +147,7 @@ function formatSymptom(symptom: Symptom): string {
       return `fails for ${symptom.target?.failing.length ?? 0} of ${formatCount(symptom.target?.calls.length ?? 0, 'calling member')}`;
     case 'slow':
       return symptom.work
-        ? `${symptom.work.name} takes ${formatMs(meanMsOf(symptom.work.now))}, usually ${formatMs(meanMsOf(symptom.work.usual))}`
+        ? `${symptom.work.name} takes ${formatMs(computeMeanDurationMs(symptom.work.now))}, usually ${formatMs(computeMeanDurationMs(symptom.work.usual))}`
         : 'all its work';
     case 'member':
       return `${symptom.member.nodeId}, ${symptom.condition}`;

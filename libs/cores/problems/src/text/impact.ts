@@ -1,10 +1,10 @@
-/** What users suffer, or that nobody is seen to. */
+/** Says in one sentence what users suffer, or that Muster sees no harm. */
 import { asSentence, formatSeconds, formatShare, plain } from '@muster/explain';
 import { formatWork, USELESS_MS } from '@muster/reports';
-import { nameIn } from '../input/facts.js';
-import type { Harm } from '../severity/harm.js';
+import { extractKeyName } from '../input/facts.js';
+import type { Harm, HarmKind } from '../severity/harm.js';
 
-const IMPACTS: Readonly<Record<Harm['kind'], (name: string, harm: Harm) => string>> = {
+const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> = {
   blind: () => 'Muster cannot work as it should, so other harm may go unseen.',
   'no-member': (name) => `No member of ${name} is left to do this work.`,
   'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of the requests of ${name} fail.`,
@@ -29,5 +29,7 @@ const IMPACTS: Readonly<Record<Harm['kind'], (name: string, harm: Harm) => strin
   none: () => 'No request is seen to fail.',
 };
 
-export const impactOf = (harm: Harm): string =>
-  plain(IMPACTS[harm.kind](`${harm.key.startsWith('group/') ? 'the group ' : ''}${nameIn(harm.key)}`, harm));
+export function formatImpact(harm: Harm): string {
+  const name = harm.key.startsWith('group/') ? `the group ${extractKeyName(harm.key)}` : extractKeyName(harm.key);
+  return plain(IMPACTS[harm.kind](name, harm));
+}

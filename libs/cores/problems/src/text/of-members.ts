@@ -1,4 +1,4 @@
-/** Members that are lost, unwell or too few. */
+/** Words the causes in which members of one service are lost, unwell or too few. */
 import {
   ASK_SUPERVISOR,
   asSentence,
@@ -11,214 +11,226 @@ import {
   remedies,
   together,
 } from '@muster/explain';
-import { formatNearLimit, formatPod, podSentenceOf, withPodLastWords } from '@muster/reports';
-import { type Facts, latest, timeOf, type Watched } from '../input/facts.js';
-import { lastWordsOf, lossOf, wasRestarted } from '../input/prose.js';
+import { formatNearLimit, formatPod, formatPodSentence, sumBy, withPodLastWords } from '@muster/reports';
+import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
+import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
-import { membersOf } from '../symptoms/symptom.js';
-import { isCounted } from '../topology/members.js';
+import type { LimitSymptom } from '../symptoms/symptom.js';
+import { findFailedRollout } from '../topology/rollouts.js';
 import { COORDINATOR } from '../topology/topology.js';
-import { type Description, formatRollout, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
-import { busiestSentence } from './operations.js';
-import { failedRolloutOf } from '../topology/rollouts.js';
+import { listConcernedMembers, listMembersNearLimit, listMissingMembers } from '../verdict/of-members.js';
+import { findLatestCrash } from '../verdict/of-targets.js';
+import { nameRollout } from '../verdict/suspects.js';
+import { formatBusiestRoute } from './operations.js';
+import {
+  attributeSentence,
+  chooseVerb,
+  formatMembersTitle,
+  joinSentences,
+  mentionRollout,
+  type Verbs,
+} from './phrases.js';
+import type { Wording, Words } from './words.js';
 
-const FIX_IT = 'Fix that cause, or it will happen again.';
+const FIX_THE_CAUSE = 'Fix that cause, or it will happen again.';
 
-/** What Kubernetes knows of that member's end, as a sentence and for the timeline. */
-function podOf(member: Watched | undefined, facts: Facts): Pick<Description, 'reason' | 'timeline'> {
-  const pod = member && facts.reports?.podOf(member);
-  if (member === undefined || pod === undefined) return { reason: '' };
-  const text = `${member.nodeId} ended: ${formatPod(pod)}`;
-  return {
-    reason: podSentenceOf(member, facts.reports),
-    ...((pod.exitCode ?? pod.eviction) !== undefined && {
-      timeline: [{ atUnixMs: timeOf(pod.agoMs, facts), kind: 'pod', text }],
-    }),
-  };
-}
-
-interface Members {
-  readonly first: Watched;
+interface Concerned {
   readonly members: readonly Watched[];
-  readonly name: string;
-  readonly facts: Facts;
+  /** Holds the one member that the text describes in detail. A member with last words is preferred. */
+  readonly example: Watched;
 }
 
-type Words = Omit<Description, 'title'> &
-  Partial<Pick<Description, 'title'>> & { readonly verbs: readonly [string, string] };
+function findConcerned(cause: CauseOf<MemberKind>, { reports }: Facts): Concerned {
+  const members = listConcernedMembers(cause).map((member) => withPodLastWords(member, reports));
+  return { members, example: members.find((member) => readLastWords(member) !== '') ?? (members[0] as Watched) };
+}
 
-/** For a cause that is the condition of some members. */
-const about =
-  <K extends MemberKind>(wordsOf: (members: Members) => Words): Row<CauseOf<K>> =>
-  (cause, { facts }) => {
-    const { service, symptoms } = cause as CauseOf<MemberKind>;
-    const members = membersOf(symptoms)
-      .map((one) => withPodLastWords(one, facts.reports))
-      .sort((a, b) => Number(b.failing?.isTotal === true) - Number(a.failing?.isTotal === true));
-    const first = members.find((one) => lastWordsOf(one) !== '') ?? (members[0] as Watched);
-    const { verbs, ...words } = wordsOf({ first, members, name: service.name, facts });
-    return { title: titleOf(service, members, verbs), members, of: service, ...words };
-  };
+/** Says what Kubernetes knows about the end of a member, as a sentence and as an entry for the timeline. */
+function wordPod(member: Watched | undefined, facts: Facts): Pick<Words, 'reason' | 'timeline'> {
+  const pod = member && facts.reports?.findPodFacts(member);
+  if (member === undefined || pod === undefined) return { reason: '' };
+  const reason = formatPodSentence(member, facts.reports);
+  const hasEnded = (pod.exitCode ?? pod.eviction) !== undefined;
+  if (!hasEnded) return { reason };
+  const text = `${member.nodeId} ended: ${formatPod(pod)}`;
+  return { reason, timeline: [{ atUnixMs: convertToUnixMs(pod.agoMs, facts), kind: 'pod', text }] };
+}
 
-const adviceFor = (member: Watched): string => remedies(member).join(' ') || `Run: muster why ${member.nodeId}`;
+const adviseOnMember = (member: Watched): string => remedies(member).join(' ') || `Run: muster why ${member.nodeId}`;
 
-const LOSSES: Readonly<Record<string, readonly [string, string]>> = {
+const VERBS_BY_LOSS: Readonly<Record<string, Verbs>> = {
   ended: ['has crashed', 'have crashed'],
   frozen: ['hangs', 'hang'],
   silent: ['cannot be reached', 'cannot be reached'],
   lossy: ['cannot be reached', 'cannot be reached'],
 };
 
-export const lost = about<'lost'>(({ first, members, name, facts }) => {
-  const [isDown, hasSpoken] = [first.status === 'DOWN', lastWordsOf(first) !== ''];
-  const isAlike = members.every((one) => lossOf(one) === lossOf(first));
-  const verbs = isDown ? (isAlike ? LOSSES[lossOf(first)] : undefined) : (['may be down', 'may be down'] as const);
-  const isTogether = members.length > 1 && isAlike && verbs !== undefined && !hasSpoken;
-  const isUnexplained = isDown && lossOf(first) === 'ended' && !hasSpoken && first.checked === undefined;
-  const what = isTogether ? together(members, facts.nowUnixMs) : ofOne(first, members, briefly(first, facts.nowUnixMs));
-  const forget = `If it is gone for good: muster ${name === COORDINATOR ? 'raft peers remove' : 'forget'} ${first.nodeId}`;
-  const pod = podOf(isDown && !isTogether ? first : undefined, facts);
+export const wordLost: Wording<'lost'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
+  const isDown = example.status === 'DOWN';
+  const hasLastWords = readLastWords(example) !== '';
+  const areAlike = members.every((member) => readLossKind(member) === readLossKind(example));
+  const downVerbs = areAlike ? VERBS_BY_LOSS[readLossKind(example)] : undefined;
+  const verbs = isDown ? downVerbs : (['may be down', 'may be down'] as const);
+  const isDescribedTogether = members.length > 1 && areAlike && verbs !== undefined && !hasLastWords;
+  const lacksLastWords = isDown && readLossKind(example) === 'ended' && !hasLastWords && example.checked === undefined;
+  const pod = wordPod(isDown && !isDescribedTogether ? example : undefined, facts);
+  const loss = isDescribedTogether
+    ? together(members, facts.nowUnixMs)
+    : attributeSentence(example, members, briefly(example, facts.nowUnixMs));
   return {
-    kind: 'lost',
-    verbs: verbs ?? ['is down', 'are down'],
     ...pod,
-    reason: `${what} ${isUnexplained ? NO_LAST_WORDS : ''} ${pod.reason}`,
-    advice: ofOne(first, members, [...remedies(first), isDown ? forget : ''].join(' ')),
+    title: formatMembersTitle(cause.service, members, verbs ?? ['is down', 'are down']),
+    reason: joinSentences(loss, lacksLastWords && NO_LAST_WORDS, pod.reason),
+    advice: attributeSentence(example, members, joinSentences(...remedies(example), isDown && adviseToForget(example))),
   };
-});
+};
 
-export const damped = about<'damped'>(({ first, members, facts }) => {
-  const isDown = first.status === 'DOWN';
-  const words = isDown ? lastWordsOf(first) : (facts.reports?.earlierLastWords(first.nodeId) ?? '');
-  const what = isDown ? briefly(first, facts.nowUnixMs) : asSentence(words);
-  const pod = podOf(first, facts);
+const adviseToForget = ({ service, nodeId }: Watched): string =>
+  `If it is gone for good: muster ${service === COORDINATOR ? 'raft peers remove' : 'forget'} ${nodeId}`;
+
+export const wordDamped: Wording<'damped'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
+  const isDown = example.status === 'DOWN';
+  const lastWords = isDown ? readLastWords(example) : (facts.reports?.findEarlierLastWords(example.nodeId) ?? '');
+  const lastEnd = isDown ? briefly(example, facts.nowUnixMs) : asSentence(lastWords);
+  const pod = wordPod(example, facts);
   return {
-    kind: 'damped',
-    verbs: ['fails again and again', 'fail again and again'],
     ...pod,
-    reason: `${what && ofOne(first, members, what)} ${pod.reason} A member that fails so often gets no requests until it has been steady for a while.`,
-    advice: words === '' ? ASK_SUPERVISOR : FIX_IT,
+    title: formatMembersTitle(cause.service, members, ['fails again and again', 'fail again and again']),
+    reason: joinSentences(
+      lastEnd && attributeSentence(example, members, lastEnd),
+      pod.reason,
+      'A member that fails so often gets no requests until it has been steady for a while.',
+    ),
+    advice: lastWords === '' ? ASK_SUPERVISOR : FIX_THE_CAUSE,
   };
-});
+};
 
-export const stalls = about<'stalls'>(({ members, facts }) => ({
-  kind: 'damped',
-  verbs: ['stalls again and again', 'stall again and again'],
-  reason: `${busiestSentence(members, facts)} A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.`,
-  advice: 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
-}));
-
-export const back = about<'back'>(({ first, members, facts }) => {
-  const isRestarted = wasRestarted(first);
-  const words = isRestarted ? facts.reports?.earlierLastWords(first.nodeId) : undefined;
-  const pod = podOf(isRestarted ? first : undefined, facts);
-  const what = `It ${isRestarted ? 'has failed and was started again' : 'was taken for dead'}. ${asSentence(words ?? '')}`;
+export const wordStalls: Wording<'stalls'> = (cause, { facts }) => {
+  const { members } = findConcerned(cause, facts);
   return {
-    kind: 'back',
-    verbs: ['has failed, and is back', 'have failed, and are back'],
-    ...pod,
-    reason: ofOne(first, members, `${what} ${pod.reason} It gets few requests until it has been steady for a while.`),
-    advice:
-      words !== undefined
-        ? FIX_IT
-        : isRestarted
-          ? ASK_SUPERVISOR
-          : 'Look for a pause of its host, or a break in the network to it.',
+    title: formatMembersTitle(cause.service, members, ['stalls again and again', 'stall again and again']),
+    reason: joinSentences(
+      formatBusiestRoute(members, facts),
+      'A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.',
+    ),
+    advice: 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
   };
-});
+};
 
-const MARKS: Readonly<Record<string, readonly [string, string]>> = {
+export const wordBack: Wording<'back'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
+  const isRestarted = wasRestarted(example);
+  const lastWords = isRestarted ? facts.reports?.findEarlierLastWords(example.nodeId) : undefined;
+  const pod = wordPod(isRestarted ? example : undefined, facts);
+  const history = joinSentences(
+    isRestarted ? 'It has failed and was started again.' : 'It was taken for dead.',
+    asSentence(lastWords ?? ''),
+    pod.reason,
+    'It gets few requests until it has been steady for a while.',
+  );
+  const adviceOnRestart = lastWords === undefined ? ASK_SUPERVISOR : FIX_THE_CAUSE;
+  return {
+    ...pod,
+    title: formatMembersTitle(cause.service, members, ['has failed, and is back', 'have failed, and are back']),
+    reason: attributeSentence(example, members, history),
+    advice: isRestarted ? adviceOnRestart : 'Look for a pause of its host, or a break in the network to it.',
+  };
+};
+
+const VERBS_BY_MARK: Readonly<Record<string, Verbs>> = {
   check: ['fails a critical check', 'fail a critical check'],
   unreached: ['cannot be reached by any gateway', 'cannot be reached by any gateway'],
   slow: ['answers slowly', 'answer slowly'],
 };
 
-export const marked = about<'marked'>(({ first, members }) => {
-  const { cause = '', detail = '' } = first.failing ?? {};
-  const isAlike = members.every(({ failing }) => failing?.cause === cause);
+export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
+  const { cause: mark = '', detail = '' } = example.failing ?? {};
+  const verbs = members.every(({ failing }) => failing?.cause === mark) ? VERBS_BY_MARK[mark] : undefined;
   return {
-    kind: 'failing',
-    verbs: (isAlike ? MARKS[cause] : undefined) ?? ['is failing', 'are failing'],
-    reason: ofOne(first, members, asSentence(detail)),
-    advice: adviceFor({ ...first, status: 'DEGRADED' }),
+    title: formatMembersTitle(cause.service, members, verbs ?? ['is failing', 'are failing']),
+    reason: attributeSentence(example, members, asSentence(detail)),
+    advice: adviseOnMember({ ...example, status: 'DEGRADED' }),
   };
-});
+};
 
-export const notReady = about<'not-ready'>(({ first, members }) => ({
-  kind: 'not-ready',
-  verbs: ['does not become ready', 'do not become ready'],
-  reason: ofOne(first, members, asSentence(first.failing?.detail ?? '')),
-  advice: adviceFor(first),
-}));
-
-export const weak = about<'weak'>(({ first, members, name, facts }) => ({
-  kind: 'degraded',
-  ...(members.length > 1 && { title: `All members of ${name} run badly` }),
-  verbs: ['runs badly', 'run badly'],
-  reason: ofOne(first, members, briefly(first, facts.nowUnixMs)),
-  advice: remedies(first).join(' ') || 'Its page says what lowers its health score.',
-  openedAtUnixMs: latest(members.map(({ changedAtUnixMs }) => changedAtUnixMs)),
-}));
-
-export const crash: Row<CauseOf<'crash'>> = ({ service, symptoms }, { facts }) => {
-  const { name, all } = service;
-  const crashes = symptoms.map((one) => one.crash);
-  const last = crashes.reduce((a, b) => (b.lastAgoMs <= a.lastAgoMs ? b : a));
-  const { nodeId, isAtStart, lastWords } = last;
-  const count = crashes.reduce((sum, one) => sum + one.count, 0);
-  const nodeIds = crashes.map((one) => one.nodeId);
-  const often = `${formatCount(count, 'crash', 'crashes')} in ${formatSeconds(Math.max(...crashes.map((one) => one.firstAgoMs)))}.`;
-  const rollout = failedRolloutOf(last, service);
-  const pod = podOf(isAtStart ? undefined : all.find((one) => one.nodeId === nodeId), facts);
+export const wordNotReady: Wording<'not-ready'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
   return {
-    kind: isAtStart ? 'not-ready' : 'damped',
-    title: `${formatNames(nodeIds.toSorted())} ${nodeIds.length === 1 ? 'crashes' : 'crash'} ${isAtStart ? 'at start' : 'again and again'}${rollout ? ` on the new ${formatRollout(rollout)}` : ''}`,
+    title: formatMembersTitle(cause.service, members, ['does not become ready', 'do not become ready']),
+    reason: attributeSentence(example, members, asSentence(example.failing?.detail ?? '')),
+    advice: adviseOnMember(example),
+  };
+};
+
+export const wordWeak: Wording<'weak'> = (cause, { facts }) => {
+  const { members, example } = findConcerned(cause, facts);
+  return {
+    title: members.length > 1 ? `All members of ${cause.service.name} run badly` : `${example.nodeId} runs badly`,
+    reason: attributeSentence(example, members, briefly(example, facts.nowUnixMs)),
+    advice: remedies(example).join(' ') || 'Its page says what lowers its health score.',
+  };
+};
+
+export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) => {
+  const crashes = symptoms.map(({ crash }) => crash);
+  const latest = findLatestCrash(symptoms);
+  const nodeIds = crashes.map(({ nodeId }) => nodeId).sort();
+  const crashCount = sumBy(crashes, ({ count }) => count);
+  const spanMs = Math.max(...crashes.map(({ firstAgoMs }) => firstAgoMs));
+  const rollout = findFailedRollout(latest, service);
+  const member = latest.isAtStart ? undefined : service.all.find(({ nodeId }) => nodeId === latest.nodeId);
+  const pod = wordPod(member, facts);
+  const when = latest.isAtStart ? 'at start' : 'again and again';
+  const onRollout = rollout ? ` on the new ${nameRollout(rollout)}` : '';
+  return {
     ...pod,
-    reason: `${nodeIds.length === 1 ? '' : `${nodeId}: `}${asSentence(lastWords)} ${count === 1 ? '' : often} ${pod.reason}`,
+    title: `${formatNames(nodeIds)} ${chooseVerb(nodeIds.length, 'crashes', 'crash')} ${when}${onRollout}`,
+    reason: joinSentences(
+      nodeIds.length > 1 && `${latest.nodeId}:`,
+      asSentence(latest.lastWords),
+      crashCount !== 1 && `${formatCount(crashCount, 'crash', 'crashes')} in ${formatSeconds(spanMs)}.`,
+      pod.reason,
+    ),
     advice: rollout
-      ? `Fix that error, or roll ${name} back to ${rollout.previous}.`
-      : `Fix that error, or roll back the last change to ${name} or its settings.`,
-    members: all.filter((one) => nodeIds.includes(one.nodeId)),
-    of: service,
+      ? `Fix that error, or roll ${service.name} back to ${rollout.previous}.`
+      : `Fix that error, or roll back the last change to ${service.name} or its settings.`,
   };
 };
 
-export const limit: Row<CauseOf<'limit'>> = ({ service, symptoms }, context) => {
-  const [first] = symptoms as readonly [(typeof symptoms)[number]];
-  const members = membersOf(symptoms.filter((one) => one.limit.resource === first.limit.resource));
-  const isHeap = first.limit.resource === 'heap';
-  const what = `running out of ${isHeap ? 'heap' : 'file descriptors'}`;
-  const rollout = rolloutWordsOf(service, members, context);
-  const used = `It uses ${formatNearLimit(first.limit)}${isHeap ? ', after a full garbage collection' : ''}.`;
-  return {
-    kind: 'degraded',
-    title: titleOf(service, members, [`is ${what}`, `are ${what}`]) + rollout.title,
-    reason: `${ofOne(first.member, members, used)} ${rollout.reason}`,
-    advice: `${rollout.advice} ${isHeap ? 'Restart it before it crashes. Then look for a leak, or raise --max-old-space-size.' : 'Look for sockets or files that are never closed, or raise ulimit -n.'}`,
-    members,
-    of: service,
+export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
+  const { limit, member } = cause.symptoms[0] as LimitSymptom;
+  const members = listMembersNearLimit(cause);
+  const isHeap = limit.resource === 'heap';
+  const state = `running out of ${isHeap ? 'heap' : 'file descriptors'}`;
+  const use = `It uses ${formatNearLimit(limit)}${isHeap ? ', after a full garbage collection' : ''}.`;
+  const words = {
+    title: formatMembersTitle(cause.service, members, [`is ${state}`, `are ${state}`]),
+    reason: attributeSentence(member, members, use),
+    advice: isHeap
+      ? 'Restart it before it crashes. Then look for a leak, or raise --max-old-space-size.'
+      : 'Look for sockets or files that are never closed, or raise ulimit -n.',
   };
+  return mentionRollout(words, cause.service, members, facts);
 };
 
-export const shortage: Row<CauseOf<'shortage'>> = ({ service }, { facts }) => {
-  const { name, all, needed, servingCount } = service;
-  const members = all.filter((member) => !isCounted(member)).sort((a, b) => b.changedAtUnixMs - a.changedAtUnixMs);
-  const has = servingCount === 0 ? 'no member that serves' : `${formatCount(servingCount, 'member')} in service`;
-  const [last] = members;
+function formatLastMissing(member: Watched | undefined, facts: Facts): string {
+  if (member === undefined) return 'No other member of it is known.';
+  if (member.status !== 'LEFT') return `${member.nodeId}: ${briefly(member, facts.nowUnixMs)}`;
+  return `${member.nodeId} was the last to leave, in an orderly way. ${formatPodSentence(member, facts.reports)}`;
+}
+
+export const wordShortage: Wording<'shortage'> = ({ service }, { facts }) => {
+  const { name, needed, servingCount } = service;
+  const serving = servingCount === 0 ? 'no member that serves' : `${formatCount(servingCount, 'member')} in service`;
   return {
-    kind: 'too-few',
-    title: `${name} has ${has}, and its minimum is ${formatNumber(needed ?? 0)}`,
-    reason:
-      last === undefined
-        ? 'No other member of it is known.'
-        : last.status === 'LEFT'
-          ? `${last.nodeId} was the last to leave, in an orderly way. ${podSentenceOf(last, facts.reports)}`
-          : `${last.nodeId}: ${briefly(last, facts.nowUnixMs)}`,
+    title: `${name} has ${serving}, and its minimum is ${formatNumber(needed ?? 0)}`,
+    reason: formatLastMissing(listMissingMembers(service)[0], facts),
     advice:
       name === COORDINATOR
         ? 'Start the missing coordinator, or take it out of the group: muster raft peers remove NAME'
         : `Start more members. If ${name} is meant to be smaller, lower its minimum.`,
-    members,
-    of: service,
   };
 };

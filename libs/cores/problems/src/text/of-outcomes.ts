@@ -1,128 +1,129 @@
-/** Outcomes that differ from the usual: more failures, other statuses, no requests, and external hosts that fail. */
+/** Words outcomes that differ from the usual: more failures, other statuses, no requests, or failing external hosts. */
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { failedShareOf, formatFailure, formatWork, nounsOf, type Rise, worstOf } from '@muster/reports';
-import { nameIn } from '../input/facts.js';
-import type { CauseOf } from '../links/cause.js';
-import { byRoute } from '../links/own-work.js';
-import { type AbsentSymptom, ANY_ROUTE, only, type RejectedSymptom, type RiseSymptom } from '../symptoms/symptom.js';
-import { dependency, nounOf, rolloutWordsOf, type Row } from './description.js';
-import { routeSentences } from './of-work.js';
+import {
+  computeTallyShare,
+  formatFailure,
+  formatWork,
+  chooseCallNouns,
+  type Rise,
+  findCommonestFailure,
+} from '@muster/reports';
+import { groupByRoute } from '../links/own-work.js';
+import {
+  type AbsentSymptom,
+  ANY_ROUTE,
+  filterByKind,
+  type RejectedSymptom,
+  type RiseSymptom,
+} from '../symptoms/symptom.js';
+import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
+import { formatRoutes } from './of-work.js';
+import { chooseWorkNoun, joinSentences, mentionRollout } from './phrases.js';
+import type { Wording } from './words.js';
 
-const formatUsual = ({ usualShare, isFromStart }: Rise): string =>
-  isFromStart
-    ? 'as since it was first seen'
-    : `usually ${usualShare === 0 ? 'none' : usualShare < 0.01 ? 'under 1%' : formatShare(usualShare)}`;
-
-export const riseTitleOf = ({ service, route, rise: { isFromStart } }: RiseSymptom): string =>
-  `${service.name} fails ${formatWork(route)} ${isFromStart ? 'often' : 'more often than usual'}`;
-
-function riseSentences([first, ...others]: readonly RiseSymptom[]): string {
-  if (first === undefined) return '';
-  const { route, service, rise: own, failures } = first;
-  const figures = `${formatNumber(own.failed)} of ${formatCount(own.count, nounOf(route))} in ${formatSeconds(own.ms)}`;
-  const rest = others.filter(({ key }) => key === first.key).map((one) => plain(one.route));
-  return [
-    asSentence(
-      `in ${service.name}, ${formatWork(route)} failed ${figures}: ${formatShare(failedShareOf(own))}, ${formatUsual(own)}`,
-    ),
-    asSentence(`the commonest error: ${formatFailure(failures)}`),
-    rest.length === 0 ? '' : `Failing too: ${formatNames(rest)}.`,
-  ].join(' ');
+function formatUsualShare({ usualShare, isFromStart }: Rise): string {
+  if (isFromStart) return 'as since it was first seen';
+  if (usualShare === 0) return 'usually none';
+  return `usually ${usualShare < 0.01 ? 'under 1%' : formatShare(usualShare)}`;
 }
 
-export const rise: Row<CauseOf<'rise'>> = ({ key, symptoms, target }, context) => {
-  const own = target === undefined ? symptoms.filter((one) => one.key === key) : symptoms;
-  const [first, reason] = [own[0] as RiseSymptom, riseSentences(own)];
+export const formatRiseTitle = ({ service, route, rise: { isFromStart } }: RiseSymptom): string =>
+  `${service.name} fails ${formatWork(route)} ${isFromStart ? 'often' : 'more often than usual'}`;
+
+/** Describes the first rise, and names the other routes of the same service. */
+function formatRises([first, ...others]: readonly RiseSymptom[]): string {
+  if (first === undefined) return '';
+  const { route, service, rise, failures } = first;
+  const counts = `${formatNumber(rise.failed)} of ${formatCount(rise.count, chooseWorkNoun(route))} in ${formatSeconds(rise.ms)}`;
+  const shares = `${formatShare(computeTallyShare(rise))}, ${formatUsualShare(rise)}`;
+  const otherRoutes = others.filter(({ key }) => key === first.key).map((other) => plain(other.route));
+  return joinSentences(
+    asSentence(`in ${service.name}, ${formatWork(route)} failed ${counts}: ${shares}`),
+    asSentence(`the commonest error: ${formatFailure(failures)}`),
+    otherRoutes.length > 0 && `Failing too: ${formatNames(otherRoutes)}.`,
+  );
+}
+
+export const wordRise: Wording<'rise'> = ({ key, symptoms, target }, { facts }) => {
+  const rises = target === undefined ? symptoms.filter((rise) => rise.key === key) : symptoms;
+  const first = rises[0] as RiseSymptom;
   const { service, failures } = first;
   if (target !== undefined)
     return {
-      kind: 'failing',
-      title: `More ${nounsOf(target)[1]} to ${target.name} fail than usual`,
-      reason,
+      title: `More ${chooseCallNouns(target)[1]} to ${target.name} fail than usual`,
+      reason: formatRises(rises),
       advice: `Look at ${target.name}, and at what ${service.name} asks of it.`,
-      ...(target.service === null
-        ? { cause: dependency({ scheme: target.scheme, place: nameIn(key) }) }
-        : { of: context.topology.service(target.service) }),
     };
-  const rollout = rolloutWordsOf(service, service.expected, context);
-  return {
-    kind: 'failing',
-    title: riseTitleOf(first) + rollout.title,
-    reason: `${reason} ${rollout.reason}`,
-    advice: `${rollout.advice} Look for that error in the ${failures.at === undefined ? 'log' : 'code'} of ${service.name}, and at what has changed in its input.`,
-    of: service,
+  const words = {
+    title: formatRiseTitle(first),
+    reason: formatRises(rises),
+    advice: `Look for that error in the ${failures.at === undefined ? 'log' : 'code'} of ${service.name}, and at what has changed in its input.`,
   };
+  return mentionRollout(words, service, service.expected, facts);
 };
 
-function adviceOn(status: number, name: string): string {
-  if (status < 400)
-    return `Look at where ${name} redirects to, at its sessions, and at the headers that its proxy sends, such as X-Forwarded-Proto.`;
-  if (status === 401 || status === 403)
-    return `Look for a key, a token or a permission that has changed or expired, in ${name} or at its callers.`;
-  if (status === 404 || status === 405 || status === 410)
-    return `Look for a route or data that ${name} has lost, and at the paths that its proxy sends.`;
-  if (status === 429) return `Look at the rate limit of ${name}, and at whether it takes all callers for one.`;
-  return `Look at what ${name} validates, and at what has changed in the requests of its callers.`;
-}
+const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => string>> = {
+  redirected: (name) =>
+    `Look at where ${name} redirects to, at its sessions, and at the headers that its proxy sends, such as X-Forwarded-Proto.`,
+  denied: (name) =>
+    `Look for a key, a token or a permission that has changed or expired, in ${name} or at its callers.`,
+  'not-found': (name) => `Look for a route or data that ${name} has lost, and at the paths that its proxy sends.`,
+  throttled: (name) => `Look at the rate limit of ${name}, and at whether it takes all callers for one.`,
+  invalid: (name) => `Look at what ${name} validates, and at what has changed in the requests of its callers.`,
+};
 
-export const rejectedTitleOf = ({ service, route, status }: RejectedSymptom): string =>
+export const formatRejectionTitle = ({ service, route, status }: RejectedSymptom): string =>
   `${service.name} answers ${route === ANY_ROUTE ? 'its requests' : route} with ${status}`;
 
-export const rejected: Row<CauseOf<'rejected'>> = ({ service, symptoms }, context) => {
-  const lead = symptoms.find(({ route }) => route === ANY_ROUTE) ?? (symptoms[0] as RejectedSymptom);
-  const { sinceMs, succeeded, expected, rejected: count, isStray } = lead.rejection;
-  const routes = symptoms.filter((one) => one !== lead).map(({ route }) => plain(route));
-  const rollout = rolloutWordsOf(service, service.expected, context);
-  return {
-    kind: 'failing',
-    title: rejectedTitleOf(lead) + rollout.title,
-    reason: [
-      `In the last ${formatSeconds(sinceMs)}, ${succeeded === 0 ? 'no request' : `only ${formatCount(succeeded, 'request')}`} succeeded, where about ${formatNumber(expected)} usually do.`,
-      `Instead, ${formatNumber(count)} were ${lead.status < 400 ? 'redirected' : 'refused'}${isStray ? ' before they reached a route' : ''}.`,
-      routes.length === 0
-        ? ''
-        : `This ${lead.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(routes)}.`,
-      rollout.reason,
-    ].join(' '),
-    advice: `${rollout.advice} ${adviceOn(lead.status, service.name)}`,
-    members: service.expected,
-    of: service,
+export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
+  const { service, symptoms } = cause;
+  const leading = findLeadingRejection(cause);
+  const fault = classifyRejection(leading.status);
+  const { sinceMs, succeeded, expected, rejected, isStray } = leading.rejection;
+  const successes = succeeded === 0 ? 'no request' : `only ${formatCount(succeeded, 'request')}`;
+  const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
+  const words = {
+    title: formatRejectionTitle(leading),
+    reason: joinSentences(
+      `In the last ${formatSeconds(sinceMs)}, ${successes} succeeded, where about ${formatNumber(expected)} usually do.`,
+      `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'refused'}${isStray ? ' before they reached a route' : ''}.`,
+      otherRoutes.length > 0 &&
+        `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
+    ),
+    advice: ADVICE_BY_REJECTION[fault](service.name),
   };
+  return mentionRollout(words, service, service.expected, facts);
 };
 
-export const absent: Row<CauseOf<'absent'>> = ({ service, symptoms }, context) => {
-  const names = formatNames(symptoms.map((one) => one.service.name));
+/** The title mentions no rollout, because it may name several services. */
+export const wordAbsence: Wording<'absent'> = ({ service, symptoms }, { facts }) => {
   const { sinceMs, count, expected } = (symptoms[0] as AbsentSymptom).absence;
-  const rollout = rolloutWordsOf(service, service.expected, context);
-  return {
-    kind: 'failing',
-    cause: { kind: 'entry', name: `the way to ${names}` },
-    title: `Requests no longer reach ${names}`,
-    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`}, where it usually gets at least ${formatNumber(expected)}. Its members run, and health probes are not counted. ${rollout.reason}`,
-    advice: `${rollout.advice} Try it from outside. Look at the ingress or load balancer, its certificate, and DNS.`,
-    service: service.name,
+  const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
+  const words = {
+    title: `Requests no longer reach ${formatNames(symptoms.map((symptom) => symptom.service.name))}`,
+    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members run, and health probes are not counted.`,
+    advice: 'Try it from outside. Look at the ingress or load balancer, its certificate, and DNS.',
   };
+  return { ...mentionRollout(words, service, service.expected, facts), title: words.title };
 };
 
-/** Names no host: they may be those of customers. */
-export const external: Row<CauseOf<'external'>> = ({ key, service, symptoms }, _, incident) => {
-  const { calls = [], rise: jump, isMaterial } = symptoms[0] ?? {};
-  const worst = worstOf(calls.flatMap((one) => one.calls));
-  const own = incident.symptoms.filter((one) => one.key === key && one.isMaterial);
+/** The text names no external host, because those hosts may belong to customers. */
+export const wordExternalHosts: Wording<'external'> = ({ key, service, symptoms }, { incident }) => {
+  const { calls = [], rise, isMaterial } = symptoms[0] ?? {};
+  const failure = findCommonestFailure(calls.flatMap((symptom) => symptom.calls));
+  const commonest = failure ? `, most with ${formatFailure({ ...failure, error: undefined })}` : '';
+  const ofService = incident.symptoms.filter((symptom) => symptom.key === key && symptom.isMaterial);
   return {
-    kind: 'failing',
-    cause: { kind: 'external', name: `the external hosts of ${service.name}` },
     title: isMaterial
       ? `Many more calls of ${service.name} to external hosts fail`
       : `Work of ${service.name} fails on external hosts`,
-    reason: [
-      jump && isMaterial ? `About ${formatShare(jump.latestShare)} of them fail, ${formatUsual(jump)}.` : '',
-      `Calls to ${formatCount(calls.length, 'host')} are seen to fail or wait${worst ? `, most with ${formatFailure({ ...worst, error: undefined })}` : ''}.`,
-      routeSentences(byRoute(only('work', own))).trim() || riseSentences(only('rise', own)),
-    ].join(' '),
+    reason: joinSentences(
+      rise && isMaterial && `About ${formatShare(rise.latestShare)} of them fail, ${formatUsualShare(rise)}.`,
+      `Calls to ${formatCount(calls.length, 'host')} are seen to fail or wait${commonest}.`,
+      formatRoutes(groupByRoute(filterByKind('work', ofService))) || formatRises(filterByKind('rise', ofService)),
+    ),
     advice: isMaterial
       ? `So many rarely fail together. Look at what ${service.name} sends, and at its way out: DNS, a proxy or a firewall.`
       : `Some external hosts always fail. Make ${service.name} cope with that, by a time limit or by pausing them.`,
-    service: service.name,
   };
 };

@@ -1,119 +1,98 @@
-/** Members of several services that fail together. */
-import { asSentence, briefly, formatCount, formatNames, formatNumber, formatZone, plain } from '@muster/explain';
+/** Words the causes in which members of several services fail together: in a zone, on a host, or in one check. */
+import { asSentence, briefly, formatCount, formatNames, formatNumber } from '@muster/explain';
 import { withPodLastWords } from '@muster/reports';
-import { earliest, servicesOf, type Watched } from '../input/facts.js';
-import { isBack, lastWordsOf } from '../input/prose.js';
-import { isLostSilently, troubledSinceOf } from '../links/by-place.js';
-import type { CauseOf } from '../links/cause.js';
-import { membersOf, only } from '../symptoms/symptom.js';
-import { NO_ZONE } from '../topology/members.js';
-import { type Context, COORDINATOR } from '../topology/topology.js';
-import { formatTrait, idsOf, type Row, sharedSentence } from './description.js';
+import { listServiceNames, type Watched } from '../input/facts.js';
+import { isBack, readLastWords } from '../input/prose.js';
+import { isLostSilently } from '../links/by-place.js';
+import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
+import { COORDINATOR, type Topology } from '../topology/topology.js';
+import { blameZone, nameTrait } from '../verdict/suspects.js';
+import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
+import type { Wording } from './words.js';
 
-const PROTECTED = 'This looks like one common fault, so no member is declared down for silence alone.';
+const BRAKE_HOLDS = 'This looks like one common fault, so no member is declared down for silence alone.';
 const WAIT = 'Wait until they are steady.';
 
-const formatPart = (count: number, all: number): string =>
-  count === all && count > 1
-    ? `All ${formatCount(all, 'member')}`
-    : `${formatNumber(count)} of ${formatCount(all, 'member')}`;
+const formatPart = (count: number, total: number): string =>
+  count === total && count > 1
+    ? `All ${formatCount(total, 'member')}`
+    : `${formatNumber(count)} of ${formatCount(total, 'member')}`;
 
-export const zone: Row<CauseOf<'zone'>> = ({ zone: value, members, lost, back, isBraked, isCutOff }, context) => {
-  const name = plain(value === NO_ZONE ? formatNames(servicesOf(members), 4) : formatZone(value));
-  const [is, has] = lost.length === 1 ? ['is', 'has'] : ['are', 'have'];
-  // Use the median, because a member that failed days ago says nothing about this incident.
-  const times = [...lost, ...back].map(({ changedAtUnixMs }) => changedAtUnixMs).sort((a, b) => a - b);
-  const common = {
-    cause: { kind: value !== null && value !== NO_ZONE ? 'zone' : 'unknown', name },
-    ...(value !== null && { zone: value }),
-    members: [...lost, ...back],
-    openedAtUnixMs: times[times.length >> 1] ?? 0,
-  };
-  const who = formatPart(lost.length, members.length);
+export const wordZone: Wording<'zone'> = ({ zone, members, lost, back, isBraked, isCutOff }, { topology }) => {
+  const { name } = blameZone(zone, members);
+  const lostPart = formatPart(lost.length, members.length);
+  const are = chooseVerb(lost.length, 'is', 'are');
+  const haveFallenSilent = `${chooseVerb(lost.length, 'has', 'have')} fallen silent`;
   if (back.length > lost.length)
-    return {
-      ...common,
-      kind: 'back',
-      title: `The members of ${name} are coming back`,
-      reason: `${who} ${is} still away.`,
-      advice: WAIT,
-    };
-  const kind = value === null ? 'silence' : 'zone';
+    return { title: `The members of ${name} are coming back`, reason: `${lostPart} ${are} still away.`, advice: WAIT };
   if (isCutOff)
     return {
-      ...common,
-      kind,
       title: 'Muster hears none of your services, and may be cut off itself',
-      reason: `${formatCount(lost.length, 'member')} of ${formatNames(servicesOf(lost), 5)} ${has} fallen silent, and may still work. ${isBraked ? PROTECTED : ''}`,
+      reason: joinSentences(
+        `${formatCount(lost.length, 'member')} of ${formatNames(listServiceNames(lost), 5)} ${haveFallenSilent}, and may still work.`,
+        isBraked && BRAKE_HOLDS,
+      ),
       advice:
         "Try one of them as a user would. If it works, check Muster's network. If not, look for what they share: a host, a network or power.",
     };
+  const hasSuspects = lost.some(({ status }) => status === 'SUSPECT');
   return {
-    ...common,
-    kind,
-    title: `${who} of ${name} ${lost.some(({ status }) => status === 'SUSPECT') ? `${has} fallen silent` : `${is} down`}`,
-    reason: [sharedSentence(lost, members), ...effectsOf(lost, context), isBraked ? PROTECTED : ''].join(' '),
+    title: `${lostPart} of ${name} ${hasSuspects ? haveFallenSilent : `${are} down`}`,
+    reason: joinSentences(formatSharedTrait(lost, members), formatLoss(lost, topology), isBraked && BRAKE_HOLDS),
     advice: 'Look for what they share: a host, a network, power, or a Kafka broker.',
   };
 };
 
-function effectsOf(lost: readonly Watched[], { topology }: Context): string[] {
-  const hit = servicesOf(lost);
-  const without = hit.filter((name) => topology.service(name).servingCount === 0);
-  const coordinators = idsOf(lost.filter(({ service }) => service === COORDINATOR));
-  const spoken = lost.find((one) => lastWordsOf(one) !== '');
-  return [
-    spoken === undefined ? '' : `${spoken.nodeId}: ${asSentence(lastWordsOf(spoken))}`,
-    `They belong to ${formatNames(hit, 5)}.`,
-    without.length === 0
-      ? `${hit.length === 1 ? 'It' : 'Each of these'} still has a member that serves.`
-      : `No member is left for ${formatNames(without, 5)}.`,
-    coordinators.length === 0 ? '' : `The coordinators lack ${formatNames(coordinators)}.`,
-  ];
+/** Says which services the lost members belong to, and which of those services have no member left. */
+function formatLoss(lost: readonly Watched[], topology: Topology): string {
+  const services = listServiceNames(lost);
+  const unserved = services.filter((name) => topology.getService(name).servingCount === 0);
+  const coordinators = listNodeIds(lost.filter(({ service }) => service === COORDINATOR));
+  const withLastWords = lost.find((member) => readLastWords(member) !== '');
+  return joinSentences(
+    withLastWords && `${withLastWords.nodeId}: ${asSentence(readLastWords(withLastWords))}`,
+    `They belong to ${formatNames(services, 5)}.`,
+    unserved.length === 0
+      ? `${services.length === 1 ? 'It' : 'Each of these'} still has a member that serves.`
+      : `No member is left for ${formatNames(unserved, 5)}.`,
+    coordinators.length > 0 && `The coordinators lack ${formatNames(coordinators)}.`,
+  );
 }
 
-/** Suspects are not confirmed yet, so they only "may be down". */
-function conditionOf(away: readonly Watched[]): string {
-  const are = away.length === 1 ? 'is' : 'are';
+/** The text says "may be down" of members that are only SUSPECT, because their loss is not confirmed yet. */
+function formatCondition(away: readonly Watched[]): string {
+  const are = chooseVerb(away.length, 'is', 'are');
   if (!away.every(isLostSilently)) return `${are} failing`;
   const downCount = away.filter(({ status }) => status === 'DOWN').length;
-  return downCount === 0 ? 'may be down' : downCount < away.length ? 'are down or suspected' : `${are} down`;
+  if (downCount === 0) return 'may be down';
+  return downCount < away.length ? 'are down or suspected' : `${are} down`;
 }
 
-export const place: Row<CauseOf<'place'>> = ({ trait, value, members, memberCount, symptoms }, { facts }) => {
-  const away = members.filter((one) => !isBack(one));
-  const first = away[0] ?? (members[0] as Watched);
-  const name = formatTrait(trait, value);
-  const called = only('calls', symptoms).find(
-    ({ isFailing, calls }) => isFailing && calls.some(({ from }) => from === first),
+export const wordPlace: Wording<'place'> = ({ trait, value, members, memberCount, symptoms }, { facts }) => {
+  const name = nameTrait(trait, value);
+  const away = members.filter((member) => !isBack(member));
+  const example = away[0] ?? (members[0] as Watched);
+  const failingCalls = filterByKind('calls', symptoms).find(
+    ({ isFailing, calls }) => isFailing && calls.some(({ from }) => from === example),
   );
-  const what = called
-    ? `Its calls to ${called.target.name} fail.`
-    : briefly(withPodLastWords(first, facts.reports), facts.nowUnixMs);
+  const ofExample = failingCalls
+    ? `Its calls to ${failingCalls.target.name} fail.`
+    : briefly(withPodLastWords(example, facts.reports), facts.nowUnixMs);
+  const reason = `They belong to ${formatNames(listServiceNames(members), 5)}. ${example.nodeId}: ${ofExample}`;
+  if (away.length === 0) return { title: `The members of ${name} are coming back`, reason, advice: WAIT };
   return {
-    kind: away.length === 0 ? 'back' : away.every(isLostSilently) ? 'lost' : 'failing',
-    cause: { kind: trait, name },
-    title:
-      away.length === 0
-        ? `The members of ${name} are coming back`
-        : `${formatPart(away.length, memberCount)} of ${name} ${conditionOf(away)}`,
-    reason: `They belong to ${formatNames(servicesOf(members), 5)}. ${first.nodeId}: ${what}`,
-    advice: away.length === 0 ? WAIT : `Check ${name} and its network, or move these members away from it.`,
-    ...(trait === 'zone' && { zone: value }),
-    members,
-    openedAtUnixMs: earliest([facts.nowUnixMs, ...members.flatMap(troubledSinceOf)]),
+    title: `${formatPart(away.length, memberCount)} of ${name} ${formatCondition(away)}`,
+    reason,
+    advice: `Check ${name} and its network, or move these members away from it.`,
   };
 };
 
-export const check: Row<CauseOf<'check'>> = ({ check: name, symptoms }) => {
-  const members = membersOf(symptoms);
-  const first = members.find(({ status }) => status !== 'JOINING');
+export const wordCheck: Wording<'check'> = ({ check, symptoms }) => {
+  const members = listMembersWithSymptoms(symptoms);
+  const example = members.find(({ status }) => status !== 'JOINING');
   return {
-    kind: 'failing',
-    cause: { kind: 'check', name: `the check ${name}` },
-    title: `The check ${name} fails in ${formatNames(servicesOf(members))}`,
-    reason: `${formatCount(members.length, 'member')} fail it. ${first?.nodeId}: ${asSentence(first?.failing?.detail ?? '')}`,
-    advice: `Repair what the check ${name} asks.`,
-    members,
+    title: `The check ${check} fails in ${formatNames(listServiceNames(members))}`,
+    reason: `${formatCount(members.length, 'member')} fail it. ${example?.nodeId}: ${asSentence(example?.failing?.detail ?? '')}`,
+    advice: `Repair what the check ${check} asks.`,
   };
 };

@@ -1,4 +1,4 @@
-/** Requests, messages and jobs that fail in their own service. */
+/** Words the requests, messages and jobs that fail in their own service. */
 import type { FailureClass, Failures } from '@muster/contracts';
 import {
   asSentence,
@@ -12,28 +12,40 @@ import {
 } from '@muster/explain';
 import {
   ALL_ROUTES,
-  classOf,
-  commonest,
-  failureCountOf,
+  classifyFailure,
+  countFailuresOrStreak,
   formatFailure,
   formatWork,
-  sumOf,
-  targetNameOf,
-  worstOf,
+  sumBy,
+  formatTargetName,
+  findCommonestFailure,
 } from '@muster/reports';
-import { placeOf } from '../input/errors.js';
-import { freshReportOf } from '../input/facts.js';
-import type { Blame, CauseOf } from '../links/cause.js';
-import { byRoute } from '../links/own-work.js';
-import { clientFaultOf } from '../symptoms/of-calls.js';
-import { countOf, failedOf } from '../symptoms/of-work.js';
-import { ANY_ROUTE, membersOf, only, type WorkSymptom } from '../symptoms/symptom.js';
+import { findErrorPlace } from '../input/errors.js';
+import { type Facts, getFreshReport } from '../input/facts.js';
+import type { Blame } from '../links/cause.js';
+import { groupByRoute } from '../links/own-work.js';
+import { classifyClientFault } from '../symptoms/of-calls.js';
+import { countRouteRequests, countRouteFailures } from '../symptoms/of-work.js';
+import { ANY_ROUTE, listMembersWithSymptoms, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
-import { formatRollout, idsOf, nounOf, ofOne, rolloutWordsOf, type Row, titleOf } from './description.js';
-import { busiestSentence, commonestSentence, holderSentence, stallDetailOf } from './operations.js';
+import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
+import { blameVersion } from '../verdict/suspects.js';
+import { formatBusiestRoute, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
+import {
+  attributeSentence,
+  chooseWorkNoun,
+  formatMembersTitle,
+  joinSentences,
+  listNodeIds,
+  mentionRollout,
+} from './phrases.js';
+import type { Wording } from './words.js';
 
-/** Further routes are only named. */
-const DESCRIBED_MAX = 2;
+/** Holds the symptoms of one route on all members. */
+type RouteSymptoms = readonly WorkSymptom[];
+
+/** A message describes at most this many failing routes, and only names the others. */
+const DESCRIBED_ROUTES_MAX = 2;
 
 const ADVICE_BY_CLASS: Partial<Record<FailureClass, (name: string) => string>> = {
   schema: (name) =>
@@ -46,21 +58,23 @@ const ADVICE_BY_CLASS: Partial<Record<FailureClass, (name: string) => string>> =
   disk: (name) => `The disk of ${name} is full. Free some space, or enlarge the volume.`,
 };
 
-const hangAdviceOf = (name: string): string =>
+const adviseOnHang = (name: string): string =>
   `Look for a lock, a queue or a promise that never settles in ${name}, and for a call that its agent cannot see.`;
 
-const ADVICE: Readonly<Record<Blame, (name: string, failure: Failures | undefined, nodeIds: string[]) => string>> = {
+type Advise = (name: string, failure: Failures | undefined, nodeIds: string[]) => string;
+
+const ADVICE_BY_BLAME: Readonly<Record<Blame, Advise>> = {
   unsubscribed: (name) =>
     `Restart ${name}. Then make it subscribe again, or exit, when its channel or connection closes.`,
-  class: (name, failure) => (failure && ADVICE_BY_CLASS[classOf(failure)]?.(name)) ?? '',
-  call: (name, failure) => `Look at ${targetNameOf(failure?.via ?? '')}, and at what ${name} asks of it.`,
+  class: (name, failure) => (failure && ADVICE_BY_CLASS[classifyFailure(failure)]?.(name)) ?? '',
+  call: (name, failure) => `Look at ${formatTargetName(failure?.via ?? '')}, and at what ${name} asks of it.`,
   error: (name, failure) =>
     failure?.at === undefined || failure.handled
       ? `Look for that error in the code and the settings of ${name}.`
       : `Fix that error in ${name}, where it is thrown.`,
   hang: (name) =>
     `It waits for none of its calls. Look for a lock, a queue or a promise that never settles in ${name}.`,
-  silence: hangAdviceOf,
+  silence: adviseOnHang,
   outlier: (_name, _failure, nodeIds) =>
     `The other members answer. Replace ${formatNames(nodeIds)}, or look at what differs there.`,
   unknown: (name, failure) =>
@@ -69,154 +83,161 @@ const ADVICE: Readonly<Record<Blame, (name: string, failure: Failures | undefine
       : `Look at what ${name} waits for or calls, and at its last change.`,
 };
 
-const standsStill = (own: readonly WorkSymptom[]): boolean =>
-  own[0]?.isStuck === true && ['hung', 'unsubscribed'].includes(worstOf(own)?.code ?? '');
+const isStandingStill = (symptoms: RouteSymptoms): boolean =>
+  symptoms[0]?.isStuck === true && ['hung', 'unsubscribed'].includes(findCommonestFailure(symptoms)?.code ?? '');
 
-/** `shop fails GET /checkout`. `own`: the symptoms of one route. */
-export const routeTitleOf = (who: string, own: readonly WorkSymptom[]): string =>
-  own[0]?.route
-    ? `${who} ${standsStill(own) ? 'stands still in' : 'fails'} ${formatWork(own[0].route)}`
-    : `${who} fails its requests`;
+/** Returns a title such as `shop fails GET /checkout`. */
+export function formatRouteTitle(who: string, symptoms: RouteSymptoms): string {
+  const route = symptoms[0]?.route;
+  if (!route) return `${who} fails its requests`;
+  return `${who} ${isStandingStill(symptoms) ? 'stands still in' : 'fails'} ${formatWork(route)}`;
+}
 
-function routeSentence(own: readonly WorkSymptom[]): string {
-  const [first, failure, members] = [own[0], worstOf(own), membersOf(own)];
+function formatRoute(symptoms: RouteSymptoms): string {
+  const [first] = symptoms;
+  const failure = findCommonestFailure(symptoms);
   if (first === undefined || failure === undefined) return '';
-  const { route, member } = first;
-  const [failed, count, where] = [failedOf(own), sumOf(own, countOf), formatNames(idsOf(members))];
-  if (route === ANY_ROUTE) {
-    // The mark has the figures of the time at which it was set, when the other members may still have been well.
-    if (failed === 0)
-      return ofOne(
-        member,
-        members,
-        asSentence(member.failing?.detail.replace(/ in the last \d+ s.*/, ' when that began') ?? ''),
-      );
-    const share = formatShare(failed / count);
-    const what =
-      failure.code === ''
-        ? `failed ${share} of ${formatCount(count, 'operation')}`
-        : `answered ${share} of ${formatCount(count, 'request')} with ${failure.code}`;
-    return `${members.length === 1 ? 'It' : 'They'} ${what} in the last 10 s.`;
-  }
-  const what = standsStill(own)
+  const { route } = first;
+  if (route === ANY_ROUTE) return formatUnnamedRoutes(first, symptoms, failure);
+  const state = isStandingStill(symptoms)
     ? 'stands still'
-    : `failed ${formatNumber(failed)} of its last ${formatCount(count, nounOf(route))}`;
-  return `${asSentence(`${formatWork(route)} ${what} on ${where}: ${formatFailure(failure)}`)} ${callSentenceOf(failure)}`;
+    : `failed ${formatNumber(countRouteFailures(symptoms))} of its last ${formatCount(sumBy(symptoms, countRouteRequests), chooseWorkNoun(route))}`;
+  const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
+  return joinSentences(
+    asSentence(`${formatWork(route)} ${state} on ${where}: ${formatFailure(failure)}`),
+    formatFailedCall(failure),
+  );
 }
 
-function callSentenceOf({ via, class: known }: Failures): string {
+/** Describes the failures of members that do not report their routes. */
+function formatUnnamedRoutes({ member }: WorkSymptom, symptoms: RouteSymptoms, { code }: Failures): string {
+  const members = listMembersWithSymptoms(symptoms);
+  const failed = countRouteFailures(symptoms);
+  if (failed === 0) {
+    // Only the member's mark has figures. They are old, so their time and their comparison with peers are left out.
+    const figures = member.failing?.detail.replace(/ in the last \d+ s.*/, ' when that began') ?? '';
+    return attributeSentence(member, members, asSentence(figures));
+  }
+  const count = sumBy(symptoms, countRouteRequests);
+  const share = formatShare(failed / count);
+  const outcome =
+    code === ''
+      ? `failed ${share} of ${formatCount(count, 'operation')}`
+      : `answered ${share} of ${formatCount(count, 'request')} with ${code}`;
+  return `${members.length === 1 ? 'It' : 'They'} ${outcome} in the last 10 s.`;
+}
+
+function formatFailedCall({ via, class: failureClass }: Failures): string {
   if (!via) return '';
-  const target = plain(targetNameOf(via));
-  if (known === 'pool') return `It waited for its exhausted pool of connections to ${target}.`;
-  return known === 'timeout' ? `It mostly waited for ${target}.` : `It failed on a call to ${target}.`;
+  const target = plain(formatTargetName(via));
+  if (failureClass === 'pool') return `It waited for its exhausted pool of connections to ${target}.`;
+  return failureClass === 'timeout' ? `It mostly waited for ${target}.` : `It failed on a call to ${target}.`;
 }
 
-/** Describes the worst route for each error, and names the others. */
-export function routeSentences(routes: readonly (readonly WorkSymptom[])[]): string {
-  const named = routes.filter(([first], at) => at === 0 || first?.route !== ANY_ROUTE);
-  const byError = Map.groupBy(named, (own) => [worstOf(own)?.class, placeOf(worstOf(own))].join());
-  const described = Array.from(byError.values(), ([first = []]) => first).slice(0, DESCRIBED_MAX);
-  const others = named.filter((own) => !described.includes(own)).map(([first]) => plain(first?.route ?? ''));
-  return `${described.map(routeSentence).join(' ')} ${others.length === 0 ? '' : `Failing too: ${formatNames(others)}.`}`;
+/** Describes the worst route for each error, and only names the other routes. */
+export function formatRoutes(routes: readonly RouteSymptoms[]): string {
+  const named = routes.filter(([first], rank) => rank === 0 || first?.route !== ANY_ROUTE);
+  const byError = Map.groupBy(named, (symptoms) =>
+    [findCommonestFailure(symptoms)?.class, findErrorPlace(findCommonestFailure(symptoms))].join(),
+  );
+  const described = Array.from(byError.values(), ([worst = []]) => worst).slice(0, DESCRIBED_ROUTES_MAX);
+  const others = named.filter((symptoms) => !described.includes(symptoms)).map(([first]) => plain(first?.route ?? ''));
+  return joinSentences(...described.map(formatRoute), others.length > 0 && `Failing too: ${formatNames(others)}.`);
 }
 
-/** What lies behind a failure of that class, on a call to `via`. */
-function detailOf(
-  service: Service,
-  { class: known, via }: Pick<Failures, 'class' | 'via'>,
-  { facts, topology }: Context,
-): string {
-  const target = via ? topology.targetAt(via, service) : undefined;
-  if (known === 'pool') return holderSentence(service.name, target);
-  if (known === 'starved') return busiestSentence(service.expected, facts);
-  return known === 'timeout' && target
-    ? stallDetailOf(target).reason.trim() || commonestSentence(service.name, target, facts)
-    : '';
+/** Names the route or operation behind an exhausted pool, a busy event loop or a timeout. */
+function formatBackground(service: Service, failure: Pick<Failures, 'class' | 'via'>, context: Context): string {
+  const { facts, topology } = context;
+  const target = failure.via ? topology.findTargetByUrl(failure.via, service) : undefined;
+  if (failure.class === 'pool') return formatConnectionHolder(service.name, target);
+  if (failure.class === 'starved') return formatBusiestRoute(service.expected, facts);
+  if (failure.class !== 'timeout' || target === undefined) return '';
+  return wordStall(target).reason || formatCommonestOperation(service.name, target, facts);
 }
 
-/** A few failures may all fall on one member. That member is not named if another has lately had the same error. */
-function isAloneByChance([work]: readonly WorkSymptom[], { facts }: Context): boolean {
-  if (work === undefined || work.isEstablished || placeOf(work.failures) === undefined) return false;
+/** A few failures may all fall on one member by chance. That is assumed if a peer has lately had the same error. */
+function isAloneByChance([work]: RouteSymptoms, facts: Facts): boolean {
+  if (work === undefined || work.isEstablished || findErrorPlace(work.failures) === undefined) return false;
   return work.service.expected
-    .flatMap((member) => (member === work.member ? [] : (freshReportOf(member, facts) ?? [])))
+    .flatMap((member) => (member === work.member ? [] : (getFreshReport(member, facts) ?? [])))
     .flatMap(({ routes, earlierRoutes }) => [...routes, ...earlierRoutes])
-    .some(({ route, failures }) => route === work.route && placeOf(failures) === placeOf(work.failures));
+    .some(({ route, failures }) => route === work.route && findErrorPlace(failures) === findErrorPlace(work.failures));
 }
 
-export const work: Row<CauseOf<'work'>> = ({ service, routes, blame }, context) => {
-  const [worst = []] = routes;
-  const members = membersOf(routes.flat());
-  const route = worst[0]?.route ?? ANY_ROUTE;
-  const failure = route === ANY_ROUTE ? undefined : worstOf(worst);
-  const isOfOneMember = members.length === 1 && service.expected.length > 1 && !isAloneByChance(worst, context);
-  const who = isOfOneMember ? formatNames(idsOf(members)) : service.name;
-  const rollout = rolloutWordsOf(service, members, context);
-  return {
-    kind: 'failing',
-    title:
-      (route === ANY_ROUTE
-        ? titleOf(service, members, ['fails its requests', 'fail their requests'])
-        : routeTitleOf(who, worst)) + rollout.title,
-    reason: `${routeSentences(routes)} ${detailOf(service, failure ?? {}, context)} ${rollout.reason}`,
-    advice: `${rollout.advice} ${ADVICE[blame](service.name, failure, idsOf(members))}`,
-    members,
-    of: service,
+export const wordWork: Wording<'work'> = ({ service, routes, blame }, context) => {
+  const [worstRoute = []] = routes;
+  const members = listMembersWithSymptoms(routes.flat());
+  const hasRoute = (worstRoute[0]?.route ?? ANY_ROUTE) !== ANY_ROUTE;
+  const failure = hasRoute ? findCommonestFailure(worstRoute) : undefined;
+  const isOneOfSeveral = members.length === 1 && service.expected.length > 1;
+  const namesMember = isOneOfSeveral && !isAloneByChance(worstRoute, context.facts);
+  const words = {
+    title: hasRoute
+      ? formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute)
+      : formatMembersTitle(service, members, ['fails its requests', 'fail their requests']),
+    reason: joinSentences(formatRoutes(routes), formatBackground(service, failure ?? {}, context)),
+    advice: ADVICE_BY_BLAME[blame](service.name, failure, listNodeIds(members)),
   };
+  return mentionRollout(words, service, members, context.facts);
 };
 
-export const version: Row<CauseOf<'version'>> = ({ service, version: { rollout, members }, symptoms }, { facts }) => {
-  const { previous, agoMs, blame } = rollout;
-  const name = `${formatRollout(rollout)} of ${service.name}`;
-  const isAll = blame.route === ALL_ROUTES;
-  const routes = members.flatMap((one) => freshReportOf(one, facts)?.routes ?? []);
-  const worst = worstOf(routes.filter(({ route }) => isAll || route === blame.route));
-  const others = byRoute(only('work', symptoms)).filter((own) => worstOf(own)?.at !== worst?.at);
-  const figures = `${formatNumber(blame.own.failed)} of ${formatCount(blame.own.count, 'request')} failed${isAll ? '' : ' there'} on its ${formatCount(members.length, 'member')}`;
-  const before = `${blame.previous.failed === 0 ? 'none' : formatNumber(blame.previous.failed)} of ${formatNumber(blame.previous.count)} on ${previous}`;
+export const wordVersion: Wording<'version'> = (cause, { facts }) => {
+  const { service, symptoms } = cause;
+  const { rollout, members } = cause.version;
+  const { route, own: onNew, previous: onOld } = rollout.blame;
+  const reportedRoutes = members.flatMap((member) => getFreshReport(member, facts)?.routes ?? []);
+  const failure = findCommonestFailure(reportedRoutes.filter((report) => isBlamedRoute(cause, report)));
+  const otherRoutes = groupByRoute(filterByKind('work', symptoms)).filter(
+    (other) => findCommonestFailure(other)?.at !== failure?.at,
+  );
+  const newFigures = `${formatNumber(onNew.failed)} of ${formatCount(onNew.count, 'request')} failed${route === ALL_ROUTES ? '' : ' there'} on its ${formatCount(members.length, 'member')}`;
+  const oldFigures = `${onOld.failed === 0 ? 'none' : formatNumber(onOld.failed)} of ${formatNumber(onOld.count)} on ${rollout.previous}`;
   return {
-    kind: 'failing',
-    cause: { kind: 'version', name },
-    title: `${capital(name)} fails ${isAll ? 'more requests' : blame.route}`,
-    reason: `${worst ? asSentence(formatFailure(worst)) : ''} Since its rollout ${formatSeconds(agoMs)} ago, ${figures}; ${before}. ${routeSentences(others)}`,
-    advice: `Roll ${service.name} back to ${previous}.`,
-    members,
-    of: service,
-  };
-};
-
-export const handler: Row<CauseOf<'handler'>> = ({ service, symptoms }) => {
-  const [name, members] = [formatWork(symptoms[0]?.route ?? ''), membersOf(symptoms)];
-  return {
-    kind: 'failing',
-    title: `${service.name} does not answer in ${name}`,
-    reason: asSentence(
-      `${name} has taken messages on ${formatNames(idsOf(members))}, and their senders got no answer in time`,
+    title: `${capital(blameVersion(rollout, service.name).name)} fails ${route === ALL_ROUTES ? 'more requests' : route}`,
+    reason: joinSentences(
+      failure && asSentence(formatFailure(failure)),
+      `Since its rollout ${formatSeconds(rollout.agoMs)} ago, ${newFigures}; ${oldFigures}.`,
+      formatRoutes(otherRoutes),
     ),
-    advice: hangAdviceOf(service.name),
-    members,
-    of: service,
+    advice: `Roll ${service.name} back to ${rollout.previous}.`,
   };
 };
 
-const CLIENTS = {
-  pool: ['has exhausted its pool of connections to', 'have got no connection in time, though the server is not slow'],
-  local: ['cannot use its client of', 'have failed before they were sent'],
-  starved: ['is too busy to read the answers of', 'have timed out while its event loop stood still'],
+export const wordHandler: Wording<'handler'> = ({ service, symptoms }) => {
+  const handler = formatWork(symptoms[0]?.route ?? '');
+  const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
+  return {
+    title: `${service.name} does not answer in ${handler}`,
+    reason: asSentence(`${handler} has taken messages on ${where}, and their senders got no answer in time`),
+    advice: adviseOnHang(service.name),
+  };
+};
+
+const CLIENT_FAULTS = {
+  pool: {
+    state: 'has exhausted its pool of connections to',
+    outcome: 'have got no connection in time, though the server is not slow',
+  },
+  local: { state: 'cannot use its client of', outcome: 'have failed before they were sent' },
+  starved: { state: 'is too busy to read the answers of', outcome: 'have timed out while its event loop stood still' },
 } as const;
 
-export const client: Row<CauseOf<'client'>> = ({ service, symptoms }, context) => {
-  const failing = commonest(symptoms, ({ to }) => to);
-  const [failures, members] = [worstOf(failing), membersOf(failing)];
-  const fault = clientFaultOf({ failures });
-  const [state, what] = CLIENTS[fault];
-  const count = sumOf(failing, (one) => one.overdue + failureCountOf(one.failures));
-  const rollout = rolloutWordsOf(service, members, context);
-  return {
-    kind: 'failing',
-    title: `${service.name} ${state} ${targetNameOf(failing[0]?.to ?? '')}${rollout.title}`,
-    reason: `${formatCount(count, 'call')} on ${formatNames(idsOf(members))} ${what}. ${detailOf(service, { class: fault, via: failing[0]?.to }, context)} ${failures ? asSentence(`the error: ${formatFailure(failures)}`) : ''} ${rollout.reason}`,
-    advice: `${rollout.advice} ${ADVICE_BY_CLASS[fault]?.(service.name)}`,
-    members,
-    of: service,
+export const wordClient: Wording<'client'> = (cause, context) => {
+  const { service } = cause;
+  const clients = listFailingClients(cause);
+  const members = listMembersWithSymptoms(clients);
+  const failures = findCommonestFailure(clients);
+  const fault = classifyClientFault({ failures });
+  const via = clients[0]?.to;
+  const count = sumBy(clients, (client) => client.overdue + countFailuresOrStreak(client.failures));
+  const words = {
+    title: `${service.name} ${CLIENT_FAULTS[fault].state} ${formatTargetName(via ?? '')}`,
+    reason: joinSentences(
+      `${formatCount(count, 'call')} on ${formatNames(listNodeIds(members))} ${CLIENT_FAULTS[fault].outcome}.`,
+      formatBackground(service, { class: fault, via }, context),
+      failures && asSentence(`the error: ${formatFailure(failures)}`),
+    ),
+    advice: ADVICE_BY_CLASS[fault]?.(service.name) ?? '',
   };
+  return mentionRollout(words, service, members, context.facts);
 };

@@ -1,14 +1,30 @@
-/** What a problem says of operations, and of suspects. */
+/** Says which operation, route or caller is behind a problem, such as a slow query or a route that holds connections. */
 import { formatCount, formatMs, formatNames, formatNumber, formatSeconds, formatShare } from '@muster/explain';
-import { type Calls, databaseAdviceOf, formatWork, nounsOf, servicesOf, sumOf, type Target } from '@muster/reports';
+import {
+  type Calls,
+  findDatabaseAdvice,
+  formatWork,
+  chooseCallNouns,
+  listCallingServices,
+  sumBy,
+  type Target,
+} from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
-import { meanMsOf, per } from '../links/added-time.js';
-import { mostOf, type Owned, slowOperationOf, type Stall, stallOf, tableOf, timedOf } from '../links/operations.js';
-import { blockerOf, busiestOf, holderOf, overloaderOf } from '../links/suspects.js';
+import { computeMeanDurationMs, divideOrZero } from '../links/added-time.js';
+import {
+  findDominantOperation,
+  type Owned,
+  findSlowOperation,
+  type Stall,
+  analyzeStall,
+  extractTable,
+  listTimedOperations,
+} from '../links/operations.js';
+import { findBlocker, findBusiestRoute, findHolder, findOverloader } from '../links/suspects.js';
 import type { Context } from '../topology/topology.js';
-import { nounOf } from './description.js';
+import { chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
 
-/** With a title, it replaces what would be said of the server as a whole. */
+/** A detail adds to the text about a server. If it has a title, that title replaces the one about the whole server. */
 export interface Detail {
   readonly title?: string;
   readonly reason: string;
@@ -17,115 +33,143 @@ export interface Detail {
 
 export const NO_DETAIL: Detail = { reason: '' };
 
-/** `GET /talk of site`. */
-const formatOwner = ({ service, route }: Owned): string =>
-  route === undefined ? service : `${route === '' ? 'background code' : formatWork(route)} of ${service}`;
+const formatRouteOrBackground = (route: string): string => (route === '' ? 'background code' : formatWork(route));
 
-function troubledSentence({ operations }: Stall): string {
-  const isWaiting = operations.some(({ waiting }) => waiting > 0);
-  const own = operations.filter(({ waiting }) => !isWaiting || waiting > 0);
-  const [most, oldest] = [own[0], own.toSorted((a, b) => b.ms - a.ms)[0]];
-  if (most === undefined || oldest === undefined) return '';
-  const rest = formatNames([...new Set(own.map(({ of }) => of))].filter((of) => of !== most.of));
-  const isQueued = oldest.of !== most.of && tableOf(oldest.of) === (tableOf(most.of) ?? '');
-  const first = isQueued ? ` The oldest is ${oldest.of}, from ${formatOwner(oldest)}.` : '';
-  return `${isWaiting ? 'Waiting at the server' : 'Failing'}: ${most.of} (such as from ${formatOwner(most)})${rest && `, and also ${rest}`}.${first}`;
+/** Returns a phrase such as `GET /talk of site`, which says who runs an operation. */
+const formatOwner = ({ service, route }: Owned): string =>
+  route === undefined ? service : `${formatRouteOrBackground(route)} of ${service}`;
+
+const listCallsOfService = (service: string, target: Target | undefined): Calls[] =>
+  target?.calls.filter(({ from }) => from.service === service) ?? [];
+
+/** Names the operations that wait at the server. If none waits, it names those that fail. */
+function formatTroubledOperations(stall: Stall): string {
+  const waiting = stall.operations.filter((operation) => operation.waiting > 0);
+  const troubled = waiting.length > 0 ? waiting : stall.operations;
+  const [commonest] = troubled;
+  const [oldest] = troubled.toSorted((left, right) => right.ms - left.ms);
+  if (commonest === undefined || oldest === undefined) return '';
+  const others = formatNames([...new Set(troubled.map(({ of }) => of))].filter((name) => name !== commonest.of));
+  // An older operation on the same table may be the one behind which the others queue.
+  const mayQueueBehindOldest =
+    oldest.of !== commonest.of && extractTable(oldest.of) === (extractTable(commonest.of) ?? '');
+  return joinSentences(
+    `${waiting.length > 0 ? 'Waiting at the server' : 'Failing'}: ${commonest.of} (such as from ${formatOwner(commonest)})${others && `, and also ${others}`}.`,
+    mayQueueBehindOldest && `The oldest is ${oldest.of}, from ${formatOwner(oldest)}.`,
+  );
 }
 
-function blockerSentence(target: Target, stall: Stall): string {
-  const blocker = blockerOf(target, stall);
+function formatBlocker(target: Target, stall: Stall): string {
+  const blocker = findBlocker(target, stall);
   if (blocker === undefined) return '';
   const { from, route, ms, operation, running } = blocker;
   return `Suspect: a transaction in ${formatOwner({ service: from.nodeId, route })} has run ${operation}, and is still open after ${formatSeconds(ms)}${running === undefined ? ', idle' : ''}.`;
 }
 
-/** For calls that wait or time out at a database. */
-export function stallDetailOf(target: Target): Detail {
-  const stall = stallOf(target);
+/** Describes the calls that wait or time out at a database, and the transaction that may block them. */
+export function wordStall(target: Target): Detail {
+  const stall = analyzeStall(target);
   const { table, operations } = stall;
-  const troubled = troubledSentence(stall);
-  // At a frozen server, too, transactions stay open.
-  const isOfOneTable = new Set(operations.map(({ of }) => tableOf(of))).size === 1;
-  const mayBeLocked = stall.isServerAlive && operations.some(({ of, waiting }) => waiting > 0 && tableOf(of));
-  const doubt = mayBeLocked ? 'The server answers others, so a table may be locked, or these connections cut.' : '';
-  if (table === undefined)
-    return { reason: `${troubled} ${doubt} ${isOfOneTable ? blockerSentence(target, stall) : ''}` };
-  const most = operations.find(({ of }) => tableOf(of) === table);
+  const troubled = formatTroubledOperations(stall);
+  if (table !== undefined)
+    return {
+      title: `${operations.find(({ of }) => extractTable(of) === table)?.of} hangs on ${target.name}`,
+      reason: joinSentences(
+        `The server has answered later queries, so ${table} or a joined table may be locked, or the query is very slow.`,
+        troubled,
+        formatBlocker(target, stall),
+      ),
+      advice: findDatabaseAdvice(target)?.ifWaiting,
+    };
+  const mayBeLocked = stall.isServerAlive && operations.some(({ of, waiting }) => waiting > 0 && extractTable(of));
+  // A transaction is suspected only if all trouble is on one table, because transactions stay open on a frozen server too.
+  const isOnOneTable = new Set(operations.map(({ of }) => extractTable(of))).size === 1;
   return {
-    title: `${most?.of} hangs on ${target.name}`,
-    reason: `The server has answered later queries, so ${table} or a joined table may be locked, or the query is very slow. ${troubled} ${blockerSentence(target, stall)}`,
-    advice: databaseAdviceOf(target)?.ifWaiting,
+    reason: joinSentences(
+      troubled,
+      mayBeLocked && 'The server answers others, so a table may be locked, or these connections cut.',
+      isOnOneTable && formatBlocker(target, stall),
+    ),
   };
 }
 
-/** For calls that are slow, which means longer than `limitMs`. `routes`: those that suffer. */
-export function slowDetailOf(target: Target, limitMs: number, routes: readonly string[], facts: Facts): Detail {
-  const [all, [, many]] = [timedOf(target.calls, facts), nounsOf(target)];
-  const found = slowOperationOf(all, limitMs, routes);
+/** Names the operation that takes longer than `slowFromMs` and delays the given routes, if a single one does. */
+export function wordSlowOperation(target: Target, slowFromMs: number, routes: readonly string[], facts: Facts): Detail {
+  const operations = listTimedOperations(target.calls, facts);
+  const [, calls] = chooseCallNouns(target);
+  const found = findSlowOperation(operations, slowFromMs, routes);
   if (found === undefined) {
-    const most = mostOf(all);
-    const isAll = all.length > 1 && all.every((one) => meanMsOf(one) > limitMs);
-    const share =
-      most && meanMsOf(most) > limitMs && `Most of the time goes to ${most.of}, such as from ${formatOwner(most)}.`;
-    return { reason: isAll ? `All kinds of ${many} are slow.` : share || '' };
+    const areAllSlow =
+      operations.length > 1 && operations.every((operation) => computeMeanDurationMs(operation) > slowFromMs);
+    if (areAllSlow) return { reason: `All kinds of ${calls} are slow.` };
+    const costliest = findDominantOperation(operations);
+    if (costliest === undefined || computeMeanDurationMs(costliest) <= slowFromMs) return NO_DETAIL;
+    return { reason: `Most of the time goes to ${costliest.of}, such as from ${formatOwner(costliest)}.` };
   }
   const { slow, quickMs } = found;
   const usually = slow.usualMs === undefined ? '' : `, usually ${formatMs(slow.usualMs)}`;
   return {
     title: `${slow.of} is slow on ${target.name}`,
-    reason: `${slow.of} takes ${formatMs(meanMsOf(slow))}${usually}, such as in ${formatOwner(slow)}. Most other ${many} are quick, at ${formatMs(quickMs)}. ${blockerSentence(target, { ...stallOf(target), table: tableOf(slow.of) })}`,
-    advice: databaseAdviceOf(target)?.ifSlow,
+    reason: joinSentences(
+      `${slow.of} takes ${formatMs(computeMeanDurationMs(slow))}${usually}, such as in ${formatOwner(slow)}.`,
+      `Most other ${calls} are quick, at ${formatMs(quickMs)}.`,
+      formatBlocker(target, { ...analyzeStall(target), table: extractTable(slow.of) }),
+    ),
+    advice: findDatabaseAdvice(target)?.ifSlow,
   };
 }
 
-/** `agoMs`: when the trouble began, unless its problem is open. */
-export function overloadDetailOf(target: Target, agoMs: number, { facts, past }: Context): Detail {
-  const open = past.problems.find(({ key }) => key === target.key);
-  const found = overloaderOf(target, open ? past.agoMs(open.openedAtUnixMs) : agoMs, facts);
-  if (found === undefined) return NO_DETAIL;
-  const { service, now, before, ofOthers } = found;
-  const most = mostOf(timedOf(callsOf(service, target), facts));
-  const others = formatNames(servicesOf(target.calls).filter((name) => name !== service));
+/** Names the caller whose calls jumped when the trouble began. For an open problem, its opening replaces `beganAgoMs`. */
+export function wordOverload(target: Target, beganAgoMs: number, { facts, past }: Context): Detail {
+  const problem = past.findProblem(target.key);
+  const overloader = findOverloader(target, problem ? past.agoMs(problem.openedAtUnixMs) : beganAgoMs, facts);
+  if (overloader === undefined) return NO_DETAIL;
+  const { service, now, before, ofOthers } = overloader;
+  const otherCallers = formatNames(listCallingServices(target.calls).filter((name) => name !== service));
   return {
-    reason: `Suspect: ${service}, whose ${nounsOf(target)[1]} jumped from ${formatNumber(before)} to ${formatNumber(now)} in 10 s as this began, against ${formatNumber(ofOthers)} of ${others}. ${most?.route || most?.of.includes(' ') ? `It mostly runs ${most.of}${most.route ? `, in ${formatWork(most.route)}` : ''}.` : ''}`,
+    reason: joinSentences(
+      `Suspect: ${service}, whose ${chooseCallNouns(target)[1]} jumped from ${formatNumber(before)} to ${formatNumber(now)} in 10 s as this began, against ${formatNumber(ofOthers)} of ${otherCallers}.`,
+      formatCostliestOperation(service, target, facts),
+    ),
     advice: `Look at what ${service} has begun to do, and pause or throttle it.`,
   };
 }
 
-const callsOf = (service: string, target: Target | undefined): Calls[] =>
-  target?.calls.filter(({ from }) => from.service === service) ?? [];
-
-export function commonestSentence(service: string, target: Target, facts: Facts): string {
-  const all = timedOf(callsOf(service, target), facts);
-  const [most] = all.toSorted((a, b) => b.n - a.n);
-  // The rest has no name, and may hide a commoner one.
-  if (!most?.of) return '';
-  const count = sumOf(all, ({ n }) => n);
-  return `Its commonest ${nounsOf(target)[0]} is ${most.of}: ${formatShare(per(most.n, count))} of all that ${service} sends there.`;
+/** Returns nothing for an operation of one word without a route, such as `GET`, because that would not help to find it. */
+function formatCostliestOperation(service: string, target: Target, facts: Facts): string {
+  const operation = findDominantOperation(listTimedOperations(listCallsOfService(service, target), facts));
+  if (operation?.route) return `It mostly runs ${operation.of}, in ${formatWork(operation.route)}.`;
+  return operation?.of.includes(' ') ? `It mostly runs ${operation.of}.` : '';
 }
 
-export function holderSentence(service: string, target: Target | undefined): string {
-  const holder = holderOf(callsOf(service, target));
+export function formatCommonestOperation(service: string, target: Target, facts: Facts): string {
+  const operations = listTimedOperations(listCallsOfService(service, target), facts);
+  const [commonest] = operations.toSorted((left, right) => right.n - left.n);
+  // If the unnamed rest of the operations has the most calls, it may hide the commonest operation, so none is named.
+  if (!commonest?.of) return '';
+  const count = sumBy(operations, ({ n }) => n);
+  return `Its commonest ${chooseCallNouns(target)[0]} is ${commonest.of}: ${formatShare(divideOrZero(commonest.n, count))} of all that ${service} sends there.`;
+}
+
+/** Names the route that holds the connections of an exhausted pool. */
+export function formatConnectionHolder(service: string, target: Target | undefined): string {
+  const holder = findHolder(listCallsOfService(service, target));
   if (holder === undefined) return '';
-  const { route, n, of, ms, idle, ended } = holder;
-  const [held, part] = [
-    `${formatNumber(n)} of the ${formatCount(of, 'connection')}`,
-    (count: number): string => (count === n && n > 1 ? 'All' : formatNumber(count)),
-  ];
-  return [
+  const { route, n: heldCount, of: poolSize, ms: oldestMs, idle, ended } = holder;
+  const formatPart = (count: number): string => (count === heldCount && heldCount > 1 ? 'All' : formatNumber(count));
+  return joinSentences(
     route === undefined
-      ? `The oldest checkout was ${formatMs(ms)} ago.`
-      : `Suspect: ${route === '' ? 'background code' : formatWork(route)} holds ${held}, the oldest for ${formatMs(ms)}.`,
-    idle > 0 && `${part(idle)} ${idle === 1 ? 'is' : 'are'} idle in a transaction.`,
-    ended > 0 && `${part(ended)} outlived the ${nounOf(route ?? '')}, as in a leak.`,
-  ]
-    .filter(Boolean)
-    .join(' ');
+      ? `The oldest checkout was ${formatMs(oldestMs)} ago.`
+      : `Suspect: ${formatRouteOrBackground(route)} holds ${formatNumber(heldCount)} of the ${formatCount(poolSize, 'connection')}, the oldest for ${formatMs(oldestMs)}.`,
+    idle > 0 && `${formatPart(idle)} ${chooseVerb(idle, 'is', 'are')} idle in a transaction.`,
+    ended > 0 && `${formatPart(ended)} outlived the ${chooseWorkNoun(route ?? '')}, as in a leak.`,
+  );
 }
 
-export function busiestSentence(members: readonly Watched[], facts: Facts): string {
-  const busiest = busiestOf(members, facts);
+/** Names the route whose own code takes most of the time of the event loop. */
+export function formatBusiestRoute(members: readonly Watched[], facts: Facts): string {
+  const busiest = findBusiestRoute(members, facts);
   if (busiest === undefined) return '';
   const { route, ms, busyMs } = busiest;
-  return `Suspect: ${formatWork(route)}, whose code takes ${formatShare(Math.min(1, per(ms, busyMs)))} of the event loop's busy time, about ${formatMs(meanMsOf(busiest))} for each ${nounOf(route)}.`;
+  return `Suspect: ${formatWork(route)}, whose code takes ${formatShare(Math.min(1, divideOrZero(ms, busyMs)))} of the event loop's busy time, about ${formatMs(computeMeanDurationMs(busiest))} for each ${chooseWorkNoun(route)}.`;
 }

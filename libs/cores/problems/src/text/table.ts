@@ -1,87 +1,62 @@
-/** One row for each kind of cause. The compiler refuses a kind without one. */
-import { capital, formatNames } from '@muster/explain';
-import type { Cause, CauseOf } from '../links/cause.js';
-import type { Row } from './description.js';
-import { group, job, unconsumed } from './of-consumers.js';
-import { back, crash, damped, limit, lost, marked, notReady, shortage, stalls, weak } from './of-members.js';
-import { backlog, bus, kafka } from './of-muster.js';
-import { absent, external, rejected, rise } from './of-outcomes.js';
-import { check, place, zone } from './of-places.js';
-import { slowdown } from './of-slowdowns.js';
-import { dns, egress } from './of-steps.js';
-import {
-  brokers,
-  callers,
-  cycle,
-  dependencyFails,
-  dropped,
-  messages,
-  oneCaller,
-  restart,
-  unanswered,
-  virtualHosts,
-  wrongAddress,
-} from './of-targets.js';
-import { client, handler, version, work } from './of-work.js';
+/** Gives each kind of cause its wording. The compiler refuses a kind that has none. */
+import type { Cause } from '../links/cause.js';
+import type { CauseKind } from '../links/traits.js';
+import { wordRecovery } from './affected.js';
+import * as consumers from './of-consumers.js';
+import * as members from './of-members.js';
+import * as muster from './of-muster.js';
+import * as outcomes from './of-outcomes.js';
+import * as places from './of-places.js';
+import { wordSlowdown } from './of-slowdowns.js';
+import * as steps from './of-steps.js';
+import * as targets from './of-targets.js';
+import * as work from './of-work.js';
+import type { Wording, WordingContext, Words } from './words.js';
 
-const recovery: Row<CauseOf<'recovery'>> = ({ problem }, _, { recovering }) => {
-  const { cause, service, openedAtUnixMs } = problem;
-  const who = `${formatNames(recovering.map(({ name }) => name))} ${recovering.length === 1 ? 'is' : 'are'}`;
-  const what = cause === undefined || cause.kind === 'unknown' ? 'this failure' : `the failure of ${cause.name}`;
-  return {
-    kind: 'back',
-    title: `${who} recovering from ${what}`,
-    reason: `${capital(what)} is no longer seen.`,
-    advice: 'Wait. Whatever does not recover is reported by itself.',
-    cause,
-    service,
-    group: problem.group,
-    zone: problem.zone,
-    openedAtUnixMs,
-  };
+const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
+  dependency: targets.wordDependency,
+  dropped: targets.wordDropped,
+  brokers: targets.wordBrokers,
+  'virtual-hosts': targets.wordVirtualHosts,
+  dns: steps.wordDns,
+  egress: steps.wordEgressProxy,
+  address: targets.wordWrongAddress,
+  unanswered: targets.wordUnanswered,
+  restart: targets.wordRestart,
+  messages: targets.wordMessages,
+  callers: targets.wordCallers,
+  connection: targets.wordConnection,
+  cycle: targets.wordCycle,
+  zone: places.wordZone,
+  place: places.wordPlace,
+  check: places.wordCheck,
+  work: work.wordWork,
+  version: work.wordVersion,
+  client: work.wordClient,
+  handler: work.wordHandler,
+  rise: outcomes.wordRise,
+  rejected: outcomes.wordRejection,
+  absent: outcomes.wordAbsence,
+  external: outcomes.wordExternalHosts,
+  slow: wordSlowdown,
+  crash: members.wordCrashes,
+  damped: members.wordDamped,
+  stalls: members.wordStalls,
+  lost: members.wordLost,
+  marked: members.wordMarked,
+  back: members.wordBack,
+  'not-ready': members.wordNotReady,
+  weak: members.wordWeak,
+  limit: members.wordLimit,
+  shortage: members.wordShortage,
+  unconsumed: consumers.wordUnconsumed,
+  group: consumers.wordGroup,
+  job: consumers.wordJob,
+  bus: muster.wordBus,
+  kafka: muster.wordWatchedKafka,
+  backlog: muster.wordBacklog,
+  recovery: wordRecovery,
 };
 
-export const TABLE: { readonly [K in Cause['kind']]: Row<CauseOf<K>> } = {
-  dependency: dependencyFails,
-  dropped,
-  brokers,
-  'virtual-hosts': virtualHosts,
-  dns,
-  egress,
-  address: wrongAddress,
-  unanswered,
-  restart,
-  messages,
-  callers,
-  connection: oneCaller,
-  cycle,
-  zone,
-  place,
-  check,
-  work,
-  rise,
-  rejected,
-  absent,
-  external,
-  version,
-  handler,
-  client,
-  slow: slowdown,
-  crash,
-  damped,
-  stalls,
-  lost,
-  marked,
-  back,
-  'not-ready': notReady,
-  weak,
-  limit,
-  shortage,
-  unconsumed,
-  group,
-  job,
-  bus,
-  kafka,
-  backlog,
-  recovery,
-};
+export const wordCause = (cause: Cause, context: WordingContext): Words =>
+  (WORDINGS[cause.kind] as Wording<CauseKind>)(cause, context);

@@ -5,7 +5,7 @@
  * cluster id, or if an operator has declared an alias. The key is taken from the server that fails.
  */
 import type { Problem } from '@muster/contracts';
-import { type Address, hostIn, type Identity } from '@muster/reports';
+import { type Address, stripPort, type Identity } from '@muster/reports';
 import { hasVirtualHosts, isIp, isLoopback } from './hosts.js';
 
 /** Ranks how badly the calls to an address go. A higher number is worse. */
@@ -126,7 +126,7 @@ function choosePlace(joined: readonly Endpoint[], servers: DisjointSets, { alias
   return keepablePlaces.find((place) => recentKeys.has(`dependency/${place}`)) ?? worstPlaces[0] ?? '';
 }
 
-const hasHostName = ({ place }: Endpoint): boolean => !isIp(hostIn(place)) && !isLoopback(hostIn(place));
+const hasHostName = ({ place }: Endpoint): boolean => !isIp(stripPort(place)) && !isLoopback(stripPort(place));
 
 /**
  * Sorts endpoints by worst trouble, then host names before IP addresses, then by shortest address, then alphabetically.

@@ -2,7 +2,7 @@
  * Decides what an address means to the member that calls it. `localhost` and short names differ from caller to caller.
  */
 import { namespaceIn } from '@muster/membership';
-import { addressIn, hostIn } from '@muster/reports';
+import { addressIn, stripPort } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|\[::1\])$/;
@@ -17,11 +17,11 @@ export const isIp = (host: string): boolean => IP.test(host);
 export const hasVirtualHosts = (scheme: string): boolean => /^(?:https?|grpc)$/.test(scheme);
 
 /** Returns the port of a `HOST:PORT`, including the colon. */
-export const extractPort = (place: string): string => place.slice(hostIn(place).length);
+export const extractPort = (place: string): string => place.slice(stripPort(place).length);
 
 /** Returns the host at which the member listens, or an empty string if that host is unknown or a loopback address. */
 export function findOwnHost({ httpUrl, probeUrl }: Watched): string {
-  const hosts = [httpUrl, probeUrl].map((url) => hostIn(addressIn(url ?? '')?.place ?? ''));
+  const hosts = [httpUrl, probeUrl].map((url) => stripPort(addressIn(url ?? '')?.place ?? ''));
   return hosts.find((host) => host !== '' && !isLoopback(host)) ?? '';
 }
 
@@ -39,7 +39,7 @@ export function identifyMachine(member: Watched): string {
  * for a caller in the namespace `shop`, and a loopback address gets the caller's machine appended.
  */
 export function qualifyAddress(place: string, caller: Watched): string {
-  const host = hostIn(place);
+  const host = stripPort(place);
   if (isLoopback(host)) return `${place}@${identifyMachine(caller)}`;
   const namespace = namespaceIn(caller.tags);
   const isShortName = !/[.[]/.test(host);

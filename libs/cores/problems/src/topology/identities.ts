@@ -8,15 +8,15 @@ import { namespaceIn } from '@muster/membership';
 import {
   type Address,
   addressIn,
-  dependencyKeyOf,
-  failingAmong,
-  hostIn,
+  buildDependencyKey,
+  selectOutageReports,
+  stripPort,
   type Identity,
   isUnreached,
   type Owner,
-  ownersAmong,
+  createOwnerFinder,
 } from '@muster/reports';
-import { type Facts, serviceKey, type Watched } from '../input/facts.js';
+import { type Facts, buildServiceKey, type Watched } from '../input/facts.js';
 import { type Endpoint, findAlias, joinEndpoints, TROUBLE } from './endpoints.js';
 import { extractPort, hasVirtualHosts, identifyMachine, isLoopback, qualifyAddress } from './hosts.js';
 import { isAnswering } from './members.js';
@@ -53,7 +53,7 @@ export class Identities {
     recentKeys: Pick<ReadonlySet<string>, 'has'>,
     openProblems: readonly Pick<Problem, 'key' | 'aliases'>[] = [],
   ) {
-    this.findOwner = ownersAmong(facts.members);
+    this.findOwner = createOwnerFinder(facts.members);
     for (const member of facts.members) this.addMember(member);
     const dependencyEndpoints: Endpoint[] = [];
     for (const endpoint of this.endpoints) {
@@ -81,7 +81,7 @@ export class Identities {
     const listed = this.endpoints.filter(({ url }) => this.findServiceNamedBy(url) === undefined);
     const findJoinedKey = ({ identity: { url } }: Endpoint): string => {
       const service = this.findServiceNamedBy(url);
-      return service === undefined ? (dependencyKeyOf(url) ?? url) : serviceKey(service);
+      return service === undefined ? (buildDependencyKey(url) ?? url) : buildServiceKey(service);
     };
     for (const [joinedKey, endpoints] of Map.groupBy(listed, findJoinedKey)) {
       const keys = [...new Set([joinedKey, ...endpoints.map(({ place }) => `dependency/${place}`)])];
@@ -107,7 +107,7 @@ export class Identities {
     let parsed = this.parsedUrls.get(url);
     if (parsed === undefined) {
       const address = url.startsWith('muster:') ? null : addressIn(url);
-      parsed = { address, isLocal: isLoopback(hostIn(address?.place ?? '')), endpointsByScope: new Map() };
+      parsed = { address, isLocal: isLoopback(stripPort(address?.place ?? '')), endpointsByScope: new Map() };
       this.parsedUrls.set(url, parsed);
     }
     const { address, isLocal, endpointsByScope } = parsed;
@@ -137,7 +137,7 @@ export class Identities {
     this.isAnsweringByService.set(service, this.isAnsweringByService.get(service) === true || isAnswering(member));
     const namespace = namespaceIn(tags);
     if (namespace) this.servicesByNamespacedHost.set(`${service}.${namespace}`, service);
-    const report = status === 'LEFT' || member.isReplaced ? undefined : this.facts.reports?.of(member);
+    const report = status === 'LEFT' || member.isReplaced ? undefined : this.facts.reports?.findReport(member);
     if (report === undefined) return;
     for (const call of report.calls) {
       const endpoint = this.getEndpoint(call.to, member);
@@ -176,7 +176,7 @@ export class Identities {
     if (!hasVirtualHosts(scheme)) return undefined;
     // A name like `stock.shop` could be a public domain, so the name counts only if it resolves to a private IP
     // address.
-    const namespacedService = resolved.size > 0 ? this.servicesByNamespacedHost.get(hostIn(id)) : undefined;
+    const namespacedService = resolved.size > 0 ? this.servicesByNamespacedHost.get(stripPort(id)) : undefined;
     const service = this.names.all.get(id)?.service ?? namespacedService;
     return service ? `muster://${service}` : undefined;
   }
@@ -193,7 +193,7 @@ function recordConnection(endpoint: Endpoint, { ips = [], cluster, proxy }: Outb
 
 function recordTrouble(endpoint: Endpoint, call: CallReport): void {
   endpoint.trouble = Math.max(endpoint.trouble, rateTrouble(call));
-  endpoint.isFailing ||= failingAmong([call], { isOpen: false }).length > 0;
+  endpoint.isFailing ||= selectOutageReports([call], { isOpen: false }).length > 0;
   endpoint.isUnconnected ||= call.step !== undefined;
 }
 
@@ -203,7 +203,7 @@ function rateTrouble(call: CallReport): number {
 }
 
 const qualifyIpAddress = (place: string, caller: Watched): string =>
-  isLoopback(hostIn(place)) ? qualifyAddress(addressIn(`tcp://${place}`)?.place ?? place, caller) : place;
+  isLoopback(stripPort(place)) ? qualifyAddress(addressIn(`tcp://${place}`)?.place ?? place, caller) : place;
 
 /**
  * Lists the aliases of all dependencies without running a diagnosis, so that follower coordinators can list them too.

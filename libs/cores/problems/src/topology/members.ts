@@ -2,11 +2,11 @@
 import { releaseIn, roleOf } from '@muster/membership';
 import { addressIn } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
-import { lossOf } from '../input/prose.js';
+import { readLossKind } from '../input/prose.js';
 
 /** True if the member is not expected to serve, because it has left, was replaced, or was taken out by an operator. */
 export const isExcused = (member: Watched): boolean =>
-  roleOf(member) === 'excused' || (member.status === 'DOWN' && lossOf(member) === 'ordered');
+  roleOf(member) === 'excused' || (member.status === 'DOWN' && readLossKind(member) === 'ordered');
 
 export const isServing = (member: Watched): boolean => ['well', 'weak', 'faulty'].includes(roleOf(member));
 

@@ -8,37 +8,37 @@ import {
   RECENT_DEPLOYMENT_MS,
   type ReportsView,
   type Rollout,
-  trackOf,
+  identifyTrack,
 } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { isServing, type Trait, TRAITS } from './members.js';
 import type { Service } from './topology.js';
 
 /** Returns the rollouts of a service, with the newest rollout first. */
-export function rolloutsOf(service: string, reports: ReportsView | undefined): Rollout[] {
-  const { rollout, earlier = [] } = reports?.deploymentsOf(service) ?? {};
+export function listRollouts(service: string, reports: ReportsView | undefined): Rollout[] {
+  const { rollout, earlier = [] } = reports?.findDeployments(service) ?? {};
   return rollout ? [rollout, ...earlier] : [];
 }
 
-export const recentRolloutsOf = (service: string, { reports }: Facts): Rollout[] =>
-  rolloutsOf(service, reports).filter(({ agoMs }) => agoMs < RECENT_DEPLOYMENT_MS);
+export const listRecentRollouts = (service: string, { reports }: Facts): Rollout[] =>
+  listRollouts(service, reports).filter(({ agoMs }) => agoMs < RECENT_DEPLOYMENT_MS);
 
 /** Returns the newest of the recent rollouts that all the given members belong to. */
-export const sharedRolloutOf = (service: string, members: readonly Watched[], facts: Facts): Rollout | undefined =>
-  recentRolloutsOf(service, facts).find((rollout) => members.every((member) => isOfRollout(member, rollout)));
+export const findSharedRollout = (service: string, members: readonly Watched[], facts: Facts): Rollout | undefined =>
+  listRecentRollouts(service, facts).find((rollout) => members.every((member) => isOfRollout(member, rollout)));
 
 /**
  * Returns the version or release of a crashed process if no serving member runs that version or release. The known
  * rollouts cannot answer this, because a process that crashes at its start may never send a heartbeat.
  */
-export function failedRolloutOf(
+export function findFailedRollout(
   { version, tags = {} }: Crashes,
   service: Service,
 ): Pick<Rollout, 'version' | 'previous' | 'track'> | undefined {
   const newVersion = findChange(version, 'version', service, () => true);
   if (newVersion !== undefined) return newVersion;
-  const track = trackOf(tags);
-  const newRelease = findChange(releaseIn(tags), 'release', service, (member) => trackOf(member.tags) === track);
+  const track = identifyTrack(tags);
+  const newRelease = findChange(releaseIn(tags), 'release', service, (member) => identifyTrack(member.tags) === track);
   return newRelease && { ...newRelease, track };
 }
 

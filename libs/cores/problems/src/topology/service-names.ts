@@ -4,8 +4,8 @@
  * only if exactly one service claims it. The names serve only the diagnosis, and no request is routed by them.
  */
 import type { Outbound } from '@muster/contracts';
-import { addressIn, hostIn, NAMES } from '@muster/reports';
-import { type Facts, freshReportOf, type Watched } from '../input/facts.js';
+import { addressIn, stripPort, NAMES } from '@muster/reports';
+import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { findOwnHost, isLoopback, qualifyAddress } from './hosts.js';
 
 export interface ServiceNames {
@@ -46,10 +46,10 @@ function findMovedNames(names: ServiceNames['all'], facts: NameFacts): string[] 
   if (names.size === 0) return [];
   const hostsByService = new Map<string, Set<string>>();
   for (const member of facts.members)
-    for (const { host } of facts.reports?.of(member)?.peers?.inbound ?? [])
+    for (const { host } of facts.reports?.findReport(member)?.peers?.inbound ?? [])
       addToSet(hostsByService, member.service, host);
   return facts.members.flatMap((from) => {
-    const { calls = [], peers } = freshReportOf(from, facts) ?? {};
+    const { calls = [], peers } = getFreshReport(from, facts) ?? {};
     return (peers?.outbound ?? []).flatMap(({ to, host }) => {
       if (host === undefined) return [];
       const isSucceeding = calls.some((call) => call.to === to && call.n > 0 && !call.failures);
@@ -64,7 +64,7 @@ function findMovedNames(names: ServiceNames['all'], facts: NameFacts): string[] 
 /** Maps each called address to the services that receive its requests straight from the calling members. */
 function collectClaims({ members, reports }: NameFacts): Map<string, Set<string>> {
   const reporters = members.flatMap((member) => {
-    const peers = reports?.of(member)?.peers;
+    const peers = reports?.findReport(member)?.peers;
     return peers === undefined ? [] : { member, ip: findOwnHost(member), ...peers };
   });
   const memberIps = new Set(reporters.map(({ ip }) => ip));
@@ -107,5 +107,5 @@ function findClaimableName(sent: readonly SentRequests[], memberIps: ReadonlySet
 /** Returns the called address in the form that is equal for all callers, or an empty string for a loopback address. */
 function qualifyCalledName({ to, from }: Pick<SentRequests, 'to' | 'from'>): string {
   const place = addressIn(to)?.place;
-  return place === undefined || isLoopback(hostIn(place)) ? '' : qualifyAddress(place, from);
+  return place === undefined || isLoopback(stripPort(place)) ? '' : qualifyAddress(place, from);
 }

@@ -3,8 +3,8 @@
  * service behind each consumer group. Anything that must visit every call of every member is computed on first use.
  */
 import type { ConsumerGroup } from '@muster/contracts';
-import { type Calls, dependencyKeyOf, type Target, targetsOf } from '@muster/reports';
-import { type Facts, groupKey, nameIn, serviceKey, type Watched } from '../input/facts.js';
+import { type Calls, buildDependencyKey, type Target, listCallTargets } from '@muster/reports';
+import { type Facts, buildConsumerGroupKey, extractKeyName, buildServiceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
 import { Identities } from './identities.js';
 import { isCounted, isExcused, isServing } from './members.js';
@@ -52,7 +52,7 @@ interface TargetIndex {
 }
 
 /** Returns the value of a tag on the newest of the members, so that a rollout can change the value. */
-export function tagOf(members: readonly Watched[], tag: string): string {
+export function readNewestTag(members: readonly Watched[], tag: string): string {
   let newest: Watched | undefined;
   for (const member of members) if (newest === undefined || member.incarnation > newest.incarnation) newest = member;
   return newest?.tags[tag]?.trim() ?? '';
@@ -74,7 +74,7 @@ export class Topology {
   ) {
     this.learned = { consumers: this.consumersByGroupKey, names: learnServiceNames(facts, previous.names) };
     for (const [name, members] of Map.groupBy(facts.members, ({ service }) => service)) this.addService(name, members);
-    for (const name of Object.keys(facts.minMembers)) this.service(name);
+    for (const name of Object.keys(facts.minMembers)) this.getService(name);
     this.learnConsumers(previous);
   }
 
@@ -86,19 +86,19 @@ export class Topology {
    * Returns the service with the given name, and adds an empty service if the name is new. A service without members
    * can still be called, or can crash at its start.
    */
-  service(name: string): Service {
+  getService(name: string): Service {
     return this.servicesByName.get(name) ?? this.addService(name, []);
   }
 
   /** Returns the service that a problem key names, or undefined if the key does not start with `service/`. */
-  serviceAt(key: string): Service | undefined {
-    const name = nameIn(key);
-    return key === serviceKey(name) ? this.service(name) : undefined;
+  findServiceByKey(key: string): Service | undefined {
+    const name = extractKeyName(key);
+    return key === buildServiceKey(name) ? this.getService(name) : undefined;
   }
 
-  consumerOf(group: ConsumerGroup): Service | undefined {
-    const name = this.consumersByGroupKey.get(groupKey(group));
-    return name === undefined ? undefined : this.service(name);
+  findConsumer(group: ConsumerGroup): Service | undefined {
+    const name = this.consumersByGroupKey.get(buildConsumerGroupKey(group));
+    return name === undefined ? undefined : this.getService(name);
   }
 
   /**
@@ -111,19 +111,19 @@ export class Topology {
   /**
    * Returns the target behind a URL. The caller matters, because one name may mean different servers in two namespaces.
    */
-  targetAt(url: string, caller: Service): Target | undefined {
+  findTargetByUrl(url: string, caller: Service): Target | undefined {
     const targetsByCaller = this.targetIndex.byUrl.get(url);
     return targetsByCaller?.get(caller.name) ?? targetsByCaller?.values().next().value;
   }
 
   /** Returns the names of the services that may be behind a server without an agent, each with its evidence. */
-  upstreamsOf(target: Target): ReadonlyMap<string, UpstreamEvidence> {
+  listUpstreams(target: Target): ReadonlyMap<string, UpstreamEvidence> {
     const upstreams = this.cachedUpstreams.get(target) ?? findUpstreams(target, this.facts);
     this.cachedUpstreams.set(target, upstreams);
     return upstreams;
   }
 
-  clusterOf({ to, from }: Calls): string | undefined {
+  findClusterId({ to, from }: Calls): string | undefined {
     return this.identities.findClusterId(to, from);
   }
 
@@ -137,26 +137,26 @@ export class Topology {
   /**
    * Maps the key of each service that has called the given service in recent days to about one day's number of calls.
    */
-  usualCallersOf({ name }: Service): ReadonlyMap<string, number> {
+  listUsualCallers({ name }: Service): ReadonlyMap<string, number> {
     this.cachedUsualCalls ??= this.countUsualCalls();
     return this.cachedUsualCalls.get(name) ?? new Map();
   }
 
   /** Maps each URL that a member calls, or that a health check requests, to the key of its service or dependency. */
-  keysByUrl(): Map<string, string> {
+  indexKeysByUrl(): Map<string, string> {
     const keys = new Map<string, string>();
     for (const { service, checked } of this.facts.members)
-      for (const { url } of checked?.checks ?? []) if (url !== null) keys.set(url, serviceKey(service));
+      for (const { url } of checked?.checks ?? []) if (url !== null) keys.set(url, buildServiceKey(service));
     for (const [url, targetsByCaller] of this.targetIndex.byUrl)
       for (const { key } of targetsByCaller.values()) keys.set(url, key);
     return keys;
   }
 
   /** Returns the key of the service or dependency behind a URL that no living member has reported a call to. */
-  keyOfUnknown(url: string, { all: [caller] }: Service): string | undefined {
+  findKeyOfUnreported(url: string, { all: [caller] }: Service): string | undefined {
     const identifiedUrl = this.identities.identify(url, caller).url;
     const service = identifiedUrl === url ? undefined : this.identities.findServiceNamedBy(identifiedUrl);
-    return service === undefined ? dependencyKeyOf(identifiedUrl) : serviceKey(service);
+    return service === undefined ? buildDependencyKey(identifiedUrl) : buildServiceKey(service);
   }
 
   private get identities(): Identities {
@@ -172,7 +172,9 @@ export class Topology {
   private buildTargetIndex(): TargetIndex {
     const { members, reports } = this.facts;
     const targets =
-      reports === undefined ? [] : targetsOf({ members, reports, open: this.past.open }, this.identities.identify);
+      reports === undefined
+        ? []
+        : listCallTargets({ members, reports, open: this.past.open }, this.identities.identify);
     const byUrl = new Map<string, Map<string, Target>>();
     for (const target of targets)
       for (const calls of [target.calls, target.excused])
@@ -190,7 +192,7 @@ export class Topology {
         const callee = this.identities.findServiceNamedBy(url);
         if (!callee || callee === caller) continue;
         const counts = countsByCallee.get(callee) ?? new Map<string, number>();
-        const callerKey = serviceKey(caller);
+        const callerKey = buildServiceKey(caller);
         counts.set(callerKey, (counts.get(callerKey) ?? 0) + outcomes.failures.state.usual.count);
         countsByCallee.set(callee, counts);
       }
@@ -205,19 +207,19 @@ export class Topology {
     if (!groups?.length) return;
     const servicesByNodeId = new Map(members.map(({ nodeId, service }) => [nodeId, service]));
     for (const group of groups) {
-      const name = servicesByNodeId.get(group.members[0] ?? '') ?? previous.consumers.get(groupKey(group));
-      if (name !== undefined) this.consumersByGroupKey.set(groupKey(group), name);
+      const name = servicesByNodeId.get(group.members[0] ?? '') ?? previous.consumers.get(buildConsumerGroupKey(group));
+      if (name !== undefined) this.consumersByGroupKey.set(buildConsumerGroupKey(group), name);
     }
   }
 
   private addService(name: string, members: readonly Watched[]): Service {
     const { minMembers } = this.facts;
     const expected = members.filter((member) => !isExcused(member));
-    const taggedMinimum = Number(/^\d{1,6}$/.exec(tagOf(members, MIN_MEMBERS_TAG))?.[0] ?? 0);
+    const taggedMinimum = Number(/^\d{1,6}$/.exec(readNewestTag(members, MIN_MEMBERS_TAG))?.[0] ?? 0);
     const minimum = Object.hasOwn(minMembers, name) ? (minMembers[name] ?? 0) : taggedMinimum;
     const needed = minimum > 0 && members.filter(isCounted).length < minimum ? minimum : null;
     const servingCount = expected.filter(isServing).length;
-    const service = { name, key: serviceKey(name), all: members, expected, servingCount, needed };
+    const service = { name, key: buildServiceKey(name), all: members, expected, servingCount, needed };
     this.servicesByName.set(name, service);
     return service;
   }

@@ -3,7 +3,7 @@
  * where members send their calls with where each service says that its requests come from.
  */
 import type { Outbound } from '@muster/contracts';
-import { addressIn, type Calls, CLEAR_SHARE, hostIn, sumOf, type Target } from '@muster/reports';
+import { addressIn, type Calls, CLEAR_SHARE, stripPort, sumBy, type Target } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { findOwnHost, hasVirtualHosts, identifyMachine, isLoopback } from './hosts.js';
 
@@ -25,19 +25,19 @@ interface ReceivedRequests {
 }
 
 /** Returns what the calling member reports about the connections of these calls, such as IP addresses and a proxy. */
-export const outboundOf = ({ from, to }: Calls, { reports }: Pick<Facts, 'reports'>): Outbound | undefined =>
-  reports?.of(from)?.peers?.outbound.find((outbound) => outbound.to === to);
+export const findOutbound = ({ from, to }: Calls, { reports }: Pick<Facts, 'reports'>): Outbound | undefined =>
+  reports?.findReport(from)?.peers?.outbound.find((outbound) => outbound.to === to);
 
 /** Returns the names of the services that may be behind the target, each with the evidence for that service. */
 export function findUpstreams(target: Target, facts: Facts): Map<string, UpstreamEvidence> {
   const upstreams = new Map<string, UpstreamEvidence>();
   if (target.service !== null || target.isExternal || !hasVirtualHosts(target.scheme)) return upstreams;
-  const direct = target.calls.flatMap((calls) => outboundOf(calls, facts) ?? []).filter(({ proxy }) => !proxy);
+  const direct = target.calls.flatMap((calls) => findOutbound(calls, facts) ?? []).filter(({ proxy }) => !proxy);
   const targetIps = new Set(direct.flatMap(({ ips }) => ips ?? []));
   if (targetIps.size === 0) return upstreams;
 
   const targetHosts = new Set(
-    direct.flatMap(({ to, host }) => (isLoopback(hostIn(addressIn(to)?.place ?? '')) ? [] : host)),
+    direct.flatMap(({ to, host }) => (isLoopback(stripPort(addressIn(to)?.place ?? '')) ? [] : host)),
   );
   // A target that is called on a loopback address runs on the machines of its callers.
   const isTargetLocal = [...targetIps].some(isLoopback);
@@ -48,11 +48,11 @@ export function findUpstreams(target: Target, facts: Facts): Map<string, Upstrea
     if (isLoopback(ip)) return targetMachines.has(identifyMachine(receiver));
     return targetIps.has(ip) || targetMachines.has(ip) || !memberIps.has(ip);
   };
-  const callCount = sumOf(target.calls, ({ n }) => n);
+  const callCount = sumBy(target.calls, ({ n }) => n);
 
   for (const [service, members] of Map.groupBy(facts.members, (member) => member.service)) {
     const received = members.flatMap((member) => listReceivedRequests(member, facts));
-    const namedCount = sumOf(received, ({ host, ips, count }) => (targetHosts.has(host) && ips.length > 0 ? count : 0));
+    const namedCount = sumBy(received, ({ host, ips, count }) => (targetHosts.has(host) && ips.length > 0 ? count : 0));
     if (received.some(({ ips }) => ips.some(isTargetIp))) upstreams.set(service, 'address');
     else if (namedCount > CLEAR_SHARE * callCount) upstreams.set(service, 'name');
     else if (received.some(({ ips, member }) => ips.some((ip) => isStrangerIp(ip, member))))
@@ -63,9 +63,9 @@ export function findUpstreams(target: Target, facts: Facts): Map<string, Upstrea
 
 /** Splits the member's request count among the `Host` headers, in the proportions that the member reports. */
 function listReceivedRequests(member: Watched, facts: Facts): ReceivedRequests[] {
-  const { peers, requests } = facts.reports?.of(member) ?? {};
+  const { peers, requests } = facts.reports?.findReport(member) ?? {};
   const inbound = peers?.inbound ?? [];
-  const inboundCount = sumOf(inbound, ({ n }) => n);
+  const inboundCount = sumBy(inbound, ({ n }) => n);
   const requestCount = requests?.count ?? 0;
   return inbound.map(({ host, ips, n }) => ({
     member,

@@ -127,7 +127,7 @@ export class Baselines {
       yield {
         service,
         learnedMs: baselines.learnedMs,
-        load: baselines.load.before(nowMs),
+        load: baselines.load.sumUsualBefore(nowMs),
         series: Array.from(baselines.series.values(), ({ name, usedAtMs, usual, outcomes }) => ({
           name,
           idleMs: Math.max(0, nowMs - usedAtMs),

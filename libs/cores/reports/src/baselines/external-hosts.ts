@@ -4,7 +4,7 @@
  * work.
  */
 import { addressIn, isPrivateIp, isPrivateName } from '../addresses.js';
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import { ALONE_FROM, CLEAR_SHARE, EXTERNAL_HOSTS_MIN, LAST_FAILURE_MS } from '../policy.js';
 import type { Series } from './series.js';
 
@@ -53,7 +53,7 @@ function listRouteDependencies({ usual: { n, uses = [] } }: Series): string[] {
  * be traced to a route, a large share is the only sign that the host is a dependency.
  */
 function listBusyHostsOutsideRoutes(hosts: readonly Series[], routes: readonly Series[]): string[] {
-  const countMin = Math.max(ALONE_FROM, CLEAR_SHARE * sumOf(hosts, ({ usual }) => usual.n));
+  const countMin = Math.max(ALONE_FROM, CLEAR_SHARE * sumBy(hosts, ({ usual }) => usual.n));
   const isCalledByRoute = (url: string): boolean =>
     routes.some(({ usual }) => usual.uses?.some(({ to }) => to === url));
   return hosts.filter(({ name, usual }) => usual.n >= countMin && !isCalledByRoute(name)).map(({ name }) => name);

@@ -11,7 +11,7 @@ const PEAK_CONCURRENCY_MIN = 1 / 2;
 const LEAD_IN_MS = SLOW_INTERVALS.ms / 2;
 
 /** Computes the mean number of requests, messages and jobs that a process has under way at the same time. */
-export const concurrencyOf = ({ ms, spanMs }: Totals): number => ms / Math.max(1, spanMs);
+export const computeConcurrency = ({ ms, spanMs }: Totals): number => ms / Math.max(1, spanMs);
 
 export class Load {
   /**
@@ -39,13 +39,13 @@ export class Load {
   }
 
   /** Returns the usual load, including the samples from before `sinceMs` that are still waiting to be learned. */
-  before(sinceMs: number): Totals {
+  sumUsualBefore(sinceMs: number): Totals {
     const earlier = this.samples.filter(({ atMs, isPending }) => isPending && atMs <= sinceMs - LEAD_IN_MS);
     return sumTotals([this.usual, ...earlier.map(({ totals }) => totals)]);
   }
 
   /** Adds up the load since `sinceMs` for the given members, or for all members if `nodeIds` is omitted. */
-  since(sinceMs: number, nodeIds?: ReadonlySet<string>): Totals {
+  sumSince(sinceMs: number, nodeIds?: ReadonlySet<string>): Totals {
     const isSelected = ({ source }: Sample): boolean => nodeIds === undefined || nodeIds.has(source.nodeId);
     const recent = this.samples.filter((sample) => sample.atMs >= sinceMs && isSelected(sample));
     return sumTotals(recent.map(({ totals }) => totals));
@@ -53,8 +53,8 @@ export class Load {
 
   private learnSample({ totals, atMs }: Sample): void {
     const { usual } = this;
-    const peakFrom = Math.max(PEAK_CONCURRENCY_MIN, GROWN_TIMES * concurrencyOf(usual));
-    const isPeak = usual.n > 0 && concurrencyOf(totals) > peakFrom;
+    const peakFrom = Math.max(PEAK_CONCURRENCY_MIN, GROWN_TIMES * computeConcurrency(usual));
+    const isPeak = usual.n > 0 && computeConcurrency(totals) > peakFrom;
     const halfLives = Math.min(totals.spanMs, atMs - this.learnedAtMs) / HALF_LIFE_MS.load;
     learn(usual, totals, halfLives, isPeak ? PEAK_WEIGHT : 1);
     this.learnedAtMs = atMs;

@@ -1,8 +1,8 @@
 /** This file recognizes routes that wait for events on purpose, so that such long polls are not reported as slow. */
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import { SLOW_FROM } from '../policy.js';
 import { isHandler, isJob } from '../routes.js';
-import { concurrencyOf } from './load.js';
+import { computeConcurrency } from './load.js';
 import type { SlowWork } from './series.js';
 import type { Totals } from './totals.js';
 
@@ -14,11 +14,11 @@ export function isLongPoll({ name, now, usual }: SlowWork, usualLoad: Totals): b
   if (isHandler(name) || isJob(name)) return false;
   const isUsuallyLong = usual.ms >= SLOW_FROM.normal.moreMs * usual.n;
   const usualActivity = measureActivity(usual.uses === undefined ? usualLoad : usual);
-  const isUsuallyIdle = usualActivity < concurrencyOf(usual) / 2;
-  const isIdleNow = measureActivity(now) < concurrencyOf(now) / 2;
+  const isUsuallyIdle = usualActivity < computeConcurrency(usual) / 2;
+  const isIdleNow = measureActivity(now) < computeConcurrency(now) / 2;
   return isUsuallyLong && isUsuallyIdle && isIdleNow;
 }
 
 /** Computes the time that the work spent computing or waiting for calls, divided by the time that has elapsed. */
 const measureActivity = ({ busyMs, uses = [], spanMs }: Totals): number =>
-  (busyMs + sumOf(uses, ({ waitMs }) => waitMs)) / Math.max(1, spanMs);
+  (busyMs + sumBy(uses, ({ waitMs }) => waitMs)) / Math.max(1, spanMs);

@@ -102,7 +102,7 @@ export class ServiceBaselines {
       series.conclude(detectedTogether.get(series) ?? series.detect(margins, isPresent), margins, nowMs);
       if (series.accept(nowMs)) {
         this.acceptedAtMs = nowMs;
-        load.usual = load.since(-Infinity);
+        load.usual = load.sumSince(-Infinity);
       }
       if (series.samples.length === 0) suspects.delete(series);
     }
@@ -111,7 +111,7 @@ export class ServiceBaselines {
   private listSlowWork(nowMs: number): SlowWork[] {
     const slowWork = [...this.suspects].flatMap(({ slow }) => slow ?? []);
     if (slowWork.length === 0) return [];
-    const usualLoad = this.load.before(nowMs);
+    const usualLoad = this.load.sumUsualBefore(nowMs);
     return slowWork.filter((work) => !isLongPoll(work, usualLoad));
   }
 

@@ -3,7 +3,7 @@
  * sample that exceed a limit, and groups the samples into intervals of ten seconds. The slow period is the run of slow
  * intervals that ends with the newest sample.
  */
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import { LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy.js';
 import { countAbove, exceededMs, type Totals } from './totals.js';
 
@@ -72,8 +72,8 @@ export function computeLimitMs(usual: Totals, level: Level, margins: Margins, is
 export const judge = (samples: readonly Sample[], limitMs: number): Judged[] =>
   samples.map((sample) => ({ sample, slowCount: countAbove(sample.totals, limitMs) }));
 
-export const countSlowWork = (judged: readonly Judged[]): number => sumOf(judged, ({ slowCount }) => slowCount);
-export const countWork = (judged: readonly Judged[]): number => sumOf(judged, ({ sample }) => sample.totals.n);
+export const countSlowWork = (judged: readonly Judged[]): number => sumBy(judged, ({ slowCount }) => slowCount);
+export const countWork = (judged: readonly Judged[]): number => sumBy(judged, ({ sample }) => sample.totals.n);
 
 /** Groups samples by their process. If `isPresent` is given, processes that no longer send heartbeats are left out. */
 export function groupBySource<T extends Judged>(judged: readonly T[], isPresent?: IsPresent): T[][] {

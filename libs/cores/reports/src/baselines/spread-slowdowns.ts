@@ -63,7 +63,7 @@ function detectInGroup(
   const { judged = [], isLasting } = findSlowPeriod(group, MEDIAN, isOpen) ?? {};
   const first = judged[0]?.sample;
   if (first === undefined || !isLasting) return undefined;
-  const allWork = load.since(first.atMs, scope === 'member' ? new Set([first.source.nodeId]) : undefined);
+  const allWork = load.sumSince(first.atMs, scope === 'member' ? new Set([first.source.nodeId]) : undefined);
   if (countSlowWork(judged) < CLEAR_SHARE * allWork.n) return undefined;
 
   const judgedByRoute = Map.groupBy(judged, ({ series }) => series);

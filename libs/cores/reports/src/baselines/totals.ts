@@ -32,7 +32,7 @@ type ReportedUse = NonNullable<Histogram['uses']>[number];
  */
 const USES_MAX = 32;
 
-export const noUse = (to: string): Use => ({ to, n: 0, ms: 0, poolMs: 0, waitMs: 0 });
+export const createUse = (to: string): Use => ({ to, n: 0, ms: 0, poolMs: 0, waitMs: 0 });
 
 export const noTotals = (): Totals => ({
   n: 0,
@@ -78,7 +78,7 @@ function addUses(sums: Use[], added: readonly Use[], weight: number): Use[] {
     const known = result.find(({ to }) => to === use.to);
     if (known === undefined) {
       const busiest = result.sort((a, b) => b.n - a.n).slice(0, USES_MAX - 1);
-      result = busiest.concat(addUse(noUse(use.to), use, weight));
+      result = busiest.concat(addUse(createUse(use.to), use, weight));
     } else {
       addUse(known, use, weight);
     }

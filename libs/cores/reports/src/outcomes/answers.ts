@@ -92,7 +92,7 @@ export class Answers {
     return {
       sinceMs: gap.ms,
       succeeded: this.countSuccesses(gap),
-      expected: this.expectedIn(gap.ms),
+      expected: this.countExpectedSuccesses(gap.ms),
       rejected: this.countRejected(gap, isStray),
       isStray,
       isRedirect: computeAddedRate('redirected') > Math.max(0, computeAddedRate('refused')),
@@ -101,7 +101,7 @@ export class Answers {
   }
 
   /** Returns how many requests usually succeed in `ms` milliseconds, or 0 while too little has been learned. */
-  expectedIn(ms: number): number {
+  countExpectedSuccesses(ms: number): number {
     return this.usual.ms < PERIOD.ms ? 0 : (this.countSuccesses(this.usual) * ms) / this.usual.ms;
   }
 
@@ -114,11 +114,11 @@ export class Answers {
   }
 
   private get areSuccessesMissing(): boolean {
-    return hasVanished(this.countSuccesses(this.gap), this.expectedIn(this.gap.ms));
+    return hasVanished(this.countSuccesses(this.gap), this.countExpectedSuccesses(this.gap.ms));
   }
 
   private hasFewSuccesses(counts: AnswerCounts): boolean {
-    return isFarBelow(this.countSuccesses(counts), this.expectedIn(counts.ms));
+    return isFarBelow(this.countSuccesses(counts), this.countExpectedSuccesses(counts.ms));
   }
 
   private learnGap(): void {
@@ -184,7 +184,7 @@ export class Answers {
    */
   private areReplaced(isStray: boolean): boolean {
     const excess = this.countExcess(this.gap, isStray);
-    const expected = this.expectedIn(this.gap.ms);
+    const expected = this.countExpectedSuccesses(this.gap.ms);
     const isOtherTraffic = isStray && isFarBelow(expected, excess);
     return excess >= expected / 2 && !isOtherTraffic;
   }
@@ -211,7 +211,8 @@ export class Answers {
     if (latest.ms < (hasFewRequests ? LAST_FAILURE_MS.until : WINDOW_MS)) return;
     // An outage with stray answers is given up after a long quiet time, because later stray answers may be unrelated.
     const isAbandoned = isStray && excess < MANY_FAILURES.from.count && latest.ms >= LAST_FAILURE_MS.until;
-    const hasRecovered = successes >= FAILURES_MIN && successes >= Math.min(excess, this.expectedIn(latest.ms) / 2);
+    const hasRecovered =
+      successes >= FAILURES_MIN && successes >= Math.min(excess, this.countExpectedSuccesses(latest.ms) / 2);
     outage.latest = createAnswerCounts();
     outage.isGoingOn = excess >= FAILURES_MIN;
     if (isAbandoned) this.usual = latest;

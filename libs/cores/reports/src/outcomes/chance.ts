@@ -27,7 +27,7 @@ export function sumTallies(tallies: readonly Tally[]): Tally {
  * Returns the share of failures that counts as clearly higher than the usual share. The result is at most halfway from
  * the usual share to 100%, so that even a high usual share can still be exceeded.
  */
-export function grownShareOf(usualShare: number): number {
+export function computeGrownShare(usualShare: number): number {
   const whileHarmless = Math.min(RISE.harmlessTimes * usualShare, ORDINARY_SHARE);
   const grownShare = Math.max(RISE.times * usualShare, usualShare + RISE.more, whileHarmless);
   return Math.min(grownShare, (1 + usualShare) / 2);
@@ -61,7 +61,7 @@ export function findChange(steps: readonly Tally[], ratioMin: number): number {
 
 /** True if the share of failures is clearly higher than the usual share, and a binomial test rules out chance. */
 export function exceedsShare(tally: Tally, usualShare: number): boolean {
-  const hasGrown = tally.failed >= grownShareOf(usualShare) * tally.count;
+  const hasGrown = tally.failed >= computeGrownShare(usualShare) * tally.count;
   return hasGrown && computeBinomialRatio(tally, usualShare) >= UNLIKELY;
 }
 

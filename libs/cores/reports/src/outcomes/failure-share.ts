@@ -8,7 +8,7 @@
  */
 import type { Failures } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
-import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
+import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
 import {
   ACCEPTED_AFTER_MS,
   CLEAR_SHARE,
@@ -25,9 +25,9 @@ import {
   STOPPED,
 } from '../policy.js';
 import type { Tally } from '../version-test.js';
-import { compareShares, exceedsShare, grownShareOf } from './chance.js';
+import { compareShares, exceedsShare, computeGrownShare } from './chance.js';
 import { LeadingError } from './leading-error.js';
-import { createPeriod, failedShareOf, type Period, Plateau, sumPeriods } from './plateau.js';
+import { createPeriod, computeTallyShare, type Period, Plateau, sumPeriods } from './plateau.js';
 
 /** This part of a `FailureShare` is saved, so that it survives a restart of the coordinator. */
 export interface FailureState {
@@ -76,7 +76,7 @@ const UNSEEN_FAILURES = 2;
 const computeFingerprint = ({ class: errorClass, code, at: location = '' }: Failures): number =>
   fnv1a([errorClass, code, location.replace(/:\d+/, '')].join());
 
-const computeTotalShare = (periods: readonly Period[]): number => failedShareOf(sumPeriods(periods));
+const computeTotalShare = (periods: readonly Period[]): number => computeTallyShare(sumPeriods(periods));
 
 /**
  * Removes the burst with the most failures. A burst is a run of periods whose share of failures is clearly above
@@ -86,7 +86,7 @@ function omitWorstBurst(periods: readonly Period[], share: number): Period[] {
   let worstBurst: Period[] = [];
   let burst: Period[] = [];
   for (const period of periods) {
-    burst = failedShareOf(period) >= grownShareOf(share) ? [...burst, period] : [];
+    burst = computeTallyShare(period) >= computeGrownShare(share) ? [...burst, period] : [];
     if (sumPeriods(burst).failed > sumPeriods(worstBurst).failed) worstBurst = burst;
   }
   return periods.filter((period) => !worstBurst.includes(period));
@@ -128,7 +128,7 @@ export class FailureShare {
   ) {}
 
   get usualShare(): number {
-    return failedShareOf(this.state.usual);
+    return computeTallyShare(this.state.usual);
   }
 
   /**
@@ -157,9 +157,9 @@ export class FailureShare {
     const { held, risenMs, usual } = this.state;
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
     if (this.countHighPeriods() < RISE.until) return undefined;
-    const shares = held.map(failedShareOf);
+    const shares = held.map(computeTallyShare);
     const medianShare = shares.toSorted((a, b) => a - b)[Math.floor(shares.length / 2)] ?? 0;
-    const presentShare = Math.max(shares.at(-1) ?? 0, failedShareOf(this.plateau.total));
+    const presentShare = Math.max(shares.at(-1) ?? 0, computeTallyShare(this.plateau.total));
     return {
       ...sumPeriods(held),
       usualShare: this.usualShare,
@@ -177,12 +177,12 @@ export class FailureShare {
   get ongoing(): Rise | undefined {
     const { toleratedShare } = this;
     // A share stays raised while it is halfway between the tolerated share and the share that would start a rise.
-    const total = this.plateau.findExcess((toleratedShare + grownShareOf(toleratedShare)) / 2);
+    const total = this.plateau.findExcess((toleratedShare + computeGrownShare(toleratedShare)) / 2);
     // A usual error needs several failures to count as ongoing, because single failures with that error happen all the
     // time.
     const failedMin = this.latest !== undefined && this.isKnown(this.latest) ? FAILURES_MIN : 1;
     if (total.failed < failedMin || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
-    const share = failedShareOf(total);
+    const share = computeTallyShare(total);
     return {
       count: Math.round(total.count),
       failed: Math.round(total.failed),
@@ -207,7 +207,7 @@ export class FailureShare {
   estimateShare(window: Tally = createPeriod()): number | undefined {
     const { total } = this.plateau;
     const isMeasured = total.ms >= PERIOD.ms && total.count >= PERIOD.count;
-    return isMeasured && compareShares(total, window) < SHARE_CHANGED_FROM ? failedShareOf(total) : undefined;
+    return isMeasured && compareShares(total, window) < SHARE_CHANGED_FROM ? computeTallyShare(total) : undefined;
   }
 
   /**
@@ -216,7 +216,7 @@ export class FailureShare {
    */
   hasOutgrown(share: number): boolean {
     const { total } = this.plateau;
-    return failedShareOf(total) >= ORDINARY_SHARE && exceedsShare(total, share);
+    return computeTallyShare(total) >= ORDINARY_SHARE && exceedsShare(total, share);
   }
 
   /**
@@ -257,7 +257,7 @@ export class FailureShare {
       return isUsualError(failures) && isChance({ count: n, failed: failures.failed }, failures.streak, expectedShare);
     };
     if (!reports.every(isUsualReport)) return false;
-    const total = { count: sumOf(reports, ({ n }) => n), failed: sumOf(reports, ({ failures }) => failures?.failed) };
+    const total = { count: sumBy(reports, ({ n }) => n), failed: sumBy(reports, ({ failures }) => failures?.failed) };
     return isChance(total, countSharedStreak(reports), expectedShare);
   }
 
@@ -299,9 +299,9 @@ export class FailureShare {
 
   private isHigh(period: Period): boolean {
     const { count, failed } = this.state.usual;
-    const uncertainUpTo = Math.min(this.firstShareMax, grownShareOf((failed + UNSEEN_FAILURES) / count));
-    const highFrom = Math.max(grownShareOf(this.toleratedShare), uncertainUpTo);
-    return failedShareOf(period) >= Math.min(OUTAGE_SHARE, highFrom);
+    const uncertainUpTo = Math.min(this.firstShareMax, computeGrownShare((failed + UNSEEN_FAILURES) / count));
+    const highFrom = Math.max(computeGrownShare(this.toleratedShare), uncertainUpTo);
+    return computeTallyShare(period) >= Math.min(OUTAGE_SHARE, highFrom);
   }
 
   private countHighPeriods(): number {
@@ -339,7 +339,7 @@ export class FailureShare {
       if (isHigh && held.length <= RISE.of) return;
       held.shift();
       // A period with an outage is never learned as usual, even if the outage was too short to become a rise.
-      const isOutage = isHigh && failedShareOf(oldest) >= MANY_FAILURES.from.share;
+      const isOutage = isHigh && computeTallyShare(oldest) >= MANY_FAILURES.from.share;
       if (!isOutage) this.learn(oldest);
     }
   }
@@ -352,9 +352,9 @@ export class FailureShare {
     state.held = state.held.slice(-RISE.of);
     state.risenMs += periodMs;
     const total = sumPeriods(state.held);
-    const harmsUsers = failedShareOf(total) >= ORDINARY_SHARE && state.usual.count > 0;
+    const harmsUsers = computeTallyShare(total) >= ORDINARY_SHARE && state.usual.count > 0;
     const hasLastedLongEnough = state.risenMs >= (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
-    const isAccepted = hasLastedLongEnough && state.held.every((period) => failedShareOf(period) < OUTAGE_SHARE);
+    const isAccepted = hasLastedLongEnough && state.held.every((period) => computeTallyShare(period) < OUTAGE_SHARE);
     if (isAccepted) this.acceptRise(total);
     if (isAccepted || this.countHighPeriods() < RISE.until) this.endRise();
     return isAccepted;
@@ -435,5 +435,5 @@ function isChance(tally: Tally, streak: number, expectedShare: number): boolean 
  */
 function countSharedStreak(reports: readonly Figures[]): number {
   const hasOnlyFailures = reports.every(({ n, failures }) => n === (failures?.failed ?? 0));
-  return hasOnlyFailures ? sumOf(reports, ({ failures }) => failures?.streak) : 0;
+  return hasOnlyFailures ? sumBy(reports, ({ failures }) => failures?.streak) : 0;
 }

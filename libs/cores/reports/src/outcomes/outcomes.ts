@@ -2,7 +2,7 @@
  * This file counts how the work of one route, handler, job or target ends: in success, failure, a redirect or a
  * refusal. It passes the counts on to the detection of rising failures and to the detection of rejections.
  */
-import { type Figures, sumOf, WINDOW_MS } from '../failing.js';
+import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
 import { HANDFUL, MANY_FAILURES, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
 import { type AnswerCounts, Answers, createAnswerCounts } from './answers.js';
@@ -50,16 +50,16 @@ export class Outcomes {
   isOnTop(reports: readonly Figures[], isBrief: boolean): boolean {
     const { answers } = this;
     if (answers === undefined || answers.usual.ms < RETRIES.historyMs) return false;
-    const count = sumOf(reports, ({ n }) => n);
-    const failed = sumOf(reports, ({ failures }) => failures?.failed);
-    const expected = answers.expectedIn(WINDOW_MS);
+    const count = sumBy(reports, ({ n }) => n);
+    const failed = sumBy(reports, ({ failures }) => failures?.failed);
+    const expected = answers.countExpectedSuccesses(WINDOW_MS);
     const isTooMuchForOneClient = Math.max(expected, failed) > RETRIES.countMax;
     if (expected === 0 || isTooMuchForOneClient || this.hasLastingFailures()) return false;
 
     const looksLikeRetries = isBrief || isFarBelow(expected, Math.max(HANDFUL, count));
     const hasUsualSuccesses = !fallsShort(count - failed, expected);
     const expectedDuringStreak =
-      count > failed ? 0 : answers.expectedIn(findShortestStreakMs(reports, answers.quietMs));
+      count > failed ? 0 : answers.countExpectedSuccesses(findShortestStreakMs(reports, answers.quietMs));
     return looksLikeRetries && hasUsualSuccesses && !fallsShort(0, expectedDuringStreak);
   }
 

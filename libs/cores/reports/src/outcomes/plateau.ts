@@ -29,7 +29,7 @@ export function sumPeriods(periods: readonly Period[]): Period {
   return { count, failed, ms: periods.reduce((totalMs, { ms }) => totalMs + ms, 0) };
 }
 
-export const failedShareOf = ({ count, failed }: Omit<Period, 'ms'>): number => (count === 0 ? 0 : failed / count);
+export const computeTallyShare = ({ count, failed }: Omit<Period, 'ms'>): number => (count === 0 ? 0 : failed / count);
 
 export class Plateau {
   total = createPeriod();
@@ -49,7 +49,7 @@ export class Plateau {
     if (step.count === 0) return;
     const beforeChange = steps.splice(0, findChange(steps, SHARE_CHANGED_FROM));
     if (beforeChange.length > 0) {
-      const hasFallen = failedShareOf(sumTallies(beforeChange)) > failedShareOf(sumTallies(steps));
+      const hasFallen = computeTallyShare(sumTallies(beforeChange)) > computeTallyShare(sumTallies(steps));
       this.ignoredStartMs = hasFallen ? WINDOW_MS : 0;
     }
     if (steps.length > STEPS_MAX) this.mergeMostSimilar();

@@ -76,7 +76,7 @@ export class ServiceOutcomes {
   }
 
   /** Returns the status code that has replaced the successes, or undefined while no member has reported such a code. */
-  statusOf(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
+  findRejectionStatus(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
     const isKnownByRoute = !isStray && outcomes !== this.all;
     if (isKnownByRoute) return isRedirect ? outcomes.redirect : outcomes.refusal;
     const [commonest] = [...this.countByStatus]

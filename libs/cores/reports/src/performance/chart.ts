@@ -4,7 +4,7 @@
  * step.
  */
 import type { Performance, TimePart } from '@muster/contracts';
-import { sumOf, WINDOW_MS } from '../failing.js';
+import { sumBy, WINDOW_MS } from '../failing.js';
 import {
   addSamples,
   addSums,
@@ -188,7 +188,7 @@ export class Chart implements Range {
 }
 
 function sumTimeParts(parts: readonly TimePart[], kind: TimePart['kind']): number | null {
-  return parts.length === 0 ? null : sumOf(parts, (part) => (part.kind === kind ? part.ms : 0));
+  return parts.length === 0 ? null : sumBy(parts, (part) => (part.kind === kind ? part.ms : 0));
 }
 
 /** Builds the lines for redirects, refusals and waiting work. A line that has no value above zero is left out. */

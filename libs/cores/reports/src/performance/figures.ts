@@ -2,7 +2,7 @@
 import type { PerformanceRow, TimePart, WorkFigures } from '@muster/contracts';
 import { addMargins } from '../baselines/slow-periods.js';
 import { addTotals, exceededMs, noTotals, type Totals } from '../baselines/totals.js';
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import { NOTABLE, SLOW_FROM } from '../policy.js';
 import { addSums, createSums, type Sums } from './cells.js';
 import { splitTime } from './time-split.js';
@@ -52,10 +52,10 @@ export function listTimeParts(totals: Totals, labelTarget: LabelTarget): TimePar
   const waitsByName = Map.groupBy(targets, ({ to }) => labelTarget(to).name);
   const targetParts = [...waitsByName.values()].flatMap((waits): TimePart[] => {
     const { isExternal: _, ...label } = labelTarget(waits[0]?.to ?? '');
-    const callsPerRequest = roundFigure(sumOf(waits, (wait) => wait.n) / n);
+    const callsPerRequest = roundFigure(sumBy(waits, (wait) => wait.n) / n);
     return [
-      { kind: 'calls', ...label, ms: sumOf(waits, (wait) => wait.callsMs), calls: callsPerRequest },
-      { kind: 'pool', ...label, ms: sumOf(waits, (wait) => wait.poolMs) },
+      { kind: 'calls', ...label, ms: sumBy(waits, (wait) => wait.callsMs), calls: callsPerRequest },
+      { kind: 'pool', ...label, ms: sumBy(waits, (wait) => wait.poolMs) },
     ];
   });
   return [...targetParts, { kind: 'event-loop', ms: eventLoopMs }, { kind: 'other', ms: otherMs }]

@@ -4,7 +4,7 @@
  */
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
+import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
 import type { Increment } from '../baselines/baselines.js';
 import type { Rollout } from '../rollouts.js';
 import { formatFailure } from '../text/targets.js';
@@ -81,7 +81,7 @@ export class PerformanceHistory {
     };
     if (!isTarget) return this.series.add(`service/${service}`, cell);
     this.series.add(nameCallsTable(service), cell);
-    const dependencyKey = dependencyKeyOf(name);
+    const dependencyKey = buildDependencyKey(name);
     if (dependencyKey !== undefined) this.series.add(dependencyKey, { ...cell, name: `${service} ${name}` });
   }
 
@@ -112,7 +112,7 @@ export class PerformanceHistory {
     for (const [service, serviceMembers] of groupByService(members)) {
       const freshReports: Report[] = [];
       for (const member of serviceMembers) {
-        const report = reports.of(member);
+        const report = reports.findReport(member);
         if (report === undefined || report.isStale) continue;
         freshReports.push(report);
         this.addOperations(service, report, nowUnixMs);
@@ -133,7 +133,7 @@ export class PerformanceHistory {
    */
   annotate(members: readonly Member[], reports: ReportsView, nowUnixMs: number): void {
     for (const [service, serviceMembers] of groupByService(members)) {
-      const rollout = reports.deploymentsOf(service)?.rollout;
+      const rollout = reports.findDeployments(service)?.rollout;
       if (rollout) this.addRollout(`service/${service}`, rollout, nowUnixMs);
       for (const member of serviceMembers) this.addErrorsOfMember(member, reports, nowUnixMs);
     }
@@ -163,7 +163,7 @@ export class PerformanceHistory {
   }
 
   private addErrorsOfMember(member: Member, reports: ReportsView, nowUnixMs: number): void {
-    const report = reports.of(member);
+    const report = reports.findReport(member);
     if (report === undefined || report.isStale) return;
     const { service } = member;
     const serviceKey = `service/${service}`;
@@ -173,8 +173,8 @@ export class PerformanceHistory {
       // Errors of external hosts are not listed for the service, because dead hosts would push out the service's own
       // errors.
       const isExternalHost = reports.baselines.get(service)?.isExternal?.(to);
-      if (!isExternalHost) this.addError(serviceKey, `calls to ${targetNameOf(to)}`, failures, nowUnixMs);
-      const dependencyKey = dependencyKeyOf(to);
+      if (!isExternalHost) this.addError(serviceKey, `calls to ${formatTargetName(to)}`, failures, nowUnixMs);
+      const dependencyKey = buildDependencyKey(to);
       if (dependencyKey !== undefined) this.addError(dependencyKey, service, failures, nowUnixMs);
     }
   }

@@ -4,9 +4,9 @@
  * called.
  */
 import type { Performance, TopOperations } from '@muster/contracts';
-import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
+import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
 import { noTotals } from '../baselines/totals.js';
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import type { ReportsView } from '../view.js';
 import { type Cell, createSums, type Sums } from './cells.js';
 
@@ -36,8 +36,8 @@ const ROWS_MAX = 10;
 export const nameOperationsTable = (key: string): string => `operations/${key}`;
 
 function listSides(service: string, url: string): Side[] {
-  const caller = { key: `service/${service}`, peer: targetNameOf(url) };
-  const dependencyKey = dependencyKeyOf(url);
+  const caller = { key: `service/${service}`, peer: formatTargetName(url) };
+  const dependencyKey = buildDependencyKey(url);
   return dependencyKey === undefined ? [caller] : [caller, { key: dependencyKey, peer: service }];
 }
 
@@ -72,7 +72,7 @@ export function* buildOperationCells(
 /** Lists the operations that are currently waiting for an answer, for the service or dependency with the given key. */
 export function listWaitingOperations(key: string, members: readonly Member[], reports: ReportsView): OperationPart[] {
   return members.flatMap((member) => {
-    const report = reports.of(member);
+    const report = reports.findReport(member);
     if (report === undefined || report.isStale) return [];
     return report.calls.flatMap(({ to, troubled }) => {
       if (troubled === undefined) return [];
@@ -101,7 +101,7 @@ export function buildOperationRows(
     const [peer = '', name = '', route = ''] = cellName.split('\n');
     return { peer, name, route, count, failed, ms: totals.ms, waiting: 0 };
   }).sort((a, b) => b.ms - a.ms);
-  const totalMs = sumOf(endedParts, ({ ms }) => ms) || 1;
+  const totalMs = sumBy(endedParts, ({ ms }) => ms) || 1;
   const partsByOperation = Map.groupBy([...waitingParts, ...endedParts], ({ peer, name }) => `${peer}\n${name}`);
   const operations = [...partsByOperation.values()]
     .flatMap((parts) => buildOperationRow(parts, totalMs, seconds) ?? [])
@@ -116,17 +116,17 @@ function buildOperationRow(
   seconds: number,
 ): OperationRow | undefined {
   const [first] = parts;
-  const count = sumOf(parts, (part) => part.count);
-  const waiting = sumOf(parts, (part) => part.waiting);
+  const count = sumBy(parts, (part) => part.count);
+  const waiting = sumBy(parts, (part) => part.waiting);
   if (first === undefined || count + waiting === 0) return undefined;
-  const ms = sumOf(parts, (part) => part.ms);
+  const ms = sumBy(parts, (part) => part.ms);
   return {
     name: first.name || 'other operations',
     peer: first.peer,
     ...(first.route !== '' && { route: first.route }),
     ...(waiting > 0 && { waiting }),
     count,
-    failed: sumOf(parts, (part) => part.failed),
+    failed: sumBy(parts, (part) => part.failed),
     perSecond: count / Math.max(1, seconds),
     meanMs: count === 0 ? null : ms / count,
     share: ms / totalMs,

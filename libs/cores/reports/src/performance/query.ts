@@ -3,7 +3,7 @@
  * slot that they read, so that the caller can let other work run during a long query.
  */
 import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
-import { type Member, targetNameOf } from '../addresses.js';
+import { type Member, formatTargetName } from '../addresses.js';
 import { WINDOW_MS } from '../failing.js';
 import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
 import { SLOW_WINDOW } from '../policy.js';
@@ -170,7 +170,7 @@ function parseDependencyCellName(cellName: string): { caller: string; url: strin
 }
 
 function nameSubject({ isService, id }: Subject, { firstCellName }: SubjectFigures): string {
-  return isService ? id : targetNameOf(parseDependencyCellName(firstCellName).url ?? `tcp://${id}`);
+  return isService ? id : formatTargetName(parseDependencyCellName(firstCellName).url ?? `tcp://${id}`);
 }
 
 const findUsual = ({ baselines }: ReportsView, service: string, seriesName: string): Measured['usual'] =>
@@ -216,6 +216,6 @@ function createTargetLabeler({ members, reports }: PerformanceFacts, caller: str
     const isExternal = reports.baselines.get(caller)?.isExternal;
     const isExternalHost = !target?.service && isExternal !== undefined && (url === OTHER_TARGETS || isExternal(url));
     if (isExternalHost) return { name: 'external hosts', isExternal: true };
-    return target === undefined ? { name: targetNameOf(url) } : { key: target.key, name: target.name };
+    return target === undefined ? { name: formatTargetName(url) } : { key: target.key, name: target.name };
   };
 }

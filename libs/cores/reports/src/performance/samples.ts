@@ -4,9 +4,9 @@
  * histograms alone, a server that hangs would look healthy.
  */
 import type { CallReport } from '@muster/contracts';
-import { dependencyKeyOf } from '../addresses.js';
+import { buildDependencyKey } from '../addresses.js';
 import { computeIncrease } from '../baselines/totals.js';
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import type { Report } from '../view.js';
 import { addSamples, NO_SAMPLE, type Sample } from './cells.js';
 
@@ -45,7 +45,7 @@ function sampleCalls(service: string, call: CallReport, report: Report): PlacedS
   const hasStalled = old === true && waiting > 0 && !failures?.failed;
   const count = hasStalled ? 0 : n;
   if (count + waiting === 0 || to.startsWith('tcp:')) return undefined;
-  const table = dependencyKeyOf(to);
+  const table = buildDependencyKey(to);
   if (table === undefined) return undefined;
   const failed = Math.min(count, failures?.failed ?? 0);
   return {
@@ -59,6 +59,6 @@ function countWaiting({ to, overdue = 0, queued = 0, local }: CallReport, report
   // Work that waits at a leaked connection pool is not counted for the server, because that work never reached the
   // server.
   const waitingWork = local === undefined ? report.waiting.filter(({ via }) => via === to) : [];
-  const waitingWorkCount = sumOf(waitingWork, ({ n = 1 }) => n);
+  const waitingWorkCount = sumBy(waitingWork, ({ n = 1 }) => n);
   return Math.max(overdue, queued, waitingWorkCount);
 }

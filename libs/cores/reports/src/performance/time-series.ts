@@ -3,7 +3,7 @@
  * into a slot. The slots of ten minutes form a block. As a block ages, its slots are merged into slots of one minute,
  * and later of ten minutes. A block is dropped after a day, or sooner if memory is short.
  */
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import { addCell, type Cell, decodeCells, encodeCells } from './cells.js';
 
 export interface Codec {
@@ -59,7 +59,7 @@ function chooseStepMs(ageMs: number): number {
   return ageMs < 7_200_000 ? 60_000 : BLOCK_MS;
 }
 
-const countBytes = (slots: readonly Slot[]): number => sumOf(slots, ({ bytes }) => SLOT_OVERHEAD_BYTES + bytes.length);
+const countBytes = (slots: readonly Slot[]): number => sumBy(slots, ({ bytes }) => SLOT_OVERHEAD_BYTES + bytes.length);
 
 export class TimeSeries {
   byteCount = 0;

@@ -5,7 +5,7 @@
 import type { Beat, CallReport } from '@muster/contracts';
 import type { Increment } from '../baselines/baselines.js';
 import type { Totals, Use } from '../baselines/totals.js';
-import { sumOf } from '../failing.js';
+import { sumBy } from '../failing.js';
 import { BUSY_SHARE } from '../policy.js';
 
 export interface TimeSplit {
@@ -74,7 +74,7 @@ export const computePoolWaitMs = ({ ms, poolMs, waitMs }: Use): number => poolMs
  * The event loop is only given time that was not spent waiting for calls.
  */
 export function splitTime({ ms, busyMs, uses = [] }: Totals): TimeSplit {
-  const waitMs = sumOf(uses, (use) => use.waitMs);
+  const waitMs = sumBy(uses, (use) => use.waitMs);
   const scale = waitMs > ms ? ms / waitMs : 1;
   const notWaitingMs = Math.max(0, ms - waitMs);
   return {

@@ -36,5 +36,5 @@ const ADVICE = new Map<string, DatabaseAdvice>([
   ],
 ]);
 
-export const databaseAdviceOf = ({ scheme }: { readonly scheme: string }): DatabaseAdvice | undefined =>
+export const findDatabaseAdvice = ({ scheme }: { readonly scheme: string }): DatabaseAdvice | undefined =>
   ADVICE.get(scheme);

@@ -5,9 +5,9 @@
 import type { Environment } from '@muster/contracts';
 import { formatNames } from '@muster/explain';
 import { releaseIn } from '@muster/membership';
-import { nameOf } from '../addresses.js';
+import { formatAddressName } from '../addresses.js';
 import { isOtherRelease } from '../releases.js';
-import { type Change, listAddressesOnlyIn, replacedBy } from '../starts.js';
+import { type Change, listAddressesOnlyIn, listReplacedAddresses } from '../starts.js';
 
 const NAMED_MAX = 5;
 
@@ -15,18 +15,18 @@ const NAMED_MAX = 5;
  * Describes the targets that only the new process calls. A target that only the earlier process called is no difference
  * by itself, because the new process may not have needed that target yet.
  */
-export function targetDifferences(change: Change): string[] {
+export function describeTargetDifferences(change: Change): string[] {
   if (change.before.calls === undefined) return [];
   const added = listAddressesOnlyIn(change.now, change.before);
   if (added.length === 0) return [];
-  const replaced = added.flatMap((address) => replacedBy(address, change));
+  const replaced = added.flatMap((address) => listReplacedAddresses(address, change));
   const replacedPlaces = [...new Set(replaced.map(({ place }) => place))];
-  const names = formatNames(added.map(nameOf));
+  const names = formatNames(added.map(formatAddressName));
   if (replacedPlaces.length === 0) return [`it also calls ${names}`];
   return [`it calls ${names} instead of ${formatNames(replacedPlaces)}`];
 }
 
-export function environmentDifferences(change: Change): string[] {
+export function describeEnvironmentDifferences(change: Change): string[] {
   const before = change.before.environment;
   const now = change.now.environment;
   if (before === undefined || now === undefined) return [];
@@ -37,7 +37,7 @@ export function environmentDifferences(change: Change): string[] {
 }
 
 /** Returns the version or release to roll back to, or undefined if neither has changed. */
-export function rollbackOf({ before, now }: Change): string | undefined {
+export function findRollbackVersion({ before, now }: Change): string | undefined {
   if (isOtherRelease(before.tags, now.tags)) return releaseIn(before.tags);
   return before.version === now.version ? undefined : before.version;
 }

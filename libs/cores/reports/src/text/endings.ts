@@ -1,7 +1,7 @@
 /** This file builds the last words of a process, which are a phrase that says how the process has ended. */
 import type { Beat, Ending, NearLimit } from '@muster/contracts';
 import { formatNumber, formatShare, plain } from '@muster/explain';
-import { targetNameOf } from '../addresses.js';
+import { formatTargetName } from '../addresses.js';
 import type { PodFacts } from '../pod.js';
 import { MEMORY_FULL } from '../policy.js';
 import { formatHandled } from './handled.js';
@@ -35,7 +35,7 @@ function formatCause({ cause, code, signal, error = 'error', frames, via, handle
   if (cause === 'oom') return 'the kernel killed it for lack of memory (OOM kill)';
   if (signal !== undefined) return `it was ended by ${signal}`;
   if (via !== undefined)
-    return `it exited with code ${code}, after a call to ${targetNameOf(via)} had failed: ${error}`;
+    return `it exited with code ${code}, after a call to ${formatTargetName(via)} had failed: ${error}`;
   if (handled !== undefined) return `it exited with code ${code}, ${formatHandled(handled)}`;
   if (code === 0) return 'it exited with code 0, without leaving the cluster';
   return code === undefined ? 'it exited with an unknown code' : `it exited with code ${code}`;

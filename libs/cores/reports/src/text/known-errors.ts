@@ -1,6 +1,6 @@
 /** This file holds the wording and the advice for each error whose code says exactly what is wrong with a server. */
 import type { Failures } from '@muster/contracts';
-import { hostIn } from '../addresses.js';
+import { stripPort } from '../addresses.js';
 import { findServerError, type ServerError } from '../server-errors.js';
 import { type DatabaseAdvice, MYSQL, POSTGRES } from './database-advice.js';
 
@@ -24,7 +24,7 @@ const describeLock = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
 const describeBadCertificate = (state: string, step: string): KnownError => ({
   state,
   advice: (place) =>
-    `${step} To see it (a database or mail server may need -starttls): echo | openssl s_client -connect ${place} -servername ${hostIn(place)} | openssl x509 -noout -dates -issuer -ext subjectAltName`,
+    `${step} To see it (a database or mail server may need -starttls): echo | openssl s_client -connect ${place} -servername ${stripPort(place)} | openssl x509 -noout -dates -issuer -ext subjectAltName`,
 });
 
 const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
@@ -69,7 +69,7 @@ const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
   ),
 };
 
-export function knownErrorOf(failures: Failures | undefined): KnownError | undefined {
+export function findKnownError(failures: Failures | undefined): KnownError | undefined {
   const error = findServerError(failures);
   return error && KNOWN_ERRORS[error];
 }

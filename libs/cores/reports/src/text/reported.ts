@@ -8,8 +8,8 @@ import {
   withLastWords,
   withoutLastWords,
 } from '@muster/explain';
-import { type Member, targetNameOf } from '../addresses.js';
-import { failingAmong, type Figures } from '../failing.js';
+import { type Member, formatTargetName } from '../addresses.js';
+import { selectOutageReports, type Figures } from '../failing.js';
 import type { Report, ReportsView } from '../view.js';
 import { addPodToLastWords, formatNearLimit, formatPod } from './endings.js';
 import { formatFailure, formatWork } from './targets.js';
@@ -27,9 +27,9 @@ export function reportedOf(member: Member, reports: ReportsView): string[] {
 
 function listReportedTexts(member: Member, reports: ReportsView): string[] {
   const crashes = describeCrashes(member, reports);
-  const pod = podSentenceOf(member, reports);
+  const pod = formatPodSentence(member, reports);
   if (member.status === 'LEFT' || member.status === 'DOWN') return [pod, ...crashes];
-  const report = reports.of(member);
+  const report = reports.findReport(member);
   const troubles = report === undefined ? [] : describeTroubles(report);
   return crashes.length > 0 ? [...crashes, pod, ...troubles] : troubles;
 }
@@ -39,7 +39,7 @@ function listReportedTexts(member: Member, reports: ReportsView): string[] {
  * Kubernetes answers only after the reason has been stored.
  */
 export function withPodLastWords<T extends Member>(member: T, reports: ReportsView | undefined): T {
-  const pod = member.status === 'DOWN' ? reports?.podOf(member) : undefined;
+  const pod = member.status === 'DOWN' ? reports?.findPodFacts(member) : undefined;
   if (pod === undefined) return member;
   const lastWords = addPodToLastWords(lastWordsIn(member.reason) || undefined, pod);
   if (lastWords === undefined) return member;
@@ -50,8 +50,8 @@ export function withPodLastWords<T extends Member>(member: T, reports: ReportsVi
  * Returns a sentence with what Kubernetes reports about a member, or an empty string if nothing is known. This sentence
  * is kept out of the member's last words, because the name of an image could be mistaken for an address there.
  */
-export function podSentenceOf(member: Member, reports: ReportsView | undefined): string {
-  const pod = reports?.podOf(member);
+export function formatPodSentence(member: Member, reports: ReportsView | undefined): string {
+  const pod = reports?.findPodFacts(member);
   const facts = pod && formatPod(pod);
   if (!facts) return '';
   const sentence = `Kubernetes reports: ${facts}.`;
@@ -65,11 +65,11 @@ function describeCrashes({ nodeId, service, reason, status }: Member, reports: R
     const repetition = count === 1 ? '' : `, the last of ${formatCount(count, 'crash', 'crashes')}`;
     return [`it crashed at start ${formatSeconds(lastAgoMs)} ago${repetition}: ${lastWords}`];
   }
-  const earlierLastWords = reports.earlierLastWords(nodeId);
+  const earlierLastWords = reports.findEarlierLastWords(nodeId);
   if (earlierLastWords === undefined) return [];
   const isCurrentEndExplained = status === 'LEFT' || (status === 'DOWN' && lastWordsIn(reason) !== '');
   if (isCurrentEndExplained) return [];
-  return [`before its restart ${formatSeconds(reports.ageMs(nodeId))} ago, ${earlierLastWords}`];
+  return [`before its restart ${formatSeconds(reports.measureAgeMs(nodeId))} ago, ${earlierLastWords}`];
 }
 
 function describeTroubles({ blockedAt, nearLimits, routes, calls, isEjected, isStale }: Report): string[] {
@@ -81,10 +81,10 @@ function describeTroubles({ blockedAt, nearLimits, routes, calls, isEjected, isS
     ...pickFailing(routes).map(({ route, failures }) => `it fails ${formatWork(route)}: ${formatFailure(failures)}`),
     ...pickFailing(calls).map(({ to, failures }) => {
       const trouble = failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`;
-      return `its calls to ${targetNameOf(to)} ${trouble}`;
+      return `its calls to ${formatTargetName(to)} ${trouble}`;
     }),
   ];
 }
 
 const pickFailing = <T extends Figures>(reports: readonly T[]): T[] =>
-  reports.flatMap((figures) => failingAmong([figures], { isOpen: true })).slice(0, NAMED_MAX);
+  reports.flatMap((figures) => selectOutageReports([figures], { isOpen: true })).slice(0, NAMED_MAX);

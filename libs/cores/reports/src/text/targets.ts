@@ -2,22 +2,22 @@
 import type { FailureClass, Failures } from '@muster/contracts';
 import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds, formatShort } from '@muster/explain';
 import { DESTINATION } from '../addresses.js';
-import { failureCountOf, sumOf } from '../failing.js';
-import { buildMatchText, classOf } from '../legacy.js';
-import { systemOf } from '../systems.js';
+import { countFailuresOrStreak, sumBy } from '../failing.js';
+import { buildMatchText, classifyFailure } from '../legacy.js';
+import { findSystemByScheme } from '../systems.js';
 import {
   countCallingMembers,
-  errorOf,
+  findErrorToShow,
   isAnswered,
   isConnections,
   listSucceedingServices,
-  servicesOf,
-  stateOf,
-  stepOf,
-  worstOf,
+  listCallingServices,
+  computeTargetState,
+  findFailingStep,
+  findCommonestFailure,
 } from '../target-state.js';
 import type { Calls, Target } from '../targets.js';
-import { knownErrorOf } from './known-errors.js';
+import { findKnownError } from './known-errors.js';
 import { formatHandled } from './handled.js';
 
 type Nouns = readonly [singular: string, plural: string];
@@ -71,9 +71,9 @@ const MEANINGS = new Map([
 ]);
 
 /** Returns the singular and the plural of the word for one call to the target, such as "query" and "queries". */
-export function nounsOf({ scheme }: Pick<Target, 'scheme'>, calls: readonly Calls[] = []): Nouns {
-  if (worstOf(calls)?.code === 'silent') return CALL_NOUNS;
-  return systemOf(scheme)?.nouns ?? NOUNS_BY_SCHEME.get(scheme) ?? CALL_NOUNS;
+export function chooseCallNouns({ scheme }: Pick<Target, 'scheme'>, calls: readonly Calls[] = []): Nouns {
+  if (findCommonestFailure(calls)?.code === 'silent') return CALL_NOUNS;
+  return findSystemByScheme(scheme)?.nouns ?? NOUNS_BY_SCHEME.get(scheme) ?? CALL_NOUNS;
 }
 
 /** Formats the name of a route for use inside a sentence, by putting "the" before the name of a handler or a job. */
@@ -95,23 +95,23 @@ function formatError({ code, error, at: location }: Failures): string {
 }
 
 const countOperations = (calls: readonly Calls[], field: 'waiting' | 'overtaken'): number =>
-  sumOf(calls, ({ troubled = [] }) => sumOf(troubled, (operation) => operation[field]));
+  sumBy(calls, ({ troubled = [] }) => sumBy(troubled, (operation) => operation[field]));
 
 /**
  * Builds a one-line headline for a failing target. The headline contains names and fixed phrases, but never error
  * messages.
  */
-export function headlineOf(target: Target): string {
+export function formatTargetHeadline(target: Target): string {
   const { name, failing } = target;
-  const { isPartial, isWaiting, isSlow } = stateOf(target);
-  const [, plural] = nounsOf(target);
+  const { isPartial, isWaiting, isSlow } = computeTargetState(target);
+  const [, plural] = chooseCallNouns(target);
   if (isPartial) {
-    const subject = `The ${plural} of ${formatNames(servicesOf(failing))} to ${name}`;
+    const subject = `The ${plural} of ${formatNames(listCallingServices(failing))} to ${name}`;
     if (isSlow) return `${subject} are slow`;
     return isWaiting ? `${subject} hang` : `${subject} fail`;
   }
   if (isSlow) return `${name} answers slowly`;
-  const error = errorOf(failing);
+  const error = findErrorToShow(failing);
   const stepPhrase = findStepPhrase(failing, error);
   if (stepPhrase !== undefined) return `${name} ${stepPhrase}`;
   if (isWaiting) {
@@ -123,30 +123,30 @@ export function headlineOf(target: Target): string {
 }
 
 function findStepPhrase(failing: readonly Calls[], error: Failures | undefined): string | undefined {
-  const step = stepOf(failing);
+  const step = findFailingStep(failing);
   if (step === 'proxy') return 'cannot be reached through the proxy';
-  const hasWaited = error === undefined || classOf(error) === 'timeout';
+  const hasWaited = error === undefined || classifyFailure(error) === 'timeout';
   return hasWaited ? PHRASES_BY_STEP.get(step) : undefined;
 }
 
 function findErrorPhrase(error: Failures): string | undefined {
   const text = buildMatchText(error);
   return (
-    knownErrorOf(error)?.state ??
+    findKnownError(error)?.state ??
     PHRASES_BY_CODE.find(([pattern]) => pattern.test(text))?.[1] ??
-    PHRASES_BY_CLASS.get(classOf(error))
+    PHRASES_BY_CLASS.get(classifyFailure(error))
   );
 }
 
 /** Builds a few sentences that say which callers of a failing target are affected, how badly, and by which error. */
-export function summaryOf(target: Target): string {
+export function formatTargetSummary(target: Target): string {
   // Connections are counted only if no member reports failing calls, so that calls and connections are never added up.
   const failingCalls = target.failing.filter((call) => !isConnections(call));
   const hasCalls = failingCalls.length > 0;
   const counted = hasCalls ? failingCalls : target.failing;
   const uncounted = hasCalls ? target.failing.filter(isConnections) : [];
-  const nouns = nounsOf(hasCalls ? target : { scheme: 'tcp' }, counted);
-  const error = errorOf(counted);
+  const nouns = chooseCallNouns(hasCalls ? target : { scheme: 'tcp' }, counted);
+  const error = findErrorToShow(counted);
   const succeeding = listSucceedingServices(target);
   return [
     `${describeCounts(counted, nouns)}, ${describeCallers(target, counted, uncounted)}.`,
@@ -160,9 +160,9 @@ export function summaryOf(target: Target): string {
 }
 
 function describeCounts(failing: readonly Calls[], nouns: Nouns): string {
-  const failed = sumOf(failing, ({ failures }) => failureCountOf(failures));
-  const overdue = sumOf(failing, (call) => call.overdue);
-  const slow = sumOf(failing, (call) => call.slow);
+  const failed = sumBy(failing, ({ failures }) => countFailuresOrStreak(failures));
+  const overdue = sumBy(failing, (call) => call.overdue);
+  const slow = sumBy(failing, (call) => call.slow);
   const clauses: string[] = [];
   const addClause = (count: number, outcome: string): void => {
     const topics = clauses.length === 0 ? describeTopics(failing) : '';
@@ -181,22 +181,22 @@ function describeTopics(failing: readonly Calls[]): string {
 }
 
 function describeCallers(target: Target, counted: readonly Calls[], uncounted: readonly Calls[]): string {
-  const services = formatNames(servicesOf(counted), 5);
+  const services = formatNames(listCallingServices(counted), 5);
   const others =
-    uncounted.length === 0 ? '' : `, and the connections of ${formatNames(servicesOf(uncounted))} fail too`;
+    uncounted.length === 0 ? '' : `, and the connections of ${formatNames(listCallingServices(uncounted))} fail too`;
   const failingMembers = formatNumber(countCallingMembers(target.failing));
   const allMembers = formatCount(countCallingMembers(target.calls), 'calling member');
   return `in ${services}${others} (${failingMembers} of ${allMembers})`;
 }
 
 function describePool(failing: readonly Calls[], nouns: Nouns, error: Failures | undefined): string[] {
-  const queued = sumOf(failing, (call) => call.queued);
+  const queued = sumBy(failing, (call) => call.queued);
   if (queued === 0) return [];
   const exhausted = `The pool is exhausted: ${formatCount(queued, ...nouns)} ${queued === 1 ? 'waits' : 'wait'} for a connection.`;
   const areAllAnswered =
     error === undefined && failing.every(isAnswered) && countOperations(failing, 'overtaken') === 0;
   if (!areAllAnswered) return [exhausted];
-  const meanMs = sumOf(failing, ({ ms }) => ms) / failing.length;
+  const meanMs = sumBy(failing, ({ ms }) => ms) / failing.length;
   return [exhausted, `With one, each takes ${formatShort(meanMs)}.`];
 }
 

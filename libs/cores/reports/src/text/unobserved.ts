@@ -3,7 +3,7 @@
  * observe.
  */
 import { formatNames, isServing, plain } from '@muster/explain';
-import { dependencyKeyOf, type Member, targetNameOf } from '../addresses.js';
+import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
 import type { Totals } from '../baselines/totals.js';
 import type { ReportsView } from '../view.js';
 
@@ -20,11 +20,11 @@ const describeIfAny = (names: readonly string[], buildSentence: (names: string) 
   names.length === 0 ? [] : [buildSentence(formatNames([...new Set(names)]))];
 
 const listPlainTcpUrls = (member: Member, reports: ReportsView): string[] =>
-  (reports.of(member)?.calls ?? []).map(({ to }) => to).filter((url) => url.startsWith('tcp:'));
+  (reports.findReport(member)?.calls ?? []).map(({ to }) => to).filter((url) => url.startsWith('tcp:'));
 
 export function describeDependencyGaps(key: string, members: readonly Member[], reports: ReportsView): string[] {
   const usesUnknownDriver = (member: Member): boolean =>
-    listPlainTcpUrls(member, reports).some((url) => dependencyKeyOf(url) === key);
+    listPlainTcpUrls(member, reports).some((url) => buildDependencyKey(url) === key);
   const services = members
     .filter((member) => isServing(member) && usesUnknownDriver(member))
     .map(({ service }) => service);
@@ -42,10 +42,12 @@ export function describeServiceGaps(
   const members = serviceMembers.filter(isServing);
   const listRoutes = (isMatch: (route: RouteFigures) => boolean): string[] =>
     [...routes].filter(([, route]) => isMatch(route)).map(([name]) => name);
-  const membersWithoutTimes = members.filter((member) => reports.of(member)?.durations === undefined);
+  const membersWithoutTimes = members.filter((member) => reports.findReport(member)?.durations === undefined);
   const untracedRoutes = listRoutes(({ totals }) => totals.n > 0 && totals.uses === undefined);
-  const targetsWithUnknownDriver = members.flatMap((member) => listPlainTcpUrls(member, reports).map(targetNameOf));
-  const unseenLibraries = new Set(members.flatMap((member) => reports.of(member)?.unobserved?.split(', ') ?? []));
+  const targetsWithUnknownDriver = members.flatMap((member) => listPlainTcpUrls(member, reports).map(formatTargetName));
+  const unseenLibraries = new Set(
+    members.flatMap((member) => reports.findReport(member)?.unobserved?.split(', ') ?? []),
+  );
   const mostlyUntimedRoutes = listRoutes(({ count, failed, totals }) => count - failed > 2 * totals.n);
   return [
     ...describeIfAny(

@@ -39,7 +39,7 @@ export function simulateRollout(seed: number, bugShare: number): number | null {
       }
       if (!random.chance(0.1)) reports.takeBeat(process.beat(second), second * 1000);
     }
-    if (reports.view(second * 1000).deploymentsOf('billing')?.rollout?.blame) return second - ROLLOUT_AT;
+    if (reports.view(second * 1000).findDeployments('billing')?.rollout?.blame) return second - ROLLOUT_AT;
   }
   return null;
 }

@@ -46,10 +46,12 @@ const chooseTickSeconds = (ageSeconds: number): number => (ageSeconds < 10 ? 2 :
 export interface PlayOptions {
   /** Ends a step early once somebody is paged. */
   readonly endsAtPage?: boolean;
+  /** Gets the result of each stage, before the findings are compared with the stored problems. */
+  readonly onStages?: StepState['onStages'];
 }
 
-export function playSequence(sequence: Sequence, { endsAtPage = false }: PlayOptions = {}): Run {
-  const player = new Player(sequence);
+export function playSequence(sequence: Sequence, { endsAtPage = false, onStages }: PlayOptions = {}): Run {
+  const player = new Player(sequence, onStages);
   for (const seconds of CALM_STEPS_SECONDS) player.advance(seconds);
   const problems: (readonly Problem[])[] = [[]];
   for (const action of sequence.steps) {
@@ -80,7 +82,8 @@ class Player {
   private now = 0;
   private leadsSince = 0;
 
-  constructor(sequence: Sequence) {
+  constructor(sequence: Sequence, onStages: StepState['onStages']) {
+    this.stepState.onStages = onStages;
     const hasBilling = sequence.steps.some(({ kind }) => BILLING_KINDS.has(kind));
     const random = new SeededRandom(sequence.seed).fork('requests');
     this.shop = new Shop({ ...sequence, hasBilling }, random, (input) => step(this.stepState, input));

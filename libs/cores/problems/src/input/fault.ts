@@ -1,21 +1,29 @@
 /**
- * Says what can be wrong with a cause, and which faults call for the same repair. A fault that calls for another repair
- * is news to a receiver. Faults with the same repair turn into each other while nothing changes for the reader, as when
- * a slow server stops answering.
+ * Lists the faults, which say what is wrong with a cause, and the repair that each fault needs.
+ *
+ * A fault that needs another repair is notified again. Faults with the same repair are not, because they turn into each
+ * other while nothing changes for the reader, as when a slow server stops answering.
  */
-import { ABSENT_FAULT, ADDRESS_FAULT, SLOW_FAULT } from '../input/past.js';
+
+/** The field `fault` of a slowdown's problem begins with this prefix. */
+export const SLOW_FAULT = 'slow-';
+export const ADDRESS_FAULT = 'address';
+export const ABSENT_FAULT = 'no-traffic';
 
 interface FaultTraits {
-  /** What somebody has to put right. It is absent if the fault does not say. */
+  /** Names what an operator has to repair. The field is absent if the fault does not show that. */
   readonly repair?: string;
-  /** The value of the field `fault` of a problem. It is absent where released versions send none. */
+  /** Holds the value for the field `fault` of a problem. The field is absent where released versions send no value. */
   readonly released?: string;
-  /** It is the reason for that more general fault. It becomes known a little later, and is sent without a new page. */
+  /**
+   * Names a more general fault for which this fault gives the reason. The reason becomes known a little later, so it is
+   * sent as an update and does not page again.
+   */
   readonly explains?: 'down' | 'consumer-stuck';
 }
 
 const FAULTS = {
-  // Faults of a server.
+  // The following faults are those of a server.
   unreachable: { repair: 'reachability', released: 'unavailable' },
   'connections-dropped': { repair: 'reachability' },
   unresponsive: { repair: 'waiting', released: 'unavailable' },
@@ -28,7 +36,7 @@ const FAULTS = {
   overload: { repair: 'limit', released: 'overload' },
   address: { repair: 'address', released: ADDRESS_FAULT },
 
-  // Faults of a service's work. Most are named after the class that the agent gives to the failure.
+  // The following faults are those of a service's work. Most are named after the agent's class of the failure.
   bug: { repair: 'code', released: 'bug' },
   other: { repair: 'code', released: 'other' },
   schema: { repair: 'schema', released: 'schema' },
@@ -47,7 +55,7 @@ const FAULTS = {
   invalid: { repair: 'validation', released: 'rejected' },
   'no-traffic': { repair: 'entry', released: ABSENT_FAULT },
 
-  // Faults of members.
+  // The following faults are those of members.
   suspected: { repair: 'members' },
   down: { repair: 'members', released: 'down' },
   'oom-killed': { repair: 'members', released: 'oom-killed', explains: 'down' },
@@ -65,14 +73,14 @@ const FAULTS = {
   'descriptors-used-up': { repair: 'client' },
   recovering: {},
 
-  // Faults of consumer groups and of jobs under a lease.
+  // The following faults are those of consumer groups, and of jobs under a lease.
   'consumer-stuck': { repair: 'consumer' },
   evicted: { repair: 'consumer', released: 'evicted', explains: 'consumer-stuck' },
   'group-unowned': { repair: 'members' },
   'records-lost': { repair: 'retention' },
   'runs-fail': { repair: 'job' },
 
-  // Slowdowns, by where their time goes.
+  // The following faults are slowdowns, named after where the added time is spent.
   slow: { released: 'slow' },
   'slow-target': { repair: 'waiting', released: `${SLOW_FAULT}target` },
   'slow-connection': { repair: 'waiting', released: `${SLOW_FAULT}connection` },
@@ -88,15 +96,16 @@ const FAULTS = {
 export type Fault = keyof typeof FAULTS;
 export type Repair = Extract<(typeof FAULTS)[Fault], { repair: string }>['repair'];
 
-/** A newer coordinator may have stored a fault that this one does not know. */
+/** Checks a stored name, because a newer coordinator may have stored a fault that this version does not know. */
 export const isFault = (name: string | undefined): name is Fault => name !== undefined && Object.hasOwn(FAULTS, name);
 
-const traitsOf = (fault: string | undefined): FaultTraits => (isFault(fault) ? FAULTS[fault] : {});
+const findTraits = (fault: string | undefined): FaultTraits => (isFault(fault) ? FAULTS[fault] : {});
 
-export const repairOf = (fault: string | undefined): Repair | undefined => traitsOf(fault).repair as Repair | undefined;
+export const findRepair = (fault: string | undefined): Repair | undefined =>
+  findTraits(fault).repair as Repair | undefined;
 
 /** Maps a fault to the coarser value that programs know from the field `fault` of a problem. */
-export const releasedFaultOf = (fault: Fault | undefined): string | undefined => traitsOf(fault).released;
+export const toReleasedFault = (fault: Fault | undefined): string | undefined => findTraits(fault).released;
 
-export const explainsCrash = (fault: string | undefined): boolean => traitsOf(fault).explains === 'down';
-export const isExplanation = (fault: Fault | undefined): boolean => traitsOf(fault).explains !== undefined;
+export const explainsCrash = (fault: string | undefined): boolean => findTraits(fault).explains === 'down';
+export const isExplanation = (fault: Fault | undefined): boolean => findTraits(fault).explains !== undefined;

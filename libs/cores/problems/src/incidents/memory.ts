@@ -1,0 +1,74 @@
+/**
+ * Decides what the next evaluation remembers: whom each incident has harmed, and whose work it has kept waiting.
+ *
+ * The figures of a service show an incident for a while after it has ended. With this memory, later evaluations do not
+ * take those figures for a new failure or a new slowdown.
+ */
+import { FAILURES_MIN, isHandler } from '@muster/reports';
+import { hasWaited } from '../input/errors.js';
+import type { LastHarm, Memory } from '../input/past.js';
+import { isAfterFailure, listSlowWork } from '../symptoms/of-slow-work.js';
+import { filterByKind, type Symptom } from '../symptoms/symptom.js';
+import type { Context, Topology } from '../topology/topology.js';
+import { type Incident, isSuffering } from './incidents.js';
+
+export function rememberIncidents(incidents: readonly Incident[], context: Context): Memory {
+  const { facts, past, topology } = context;
+  const harmed = new Map(past.harmed);
+  const heldUp = carryHeldUp(context);
+  for (const incident of incidents) {
+    const harm = { by: incident.key, atUnixMs: facts.nowUnixMs };
+    for (const key of listHarmedKeys(incident, topology)) harmed.set(key, harm);
+    for (const key of listHeldUpKeys(incident, topology)) heldUp.set(key, harm);
+  }
+  return { seenSince: past.seenSince, openAt: past.openAt, harmed, heldUp };
+}
+
+/** Keeps the earlier entries of those services whose durations may still show the failure. */
+function carryHeldUp(context: Context): Map<string, LastHarm> {
+  const { facts, past, topology } = context;
+  const heldUp = new Map<string, LastHarm>();
+  for (const [key, harm] of past.heldUp) {
+    const service = topology.findServiceByKey(key);
+    if (service === undefined) continue;
+    // While no member serves, no new work replaces the durations from the failure, so the entry stays fresh.
+    if (service.servingCount === 0) heldUp.set(key, { by: harm.by, atUnixMs: facts.nowUnixMs });
+    else if (listSlowWork(service, facts).length > 0 || isAfterFailure(service, context)) heldUp.set(key, harm);
+  }
+  return heldUp;
+}
+
+function listHarmedKeys({ key, causes, symptoms, victims, recovering }: Incident, topology: Topology): string[] {
+  const otherServers = filterByKind('calls', symptoms)
+    .map(({ target }) => target)
+    .filter((target) => target.service === null && target.key !== key);
+  const consumers = filterByKind('group', symptoms)
+    .filter(({ isMaterial }) => isMaterial)
+    .flatMap(({ group }) => topology.findConsumer(group) ?? []);
+  const keys = [...victims.filter(isSuffering), ...recovering, ...otherServers, ...consumers].map((party) => party.key);
+  // A service with a wrong address is both the cause and the victim of its incident.
+  return causes.some(({ kind }) => kind === 'address') ? [...keys, key] : keys;
+}
+
+/** A slowdown holds up nobody in this sense, because the memory serves to tell failures from slowdowns. */
+function listHeldUpKeys({ causes, symptoms }: Incident, topology: Topology): string[] {
+  if (causes.some(({ kind }) => kind === 'slow')) return [];
+  return symptoms
+    .filter(holdsUpWork)
+    .flatMap((symptom) => (symptom.kind === 'group' ? (topology.findConsumer(symptom.group)?.key ?? []) : symptom.key));
+}
+
+/**
+ * Returns true if a failure also makes work take longer, as when calls hang. A request that fails at once delays
+ * nothing, and neither does a lost member while other members serve.
+ */
+export function holdsUpWork(symptom: Symptom): boolean {
+  if (symptom.kind === 'work') {
+    const { isMaterial, failures, route } = symptom;
+    return isMaterial && failures.streak >= FAILURES_MIN && (hasWaited(failures) || isHandler(route));
+  }
+  if (symptom.kind === 'calls') return symptom.isWaiting && symptom.calls.some(({ isBackground }) => !isBackground);
+  if (symptom.kind === 'member')
+    return symptom.condition === 'stalls' || (symptom.isMaterial && symptom.service.servingCount === 0);
+  return symptom.kind === 'client' || (symptom.kind === 'group' && symptom.condition === 'stuck');
+}

@@ -1,0 +1,110 @@
+/**
+ * Lists every kind of cause, with the traits by which the later stages treat it.
+ *
+ * This table defines the kinds, so the compiler refuses a cause without a row here, and a row without a text in
+ * `text/table.ts`.
+ */
+import type { ProblemKind } from '@muster/contracts';
+import { SETTLING_MS } from '@muster/reports';
+import type { Fault } from '../input/fault.js';
+
+export interface CauseTraits {
+  /**
+   * Gives the kind of the problem and its fault. Such a cause blames its service, if it has one, and concerns the members
+   * in its symptoms. `from-evidence` means that a rule in `verdict/judge-cause.ts` decides all of that instead.
+   */
+  readonly verdict: { readonly kind: ProblemKind; readonly fault: Fault | undefined } | 'from-evidence';
+  /**
+   * Says under which id the problem lists this cause as a symptom. A new id is notified, so causes that turn into each
+   * other share the id `members` or `server`. `kind` uses the kind of the cause as the id. `none` lists nothing, for
+   * causes that only restate other trouble. `from-evidence` means that `verdict/symptom-list.ts` makes the ids.
+   */
+  readonly listedAs: 'kind' | 'members' | 'server' | 'none' | 'from-evidence';
+  /** Orders causes that have the same key and severity. The cause with the lowest number leads the message. */
+  readonly priority: number;
+  /** Says how long a new cause waits for better evidence before it opens a problem. */
+  readonly settleMs: number;
+  /** If true, the cause opens a problem even if none of its symptoms is material, because it has so many of them. */
+  readonly isMaterialTogether: boolean;
+  /** If true, the cause is presumed to harm every affected service whose work Muster cannot observe. */
+  readonly pagesIfUnobserved: boolean;
+}
+
+const USUAL = {
+  verdict: 'from-evidence',
+  listedAs: 'kind',
+  priority: 9,
+  settleMs: 0,
+  isMaterialTogether: false,
+  pagesIfUnobserved: false,
+} as const satisfies CauseTraits;
+
+/** The priorities put a loss before a failure, and a failure before a slowdown, because the former says more. */
+export const CAUSE_TRAITS = {
+  // These causes blame a server that is no member, or a step on the way to many servers.
+  dependency: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
+  dropped: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
+  brokers: { ...USUAL, listedAs: 'server' },
+  'virtual-hosts': { ...USUAL, listedAs: 'server' },
+  dns: { ...USUAL, pagesIfUnobserved: true },
+  egress: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
+  address: { ...USUAL, priority: 0, pagesIfUnobserved: true },
+
+  // These causes rest on what callers see of a service that reports no such trouble itself.
+  unanswered: { ...USUAL, verdict: { kind: 'failing', fault: 'no-member' }, listedAs: 'members' },
+  restart: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS },
+  messages: { ...USUAL, listedAs: 'none' },
+  callers: { ...USUAL, listedAs: 'none' },
+  connection: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS },
+  cycle: { ...USUAL, listedAs: 'none' },
+
+  // These causes blame something that failing members of several services share.
+  zone: { ...USUAL, isMaterialTogether: true, pagesIfUnobserved: true },
+  place: { ...USUAL, isMaterialTogether: true },
+  check: { ...USUAL, isMaterialTogether: true },
+
+  // These causes lie in the requests, messages or jobs of a service.
+  work: { ...USUAL, listedAs: 'from-evidence', priority: 8 },
+  version: { ...USUAL, listedAs: 'from-evidence', priority: 7 },
+  client: { ...USUAL, listedAs: 'from-evidence', priority: 6 },
+  handler: { ...USUAL, verdict: { kind: 'failing', fault: 'timeout' }, listedAs: 'none' },
+  rise: { ...USUAL, listedAs: 'from-evidence' },
+  rejected: { ...USUAL, listedAs: 'from-evidence' },
+  absent: USUAL,
+  external: USUAL,
+  slow: { ...USUAL, priority: 10 },
+
+  // These causes lie in the members of a service.
+  crash: { ...USUAL, listedAs: 'members', priority: 1 },
+  damped: { ...USUAL, listedAs: 'members', priority: 2 },
+  stalls: { ...USUAL, listedAs: 'members', priority: 3 },
+  lost: { ...USUAL, listedAs: 'members', priority: 4 },
+  marked: { ...USUAL, priority: 5 },
+  back: { ...USUAL, listedAs: 'members' },
+  'not-ready': { ...USUAL, listedAs: 'members' },
+  weak: { ...USUAL, listedAs: 'none' },
+  limit: USUAL,
+  shortage: { ...USUAL, listedAs: 'members' },
+
+  // These causes lie in consumers, or in jobs under a lease.
+  unconsumed: { ...USUAL, verdict: { kind: 'too-few', fault: 'unconsumed' } },
+  group: USUAL,
+  job: USUAL,
+
+  // These causes make Muster itself see less.
+  bus: { ...USUAL, verdict: { kind: 'bus', fault: undefined } },
+  kafka: USUAL,
+  backlog: { ...USUAL, verdict: { kind: 'degraded', fault: undefined } },
+
+  // This cause keeps a problem open after its real cause has ended, until the affected services are well.
+  recovery: { ...USUAL, listedAs: 'none' },
+} as const satisfies Record<string, CauseTraits>;
+
+export type CauseKind = keyof typeof CAUSE_TRAITS;
+
+/** Selects the kinds of cause whose trait `Trait` needs a rule of its own. */
+export type KindsFromEvidence<Trait extends 'verdict' | 'listedAs'> = {
+  [Kind in CauseKind]: (typeof CAUSE_TRAITS)[Kind][Trait] extends 'from-evidence' ? Kind : never;
+}[CauseKind];
+
+export const getTraits = ({ kind }: { readonly kind: CauseKind }): CauseTraits => CAUSE_TRAITS[kind];

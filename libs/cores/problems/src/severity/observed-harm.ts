@@ -1,0 +1,223 @@
+/** Decides what the users of one service, group or job suffer, from the symptoms that it has in an incident. */
+import {
+  addressIn,
+  type Calls,
+  CLEAR_SHARE,
+  countAbove,
+  FAILURES_MIN,
+  HANDFUL,
+  isBroker,
+  isConnections,
+  isHandler,
+  isInTotals,
+  isJob,
+  ORDINARY_SHARE,
+  findProductName,
+  sumBy,
+  USELESS_MS,
+  WINDOW_MS,
+} from '@muster/reports';
+import { type Facts, getFreshReport, extractKeyName, type Watched } from '../input/facts.js';
+import { computeMeanDurationMs } from '../links/added-time.js';
+import { isBatch } from '../links/slow-verdict.js';
+import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
+import {
+  type AbsentSymptom,
+  ANY_ROUTE,
+  type CallsSymptom,
+  type GroupSymptom,
+  type MemberSymptom,
+  filterByKind,
+  type RejectedSymptom,
+  type RiseSymptom,
+  type SlowSymptom,
+  type Symptom,
+  type WorkSymptom,
+} from '../symptoms/symptom.js';
+import { isPeer, isServing } from '../topology/members.js';
+import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
+import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
+
+const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
+  stuck: 'consumers-stopped',
+  unowned: 'consumers-stopped',
+  overtaken: 'messages-lost',
+  lags: 'lag',
+  unfed: 'none',
+};
+
+/** Returns the worst harm that the symptoms show. All symptoms must have the given key. */
+export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context): Harm {
+  const failedShare = measureFailedShare(key, symptoms, context);
+  const harms = symptoms.map((symptom): Harm => ({
+    key,
+    kind: assessSymptom(symptom, context.facts),
+    ...(symptom.kind === 'rejected' && { route: symptom.route }),
+  }));
+  for (const [route, routeSymptoms] of Map.groupBy(filterByKind('work', symptoms), (work) => work.route))
+    harms.push({ key, kind: assessRoute(routeSymptoms), route });
+  if ((failedShare ?? 0) >= ORDINARY_SHARE) harms.push({ key, kind: 'requests-fail' });
+  return { ...findWorstHarm(harms, key), ...(failedShare && { failedShare }) };
+}
+
+function measureFailedShare(key: string, symptoms: readonly Symptom[], context: Context): number | undefined {
+  const service = context.topology.findServiceByKey(key);
+  if (service === undefined) return undefined;
+  const usualWork = filterByKind('work', symptoms).filter(({ isOnTop }) => !isOnTop);
+  return (
+    measureRecentShare(service, usualWork, context) ?? measureRisenShare(filterByKind('rise', symptoms), context.facts)
+  );
+}
+
+const countFailedRequests = (routes: readonly Pick<WorkSymptom, 'route' | 'failures'>[]): number =>
+  sumBy(routes, ({ route, failures }) => (isInTotals(route) ? failures.failed : 0));
+
+/**
+ * Returns the share of the service's requests that fail in this incident. It multiplies the share of all failures by
+ * this incident's part of them, because requests and routes are counted in different windows and cannot be divided.
+ */
+function measureRecentShare(service: Service, work: readonly WorkSymptom[], context: Context): number | undefined {
+  const { facts, past } = context;
+  const failedInIncident = countFailedRequests(work);
+  if (failedInIncident < HANDFUL) return undefined;
+  const { count, failed } = tallyRequests(service.expected, facts);
+  if (failed < HANDFUL) return undefined;
+  const failedOnRoutes = countFailedRequests(
+    service.expected.flatMap((member) => getFreshReport(member, facts)?.routes ?? []),
+  );
+  // After an outage, the count of requests still holds its failures. These must not be put down to the service's own errors.
+  const isAfterOutage = past.harmed.has(service.key) && work.every(({ failures }) => failures.via === '');
+  const incidentPart = failedInIncident / Math.max(failedInIncident, failedOnRoutes, isAfterOutage ? failed : 0);
+  // The estimate over a longer time is preferred, because a steady share near the limit crosses it in every other window.
+  const estimate = facts.reports?.baselines.get(service.name)?.outcomes.all.failures.estimateShare({ count, failed });
+  return Math.round(100 * (estimate ?? failed / count) * incidentPart) / 100;
+}
+
+/** Returns the share of failing requests from the long measurement, for a rise that is too small to show in one window. */
+function measureRisenShare([first]: readonly RiseSymptom[], { reports }: Facts): number | undefined {
+  if (first === undefined || !isInTotals(first.route)) return undefined;
+  const failures = reports?.baselines.get(first.service.name)?.outcomes.all.failures;
+  const rise = failures?.rise;
+  const share = rise?.isLasting ? rise.steadyShare : failures?.ongoing && failures.estimateShare();
+  return share === undefined ? undefined : Math.round(100 * share) / 100;
+}
+
+/** Takes the symptoms of one route on all members. */
+function assessRoute(symptoms: readonly WorkSymptom[]): HarmKind {
+  const { route = '', total = 0, isOnTop } = symptoms[0] ?? {};
+  // If the usual successes go on, only extra requests fail, such as the retries of one client.
+  if (isOnTop) return 'some-fail';
+  if (isHandler(route) && symptoms.some(({ isStuck }) => isStuck)) return 'consumers-stopped';
+  // For a scheduled job only recent failures count, because its streak of failures can grow over days.
+  const failed = isJob(route) ? sumBy(symptoms, ({ failures }) => failures.failed) : countRouteFailures(symptoms);
+  return failed >= HANDFUL && failed > total / 2 ? 'route-fails' : 'some-fail';
+}
+
+function assessSymptom(symptom: Symptom, facts: Facts): HarmKind {
+  switch (symptom.kind) {
+    case 'bus':
+      return 'blind';
+    case 'kafka':
+    case 'backlog':
+      return 'less-seen';
+    case 'job':
+      return 'hasFitCandidate' in symptom.job && !symptom.job.hasFitCandidate ? 'job-undone' : 'some-fail';
+    case 'group':
+      return HARMS_OF_GROUPS[symptom.condition];
+    case 'unconsumed':
+    case 'handler':
+      return 'consumers-stopped';
+    case 'calls':
+      return assessCalls(symptom, facts);
+    case 'client':
+      return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
+    case 'slow':
+      return assessSlowWork(symptom, facts);
+    case 'rejected':
+      return assessRejection(symptom);
+    case 'absent':
+      return assessAbsence(symptom);
+    case 'rise':
+    case 'version':
+      return 'some-fail';
+    case 'limit':
+      return 'reserve-lost';
+    case 'member':
+      return assessMember(symptom);
+    case 'crash':
+    case 'shortage':
+      return (symptom.isMaterial ? assessLoss(symptom.service) : undefined) ?? 'reserve-lost';
+    case 'work':
+      return assessMarkedMember(symptom);
+    case 'external':
+    case 'dependency':
+      return 'none';
+  }
+}
+
+/**
+ * Returns the harm of having too few members, or undefined if enough members serve. If `lostMember` is given, only
+ * members that do the same kind of work can stand in for it, so a worker does not replace an HTTP server.
+ */
+export function assessLoss({ name, expected, needed }: Service, lostMember?: Watched): HarmKind | undefined {
+  const canStandIn = (member: Watched): boolean => lostMember === undefined || isPeer(member, [lostMember]);
+  if (!expected.some((member) => isServing(member) && canStandIn(member))) return 'no-member';
+  // Coordinators below their minimum do no harm yet, because a leader that runs this diagnosis still has a majority.
+  return needed !== null && name !== COORDINATOR ? 'below-minimum' : undefined;
+}
+
+function assessMember({ condition, service, member }: MemberSymptom): HarmKind {
+  const mayServe = condition === 'back' || condition === 'suspect';
+  return (mayServe ? undefined : assessLoss(service, member)) ?? 'reserve-lost';
+}
+
+/** Failing work is otherwise judged by route. Here it counts if its member fails everything and too few others serve. */
+function assessMarkedMember({ isMarked, member, service }: WorkSymptom): HarmKind {
+  const failsEverything = isMarked && member.failing?.isTotal === true;
+  return failsEverything && assessLoss(service) !== undefined ? 'route-fails' : 'none';
+}
+
+function assessAbsence({ isMaterial, share }: AbsentSymptom): HarmKind {
+  if (!isMaterial) return 'none';
+  return share >= CLEAR_SHARE ? 'no-traffic' : 'less-traffic';
+}
+
+function assessRejection({ route, status, rejection: { expected, sinceMs } }: RejectedSymptom): HarmKind {
+  // A route that redirects permanently has moved, and its users are still served.
+  const hasMoved = route !== ANY_ROUTE && (status === 301 || status === 308);
+  // Very few requests may all come from one browser tab whose session has ended.
+  const hasFewRequests = expected / sinceMs < FAILURES_MIN / WINDOW_MS;
+  return hasMoved || hasFewRequests ? 'some-fail' : 'requests-rejected';
+}
+
+function assessCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): HarmKind {
+  if (isBlocking) return 'consumers-stopped';
+  const product = findProductName({ scheme: target.scheme, place: extractKeyName(target.key) });
+  if (isFailing && target.service === null && isBroker(product))
+    return calls.every(isConnections) ? 'consumers-stopped' : 'messages-lost';
+  if (isFailing && calls.some((report) => isRedisUsedAsQueue(report, facts))) return 'consumers-stopped';
+  const hanging = calls.filter((report) => report.overdue && !report.isBackground && isAwaited(report, facts));
+  return sumBy(hanging, ({ overdue }) => overdue) >= HANDFUL ? 'work-hangs' : 'none';
+}
+
+/** Returns true if some work of the calling member waits for these calls, or for a connection to make them. */
+const isAwaited = ({ from, to, queued }: Calls, facts: Facts): boolean =>
+  Boolean(queued) || getFreshReport(from, facts)?.waiting.some(({ via = to }) => via === to) === true;
+
+/** Redis may be a cache or a queue. It counts as a queue if the member consumes messages and calls no other broker. */
+function isRedisUsedAsQueue({ from, to }: Calls, facts: Facts): boolean {
+  const { subscriptions = '', calls = [] } = getFreshReport(from, facts) ?? {};
+  if (subscriptions === '' || !to.startsWith('redis:')) return false;
+  const products = calls.map((report) => findProductName(addressIn(report.to) ?? { scheme: '', place: '' }));
+  return products.filter((product) => product === 'Redis' || isBroker(product)).length === 1;
+}
+
+function assessSlowWork({ service, work }: SlowSymptom, { reports }: Facts): HarmKind {
+  // Batches and work that has always taken long are never too slow, because their users expect to wait.
+  if (work === undefined || isBatch(work) || computeMeanDurationMs(work.usual) >= USELESS_MS) return 'slow';
+  const uselessCount = countAbove(work.now, USELESS_MS);
+  const load = reports?.baselines.get(service.name)?.load.sumSince(work.sinceMs);
+  const shareOfService = load?.n ? uselessCount / work.now.spanMs / (load.n / load.spanMs) : 0;
+  const isWidespread = uselessCount > work.now.n / 2 || shareOfService >= ORDINARY_SHARE;
+  return uselessCount >= HANDFUL && isWidespread ? 'too-slow' : 'slow';
+}

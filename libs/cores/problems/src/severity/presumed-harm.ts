@@ -1,0 +1,74 @@
+/** Decides which harm a cause is presumed to do where no symptom can show it, because nobody reports or is observed. */
+import { HANDFUL, listCallingServices } from '@muster/reports';
+import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
+import { getTraits } from '../links/traits.js';
+import { filterByKind, type Symptom } from '../symptoms/symptom.js';
+import type { Context, Service } from '../topology/topology.js';
+import type { Harm } from './harm.js';
+import { assessLoss } from './observed-harm.js';
+
+/** Takes a cause and all symptoms of its incident. */
+export function presumeHarms(cause: Cause, symptoms: readonly Symptom[], context: Context): Harm[] {
+  if (cause.kind === 'unanswered') return [{ kind: assessLoss(cause.service) ?? 'none', key: cause.key }];
+  if (cause.kind === 'absent') return presumeOutage(cause);
+  if (cause.kind === 'zone') return presumeHarmsOfZone(cause, symptoms, context);
+  const ofSuspects = cause.kind === 'place' ? presumeSuspectsLost(cause) : [];
+  const services = isVital(cause) ? listServices(symptoms, context) : [];
+  return [...ofSuspects, ...services.filter((service) => !isObserved(service, context)).map(toUnobservedHarm)];
+}
+
+/** If two public services lose their traffic together, treat it as an outage, and not as a planned shutdown. */
+function presumeOutage({ key, symptoms }: CauseOf<'absent'>): Harm[] {
+  const busyCount = symptoms.filter(({ absence }) => absence.expected >= HANDFUL).length;
+  return busyCount > 1 ? [{ kind: 'no-traffic', key }] : [];
+}
+
+function presumeHarmsOfZone(cause: ZoneCause, symptoms: readonly Symptom[], context: Context): Harm[] {
+  const isComingBack = cause.back.length > cause.lost.length;
+  if (isComingBack) return [];
+  if (cause.zone === null || cause.isCutOff) return [{ kind: 'blind', key: cause.key }];
+  const services = isVital(cause) ? listServices(symptoms, context) : [];
+  // If the work of any service in the zone is observed, that work shows the harm, and nothing is presumed for the rest.
+  const isAnyObserved = services.some((service) => isObserved(service, context));
+  return [...presumeSuspectsLost(cause), ...(isAnyObserved ? [] : services.map(toUnobservedHarm))];
+}
+
+/** A single SUSPECT member does no harm yet. Where a whole host or zone has fallen silent, suspects count as lost. */
+const presumeSuspectsLost = ({ symptoms }: Cause): Harm[] =>
+  filterByKind('member', symptoms).flatMap(({ key, service, member }) => {
+    const kind = member.status === 'SUSPECT' ? assessLoss(service, member) : undefined;
+    return kind === undefined ? [] : { kind, key };
+  });
+
+/**
+ * Returns true if services usually cannot work without what has failed. That is not presumed of an HTTP server that
+ * fails only one service, nor of a server that other callers still reach.
+ */
+function isVital(cause: Cause): boolean {
+  if (!getTraits(cause).pagesIfUnobserved) return false;
+  if (cause.kind === 'address') return isVital(cause.server);
+  if (cause.kind !== 'dependency') return true;
+  const { scheme, failing } = cause.target;
+  const mayBeOptional = scheme.startsWith('http') && listCallingServices(failing).length <= 1;
+  return !cause.isPartial && !mayBeOptional;
+}
+
+const listServices = (symptoms: readonly Symptom[], { topology }: Context): Service[] => [
+  ...new Set(symptoms.flatMap(({ key }) => topology.findServiceByKey(key) ?? [])),
+];
+
+const isObserved = (service: Service, { facts }: Context): boolean =>
+  service.all.some((member) => facts.reports?.findReport(member)?.hasWork);
+
+const toUnobservedHarm = ({ key }: Service): Harm => ({ kind: 'unobserved', key });
+
+/**
+ * Presumes that the harm goes on if no request or call has been tried since the last failure. The caller applies this to
+ * problems that are already critical, because a pause in the traffic is no repair.
+ */
+export function presumeUntriedStillFails(symptoms: readonly Symptom[]): Harm[] {
+  const reports = [...filterByKind('calls', symptoms).flatMap(({ calls }) => calls), ...filterByKind('work', symptoms)];
+  const isUntried = reports.length > 0 && reports.every(({ n, failures }) => n === 0 && Boolean(failures?.streak));
+  const sufferer = symptoms.find(({ kind }) => kind === 'calls' || kind === 'work');
+  return sufferer !== undefined && isUntried ? [{ kind: 'unobserved', key: sufferer.key }] : [];
+}

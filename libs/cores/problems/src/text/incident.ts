@@ -1,0 +1,150 @@
+/** Puts the verdict on an incident into words: the texts of its first causes, and the sentences that any problem has. */
+import type { TimelineEntry } from '@muster/contracts';
+import { formatCount, formatNames, formatNumber } from '@muster/explain';
+import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
+import { truncate, REASON_LENGTH_MAX, TITLE_LENGTH_MAX } from '../input/limits.js';
+import type { RatedIncident } from '../severity/severity.js';
+import { COORDINATOR, type Service } from '../topology/topology.js';
+import { isOutageKind } from '../verdict/judge-incident.js';
+import type { AffectedParty, IncidentVerdict, Origins, SymptomSubject } from '../verdict/verdict.js';
+import { formatPassedOn } from './addresses.js';
+import { type AffectedWords, wordAffected } from './affected.js';
+import { formatWhatChanged, listDeployments } from './changes.js';
+import { formatImpact } from './impact.js';
+import { formatRejectionTitle, formatRiseTitle } from './of-outcomes.js';
+import { formatRouteTitle } from './of-work.js';
+import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
+import { wordCause } from './table.js';
+import type { WordingContext, Words } from './words.js';
+
+export interface IncidentWords extends Required<Words> {
+  readonly impact: string;
+  readonly formatSymptom: (subject: SymptomSubject) => string;
+  readonly wordAffected: (party: AffectedParty) => AffectedWords;
+}
+
+const DEPLOYMENTS_MAX = 5;
+/** A message describes at most this many causes. Further causes appear only in its list of symptoms. */
+const DESCRIBED_CAUSES_MAX = 2;
+const ORIGIN_LENGTH_MAX = { title: 80, reason: 200 };
+
+/** `incidents` holds all incidents of this evaluation, because a text may mention others that began with it. */
+export function wordIncident(
+  verdict: IncidentVerdict,
+  incidents: readonly RatedIncident[],
+  context: WordingContext,
+): IncidentWords {
+  const { incident, facts } = context;
+  const wordsOfCauses = incident.causes.map((cause) => wordCause(cause, context));
+  const described = wordsOfCauses.slice(0, DESCRIBED_CAUSES_MAX);
+  const evidence = joinSentences(
+    ...described.map(({ reason }) => reason),
+    formatService(verdict, facts),
+    formatPassedOn(incident, incidents),
+    isCauseUnknown(verdict, incident) && 'The cause is not known.',
+    formatUnrelatedCalls(incident),
+  );
+  // The ending is cut first and separately, so that long evidence cannot push it out of the message.
+  const ending = truncate(
+    `${formatOrigins(verdict.origins)} ${formatWhatChanged(verdict, context)}`,
+    REASON_LENGTH_MAX / 2,
+  );
+  const formatSubject = (subject: SymptomSubject): string =>
+    subject.kind === 'cause'
+      ? (wordsOfCauses[incident.causes.indexOf(subject.cause)]?.title ?? '')
+      : formatOtherSubject(subject, verdict.origins);
+  return {
+    title: formatTitle(verdict, described),
+    reason: `${truncate(evidence, REASON_LENGTH_MAX - ending.length - 1)} ${ending}`.trim(),
+    advice: truncate(described.map(({ advice }) => advice).join(' '), REASON_LENGTH_MAX),
+    impact: truncate(formatImpact(incident.harm), TITLE_LENGTH_MAX),
+    timeline: [...listRecentDeployments(context), ...described.flatMap(({ timeline }) => timeline ?? [])],
+    formatSymptom: (subject) => truncate(formatSubject(subject), TITLE_LENGTH_MAX),
+    wordAffected: (party) => wordAffected(party, context),
+  };
+}
+
+function formatTitle(
+  { kind, fields, origins: { sharedOrigin } }: IncidentVerdict,
+  described: readonly Words[],
+): string {
+  const causes = described.map(({ title }) => title).join(', and ');
+  const title = kind === 'down' ? `${fields.service} is down: ${causes}` : causes;
+  const origin = sharedOrigin === undefined ? '' : ` (${truncate(sharedOrigin, ORIGIN_LENGTH_MAX.title)})`;
+  return truncate(title, TITLE_LENGTH_MAX - origin.length) + origin;
+}
+
+function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>, origins: Origins): string {
+  switch (subject.kind) {
+    case 'route':
+      return formatRouteTitle(subject.symptoms[0]?.service.name ?? '', subject.symptoms);
+    case 'rise':
+      return formatRiseTitle(subject.symptom);
+    case 'rejection':
+      return formatRejectionTitle(subject.symptom);
+    case 'origins':
+      return `It affects members ${formatNames([...origins.nodeIdsByOrigin.keys()])}`;
+  }
+}
+
+/** Says where each member runs. A shared origin stands in the title instead. */
+function formatOrigins({ nodeIdsByOrigin, sharedOrigin }: Origins): string {
+  if (sharedOrigin !== undefined) return '';
+  const sentences = Array.from(
+    nodeIdsByOrigin,
+    ([origin, nodeIds]) => `${formatNames(nodeIds, 2)} ${chooseVerb(nodeIds.length, 'runs', 'run')} ${origin}.`,
+  );
+  return truncate(sentences.join(' '), ORIGIN_LENGTH_MAX.reason);
+}
+
+function listRecentDeployments({ incident, topology, facts }: WordingContext): TimelineEntry[] {
+  const services = [incident, ...incident.victims].flatMap(({ key }) => topology.findServiceByKey(key) ?? []);
+  return services.flatMap((service) => listDeployments(service, facts)).slice(0, DEPLOYMENTS_MAX);
+}
+
+/** A recovering problem needs no cause, and the text of a slowdown says by itself what is not known. */
+function isCauseUnknown({ causes: [lead] }: IncidentVerdict, { causes: [cause] }: RatedIncident): boolean {
+  if (cause?.isUnknown) return true;
+  return lead.suspect?.kind === 'unknown' && lead.kind !== 'back' && cause?.kind !== 'slow';
+}
+
+function formatUnrelatedCalls({ unrelatedCalls }: RatedIncident): string {
+  const [first] = unrelatedCalls;
+  if (first === undefined) return '';
+  const targets = unrelatedCalls.map(({ target }) => target.name);
+  return `The calls of ${first.service.name} to ${formatNames(targets)} fail too.`;
+}
+
+/** Says what sets the failing members of a service apart, and how many of its members still serve. */
+function formatService({ kind, causes }: IncidentVerdict, facts: Facts): string {
+  const { faultyService: service, suspect } = causes[0];
+  if (service === undefined) return '';
+  const nodeIds = new Set(causes.slice(0, DESCRIBED_CAUSES_MAX).flatMap(({ members = [] }) => listNodeIds(members)));
+  const members = service.all.filter(({ nodeId }) => nodeIds.has(nodeId));
+  return joinSentences(
+    suspect?.kind !== 'version' && formatSharedTrait(members, service.expected),
+    formatEjected(members, facts),
+    kind !== 'down' && isOutageKind(kind) && formatServing(service),
+  );
+}
+
+function formatServing({ name, expected, servingCount, needed }: Service): string {
+  // Saying that all or none of the members serve would contradict a title about a crash or about some requests.
+  if (needed === null && (servingCount === expected.length || servingCount === 0)) return '';
+  if (name === COORDINATOR && needed !== null) {
+    const spareCount = servingCount - Math.floor(needed / 2) - 1;
+    const outlook =
+      spareCount > 0 ? `and ${formatNumber(spareCount)} more may fail` : 'but one more loss would end their majority';
+    return `The other coordinators go on, ${outlook}.`;
+  }
+  const part = `${formatNumber(servingCount)} of ${formatCount(expected.length, 'member')} of ${name}`;
+  const minimum = needed === null ? '' : `, and its minimum is ${formatNumber(needed)}`;
+  return `${part} ${chooseVerb(servingCount, 'serves', 'serve')}${minimum}.`;
+}
+
+function formatEjected(members: readonly Watched[], facts: Facts): string {
+  const nodeIds = listNodeIds(members.filter((member) => getFreshReport(member, facts)?.isEjected));
+  if (nodeIds.length === 0) return '';
+  const who = members.length === 1 ? 'It is' : `${formatNames(nodeIds)} ${chooseVerb(nodeIds.length, 'is', 'are')}`;
+  return `${who} ejected from the Kubernetes Service, and will be tried again.`;
+}

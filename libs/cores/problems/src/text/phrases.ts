@@ -1,0 +1,70 @@
+/** Builds the phrases that the texts of several causes share. */
+import { formatCount, formatNumber, formatSeconds } from '@muster/explain';
+import { isHandler, isJob, isOtherRelease } from '@muster/reports';
+import type { Facts, Watched } from '../input/facts.js';
+import { type Trait, TRAITS } from '../topology/members.js';
+import { findSharedRollout } from '../topology/rollouts.js';
+import type { Service } from '../topology/topology.js';
+import { nameRollout, nameTrait } from '../verdict/suspects.js';
+import type { Words } from './words.js';
+
+export type Verbs = readonly [singular: string, plural: string];
+
+export const listNodeIds = (members: readonly Pick<Watched, 'nodeId'>[]): string[] =>
+  members.map(({ nodeId }) => nodeId);
+
+/** Joins the sentences that are present. */
+export const joinSentences = (...sentences: readonly (string | false | undefined)[]): string =>
+  sentences.filter(Boolean).join(' ');
+
+export const chooseVerb = (count: number, singular: string, plural: string): string =>
+  count === 1 ? singular : plural;
+
+/** Returns the word for one piece of work on a route, a handler or a job. */
+export function chooseWorkNoun(route: string): string {
+  if (isHandler(route)) return 'message';
+  return isJob(route) ? 'run' : 'request';
+}
+
+/** Returns a title such as `web-1 has crashed` or `2 members of web have crashed`. */
+export const formatMembersTitle = (service: Service, members: readonly Watched[], [singular, plural]: Verbs): string =>
+  members.length === 1
+    ? `${members[0]?.nodeId} ${singular}`
+    : `${formatNumber(members.length)} members of ${service.name} ${plural}`;
+
+/** Puts the member's node id before a sentence about it, unless the problem concerns only that member. */
+export const attributeSentence = (member: Watched, members: readonly Watched[], sentence: string): string =>
+  members.length === 1 ? sentence : `${member.nodeId}: ${sentence}`;
+
+/**
+ * Says which version, host or zone all failing members have and no other member has. For a single member only the
+ * version is compared, because its host or zone proves nothing.
+ */
+export function formatSharedTrait(failing: readonly Watched[], members: readonly Watched[]): string {
+  const failingIds = new Set(listNodeIds(failing));
+  const others = members.filter(({ nodeId }) => !failingIds.has(nodeId));
+  const [first] = failing;
+  // A member that has left is not compared, because its record describes an earlier process.
+  if (first === undefined || first.status === 'LEFT' || others.length === 0) return '';
+  const codeTrait = others.every(({ tags }) => isOtherRelease(tags, first.tags)) ? 'release' : 'version';
+  const traits: readonly Trait[] = failingIds.size === 1 ? [codeTrait] : [codeTrait, 'host', 'zone'];
+  for (const trait of traits) {
+    const value = TRAITS[trait](first);
+    const hasValue = (member: Watched): boolean => TRAITS[trait](member) === value;
+    if (value === undefined || !failing.every(hasValue) || others.some(hasValue)) continue;
+    const rest = others.length === 1 ? 'the other member' : `the ${formatCount(others.length, 'other member')}`;
+    return `${failingIds.size === 1 ? 'It has' : 'They share'} ${nameTrait(trait, value)}, unlike ${rest}.`;
+  }
+  return '';
+}
+
+/** Adds a recent rollout to the words if all these members belong to it. The words mention the rollout without blaming it. */
+export function mentionRollout(words: Words, service: Service, members: readonly Watched[], facts: Facts): Words {
+  const rollout = findSharedRollout(service.name, members, facts);
+  if (rollout === undefined) return words;
+  return {
+    title: `${words.title} on the new ${nameRollout(rollout)}`,
+    reason: `${words.reason} Its rollout began ${formatSeconds(rollout.agoMs)} ago.`,
+    advice: `If this came with ${rollout.version}, roll back to ${rollout.previous}. ${words.advice}`,
+  };
+}

@@ -1,0 +1,120 @@
+/** Says why a service itself is slow: because of how it calls a target, or because of its process. */
+import { formatMean, formatMs } from '@muster/explain';
+import { chooseCallNouns } from '@muster/reports';
+import { computeGrowth, divideOrZero, computeWorkRate, type Wait } from '../links/added-time.js';
+import type { Breakdown } from '../links/breakdown.js';
+import { chooseWorkNoun, joinSentences } from './phrases.js';
+import { formatAddedShare, formatComparison, formatPart, formatWait } from './slow-figures.js';
+
+export interface SlowReason {
+  /** Completes a title such as `shop is slow: …`. It is empty if the reason is not known. */
+  readonly label: string;
+  readonly evidence: string;
+  readonly advice: string;
+}
+
+const chooseNoun = ({ slow: [worst] }: Breakdown): string =>
+  worst === undefined ? 'request or message' : chooseWorkNoun(worst.name);
+
+export function wordSlowCalls(breakdown: Breakdown, wait: Wait): SlowReason {
+  const service = breakdown.service.name;
+  const target = wait.target.name;
+  const share = formatAddedShare(breakdown, wait);
+  if (breakdown.fault === 'calls') {
+    const noun = chooseNoun(breakdown);
+    const [, calls] = chooseCallNouns(wait.target);
+    const counts = formatComparison(
+      breakdown,
+      wait,
+      ({ n }) => formatMean(divideOrZero(n, wait.workCount)),
+      ` ${calls} to ${target}`,
+    );
+    return {
+      label: `more ${calls} to ${target} for each ${noun}`,
+      evidence: `A ${noun} makes ${counts}. They take ${share}.`,
+      advice: `Look for ${calls} in a loop in ${service}, for retries, and for a cache that misses.`,
+    };
+  }
+  if (breakdown.fault === 'pool')
+    return {
+      label: `waiting for the pool of connections to ${target}`,
+      evidence: `The wait for a connection is ${share}. With one, ${formatWait(breakdown, wait)}.`,
+      advice: `Look for what holds connections in ${service}, such as long transactions or a leak, or enlarge its pool.`,
+    };
+  return {
+    label: '',
+    evidence: `${share} is spent on ${target}: ${formatWait(breakdown, wait)}.`,
+    advice: `Look at what ${service} asks of ${target}.`,
+  };
+}
+
+export function wordSlowProcess(breakdown: Breakdown): SlowReason {
+  const { fault, load } = breakdown;
+  const service = breakdown.service.name;
+  const formatTimeShare = (field: 'gcMs' | 'runQueueMs'): string =>
+    formatComparison(breakdown, load, (use) => formatPart(use[field], use.spanMs), ' of the time');
+  switch (fault) {
+    case 'cpu': {
+      const cpu = formatComparison(breakdown, load, ({ cpuMs, n }) => formatMs(divideOrZero(cpuMs, n)), ' of CPU');
+      return {
+        label: 'its own code keeps the CPU busy',
+        evidence: `For each ${chooseNoun(breakdown)} the event loop uses ${cpu}.`,
+        advice: `Take a CPU profile of ${service}, for example with node --cpu-prof.`,
+      };
+    }
+    case 'gc':
+      return {
+        label: 'garbage collection',
+        evidence: `The collector pauses the process for ${formatTimeShare('gcMs')}.`,
+        advice: `Look for what fills the heap of ${service}, or raise its --max-old-space-size.`,
+      };
+    case 'starved':
+      return {
+        label: 'starved of CPU',
+        evidence: `The process waits for a CPU ${formatTimeShare('runQueueMs')}.`,
+        advice: 'Look at its CPU limit, and at what else runs on its host.',
+      };
+    case 'traffic':
+      return wordMoreTraffic(breakdown);
+    case 'target':
+    case 'connection':
+    case 'calls':
+    case 'pool':
+    case 'unknown':
+      return wordUnplacedTime(breakdown);
+  }
+}
+
+/** Gives the rate of the slowest route if that rate has grown more than the rate of the whole service. */
+function wordMoreTraffic(breakdown: Breakdown): SlowReason {
+  const { slow, rate, wait, service } = breakdown;
+  const route = slow.slice(0, 1).find((work) => computeGrowth(work, computeWorkRate) > computeGrowth(rate, Number));
+  const traffic = route ? { now: computeWorkRate(route.now), usual: computeWorkRate(route.usual) } : rate;
+  const nouns = slow.length === 0 ? 'requests or messages' : `${chooseNoun(breakdown)}s`;
+  const unit = ` ${nouns}${route ? ' of that kind' : ''} a second`;
+  const remedy = wait
+    ? `look at the capacity of ${wait.target.name}, and at the pool`
+    : `add members to ${service.name}`;
+  return {
+    label: 'more traffic than usual',
+    evidence: joinSentences(
+      `A member handles ${formatComparison(breakdown, traffic, (perMs) => formatMean(1000 * perMs), unit)}.`,
+      wait && `${formatAddedShare(breakdown, wait)} is spent waiting for ${wait.target.name}.`,
+    ),
+    advice: `Find out where the traffic comes from. If it is wanted, ${remedy}.`,
+  };
+}
+
+function wordUnplacedTime({ isBlocked, service }: Breakdown): SlowReason {
+  if (isBlocked)
+    return {
+      label: 'its event loop stands still',
+      evidence: 'It uses little CPU meanwhile.',
+      advice: `Look for synchronous calls in ${service.name}, such as to a disk or a child process.`,
+    };
+  return {
+    label: '',
+    evidence: 'The added time cannot be placed: neither the CPU nor any one observed target takes most of it.',
+    advice: `Look for a lock, a queue, a timer, the thread pool or an unobserved library in ${service.name}.`,
+  };
+}

@@ -1,0 +1,24 @@
+/** Defines what the text for one cause consists of, and what it may read. Text decides nothing: it only makes strings. */
+import type { TimelineEntry } from '@muster/contracts';
+import type { CauseOf } from '../links/cause.js';
+import type { CauseKind } from '../links/traits.js';
+import type { RatedIncident } from '../severity/severity.js';
+import type { Context } from '../topology/topology.js';
+
+/** Extra spaces in these strings do no harm, because they are removed when the message is put together. */
+export interface Words {
+  /** Says in one line what is wrong. */
+  readonly title: string;
+  /** Gives the evidence. */
+  readonly reason: string;
+  /** Says what to do. */
+  readonly advice: string;
+  readonly timeline?: readonly TimelineEntry[];
+}
+
+export interface WordingContext extends Context {
+  readonly incident: RatedIncident;
+}
+
+/** A wording puts one kind of cause into words. */
+export type Wording<Kind extends CauseKind> = (cause: CauseOf<Kind>, context: WordingContext) => Words;

@@ -1,0 +1,73 @@
+/** Makes the verdict on one cause, either from the traits of its kind or by the judge for that kind. */
+import type { Cause } from '../links/cause.js';
+import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
+import { listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
+import { judgeGroup, judgeJob, judgeWatchedKafka } from './of-consumers.js';
+import * as members from './of-members.js';
+import { judgeSlowdown } from './of-slowdowns.js';
+import * as targets from './of-targets.js';
+import * as work from './of-work.js';
+import type { CauseVerdict, Judge, JudgingContext } from './verdict.js';
+
+/** A recovering problem keeps its suspect and its subject, so that it still reaches the same receivers. */
+const judgeRecovery: Judge<'recovery'> = ({ problem: { cause, service, group, zone, openedAtUnixMs } }) => ({
+  kind: 'back',
+  fault: 'recovering',
+  suspect: cause,
+  service,
+  group,
+  zone,
+  openedAtUnixMs,
+});
+
+const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } = {
+  dependency: targets.judgeDependency,
+  dropped: targets.judgeDropped,
+  brokers: targets.judgeBrokers,
+  'virtual-hosts': targets.judgeVirtualHosts,
+  dns: targets.judgeStep,
+  egress: targets.judgeStep,
+  address: targets.judgeWrongAddress,
+  restart: targets.judgeRestart,
+  messages: targets.judgeCallee,
+  callers: targets.judgeCallee,
+  connection: targets.judgeConnection,
+  cycle: targets.judgeCycle,
+  zone: members.judgeZone,
+  place: members.judgePlace,
+  check: members.judgeCheck,
+  work: work.judgeWork,
+  version: work.judgeVersion,
+  client: work.judgeClient,
+  rise: work.judgeRise,
+  rejected: work.judgeRejection,
+  absent: work.judgeAbsence,
+  external: work.judgeExternalHosts,
+  slow: judgeSlowdown,
+  crash: members.judgeCrashes,
+  damped: members.judgeDamped,
+  stalls: members.judgeStalls,
+  lost: members.judgeLost,
+  marked: members.judgeMarked,
+  back: members.judgeBack,
+  'not-ready': members.judgeNotReady,
+  weak: members.judgeWeak,
+  limit: members.judgeLimit,
+  shortage: members.judgeShortage,
+  group: judgeGroup,
+  job: judgeJob,
+  kafka: judgeWatchedKafka,
+  recovery: judgeRecovery,
+};
+
+export function judgeCause(cause: Cause, context: JudgingContext): CauseVerdict {
+  const { verdict } = getTraits(cause);
+  if (verdict === 'from-evidence')
+    return (JUDGES[cause.kind as keyof typeof JUDGES] as Judge<CauseKind>)(cause, context);
+  const symptoms: readonly Symptom[] = cause.symptoms;
+  return {
+    ...verdict,
+    ...('service' in cause && { faultyService: cause.service }),
+    members: listMembersWithSymptoms(symptoms.filter((symptom) => 'member' in symptom)),
+  };
+}

@@ -1,0 +1,45 @@
+/** Judges the causes that lie in consumer groups, in the Kafka that holds them, and in jobs under a lease. */
+import type { Fault } from '../input/fault.js';
+import { isHandlerTooSlow } from '../input/prose.js';
+import type { GroupSymptom, JobSymptom } from '../symptoms/symptom.js';
+import { blameGroup } from './suspects.js';
+import type { Judge } from './verdict.js';
+
+function findGroupFault({ condition, group }: GroupSymptom): Fault {
+  if (condition === 'overtaken') return 'records-lost';
+  if (condition === 'unowned') return 'group-unowned';
+  return isHandlerTooSlow(group) ? 'evicted' : 'consumer-stuck';
+}
+
+export const judgeGroup: Judge<'group'> = ({ symptoms }) => {
+  const symptom = symptoms[0] as GroupSymptom;
+  const { group, kafka, reasons = [] } = symptom.group;
+  return {
+    kind: symptom.condition === 'overtaken' ? 'overtaken' : 'stuck',
+    fault: findGroupFault(symptom),
+    suspect: blameGroup(group),
+    group,
+    kafka: kafka ?? undefined,
+    members: reasons.flatMap(({ nodeId }) => (nodeId === null ? [] : { nodeId })),
+  };
+};
+
+export const judgeWatchedKafka: Judge<'kafka'> = ({ symptoms: [symptom] }) => ({
+  kind: 'kafka',
+  fault: undefined,
+  kafka: symptom?.outage.name,
+});
+
+/** A script is a job whose runs are processes of their own, so no member holds its lease. */
+export const isScript = ({ job }: JobSymptom): boolean => !('holder' in job);
+
+export const judgeJob: Judge<'job'> = ({ symptoms }) => {
+  const symptom = symptoms[0] as JobSymptom;
+  const { service, failure } = symptom.job;
+  return {
+    kind: 'failing',
+    fault: 'runs-fail',
+    service,
+    members: isScript(symptom) ? [] : [{ nodeId: failure.nodeId }],
+  };
+};

@@ -1,0 +1,119 @@
+/** Judges the causes that lie in the requests, messages and jobs of a service. */
+import type { Failures, RouteReport } from '@muster/contracts';
+import { ALL_ROUTES, classifyFailure, findLargestGroup, isJob, findCommonestFailure } from '@muster/reports';
+import { isBug } from '../input/errors.js';
+import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
+import { type Fault, isFault } from '../input/fault.js';
+import type { CauseOf } from '../links/cause.js';
+import { classifyClientFault } from '../symptoms/of-calls.js';
+import { ANY_ROUTE, type ClientSymptom, listMembersWithSymptoms, type RejectedSymptom } from '../symptoms/symptom.js';
+import { blameEntry, blameExternalHosts, blameServer, blameVersion } from './suspects.js';
+import type { Judge } from './verdict.js';
+
+/** Returns the fault `other` for a class that only a newer agent knows. */
+function toFault(failure: Failures): Fault {
+  const failureClass: string = classifyFailure(failure);
+  return isFault(failureClass) ? failureClass : 'other';
+}
+
+function findWorkFault({ routes: [worstRoute = []], blame }: CauseOf<'work'>): Fault | undefined {
+  const route = worstRoute[0]?.route ?? ANY_ROUTE;
+  if (isJob(route)) return 'job';
+  const failure = route === ANY_ROUTE ? undefined : findCommonestFailure(worstRoute);
+  if (failure === undefined || ['call', 'outlier', 'unknown'].includes(blame)) return undefined;
+  // Agents up to release 1.1 send no class, so it is guessed from the error's text. Only the guess `bug` is reliable.
+  return failure.class !== undefined || isBug(failure) ? toFault(failure) : undefined;
+}
+
+export const judgeWork: Judge<'work'> = (cause) => ({
+  kind: 'failing',
+  fault: findWorkFault(cause),
+  faultyService: cause.service,
+  members: listMembersWithSymptoms(cause.routes.flat()),
+});
+
+/** Returns true if the rollout is blamed for the failures of this route. */
+export const isBlamedRoute = ({ version }: CauseOf<'version'>, { route }: RouteReport): boolean =>
+  version.rollout.blame.route === ALL_ROUTES || route === version.rollout.blame.route;
+
+function findVersionFault(cause: CauseOf<'version'>, facts: Facts): Fault | undefined {
+  const reports = cause.version.members.flatMap((member) => getFreshReport(member, facts) ?? []);
+  const findWorst = (routes: readonly RouteReport[]): Failures | undefined =>
+    findCommonestFailure(routes.filter((route) => isBlamedRoute(cause, route)));
+  // If the current window has no failure, the window before it decides, so that a rare failure keeps its fault.
+  const failure =
+    findWorst(reports.flatMap(({ routes }) => routes)) ??
+    findWorst(reports.flatMap(({ earlierRoutes }) => earlierRoutes));
+  return failure?.class === undefined ? undefined : toFault(failure);
+}
+
+export const judgeVersion: Judge<'version'> = (cause, { facts }) => ({
+  kind: 'failing',
+  fault: findVersionFault(cause, facts),
+  suspect: blameVersion(cause.version.rollout, cause.service.name),
+  faultyService: cause.service,
+  members: cause.version.members,
+});
+
+/** If clients of several targets fail, only those of the target with the most symptoms count. */
+export const listFailingClients = ({ symptoms }: CauseOf<'client'>): readonly ClientSymptom[] =>
+  findLargestGroup(symptoms, ({ to }) => to);
+
+export const judgeClient: Judge<'client'> = (cause) => {
+  const clients = listFailingClients(cause);
+  return {
+    kind: 'failing',
+    fault: classifyClientFault({ failures: findCommonestFailure(clients) }),
+    faultyService: cause.service,
+    members: listMembersWithSymptoms(clients),
+  };
+};
+
+export const judgeRise: Judge<'rise'> = ({ key, symptoms, target }, { topology }) => {
+  if (target?.service === null)
+    return {
+      kind: 'failing',
+      fault: undefined,
+      suspect: blameServer({ scheme: target.scheme, place: extractKeyName(key) }),
+    };
+  if (target !== undefined)
+    return { kind: 'failing', fault: undefined, faultyService: topology.getService(target.service) };
+  const { failures, service } = symptoms.find((symptom) => symptom.key === key) as (typeof symptoms)[number];
+  // A small share of failures shows in turn as a rise and as failing work, so both causes must name the same fault.
+  const isOwnError = failures.class !== undefined && !failures.via;
+  return { kind: 'failing', fault: isOwnError ? toFault(failures) : undefined, faultyService: service };
+};
+
+/** Prefers the rejection of all requests to that of a single route. */
+export const findLeadingRejection = ({ symptoms }: CauseOf<'rejected'>): RejectedSymptom =>
+  symptoms.find(({ route }) => route === ANY_ROUTE) ?? (symptoms[0] as RejectedSymptom);
+
+export type RejectionFault = Extract<Fault, 'redirected' | 'denied' | 'not-found' | 'throttled' | 'invalid'>;
+
+export function classifyRejection(status: number): RejectionFault {
+  if (status < 400) return 'redirected';
+  if (status === 401 || status === 403) return 'denied';
+  if (status === 404 || status === 405 || status === 410) return 'not-found';
+  return status === 429 ? 'throttled' : 'invalid';
+}
+
+export const judgeRejection: Judge<'rejected'> = (cause) => ({
+  kind: 'failing',
+  fault: classifyRejection(findLeadingRejection(cause).status),
+  faultyService: cause.service,
+  members: cause.service.expected,
+});
+
+export const judgeAbsence: Judge<'absent'> = ({ service, symptoms }) => ({
+  kind: 'failing',
+  fault: 'no-traffic',
+  suspect: blameEntry(symptoms.map((symptom) => symptom.service.name)),
+  service: service.name,
+});
+
+export const judgeExternalHosts: Judge<'external'> = ({ service }) => ({
+  kind: 'failing',
+  fault: undefined,
+  suspect: blameExternalHosts(service.name),
+  service: service.name,
+});

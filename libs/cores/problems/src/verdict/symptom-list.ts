@@ -1,0 +1,190 @@
+/**
+ * Decides which symptoms a problem lists, and gives each an id.
+ *
+ * A new id is notified, and silences match by id. One fault must therefore keep its id while it lasts, and two faults
+ * must have different ids. The traits of a cause say which id it gets, unless that depends on the evidence.
+ */
+import type { ProblemSymptom } from '@muster/contracts';
+import { classifyFailure, FAILURES_MIN, findCommonestFailure } from '@muster/reports';
+import { identifyBug, isDefect, findErrorPlace } from '../input/errors.js';
+import { ROUTES_MAX, SYMPTOMS_MAX } from '../input/limits.js';
+import { hashId, type Past } from '../input/past.js';
+import type { Cause, CauseOf } from '../links/cause.js';
+import { groupByRoute } from '../links/own-work.js';
+import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
+import type { RatedIncident } from '../severity/severity.js';
+import { classifyClientFault } from '../symptoms/of-calls.js';
+import { countRouteFailures } from '../symptoms/of-work.js';
+import { ANY_ROUTE, filterByKind, type RiseSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import type { ListedSymptom, Origins, SymptomSubject } from './verdict.js';
+
+/** Holds what the rules know about the incident whose symptoms they list. */
+interface Listing {
+  /** Holds the symptoms that the open problem of this key lists already. */
+  readonly listedBefore: readonly Omit<ProblemSymptom, 'title'>[];
+  /** Holds the material rises of failures in this incident. */
+  readonly rises: readonly RiseSymptom[];
+  /** Holds those rises that no cause names directly, because they are linked to other symptoms. */
+  readonly linkedRises: readonly RiseSymptom[];
+  /** If true, at least half of the requests of the incident's own service fail. */
+  readonly isMostFailing: boolean;
+}
+
+type ListRule<Kind extends CauseKind> = (cause: CauseOf<Kind>, listing: Listing) => ListedSymptom[];
+
+const LIST_RULES: { readonly [Kind in KindsFromEvidence<'listedAs'>]: ListRule<Kind> } = {
+  work: listRoutes,
+  version: listRoutes,
+  rise: listRise,
+  rejected: listRejections,
+  client: (cause) =>
+    cause.symptoms.map((client) => buildSymptom(classifyClientFault(client), { kind: 'cause', cause })),
+};
+
+/** Failures of these classes hit the whole process, so they have one id on whichever route they occur. */
+const PROCESS_WIDE_CLASSES: ReadonlySet<string> = new Set(['pool', 'local', 'starved', 'disk']);
+
+export const joinBugAndRoute = (bugId: string, routeId: string): string => `${bugId}-${routeId}`;
+export const extractBugId = (symptomId: string): string => symptomId.split('-')[0] ?? '';
+
+export function listSymptoms(incident: RatedIncident, origins: Origins, past: Past): ListedSymptom[] {
+  const rises = filterByKind('rise', incident.symptoms).filter(({ isMaterial }) => isMaterial);
+  const directSymptoms = new Set(incident.causes.flatMap(({ symptoms }): readonly Symptom[] => symptoms));
+  const listing = {
+    listedBefore: past.findProblem(incident.key)?.symptoms ?? [],
+    rises,
+    linkedRises: rises.filter((rise) => !directSymptoms.has(rise)),
+    isMostFailing: (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2,
+  };
+  const symptoms = incident.causes.flatMap((cause) => listCause(cause, listing));
+  // Spreading to a second environment is a new symptom, because the first message may have named only staging.
+  if (origins.nodeIdsByOrigin.size > 1) symptoms.push(buildSymptom('origins', { kind: 'origins' }));
+  // Routes that throw the same error on the same line share one bug, so they are merged first.
+  const byLine = mergeSymptoms(symptoms, ({ id, legacyId }) => [extractBugId(id), legacyId].join());
+  // During a rollout, two versions may throw one bug on different lines, so equal ids are merged too.
+  return mergeSymptoms(byLine, ({ id }) => id).slice(0, SYMPTOMS_MAX);
+}
+
+function listCause(cause: Cause, listing: Listing): ListedSymptom[] {
+  const { listedAs } = getTraits(cause);
+  if (listedAs === 'none') return [];
+  if (listedAs === 'from-evidence')
+    return (LIST_RULES[cause.kind as keyof typeof LIST_RULES] as ListRule<CauseKind>)(cause, listing);
+  return [buildSymptom(listedAs === 'kind' ? cause.kind : listedAs, { kind: 'cause', cause })];
+}
+
+function listRise(cause: CauseOf<'rise'>): ListedSymptom[] {
+  const [first] = cause.symptoms;
+  if (cause.isUnknown) return [];
+  if (cause.target) return [buildSymptom('server', { kind: 'cause', cause })];
+  if (first === undefined) return [];
+  const identity = identifyFailures([first], cause.symptoms.length > 1);
+  return [{ ...identity, routeIds: listRouteIds(cause.symptoms), subject: { kind: 'rise', symptom: first } }];
+}
+
+/**
+ * Once a problem has said that the whole service rejects requests, its single routes are not listed. A quiet route is
+ * noticed minutes later, and would otherwise be notified as a new symptom.
+ */
+function listRejections(cause: CauseOf<'rejected'>, { listedBefore }: Listing): ListedSymptom[] {
+  const ofService = buildSymptom(cause.kind, { kind: 'cause', cause });
+  const isWholeService =
+    cause.symptoms.some(({ route }) => route === ANY_ROUTE) || listedBefore.some(({ id }) => id === ofService.id);
+  if (isWholeService) return [ofService];
+  return cause.symptoms.map((symptom) =>
+    buildSymptom([cause.kind, symptom.route].join(), { kind: 'rejection', symptom }),
+  );
+}
+
+function listRoutes(cause: CauseOf<'work' | 'version'>, listing: Listing): ListedSymptom[] {
+  // A failing service always lists its worst route. A bad version lists only the routes that clearly have a defect.
+  const isWorthListing = (routeSymptoms: readonly WorkSymptom[], rank: number): boolean =>
+    cause.kind === 'work'
+      ? rank === 0 || routeSymptoms.some((work) => isEstablished(work, listing))
+      : routeSymptoms.some((work) => isEstablished(work, listing) && isDefect(work.failures));
+  const routes = groupByRoute(filterByKind('work', cause.symptoms).filter(isCurrent)).filter(isWorthListing);
+  // A route may fail so rarely that only its rise over minutes shows the defect, and the last seconds do not.
+  const isOnlyInRise = ({ key, route, failures }: RiseSymptom): boolean =>
+    key === cause.key && isDefect(failures) && routes.every(([work]) => work?.route !== route);
+  const ofRises = listing.linkedRises.filter(isOnlyInRise).map((rise): ListedSymptom => ({
+    ...identifyFailures([rise], listing.isMostFailing),
+    routeIds: listRouteIds([rise]),
+    subject: { kind: 'rise', symptom: rise },
+  }));
+  return [...routes.flatMap((routeSymptoms) => listRoute(routeSymptoms, listing)), ...ofRises];
+}
+
+/** Takes the symptoms of one route on all members. */
+function listRoute(symptoms: readonly WorkSymptom[], listing: Listing): ListedSymptom[] {
+  const rise = findRise(symptoms[0] as WorkSymptom, listing);
+  const isInDoubt = isErrorInDoubt(symptoms);
+  // A few failures may have any error by chance, so the rise over minutes says which error is the lasting one.
+  const usesRise = rise !== undefined && (isInDoubt || !symptoms.some((work) => work.isEstablished));
+  const mayBeChance = isInDoubt || symptoms.every(({ isLeftOver }) => isLeftOver);
+  if (!usesRise && mayBeChance && listing.listedBefore.length > 0) return [];
+  const identity = identifyFailures(usesRise ? [rise] : symptoms, listing.isMostFailing);
+  return [{ ...identity, routeIds: listRouteIds(symptoms), subject: { kind: 'route', symptoms } }];
+}
+
+const findRise = ({ key, route }: WorkSymptom, { rises }: Listing): RiseSymptom | undefined =>
+  rises.find((rise) => rise.key === key && rise.route === route);
+
+/**
+ * Returns true if the route fails enough to be listed. A route that is listed already needs less evidence, so that it
+ * does not come and go. Few failures are enough too if they have lasted for minutes.
+ */
+function isEstablished(work: WorkSymptom, listing: Listing): boolean {
+  const routeId = hashId(work.route);
+  const staysListed = work.isMaterial && listing.listedBefore.some(({ routeIds }) => routeIds?.includes(routeId));
+  return work.isEstablished || staysListed || findRise(work, listing) !== undefined;
+}
+
+/** Returns false for failures that are left over from other trouble. A defect that has just failed is never left over. */
+const isCurrent = ({ isLeftOver, failures }: WorkSymptom): boolean =>
+  !isLeftOver || (failures.failed > 0 && isDefect(failures));
+
+/** Returns true if the members report different errors for a route, and too few failures have the commonest error. */
+function isErrorInDoubt(symptoms: readonly WorkSymptom[]): boolean {
+  const commonestPlace = findErrorPlace(findCommonestFailure(symptoms));
+  const agreeing = symptoms.filter(({ failures }) => findErrorPlace(failures) === commonestPlace);
+  return agreeing.length < symptoms.length && countRouteFailures(agreeing) < FAILURES_MIN;
+}
+
+/**
+ * Makes the ids for the failures of one route. `id` consists of the error and the route, and survives a release that
+ * moves lines. `legacyId` is the id that release 1.3 gave, which stored silences and logs may still hold.
+ */
+function identifyFailures(
+  symptoms: readonly Pick<WorkSymptom, 'route' | 'failures'>[],
+  isWholeService: boolean,
+): Pick<ListedSymptom, 'id' | 'legacyId'> {
+  const failure = findCommonestFailure(symptoms);
+  const failureClass = failure ? classifyFailure(failure) : 'other';
+  if (PROCESS_WIDE_CLASSES.has(failureClass)) return { id: hashId(failureClass) };
+  const route = symptoms[0]?.route ?? '';
+  const place = findErrorPlace(failure);
+  const isPlaced = failure !== undefined && place !== undefined;
+  const legacyRoute = isWholeService ? '' : route;
+  return {
+    id: joinBugAndRoute(hashId(isPlaced ? identifyBug(failure) : failureClass), hashId(route)),
+    legacyId: hashId([failureClass, isPlaced ? place : legacyRoute].join()),
+  };
+}
+
+const buildSymptom = (identity: string, subject: SymptomSubject): ListedSymptom => ({ id: hashId(identity), subject });
+
+const listRouteIds = (symptoms: readonly { readonly route: string }[]): string[] =>
+  symptoms.flatMap(({ route }) => (route === ANY_ROUTE ? [] : hashId(route)));
+
+/** Merges the symptoms that have the same key. The result takes the lowest id, so it does not depend on their order. */
+function mergeSymptoms(
+  symptoms: readonly ListedSymptom[],
+  getKey: (symptom: ListedSymptom) => string,
+): ListedSymptom[] {
+  return Array.from(Map.groupBy(symptoms, getKey).values(), (group) => {
+    const { subject, legacyId } = group[0] as ListedSymptom;
+    const [id = ''] = group.map((symptom) => symptom.id).sort();
+    const routeIds = [...new Set(group.flatMap((symptom) => symptom.routeIds ?? []))].slice(0, ROUTES_MAX);
+    return { id, subject, ...(routeIds.length > 0 && { routeIds }), ...(legacyId !== undefined && { legacyId }) };
+  });
+}

@@ -1,0 +1,35 @@
+/**
+ * No verdict and no notification depends on the wording of a problem.
+ *
+ * @slow
+ */
+import { generateSequence } from './generate.js';
+import { playSequence, type Run } from './play.js';
+
+const SENTENCES = new Set(['title', 'reason', 'advice', 'impact', 'earlier', 'effect', 'evidence', 'detail', 'text']);
+
+function replaceSentences(value: unknown): void {
+  if (typeof value !== 'object' || value === null) return;
+  for (const [field, inner] of Object.entries(value))
+    if (SENTENCES.has(field) && inner !== '') Object.assign(value, { [field]: 'Some words' });
+    else replaceSentences(inner);
+}
+
+/** A timeline is left out as a whole, because it lists an unchanged sentence only once. */
+const keepDecisions = ({ problems, receivers }: Run): unknown =>
+  JSON.parse(
+    JSON.stringify({ problems, receivers }, (field, value: unknown) =>
+      SENTENCES.has(field) || field === 'timeline' ? undefined : value,
+    ),
+  );
+
+test.each(Array.from({ length: 20 }, (_, index) => index + 1))(
+  'with one constant in place of every sentence, sequence %i has the same verdicts, sent at the same times',
+  (seed) => {
+    const reworded = playSequence(generateSequence(seed), { onStages: ({ found }) => replaceSentences(found) });
+    expect(new Set(reworded.problems.flat().map(({ title }) => title)).difference(new Set(['Some words'])).size).toBe(
+      0,
+    );
+    expect(keepDecisions(reworded)).toEqual(keepDecisions(playSequence(generateSequence(seed))));
+  },
+);
