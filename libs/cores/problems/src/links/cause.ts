@@ -19,7 +19,7 @@ import type {
 } from '../symptoms/symptom.js';
 import type { Service } from '../topology/topology.js';
 import type { Breakdown } from './breakdown.js';
-import type { CauseKind } from './traits.js';
+import type { CauseKind, SymptomKindOf } from './traits.js';
 
 interface BaseCause<Kind extends CauseKind, Direct extends Symptom = Symptom> {
   readonly kind: Kind;
@@ -210,7 +210,7 @@ type CauseWithEvidence =
 type CausesByKind = {
   [Kind in CauseKind]: Kind extends CauseWithEvidence['kind']
     ? Extract<CauseWithEvidence, { readonly kind: Kind }>
-    : ServiceCause<Kind>;
+    : ServiceCause<Kind, SymptomOf<SymptomKindOf<Kind>>>;
 };
 
 export type CauseOf<Kind extends CauseKind> = CausesByKind[Kind];

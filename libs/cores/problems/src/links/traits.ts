@@ -7,8 +7,11 @@
 import type { ProblemKind } from '@muster/contracts';
 import { SETTLING_MS } from '@muster/reports';
 import type { Fault } from '../input/fault.js';
+import type { Symptom } from '../symptoms/symptom.js';
 
 export interface CauseTraits {
+  /** Gives the type of the cause's symptoms, for a kind of cause that has no type of its own in `cause.ts`. */
+  readonly symptomKind?: Symptom['kind'];
   /**
    * Gives the kind of the problem and its fault. Such a cause blames its service, if it has one, and concerns the members
    * in its symptoms. `from-evidence` means that a rule in `verdict/judge-cause.ts` decides all of that instead.
@@ -22,7 +25,10 @@ export interface CauseTraits {
   readonly listedAs: 'kind' | 'members' | 'server' | 'none' | 'from-evidence';
   /** Orders causes that have the same key and severity. The cause with the lowest number leads the message. */
   readonly priority: number;
-  /** Says how long a new cause waits for better evidence before it opens a problem. */
+  /**
+   * Says how long a new cause waits for better evidence before it opens a problem. The rules in `incidents/settling.ts`
+   * take precedence, and a cause does not wait if its service or server already has an open problem.
+   */
   readonly settleMs: number;
   /** If true, the cause opens a problem even if none of its symptoms is material, because it has so many of them. */
   readonly isMaterialTogether: boolean;
@@ -106,5 +112,10 @@ export type CauseKind = keyof typeof CAUSE_TRAITS;
 export type KindsFromEvidence<Trait extends 'verdict' | 'listedAs'> = {
   [Kind in CauseKind]: (typeof CAUSE_TRAITS)[Kind][Trait] extends 'from-evidence' ? Kind : never;
 }[CauseKind];
+
+/** Gives the kinds of symptom that a kind of cause may have. */
+export type SymptomKindOf<Kind extends CauseKind> = (typeof CAUSE_TRAITS)[Kind] extends { symptomKind: infer Named }
+  ? Named & Symptom['kind']
+  : Symptom['kind'];
 
 export const getTraits = ({ kind }: { readonly kind: CauseKind }): CauseTraits => CAUSE_TRAITS[kind];

@@ -2,7 +2,7 @@
  * Phase 6 blames a service, group or job for the symptoms that no earlier phase has explained.
  *
  * This phase must be the last, because it gives a cause to whatever is left. An explainer for a more specific cause
- * belongs in an earlier phase, or at the start of this list.
+ * belongs in an earlier phase, or just before `explainByOwnFault`.
  */
 import { explainByConsequence } from '../by-consequence.js';
 import type { Phase } from '../graph.js';
