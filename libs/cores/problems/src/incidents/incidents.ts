@@ -1,8 +1,9 @@
 /**
  * Decides which causes count, and groups them into incidents.
  *
- * A cause counts if it is material or explains a material symptom, and if it has settled. All causes with one key form
- * one incident, together with every symptom whose links lead to those causes.
+ * A cause counts if it is serious enough for a problem, or explains a symptom that is. It must also have waited
+ * long enough for better evidence. All causes with one key form one incident, together with every symptom whose
+ * links lead to those causes.
  */
 import type { AffectedVerdict } from '../input/past.js';
 import { isHarmful } from '../links/by-calls.js';
@@ -17,16 +18,16 @@ import { isSettled } from './settling.js';
 export interface Victim {
   readonly key: string;
   readonly symptoms: readonly Symptom[];
-  /** Holds the link that leads from this victim towards the cause. */
+  /** Holds the link that leads from this affected service or group towards the cause. */
   readonly link: Link;
 }
 
 export interface Incident {
   readonly key: string;
   readonly causes: readonly Cause[];
-  /** Holds all symptoms whose links lead to the causes, ordered by their distance from the causes. */
+  /** Holds all symptoms whose links lead to the causes, with those that are fewest links away first. */
   readonly symptoms: readonly Symptom[];
-  /** Holds the victims, ordered by their distance from the causes. */
+  /** Holds the affected services and groups, with those that are fewest links away from the causes first. */
   readonly victims: readonly Victim[];
   /** Holds the failing calls of the incident's own service that this incident does not explain. */
   readonly unrelatedCalls: readonly CallsSymptom[];
@@ -45,7 +46,7 @@ export function findIncidents(graph: Graph, context: Context): Incident[] {
 const isMaterialCause = (cause: Cause): boolean =>
   getTraits(cause).isMaterialTogether || cause.symptoms.some(({ isMaterial }) => isMaterial);
 
-/** Ranks material causes first, and the other causes by their weight. */
+/** Ranks the causes that would be a problem by themselves first, and the others by how many failures point to them. */
 const rankCause = (cause: Cause): number =>
   isMaterialCause(cause) ? Number.MAX_VALUE : (cause.weight ?? Number.MAX_SAFE_INTEGER);
 
@@ -54,7 +55,8 @@ function selectCauses(graph: Graph, context: Context): Cause[] {
   const explained = new Set<Symptom>();
   for (const cause of graph.causes.toSorted((left, right) => rankCause(right) - rankCause(left))) {
     const materialSymptoms = [...graph.collectExplained([cause])].filter(({ isMaterial }) => isMaterial);
-    // A cause that is not material counts only if it explains a material symptom that no earlier cause explains.
+    // A cause that would be no problem by itself counts only if it explains a symptom that is serious enough for a
+    // problem, and that no higher-ranked cause explains.
     const explainsMore = materialSymptoms.some((symptom) => !explained.has(symptom));
     if (!isMaterialCause(cause) && !explainsMore) continue;
     for (const symptom of materialSymptoms) explained.add(symptom);
@@ -93,12 +95,16 @@ function buildVictim(key: string, links: readonly Link[], graph: Graph): Victim 
   const symptoms = [...new Set(links.map(({ from }) => from))];
   const hasOnlyMinorCrashes = symptoms.every(({ kind, isMaterial }) => kind === 'crash' && !isMaterial);
   const outgoing = links.filter(({ to }) => to.key !== key);
-  // A link on which the victim's work fails says more than a link on which only its calls fail.
+  // A link that explains failing requests or other harm in the affected service is preferred, because it says more than
+  // a link that explains only failing calls.
   const link = outgoing.find(({ from }) => from.kind !== 'calls' || isHarmful(from, graph)) ?? outgoing[0];
   return link === undefined || hasOnlyMinorCrashes ? undefined : { key, symptoms, link };
 }
 
-/** Returns false if only calls of the victim fail, while its own work neither fails nor waits. */
+/**
+ * Returns false if only the outgoing calls of the affected service fail, while its own requests and
+ * messages neither fail nor wait.
+ */
 export const isSuffering = ({ symptoms }: Victim): boolean => symptoms.some(showsSuffering);
 
 function showsSuffering(symptom: Symptom): boolean {

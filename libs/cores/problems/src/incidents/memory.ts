@@ -1,5 +1,6 @@
 /**
- * Decides what the next evaluation remembers: whom each incident has harmed, and whose work it has kept waiting.
+ * Decides what the next evaluation remembers: which services and servers each incident has harmed, and in which of them
+ * it has kept requests or messages waiting.
  *
  * The figures of a service show an incident for a while after it has ended. With this memory, later evaluations do not
  * take those figures for a new failure or a new slowdown.
@@ -24,14 +25,18 @@ export function rememberIncidents(incidents: readonly Incident[], context: Conte
   return { seenSince: past.seenSince, openAt: past.openAt, harmed, heldUp };
 }
 
-/** Keeps the earlier entries of those services whose durations may still show the failure. */
+/**
+ * Keeps remembering that a failure has delayed a service, for as long as the service's measured durations
+ * may still show that delay.
+ */
 function carryHeldUp(context: Context): Map<string, LastHarm> {
   const { facts, past, topology } = context;
   const heldUp = new Map<string, LastHarm>();
   for (const [key, harm] of past.heldUp) {
     const service = topology.findServiceByKey(key);
     if (service === undefined) continue;
-    // While no member serves, no new work replaces the durations from the failure, so the entry stays fresh.
+    // While no member serves, the time of the entry is renewed, because no new requests replace the long durations that
+    // were measured during the failure.
     if (service.servingCount === 0) heldUp.set(key, { by: harm.by, atUnixMs: facts.nowUnixMs });
     else if (listSlowWork(service, facts).length > 0 || isAfterFailure(service, context)) heldUp.set(key, harm);
   }
@@ -46,11 +51,14 @@ function listHarmedKeys({ key, causes, symptoms, victims, recovering }: Incident
     .filter(({ isMaterial }) => isMaterial)
     .flatMap(({ group }) => topology.findConsumer(group) ?? []);
   const keys = [...victims.filter(isSuffering), ...recovering, ...otherServers, ...consumers].map((party) => party.key);
-  // A service with a wrong address is both the cause and the victim of its incident.
+  // A service with a wrong address counts as harmed too, because it both causes the incident and suffers from it.
   return causes.some(({ kind }) => kind === 'address') ? [...keys, key] : keys;
 }
 
-/** A slowdown holds up nobody in this sense, because the memory serves to tell failures from slowdowns. */
+/**
+ * Lists the keys of the services whose requests or messages the incident keeps waiting. The list is empty for a
+ * slowdown, because it is used to tell delays that come from failures apart from slowdowns.
+ */
 function listHeldUpKeys({ causes, symptoms }: Incident, topology: Topology): string[] {
   if (causes.some(({ kind }) => kind === 'slow')) return [];
   return symptoms

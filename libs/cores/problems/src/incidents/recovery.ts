@@ -1,8 +1,9 @@
 /**
  * Decides what becomes of each open problem whose cause is no longer found.
  *
- * Symptoms end later than their cause. Until they have a cause of their own, they stay with the problem that harmed
- * them. The first rule in `FATE_RULES` that applies decides about a problem. If no rule applies, the problem is over.
+ * Symptoms end later than their cause. Until such symptoms get a cause of their own, they stay with the problem
+ * that harmed their service. The first rule in `FATE_RULES` that applies decides about a problem. If no rule
+ * applies, the problem is over.
  */
 import { buildDependencyKey, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { type Facts, extractKeyName, type Watched } from '../input/facts.js';
@@ -17,11 +18,19 @@ import type { Incident } from './incidents.js';
 import { holdsUpWork } from './memory.js';
 
 export interface Outlook {
-  /** Holds the incidents that were found, and one for each problem whose victims are still recovering. */
+  /**
+   * Holds the incidents that were found, plus an incident for each problem whose
+   * affected services are still recovering.
+   */
   readonly incidents: readonly Incident[];
-  /** Holds the keys that this evaluation cannot judge. Their problems stay as they are. */
+  /**
+   * Holds the keys of the services, servers and groups that this evaluation cannot judge. Their
+   * problems stay as they are.
+   */
   readonly unknown: ReadonlySet<string>;
-  /** Maps each key whose trouble is part of another problem to the key of that other problem. */
+  /**
+   * Maps the key of each service, server or group whose trouble is part of another problem to the key of that problem.
+   */
   readonly covering: ReadonlyMap<string, string>;
   /** Holds the keys of problems that end because their level of slowness or failures has become the usual level. */
   readonly accepted: ReadonlySet<string>;
@@ -32,9 +41,15 @@ interface Situation extends Context {
   readonly problem: JudgedProblem;
   /** Holds the services and groups that the problem has harmed, and whose symptoms go on. */
   readonly recovering: readonly AffectedVerdict[];
-  /** If true, the problem's own key has failures that belong to another problem or have no settled cause yet. */
+  /**
+   * If true, the service, server or group that the problem is about still has failures. They either belong to another
+   * problem, or have no cause yet that has waited long enough to count.
+   */
   readonly hasFailures: boolean;
-  /** Maps each key whose work is slow or held up to the key of the incident that explains the delay. */
+  /**
+   * Maps the key of each service or group that is slow or kept waiting to the key of the
+   * incident that explains the delay.
+   */
   readonly delayedBy: ReadonlyMap<string, string>;
 }
 
@@ -84,7 +99,10 @@ function findFate(situation: Situation): Fate | undefined {
   return undefined;
 }
 
-/** A problem whose key still fails is merged into the problem that explains those failures, or else stays as it is. */
+/**
+ * If the problem's service, server or group still fails, the problem is merged into the problem that explains those
+ * failures. If no problem explains them, it stays as it is.
+ */
 function followRemainingFailures({ hasFailures }: Situation): Fate | undefined {
   return hasFailures ? { kind: 'follows-its-failures' } : undefined;
 }
@@ -96,14 +114,17 @@ function mergeSlowdown({ problem, delayedBy }: Situation): Fate | undefined {
   return into === undefined ? undefined : { kind: 'merged', into };
 }
 
-/** A problem ends as accepted, and not as repaired, if it ends only because the baseline has adopted its level. */
+/**
+ * A problem ends as accepted, and not as repaired, if it ends only because Muster has learned its level of slowness or
+ * failures as the new usual level.
+ */
 function acceptNewLevel({ problem, facts }: Situation): Fate | undefined {
   return listConcernedKeys(problem).some((key) => wasJustAccepted(key, problem, facts))
     ? { kind: 'accepted' }
     : undefined;
 }
 
-/** A problem stays as it is while no evidence could show that it is over. */
+/** A problem stays as it is while Muster lacks the data to tell whether the problem is over. */
 function keepUnjudged(situation: Situation): Fate | undefined {
   return isUnjudged(situation) ? { kind: 'unknown' } : undefined;
 }
@@ -115,7 +136,10 @@ function awaitRecovery({ recovering }: Situation): Fate | undefined {
 
 const isFailure = (symptom: Symptom): boolean => symptom.isMaterial && !isSlowness(symptom);
 
-/** Finds the incident that explains the failures of each key, and its delays. If several do, the first incident wins. */
+/**
+ * Finds, for each service, server or group, the incident that explains its failures and the incident that explains its
+ * delays. If several incidents qualify, the first one wins.
+ */
 function mapKeysToIncidents(
   incidents: readonly Incident[],
   { past }: Context,
@@ -125,7 +149,8 @@ function mapKeysToIncidents(
   for (const incident of incidents.toReversed())
     for (const symptom of incident.symptoms) {
       if (isFailure(symptom)) covering.set(symptom.key, incident.key);
-      // An address may have got its own problem before Muster knew which service or server stands behind it.
+      // An open problem about a called address is merged into this incident. The problem may have opened before Muster
+      // knew which service or server stands behind that address.
       const aliasKeys = symptom.kind === 'calls' && symptom.isFailing ? listAliasKeys(symptom) : [];
       for (const aliasKey of aliasKeys) if (past.open.has(aliasKey)) covering.set(aliasKey, incident.key);
       if (isSlowness(symptom) || holdsUpWork(symptom)) delayedBy.set(symptom.key, incident.key);

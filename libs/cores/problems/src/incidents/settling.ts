@@ -1,8 +1,8 @@
 /**
  * Decides whether a cause has settled, which means that it has waited long enough for better evidence to be a problem.
  *
- * A slowdown must last for a time that depends on the slow work. Any other cause waits as long as the first rule in
- * `WAIT_RULES` says that applies to it. Most causes do not wait at all.
+ * A slowdown must last for a time that depends on the slow work. For any other cause, the first rule in `WAIT_RULES`
+ * that applies sets the wait. Most causes do not wait at all.
  */
 import { FAILURES_MIN, isJob, LEVELS, RECOVERY_MS, SETTLING_MS, SLOW_LASTING_MS, SUSPECT_MS } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
@@ -19,7 +19,7 @@ import type { Context } from '../topology/topology.js';
 
 interface NewCause extends Context {
   readonly cause: Cause;
-  /** Holds the material symptoms that the cause explains, directly or through other symptoms. */
+  /** Holds the symptoms that the cause explains, directly or indirectly, and that are serious enough for a problem. */
   readonly materialSymptoms: readonly Symptom[];
   readonly graph: Graph;
 }
@@ -51,8 +51,8 @@ function findWaitMs(newCause: NewCause): number {
 }
 
 /**
- * Work that is also linked to something else has failed on calls that work again. Such a cause waits until those old
- * failures have left the figures.
+ * Delays blaming a service if each of its failing routes is also linked to something else. Such routes have failed on
+ * calls that succeed again, so the cause waits until those old failures have left the figures.
  */
 function waitAfterEndedCalls({ cause, graph }: NewCause): number | undefined {
   const hasOtherLinks =
@@ -71,7 +71,10 @@ function waitAfterIncident(newCause: NewCause): number | undefined {
   return isStillThrowing(cause) ? SETTLING_MS : RECOVERY_MS;
 }
 
-/** Members that are only SUSPECT wait, because they often answer again. A whole zone of suspects does not wait. */
+/**
+ * Delays a cause whose members are all only SUSPECT, because such members often answer again. The loss of a
+ * whole zone is not delayed.
+ */
 function waitForSuspects({ cause }: NewCause): number | undefined {
   const hasOnlySuspects = cause.symptoms.every(
     (symptom) => symptom.kind === 'member' && symptom.condition === 'suspect',
@@ -79,12 +82,17 @@ function waitForSuspects({ cause }: NewCause): number | undefined {
   return hasOnlySuspects && cause.kind !== 'zone' ? SUSPECT_MS : undefined;
 }
 
-/** A service whose failures have no known cause waits, because the next heartbeats may show the cause. */
+/**
+ * Delays the problem of a service whose failures have no known cause, because the next heartbeats may show the cause.
+ */
 function waitForUnknownCause({ cause }: NewCause): number | undefined {
   return cause.isUnknown && cause.key.startsWith('service/') ? SETTLING_MS : undefined;
 }
 
-/** Returns true if another problem has recently harmed everything that makes this cause count. */
+/**
+ * Returns true if the cause may be an after-effect of another problem. That is the case if a problem has recently
+ * harmed every service, server or group whose serious symptoms make this cause count.
+ */
 function isAfterIncident({ cause, materialSymptoms, past: { harmed, open } }: NewCause): boolean {
   if (cause.symptoms.some(({ isMaterial }) => isMaterial)) return harmed.has(cause.key);
   const wasHarmed = ({ kind, key }: Symptom): boolean => kind !== 'calls' && (harmed.has(key) || open.has(key));
@@ -97,7 +105,10 @@ const isStillThrowing = (cause: Cause): boolean =>
   cause.blame === 'error' &&
   cause.symptoms.some(({ failures }) => failures.lastMs < SETTLING_MS / 2);
 
-/** Returns true if the failing work has been well for a while. The figures keep a failure for 10 s after it happened. */
+/**
+ * Returns true if the failing routes have had no new failure for a while. They may still have symptoms, because the
+ * figures keep a failure for 10 s.
+ */
 function haveFailuresEnded(symptoms: readonly Symptom[]): boolean {
   const work = filterByKind('work', symptoms);
   return work.length > 0 && !work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
@@ -112,7 +123,10 @@ function isNewFault(symptom: Symptom, facts: Facts): boolean {
   return isDefect(failures) && failures.failed >= FAILURES_MIN && failures.lastMs < SETTLING_MS;
 }
 
-/** Returns true if the member was lost, and its last words show neither a lost connection nor a deliberate exit. */
+/**
+ * Returns true if the member was lost, and the error with which it ended, if any, shows neither a lost
+ * connection nor a deliberate exit.
+ */
 function isOwnLoss({ member, condition }: MemberSymptom, { reports }: Facts): boolean {
   if (!['down', 'damped', 'back'].includes(condition)) return false;
   const lastWords = member.status === 'DOWN' ? readLastWords(member) : reports?.findEarlierLastWords(member.nodeId);
@@ -121,13 +135,17 @@ function isOwnLoss({ member, condition }: MemberSymptom, { reports }: Facts): bo
   return !parseMention(lastWords).isOfConnection && !hasExitedDeliberately;
 }
 
-/** A slowdown does not have to last first if its key already has a problem of slowness or of missing answers. */
+/**
+ * Returns true if the blamed service or server already has an open problem of slowness or of missing answers. A
+ * slowdown there counts at once, without having to last first.
+ */
 const isKnownToBeSlow = (cause: SlowCause, past: Past): boolean =>
   past.problems.some(({ key, faultKind }) => key === cause.key && (past.slow.has(key) || faultKind === 'unresponsive'));
 
 /**
  * Returns true if the work has been slow for long enough. Slowness inside a service must last longer than that of a
- * server, because bursts and cold starts pass by themselves. Batches and caches that fill take longer still.
+ * server, because bursts and cold starts pass by themselves. The wait is longest if the slowness may come from a batch
+ * of jobs, or from a cache that is still filling.
  */
 function hasLasted(symptom: SlowSymptom, { breakdown, rollout }: SlowCause, graph: Graph): boolean {
   const { work } = symptom;

@@ -45,7 +45,10 @@ export interface Wait extends Comparison<Use> {
 
 export interface AddedTime {
   readonly fault: Fault;
-  /** The extra time that the work takes, in milliseconds per millisecond in which one process runs. */
+  /**
+   * The extra time that the requests, messages and jobs of one process take together, in milliseconds
+   * for each millisecond that passes.
+   */
   readonly addedMs: number;
   /** The calls on which the work spends the largest part of its added time. */
   readonly wait?: Wait;
@@ -69,8 +72,8 @@ const computeThreadMs = ({ cpuMs, runQueueMs }: Totals): number => cpuMs + runQu
 export const computeThreadShare = (totals: Totals): number => divideOrZero(computeThreadMs(totals), totals.spanMs);
 
 /**
- * Sums up the figures per millisecond. The usual figures are scaled to the current amount of work, so that both
- * compare.
+ * Sums up the figures, as amounts per millisecond. The usual figures are scaled to the current rate of requests,
+ * messages and jobs, so that they can be compared with the current figures.
  */
 function normalize(comparisons: readonly Comparison[]): Comparison {
   const sum = { now: noTotals(), usual: noTotals() };
@@ -100,8 +103,8 @@ export function analyzeAddedTime(
   const slowWork = normalize(slow);
   const allWork = normalize([load]);
   const addedMs = slowWork.now.ms - slowWork.usual.ms;
-  // Traffic is also measured by the time that it costs, because more requests to one costly route hardly change the
-  // count.
+  // The growth of traffic is measured by the time that the requests would usually take, as well as by their number.
+  // More requests to one costly route hardly change the total number.
   const usualSlowConcurrency = sumBy(slow, ({ usual }) => computeConcurrency(usual));
   const usualConcurrency = Math.max(computeConcurrency(load.usual), usualSlowConcurrency);
   const trafficGrowth = Math.max(computeGrowth(rate, Number), divideOrZero(slowWork.usual.ms, usualConcurrency));
@@ -117,8 +120,8 @@ export function analyzeAddedTime(
   if (inEventLoop?.fault === 'starved' && computeThreadShare(load.now) > 1 / 2) return inEventLoop;
 
   const [wait] = waits;
-  // All large waits are added up, because one slow database may delay the work both directly and through another
-  // service.
+  // The added time is summed over all targets that take a clear share of it, because one slow database may delay a
+  // request both directly and through another service.
   const waitedMs = sumBy(waits, (other) => (other.addedMs >= CLEAR_SHARE * addedMs ? other.addedMs : 0));
   if (wait === undefined || waitedMs < addedMs / 2)
     return { fault: trafficGrowth >= SURGE_TIMES ? 'traffic' : 'unknown', addedMs };
@@ -147,7 +150,8 @@ function analyzeEventLoop(load: Comparison, trafficGrowth: number, addedMs: numb
     ['starved', computeGrowth(load, (totals) => divideOrZero(computeThreadMs(totals), totals.cpuMs))],
     ['traffic', trafficGrowth],
   ]);
-  // An event loop that is always this busy explains nothing, because the work may be waiting for something else.
+  // If the event loop is usually busy too and nothing has clearly grown, the busy loop does not explain the slowdown.
+  // The requests may be waiting for something else.
   if (fault === undefined && computeThreadShare(usual) > 1 / 2) return undefined;
   return { fault: fault ?? ownFault, addedMs };
 }
@@ -170,8 +174,8 @@ function analyzePool(
     ['target', keepsConnectionBusy(poolCalls) ? computeGrowth(poolCalls, computeMeanDurationMs) : 1],
   ]);
   if (fault !== undefined) return { fault, wait: { ...poolCalls, addedMs: wait.addedMs } };
-  // Another slow target is blamed before the pool, because a transaction keeps its connection while it calls that
-  // target.
+  // If calls to some target have become slow, that target is blamed instead of the pool. A transaction keeps its
+  // connection while it waits for such a call, and so exhausts the pool.
   const slowTarget = processWaits.find(
     (other) => keepsConnectionBusy(other) && computeGrowth(other, computeMeanDurationMs) >= SLOW_FROM.normal.times,
   );

@@ -62,8 +62,8 @@ export function computeBreakdown(
   const recentMs = chooseRecentStart(beganMs, facts.reports.nowMs);
   const recent = baselines.load.sumSince(recentMs, measuredIds);
   const load = {
-    // If there are no recent figures, the whole slowdown is used, because a process with a busy event loop skips
-    // reports.
+    // If there are no recent figures, the whole slowdown is used, because a process with a
+    // busy event loop skips reports.
     now: recent.n > 0 ? recent : baselines.load.sumSince(beganMs, measuredIds),
     usual: worst?.isAgainstPeers ? baselines.load.sumSince(recentMs, peerIds) : baselines.load.sumUsualBefore(beganMs),
   };

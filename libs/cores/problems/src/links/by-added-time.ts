@@ -3,7 +3,7 @@
  *
  * Each slow route, lagging group and suddenly overloaded service first gets a verdict. A verdict that points to another
  * service is followed into that service, until the chain ends. The ends of the chains become causes. While a slowdown
- * is open, its previous verdict stays until a different verdict has lasted for a while.
+ * has an open problem, its previous verdict stays until a different verdict has lasted for a while.
  */
 import {
   DRASTIC,
@@ -51,8 +51,9 @@ export class AddedTimeExplainer {
   };
 
   /**
-   * Judges a breakdown, but returns the previous verdict of an open slowdown until a different verdict has lasted for a
-   * while. The figures mislead as a slowdown ends, so time without slow work does not count towards that wait.
+   * Decides who is to blame for a slowdown. While the slowdown has an open problem, the previous verdict is returned
+   * until a different verdict has lasted for a while. The time since the last slow request does not count towards that
+   * wait, because the figures mislead while a slowdown ends.
    */
   private settleVerdict(
     id: string,
@@ -65,8 +66,8 @@ export class AddedTimeExplainer {
     const verdict = judgeSlowdown(breakdown, context);
     const nowMs = facts.reports?.nowMs ?? 0;
     const quietMs = origin.slow.length === 0 ? 0 : nowMs - Math.max(...origin.slow.map(({ lastMs }) => lastMs));
-    // A new verdict must also last without a break. When two paths lead to one cause, chance picks the path, so the
-    // previous verdict can be right although it has not been confirmed for long.
+    // The new verdict must itself have lasted without a break. It is not enough that the previous verdict has gone
+    // unconfirmed for long: if two chains of calls lead to one cause, chance decides which of them the figures show.
     const hasLasted = past.measureLastingMs(`cause/${id}/${identifyCause(verdict)}`) - quietMs >= SLOW_INTERVALS.ms;
     const isOpen = [breakdown, origin].some(({ service }) => past.slow.has(service.key));
     if (previous !== undefined && isOpen && identifyCause(previous) !== identifyCause(verdict)) {
@@ -92,8 +93,8 @@ export class AddedTimeExplainer {
     });
     const slowWork = routes.flatMap(({ alone }) => alone.slow);
     if (slowWork[0] === undefined) return [];
-    // Batches and routes with only a slow tail are left out if possible, because they may be slow for unrelated
-    // reasons.
+    // Jobs, and routes whose median duration is normal, are left out if any other route is slow. They may
+    // be slow for unrelated reasons.
     const mainWork = slowWork.filter((work) => isMedianSlow(work) && !isBatch(work));
     const whole = computeBreakdown(service, mainWork.length > 0 ? mainWork : slowWork, slowWork[0].sinceMs, context);
     if (whole === undefined) return [];
@@ -114,8 +115,8 @@ export class AddedTimeExplainer {
     const service = topology.findConsumer(lag.group);
     if (service === undefined || facts.reports?.baselines.get(service.name)?.isOff !== false) return undefined;
     const slowHandlers = listSlowWork(service, facts).filter(({ name }) => isAwaitedHandler(name));
-    // The start is moved back by about a minute, because the lag had been growing for that long before its trend
-    // showed.
+    // The start is moved back by about a minute, because the lag had been growing for that
+    // long before its trend showed.
     const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - SLOW_WINDOW.ms;
     const measured = computeBreakdown(service, slowHandlers, sinceMs, context);
     if (measured === undefined) return undefined;
@@ -130,8 +131,8 @@ export class AddedTimeExplainer {
     const breakdown: Breakdown = isSlower ? measured : { ...measured, fault, wait: undefined, isBlocked: false };
     const symptom = graph.add(buildSlowSymptom(service, measured.sinceMs, context));
     graph.link(lag, [symptom], 'added-time');
-    // The first verdict on a lag is kept for good, because catching up on the backlog would later look like more
-    // traffic.
+    // The first verdict on a consumer group's lag is kept while the problem is open. Otherwise the consumers would
+    // later seem to get more traffic, when they only catch up on their backlog.
     return { symptom, isOfLag: true, ...this.settleVerdict(lag.key, breakdown, context, { keptMs: Infinity }) };
   }
 
@@ -148,7 +149,8 @@ export class AddedTimeExplainer {
     return [...new Set(timeouts.map(({ service }) => service))].flatMap((service) => {
       const baselines = reports.baselines.get(service.name);
       if (!baselines || baselines.isOff || judged.some(({ symptom }) => symptom.service === service)) return [];
-      // Skip a service that a failure elsewhere has held up, because its waiting work ends all at once and looks slow.
+      // A service is skipped if a failure elsewhere has recently kept its requests waiting. Those requests all end at
+      // once, and make the service look slow.
       if (isAfterFailure(service, context) && context.past.heldUp.get(service.key)?.by !== service.key) return [];
       const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - SLOW_WINDOW.ms / 2, context);
       if (breakdown === undefined || computeGrowth(breakdown.load, computeMeanDurationMs) < DRASTIC.times) return [];
@@ -183,8 +185,8 @@ export class AddedTimeExplainer {
   }
 
   /**
-   * Returns the slow symptom of the called service. If there is none, adds a symptom and appends its verdict to the
-   * list.
+   * Returns the symptom that says that the called service is slow. If there is none, one is added to the graph, and the
+   * verdict on the called service is appended to `slowdowns`.
    */
   private findOrAddCallee(
     caller: JudgedSlowdown,
@@ -216,8 +218,8 @@ function waitsForOtherTarget(route: Breakdown, whole: Breakdown): boolean {
 }
 
 /**
- * Returns a failure that explains the slow calls: either the calls fail in DNS or at a proxy, or their dependency
- * fails.
+ * Returns a failure that explains the slow calls: either the calls fail in DNS or at a
+ * proxy, or their dependency fails.
  */
 function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph: Graph): Symptom | undefined {
   const failingAtStep = filterByKind('calls', graph.listSymptomsAt(symptom.key)).find(

@@ -1,6 +1,7 @@
 /**
- * Merges Kafka brokers that fail together into one cause. A client that reports no cluster id names its Kafka after the
- * first broker that it reached, so one Kafka can appear as several dependencies, and also as Muster's own bus.
+ * Merges Kafka brokers that fail together into one cause. A client that reports no cluster id names its
+ * Kafka cluster after the first broker that it reached, so one cluster can appear as several dependencies,
+ * and also as Muster's own bus.
  */
 import { findProductName, TOGETHER_MS } from '@muster/reports';
 import { BUS_KEY, findEarliest, extractKeyName } from '../input/facts.js';
@@ -25,8 +26,8 @@ export function blameKafkaBrokers(
   { past, topology }: Context,
 ): readonly ServerCause[] {
   const openProblem = past.problems.find(({ cause }) => cause?.kind === 'dependency' && cause.product === 'Kafka');
-  // The broker that the open problem is named after stays first, so that the problem goes on describing the same
-  // broker.
+  // The broker that the open problem is named after stays first, so that the problem goes
+  // on describing the same broker.
   const isNamed = ({ key }: ServerCause): boolean =>
     openProblem !== undefined && isCauseNamedAfter(openProblem, extractKeyName(key));
   const brokers = candidates.filter(isKafka);
@@ -41,7 +42,8 @@ export function blameKafkaBrokers(
       .every((effect) => openProblem?.affected?.some(({ key }) => key === effect.key));
   const hasClusterId = (broker: ServerCause): boolean =>
     broker.kind === 'dependency' && broker.target.calls.some((calls) => topology.findClusterId(calls) !== undefined);
-  // Two candidates that both have a cluster id are different Kafkas, because equal ids would already have joined them.
+  // Two brokers that both have a cluster id belong to different Kafka clusters. With equal ids, they would already have
+  // been joined into one dependency.
   const sameKafka = others
     .filter((broker) => !hasClusterId(broker) || !hasClusterId(first))
     .filter((broker) => beganTogether(findStartOfTrouble(broker)) || harmsOnlyKnownVictims(broker));

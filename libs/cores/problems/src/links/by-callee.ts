@@ -1,7 +1,7 @@
 /**
- * Explains failing calls to another service, which is called the callee. The calls are linked to the callee's own
- * symptoms if those fit. If the callee shows no fitting symptom, a cause is built from the reports of the callers
- * alone.
+ * Explains failing calls to another service, which is called the callee. The calls are linked to the
+ * callee's own symptoms if those fit. If the callee shows no fitting symptom, a cause is built from the
+ * reports of the callers alone.
  */
 import {
   type Calls,
@@ -71,8 +71,8 @@ export function findCalleeTrouble(
 }
 
 /**
- * True if the failing calls that a service makes (`inner`) explain the failing calls that the service receives
- * (`outer`).
+ * True if the failing calls that a service makes (`inner`) explain the failing calls
+ * that the service receives (`outer`).
  */
 function isPassedOnTo(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): boolean {
   if (outer.isUnconnected) return false;
@@ -81,9 +81,10 @@ function isPassedOnTo(inner: CallsSymptom, outer: CallsSymptom, graph: Graph): b
   return areEnough && (isHarmful(inner, graph) || areBothWaiting);
 }
 
-/** True if a material symptom of the called service fits the way in which the calls fail. */
+/** True if a serious symptom of the called service fits the way in which the calls to that service fail. */
 function accountsFor(symptom: Symptom, caller: CallsSymptom, hasOtherExplanation: boolean): boolean {
-  // Failing requests do not explain refused connections, unless some calls went to a member that was away.
+  // A service's failing requests do not explain why callers cannot connect to it, unless some of the calls went to a
+  // member that was away.
   if (FAILED_REQUEST_KINDS.includes(symptom.kind)) return !caller.isUnconnected || caller.target.excused.length > 0;
   if (symptom.kind === 'member') {
     if (symptom.condition === 'weak') return false;
@@ -91,17 +92,17 @@ function accountsFor(symptom: Symptom, caller: CallsSymptom, hasOtherExplanation
   } else if (!MISSING_MEMBER_KINDS.includes(symptom.kind)) {
     return false;
   }
-  // A missing member sends no answers, so it is not blamed for error statuses or slow calls that have another
-  // explanation.
+  // A missing member is not blamed for error statuses or slow calls that have another explanation, because a missing
+  // member sends no answers at all.
   const failure = findCommonestFailure(caller.calls);
   const isSlowOrErrorStatus = failure === undefined || isErrorStatus(failure);
   return !(hasOtherExplanation && isSlowOrErrorStatus);
 }
 
 /**
- * Returns minor symptoms of the called service that confirm what its callers report. Such a symptom is a member that
- * may be away, a refusal with the same status, failing work in fitting numbers, or a message handler that does not
- * return.
+ * Returns minor symptoms of the called service that confirm what its callers report. Such a symptom is a
+ * member that may be away, a refusal with the same status, failing work in fitting numbers, or a message
+ * handler that does not return.
  */
 function findConfirmation(
   calls: CallsSymptom,
@@ -127,7 +128,8 @@ const suggestsMissingMember = (symptom: Symptom): boolean =>
   symptom.kind === 'shortage' || (symptom.kind === 'member' && ['suspect', 'back'].includes(symptom.condition));
 
 /**
- * True if the called service fails at least half as much work as its callers see fail, or if its handler keeps failing.
+ * True if the called service reports at least half as many failures as its callers see. For calls through a broker, it
+ * is enough that a message handler of the called service keeps failing.
  */
 function isConfirmedByWork(
   calls: CallsSymptom,
@@ -185,7 +187,10 @@ export interface Evidence {
   readonly symptoms: readonly CallsSymptom[];
   /** A copy of the target whose field `failing` holds exactly the calls of this evidence. */
   readonly target: Target;
-  /** The number of failures that point to the target. The weight is infinite if the evidence needs no count. */
+  /**
+   * The number of failures that point to the target. It is infinite if the calls block a message handler or
+   * make a health check fail.
+   */
   readonly weight: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Links failing work to the calls on which the work fails. Work is linked only to calls of the same member, so that a
- * member with false reports cannot explain away the failures of another member.
+ * Links failing requests, messages and jobs to the calls on which they fail. They are linked only to calls of the same
+ * member, so that a member with false reports cannot explain away the failures of another member.
  */
 import { FAILURES_MIN, sumBy, type Target } from '@muster/reports';
 import { isOwnFault } from '../input/errors.js';
@@ -42,8 +42,8 @@ function linkSlowMembers(graph: Graph): void {
 }
 
 /**
- * Returns the calls on which the work fails. The calls are guessed from figures only if the agent has not observed
- * them.
+ * Returns the calls on which the work fails. The calls are guessed from figures only if the
+ * agent has not observed them.
  */
 function findFailedCalls(
   work: WorkSymptom,
@@ -54,8 +54,8 @@ function findFailedCalls(
   const memberCalls = isOwnFault(failures) ? [] : graph.listMemberCalls(member.nodeId);
   if (failures.via && failures.class !== 'pool')
     return { basis: 'same-work', failedCalls: memberCalls.filter(({ calls }) => calls.to === failures.via) };
-  // Work that failed on none of its own calls may still wait for a call of other work, or fail at a circuit breaker.
-  // Background calls are ruled out in that case, because no request makes them.
+  // A request that failed on none of its own calls may still have waited for another request's call, or have failed at
+  // a circuit breaker. Background calls are ruled out in that case, because no request makes them.
   const candidates = memberCalls.filter(({ calls }) => failures.via === undefined || !calls.isBackground);
   const memberRoutes = filterByKind('work', graph.listMemberSymptoms(member.nodeId));
   return { basis: 'inferred', failedCalls: inferFailedCalls(work, memberRoutes, candidates, hasTrouble) };

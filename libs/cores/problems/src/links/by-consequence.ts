@@ -1,5 +1,6 @@
 /**
- * Links a symptom to another symptom of the same service if the first is only a side effect, as a loss is of a crash.
+ * Links a symptom to another symptom of the same service if the first is only a side effect of the second. For example,
+ * a member is down because it has crashed.
  */
 import { isDefect } from '../input/errors.js';
 import type { Condition, MemberSymptom, Symptom } from '../symptoms/symptom.js';
@@ -33,8 +34,8 @@ export function explainByConsequence(graph: Graph): void {
 }
 
 /**
- * Returns the symptom from which the given symptom follows. `inService` holds the material symptoms of the same
- * service.
+ * Returns the symptom from which the given symptom follows. `inService` holds those symptoms of the same service that
+ * are serious enough for a problem.
  */
 function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Graph): Symptom | undefined {
   if (symptom.kind === 'shortage') return findOriginOfShortage(inService);
@@ -51,8 +52,8 @@ function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Grap
 }
 
 /**
- * Returns a symptom that explains why a service has too few members: a member that is lost, or that is marked as
- * failing.
+ * Returns a symptom that explains why a service has too few members: a member that is lost, or
+ * that is marked as failing.
  */
 function findOriginOfShortage(inService: readonly Symptom[]): Symptom | undefined {
   return (

@@ -1,7 +1,7 @@
 /**
  * Blames a dependency, which is a server that is not a member. Each troubled dependency first gets a candidate cause.
- * The candidate is replaced if its callers have a wrong address. Candidates are merged if they are brokers of one
- * Kafka, or names of one HTTP server. All other candidates are blamed as they are.
+ * The candidate is replaced if its callers have a wrong address. Candidates are merged if they are brokers of one Kafka
+ * cluster, or names of one HTTP server. All other candidates are blamed as they are.
  */
 import { addressIn, CRASH_RECENT_MS, computeTargetState, type Target, findCommonestFailure } from '@muster/reports';
 import { type CallsSymptom, type DependencySymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
@@ -39,8 +39,8 @@ function linkCallsToDependencies(graph: Graph, context: Context): ServerCause[] 
     for (const caller of callers) graph.link(caller, [dependency], 'call');
     const areAllFailuresExplained = dependency.isMaterial && !callers.some(({ isFailing }) => isFailing);
     if (!areAllFailuresExplained) return buildServerCause(dependency, callers, graph, context) ?? [];
-    // A dependency is not blamed if all its failing calls already have another explanation. It follows those calls
-    // instead.
+    // A dependency is not blamed if all its failing calls already have another explanation. The dependency's symptom is
+    // linked to those calls instead, and so leads to their cause.
     const explainedCalls = filterByKind('calls', graph.symptoms).filter(
       ({ isFailing, target }) => isFailing && target === dependency.target,
     );
@@ -95,18 +95,20 @@ const mayBeIntermediary = (target: Target): boolean =>
   (target.scheme === 'http' && !SOCKET_ERROR_CODE.test(findCommonestFailure(target.failing)?.code ?? ''));
 
 /**
- * True if the target may only pass on a failure from elsewhere, so that the cause counts as unknown. HTTP 502 and 504
- * always mean that. Other errors of an intermediary mean that while something else in the cluster fails too.
+ * True if the called server may just be passing on a failure from elsewhere, so that the cause counts as unknown. That
+ * is always assumed for HTTP 502 and 504. For other errors of a pooler or HTTP server, it is assumed while something
+ * else in the cluster fails too.
  */
 function mayPassOnFailure(target: Target, graph: Graph, { past }: Context): boolean {
   if (/^50[24]$/.test(findCommonestFailure(target.failing)?.code ?? '')) return true;
   if (!mayBeIntermediary(target)) return false;
-  // A cause that was unknown stays unknown, because the end of the other failure does not prove the target guilty.
+  // If the open problem of this server has an unknown cause, the cause stays unknown. The end of the failure elsewhere
+  // does not prove that this server is at fault.
   const wasInDoubt = past.problems.some(({ key, cause }) => key === target.key && cause?.kind === 'unknown');
   return wasInDoubt || graph.symptoms.some((symptom) => symptom.isMaterial && isPossibleOrigin(symptom, graph));
 }
 
-/** True if the symptom could be the origin of a failure that an intermediary passes on. */
+/** True if the symptom could be the origin of a failure that a pooler or HTTP server passes on to its callers. */
 function isPossibleOrigin(symptom: Symptom, graph: Graph): boolean {
   if (symptom.kind === 'dependency') return symptom.target !== undefined && !mayBeIntermediary(symptom.target);
   const isServiceDown = symptom.kind === 'member' && symptom.service.servingCount === 0;

@@ -23,8 +23,8 @@ function isEssentialHost(calls: CallsSymptom, graph: Graph, { facts }: Context):
   const series = facts.reports?.baselines.get(calls.service.name)?.series;
   const hasWorked = sumBy(calls.calls, ({ to }) => series?.get(to)?.usual.n) >= HANDFUL;
   const failingWork = filterByKind('work', graph.listDirectEffects(calls));
-  // The route must fail several times in a row, because a route that uses many hosts still succeeds with the other
-  // hosts.
+  // The route must fail several times in a row, because a route that uses many hosts still
+  // succeeds with the other hosts.
   const hasStreak = failingWork.some(({ failures }) => failures.streak >= HANDFUL);
   const causesMostFailures = calls.failed + calls.slow > countRouteFailures(failingWork) / 2;
   return hasWorked && hasStreak && causesMostFailures;

@@ -42,13 +42,13 @@ export function mayBeOfServer(crash: Crashes): boolean {
 }
 
 /**
- * True if the crash still explains the state of its member. That ends when the member serves again or fails
- * differently.
+ * True if the crash still explains the state of its member. The crash stops explaining that state when the member
+ * serves again, or fails in a different way.
  */
 function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolean {
   const { nodeId, isAtStart, lastAgoMs, via } = crash;
-  // A crash of the listed process is always current, because its exit report may arrive before the member is marked
-  // down.
+  // A crash always counts if it happened to the process that the list of members still shows, because the exit report
+  // may arrive before the member is marked as down.
   const isOfListedProcess = lastAgoMs <= (reports?.measureAgeMs(nodeId) ?? 0);
   if (isAtStart || isOfListedProcess) return true;
   const member = service.all.find((candidate) => candidate.nodeId === nodeId);
@@ -57,8 +57,8 @@ function isCurrent({ crash, service }: CrashSymptom, { reports }: Facts): boolea
 }
 
 /**
- * Returns the URL of the server that a crash names. A matching URL from `knownUrls` is preferred to the literal
- * address.
+ * Returns the URL of the server that a crash names. A matching URL from `knownUrls` is
+ * preferred to the literal address.
  */
 function findNamedUrl({ crash }: CrashSymptom, knownUrls: readonly string[]): string | undefined {
   const { via, targets } = crash;
@@ -161,8 +161,8 @@ function selectBlamableCrashes(
   const canOpenProblem = recentCount >= 2 && !key.startsWith('service/');
   if (!past.open.has(key) && !canOpenProblem) return [];
   if (!isWorkingDespiteCrashes(target, crashes)) return crashes;
-  // Once the server works for other callers, a process that stays down or keeps crashing at its start is at fault
-  // itself.
+  // Once the server works for other callers, a process that stays down or keeps crashing at its
+  // start is at fault itself.
   const isDown = (nodeId: string): boolean =>
     filterByKind('member', graph.listMemberSymptoms(nodeId)).some(({ member }) => member.status === 'DOWN');
   const staysDown = ({ nodeId, lastAgoMs }: Crashes): boolean => isDown(nodeId) && lastAgoMs >= RESTART_MS;
@@ -197,8 +197,8 @@ export function explainByChecks(graph: Graph, { facts, topology }: Context): voi
 }
 
 /**
- * Returns the member's failing calls that its health check fails on, as the agent has observed or as the error
- * suggests.
+ * Returns the failing calls that make the member's health check fail. The agent has either observed those calls in the
+ * check, or the check's error points to them.
  */
 function findCallsOfCheck(member: Watched, graph: Graph, { reports }: Facts): Symptom | undefined {
   const troubled = graph

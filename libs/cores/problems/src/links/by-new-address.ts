@@ -34,7 +34,8 @@ export function findWrongAddressCauses(server: ServerCause, graph: Graph, contex
   if (ANSWERED_CLASSES.has(worst ? classifyFailure(worst) : crashes.at(-1)?.crash.class)) return [];
 
   const failingMembers = [...troubled.map(({ from }) => from), ...crashes.map(({ crash }) => crash)];
-  // Unless some caller gets answers, the address must be new to idle callers too, which may not have noticed an outage.
+  // If no caller gets answers from the server, the address must also be new to the callers that report no failures.
+  // They may be idle, and so may not have noticed that the server is down.
   const isAnswered = calls.some(({ n, old, failures }) => n > 0 && !old && !failures);
   const otherCallers = isAnswered ? [] : listCallingServices(calls);
   const callerNames = [...otherCallers, ...failingMembers.map(({ service }) => service)];
@@ -54,7 +55,8 @@ export function findWrongAddressCauses(server: ServerCause, graph: Graph, contex
  */
 function findNewAddress(serviceName: string, key: string, { facts, past, topology }: Context): NewAddress | undefined {
   const added = facts.reports?.findStarts(serviceName)?.newAddresses.get(extractKeyName(key));
-  // An address that has answered still counts while its problem is open, because old failures stay in the figures.
+  // An address at which a server has since answered still counts as wrong while its problem is open, because the
+  // earlier failures stay in the figures for a while.
   const isOpen = past.open.has(key) && past.open.has(topology.getService(serviceName).key);
   if (added === undefined || (added.answeredMs !== undefined && !isOpen)) return undefined;
 
@@ -67,8 +69,8 @@ function findNewAddress(serviceName: string, key: string, { facts, past, topolog
     formerPlaces.includes(addressIn(url)?.place ?? ''),
   );
   if (hadFormerFailed) return undefined;
-  // A remote HTTP address counts as a setting only if it replaces exactly one address, because it may be a webhook's
-  // URL.
+  // A new HTTP address outside localhost counts as a changed setting only if it replaces exactly one earlier address.
+  // Otherwise it may come from data, as the URL of a webhook does.
   const mayComeFromData =
     address.scheme.startsWith('http') && formerPlaces.length !== 1 && !address.place.startsWith('localhost:');
   return mayComeFromData ? undefined : added;

@@ -1,6 +1,6 @@
 /**
- * Explains the symptoms that show only against a service's usual outcomes: refusals, rises of failures, and lost
- * traffic.
+ * Explains the symptoms that show only in a comparison with a service's usual outcomes: refusals, rises
+ * of failures, and lost traffic.
  */
 import { type Calls, MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
@@ -17,7 +17,10 @@ import {
 import type { Context } from '../topology/topology.js';
 import type { Basis, Graph } from './graph.js';
 
-/** A material symptom of one of these kinds at a called target can explain a rise of failures in the caller. */
+/**
+ * A symptom of one of these kinds at a called target can explain a rise of failures in the caller, if the symptom is
+ * serious enough for a problem.
+ */
 const FAILURE_KINDS: readonly Symptom['kind'][] = ['dependency', 'work', 'version', 'rejected', 'crash'];
 
 const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
@@ -57,8 +60,8 @@ export function explainRejections(graph: Graph, { past, topology }: Context): vo
 }
 
 /**
- * Follows each rise of failures along the call on which the route mostly fails, and blames the place where the rises
- * end.
+ * Links each rise in a route's failures to the trouble at the target on which the route mostly fails. The service or
+ * server at the end of that chain is blamed.
  */
 export function explainRises(graph: Graph, context: Context): void {
   // This set grows during the loop, because a rise that explains another rise is followed too.
@@ -66,8 +69,8 @@ export function explainRises(graph: Graph, context: Context): void {
   for (const rise of followed) {
     const { basis, reasons } = findReasonsForRise(rise, findFailingTarget(rise, context), graph);
     graph.link(rise, reasons, basis);
-    // The route's latest failures are linked to its rise, because with little traffic too few of the failing calls
-    // show.
+    // The route's failures of the last seconds are linked to the longer rise in its failures. With little traffic,
+    // those seconds hold too few failing calls to show the cause.
     const isPartOfRise = ({ route, failures, isLeftOver }: WorkSymptom): boolean => {
       if (route === ANY_ROUTE) return isLeftOver === true;
       return basis !== 'consequence' && route === rise.route && failures.via === rise.failures.via;
@@ -76,8 +79,8 @@ export function explainRises(graph: Graph, context: Context): void {
       graph.link(work, [rise], 'same-work');
     for (const further of filterByKind('rise', reasons)) followed.add(further);
   }
-  // A caller's rise is linked before it is material, so that the caller does not cause a second notification minutes
-  // later.
+  // A rise in a caller's failures is linked even before it is serious enough for a problem. Otherwise the caller would
+  // cause a second notification minutes later.
   for (const early of graph.listUnlinked('rise').filter((rise) => !followed.has(rise))) {
     const risesAtTarget = [...followed].filter(({ key }) => key === findFailingTarget(early, context)?.key);
     graph.link(early, risesAtTarget, 'same-work');
@@ -102,16 +105,17 @@ function blameRises(rises: readonly RiseSymptom[], graph: Graph, context: Contex
   for (const [key, symptoms] of Map.groupBy(rises, (rise) => (findBlamedTarget(rise) ?? rise).key)) {
     const hasOwnRise = symptoms.some((rise) => rise.key === key);
     const target = hasOwnRise ? undefined : symptoms.map(findBlamedTarget)[0];
-    // The cause is unknown if the called service reports no rise itself, because something in between may fail the
-    // calls.
+    // The cause is unknown if the called service reports no rise itself, because something in
+    // between may fail the calls.
     const isUnknown = Boolean(target?.service);
     graph.blame({ kind: 'rise', key, symptoms, target, isUnknown }, target ? 'same-work' : 'own');
   }
 }
 
 /**
- * Returns the symptoms that explain a rise of failures. A symptom of the same trouble from the last seconds is
- * preferred, because such a symptom has more detail. Otherwise the failures at the called target are returned.
+ * Returns the symptoms that explain a rise of failures. If the same service has symptoms that show the same
+ * trouble in the last seconds, those are preferred, because they have more detail. Otherwise the symptoms of
+ * the called target are returned.
  */
 function findReasonsForRise(
   rise: RiseSymptom,
@@ -163,8 +167,8 @@ const isReportedAbsent = (key: string, { past }: Context): boolean =>
   past.problems.some((problem) => problem.key === key && problem.fault === ABSENT_FAULT);
 
 /**
- * Returns the outages that began when a public service lost its traffic. No call needs to connect the two services,
- * because users who are stopped by one broken service never reach the next service.
+ * Returns the outages that began when a public service lost its traffic. The broken service does not have to call the
+ * public service, because users who are stopped by one broken service never reach the next.
  */
 function findSimultaneousOutages(absence: AbsentSymptom, graph: Graph, context: Context): Symptom[] {
   if (isReportedAbsent(absence.key, context)) return [];

@@ -16,8 +16,8 @@ export const listTroubleStart = ({ failing, status, changedAtUnixMs }: Watched):
   status === 'HEALTHY' && failing === undefined ? [] : [failing?.sinceUnixMs ?? changedAtUnixMs];
 
 /**
- * True if the member is suspect, or is down without having reported an error. Only such a member may have lost its
- * host.
+ * True if the member is suspect, or is down without having reported an error. Only such a member
+ * may have lost its host.
  */
 export const isLostSilently = (member: Watched): boolean =>
   member.status === 'SUSPECT' || (member.status === 'DOWN' && readLastWords(member) === '');

@@ -49,9 +49,13 @@ function findStepKey({ calls, target }: CallsSymptom, { facts, topology }: Conte
   return step === 'lookup' && !isNameGone ? DNS_KEY : undefined;
 }
 
-/** True if lookups fail for the names of several owners, or for a name that the cluster's own resolver must know. */
+/**
+ * True if lookups fail for names under several different domains, for several private names, or for a name that the
+ * cluster's own resolver must know.
+ */
 function isDnsBroken(witnesses: readonly CallsSymptom[]): boolean {
-  // Names without a dot are not counted as owners, because stopped Docker containers make such lookups fail too.
+  // Names without a dot do not count towards the several failing names, because the lookup of such a name also fails
+  // when a Docker container is stopped.
   const withDomain = witnesses.filter(({ target }) => stripPort(target.place).includes('.'));
   return hasSeveralOwners(withDomain) || witnesses.some(isInternalName);
 }
@@ -63,7 +67,8 @@ const hasSeveralOwners = (witnesses: readonly CallsSymptom[]): boolean =>
   new Set(witnesses.map(({ target }) => identifyOwner(target))).size > 1;
 
 /**
- * Returns the last two labels of a public host, or the whole of a private host. One vendor's hosts can fail together.
+ * Returns the domain of a public host, which is its last two labels, or the whole name of a private host. Hosts under
+ * one domain count once, because one vendor's hosts can fail together.
  */
 function identifyOwner(target: Target): string {
   const host = stripPort(target.place);

@@ -44,7 +44,8 @@ function holdsUpConsumer(
     .some(({ from }) => from.kind === 'work' && isHandler(from.route));
   const areHandlerCallsObserved = waitingHandlers.length + failingHandlers.length > 0;
   if (areHandlerCallsObserved) {
-    // The report is read directly too, because a member that has just restarted consumes before its work gets symptoms.
+    // The member's report is checked as well as the links, because a member that has just restarted consumes messages
+    // before its failing handlers become symptoms.
     const failsOnTheseCalls = failingHandlers.some(
       ({ failures }) => failures.via === calls.to && failures.streak >= FAILURES_MIN && !isOwnFault(failures),
     );

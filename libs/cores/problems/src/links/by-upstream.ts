@@ -1,6 +1,7 @@
 /**
- * Links failing calls to a server without an agent, such as a proxy, to a troubled service behind that server. Such a
- * service is called an upstream. A link is made only if both sides began to fail together, and in similar numbers.
+ * Links failing calls to a server without an agent, such as a proxy, to a troubled service behind that server.
+ * Such a service is called an upstream. A link is made only if the calls and the upstream began to fail
+ * together, and in similar numbers.
  */
 import {
   HANDFUL,
@@ -22,7 +23,9 @@ import { findCalleeTrouble } from './by-callee.js';
 import { groupNotableCalls } from './by-calls.js';
 import type { Graph } from './graph.js';
 
-/** A path is one possible explanation: the callers fail at the target because of the service behind the target. */
+/**
+ * A path is one possible explanation: calls to a server such as a proxy fail because of a service behind that server.
+ */
 interface Path {
   readonly target: Target;
   readonly callers: readonly CallsSymptom[];
@@ -33,8 +36,8 @@ interface Path {
 }
 
 /**
- * Counts the trouble of a service that its direct callers do not account for, and that may so have come through a
- * proxy.
+ * Counts the failed and missed requests of a service that its direct callers do not account for. These requests may
+ * have come through a proxy.
  */
 interface Unaccounted {
   /** The number of requests that the service fails or keeps waiting. */
@@ -90,12 +93,15 @@ function isPlausible({ callers, service, knownBy, trouble }: Path): boolean {
   if (callers.every(({ isUnconnected }) => isUnconnected) && !isEmptyVirtualIp) return false;
   // A 4xx status or throttling is the server's own refusal, and not a failure that the server passes on.
   if (REFUSAL_CODE.test(findCommonestFailure(callers.flatMap(({ calls }) => calls))?.code ?? '')) return false;
-  // A service that is only guessed to be behind the server must show trouble, because it may have been shut down on
-  // purpose.
+  // A service that is only guessed to be behind the server must have symptoms. Having no members is not enough, because
+  // the service may have been shut down on purpose.
   return knownBy !== 'stranger' || trouble.length > 0;
 }
 
-/** True if the failures on both sides of the server began at about the same time, and fit in number. */
+/**
+ * True if the calls to the server and the service behind it began to fail at about the same
+ * time, and in similar numbers.
+ */
 function doFiguresAgree(path: Path, graph: Graph, context: Context): boolean {
   const { callers, service, knownBy } = path;
   const badCount = countBadCalls(callers);
@@ -118,7 +124,8 @@ function isInOpenProblem({ target, callers, service }: Path, { past }: Context):
 }
 
 /**
- * True if both sides count nearly the same requests. This stricter test applies to an upstream that is only guessed.
+ * True if the callers and the upstream service count nearly the same number of failed requests. This stricter test
+ * applies to a service that is only guessed to be behind the server.
  */
 function doCountsMatch(callers: readonly CallsSymptom[], { failed, missed }: Unaccounted): boolean {
   const badCount = countBadCalls(callers);
@@ -126,7 +133,8 @@ function doCountsMatch(callers: readonly CallsSymptom[], { failed, missed }: Una
   const isSame = (a: number, b: number): boolean => Math.abs(a - b) <= SAME_COUNT_SHARE * Math.max(callCount, HANDFUL);
   if (missed > failed)
     return isGatewayStatus(findCommonestFailure(callers.flatMap(({ calls }) => calls))) || isSame(missed, callCount);
-  // Counts of waiting calls may differ by a factor of two, because the two sides call a request slow at different ages.
+  // Counts of waiting calls may differ by a factor of two, because the caller and the upstream service wait for
+  // different times before they count a request as slow.
   return callers.some(({ isWaiting }) => isWaiting) ? failed <= 2 * badCount : isSame(failed, badCount);
 }
 

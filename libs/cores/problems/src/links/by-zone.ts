@@ -1,6 +1,7 @@
 /**
  * Gives one cause to many members that are lost together. The cause is their zone, or the whole cluster if the members
- * of several zones fall silent at once. A brake, which holds back mass verdicts of DOWN, is evidence of such a loss.
+ * of several zones fall silent at once. An active brake is evidence of such a loss. A brake keeps many silent members
+ * from being declared DOWN at once.
  */
 import { isOwnService } from '@muster/explain';
 import { LOST_SHARE, TOGETHER_MIN } from '@muster/reports';
@@ -28,8 +29,8 @@ export function explainByZone(graph: Graph, { facts, past, topology }: Context):
   const membersByZone = Map.groupBy(expected, ({ zone }) => zone);
   const zones = Array.from(membersByZone, ([zone, members]) => describeZone(zone, members));
   const brakedZones = findBrakedZones(expected, facts);
-  // A zone's problem of the kind `failing` is ignored here, because that problem is about failing members, not lost
-  // ones.
+  // A zone's problem of the kind `failing` is ignored here, because that problem is about
+  // failing members, not lost ones.
   const isOpen = (zone: Zone): boolean =>
     past.problems.some(({ key, kind }) => key === buildZoneKey(zone) && kind !== 'failing');
   const applications = expected.filter(({ service }) => !isOwnService(service));

@@ -30,8 +30,8 @@ interface BaseCause<Kind extends CauseKind, Direct extends Symptom = Symptom> {
   /** If true, the evidence ends at this cause without showing who is to blame. */
   readonly isUnknown?: boolean;
   /**
-   * Counts the failures that point to a cause that is not material by itself. If two such causes explain the same
-   * symptoms, only the cause with the greater weight opens a problem.
+   * Counts the failures that point to this cause, for a cause that is not serious enough for a problem by itself. If
+   * two such causes explain the same symptoms, only the cause with the greater weight opens a problem.
    */
   readonly weight?: number;
 }
@@ -44,7 +44,7 @@ export interface ServiceCause<Kind extends CauseKind, Direct extends Symptom = S
   readonly service: Service;
 }
 
-/** Describes a server that is no member, and whose callers fail. */
+/** Describes a server that is not a member, and to which calls fail. */
 export interface DependencyCause extends BaseCause<'dependency'> {
   /** Holds the server. Its list `failing` has only the calls that this cause explains. */
   readonly target: Target;
@@ -52,7 +52,9 @@ export interface DependencyCause extends BaseCause<'dependency'> {
   readonly isPartial: boolean;
 }
 
-/** Describes a server that the last words of crashed processes name, although no call to it is seen to fail. */
+/**
+ * Describes a server that is named in the errors with which processes crashed, although no call to it is seen to fail.
+ */
 export interface DroppedCause extends BaseCause<'dropped'> {
   readonly address: Address;
   readonly crashes: readonly CrashSymptom[];
@@ -124,15 +126,15 @@ export type Blame =
   | 'unsubscribed'
   /** The class of the failure names the fault, such as a full disk. */
   | 'class'
-  /** The work fails on calls to a target that otherwise looks well. */
+  /** The requests, messages or jobs fail on calls to a target that otherwise looks well. */
   | 'call'
   /** The code of the service has thrown an error. */
   | 'error'
-  /** The work hangs, and is known to wait for none of its calls. */
+  /** A request, message or job hangs, and is known to wait for none of its calls. */
   | 'hang'
-  /** The work hangs, and may wait for a call that the agent cannot observe. */
+  /** A message handler or job hangs, and may wait for a call that the agent cannot observe. */
   | 'silence'
-  /** The work fails on some members only, while the other members answer. */
+  /** The requests fail on some members only, while the other members answer. */
   | 'outlier'
   | 'unknown';
 
@@ -165,7 +167,7 @@ export interface SlowCause extends BaseCause<'slow', SlowSymptom> {
   readonly isOnlyLag: boolean;
 }
 
-/** Stands in for a cause that has ended, while some services that it harmed are not well yet. */
+/** Takes the place of a cause that has ended, while some services that it harmed are not well yet. */
 export interface RecoveryCause extends BaseCause<'recovery'> {
   readonly problem: JudgedProblem;
 }

@@ -82,7 +82,10 @@ export class Graph {
     for (const symptom of symptoms) this.add(symptom);
   }
 
-  /** Adds a symptom to the graph. An explainer may add a symptom that it discovers, but never a material symptom. */
+  /**
+   * Adds a symptom to the graph. An explainer may add a symptom that it discovers, but never one that is serious enough
+   * for a problem by itself.
+   */
   add<T extends Symptom>(symptom: T): T {
     this.symptoms.push(symptom);
     append(this.symptomsByKey, symptom.key, symptom);

@@ -1,6 +1,7 @@
 /**
- * Guesses from the figures which calls a route has failed on, when the agent has not observed that. This is needed for
- * agents up to version 1.1, for swallowed errors before Node 24, and for work behind a circuit breaker.
+ * Guesses from the figures which calls a route has failed on, when the agent has not observed that. This is
+ * needed for agents up to version 1.1, for swallowed errors before Node 24, and for requests that a circuit
+ * breaker fails without making the call.
  *
  * Do not extend these guesses. To correct a wrong link, make the agent report the right link.
  */
@@ -15,7 +16,8 @@ import type { MemberCalls } from './graph.js';
 /** This many failures in a row count as a streak, and no longer as chance. */
 const STREAK_MIN = 3;
 /**
- * Calls explain nearly all failures of a route if the number of bad calls reaches this share of the route's failures.
+ * Calls explain nearly all failures of a route if the number of failed or slow calls reaches this
+ * share of the route's failures.
  */
 const NEARLY_ALL_SHARE = 0.8;
 /** Calls with a mean duration below this limit are too quick to have made a request time out. */
@@ -39,10 +41,12 @@ export function inferFailedCalls(
   const quoted = fitting.filter(({ calls }) => repeatsError(failures, calls.failures));
   const best = quoted.length > 0 ? quoted : fitting;
   const badCount = sumBy(best, ({ calls }) => countBadCalls(calls, failures));
-  // An error message of the application itself is linked to calls only if nearly every such error has a failed call.
+  // A route that fails with the application's own error message is linked to calls only if there are nearly as many
+  // failed or slow calls as there are such errors.
   const isOwnError = !looksLikeCallFailure(failures) && quoted.length === 0 && failures.error !== undefined;
   if (isOwnError && badCount < NEARLY_ALL_SHARE * countSameErrors(route, memberRoutes) - 2) return [];
-  // Calls that fail less than half as often as the route count only if all of them fail, as behind a circuit breaker.
+  // If the calls fail less than half as often as the route does, they explain the route only if every call fails. That
+  // happens when a circuit breaker lets only a few calls through.
   const failedCount = countWindowFailures(failures);
   if (badCount < failedCount / 2) return best.filter(({ symptom, calls }) => symptom.isFailing && doAllFail(calls));
   const leastCount = Math.min(CLEAR_SHARE * failedCount, badCount / best.length);

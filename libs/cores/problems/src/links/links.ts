@@ -33,7 +33,7 @@ export function linkSymptoms(symptoms: readonly Symptom[], context: Context, add
 
 /**
  * True if the symptom could lead to a problem, which isolated errors cannot. Symptoms of members and crashes always
- * qualify, because several of them can form a problem together even if none is material alone.
+ * qualify, because several of them can form a problem together even if none is serious enough alone.
  */
 const needsExplanation = ({ isMaterial, kind }: Symptom): boolean =>
   isMaterial || kind === 'member' || kind === 'crash';

@@ -23,15 +23,20 @@ export interface Timed extends Owned, Readonly<Record<'n' | 'ms', number>> {
 }
 
 /**
- * Describes the calls that wait or fail at a database. A waiting call is overtaken once a later call gets its answer.
+ * Describes the calls that wait or fail at a database. A waiting call counts as overtaken once a call that was sent
+ * later has got its answer.
  */
 export interface Stall {
   /** Has one entry for each operation and service. The entry with the most waiting and failed calls comes first. */
   readonly operations: readonly (TroubledOperation & Owned)[];
-  /** The table that seems locked. The field is set if most waiting calls are on this table and were overtaken. */
+  /**
+   * The table that seems locked. The field is set if most waiting calls are on this table, and calls that were sent
+   * after them have been answered.
+   */
   readonly table: string | undefined;
   /**
-   * True if the server still answers: either most waiting calls were overtaken, or other services get their answers.
+   * True if the server still answers. That is the case if most waiting calls were overtaken by later calls, or if other
+   * services get their answers.
    */
   readonly isServerAlive: boolean;
 }
@@ -95,7 +100,8 @@ export function findSlowOperation(
   slowRoutes: readonly string[],
 ): SlowOperation | undefined {
   const isQuick = (operation: Timed): boolean => computeMeanDurationMs(operation) <= limitMs;
-  // An operation that has always been slow counts only if a slow route runs it, because the operation may be new there.
+  // An operation that is no slower than usual counts only if one of the slow routes runs it, because that route may
+  // have begun to run the operation only now.
   const mayBeNew = ({ usualMs, route = '' }: Timed): boolean => usualMs !== undefined || slowRoutes.includes(route);
   const slowOperations = operations.filter((operation) => !isQuick(operation) && mayBeNew(operation));
   const [slow] = slowOperations;
@@ -105,8 +111,8 @@ export function findSlowOperation(
 
   const slowTable = extractTable(slow.of);
   const isOnSlowTable = ({ of }: Timed): boolean => (extractTable(of) ?? of) === (slowTable ?? slow.of);
-  // A query is compared only with operations that have a table, because even an overloaded server answers BEGIN at
-  // once.
+  // A query is compared only with operations that have a table, because even an overloaded
+  // server answers BEGIN at once.
   const isComparable = ({ of }: Timed): boolean => extractTable(of) !== undefined || slowTable === undefined;
   const others = operations.filter((operation) => !isOnSlowTable(operation) && isComparable(operation));
   const quick = others.filter(isQuick);

@@ -1,4 +1,4 @@
-/** Decides how much is known about failing work that no call explains, and whether the service itself is to blame. */
+/** Decides how much is known about failing routes that no call explains, and whether the service itself is to blame. */
 import type { Failures } from '@muster/contracts';
 import {
   classifyFailure,
@@ -50,7 +50,8 @@ export function buildWorkCause(
   const blame =
     (failure && findBlame(failure, worstRoute, members, facts)) ??
     (areOutliers(members, service, unexplained, failure?.streakMs ?? 0, facts) ? 'outlier' : 'unknown');
-  // The cause is unknown if all the work is already linked to calls, because those calls have led to no cause.
+  // The cause counts as unknown if all failing routes are already linked to calls. The links suggest that the fault
+  // lies elsewhere, but they have led to no cause.
   const isAllLinked = !symptoms.some(graph.isUnlinked);
   const isUnknown = isAllLinked || blame === 'call' || blame === 'unknown';
   return { kind: 'work', key: service.key, service, symptoms, routes, blame, isUnknown };
@@ -64,14 +65,16 @@ function findBlame(failure: Failures, route: string, members: readonly Watched[]
   if (isThrownByService(failure, members, facts)) return 'error';
   const isHung = failure.code === 'hung';
   if ((isHung || failure.code === 'abandoned') && areAllCallsSeenWell(failure, members, facts)) return 'hang';
-  // A hung handler or job is blamed even if some calls are not observed. A consumer's connection to its broker is often
-  // unobserved, and the agent would have named an observed server that gives no answer.
+  // A hung message handler or job is blamed even if the agent cannot observe some of the member's calls. The unobserved
+  // calls are often just the consumer's connection to its broker. If an observed server gave no answer, the agent would
+  // have named that server.
   return isHung && (isHandler(route) || isJob(route)) ? 'silence' : undefined;
 }
 
 function isThrownByService(failure: Failures, members: readonly Watched[], facts: Facts): boolean {
   if (failure.error === undefined || isPassedOn(failure)) return false;
-  // An error without a place in the service's code may come from a driver of which the agent sees only TCP connections.
+  // An error whose stack does not point into the service's code may come from a driver that the agent cannot observe.
+  // The agent reports only TCP connections for such a driver.
   const hasUnobservedDriver = (member: Watched): boolean =>
     getFreshReport(member, facts)?.calls.some(({ to }) => to.startsWith('tcp:')) === true;
   const mayComeFromDriver = failure.class === 'other' && failure.at === undefined && members.some(hasUnobservedDriver);
@@ -106,8 +109,8 @@ function areOutliers(
   const others = expected.filter((member) => !members.includes(member));
   if (!others.some((other) => isPeer(other, members))) return false;
   const elsewhere = countUnexplainedFailures(others, unexplained, facts);
-  // Peers without requests prove nothing while the failing members do get requests. The failing members may have no
-  // requests either, because callers pause a member that fails.
+  // The other members prove nothing by having no failures if they get no requests while the failing members do. If no
+  // member gets requests, the failing members still stand out, because callers pause a member that fails.
   const areOnlyPeersIdle = elsewhere.count === 0 && tallyRequests(members, facts).count > 0;
   if (elsewhere.failed === 0 && !areOnlyPeersIdle && members.every(({ failing }) => failing?.isTotal)) return true;
 
@@ -116,8 +119,8 @@ function areOutliers(
     const expectedElsewhere = (tallyRequests(others, facts, withinMs).count * failed) / Math.max(1, count);
     return failed >= CLEAR_SHARE * count && expectedElsewhere >= OUTLIER_TIMES * (1 + elsewhere.failed);
   };
-  // The period of the failure streak is also judged alone, because a member that callers avoid mostly has old
-  // successes.
+  // The time since the members began to fail every request is also judged by itself. Callers avoid a failing member, so
+  // its figures for the whole window mostly hold old successes.
   return standsOutWithin(Infinity) || standsOutWithin(streakMs);
 }
 

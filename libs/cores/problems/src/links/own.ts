@@ -10,7 +10,9 @@ import type { Cause } from './cause.js';
 import { type Graph, isCause } from './graph.js';
 import { buildWorkCause } from './own-work.js';
 
-/** True for symptoms that only point to trouble elsewhere, such as failing calls. They never become an own fault. */
+/**
+ * True for symptoms that only point to trouble elsewhere, such as failing calls. A service is never blamed for them.
+ */
 const isPointer = (symptom: Symptom): boolean =>
   symptom.kind === 'calls' || symptom.kind === 'dependency' || isSlowness(symptom);
 
@@ -37,8 +39,8 @@ export function explainByOwnFault(graph: Graph, context: Context): void {
 }
 
 /**
- * Returns the few unexplained failures of routes that mainly fail for a known cause. Such failures are the route's
- * ordinary errors, and must not become a second cause.
+ * Returns the unexplained symptoms of each route that mainly fails for a known cause, if they count only a few
+ * failures. Those few are the route's ordinary errors, and must not become a second cause.
  */
 function findOrdinaryErrors(unexplained: readonly Symptom[], explained: ReadonlySet<Symptom>): Set<Symptom> {
   const identifyRoute = ({ key, route }: WorkSymptom): string => `${key} ${route}`;
@@ -56,8 +58,8 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
   const harmingKey = past.harmed.get(symptom.key)?.by;
   if (harmingKey === undefined) return false;
   if (symptom.kind === 'work' && graph.isUnlinked(symptom)) {
-    // A route is left over if it failed on calls to the problem's target and has succeeded since. The old failures stay
-    // in the route's figures for a few more seconds.
+    // A route's failures are left over if they occurred on calls to the party that the problem blames, and the route
+    // has succeeded since. The old failures stay in the route's figures for a few more seconds.
     const { via, streak } = symptom.failures;
     if (via && streak === 0 && topology.findTargetByUrl(via, symptom.service)?.key === harmingKey) return true;
   }
@@ -68,8 +70,8 @@ function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context)
 }
 
 /**
- * Builds one cause for each kind of symptom under one key. A failing version also takes the failing work of its
- * members.
+ * Builds one cause for each kind of symptom that a service, group or job has. The cause for a failing version also
+ * includes the failing routes of the members that run this version.
  */
 function buildOwnCauses(key: string, ownSymptoms: readonly Symptom[], graph: Graph, context: Context): Cause[] {
   const [version] = filterByKind('version', ownSymptoms);
@@ -87,7 +89,8 @@ function buildOwnCauses(key: string, ownSymptoms: readonly Symptom[], graph: Gra
     const symptoms = material.length > 0 ? material : sameKind;
     const service = context.topology.findServiceByKey(key);
     if (kind === 'work' && service) return buildWorkCause(service, filterByKind('work', symptoms), graph, context);
-    // The cause is unknown if all its symptoms already have links, because those links have led to no cause.
+    // The cause counts as unknown if all its symptoms are already linked to something else. The links suggest that the
+    // fault lies elsewhere, but they have led to no cause.
     const isUnknown = !symptoms.some(graph.isUnlinked);
     const versionFields = kind === 'version' && { version, symptoms: [...symptoms, ...versionWork] };
     return { kind, key, service, symptoms, isUnknown, ...versionFields } as Cause;
@@ -109,7 +112,8 @@ function buildCycleCauses(cycle: readonly Symptom[], graph: Graph, context: Cont
   const calls = filterByKind('calls', cycle);
   const isCycleOfCalls = calls.length > 1;
   const candidates = isCycleOfCalls ? cycle : cycle.filter((symptom) => !isPointer(symptom));
-  // A key that already has an open problem is preferred, so that the problem does not move to another service.
+  // The cause goes to a service in the circle that already has an open problem, if there is one, so that the problem
+  // does not move to another service.
   const keys = candidates.map(({ key }) => key).sort();
   const key = keys.find((candidate) => context.past.open.has(candidate)) ?? keys[0];
   if (key === undefined) return [];

@@ -16,7 +16,8 @@ export interface JudgedSlowdown extends SlowVerdict {
   /** The breakdown of the symptom's route alone, without the other slow routes of the service. */
   readonly alone?: Breakdown;
   /**
-   * The caller's slow work that led here. The field is set if the service is judged only because a caller waits for it.
+   * The breakdown of the calling service's slow routes. The field is set if the called service is judged only because
+   * that caller waits for it.
    */
   readonly origin?: Breakdown;
   /** True if the service is judged because its consumer group falls behind. */
@@ -39,7 +40,8 @@ export function blameSlowdowns(chainEnds: readonly JudgedSlowdown[], graph: Grap
 }
 
 /**
- * Gives slowdowns the key of their host if several services lack CPU on that host, or if the host has an open problem.
+ * Blames the host for the slowdowns of members that get too little CPU. This applies if several services lack CPU on
+ * that host, or if the host already has an open problem.
  */
 function moveToStarvedHosts(slowdowns: readonly JudgedSlowdown[], { past }: Context): JudgedSlowdown[] {
   return [...Map.groupBy(slowdowns, findStarvedHostKey)].flatMap(([hostKey, onHost]) => {
@@ -72,8 +74,9 @@ function buildSlowCause(slowdowns: readonly JudgedSlowdown[]): SlowCause {
 }
 
 /**
- * Links the unexplained failures of a slow service to the slowdown, because callers give up on work that is only slow.
- * A new slowdown explains only timeouts. An open slowdown explains more, and an open overload explains the most.
+ * Links the unexplained failures of a slow service to its slowdown, because callers give up on requests that are only
+ * slow. A new slowdown explains only timeouts. Once the slowdown has an open problem, it explains more kinds of
+ * failure, and the most if the process is overloaded.
  */
 export function linkConsequences(slowdown: JudgedSlowdown, graph: Graph, { past }: Context): void {
   const { symptom: slow, key, breakdown } = slowdown;
@@ -96,7 +99,8 @@ function followsFromOpenSlowdown(symptom: Symptom): boolean {
 }
 
 /**
- * True if an overloaded process can cause the symptom. That includes all work that began to fail later, except defects.
+ * True if an overloaded process can cause the symptom. That includes every route that began to fail no earlier than the
+ * slowdown, unless the route fails with a defect such as a bug.
  */
 function followsFromOverload(symptom: Symptom, slow: SlowSymptom, graph: Graph): boolean {
   if (symptom.kind === 'member') return readLossKind(symptom.member) === 'frozen';
@@ -106,8 +110,8 @@ function followsFromOverload(symptom: Symptom, slow: SlowSymptom, graph: Graph):
 }
 
 /**
- * True if the calls only wait or time out, no other service fails on the target, and the target shows no trouble
- * itself.
+ * True if the calls only wait or time out, no other service fails on the target, and the
+ * target shows no trouble itself.
  */
 function isOnlyCallerWaiting({ service, target, calls }: CallsSymptom, graph: Graph): boolean {
   if (target.failing.some(({ from }) => from.service !== service.name)) return false;

@@ -1,7 +1,7 @@
 /**
- * Decides who is to blame for the added time of one service. If the time is spent on calls, the blame goes to the
- * called service, to the called server, or to the connection. Otherwise the blame goes to the service or to its new
- * version.
+ * Decides who is to blame for the added time of one service. If the time is spent on calls, the blame goes
+ * to the called service, to the called server, or to the connection. Otherwise the blame goes to the service
+ * or to its new version.
  */
 import {
   BUSY_SHARE,
@@ -36,14 +36,17 @@ export interface SlowVerdict extends Pick<SlowCause, 'key' | 'breakdown' | 'roll
 
 type OtherCallers = NonNullable<SlowVerdict['others']>;
 
-/** True for scheduled jobs and jobs from a queue. Nobody waits for such work, and its amount may vary for a while. */
+/**
+ * True for scheduled jobs and jobs from a queue. Nobody waits for such jobs, and their workload may vary for a while.
+ */
 export const isBatch = ({ name }: SlowWork): boolean => isJob(name) || isOfQueue(name);
 
 export function judgeSlowdown(breakdown: Breakdown, context: Context): SlowVerdict {
   const { wait, fault, service } = breakdown;
   if (wait === undefined) return buildFinalVerdict(breakdown, context);
   const { target } = wait;
-  // Extra traffic is not a second cause if the traffic waits for a service that already has an open slowdown.
+  // Extra traffic is not blamed as a second cause if the requests wait for a service that already has
+  // an open problem of slowness.
   const waitsForOpenSlowdown = fault === 'traffic' && target.service !== null && context.past.slow.has(target.key);
   if (fault !== 'target' && !waitsForOpenSlowdown) return buildFinalVerdict(breakdown, context);
 
@@ -80,7 +83,8 @@ function buildCalleeVerdict(key: string, breakdown: Breakdown, callee: Breakdown
 }
 
 /**
- * Builds a verdict that leads to no further service. A slower new version takes the blame, unless others are slow too.
+ * Builds a verdict that does not pass the blame on to a called service. If a new version of the service is slower, that
+ * version is blamed, unless other callers of the same target are slow too.
  */
 function buildFinalVerdict(
   breakdown: Breakdown,
@@ -101,15 +105,18 @@ function findSlowUpstream(caller: Breakdown, wait: Wait, context: Context): Brea
     if (knownBy === 'stranger') continue;
     const upstream = computeCalleeBreakdown(topology.getService(name), caller, context);
     if (upstream === undefined || name === caller.service.name) continue;
-    // A service that itself waits for the proxy or for the caller is only affected, although it is behind the same
-    // proxy.
+    // A service behind the proxy is not blamed if it waits for the proxy or for the caller itself. Such a service is
+    // only affected by the slowdown.
     const isVictim = [wait.target.key, caller.service.key].includes(upstream.wait?.target.key ?? '');
     if (!isVictim && accountsForWait(upstream, caller, wait)) return upstream;
   }
   return undefined;
 }
 
-/** Returns the breakdown of a called service, without batches and long polls, or undefined if its work is not timed. */
+/**
+ * Returns where a called service spends its added time, leaving out jobs and long polls. Returns undefined if the
+ * current or the usual durations of the service are not known.
+ */
 function computeCalleeBreakdown(service: Service, { sinceMs }: Breakdown, context: Context): Breakdown | undefined {
   const slowWork = listSlowWork(service, context.facts).filter((work) => {
     const alone = isBatch(work) ? undefined : computeBreakdown(service, [work], sinceMs, context);
@@ -131,8 +138,8 @@ function accountsForWait({ addedMs, members, load }: Breakdown, caller: Breakdow
 }
 
 /**
- * Returns the call duration above which a caller counts as having the same delay: the usual plus part of the added
- * time.
+ * Returns the call duration above which another caller counts as having the same delay. The limit is the usual duration
+ * plus a share of the time by which the calls have become slower.
  */
 export const computeDelayLimitMs = ({ now, usual }: Wait): number =>
   computeMeanDurationMs(usual) + CLEAR_SHARE * (computeMeanDurationMs(now) - computeMeanDurationMs(usual));

@@ -1,6 +1,7 @@
 /**
- * Finds a suspect, which is the transaction, route or service that may hold what other work waits for. A suspect is
- * only a hint and never changes the cause, because agents cannot see the locks or the load inside a server.
+ * Finds a suspect, which is the transaction, route or service that may hold the lock, connections or capacity for which
+ * other requests wait. A suspect is only a hint and never changes the cause, because agents cannot see the locks or the
+ * load inside a server.
  */
 import type { Holder, OpenTransaction, Usage } from '@muster/contracts';
 import {
@@ -32,7 +33,8 @@ function compareBlockers(a: Blocker, b: Blocker): number {
 }
 
 /**
- * Returns an open transaction that has used the stalled table, began before the waits, and does not wait there itself.
+ * Returns an open transaction that may block the calls which wait on a table. The transaction must have used that
+ * table, must have begun before those calls, and must not be waiting on that table itself.
  */
 export function findBlocker({ calls }: Target, stall: Stall): Blocker | undefined {
   const { operations } = stall;
@@ -44,8 +46,8 @@ export function findBlocker({ calls }: Target, stall: Stall): Blocker | undefine
       .filter(({ ms, running }) => ms + SKEW_MS >= longestWaitMs && !usesTable(running))
       .flatMap((open) => open.operations.filter(usesTable).map((operation) => ({ ...open, from, operation }))),
   );
-  // A reading transaction is no suspect if only writes wait. A reader blocks only a schema change, and then reads wait
-  // too.
+  // A transaction that has only read the table is not suspected if all waiting operations are writes. A reader can
+  // block only a schema change, and in that case reads would be waiting too.
   const doOnlyWritesWait = operations.every(({ of }) => !usesTable(of) || WRITE.test(of));
   return candidates.filter((blocker) => !doOnlyWritesWait || !isRead(blocker)).sort(compareBlockers)[0];
 }
@@ -63,7 +65,10 @@ export function findHolder(calls: readonly Calls[]): Holder | undefined {
     .sort((a, b) => b.n - a.n)[0];
 }
 
-/** An overloader is a service whose calls to a server have jumped. All three counts are calls in one report window. */
+/**
+ * An overloader is a service whose number of calls to a server has risen suddenly. Each of the three numbers counts the
+ * calls in one report window.
+ */
 export interface Overloader {
   readonly service: string;
   readonly now: number;
@@ -73,16 +78,16 @@ export interface Overloader {
 }
 
 /**
- * Returns the only service whose calls to the target jumped when the trouble began. The added calls must outnumber the
- * calls of all other services together.
+ * Returns the service whose calls to the target rose suddenly when the trouble began, if exactly one service did so.
+ * Its added calls must outnumber the calls of all other services together.
  */
 export function findOverloader({ calls }: Target, beganAgoMs: number, facts: Facts): Overloader | undefined {
   const beganMs = (facts.reports?.nowMs ?? 0) - beganAgoMs;
   const jumped = calls.flatMap((report) => {
     const jump = getFreshReport(report.from, facts)?.jumps?.findJump(report.to);
     if (!jump) return [];
-    // A jump still counts if it is seen up to one window after the trouble began, because a jump takes that long to
-    // show.
+    // A sudden rise in calls still counts if it is seen up to one report window after the trouble began, because the
+    // rise takes that long to show in the reports.
     const isAtStartOfTrouble = jump.atMs <= beganMs + WINDOW_MS && jump.atMs >= beganMs - TOGETHER_MS;
     return isAtStartOfTrouble ? { ...report, ...jump } : [];
   });

@@ -1,8 +1,8 @@
 /**
  * Lists every kind of cause, with the traits by which the later stages treat it.
  *
- * This table defines the kinds, so the compiler refuses a cause without a row here, and a row without a text in
- * `text/table.ts`.
+ * This table defines the kinds, so the compiler refuses a cause without a row here, and a row
+ * without a text in `text/table.ts`.
  */
 import type { ProblemKind } from '@muster/contracts';
 import { SETTLING_MS } from '@muster/reports';
@@ -13,14 +13,16 @@ export interface CauseTraits {
   /** Gives the type of the cause's symptoms, for a kind of cause that has no type of its own in `cause.ts`. */
   readonly symptomKind?: Symptom['kind'];
   /**
-   * Gives the kind of the problem and its fault. Such a cause blames its service, if it has one, and concerns the members
-   * in its symptoms. `from-evidence` means that a rule in `verdict/judge-cause.ts` decides all of that instead.
+   * Gives the kind and the fault of the problem. A cause with fixed values here blames its service, if it has one, and
+   * concerns the members in its symptoms. With the value `from-evidence`, a rule in `verdict/judge-cause.ts` decides
+   * the kind, the fault, the blamed party and the members instead.
    */
   readonly verdict: { readonly kind: ProblemKind; readonly fault: Fault | undefined } | 'from-evidence';
   /**
-   * Says under which id the problem lists this cause as a symptom. A new id is notified, so causes that turn into each
-   * other share the id `members` or `server`. `kind` uses the kind of the cause as the id. `none` lists nothing, for
-   * causes that only restate other trouble. `from-evidence` means that `verdict/symptom-list.ts` makes the ids.
+   * Says under which id the problem lists this cause as a symptom. Each new id causes a notification, so causes that
+   * can turn into each other share the id `members` or `server`. The value `kind` uses the kind of the cause as the id.
+   * The value `none` lists nothing, and is for causes that only restate other trouble. The value `from-evidence` means
+   * that `verdict/symptom-list.ts` makes the ids.
    */
   readonly listedAs: 'kind' | 'members' | 'server' | 'none' | 'from-evidence';
   /** Orders causes that have the same key and severity. The cause with the lowest number leads the message. */
@@ -30,9 +32,15 @@ export interface CauseTraits {
    * take precedence, and a cause does not wait if its service or server already has an open problem.
    */
   readonly settleMs: number;
-  /** If true, the cause opens a problem even if none of its symptoms is material, because it has so many of them. */
+  /**
+   * If true, the cause opens a problem even if none of its symptoms is serious enough for a problem alone. Such a cause
+   * has many symptoms, which are serious together.
+   */
   readonly isMaterialTogether: boolean;
-  /** If true, the cause is presumed to harm every affected service whose work Muster cannot observe. */
+  /**
+   * If true, the cause is presumed to harm every affected service whose requests, messages
+   * and jobs Muster cannot observe.
+   */
   readonly pagesIfUnobserved: boolean;
 }
 
@@ -45,9 +53,12 @@ const USUAL = {
   pagesIfUnobserved: false,
 } as const satisfies CauseTraits;
 
-/** The priorities put a loss before a failure, and a failure before a slowdown, because the former says more. */
+/**
+ * The priorities put lost members before failing requests, and failing requests before a slowdown, because in each pair
+ * the first says more about what is wrong.
+ */
 export const CAUSE_TRAITS = {
-  // These causes blame a server that is no member, or a step on the way to many servers.
+  // These causes blame a server that is not a member, or a step on the way to many servers, such as DNS.
   dependency: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
   dropped: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
   brokers: { ...USUAL, listedAs: 'server' },
@@ -97,7 +108,7 @@ export const CAUSE_TRAITS = {
   group: USUAL,
   job: USUAL,
 
-  // These causes make Muster itself see less.
+  // These causes limit what Muster itself can observe.
   bus: { ...USUAL, verdict: { kind: 'bus', fault: undefined } },
   kafka: USUAL,
   backlog: { ...USUAL, verdict: { kind: 'degraded', fault: undefined } },
@@ -108,7 +119,9 @@ export const CAUSE_TRAITS = {
 
 export type CauseKind = keyof typeof CAUSE_TRAITS;
 
-/** Selects the kinds of cause whose trait `Trait` needs a rule of its own. */
+/**
+ * Selects the kinds of cause that have the value `from-evidence` in the given column, and so need a rule of their own.
+ */
 export type KindsFromEvidence<Trait extends 'verdict' | 'listedAs'> = {
   [Kind in CauseKind]: (typeof CAUSE_TRAITS)[Kind][Trait] extends 'from-evidence' ? Kind : never;
 }[CauseKind];

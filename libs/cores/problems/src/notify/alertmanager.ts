@@ -60,7 +60,8 @@ export function alertsBody(
     ({ problem }) => !notifications.some((changed) => isSameProblem(changed.problem, problem)),
   );
   const alerts = [...notifications, ...unchanged].flatMap((notification) => listAlerts(notification, sender));
-  // Ended alerts are listed before firing alerts, because of two alerts with the same labels Alertmanager keeps the later.
+  // Ended alerts are listed before firing alerts, because Alertmanager keeps only the later one if two
+  // alerts have the same labels.
   return alerts.sort((a, b) => a.endsAtUnixMs - b.endsAtUnixMs).map((alert) => formatAlert(alert, sender));
 }
 
@@ -158,11 +159,16 @@ function listLabelSets({ key, group, zone, service }: Problem, state: AlertState
   return [problemLabels, ...affectedLabels];
 }
 
-/** Every page after the first gets the extra label `page`, because Alertmanager notifies people only when labels are new. */
+/**
+ * Every page after the first gets the extra label `page`, because Alertmanager notifies people
+ * only when labels are new.
+ */
 const buildSeverityLabels = (severity: Severity, page: number | undefined): Labels =>
   isPage(severity) && page ? { severity, page: String(page) } : { severity };
 
-/** Builds the single alert that stands for all problems beyond the limit of open problems. It ends when there are none. */
+/**
+ * Builds the single alert that stands for all problems beyond the limit of open problems. It ends when there are none.
+ */
 export const omittedAlert = ({ cluster, omittedCount, pageUrl, nowUnixMs, formatTime }: Sender): object => ({
   labels: { alertname: 'MusterProblemsOmitted', cluster, severity: 'critical' },
   annotations: { summary: formatOmitted(omittedCount) },

@@ -4,7 +4,9 @@
  */
 
 export type Reply = {
-  /** True if the attempt failed in a way that leaves open whether the receiver got the message, such as a lost answer. */
+  /**
+   * True if the attempt failed in a way that leaves open whether the receiver got the message, such as a lost answer.
+   */
   readonly mayHaveArrived?: boolean;
 } & (Answer | NoAnswer);
 
@@ -30,7 +32,9 @@ interface NoAnswer {
 export interface Backoff {
   /** The number of consecutive attempts that have failed. */
   readonly failures: number;
-  /** The monotonic time at which the first of the consecutive failed attempts began. It is absent if none has failed. */
+  /**
+   * The monotonic time at which the first of the consecutive failed attempts began. It is absent if none has failed.
+   */
   readonly sinceMs?: number;
   /** The earliest monotonic time at which the next attempt may begin. */
   readonly notBeforeMs: number;
@@ -40,7 +44,9 @@ export interface Backoff {
 
 export const NO_BACKOFF: Backoff = { failures: 0, notBeforeMs: -Infinity, fault: '' };
 
-/** The pause after a successful delivery. It is needed because Slack and Google Chat accept about one message a second. */
+/**
+ * The pause after a successful delivery. It is needed because Slack and Google Chat accept about one message a second.
+ */
 const PAUSE_AFTER_DELIVERY_MS = 1000;
 const PAUSE_AFTER_TRANSIENT_FAILURE = { fromMs: 1000, toMs: 30_000 };
 /**
@@ -59,7 +65,9 @@ export const isDelivered = ({ status }: Reply): boolean => status !== null && st
 export const keepsFailing = ({ sinceMs, notBeforeMs }: Backoff): boolean =>
   sinceMs !== undefined && notBeforeMs - sinceMs >= KEEPS_FAILING_MS;
 
-/** Returns a receiver's back-off after an attempt that began at `startedMs`, and ended at `nowMs` with the given reply. */
+/**
+ * Returns a receiver's back-off after an attempt that began at `startedMs`, and ended at `nowMs` with the given reply.
+ */
 export function backoffAfter(before: Backoff, reply: Reply, nowMs: number, startedMs = nowMs): Backoff {
   if (reply.status !== null && isDelivered(reply))
     return { failures: 0, notBeforeMs: nowMs + PAUSE_AFTER_DELIVERY_MS, fault: reply.partialFault ?? '' };

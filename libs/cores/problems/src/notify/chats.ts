@@ -18,7 +18,9 @@ export type ChatFormat = (notifications: readonly ProblemNotification[], sender:
 const DISCORD_LENGTH_MAX = 2000;
 const DISCORD_SUPPRESS_EMBEDS = 1 << 2;
 const DISCORD_MARKDOWN = /[\\*_~`|<>[\]#]|:(?=\S)|^-|(?<=^\d+)\./g;
-/** The size limit for a message to Teams. It is below the 28 KB that Teams accepts, because Teams adds its own envelope. */
+/**
+ * The size limit for a message to Teams. It is below the 28 KB that Teams accepts, because Teams adds its own envelope.
+ */
 const TEAMS_BYTES_MAX = 24_000;
 const GOOGLE_CHAT_BYTES_MAX = 32_000;
 /**
@@ -32,8 +34,9 @@ const escapeHtml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /**
- * Formats a message for Slack. Angle brackets are escaped, because Slack reads mentions and links between them even
- * with formatting off. A zero-width space is put after each `@`, because Slack-compatible servers act on a bare `@channel`.
+ * Formats a message for Slack. Angle brackets are escaped, because Slack reads mentions and links between
+ * them even with formatting off. A zero-width space is put after each `@`, because Slack-compatible servers
+ * act on a bare `@channel`.
  */
 export const slackBody: ChatFormat = (notifications, sender) => ({
   text: escapeHtml(textOf(notifications, sender)).replaceAll('@', '@\u200B'),
@@ -48,7 +51,10 @@ export const googleChatBody: ChatFormat = fitToLimit(
   (body) => countJsonBytes(body) <= GOOGLE_CHAT_BYTES_MAX,
 );
 
-/** Renders a message for Discord. Markdown characters are escaped with backslashes, because Discord always reads Markdown. */
+/**
+ * Renders a message for Discord. Markdown characters are escaped with backslashes,
+ * because Discord always reads Markdown.
+ */
 function renderDiscord(paragraphs: readonly Paragraph[]) {
   const escaped = paragraphs.map(({ lines, link }) => ({
     lines: lines.map((line) => line.replace(DISCORD_MARKDOWN, '\\$&')),

@@ -8,9 +8,14 @@ import { findLeadingRepair, type Verdict, type VerdictSymptom } from '../state/v
 
 export interface DecisionContext {
   readonly nowUnixMs: number;
-  /** The minimum time between a message and an update of its details, so that details which arrive together share a message. */
+  /**
+   * The minimum time between a message and an update of its details, so that details which
+   * arrive together share a message.
+   */
   readonly waitMs: number;
-  /** True if the receiver routes alerts by service. Such a receiver must hear of each newly affected service at once. */
+  /**
+   * True if the receiver routes alerts by service. Such a receiver must hear of each newly affected service at once.
+   */
   readonly isRouting: boolean;
 }
 
@@ -44,7 +49,10 @@ export function compareWithLastSent(current: Verdict, lastSent: LastSent, contex
   };
 }
 
-/** True if the condition holds now and the receiver has not been told of it, or if it has ended and begun again since. */
+/**
+ * True if the condition holds now and is news to the receiver. Either the receiver was never told of the condition, or
+ * the condition has ended and begun again since the receiver was told.
+ */
 export function isNews(conditionId: string, { current, lastSent }: VerdictPair): boolean {
   const sinceUnixMs = current.standing[conditionId];
   return sinceUnixMs !== undefined && sinceUnixMs > (lastSent.known[conditionId] ?? -Infinity);
@@ -58,7 +66,8 @@ export const hasNewSymptom = (pair: VerdictPair): boolean =>
 
 function hasNewError(pair: VerdictPair): boolean {
   const { current, lastSent } = pair;
-  // If the last message listed no symptom but named the same repair, an error that is listed now was already covered by it.
+  // An error that is listed now is not new if the last message listed no symptom, but named the same repair. That
+  // message has already covered the error.
   const isCoveredByLastMessage =
     lastSent.leadingSymptom === undefined && findLeadingRepair(current) === findLeadingRepair(lastSent);
   if (isCoveredByLastMessage) return false;
@@ -79,8 +88,8 @@ function listNewRepairs(pair: VerdictPair): string[] {
 }
 
 /**
- * Lists the condition ids of new symptoms whose cause has no known repair. Such symptoms suggest a second fault, because
- * the repair that was sent to the receiver does not cover them.
+ * Lists the condition ids of new symptoms whose cause has no known repair. Such symptoms suggest a second fault,
+ * because the repair that was sent to the receiver does not cover them.
  */
 function listUnexplained(pair: VerdictPair): string[] {
   const { current, lastSent } = pair;
@@ -104,8 +113,8 @@ export function isFirstExplanation(pair: VerdictPair): boolean {
 }
 
 /**
- * True if every symptom is an error of routes of which the receiver has been told. A change of the problem's fault is
- * then no news, because the fault only follows whichever route fails worst at the moment.
+ * True if every symptom is an error on specific routes, and the receiver has been told of all these errors. A change of
+ * the problem's fault is then no news, because the fault only follows whichever route fails worst at the moment.
  */
 export const areAllErrorsKnown = (pair: VerdictPair): boolean =>
   pair.current.symptoms.length > 0 &&

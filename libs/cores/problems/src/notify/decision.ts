@@ -33,7 +33,8 @@ export type Worsening = 'now-critical' | 'new-fault' | 'update';
 /**
  * What to do about an open problem that has been sent before. Besides a worsening, the decision can be:
  * - `improvement`: The problem is no longer critical, or is partly repaired. The receiver gets a message, but no page.
- * - `wait`: The problem may be improving, or may have another fault. Nothing is sent until that is clear, not even a reminder.
+ * - `wait`: The problem may be improving, or may have another fault. Nothing is sent until that is
+ *   clear, not even a reminder.
  * - `same`: The last message is still true.
  */
 export type Decision = Worsening | 'improvement' | 'wait' | 'same';
@@ -59,7 +60,8 @@ export function findWorsening(comparison: Comparison): Worsening | undefined {
   if (hasNewFault(comparison)) return 'new-fault';
   const needsUpdate = haveRunningMembersFailed(comparison) || isBetterExplained(comparison) || hasGrown(comparison);
   if (!needsUpdate) return undefined;
-  // If a new fault is suspected, the update is sent as a new fault. Otherwise that fault would count as sent and never page.
+  // If there are early signs of a new fault, the update is sent as a new fault. A plain update would record that fault
+  // as sent, and the fault would then never cause a page.
   return mayHaveNewFault(comparison) ? 'new-fault' : 'update';
 }
 
@@ -80,12 +82,16 @@ function hasReturnedSinceAcknowledgement({ current, lastSent }: Comparison): boo
 
 function hasNewFault(comparison: Comparison): boolean {
   if (hasNewCrash(comparison)) return true;
-  // A new error is held back for some seconds after a message, because the routes that one fault breaks are noticed one by one.
+  // A new error is held back for some seconds after a message, because the routes that one fault breaks
+  // are noticed one by one.
   if (comparison.hasNewError && comparison.msSinceSent >= RISING_MS.until) return true;
   return comparison.signsOfNewFault.some((conditionId) => hasLasted(conditionId, comparison));
 }
 
-/** True if members have crashed since the last message. A crash counts as a new fault at once, because it cannot flicker. */
+/**
+ * True if members have crashed since the last message. A crash counts as a new fault at once, because unlike an error
+ * it does not come and go between evaluations.
+ */
 function hasNewCrash(comparison: Comparison): boolean {
   const { current } = comparison;
   const haveMembersCrashed = findLeadingRepair(current) === 'members' && haveRunningMembersFailed(comparison);
@@ -93,7 +99,9 @@ function hasNewCrash(comparison: Comparison): boolean {
   return haveMembersCrashed || crashesAtStart;
 }
 
-/** True if there is any sign of a fault that the receiver does not know, even a sign that is too recent to be trusted. */
+/**
+ * True if there is any sign of a fault that the receiver does not know, even a sign that is too recent to be trusted.
+ */
 const mayHaveNewFault = ({ hasNewError, signsOfNewFault }: Comparison): boolean =>
   hasNewError || signsOfNewFault.length > 0;
 
@@ -121,7 +129,9 @@ function isBetterExplained(comparison: Comparison): boolean {
   return hasCulpritChanged(comparison);
 }
 
-/** True if the fault explains a more general fault, as an OOM kill explains a crash, and no message has named it yet. */
+/**
+ * True if the fault explains a more general fault, as an OOM kill explains a crash, and no message has named it yet.
+ */
 const hasUnsentExplanation = ({ current: { fault }, lastSent }: Comparison): boolean =>
   isExplanation(fault) && !lastSent.releasedFaults.some((sentFault) => sentFault === toReleasedFault(fault));
 
@@ -141,7 +151,8 @@ function hasGrown(comparison: Comparison): boolean {
   if (sentSize === undefined || current.fault === 'recovering') return false;
   if (isRouting && isAnyAffectedWorseOff(comparison)) return true;
   if (msSinceSent >= waitMs && haveManyMoreGoneDown(current.size, sentSize)) return true;
-  // Other growth is ignored for a while after a message, because the measurements of a new fault keep rising by themselves.
+  // Other growth is ignored for a while after a message, because the measurements of a new
+  // fault keep rising by themselves.
   if (msSinceSent < UNFOLDING_MS) return false;
   const lastingSize = { ...current.size, failedShare: current.lastingShare };
   return hasSizeGrown(lastingSize, sentSize) || hasNewlyAffected(comparison) || hasTrustedNewSymptom(comparison);
@@ -163,7 +174,9 @@ function hasTrustedNewSymptom(comparison: Comparison): boolean {
   return symptoms.some(({ conditionId }) => isNews(conditionId, comparison) && isTrusted(conditionId));
 }
 
-/** True if the main trouble of the last message has ended, and the receiver already knows all the symptoms that remain. */
+/**
+ * True if the main trouble of the last message has ended, and the receiver already knows all the symptoms that remain.
+ */
 function isPartlyRepaired(comparison: Comparison): boolean {
   const { current, lastSent } = comparison;
   if (current.symptoms.length === 0 || hasNewSymptom(comparison) || current.fault === 'recovering') return false;

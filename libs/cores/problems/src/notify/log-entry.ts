@@ -18,7 +18,9 @@ import { isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
 
 const KINDS_OF_RUNNING_MEMBERS: readonly Problem['kind'][] = ['degraded', 'failing'];
-/** At most this many unconfirmed pages are remembered, which limits the resolves sent to a receiver that never answers. */
+/**
+ * At most this many unconfirmed pages are remembered, which limits the resolves sent to a receiver that never answers.
+ */
 const ATTEMPTED_PAGES_MAX = 5;
 
 /** Builds the entry that the notification log holds once this notification has reached the receiver. */
@@ -56,8 +58,9 @@ function buildFreshEntry(notification: ProblemNotification, receiver: string, at
 }
 
 /**
- * Returns the extent that the receiver knows after this notification. The extent normally only grows from one message
- * to the next. A message about an improvement resets the size to the problem's current size.
+ * Returns the size, faults, symptoms and affected services that the receiver knows after this
+ * notification. These normally only grow from one message to the next. A message about an improvement
+ * resets the size to the problem's current size.
  */
 export function computeExtent(
   { problem, lastSent, decision }: ProblemNotification,
@@ -85,15 +88,18 @@ export function computePageNumber(notification: ProblemNotification): number | u
   const lastPage = lastSent === null ? undefined : readPageNumber(lastSent);
   const isNewPage = (change === 'opened' || isPaging(decision)) && isPage(problem.severity);
   if (!isNewPage) return lastPage;
-  // A receiver that takes only pages loses its log entry at an improvement. After a relapse, the time of the relapse
-  // therefore serves as a page number that has not been used before.
+  // A receiver that takes only critical problems loses its log entry, and with it the last page number, when the
+  // problem eases to a warning. If the problem becomes critical again, the time of that relapse therefore serves as a
+  // page number that has not been used before.
   const nextPage = lastPage === undefined ? (findRelapseTime(problem) ?? 0) : lastPage + 1;
   const attemptedPage = unconfirmed && readPageNumber(unconfirmed);
   if (attemptedPage === undefined) return nextPage;
   return Math.max(nextPage, supersedesAttempt ? attemptedPage + 1 : attemptedPage);
 }
 
-/** Lists the numbers of the pages that may have reached the receiver without confirmation, with the latest page last. */
+/**
+ * Lists the numbers of the pages that may have reached the receiver without confirmation, with the latest page last.
+ */
 export function listAttemptedPages(unconfirmed: NotificationLogEntry | undefined): number[] {
   const page = unconfirmed && readPageNumber(unconfirmed);
   if (page === undefined) return [];
@@ -104,7 +110,10 @@ export function listAttemptedPages(unconfirmed: NotificationLogEntry | undefined
 export const findRelapseTime = ({ conditions = [] }: TrackedProblem): number | undefined =>
   conditions.find(({ id, pauseMs }) => id === PAGING && pauseMs !== undefined)?.sinceUnixMs;
 
-/** Returns the edits that record these notifications as delivered. Use it only for a receiver whose deliveries cannot fail. */
+/**
+ * Returns the edits that record these notifications as delivered. Use it only for a
+ * receiver whose deliveries cannot fail.
+ */
 export const recordDelivery = (
   notifications: readonly ProblemNotification[],
   receiver: string,
@@ -124,7 +133,8 @@ export const identityOf = (notifications: readonly ProblemNotification[]): strin
 
 function listIdentifyingParts(notification: ProblemNotification): unknown[] {
   const { change, problem, lastSent, decision } = notification;
-  // An ordinary notification has none of these optional parts, so that its identity stays the same as in older releases.
+  // An ordinary notification has none of these optional parts, so that its identity stays the
+  // same as in older releases.
   const optionalParts = [
     problem.acknowledged?.createdAtUnixMs,
     findRelapseTime(problem),

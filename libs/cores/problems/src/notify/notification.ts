@@ -12,11 +12,19 @@ export interface ProblemNotification {
   readonly lastSent: NotificationLogEntry | null;
   /** The log entry of an earlier attempt that may have reached the receiver, although no answer is recorded. */
   readonly unconfirmed?: NotificationLogEntry;
-  /** Set if the problem has worsened so much since the unconfirmed attempt that it needs a new page even if that attempt arrived. */
+  /**
+   * Set if the problem has worsened so much since the unconfirmed attempt that it needs a new page
+   * even if that attempt arrived.
+   */
   readonly supersedesAttempt?: true;
-  /** How the problem has changed since the last message. It is absent for first openings, reminders and final closings. */
+  /**
+   * How the problem has changed since the last message. It is absent for first openings, reminders and final closings.
+   */
   readonly decision?: Worsening | 'improvement';
-  /** The affected services and groups that this notification speaks for. Muted ones and those with their own message are left out. */
+  /**
+   * The affected services and groups that this notification covers. A service or group is left out if it is muted, or
+   * if the receiver has got a message about its own problem.
+   */
   readonly audience?: readonly Affected[];
   /** The keys of the services and groups for which the routing has chosen this receiver. */
   readonly subjects?: readonly string[];

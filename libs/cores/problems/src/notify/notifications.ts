@@ -31,7 +31,10 @@ export interface NotifyOptions {
   readonly select?: Selection | undefined;
 }
 
-/** A notification that may still have to wait. `waitedShare` is the part of its delay that has passed, so it is due at 1. */
+/**
+ * A notification that may still have to wait. `waitedShare` is the share of its delay that has passed. The notification
+ * is due when that share reaches 1.
+ */
 type Pending = ProblemNotification & { readonly waitedShare: number };
 
 /** Everything that decides what one receiver is sent about one open problem. */
@@ -54,7 +57,10 @@ interface ReceiverEntries {
 }
 
 const CHANGE_ORDER: readonly ProblemChange[] = ['opened', 'worsened', 'reminder', 'closed'];
-/** If a problem outlasts a silence or the problem that it was merged into, a reminder is due this long after the last message. */
+/**
+ * If a problem outlasts a silence or the problem that it was merged into, a reminder is due this
+ * long after the last message.
+ */
 const OUTLASTING_REMINDER_MS = 60_000;
 const OMITTED_EVERY_MS = 60_000;
 
@@ -69,8 +75,8 @@ export function dueNotifications(state: ProblemState, receiver: string, options:
   };
   const closings = state.closed.flatMap((problem) => findClosing(problem, entries) ?? []);
   const closingKeys = new Set(closings.map(({ problem }) => problem.key));
-  // A new problem waits until the closing of the last problem with its key has been sent, because a receiver may process
-  // the notifications of one message in any order.
+  // A new problem waits until the closing of the last problem with its key has been sent, because a receiver may
+  // process the notifications of one message in any order.
   const open = state.open.filter(({ key, partOf }) => partOf === undefined && !closingKeys.has(key));
   const changes = listSituations(open, state, entries, options).flatMap(
     (situation) => findPending(situation, options) ?? [],
@@ -108,7 +114,8 @@ function listSituations(
   return problems.map(applyCurrentSeverity).map((problem) => {
     const lastSent = findEntry(confirmed, problem) ?? null;
     const selected: Partial<Selected> = options.select?.(problem) ?? {};
-    // An affected service is left out if its own problem has been sent, because the receiver already has an alert for it.
+    // An affected service is left out if its own problem has been sent, because the receiver already
+    // has an alert for it.
     const audience = (problem.affected ?? []).filter(
       ({ key }) => !isMuted(key) && !sentKeys.has(key) && selected.subjects?.includes(key) !== false,
     );
@@ -124,7 +131,8 @@ function isProblemMuted(
   isMuted: (key: string) => boolean,
 ): boolean {
   if (/^(?:zone|cluster)\//.test(key)) return isMuted(key);
-  // A problem of a host, a check or a connection is only the trouble of its services, so muting all of them mutes the problem.
+  // A problem of a host, a check or a connection is muted if all its affected services are muted, because such a
+  // problem consists only of the trouble of those services.
   const isOfServices = /^(?:host|check)\//.test(key) || (key.startsWith('dependency/') && cause?.kind === 'connection');
   if (isOfServices && affected.length > 0 && affected.every((entry) => isMuted(entry.key))) return true;
   // A muted problem is still sent if it harms another service of which the receiver has not been told yet.
@@ -151,7 +159,8 @@ function findFirstMessage(situation: Situation, options: NotifyOptions): Pending
     return buildPending(situation, 'opened', computeWaitedShare(problem.openedAtUnixMs, delayMs, options));
   }
   if (unconfirmed === undefined || problem.closedAtUnixMs !== undefined) return undefined;
-  // An unconfirmed opening may have paged the receiver, so an improvement is sent even though the opening is not retried.
+  // An unconfirmed opening may have paged the receiver, so an improvement is sent even though
+  // the opening is not retried.
   const hasImproved = decide(situation, unconfirmed, options) === 'improvement';
   return hasImproved ? findChange({ ...situation, lastSent: unconfirmed }, 'improvement') : undefined;
 }
@@ -177,12 +186,15 @@ function decide({ problem, audience }: Situation, entry: NotificationLogEntry, o
   return decideNotification(buildVerdict(problem, audience), readLastSent(entry, problem), context);
 }
 
-/** Turns a decision into a notification. Returns undefined if the decision needs no message, or a silence holds it back. */
+/**
+ * Turns a decision into a notification. Returns undefined if the decision needs no message, or a silence holds it back.
+ */
 function findChange(situation: Situation, decision: Decision): Pending | undefined {
   if (decision === 'same' || decision === 'wait') return undefined;
   const { problem, lastSent, unconfirmed, selected, isHeld } = situation;
   const endsPage = isPage(lastSent?.severity) && !isPage(problem.severity);
-  // The news that a problem is no longer critical is sent even during a silence, so that the receiver's page is resolved.
+  // The news that a problem is no longer critical is sent even during a silence, so that
+  // the receiver's page is resolved.
   if (isHeld && !endsPage) return undefined;
   if (decision === 'improvement')
     return { ...buildPending(situation, endsPage && selected.takesOnlyPages ? 'closed' : 'reminder'), decision };
@@ -210,12 +222,16 @@ function findAcknowledgement(situation: SentSituation): Pending | undefined {
   const { problem, lastSent } = situation;
   const reminder = buildPending(situation, 'reminder');
   if (!isAcknowledgement(reminder)) return undefined;
-  // A problem that was sent as critical is shown as critical here, so that an improvement is not announced before it has lasted.
+  // The acknowledgement shows the problem as critical if the last message did, so that it does not announce an
+  // improvement that has not lasted yet.
   const severity = isPage(lastSent.severity) ? lastSent.severity : problem.severity;
   return { ...reminder, problem: { ...problem, severity } };
 }
 
-/** True if this default receiver must now cover for an unreachable team whose services its last message did not include. */
+/**
+ * True if this default receiver now gets the problem in place of a team that cannot be reached, and its last message
+ * did not cover all of that team's services.
+ */
 const standsInForFurtherTeam = ({ selected: { unreached = [] }, lastSent }: SentSituation): boolean =>
   unreached.some(({ subjects }) => subjects.some((key) => lastSent.subjects?.includes(key) === false));
 
@@ -237,8 +253,9 @@ const computeWaitedShare = (sinceUnixMs: number, delayMs: number, { nowUnixMs }:
   delayMs === 0 ? 1 : (nowUnixMs - sinceUnixMs) / delayMs;
 
 /**
- * Returns how long the opening of a problem is delayed. A warning about a failure or restart that affects other services
- * waits longer, because it often becomes critical moments later, and the receiver should then get one message, not two.
+ * Returns how long the opening of a problem is delayed. A warning about a failure or restart that affects
+ * other services waits longer, because it often becomes critical moments later, and the receiver should then
+ * get one message, not two.
  */
 function computeOpeningDelayMs({ kind, severity, affected }: Problem, waitMs: number): number {
   const mayBecomeCritical = (kind === 'failing' || kind === 'back') && affected !== undefined && !isPage(severity);
@@ -252,7 +269,10 @@ function computeOpeningDelayMs({ kind, severity, affected }: Problem, waitMs: nu
 export const isOmittedDue = (count: number, last: { readonly count: number; readonly agoMs: number }): boolean =>
   count > last.count && last.agoMs >= OMITTED_EVERY_MS;
 
-/** Lists a reminder for each open problem that the receiver has got. It is meant for receivers whose alerts expire unless repeated. */
+/**
+ * Lists a reminder for each open problem that the receiver has got. It is meant for receivers
+ * whose alerts expire unless repeated.
+ */
 export function activeNotifications(state: ProblemState, receiver: string, select?: Selection): ProblemNotification[] {
   const confirmed = state.told.filter((entry) => entry.receiver === receiver);
   return state.open.map(applyCurrentSeverity).flatMap((problem) => {

@@ -25,7 +25,10 @@ const SUMMARY_LENGTH_MAX = 1024;
 const NAME_LENGTH_MAX = 255;
 
 export interface PagerDutyEvent {
-  /** The id of the alert. The sender must hash this id, because it can be longer than PagerDuty allows for a `dedup_key`. */
+  /**
+   * The id of the alert. The sender must hash this id, because it can be longer than
+   * PagerDuty allows for a `dedup_key`.
+   */
   readonly alert: string;
   readonly event_action: 'trigger' | 'acknowledge' | 'resolve';
   readonly payload?: object;
@@ -40,7 +43,8 @@ export function pagerDutyEvents(notification: ProblemNotification, sender: Sende
   const { change, problem, lastSent } = notification;
   if (change === 'closed')
     return [...listPageAlerts(notification, sender), buildAlertId(problem, 'warning', undefined, sender)].map(resolve);
-  // When a critical problem eases to a warning, no warning is triggered, because a new alert would wake somebody for good news.
+  // When a critical problem eases to a warning, no warning is triggered, because a new alert would
+  // wake somebody for good news.
   if (endsPage(notification)) return listPageAlerts(notification, sender).map(resolve);
   if (lastSent && isAcknowledgement(notification)) return [acknowledge(buildSentAlertId(problem, lastSent, sender))];
   return triggerAlert(notification, sender);
@@ -51,7 +55,9 @@ function endsPage({ problem, lastSent, unconfirmed, decision }: ProblemNotificat
   return decision === 'improvement' && !isPage(problem.severity) && wasPaged;
 }
 
-/** Returns the events that trigger the problem's current alert, and that resolve the earlier alerts which it replaces. */
+/**
+ * Returns the events that trigger the problem's current alert, and that resolve the earlier alerts which it replaces.
+ */
 function triggerAlert(notification: ProblemNotification, sender: Sender): PagerDutyEvent[] {
   const { problem, lastSent } = notification;
   const severity = lastSent?.severity === 'critical' ? 'critical' : problem.severity;

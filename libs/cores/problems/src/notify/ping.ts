@@ -1,4 +1,7 @@
-/** Reads the answer of a dead man's switch, which is an outside service that raises an alarm when Muster stops calling it. */
+/**
+ * Reads the answer of a dead man's switch, which is an outside service that raises an alarm
+ * when Muster stops calling it.
+ */
 
 /**
  * Maps the response bodies with which Healthchecks ignores a ping to an explanation. The body must be read, because

@@ -27,7 +27,9 @@ export interface Outcome {
 const CONFIRMED = '';
 type Suffix = typeof CONFIRMED | typeof UNCONFIRMED;
 
-/** A view of one receiver's entries in the notification log. Create a new instance whenever the problem state changes. */
+/**
+ * A view of one receiver's entries in the notification log. Create a new instance whenever the problem state changes.
+ */
 export class ReceiverLog {
   private readonly entries: readonly NotificationLogEntry[];
   private readonly entriesByKey: ReadonlyMap<string, readonly NotificationLogEntry[]>;
@@ -46,7 +48,10 @@ export class ReceiverLog {
     return this.entries.some(({ receiver }) => receiver !== this.receiver && receiver !== this.receiver + UNCONFIRMED);
   }
 
-  /** Returns the problem state with only one recipient's log entries, renamed as if they were those of the whole receiver. */
+  /**
+   * Returns the problem state with only one recipient's log entries, renamed as if they were
+   * those of the whole receiver.
+   */
   stateFor(recipient: string): ProblemState {
     const names = [this.receiver, logName(this.receiver, recipient)];
     const told = this.entries
@@ -66,8 +71,9 @@ export class ReceiverLog {
   }
 
   /**
-   * Returns the edits that record the outcome of an attempt. `before` is the log as it was before `beforeSending`. A
-   * recipient that refused this attempt keeps an older unconfirmed entry, because the older attempt may still have arrived.
+   * Returns the edits that record the outcome of an attempt. `before` is the log as it was before
+   * `beforeSending`. A recipient that refused this attempt keeps an older unconfirmed entry, because the older
+   * attempt may still have arrived.
    */
   afterSending({ notifications }: Attempt, outcome: Outcome, before: ReceiverLog, atUnixMs: number): ProblemEdit[] {
     const { reached, missed } = outcome;

@@ -11,7 +11,9 @@ export class Recipients {
   /** A receiver without separate recipients, such as a chat, is treated as having one recipient with an empty name. */
   constructor(readonly all: readonly string[] = ['']) {}
 
-  /** Says why the last attempt failed for any recipient. It is empty if the last attempt succeeded for all recipients. */
+  /**
+   * Says why the last attempt failed for any recipient. It is empty if the last attempt succeeded for all recipients.
+   */
   get fault(): string {
     return this.all.map((recipient) => this.getBackoff(recipient).fault).find((fault) => fault !== '') ?? '';
   }
@@ -25,7 +27,9 @@ export class Recipients {
     return nowMs >= this.getBackoff(recipient).notBeforeMs;
   }
 
-  /** Updates the back-offs after an attempt, and returns which recipients were reached and which were certainly missed. */
+  /**
+   * Updates the back-offs after an attempt, and returns which recipients were reached and which were certainly missed.
+   */
   note(recipients: readonly string[], reply: Reply, time: { startedMs: number; nowMs: number }): Outcome {
     const { startedMs, nowMs } = time;
     for (const recipient of recipients) {
@@ -37,7 +41,9 @@ export class Recipients {
     return { reached, missed };
   }
 
-  /** Records the reply to a test notification. A successful test ends a back-off, but a failed test does not prolong it. */
+  /**
+   * Records the reply to a test notification. A successful test ends a back-off, but a failed test does not prolong it.
+   */
   noteTest(reply: Reply, nowMs: number): void {
     for (const recipient of this.all) {
       const result = backoffAfter(NO_BACKOFF, narrowReply(reply, recipient), nowMs);
@@ -60,7 +66,10 @@ export class Recipients {
   }
 }
 
-/** Returns the reply as it applies to one recipient. For a recipient that the server deferred, it is a temporary failure. */
+/**
+ * Returns the reply as it applies to one recipient. For a recipient that the server deferred,
+ * it is a temporary failure.
+ */
 function narrowReply(reply: Reply, recipient: string): Reply {
   if (reply.status === null || !reply.deferred?.includes(recipient)) return reply;
   return { status: null, why: reply.partialFault ?? '' };

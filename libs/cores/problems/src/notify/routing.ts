@@ -1,7 +1,7 @@
 /**
  * Decides which receivers get a problem. The subjects of a problem are its cause and all services and groups that it
- * affects. Each subject is routed to the receivers of the team that owns it. The default receivers get the subjects that
- * no team takes, and the subjects of a team whose receivers cannot be reached.
+ * affects. Each subject is routed to the receivers of the team that owns it. The default receivers get the subjects
+ * that no team takes, and the subjects of a team whose receivers cannot be reached.
  */
 import type { Problem, ReceiverRoute } from '@muster/contracts';
 import { teamsByService } from '@muster/explain';
@@ -15,7 +15,10 @@ export interface Routed {
   readonly name: string;
   /** The teams and the minimum severity for this receiver. A receiver without a route is a default receiver. */
   readonly route?: ReceiverRoute | undefined;
-  /** Set while the receiver keeps failing. It holds the reason, and the keys of the problems that could not be delivered. */
+  /**
+   * Set while the receiver keeps failing. It holds the reason, and the keys of the problems
+   * that could not be delivered.
+   */
   readonly failure?: { readonly fault: string; readonly keys: ReadonlySet<string> } | undefined;
 }
 
@@ -28,10 +31,15 @@ export interface Unreached {
 
 /** The result of routing one problem for one receiver. */
 export interface Selected {
-  /** The keys of the services and groups for which the receiver gets the problem. If the list is empty, it does not get it. */
+  /**
+   * The keys of the services and groups for which the receiver gets the problem. If the list is empty, the receiver
+   * does not get the problem.
+   */
   readonly subjects: readonly string[];
   readonly unreached?: readonly Unreached[];
-  /** Set if the receiver takes only critical problems. Such a receiver gets a closing when a problem eases to a warning. */
+  /**
+   * Set if the receiver takes only critical problems. Such a receiver gets a closing when a problem eases to a warning.
+   */
   readonly takesOnlyPages?: true;
 }
 
@@ -39,12 +47,21 @@ export type Selection = (problem: Problem) => Selected;
 
 type Directory = Pick<Facts, 'members' | 'groups' | 'nowUnixMs'>;
 
-/** Matches the keys of causes that no team owns. The default receivers get these problems even if every victim has a team. */
+/**
+ * Matches the keys of causes that no team owns. The default receivers get these problems even if every
+ * affected service has a team.
+ */
 const INFRASTRUCTURE = /^(?:zone|host|kafka|cluster)\//;
-/** The maximum number of subjects that are logged for one receiver and problem. It exceeds the limit of affected services. */
+/**
+ * The maximum number of subjects that are logged for one receiver and problem. It exceeds
+ * the limit of affected services.
+ */
 const SUBJECTS_MAX = 200;
 
-/** Routes problems to receivers. An instance caches its answers, so create a new instance for each round of notifications. */
+/**
+ * Routes problems to receivers. An instance caches its answers, so create a new instance
+ * for each round of notifications.
+ */
 export class Routing {
   private readonly teamByService: ReadonlyMap<string, string>;
   private readonly serviceByNodeId: ReadonlyMap<string, string>;
@@ -68,7 +85,8 @@ export class Routing {
   /** Distributes the subjects of a problem among all receivers, and returns the result by the name of the receiver. */
   private distribute(problem: Problem): Map<string, Selected> {
     const knownSubjects = this.listSubjects(problem);
-    // A problem without subjects uses its own key as the subject. It goes to the default receivers unless a team has got it.
+    // If a problem concerns no service or group that can be routed, its own key is routed instead. The problem then
+    // goes to the default receivers, unless a team's receiver has already got it.
     const hasNoSubjects = knownSubjects.length === 0;
     const subjects = hasNoSubjects ? [problem.key] : knownSubjects;
     const teamsBySubject = new Map(subjects.map((key) => [key, this.listTeams(key, problem)]));
@@ -138,13 +156,19 @@ export class Routing {
   }
 }
 
-/** Returns the subject that stands for the problem's cause, if any. A dependency has none, so it is routed by its callers. */
+/**
+ * Returns the key by which the problem's cause is routed, if any. A dependency has no such key, so its problem goes to
+ * the teams of the services that call it.
+ */
 function listCauseSubjects({ key, service }: Problem): string[] {
   if (INFRASTRUCTURE.test(key) || key.startsWith('group/')) return [key];
   return service === undefined || key.startsWith('dependency/') ? [] : [buildServiceKey(service)];
 }
 
-/** True if the problem is severe enough for the route. A receiver that has already got the problem keeps it at any severity. */
+/**
+ * True if the problem is severe enough for the route. A receiver that has already got the problem
+ * keeps it at any severity.
+ */
 const takesSeverity = (route: ReceiverRoute, problem: Problem, sent: NotificationLogEntry | undefined): boolean =>
   sent !== undefined || rankSeverity(problem.severity) >= rankSeverity(route.minSeverity);
 

@@ -28,7 +28,10 @@ export interface Sender {
   readonly pageUrl: string | null;
   /** If false, messages leave out the reasons of problems, because reasons may quote text from members. */
   readonly hasReasons: boolean;
-  /** The number of open problems beyond the limit of the problem state. These problems get no notifications of their own. */
+  /**
+   * The number of open problems beyond the limit of the problem state. These problems get
+   * no notifications of their own.
+   */
   readonly omittedCount: number;
   readonly nowUnixMs: number;
   /** Formats a time in the format of ISO 8601. */
@@ -51,7 +54,9 @@ const SEVERITY_LABELS: Readonly<Record<Severity, string>> = { critical: '🔴 Cr
 export const buildProblemLink = ({ key }: Problem, { pageUrl }: Sender): string | null =>
   pageUrl === null ? null : `${pageUrl}/ui/problem?key=${encodeURIComponent(key.toWellFormed())}`;
 
-/** Removes the internal fields from a problem. If the sender must not send reasons, the quoted errors are removed too. */
+/**
+ * Removes the internal fields from a problem. If the sender must not send reasons, the quoted errors are removed too.
+ */
 export function prepareForReceiver(tracked: TrackedProblem, { hasReasons }: Pick<Sender, 'hasReasons'>): Problem {
   const problem = removeTrackingFields(tracked);
   if (hasReasons) return problem;
@@ -69,7 +74,10 @@ export const truncate = (text: string, lengthMax: number): string =>
 export const formatOmitted = (count: number): string =>
   `${formatCount(count, 'open problem')} beyond the ${OPEN_MAX} that Muster lists`;
 
-/** Explains that a default receiver gets this problem because a team cannot be reached. Returns '' if that is not the case. */
+/**
+ * Explains that a default receiver gets this problem because a team cannot be reached. Returns '' if
+ * that is not the case.
+ */
 export function formatStandIn({ unreached = [] }: ProblemNotification): string {
   if (unreached.length === 0) return '';
   const named = unreached
@@ -103,7 +111,9 @@ export const textOf = (notifications: readonly ProblemNotification[], sender: Se
 export const joinParagraphs = (paragraphs: readonly Paragraph[]): string =>
   paragraphs.map(({ lines, link }) => (link === null ? lines : [...lines, link]).join('\n')).join('\n\n');
 
-/** Builds one paragraph for each of the first `formattedMax` notifications. A final paragraph counts the remaining ones. */
+/**
+ * Builds one paragraph for each of the first `formattedMax` notifications. A final paragraph counts the remaining ones.
+ */
 export function buildParagraphs(
   notifications: readonly ProblemNotification[],
   sender: Sender,
@@ -154,7 +164,9 @@ function listLines(notification: ProblemNotification, sender: Sender): string[] 
   return describeOpenProblem(notification, sender);
 }
 
-/** Formats the problem's key for a heading. Readers need the key to match a closing with its opening, and to set a mute. */
+/**
+ * Formats the problem's key for a heading. Readers need the key to match a closing with its opening, and to set a mute.
+ */
 const formatKey = ({ key, zone }: Problem): string => (zone === NO_ZONE ? '' : ` (${plain(key)})`);
 
 const formatDuration = ({ openedAtUnixMs, closedAtUnixMs }: Problem, { nowUnixMs }: Sender): string =>
@@ -214,7 +226,10 @@ function formatOutlastedSilence({ timeline }: Problem): string {
   return entry === undefined ? '' : `${entry.text}.`;
 }
 
-/** Says how often the problem has returned. A message about a new fault omits this, because it was the old fault that returned. */
+/**
+ * Says how often the problem has returned. A message about a new fault omits this, because it was
+ * the old fault that returned.
+ */
 function formatFlapping({ problem: { returns }, decision }: ProblemNotification): string {
   if (returns === undefined || decision === 'new-fault') return '';
   return `It comes and goes: it has returned ${formatReturns(returns)}.`;

@@ -25,7 +25,8 @@ export function buildWebhookProblem(
   const visible = { change, ...prepareForReceiver(problem, sender) };
   if (decision !== 'improvement') return visible;
   if (change !== 'closed') return { ...visible, improved: true };
-  // Programs expect a closing time in every closing. A problem that has only improved gives the time when it was last critical.
+  // Programs expect a closing time in every closing. A problem that has only improved gives the time
+  // when it was last critical.
   const lastCriticalAtUnixMs = problem.conditions?.find(({ id }) => id === PAGING)?.goneAtUnixMs;
   return { ...visible, improved: true, closedAtUnixMs: lastCriticalAtUnixMs };
 }

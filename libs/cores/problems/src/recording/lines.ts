@@ -13,9 +13,15 @@ export const RECORDING_FORMAT = 1;
 export interface Header {
   readonly kind: 'muster-recording';
   readonly format: number;
-  /** The key of the problem for which the recording was saved. It is empty if the recording is not for a specific problem. */
+  /**
+   * The key of the problem for which the recording was saved. It is empty if the recording is
+   * not for a specific problem.
+   */
   readonly key: string;
-  /** The time at which the recorded problem opened. If `key` is empty, this is the time at which the recording was saved. */
+  /**
+   * The time at which the recorded problem opened. If `key` is empty, this is the time at
+   * which the recording was saved.
+   */
   readonly openedAtUnixMs: number;
   readonly hasTexts: boolean;
   readonly settings: LeaderSettings;
@@ -31,7 +37,10 @@ export interface TickLine extends Pick<Tick, 'kind' | 'nowMs' | 'nowUnixMs'> {
   /** The members that have changed, each paired with its index in the full list of members. */
   readonly members: readonly (readonly [number, Watched])[];
   readonly stored?: ProblemState;
-  /** One line for each problem that the recording leader stored at this tick. A replay compares its own results with these. */
+  /**
+   * One line for each problem that the recording leader stored at this tick. A replay compares
+   * its own results with these.
+   */
   readonly verdicts: readonly string[];
 }
 
@@ -39,12 +48,14 @@ export type Line =
   | Header
   | Exclude<Input, Tick>
   | TickLine
-  /** Counts the heartbeats and exit reports that were not recorded, because the recorder's limit per second was reached. */
+  /**
+   * Counts the heartbeats and exit reports that were not recorded, because the recorder's limit per second was reached.
+   */
   | { readonly kind: 'dropped'; readonly count: number }
   | { readonly kind: 'end' };
 
 /**
- * Describes each problem that the edits store in one line. The lines contain only titles, which quote no errors, so they
+ * Returns one line for each problem that the edits store. The lines contain only titles, which quote no errors, so they
  * stay the same when the texts are removed from a recording.
  */
 export const summarizeEdits = (edits: readonly ProblemEdit[]): string[] =>

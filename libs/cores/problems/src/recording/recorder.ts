@@ -40,9 +40,14 @@ export const RECORDER_LIMITS = {
 /** Ordinary heartbeats may use only this share of each second's limit, so that room is left for reports of trouble. */
 const ORDINARY_SHARE = 2 / 3;
 const CHECKPOINT_EVERY_MS = 60_000;
-/** A chunk is compressed when it has this many characters. At this size, compression blocks for only a few milliseconds. */
+/**
+ * A chunk is compressed when it has this many characters. At this size, compression blocks for only a few milliseconds.
+ */
 const CHUNK_LENGTH = 256_000;
-/** A recording includes the starts and exits of the hour before it, because rules compare versions for an hour after a rollout. */
+/**
+ * A recording includes the starts and exits of the hour before it, because rules compare versions for
+ * an hour after a rollout.
+ */
 const LIFECYCLE_LOOKBACK_MS = 3_600_000;
 const LIFECYCLE_LENGTH_MAX = 1_000_000;
 
@@ -61,7 +66,10 @@ export class Recorder {
   private checkpointMs = -Infinity;
   private nowMs = 0;
   private currentSecond = { fromMs: -Infinity, length: 0, droppedCount: 0 };
-  /** Starts, leaves and exits are also kept here, so that a replay knows of rollouts and crash loops from before its start. */
+  /**
+   * Starts, leaves and exits are also kept here, so that a replay knows of rollouts and crash
+   * loops from before its start.
+   */
   private readonly lifecycleLines: LifecycleLine[] = [];
   private lifecycleLength = 0;
 
@@ -77,7 +85,8 @@ export class Recorder {
   take(input: Input, edits: readonly ProblemEdit[]): void {
     if ('nowMs' in input) this.advanceTime(input.nowMs);
     if (input.kind === 'beat' || input.kind === 'exit') return this.takeReport(input);
-    // After an election, the next tick is recorded in full, because another leader may have changed the stored problems.
+    // After an election, the next tick is recorded in full, because another leader may
+    // have changed the stored problems.
     if (input.kind === 'election') this.tickEncoder = new TickEncoder(this.redact);
     this.append(input.kind === 'tick' ? this.tickEncoder.encode(input, edits) : input);
   }
@@ -98,7 +107,10 @@ export class Recorder {
     return [this.seal({ id, fromMs: start.fromMs, isStart: false, text }), ...this.after({ id, untilMs })];
   }
 
-  /** Returns the chunks that follow the chunk with the given id. Returns an empty list if the next chunk is no longer kept. */
+  /**
+   * Returns the chunks that follow the chunk with the given id. Returns an empty list if the next
+   * chunk is no longer kept.
+   */
   after({ id, untilMs }: Readonly<Record<'id' | 'untilMs', number>>): Chunk[] {
     const later = [...this.chunks, this.seal(this.openChunk)].filter(
       (chunk) => chunk.id > id && chunk.fromMs <= untilMs,

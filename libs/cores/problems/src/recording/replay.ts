@@ -20,7 +20,9 @@ export interface Difference {
 }
 
 export interface ExplainedMessage extends Message {
-  /** What each stage of the diagnosis had produced when the message was sent. It is present only if it was requested. */
+  /**
+   * What each stage of the diagnosis had produced when the message was sent. It is present only if it was requested.
+   */
   readonly explanation?: Explanation;
 }
 
@@ -30,7 +32,10 @@ export interface ReplayResult {
   /** The problems that were open at any time during the recording, in the form that they have at its end. */
   readonly problems: readonly Problem[];
   readonly messages: readonly ExplainedMessage[];
-  /** The first tick at which the replay and the recording coordinator got different results, or null if they always agree. */
+  /**
+   * The first tick at which the replay and the recording coordinator got different results, or
+   * null if they always agree.
+   */
   readonly difference: Difference | null;
   /** Phrases for the user that say which data is missing from the recording. */
   readonly lacks: readonly string[];
@@ -63,7 +68,9 @@ export class Replay {
   private readonly members: Watched[] = [];
   private span: { readonly fromUnixMs: number; untilUnixMs: number } | undefined;
   private warmAtMs: number | undefined;
-  /** True if the next tick must load the recorded problem state, which is the case at the start and after an election. */
+  /**
+   * True if the next tick must load the recorded problem state, which is the case at the start and after an election.
+   */
   private needsStoredState = true;
   private difference: Difference | null = null;
   private droppedCount = 0;
@@ -115,7 +122,8 @@ export class Replay {
     const facts = this.applyChanges(line);
     this.extendSpan(nowUnixMs);
     this.warmAtMs ??= this.leader.state.open.length > 0 ? nowMs + WARM_UP_MS : nowMs;
-    // The warm-up ends early if the recording leader changed a problem at this tick, so that the replay does not miss the change.
+    // The warm-up ends early if the recording leader changed a problem at this tick, so that the replay
+    // does not miss the change.
     if (recorded.length > 0) this.warmAtMs = nowMs;
     if (nowMs < this.warmAtMs) return;
     const replayed = summarizeEdits(this.leader.tick({ nowMs, nowUnixMs, facts }));
@@ -124,7 +132,10 @@ export class Replay {
     if (replayed.join('\n') !== recorded.join('\n')) this.difference ??= { atUnixMs: nowUnixMs, recorded, replayed };
   }
 
-  /** Applies the changes in a tick's line to the facts, the members and the problem state, and returns the complete facts. */
+  /**
+   * Applies the changes in a tick's line to the facts, the members and the problem state,
+   * and returns the complete facts.
+   */
   private applyChanges(line: TickLine): Tick['facts'] {
     const { leader, members } = this;
     this.facts = { ...this.facts, ...line.facts };

@@ -5,7 +5,10 @@ import { redacted } from '../state/quoted-texts.js';
 import type { StepState, Tick } from '../step/step.js';
 import { summarizeEdits, type TickLine } from './lines.js';
 
-/** Encodes consecutive ticks. The first line of a new encoder holds the complete state, and later lines hold only changes. */
+/**
+ * Encodes consecutive ticks. The first line of a new encoder holds the complete state, and
+ * later lines hold only changes.
+ */
 export class TickEncoder {
   private lastMembers: readonly Watched[] | undefined;
   private readonly lastJsonByFact = new Map<string, string>();
@@ -55,7 +58,10 @@ export class TickEncoder {
   }
 }
 
-/** True if a member's record has not changed. Fields are compared too, because some unchanged records are copied at each tick. */
+/**
+ * True if a member's record has not changed. Fields are compared too, because some unchanged records
+ * are copied at each tick.
+ */
 function isUnchanged(member: Watched, previous: Watched | undefined): boolean {
   if (member === previous) return true;
   if (previous === undefined || Object.keys(member).length !== Object.keys(previous).length) return false;

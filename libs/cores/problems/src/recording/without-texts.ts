@@ -18,7 +18,10 @@ const keepMustersWords = (text: string): string => MUSTERS_WORDS.exec(text)?.[0]
 
 export const withoutTexts = (line: Line): Line => JSON.parse(JSON.stringify(line, replaceText)) as Line;
 
-/** Replaces one field for `JSON.stringify`. The kind of record that holds the field, `this`, is recognised by its other fields. */
+/**
+ * Replaces one field for `JSON.stringify`. The kind of record that holds the field, `this`, is
+ * recognised by its other fields.
+ */
 function replaceText(this: object, name: string, value: unknown): unknown {
   const isListOfVariables = name === 'variables' && 'libraries' in this;
   if (isListOfVariables) return undefined;

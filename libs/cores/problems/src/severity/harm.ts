@@ -4,7 +4,7 @@ export const HARMS = [
   /** Muster itself cannot work, so any other harm may go unseen. */
   'blind',
   'no-member',
-  /** A material share of all requests of a service fails. */
+  /** The share of a service's requests that fail is too high to be ordinary errors. */
   'requests-fail',
   /** Most requests of one route fail. */
   'route-fails',
@@ -17,7 +17,10 @@ export const HARMS = [
   'consumers-stopped',
   'job-undone',
   'below-minimum',
-  /** Something has failed that usually does harm, and Muster observes no work that could show whether it does. */
+  /**
+   * A failure of this kind usually does harm. Muster observes no requests, messages or jobs of the affected service, so
+   * it cannot tell whether users suffer.
+   */
   'unobserved',
   'some-fail',
   /** One small public service gets no requests. Its team may have retired it on purpose. */
@@ -38,7 +41,10 @@ export interface Harm {
   /** Holds the key of the service, group or job that suffers. */
   readonly key: string;
   readonly route?: string;
-  /** Holds the share of the service's requests that fail. It is absent if too few have failed to measure it. */
+  /**
+   * Holds the share of the service's requests that fail. The field is absent if too few requests
+   * have failed for a measurement.
+   */
   readonly failedShare?: number;
 }
 

@@ -73,8 +73,9 @@ const countFailedRequests = (routes: readonly Pick<WorkSymptom, 'route' | 'failu
   sumBy(routes, ({ route, failures }) => (isInTotals(route) ? failures.failed : 0));
 
 /**
- * Returns the share of the service's requests that fail in this incident. It multiplies the share of all failures by
- * this incident's part of them, because requests and routes are counted in different windows and cannot be divided.
+ * Returns the share of the service's requests that fail because of this incident. The share of requests that fail for
+ * any reason is multiplied by this incident's part of the failures. The incident's failures cannot simply be divided by
+ * the number of requests, because the two are counted in different windows.
  */
 function measureRecentShare(service: Service, work: readonly WorkSymptom[], context: Context): number | undefined {
   const { facts, past } = context;
@@ -85,15 +86,20 @@ function measureRecentShare(service: Service, work: readonly WorkSymptom[], cont
   const failedOnRoutes = countFailedRequests(
     service.expected.flatMap((member) => getFreshReport(member, facts)?.routes ?? []),
   );
-  // After an outage, the count of requests still holds its failures. These must not be put down to the service's own errors.
+  // Just after an outage, the service's totals still include the requests that failed in the outage. Those failures
+  // must not be attributed to the service's own errors.
   const isAfterOutage = past.harmed.has(service.key) && work.every(({ failures }) => failures.via === '');
   const incidentPart = failedInIncident / Math.max(failedInIncident, failedOnRoutes, isAfterOutage ? failed : 0);
-  // The estimate over a longer time is preferred, because a steady share near the limit crosses it in every other window.
+  // The share that is estimated over a longer time is preferred. Measured in single windows, a steady share near the
+  // limit for a critical problem would keep crossing that limit.
   const estimate = facts.reports?.baselines.get(service.name)?.outcomes.all.failures.estimateShare({ count, failed });
   return Math.round(100 * (estimate ?? failed / count) * incidentPart) / 100;
 }
 
-/** Returns the share of failing requests from the long measurement, for a rise that is too small to show in one window. */
+/**
+ * Returns the share of failing requests as measured over minutes, for a rise in failures that is too small to
+ * show in one report window.
+ */
 function measureRisenShare([first]: readonly RiseSymptom[], { reports }: Facts): number | undefined {
   if (first === undefined || !isInTotals(first.route)) return undefined;
   const failures = reports?.baselines.get(first.service.name)?.outcomes.all.failures;
@@ -102,10 +108,11 @@ function measureRisenShare([first]: readonly RiseSymptom[], { reports }: Facts):
   return share === undefined ? undefined : Math.round(100 * share) / 100;
 }
 
-/** Takes the symptoms of one route on all members. */
+/** Returns the harm that one failing route does. `symptoms` holds the symptoms of that route on all members. */
 function assessRoute(symptoms: readonly WorkSymptom[]): HarmKind {
   const { route = '', total = 0, isOnTop } = symptoms[0] ?? {};
-  // If the usual successes go on, only extra requests fail, such as the retries of one client.
+  // The harm is minor if as many requests succeed as usual. Only extra requests fail then,
+  // such as one client's retries.
   if (isOnTop) return 'some-fail';
   if (isHandler(route) && symptoms.some(({ isStuck }) => isStuck)) return 'consumers-stopped';
   // For a scheduled job only recent failures count, because its streak of failures can grow over days.
@@ -171,7 +178,10 @@ function assessMember({ condition, service, member }: MemberSymptom): HarmKind {
   return (mayServe ? undefined : assessLoss(service, member)) ?? 'reserve-lost';
 }
 
-/** Failing work is otherwise judged by route. Here it counts if its member fails everything and too few others serve. */
+/**
+ * Returns a harm if the member is marked as failing all its requests, and too few other members serve. In all other
+ * cases, failing requests are judged route by route in `assessRoute`.
+ */
 function assessMarkedMember({ isMarked, member, service }: WorkSymptom): HarmKind {
   const failsEverything = isMarked && member.failing?.isTotal === true;
   return failsEverything && assessLoss(service) !== undefined ? 'route-fails' : 'none';
@@ -185,7 +195,8 @@ function assessAbsence({ isMaterial, share }: AbsentSymptom): HarmKind {
 function assessRejection({ route, status, rejection: { expected, sinceMs } }: RejectedSymptom): HarmKind {
   // A route that redirects permanently has moved, and its users are still served.
   const hasMoved = route !== ANY_ROUTE && (status === 301 || status === 308);
-  // Very few requests may all come from one browser tab whose session has ended.
+  // The harm is minor if very few requests are expected, because they may all come from one browser
+  // tab whose session has ended.
   const hasFewRequests = expected / sinceMs < FAILURES_MIN / WINDOW_MS;
   return hasMoved || hasFewRequests ? 'some-fail' : 'requests-rejected';
 }
@@ -213,7 +224,7 @@ function isRedisUsedAsQueue({ from, to }: Calls, facts: Facts): boolean {
 }
 
 function assessSlowWork({ service, work }: SlowSymptom, { reports }: Facts): HarmKind {
-  // Batches and work that has always taken long are never too slow, because their users expect to wait.
+  // Jobs, and routes that usually take very long, never get the harm `too-slow`, because their users expect to wait.
   if (work === undefined || isBatch(work) || computeMeanDurationMs(work.usual) >= USELESS_MS) return 'slow';
   const uselessCount = countAbove(work.now, USELESS_MS);
   const load = reports?.baselines.get(service.name)?.load.sumSince(work.sinceMs);

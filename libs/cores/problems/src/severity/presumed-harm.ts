@@ -1,4 +1,7 @@
-/** Decides which harm a cause is presumed to do where no symptom can show it, because nobody reports or is observed. */
+/**
+ * Decides which harm a cause is presumed to do where no symptom can show the harm. That happens when no member is left
+ * to report, or when Muster does not observe a service's requests, messages or jobs.
+ */
 import { HANDFUL, listCallingServices } from '@muster/reports';
 import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
 import { getTraits } from '../links/traits.js';
@@ -7,7 +10,7 @@ import type { Context, Service } from '../topology/topology.js';
 import type { Harm } from './harm.js';
 import { assessLoss } from './observed-harm.js';
 
-/** Takes a cause and all symptoms of its incident. */
+/** Returns the harms that a cause is presumed to do. `symptoms` holds all symptoms of the cause's incident. */
 export function presumeHarms(cause: Cause, symptoms: readonly Symptom[], context: Context): Harm[] {
   if (cause.kind === 'unanswered') return [{ kind: assessLoss(cause.service) ?? 'none', key: cause.key }];
   if (cause.kind === 'absent') return presumeOutage(cause);
@@ -28,12 +31,16 @@ function presumeHarmsOfZone(cause: ZoneCause, symptoms: readonly Symptom[], cont
   if (isComingBack) return [];
   if (cause.zone === null || cause.isCutOff) return [{ kind: 'blind', key: cause.key }];
   const services = isVital(cause) ? listServices(symptoms, context) : [];
-  // If the work of any service in the zone is observed, that work shows the harm, and nothing is presumed for the rest.
+  // No harm is presumed for unobserved services if Muster observes the requests, messages or jobs of any service in the
+  // zone. The observed service then shows how much harm the loss does.
   const isAnyObserved = services.some((service) => isObserved(service, context));
   return [...presumeSuspectsLost(cause), ...(isAnyObserved ? [] : services.map(toUnobservedHarm))];
 }
 
-/** A single SUSPECT member does no harm yet. Where a whole host or zone has fallen silent, suspects count as lost. */
+/**
+ * Counts SUSPECT members as lost, for a whole host or zone that has fallen silent. Elsewhere a single SUSPECT member
+ * does no harm yet.
+ */
 const presumeSuspectsLost = ({ symptoms }: Cause): Harm[] =>
   filterByKind('member', symptoms).flatMap(({ key, service, member }) => {
     const kind = member.status === 'SUSPECT' ? assessLoss(service, member) : undefined;
@@ -42,7 +49,7 @@ const presumeSuspectsLost = ({ symptoms }: Cause): Harm[] =>
 
 /**
  * Returns true if services usually cannot work without what has failed. That is not presumed of an HTTP server that
- * fails only one service, nor of a server that other callers still reach.
+ * fails for only one calling service, nor of a server that other callers still reach.
  */
 function isVital(cause: Cause): boolean {
   if (!getTraits(cause).pagesIfUnobserved) return false;
@@ -63,8 +70,8 @@ const isObserved = (service: Service, { facts }: Context): boolean =>
 const toUnobservedHarm = ({ key }: Service): Harm => ({ kind: 'unobserved', key });
 
 /**
- * Presumes that the harm goes on if no request or call has been tried since the last failure. The caller applies this to
- * problems that are already critical, because a pause in the traffic is no repair.
+ * Presumes that the harm goes on if no request or call has been tried since the last failure. This rule is applied only
+ * to problems that are already critical, because a pause in the traffic is no repair.
  */
 export function presumeUntriedStillFails(symptoms: readonly Symptom[]): Harm[] {
   const reports = [...filterByKind('calls', symptoms).flatMap(({ calls }) => calls), ...filterByKind('work', symptoms)];

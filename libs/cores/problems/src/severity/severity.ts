@@ -1,8 +1,8 @@
 /**
  * Decides the severity of each incident. No other file chooses a severity.
  *
- * Each service, group or job in an incident is rated by the worst harm that it suffers, whatever the cause is. The worst
- * of these ratings is that of the incident.
+ * Each service, group or job in an incident is rated by the worst harm that it suffers, whatever the cause is. The
+ * worst of these ratings is that of the incident.
  */
 import type { Severity } from '@muster/contracts';
 import type { Incident } from '../incidents/incidents.js';
@@ -63,7 +63,10 @@ export function rateIncident(incident: Incident, graph: Graph, context: Context)
   };
 }
 
-/** Prefers the critical ratings, because the tag `paging` can make a lesser harm critical and a worse harm a warning. */
+/**
+ * Returns the rating with the worst harm among the critical ratings, or among all ratings if none is critical. The
+ * worst harm alone cannot decide, because the tag `paging` can make a lesser harm critical and a worse harm a warning.
+ */
 function findWorstRating(ratingsByKey: ReadonlyMap<string, Rating>, incidentKey: string): Rating {
   const ratings = [...ratingsByKey.values()];
   const critical = ratings.filter(({ severity }) => isPage(severity));
@@ -92,12 +95,16 @@ function rateSufferers(causes: readonly Cause[], symptoms: readonly Symptom[], c
 function listPresumedHarms(causes: readonly Cause[], symptoms: readonly Symptom[], context: Context): Harm[] {
   const harms = causes.flatMap((cause) => presumeHarms(cause, symptoms, context));
   const earlier = causes[0] && context.past.findProblem(causes[0].key);
-  // The earlier severity counts only if this cause must have earned it, and not a second cause or a lost member.
+  // A critical problem stays critical during a pause in the traffic only if this cause must have made it critical. With
+  // a second cause or a member that was down, the severity may have come from those instead.
   const wasCriticalForThis = causes.length === 1 && isPage(earlier?.severity) && !earlier?.downCount;
   return wasCriticalForThis ? [...harms, ...presumeUntriedStillFails(symptoms)] : harms;
 }
 
-/** Finds the service whose tag `paging` applies to a key. For a group or job, that is the service that runs it. */
+/**
+ * Finds the service whose tag `paging` applies to the given service, group or job. For a group or job, that is the
+ * service that runs it.
+ */
 function findOwner(key: string, symptoms: readonly Symptom[], { topology }: Context): Service | undefined {
   const group = symptoms.find((symptom) => symptom.kind === 'group')?.group;
   if (group !== undefined) return topology.findConsumer(group);

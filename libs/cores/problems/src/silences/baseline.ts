@@ -1,6 +1,6 @@
 /**
- * Decides whether a problem has outgrown its silence. A silence stores a baseline, which describes the problem as it was
- * when the silence began. The problem has outgrown the silence if a receiver that knew only the baseline would be
+ * Decides whether a problem has outgrown its silence. A silence stores a baseline, which describes the problem as it
+ * was when the silence began. The problem has outgrown the silence if a receiver that knew only the baseline would be
  * notified of a worsening.
  */
 import type { Problem, ProblemSymptom } from '@muster/contracts';
@@ -15,20 +15,28 @@ import type { NotificationLogEntry, StoredSilence } from '../state/problem-state
 import { addRoutes, readSymptom } from '../state/symptom-ids.js';
 import { buildVerdict, type Verdict } from '../state/verdict.js';
 
-/** Hashes the given parts into an id. Equal parts give the same id, so that a repeated request replaces its own silence. */
+/**
+ * Hashes the given parts into an id. Equal parts give the same id, so that a repeated request replaces its own silence.
+ */
 export const computeId = (...parts: readonly unknown[]): string =>
   fnv1a(JSON.stringify(parts)).toString(16).padStart(8, '0');
 
-/** Lists the symptoms by which a problem can be silenced. If the problem lists none, one symptom is made for the whole problem. */
+/**
+ * Lists the symptoms by which a problem can be silenced. If the problem lists none, one symptom is
+ * made for the whole problem.
+ */
 export function listSilenceableSymptoms(problem: Problem): readonly ProblemSymptom[] {
   const { symptoms = [], kind, fault, cause, title } = problem;
   if (symptoms.length > 0) return symptoms;
-  // The display name of the cause must stay a part of this id, because stored silences contain ids that were hashed from it.
-  // Rewording the name of a cause therefore makes those silences stop matching.
+  // The display name of the cause must stay a part of this id, because stored silences contain ids that were hashed
+  // from it. Rewording the name of a cause therefore makes those silences stop matching.
   return [{ id: computeId(kind, fault, cause?.name), title }];
 }
 
-/** Builds the baseline of a silence from the current problem. If `sent` is given, the baseline is at least as large as `sent`. */
+/**
+ * Builds the baseline of a silence from the current problem. If `sent` is given, the baseline is at
+ * least as large as `sent`.
+ */
 export function buildBaseline(problem: Problem, sent?: NotificationLogEntry): NotificationLogEntry {
   const notification = { change: 'opened', problem, lastSent: sent ?? null, audience: problem.affected ?? [] } as const;
   return buildLogEntry(notification, '', sent?.atUnixMs ?? 0);
@@ -58,8 +66,8 @@ export function hasOutgrown(problem: Problem, silence: StoredSilence, nowUnixMs:
 }
 
 /**
- * True if the share of failed requests has risen by a fixed amount above the baseline. The share need not double here,
- * because a share above 50% cannot double, and its silence would then hide a total outage for ever.
+ * True if the share of failed requests has risen by a fixed amount since the silence began. Unlike for other growth,
+ * the share need not also double. A share above 50% cannot double, so its silence would hide a total outage for ever.
  */
 const hasShareRisen = (problem: Problem, baseline: NotificationLogEntry): boolean =>
   computeLastingShare(problem) >= (baseline.extent?.failedShare ?? 0) + WORSE_SHARE.more;
@@ -76,7 +84,10 @@ const acceptReturns = (remembered: LastSent, { culprit }: Verdict): LastSent => 
   culprit,
 });
 
-/** Adds the faults of an earlier baseline to a new baseline, so that a recurring warning stays quiet if its faults alternate. */
+/**
+ * Adds the faults of an earlier baseline to a new baseline, so that a recurring warning stays
+ * quiet if its faults alternate.
+ */
 export function addEarlierFaults(
   baseline: NotificationLogEntry,
   earlier: NotificationLogEntry | undefined,

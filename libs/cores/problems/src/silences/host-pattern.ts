@@ -24,7 +24,10 @@ export function matchesHosts(pattern: string, key: string): boolean {
   return host !== undefined && wantedPort === port && matchesGlob(glob, host);
 }
 
-/** Matches a host name against a glob without backtracking, so that a pattern with many stars cannot slow the coordinator. */
+/**
+ * Matches a host name against a glob without backtracking, so that a pattern with many
+ * stars cannot slow the coordinator.
+ */
 function matchesGlob(glob: string, host: string): boolean {
   const [prefix = '', ...middleParts] = glob.split('*');
   const suffix = middleParts.pop();

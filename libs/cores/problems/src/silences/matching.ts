@@ -24,7 +24,10 @@ export const MAINTENANCE_GRACE_MS = 30_000;
 
 type Notes = Pick<Problem, 'acknowledged' | 'silenced'>;
 
-/** Marks each active problem as acknowledged or silenced where that applies. A problem that is over keeps its last marks. */
+/**
+ * Marks each active problem as acknowledged or silenced where that applies. A problem that is
+ * over keeps its last marks.
+ */
 export const withSilences = (state: ProblemState, nowUnixMs: number): ProblemState => ({
   ...state,
   open: state.open.map((problem) =>
@@ -40,8 +43,8 @@ export function replaceNotes(problem: Problem, notes: Notes): Problem {
 export function computeNotes(problem: Problem, state: ProblemState, nowUnixMs: number): Notes {
   const acknowledgement = findAcknowledgement(problem, state);
   const [silence] = listApplyingSilences(problem, state, nowUnixMs);
-  // An acknowledgement that the problem has outgrown is ignored here, because a message about the growth may be sent
-  // before the next tick removes the acknowledgement.
+  // An acknowledgement is ignored here if the problem has become clearly worse since. A message about the worsening may
+  // be sent before the next tick removes the acknowledgement.
   const isAcknowledged = acknowledgement !== undefined && !hasOutgrown(problem, acknowledgement, nowUnixMs);
   return {
     ...(isAcknowledged && { acknowledged: buildNote(acknowledgement) }),
@@ -67,7 +70,10 @@ export const hasExpired = ({ untilUnixMs = Infinity }: Silence, nowUnixMs: numbe
 export const listUnexpiredSilences = (state: ProblemState, nowUnixMs: number): StoredSilence[] =>
   listSilences(state).filter((silence) => !hasExpired(silence, nowUnixMs));
 
-/** Lists the silences that keep the problem from being sent: maintenances, patterns of hosts, and silences of its symptoms. */
+/**
+ * Lists the silences that keep the problem from being sent: maintenances, patterns of hosts,
+ * and silences of its symptoms.
+ */
 export function listApplyingSilences(problem: Problem, state: ProblemState, nowUnixMs: number): StoredSilence[] {
   const unexpired = listUnexpiredSilences(state, nowUnixMs);
   const ofKey = unexpired.filter((silence) => shareKey(silence, problem));
@@ -98,7 +104,8 @@ export function listSilencesIfAllCovered(
   problem: Problem,
   silences: readonly StoredSilence[],
 ): readonly StoredSilence[] {
-  // A problem that only waits for its victims to recover has no symptoms to match, so all the given silences still apply.
+  // A problem that only waits for the affected services to recover has no symptoms to match, so all
+  // the given silences still apply.
   if (problem.kind === 'back' && problem.symptoms === undefined) return silences;
   const symptoms = listSilenceableSymptoms(problem);
   // A problem with a full list of symptoms is never covered, because it may have further symptoms that are not listed.
@@ -117,7 +124,8 @@ export function isCausedBy(problem: Problem, { key = '' }: StoredSilence): boole
   if (hasKey(problem, key)) return true;
   if (!key.startsWith('service/')) return false;
   const service = extractKeyName(key);
-  // The field `service` names the owner only for groups, jobs and scripts. In other problems, it may name a victim.
+  // The field `service` names the owner only for groups, jobs and scripts. In other problems, it may name a service
+  // that is only affected.
   if (/^(?:group|job|script)\//.test(problem.key)) return problem.service === service;
   return isConnectionTo(problem.cause, service) && problem.symptoms === undefined;
 }

@@ -14,8 +14,9 @@ export const shareKey = (first: Named, second: Named): boolean =>
   listKeys(first).includes(second.key ?? '') || listKeys(second).includes(first.key ?? '');
 
 /**
- * True if any problem during this maintenance has shown that the maintenance's key and the given problem's key name the
- * same server. This matters when some callers are stopped for the work, and the remaining callers use another name.
+ * True if the maintenance and the given problem are about one server under different names. The proof is any problem
+ * that was open during the maintenance and lists both names. This matters when some callers are stopped for the
+ * maintenance, and the remaining callers use another name.
  */
 export function isSameServerUnderOtherName(maintenance: StoredSilence, problem: Problem, state: ProblemState): boolean {
   const { key = '', window } = maintenance;

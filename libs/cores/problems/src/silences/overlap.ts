@@ -26,7 +26,9 @@ export function haveSameSubject(silence: Omit<StoredSilence, 'id'>, other: Store
 export const readPeriod = ({ window, untilUnixMs = Infinity }: Silence): Window =>
   window ?? { fromUnixMs: 0, untilUnixMs };
 
-/** Finds the silences that overlap the given period or continue it without a gap, and the time at which this cover ends. */
+/**
+ * Finds the silences that overlap the given period or continue it without a gap, and the time at which this cover ends.
+ */
 export function findOverlap(period: Window, silences: readonly StoredSilence[]): Overlap {
   const overlapping: StoredSilence[] = [];
   let { untilUnixMs } = period;

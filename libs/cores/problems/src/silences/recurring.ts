@@ -1,7 +1,7 @@
 /**
  * Keeps a recurring warning from being sent again and again. When a warning that was sent closes, Muster stores a
- * silence for each of its symptoms. If the same warning returns within a week, it is not sent unless it is clearly worse
- * or lasts much longer.
+ * silence for each of its symptoms. If the same warning returns within a week, it is not sent unless it is clearly
+ * worse or lasts much longer.
  */
 import type { Problem } from '@muster/contracts';
 import { isAccepted } from '@muster/explain';
@@ -17,18 +17,29 @@ import { isSameSymptom, readSymptom, storeSymptom } from '../state/symptom-ids.j
 import { addEarlierFaults, buildBaseline, computeId, listSilenceableSymptoms } from './baseline.js';
 import { shareKey } from './other-names.js';
 
-/** A warning is remembered for a week and two hours, so that a weekly warning is recognised even if it comes a little late. */
+/**
+ * A warning is remembered for a week and two hours, so that a weekly warning is recognised even if
+ * it comes a little late.
+ */
 const REMEMBERED_MS = (7 * 24 + 2) * 3_600_000;
 /**
- * A recurring warning is sent again once it lasts twice as long as before, and also five minutes longer. The factor allows
- * for nightly jobs of varying length, and the minutes allow for a brief fault that repeats a few times.
+ * A recurring warning is sent again once it lasts twice as long as before, and also five minutes longer. The factor
+ * allows for nightly jobs of varying length, and the minutes allow for a brief fault that repeats a few times.
  */
 const LONGER = { times: 2, moreMs: 5 * 60_000 };
-/** The maximum number of silences for recurring warnings. Beyond this limit, the symptom seen longest ago is forgotten. */
+/**
+ * The maximum number of silences for recurring warnings. Beyond this limit, the symptom seen longest ago is forgotten.
+ */
 const RECURRING_MAX = 100;
-/** Only these kinds of problem can be silenced as recurring. The other kinds mean lost members, lost records or missing data. */
+/**
+ * Only these kinds of problem can be silenced as recurring. The other kinds mean lost members,
+ * lost records or missing data.
+ */
 const ROUTINE_KINDS: readonly Problem['kind'][] = ['failing', 'degraded', 'stuck'];
-/** These faults are sent every time: a crash, a crash at start, a job that is not done, and a service that gets no traffic. */
+/**
+ * These faults are sent every time: a crash, a crash at start, a job that is not done, and a
+ * service that gets no traffic.
+ */
 const ALWAYS_SENT_FAULTS: readonly string[] = ['down', 'start', 'job', ABSENT_FAULT];
 
 /**
@@ -68,7 +79,8 @@ export function rememberClosingWarnings(state: ProblemState, closing: readonly P
 
 /**
  * Builds a silence for each symptom of a closing warning. A warning that was not sent only prolongs its existing
- * silences and keeps their baselines, because otherwise the trouble could grow in small steps without ever being sent.
+ * silences, and does not update the size that they have recorded. Otherwise the trouble could grow in small steps
+ * without ever being sent.
  */
 function buildRecurringSilences(
   problem: Problem,
@@ -100,7 +112,9 @@ function buildRecurringSilences(
   });
 }
 
-/** True if the problem is a warning that may be silenced when it recurs. Crashes and bad releases are sent every time. */
+/**
+ * True if the problem is a warning that may be silenced when it recurs. Crashes and bad releases are sent every time.
+ */
 function isRoutine(problem: TrackedProblem): boolean {
   const { severity, kind, downCount, fault, cause } = problem;
   if (isPage(severity) || !ROUTINE_KINDS.includes(kind)) return false;
@@ -109,6 +123,9 @@ function isRoutine(problem: TrackedProblem): boolean {
   return !hasLostMembers && !isAlwaysSent;
 }
 
-/** A problem without a culprit was stored by release 1.3, which recorded crashes of affected services only in words. */
+/**
+ * True if members of an affected service have crashed. If the field `culprit` is missing, release 1.3 has stored the
+ * problem. That release recorded such crashes only in words, so the text is read instead.
+ */
 const hasCrashedVictim = ({ crashedKeys, culprit, affected = [] }: TrackedProblem): boolean =>
   culprit === undefined ? affected.some(readsAsCrashed) : crashedKeys !== undefined;

@@ -30,7 +30,10 @@ export type Silencing = Refusal | { readonly edits: readonly ProblemEdit[]; read
 /** A new silence that has no id yet. */
 type Draft = Omit<StoredSilence, 'id'>;
 
-/** Converts a stored silence to the form that the API shows, which has no internal fields and uses the stable symptom id. */
+/**
+ * Converts a stored silence to the form that the API shows, which has no internal fields and
+ * uses the stable symptom id.
+ */
 function prepareForDisplay(stored: StoredSilence): Silence {
   const { baseline: _baseline, lastedMs: _lastedMs, hostCount: _hostCount, stableSymptomId, ...silence } = stored;
   const { symptom } = silence;
@@ -43,7 +46,10 @@ export const listedSilences = (state: ProblemState, nowUnixMs: number): Silence[
     .map(prepareForDisplay)
     .sort((a, b) => b.createdAtUnixMs - a.createdAtUnixMs);
 
-/** Handles a request to begin a silence. `state` must hold the open problems in their current form, as `withPresent` returns it. */
+/**
+ * Handles a request to begin a silence. `state` must hold the open problems in their current
+ * form, as `withPresent` returns it.
+ */
 export function beginSilence(state: ProblemState, request: SilenceRequest, nowUnixMs: number): Silencing {
   const subject = resolveSubject(request, state, nowUnixMs);
   if ('refused' in subject) return subject;
@@ -66,8 +72,8 @@ const hasSameAuthorAndReason = (draft: Draft, other: StoredSilence): boolean =>
   other.by === draft.by && other.reason === draft.reason;
 
 /**
- * Chooses the id of a new silence, which replaces any stored silence with that id. A silence with a fixed end shares its
- * id only with an identical request, so that it never shortens another silence, and each author can end their own.
+ * Chooses the id of a new silence, which replaces any stored silence with that id. A silence with a fixed end shares
+ * its id only with an identical request, so that it never shortens another silence, and each author can end their own.
  */
 function chooseId(request: SilenceRequest, draft: Draft, existing: readonly StoredSilence[]): string {
   const { kind, key, hosts, by, reason } = draft;
@@ -109,7 +115,10 @@ export function endSilence(state: ProblemState, id: string, nowUnixMs: number): 
   return { edits: [edit], result: describeResult(silence, emptyPeriod, state, nowUnixMs) };
 }
 
-/** Builds the answer to a request for a silence. `period` is the time that the silence covers once the request is applied. */
+/**
+ * Builds the answer to a request for a silence. `period` is the time that the silence covers
+ * once the request is applied.
+ */
 function describeResult(silence: StoredSilence, period: Window, state: ProblemState, nowUnixMs: number): SilenceResult {
   const isCovered = (problem: Problem): boolean =>
     findAcknowledgement(problem, state) === silence ||

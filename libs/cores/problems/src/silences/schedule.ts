@@ -1,7 +1,7 @@
 /**
  * Computes the periods of a repeated maintenance in the local time of its time zone. Daylight saving is handled as in
- * RFC 5545. If the start time is skipped, the period starts later by the skipped amount. If the start time occurs twice,
- * the first occurrence is used.
+ * RFC 5545. If the start time is skipped, the period starts later by the skipped amount. If the start time occurs
+ * twice, the first occurrence is used.
  */
 import type { Schedule, Silence, Weekday } from '@muster/contracts';
 import { findTimeZoneFault, plain, TimeZone } from '@muster/explain';
@@ -29,7 +29,10 @@ export function findScheduleFault({ time, timeZone }: Schedule, forMs: number): 
   return isTooLong ? `a repeated maintenance lasts ${PERIOD_HOURS_MAX} hours at most` : null;
 }
 
-/** Finds the first period of the schedule that has not ended. Returns undefined if this runtime does not know the time zone. */
+/**
+ * Finds the first period of the schedule that has not ended. Returns undefined if this runtime does
+ * not know the time zone.
+ */
 export function findNextWindow(
   { days = [...WEEK], time, timeZone }: Schedule,
   forMs: number,

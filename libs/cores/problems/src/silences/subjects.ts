@@ -1,4 +1,7 @@
-/** Validates a request for a silence, and finds the subject of the request, which says what is silenced and for how long. */
+/**
+ * Validates a request for a silence, and finds the subject of the request, which says what is
+ * silenced and for how long.
+ */
 import type { Problem, ProblemSymptom, SilenceRequest } from '@muster/contracts';
 import { hasKey, plain } from '@muster/explain';
 import { MAJORITY_KEY } from '../input/facts.js';
@@ -12,7 +15,10 @@ import { shareKey } from './other-names.js';
 import { type Refusal, refuseAsConflict, refuseAsInvalid } from './refusal.js';
 import { findNextWindow, findScheduleFault } from './schedule.js';
 
-/** A maintenance must start within this time, because a later start is most likely a mistake such as a wrong year or unit. */
+/**
+ * A maintenance must start within this time, because a later start is most likely a mistake such as
+ * a wrong year or unit.
+ */
 const AHEAD_MS_MAX = 366 * 86_400_000;
 
 export type RequestOfKind<Kind> = Extract<SilenceRequest, { kind: Kind }>;
@@ -67,7 +73,8 @@ function resolveExpectedSymptom(key: string, wantedId: string | undefined, state
   const symptoms = listSilenceableSymptoms(problem);
   const symptom = wantedId === undefined && symptoms.length === 1 ? symptoms[0] : symptoms.find(isWanted);
   if (symptom === undefined) return refuseForUnclearSymptom(key, wantedId, symptoms);
-  // A critical severity counts as expected only once all symptoms are expected, because it may be due to another symptom.
+  // The silence records the problem as only a warning unless all its symptoms are now expected. A critical severity may
+  // be due to one of the other symptoms, and so must not count as expected.
   const areAllExpected = symptoms.every((other) => other === symptom || isAlreadyExpected(other, problem, state));
   return {
     key: problem.key,

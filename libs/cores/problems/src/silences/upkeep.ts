@@ -1,6 +1,6 @@
 /**
- * Updates the stored silences at each tick. A silence is removed when it has expired, or when its problem has outgrown
- * it. A repeated maintenance moves on to its next period.
+ * Updates the stored silences at each tick. A silence is removed when it has expired, or when its problem has become
+ * clearly worse than it was at the start of the silence. A repeated maintenance moves on to its next period.
  */
 import type { Problem } from '@muster/contracts';
 import { RISING_MS } from '@muster/reports';
@@ -24,7 +24,8 @@ import { shareKey } from './other-names.js';
 import { findNextWindow } from './schedule.js';
 
 /**
- * A silence for a pattern of hosts ends when twice as many hosts fail as at its start, and at least five more. A smaller
+ * A silence for a pattern of hosts ends when the number of failing hosts has grown in two ways since the silence
+ * began. It must have been multiplied by at least `times`, and must have risen by at least `more`. A smaller
  * increase can happen by chance.
  */
 const MORE_HOSTS = { times: 2, more: 5 };
@@ -38,8 +39,9 @@ export interface Moment {
 }
 
 /**
- * Changes the edits so that a problem which ends is stored as acknowledged or silenced if it was so at the previous tick,
- * `before`. Otherwise a problem that ended during a silence would be sent as soon as the silence ends.
+ * Changes the edits so that a problem which ends keeps the marks `acknowledged` and `silenced` that it had at the
+ * previous tick. The argument `before` describes that tick. Without the marks, a problem that ended during a silence
+ * would be sent as soon as the silence ends.
  */
 export const keepLastNotes = (edits: readonly ProblemEdit[], before: Moment): ProblemEdit[] =>
   edits.map((edit) => {
@@ -56,7 +58,10 @@ export const updateSilences = (moment: Moment): ProblemEdit[] =>
     silence.kind === 'maintenance' ? updateMaintenance(silence, moment) : updateSilence(silence, moment),
   );
 
-/** Once a maintenance and its grace period have passed, moves it to its next period, or removes it if it does not repeat. */
+/**
+ * Once a maintenance and its grace period have passed, moves it to its next period, or removes it
+ * if it does not repeat.
+ */
 function updateMaintenance(silence: StoredSilence, { state, nowUnixMs }: Moment): ProblemEdit[] {
   const { window, schedule } = silence;
   if (window === undefined || nowUnixMs < window.untilUnixMs + MAINTENANCE_GRACE_MS) return [];
@@ -101,8 +106,8 @@ function upgradeSilence(silence: StoredSilence, { present }: Moment): StoredSile
 }
 
 /**
- * Raises the baseline of a silence to the problem's current size during the first seconds of the problem. The
- * measurements of a new problem keep rising although nothing gets worse, and that rise must not end the silence.
+ * During the first seconds of a problem, raises the size that its silence has recorded to the problem's current size.
+ * The measurements of a new problem keep rising although nothing gets worse, and that rise must not end the silence.
  */
 function raiseBaseline(silence: StoredSilence, { present, nowUnixMs }: Moment): StoredSilence {
   const { baseline } = silence;
@@ -148,8 +153,8 @@ function hasExpectationEnded(silence: StoredSilence, moment: Moment): boolean {
   if (hasSpread(problem, silence)) return true;
   const stored = state.open.find(({ key }) => key === problem.key);
   if (stored === undefined || !hasOutgrown(problem, silence, nowUnixMs)) return false;
-  // Growth ends the silence only if every symptom that the problem has ever had is expected. Otherwise the growth may be
-  // due to an unexpected symptom.
+  // Growth ends the silence only if every symptom that the problem has ever had is expected. Otherwise the growth may
+  // be due to an unexpected symptom.
   const expectations = listSilences(state).filter((other) => other.kind === 'expected' && shareKey(other, problem));
   const covering = listSilencesIfAllCovered(stored, expectations);
   const isAmongCovering = covering.some(({ id }) => id === silence.id);

@@ -25,14 +25,20 @@ export interface Condition {
   /** The time at which evaluations stopped seeing the condition. The field is absent while the condition is seen. */
   readonly goneAtUnixMs?: number;
   readonly hasEnded?: true;
-  /** The longest recent pause between two occurrences of the condition. The field is absent until the condition recurs. */
+  /**
+   * The longest recent time for which the condition was gone before it began again. The field is absent until the
+   * condition has ended and begun again.
+   */
   readonly pauseMs?: number;
   /**
-   * Counts how often the problem became critical again before its improvement had been announced, and holds the time of
-   * the latest such return. Only the condition `paging` has this field. Counting stops once the problem is known to flap.
+   * Counts how often the problem became critical again before its improvement had been announced, and holds
+   * the time of the latest such return. Only the condition `paging` has this field. Counting stops once the
+   * problem is known to flap.
    */
   readonly dampedReturns?: { readonly count: number; readonly atUnixMs: number };
-  /** All ids that the tracked symptom has had. A symptom gets new ids when its routes or the line of its error change. */
+  /**
+   * All ids that the tracked symptom has had. A symptom gets new ids when its routes or the line of its error change.
+   */
   readonly symptomIds?: readonly string[];
 }
 
@@ -48,7 +54,9 @@ export interface TrackedProblem extends Problem, TrackingFields {
   readonly conditions?: readonly Condition[];
   /** The largest recent size of the problem. The leader keeps this value in memory, and never stores it. */
   readonly peak?: Peak;
-  /** The problem's share of failed requests at each of the latest evaluations. The leader keeps these only in memory. */
+  /**
+   * The problem's share of failed requests at each of the latest evaluations. The leader keeps these only in memory.
+   */
   readonly recentShares?: readonly ShareSample[];
 }
 
@@ -64,7 +72,9 @@ export const PAGING = 'paging';
 
 /** The maximum number of conditions kept for one problem. A problem shows at most about 20 at the same time. */
 const CONDITIONS_MAX = 50;
-/** The maximum number of ids kept for one symptom. It suffices for a dozen deployments that move the line of an error. */
+/**
+ * The maximum number of ids kept for one symptom. It suffices for a dozen deployments that move the line of an error.
+ */
 const SYMPTOM_IDS_MAX = 50;
 
 /**
@@ -106,8 +116,9 @@ export const readCulprit = ({ culprit, cause }: TrackedProblem): Culprit =>
   culprit ?? (cause?.kind === 'unknown' ? 'unknown' : 'source');
 
 /**
- * Returns the problem's conditions after the current evaluation. `previous` is undefined for a new problem, and for a
- * problem that an older release has stored. In both cases, the conditions count as having begun when the problem opened.
+ * Returns the problem's conditions after the current evaluation. `previous` is undefined for a new
+ * problem, and for a problem that an older release has stored. In both cases, the conditions count as
+ * having begun when the problem opened.
  */
 export function trackConditions(
   previous: readonly Condition[] | undefined,
@@ -165,7 +176,9 @@ function countDampedReturn(condition: Condition, problem: TrackedProblem, contex
   return { ...condition, dampedReturns: { count, atUnixMs: nowUnixMs } };
 }
 
-/** Updates a condition that the current evaluation sees. If the condition had ended, it begins anew with a later time. */
+/**
+ * Updates a condition that the current evaluation sees. If the condition had ended, it begins anew with a later time.
+ */
 function markAsSeen(condition: Condition, { nowUnixMs, closeAfterMs }: TrackingContext): Condition {
   const { goneAtUnixMs, hasEnded, ...standing } = condition;
   if (goneAtUnixMs === undefined) return condition;
@@ -198,7 +211,8 @@ function markAsMissing(condition: Condition, context: TrackingContext): Conditio
 
 /** Returns how long a condition must go unseen before it counts as ended. */
 function computeCalmMs({ id, pauseMs = 0 }: Condition, closeAfterMs: number): number {
-  // A repair condition ends sooner than other conditions, so that a fault which returns after another fault pages in time.
+  // The condition that a repair is needed ends sooner than other conditions. If a fault gives way to another fault and
+  // then returns, it thus counts as new soon enough to page again.
   const leastMs = isRepairCondition(id) ? FAULT_LASTS_MS : closeAfterMs;
   return Math.max(leastMs, computeDampedCalmMs(pauseMs, closeAfterMs));
 }
@@ -220,7 +234,9 @@ function addSymptomIds(condition: Condition, symptomIds: readonly string[]): Con
   return { ...condition, symptomIds: [...new Set([...earlierIds, ...symptomIds])].slice(-SYMPTOM_IDS_MAX) };
 }
 
-/** If a problem has too many conditions, drops the conditions that have been gone longest. `paging` is never dropped. */
+/**
+ * If a problem has too many conditions, drops the conditions that have been gone longest. `paging` is never dropped.
+ */
 function limitConditions(conditions: Condition[]): Condition[] {
   const excess = conditions.length - CONDITIONS_MAX;
   if (excess <= 0) return conditions;
@@ -241,7 +257,9 @@ export const prepareConditionsForStorage = (conditions: readonly Condition[]): C
     return condition.hasEnded ? condition : standing;
   });
 
-/** True if, compared with the stored conditions, a condition has begun, ended or returned, or a symptom has a new id. */
+/**
+ * True if, compared with the stored conditions, a condition has begun, ended or returned, or a symptom has a new id.
+ */
 export const haveConditionsChanged = (
   stored: readonly Condition[] | undefined,
   current: readonly Condition[],

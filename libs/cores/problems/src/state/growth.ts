@@ -32,8 +32,8 @@ export const combineSizes = (first: Size, second: Size): Size => ({
 });
 
 /**
- * True if clearly more members are down than before. The number that is down must also exceed the number of members
- * that were named before, because it is no news when a member that was reported as suspect goes down.
+ * True if clearly more members are down than before. The number of members that are down must also exceed the number of
+ * members that the earlier problem named, because it is no news when a member that was reported as suspect goes down.
  */
 export const haveManyMoreGoneDown = (current: Size, previous: Size): boolean =>
   current.downCount > previous.memberCount && current.downCount >= DOWN_TIMES * previous.downCount;

@@ -1,6 +1,7 @@
 /**
- * Decides what is stored about an open problem when a new finding arrives. The stored problem keeps its worst form so
- * far, and collects every symptom and every affected service that it has had. A finding that adds nothing causes no write.
+ * Decides what is stored about an open problem when a new finding arrives. The stored problem keeps its
+ * worst form so far, and collects every symptom and every affected service that it has had. A finding that
+ * adds nothing causes no write.
  */
 import type { Affected, Problem, ProblemSymptom, TimelineEntry } from '@muster/contracts';
 import { rankSeverity } from '../severity/severity.js';
@@ -15,7 +16,9 @@ import { addToTimeline, hasEvidence, listNewEntries } from './timeline.js';
 /** The share of failed requests must differ by at least this much to make one form of a problem worse than another. */
 const SHARE_STEP = 0.1;
 
-/** Returns the problem to store after a new finding. Returns the object `stored` itself if nothing needs to be written. */
+/**
+ * Returns the problem to store after a new finding. Returns the object `stored` itself if nothing needs to be written.
+ */
 export function recordFinding(stored: Problem & TrackingFields, finding: Finding, nowUnixMs: number): Problem {
   const comparison = compareForms(finding, stored);
   const isReplacement = comparison > 0 || (comparison === 0 && finding.kind !== stored.kind);
@@ -81,7 +84,10 @@ function mergeAffected(
   };
 }
 
-/** Updates an affected service's entry, but keeps the path through which it was first affected, so that the entries stay a tree. */
+/**
+ * Updates an affected service's entry, but keeps the service or cause through which it was first affected, so that the
+ * links between the entries cannot form a circle.
+ */
 const keepFirstPath = (stored: Affected, found: Affected): Affected =>
   stored.through === found.through ? found : { ...found, through: stored.through, evidence: stored.evidence };
 
@@ -104,7 +110,10 @@ function takePodReport(stored: Problem, finding: Finding, newEntries: readonly T
   return hasNewReport && haveSameMembers(stored, finding) ? { reason: finding.reason, advice: finding.advice } : {};
 }
 
-/** Returns the fault of a finding that says why the same members ended, unless the stored problem has that fault already. */
+/**
+ * Returns the fault of a finding that says why the same members ended, unless the stored
+ * problem has that fault already.
+ */
 function takePodFault(stored: Problem, finding: Finding): Pick<Problem, 'fault' | 'faultKind'> | undefined {
   const { fault, faultKind } = finding;
   const isNewExplanation = explainsCrash(fault) && fault !== stored.fault && haveSameMembers(stored, finding);
@@ -114,7 +123,9 @@ function takePodFault(stored: Problem, finding: Finding): Pick<Problem, 'fault' 
 const haveSameMembers = (stored: Problem, finding: Finding): boolean =>
   finding.nodeIds.join() === stored.nodeIds.join();
 
-/** Maps the faults for an OOM kill and an eviction to the general fault `down`. Any other fault is returned unchanged. */
+/**
+ * Maps the faults for an OOM kill and an eviction to the general fault `down`. Any other fault is returned unchanged.
+ */
 export const generalizeFault = (fault: string | undefined): string | undefined =>
   explainsCrash(fault) ? 'down' : fault;
 
@@ -137,7 +148,8 @@ const isSuspicion = ({ kind, downCount }: Finding): boolean => kind === 'lost' &
 /** Rates how precisely a problem names its cause, from 0 for an unknown cause to 3 for a specific version. */
 function ratePrecision({ cause, fault }: Finding): number {
   if (cause?.kind === 'unknown') return 0;
-  // A dependency without a fault rates low, because crashes can point to a server before calls show what is wrong with it.
+  // A dependency whose fault is not known gets a low rating, so that a later finding with the fault replaces it.
+  // Crashes can point to a server before calls show what is wrong with that server.
   if (cause?.kind === 'dependency' && fault === undefined) return 1;
   return cause?.kind === 'version' ? 3 : 2;
 }

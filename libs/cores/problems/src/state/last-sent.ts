@@ -27,8 +27,8 @@ export interface LastSent extends SentVerdict {
 }
 
 /**
- * True if release 1.2 or an earlier release wrote this log entry. Such an entry has an extent without symptoms, and its
- * cause and severity were judged by other rules than today's.
+ * True if release 1.2 or an earlier release wrote this log entry. In such an entry, the field `extent` lists no
+ * symptoms, and its cause and severity were judged by other rules than today's.
  */
 export const isOfRelease12 = ({ extent }: NotificationLogEntry): boolean =>
   extent !== undefined && extent.symptoms === undefined;
@@ -66,7 +66,7 @@ export const readPageNumber = ({ verdict, severity }: NotificationLogEntry): num
 
 /**
  * Builds a sent verdict for a log entry of an older release, which has none. The current verdict is assumed to have
- * been sent, except for the conditions that the entry shows were not sent.
+ * been sent, except for any condition that the entry proves to be unsent.
  */
 export function assumeSentVerdict(entry: NotificationLogEntry, problem: TrackedProblem): SentVerdict {
   const current = buildVerdict(problem, []);

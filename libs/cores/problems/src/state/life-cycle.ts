@@ -53,7 +53,7 @@ const countReturn = ({ returns, closedAtUnixMs = 0 }: Problem, nowUnixMs: number
 
 /**
  * True if a finding is unrelated to the problem that has just ended under the same key. The finding must also differ
- * from the recently closed problems of that key, because faults that take turns count as one flapping problem.
+ * from the recently closed problems with the same key, because faults that take turns count as one flapping problem.
  */
 export function isUnrelatedFinding(
   ended: TrackedProblem,
@@ -75,7 +75,8 @@ function isOtherTrouble(earlier: TrackedProblem, finding: Finding): boolean {
   if (!haveDisjointSymptoms(earlier, finding)) return false;
   const symptoms = [...(earlier.symptoms ?? []), ...(finding.symptoms ?? [])];
   if (symptoms.some(({ routeIds }) => routeIds !== undefined)) return true;
-  // An earlier slowdown without a known repair cannot be compared by its fault, so different symptoms are enough.
+  // If the earlier problem has a fault without a known repair, as some slowdowns do, the two repairs cannot be
+  // compared. Different symptoms are then enough, provided that the finding needs a new repair.
   return hasFaultWithoutRepair(earlier) && repair !== undefined && !neededSameRepair;
 }
 
@@ -92,7 +93,8 @@ const hasFaultWithoutRepair = ({ faultKind }: TrackedProblem): boolean =>
 export function resumeProblem(stored: Problem, atUnixMs: number): Problem {
   const { closedAtUnixMs = atUnixMs, partOf, ...problem } = stored;
   if (partOf !== undefined) return addToTimeline(problem, [{ atUnixMs, ...wordOutlasting(partOf) }]);
-  // A very short pause does not count as a return, because the measurements still contain the errors from before the pause.
+  // A very short pause does not count as a return, because the measurements still contain the
+  // errors from before the pause.
   const isReturn = Math.abs(atUnixMs - closedAtUnixMs) >= WINDOW_MS / 2;
   const resumed = isReturn ? { ...problem, returns: countReturn(stored, atUnixMs) } : problem;
   return addToTimeline(resumed, [{ atUnixMs, ...RETURNED }]);

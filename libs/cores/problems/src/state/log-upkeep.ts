@@ -86,7 +86,7 @@ const isPeriodComplete = ({ sinceUnixMs }: Peak, atUnixMs: number, closeAfterMs:
 
 /**
  * Returns the problem's largest size in the current measuring period, including this evaluation. A new period begins if
- * the previous evaluation has completed the last period.
+ * the last period had reached its full length at the previous evaluation.
  */
 export function trackPeak(
   previous: TrackedProblem | undefined,

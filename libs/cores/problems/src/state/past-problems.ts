@@ -1,6 +1,6 @@
 /**
- * Keeps a short record of each problem that has closed in the last thirty days, and answers queries about these records.
- * The records are stored in pages, so that a closing rewrites only one page instead of the whole history.
+ * Keeps a short record of each problem that has closed in the last thirty days, and answers queries about these
+ * records. The records are stored in pages, so that a closing rewrites only one page instead of the whole history.
  */
 import type { PastProblem, Problem, ProblemHistory, ProblemSource } from '@muster/contracts';
 import { isPage } from '../severity/severity.js';
@@ -92,7 +92,9 @@ function buildRecord(problem: Problem, state: ProblemState): PastProblem {
   };
 }
 
-/** Lists the keys with the most sent problems. Ties are broken by the number of problems, and then by their duration. */
+/**
+ * Lists the keys with the most sent problems. Ties are broken by the number of problems, and then by their duration.
+ */
 function listNoisiestSources(records: readonly PastProblem[]): ProblemSource[] {
   const recordsByKey = Map.groupBy(records, ({ key }) => key);
   return Array.from(recordsByKey, ([key, recordsOfKey]) => summarizeSource(key, recordsOfKey))

@@ -1,7 +1,7 @@
 /**
- * Defines the problem state, which holds the problems, the silences and the log of sent notifications, and applies edits
- * to it. Coordinators replicate this state, so that a new leader neither repeats nor forgets a message. Applying an edit
- * must therefore give the same result on every coordinator.
+ * Defines the problem state, which holds the problems, the silences and the log of sent notifications, and applies
+ * edits to it. Coordinators replicate this state, so that a new leader neither repeats nor forgets a message. Applying
+ * an edit must therefore give the same result on every coordinator.
  */
 import type { Mute, PastProblem, Problem, Severity, Silence } from '@muster/contracts';
 import type { TrackedProblem } from './conditions.js';
@@ -10,7 +10,9 @@ import type { SentVerdict } from './verdict.js';
 
 /** The last notification that one receiver got about one problem. */
 export interface NotificationLogEntry {
-  /** The receiver's name, possibly followed by a recipient and by a mark for an unconfirmed delivery. See `log-name.ts`. */
+  /**
+   * The receiver's name, possibly followed by a recipient and by a mark for an unconfirmed delivery. See `log-name.ts`.
+   */
   readonly receiver: string;
   readonly key: string;
   readonly openedAtUnixMs: number;
@@ -18,17 +20,25 @@ export interface NotificationLogEntry {
   readonly severity: Severity;
   /** Set if the problem's members were still running at the time of the message, so that a later crash must be sent. */
   readonly wasAlive?: true;
-  /** The largest extent of the problem that was sent lately. Entries of older releases lack this field. */
+  /**
+   * What recent messages have said about the problem, including its largest size. Entries of
+   * older releases lack this field.
+   */
   readonly extent?: Extent;
   readonly verdict?: SentVerdict;
-  /** The keys of the services and groups for which this receiver was chosen. It is set only if routing is configured. */
+  /**
+   * The keys of the services and groups for which this receiver was chosen. It is set only if routing is configured.
+   */
   readonly subjects?: readonly string[];
   /** The time of the acknowledgement of which the receiver was told. Releases up to 1.2 do not know this field. */
   readonly acknowledgedAtUnixMs?: number;
   readonly atUnixMs: number;
 }
 
-/** The extent is what the messages to one receiver have said about a problem's size, faults, symptoms and victims. */
+/**
+ * The extent is what the messages to one receiver have said about a problem's size,
+ * faults, symptoms and affected services.
+ */
 export interface Extent extends Pick<Problem, 'memberCount'> {
   readonly downCount: number;
   readonly failedShare: number;
@@ -50,7 +60,9 @@ export interface Extent extends Pick<Problem, 'memberCount'> {
 }
 
 export interface StoredSilence extends Silence {
-  /** The problem as it was when the silence began, in the form of a log entry. Growth is measured against this entry. */
+  /**
+   * The problem as it was when the silence began, in the form of a log entry. Growth is measured against this entry.
+   */
   readonly baseline?: NotificationLogEntry;
   /** An id of the silenced symptom that does not depend on a line number. Release 1.3 does not know this field. */
   readonly stableSymptomId?: string;
@@ -86,7 +98,9 @@ export interface ProblemState {
 }
 
 export type ProblemEdit =
-  /** Stores an open problem. `isOnlyTracking` marks an edit that changes only conditions, which recordings do not list. */
+  /**
+   * Stores an open problem. `isOnlyTracking` marks an edit that changes only conditions, which recordings do not list.
+   */
   | { readonly kind: 'put'; readonly problem: TrackedProblem; readonly isOnlyTracking?: true }
   | { readonly kind: 'close'; readonly problem: TrackedProblem }
   | { readonly kind: 'mute'; readonly mute: MuteEntry }
@@ -98,9 +112,14 @@ export type ProblemEdit =
 export const EMPTY_PROBLEM_STATE: ProblemState = { open: [], closed: [], mutes: [], told: [] };
 export const OPEN_MAX = 200;
 export const MUTES_MAX = 200;
-/** The number of closed problems that are kept. An older problem is kept too until every receiver has got its closing. */
+/**
+ * The number of closed problems that are kept. An older problem is kept too until every receiver has got its closing.
+ */
 export const CLOSED_MAX = 50;
-/** The maximum number of symptom ids in one log entry. It suffices for all ids of a problem with a full list of symptoms. */
+/**
+ * The maximum number of symptom ids in one log entry. It suffices for all ids of a problem with
+ * a full list of symptoms.
+ */
 const SYMPTOM_IDS_KEPT_MAX = 250;
 
 /** Adds the problem's fault and symptom ids to an extent, and notes in the extent whether a cause has been named. */
@@ -120,7 +139,10 @@ export function addDiagnosisToExtent<T extends Partial<Extent>>(
 
 type ProblemIdentity = Pick<Problem, 'key' | 'openedAtUnixMs'>;
 
-/** True if both arguments refer to the same problem. A key can have many problems in turn, so opening times must match too. */
+/**
+ * True if both arguments refer to the same problem. A key can have many problems in turn, so
+ * opening times must match too.
+ */
 export const isSameProblem = (first: ProblemIdentity, second: ProblemIdentity): boolean =>
   first.key === second.key && first.openedAtUnixMs === second.openedAtUnixMs;
 

@@ -1,6 +1,6 @@
 /**
- * Redacts or erases the texts that a problem quotes from applications, which are error messages and the paths of routes.
- * These texts may contain private data.
+ * Redacts or erases the texts that a problem quotes from applications, which are error messages and the paths of
+ * routes. These texts may contain private data.
  */
 import type { Problem } from '@muster/contracts';
 import { listHistoryPages } from './past-problems.js';
@@ -12,7 +12,9 @@ type KeyFilter = (item: { readonly key?: string | undefined }) => boolean;
 
 const ERASED = 'An operator has erased this text.';
 const ERASED_PATH = '/…';
-/** Matches the path in a route such as `GET /orders`, but not a punctuation mark that follows the path in a sentence. */
+/**
+ * Matches the path in a route such as `GET /orders`, but not a punctuation mark that follows the path in a sentence.
+ */
 const ROUTE_PATH = /(?<=\b[A-Z]{3,11} )\/\S*[^\s,.:]/g;
 /** The first private-use character of Unicode. Such characters temporarily replace names while a text is redacted. */
 const PLACEHOLDER_FIRST = 0xe000;
@@ -44,7 +46,10 @@ function rewriteTexts<T extends Problem>(problem: T, rewriteQuotation: Rewrite, 
   };
 }
 
-/** Redacts the texts that a problem quotes. The names of its members and its group are kept, even if they look like secrets. */
+/**
+ * Redacts the texts that a problem quotes. The names of its members and its group are kept, even
+ * if they look like secrets.
+ */
 export function redacted<T extends Problem>(problem: T, redact: Rewrite): T {
   const redactQuotation: Rewrite = (text) =>
     redact(text) === text ? text : redactExceptNames(text, [...problem.nodeIds, problem.group ?? ''], redact);
@@ -75,7 +80,8 @@ export interface Erasure {
 export function erasure(state: ProblemState, key: string | null): Erasure {
   const isSelected: KeyFilter = (item) => key === null || item.key === key;
   const eraseIfSelected = (problem: Problem): Problem => (isSelected(problem) ? eraseTexts(problem) : problem);
-  // A `close` edit moves a problem to the front of the closed list. To keep the order, all newer problems are closed again.
+  // Storing an erased problem takes a `close` edit, which moves the problem to the front of the closed list. To keep
+  // the order, all newer problems are closed again too.
   const closed = state.closed.slice(0, state.closed.findLastIndex(isSelected) + 1).toReversed();
   // A `close` edit also removes the open problem with the same key, so that open problem must be stored again.
   const open = state.open.filter((problem) => isSelected(problem) || closed.some((other) => other.key === problem.key));

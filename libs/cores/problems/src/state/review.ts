@@ -42,7 +42,10 @@ export interface ReviewContext extends UpkeepContext {
   readonly receivers: readonly string[];
 }
 
-/** The result of reviewing one stored problem. `present` is the problem as it is now, and is absent if the problem is over. */
+/**
+ * The result of reviewing one stored problem. `present` is the problem as it is now, and is absent
+ * if the problem is over.
+ */
 interface ProblemReview {
   readonly edits: readonly ProblemEdit[];
   readonly present?: TrackedProblem;
@@ -102,7 +105,8 @@ function reviewWithFinding(
 ): ProblemReview {
   const { nowUnixMs } = context;
   const wasOver = stored.closedAtUnixMs !== undefined;
-  // An unrelated finding closes the ended problem at once. The next review then opens a new problem for that finding.
+  // If the new finding is unrelated to the problem that has just ended, that problem closes at once. The next review
+  // then opens a new problem for the finding.
   if (wasOver && isUnrelatedFinding(stored, finding, state, context))
     return { edits: [{ kind: 'close', problem: stored }] };
   const updated = recordFinding(wasOver ? resumeProblem(stored, nowUnixMs) : stored, finding, nowUnixMs);
@@ -127,7 +131,9 @@ function reviewWithoutFinding(
   return { edits: endProblem(stored, state, context, accepted?.has(stored.key) ? ACCEPTED : OVER) };
 }
 
-/** Builds the problem as it is now. It is the latest finding, plus the opening time and history of the stored problem. */
+/**
+ * Builds the problem as it is now. It is the latest finding, plus the opening time and history of the stored problem.
+ */
 function buildCurrentForm(stored: Problem, finding: Finding): Problem {
   const { kind, title, openedAtUnixMs, timeline, returns, symptoms = [] } = stored;
   const isRecovering = finding.kind === 'back' && kind !== 'back';
@@ -146,7 +152,9 @@ const removeExpiredMutes = (state: ProblemState, { nowUnixMs }: ReviewContext): 
     .filter(({ untilUnixMs }) => untilUnixMs <= nowUnixMs)
     .map(({ key }) => ({ kind: 'unmute', key }));
 
-/** Returns edits that remove each log entry whose receiver is no longer configured, or whose problem is no longer kept. */
+/**
+ * Returns edits that remove each log entry whose receiver is no longer configured, or whose problem is no longer kept.
+ */
 function removeStaleLogEntries({ told, open, closed }: ProblemState, { receivers }: ReviewContext): ProblemEdit[] {
   const allProblems = [...open, ...closed];
   const recentProblems = allProblems.slice(0, open.length + UNCONFIRMED_CLOSED_MAX);
@@ -193,7 +201,10 @@ function chooseCurrentForm(stored: TrackedProblem, present: readonly TrackedProb
   return hasLongerTimeline ? { ...current, timeline: stored.timeline } : current;
 }
 
-/** Lists the problems and mutes for display. A problem is listed as closed as soon as it is over, before it really closes. */
+/**
+ * Lists the problems and mutes for display. A problem is listed as closed as soon as it is over, although the state
+ * keeps it open for a while in case it returns.
+ */
 export function listed(state: ProblemState, nowUnixMs: number): Pick<ClusterProblems, 'problems' | 'closed' | 'mutes'> {
   const problems = [...state.open, ...state.closed].map(removeTrackingFields);
   return {

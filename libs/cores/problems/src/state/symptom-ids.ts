@@ -9,13 +9,18 @@ import { ROUTES_MAX } from '../input/limits.js';
 
 type SilencedSymptom = Pick<Silence, 'symptom'> & { readonly stableSymptomId?: string };
 
-/** Lists the ids of a symptom that stay the same when a deployment moves lines of code. A bug has one such id per route. */
+/**
+ * Lists the ids of a symptom that stay the same when a deployment moves lines of code. A bug has one such id per route.
+ */
 function listStableIds({ id, legacyId, routeIds = [] }: ProblemSymptom): string[] {
   if (legacyId === undefined) return [id];
   return [...new Set([id, ...routeIds.map((routeId) => joinBugAndRoute(extractBugId(id), routeId))])];
 }
 
-/** Appends a bug id to a legacy id. A legacy id alone cannot tell apart different errors that are thrown on the same line. */
+/**
+ * Appends a bug id to a legacy id. A legacy id alone cannot tell apart different errors that are
+ * thrown on the same line.
+ */
 const qualifyLegacyId = (legacyId: string, bugId = ''): string => `${legacyId}@${bugId}`;
 
 /** Lists all ids that must be stored for a symptom, so that both this release and release 1.3 recognise it later. */
@@ -58,7 +63,8 @@ export function addRoutes(symptom: ProblemSymptom, others: readonly ProblemSympt
 export function upgradeSymptom(stored: ProblemSymptom, current: readonly ProblemSymptom[]): ProblemSymptom {
   const match = current.find(({ legacyId }) => legacyId === stored.id);
   if (match === undefined) return stored;
-  // The new id is built from a stored route, so that a silence does not come to cover a route that began to fail later.
+  // The new id is built from a route that the stored symptom already had. Otherwise a silence of this symptom could
+  // extend to a route that began to fail only later.
   const [routeId] = stored.routeIds ?? [];
   const id = routeId === undefined ? match.id : joinBugAndRoute(extractBugId(match.id), routeId);
   return { ...stored, id, legacyId: stored.id };
@@ -71,6 +77,8 @@ export function upgradeSymptom(stored: ProblemSymptom, current: readonly Problem
 export const storeSymptom = ({ legacyId, ...symptom }: ProblemSymptom): SilencedSymptom =>
   legacyId === undefined ? { symptom } : { symptom: { ...symptom, id: legacyId }, stableSymptomId: symptom.id };
 
-/** Restores a symptom from the fields that a silence stores. Returns undefined if the silence is not about a symptom. */
+/**
+ * Restores a symptom from the fields that a silence stores. Returns undefined if the silence is not about a symptom.
+ */
 export const readSymptom = ({ symptom, stableSymptomId }: SilencedSymptom): ProblemSymptom | undefined =>
   symptom && stableSymptomId !== undefined ? { ...symptom, id: stableSymptomId, legacyId: symptom.id } : symptom;

@@ -20,7 +20,7 @@ export function addToTimeline(problem: Problem, entries: readonly TimelineEntry[
 
 /** Says how a new finding differs from the stored problem. */
 export interface FindingChange {
-  /** True if the finding replaces the stored form of the problem. */
+  /** True if the finding is stored in place of the problem's earlier description, for example because it is worse. */
   readonly isReplacement: boolean;
   /** True if the finding calls for another repair than the stored problem does. */
   readonly hasOtherFault: boolean;

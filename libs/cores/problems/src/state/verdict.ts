@@ -1,6 +1,6 @@
 /**
- * Reduces a problem to its verdict, which holds the facts that matter to a receiver and none of the sentences. Whether a
- * message is due is decided by comparing the current verdict with the verdict that was last sent.
+ * Reduces a problem to its verdict, which holds the facts that matter to a receiver and none of the sentences. Whether
+ * a message is due is decided by comparing the current verdict with the verdict that was last sent.
  */
 import type { Affected } from '@muster/contracts';
 import { isPage, LOWEST_SEVERITY } from '../severity/severity.js';
@@ -23,15 +23,21 @@ export type Beginnings = Readonly<Record<string, number>>;
 
 export interface VerdictSymptom {
   readonly conditionId: string;
-  /** True if the symptom is an error of specific routes, handlers or jobs, and false if it concerns a server or members. */
+  /**
+   * True if the symptom is an error of specific routes, handlers or jobs, and false if it concerns a server or members.
+   */
   readonly isOfRoutes: boolean;
 }
 
-/** Extends the verdict of the diagnosis by what has been tracked over time. It decides whether a receiver is notified. */
+/**
+ * Extends the verdict of the diagnosis by what has been tracked over time. It decides whether a receiver is notified.
+ */
 export interface Verdict extends DiagnosisVerdict {
   /** The repairs that are needed for all causes of the problem. */
   readonly repairs: readonly Repair[];
-  /** True if the problem has a second cause that is as severe as the leading cause, and for which no repair is known. */
+  /**
+   * True if the problem has a second cause that is as severe as the leading cause, and for which no repair is known.
+   */
   readonly hasUnexplainedOther: boolean;
   /** The problem's symptoms, with the leading symptom first. */
   readonly symptoms: readonly VerdictSymptom[];
@@ -40,9 +46,14 @@ export interface Verdict extends DiagnosisVerdict {
   readonly lastingShare: number;
   /** The affected services and groups that concern this receiver. */
   readonly affected: readonly Pick<Affected, 'key' | 'severity'>[];
-  /** The conditions that have not ended. This includes conditions that have been missing for only a short time. */
+  /**
+   * The conditions of the problem that have not ended, such as being critical or needing a certain repair. A condition
+   * that has been missing for only a short time is included.
+   */
   readonly standing: Beginnings;
-  /** The last time that the problem became critical again before its improvement was announced, if that ever happened. */
+  /**
+   * The last time that the problem became critical again before its improvement was announced, if that ever happened.
+   */
   readonly dampedReturnAtUnixMs: number | undefined;
 }
 
@@ -54,14 +65,20 @@ export interface SentVerdict {
   readonly culprit: Culprit;
   /** The condition id of the symptom that the last message listed first. */
   readonly leadingSymptom?: string | undefined;
-  /** The conditions of which any message has told the receiver, and which had not ended when the last message was sent. */
+  /**
+   * The conditions that the receiver knows from any message so far, and that had not ended when
+   * the last message was sent.
+   */
   readonly known: Beginnings;
   /**
    * The number of the latest page for this problem, starting at 0. The number makes each page a separate alert at
    * PagerDuty and Alertmanager. It is undefined while only warnings have been sent.
    */
   readonly page?: number | undefined;
-  /** The page numbers of earlier unconfirmed attempts, whose alerts may still be open. Only unconfirmed entries have it. */
+  /**
+   * The page numbers of earlier attempts whose delivery was never confirmed, and whose alerts may still be open. Only
+   * log entries that are themselves unconfirmed have this field.
+   */
   readonly supersededPages?: readonly number[];
 }
 
@@ -90,7 +107,8 @@ export function buildVerdict(problem: TrackedProblem, affected: Verdict['affecte
 
 function collectStandingConditions(problem: TrackedProblem, verdict: Omit<Verdict, 'standing'>): Beginnings {
   const { conditions, openedAtUnixMs } = problem;
-  // An older release stores no conditions. For its problems, all current conditions count as standing since the opening.
+  // An older release stores no conditions. For its problems, all current conditions count as having
+  // begun when the problem opened.
   if (conditions === undefined) return Object.fromEntries(listConditionIds(verdict).map((id) => [id, openedAtUnixMs]));
   const standing = conditions.filter(({ hasEnded }) => !hasEnded);
   return Object.fromEntries(standing.map(({ id, sinceUnixMs }) => [id, sinceUnixMs]));
@@ -119,7 +137,9 @@ export function recordVerdict(verdict: Verdict, knownBefore: Beginnings = {}): S
 
 export const findLeadingRepair = ({ fault }: Pick<SentVerdict, 'fault'>): Repair | undefined => findRepair(fault);
 
-/** True if the problem was critical earlier, and has since stayed below critical for long enough to count as improved. */
+/**
+ * True if the problem was critical earlier, and has since stayed below critical for long enough to count as improved.
+ */
 export const hasImproved = ({ conditions = [] }: TrackedProblem): boolean =>
   conditions.some(({ id, hasEnded }) => id === PAGING && hasEnded);
 

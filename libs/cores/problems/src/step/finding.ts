@@ -47,8 +47,8 @@ export function buildFinding(verdict: IncidentVerdict, words: IncidentWords): Fi
 }
 
 /**
- * Returns the finding of a coordinator or gateway that sees no majority, and therefore gets no diagnosis. This is only
- * the view of `seenBy`, which may be the only one that is cut off.
+ * Returns the finding of a coordinator or gateway that sees no majority, and therefore gets no diagnosis. The finding
+ * is only the view of the node `seenBy`, which may itself be the only node that is cut off.
  */
 export function majorityLost(seenBy: string, silentNodeIds: readonly string[], sinceUnixMs: number): Finding {
   const harm = { kind: 'blind', key: MAJORITY_KEY } as const;

@@ -1,4 +1,7 @@
-/** Plays a leading coordinator in memory, for tests and replays. Edits apply at once, and one receiver gets all messages. */
+/**
+ * Plays a leading coordinator in memory, for tests and replays. Edits apply at once, and
+ * one receiver gets all messages.
+ */
 import type { SilenceRequest, SilenceResult } from '@muster/contracts';
 import { recordDelivery } from '../notify/log-entry.js';
 import type { ProblemNotification } from '../notify/notification.js';

@@ -21,7 +21,8 @@ export function problemsOfView({ status, groups, nowUnixMs, seenBy }: View): Clu
   const members = Object.values(membership);
   const facts = { members, brakes, groups, kafkas: [], bus: null, minMembers: {}, graceMs: GRACE_MS_DEFAULT };
   const found = diagnose({ ...facts, nowUnixMs, sinceUnixMs: 0 }, []).found.map((finding) => {
-    // No problem is stored here, so only the mark of a stuck member shows when a group's problem began.
+    // The problem of a consumer group begins when its stuck member was marked as failing. Nothing else shows that time,
+    // because no problems are stored here.
     const mark = finding.group === undefined ? undefined : membership[finding.nodeIds[0] ?? '']?.failing;
     return { ...removeTrackingFields(finding), openedAtUnixMs: mark?.sinceUnixMs ?? finding.openedAtUnixMs };
   });

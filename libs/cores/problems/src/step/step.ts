@@ -42,7 +42,10 @@ export class StepState {
   carried = NOTHING_CARRIED;
   /** If set, this function is called after every evaluation with the result of each stage. */
   onStages: ((stages: Stages) => void) | undefined;
-  /** Holds the open problems as the last evaluation found them. The replicated state holds their worst form instead. */
+  /**
+   * Holds the open problems as the last evaluation found them. The replicated state instead holds each problem as it
+   * was at its worst.
+   */
   present: readonly TrackedProblem[] = [];
   /** Holds the open problems for which the replicated state has no room. */
   omitted: readonly Problem[] = [];
@@ -54,8 +57,8 @@ export class StepState {
 const NO_EDITS: readonly ProblemEdit[] = [];
 
 /**
- * Applies an input to `state`, and returns the edits to store. If storing them fails, the caller need not retry, because
- * the next tick computes the edits again.
+ * Applies an input to `state`, and returns the edits to store. If storing them fails, the caller need not retry,
+ * because the next tick computes the edits again.
  */
 export function step(state: StepState, input: Input): readonly ProblemEdit[] {
   switch (input.kind) {
@@ -102,8 +105,8 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
 }
 
 /**
- * Compares findings with the stored problems, and returns the edits. A coordinator also calls this directly for findings
- * that come from no diagnosis, such as the loss of the majority.
+ * Compares findings with the stored problems, and returns the edits. A coordinator also calls this directly for
+ * findings that come from no diagnosis, such as the loss of the majority.
  */
 export function takeFindings(
   state: StepState,

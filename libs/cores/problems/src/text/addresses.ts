@@ -48,7 +48,10 @@ function formatWhichServer({ place, calls }: Target, failing: readonly Calls[], 
   return differsByNamespace ? `It is the one in the namespace ${formatNames(namespaces)}.` : '';
 }
 
-/** Names the servers without an agent that pass this incident's failures on, and those that may do so. */
+/**
+ * Names the servers without an agent that pass this incident's failures on, and other failing servers that
+ * may be doing the same.
+ */
 export function formatPassedOn(incident: Incident, incidents: readonly Incident[]): string {
   const formatPlaces = (targets: readonly Target[]): string =>
     formatNames([...new Set(targets.map(({ place }) => place))]);

@@ -75,7 +75,10 @@ function formatCalls({ target, calls, count, failed, slow }: CallsSymptom): stri
   return `${formatNumber(Math.max(failed, slow))} of ${formatCount(count, ...nouns)} ${verb}`;
 }
 
-/** Describes only the most telling effect. Lost members come first, then consumers, then requests that fail or wait. */
+/**
+ * Describes only the most important effect on a service or group. Lost members come first, then consumers, then
+ * requests that fail or wait.
+ */
 function wordEffect(victim: Victim, failedShare: number | undefined, facts: Facts): Effect {
   const effect = formatLostMembers(victim) ?? formatGroupEffect(victim) ?? formatMissingSuccesses(victim);
   if (effect !== undefined) return { effect };

@@ -1,4 +1,6 @@
-/** Puts the verdict on an incident into words: the texts of its first causes, and the sentences that any problem has. */
+/**
+ * Puts the verdict on an incident into words: the texts of its first causes, and the sentences that any problem has.
+ */
 import type { TimelineEntry } from '@muster/contracts';
 import { formatCount, formatNames, formatNumber } from '@muster/explain';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
@@ -44,7 +46,8 @@ export function wordIncident(
     isCauseUnknown(verdict, incident) && 'The cause is not known.',
     formatUnrelatedCalls(incident),
   );
-  // The ending is cut first and separately, so that long evidence cannot push it out of the message.
+  // The closing sentences are shortened separately, and the evidence gets the remaining room, so that long evidence
+  // cannot push them out of the message.
   const ending = truncate(
     `${formatOrigins(verdict.origins)} ${formatWhatChanged(verdict, context)}`,
     REASON_LENGTH_MAX / 2,
@@ -87,7 +90,7 @@ function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>,
   }
 }
 
-/** Says where each member runs. A shared origin stands in the title instead. */
+/** Says where each member runs. Says nothing if all members run in the same place, because the title then names it. */
 function formatOrigins({ nodeIdsByOrigin, sharedOrigin }: Origins): string {
   if (sharedOrigin !== undefined) return '';
   const sentences = Array.from(
@@ -102,7 +105,10 @@ function listRecentDeployments({ incident, topology, facts }: WordingContext): T
   return services.flatMap((service) => listDeployments(service, facts)).slice(0, DEPLOYMENTS_MAX);
 }
 
-/** A recovering problem needs no cause, and the text of a slowdown says by itself what is not known. */
+/**
+ * Returns true if the text must say that the cause is not known. A recovering problem needs no such sentence, and the
+ * text of a slowdown says by itself what is not known.
+ */
 function isCauseUnknown({ causes: [lead] }: IncidentVerdict, { causes: [cause] }: RatedIncident): boolean {
   if (cause?.isUnknown) return true;
   return lead.suspect?.kind === 'unknown' && lead.kind !== 'back' && cause?.kind !== 'slow';
@@ -129,7 +135,8 @@ function formatService({ kind, causes }: IncidentVerdict, facts: Facts): string 
 }
 
 function formatServing({ name, expected, servingCount, needed }: Service): string {
-  // Saying that all or none of the members serve would contradict a title about a crash or about some requests.
+  // Nothing is said if the service has no minimum, and all or none of its members serve. "All serve" would contradict a
+  // title about a crash, and "none serves" a title about only some failing requests.
   if (needed === null && (servingCount === expected.length || servingCount === 0)) return '';
   if (name === COORDINATOR && needed !== null) {
     const spareCount = servingCount - Math.floor(needed / 2) - 1;

@@ -36,7 +36,10 @@ const FIX_THE_CAUSE = 'Fix that cause, or it will happen again.';
 
 interface Concerned {
   readonly members: readonly Watched[];
-  /** Holds the one member that the text describes in detail. A member with last words is preferred. */
+  /**
+   * Holds the one member that the text describes in detail. A member that reported an error
+   * before it ended is preferred.
+   */
   readonly example: Watched;
 }
 

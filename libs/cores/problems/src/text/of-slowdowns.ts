@@ -74,7 +74,10 @@ function wordLag(breakdown: Breakdown): Words {
   };
 }
 
-/** Says why the service is slow. The evidence includes the figures of the slow work, and the route or operation behind it. */
+/**
+ * Says why the service is slow. The evidence includes the figures of the slow work, and the
+ * route or operation behind it.
+ */
 function wordOwnReason(breakdown: Breakdown, facts: Facts): SlowReason {
   const { fault, wait } = breakdown;
   const reason =
@@ -122,7 +125,10 @@ function wordSlowService(breakdown: Breakdown, facts: Facts): Words {
   };
 }
 
-/** If a single operation is slow, its text replaces that of the whole target. A caller that overloads the target is added. */
+/**
+ * Adds what is known about operations to the text about a slow target. If a single operation is slow, the text about
+ * that operation replaces the text about the whole target. A caller that overloads the target is named too.
+ */
 function mentionOperations(words: Words, breakdown: Breakdown, wait: Wait, context: Context): Words {
   const { facts } = context;
   const operation = wordOperationOfWait(breakdown, wait, facts);

@@ -64,12 +64,17 @@ function findCommonestClass({ failing }: Target): string | undefined {
   return failure && classifyFailure(failure);
 }
 
-/** Returns true if the calls have reached the server and wait there, and not earlier in DNS, a proxy or a connection. */
+/**
+ * Returns true if the calls have reached the server and wait there, and not earlier in DNS, a proxy or a connection.
+ */
 const isWaitingAt = (target: Target): boolean =>
   (computeTargetState(target).isWaiting || findCommonestClass(target) === 'timeout') &&
   findFailingStep(target.failing) === '';
 
-/** Prefers an operation whose finished calls are slow, because their durations say more than calls that still wait. */
+/**
+ * Describes what the calls wait for at the server. An operation whose finished calls were slow is preferred, because
+ * measured durations say more than calls that are still waiting.
+ */
 function wordWait(target: Target, facts: Facts): Detail {
   const { failing } = target;
   const routes = failing.flatMap(({ troubled = [] }) => troubled.flatMap(({ route }) => route ?? []));

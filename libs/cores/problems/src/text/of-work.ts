@@ -114,7 +114,8 @@ function formatUnnamedRoutes({ member }: WorkSymptom, symptoms: RouteSymptoms, {
   const members = listMembersWithSymptoms(symptoms);
   const failed = countRouteFailures(symptoms);
   if (failed === 0) {
-    // Only the member's mark has figures. They are old, so their time and their comparison with peers are left out.
+    // The only figures are those from the moment when the member was marked as failing. They are old, so the text
+    // leaves out their time span and their comparison with other members.
     const figures = member.failing?.detail.replace(/ in the last \d+ s.*/, ' when that began') ?? '';
     return attributeSentence(member, members, asSentence(figures));
   }
@@ -155,7 +156,10 @@ function formatBackground(service: Service, failure: Pick<Failures, 'class' | 'v
   return wordStall(target).reason || formatCommonestOperation(service.name, target, facts);
 }
 
-/** A few failures may all fall on one member by chance. That is assumed if a peer has lately had the same error. */
+/**
+ * Returns true if a route's few failures may have fallen on one member only by chance. That is assumed if another
+ * member has lately had the same error on that route.
+ */
 function isAloneByChance([work]: RouteSymptoms, facts: Facts): boolean {
   if (work === undefined || work.isEstablished || findErrorPlace(work.failures) === undefined) return false;
   return work.service.expected

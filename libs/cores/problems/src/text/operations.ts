@@ -1,4 +1,6 @@
-/** Says which operation, route or caller is behind a problem, such as a slow query or a route that holds connections. */
+/**
+ * Says which operation, route or caller is behind a problem, such as a slow query or a route that holds connections.
+ */
 import { formatCount, formatMs, formatNames, formatNumber, formatSeconds, formatShare } from '@muster/explain';
 import {
   type Calls,
@@ -82,7 +84,8 @@ export function wordStall(target: Target): Detail {
       advice: findDatabaseAdvice(target)?.ifWaiting,
     };
   const mayBeLocked = stall.isServerAlive && operations.some(({ of, waiting }) => waiting > 0 && extractTable(of));
-  // A transaction is suspected only if all trouble is on one table, because transactions stay open on a frozen server too.
+  // A transaction is suspected only if all trouble is on one table, because an open transaction alone proves nothing:
+  // on a frozen server, transactions stay open too.
   const isOnOneTable = new Set(operations.map(({ of }) => extractTable(of))).size === 1;
   return {
     reason: joinSentences(
@@ -119,7 +122,10 @@ export function wordSlowOperation(target: Target, slowFromMs: number, routes: re
   };
 }
 
-/** Names the caller whose calls jumped when the trouble began. For an open problem, its opening replaces `beganAgoMs`. */
+/**
+ * Names the caller whose number of calls rose suddenly when the trouble began. If the target has an open problem, the
+ * opening time of that problem is used instead of `beganAgoMs`.
+ */
 export function wordOverload(target: Target, beganAgoMs: number, { facts, past }: Context): Detail {
   const problem = past.findProblem(target.key);
   const overloader = findOverloader(target, problem ? past.agoMs(problem.openedAtUnixMs) : beganAgoMs, facts);
@@ -135,7 +141,10 @@ export function wordOverload(target: Target, beganAgoMs: number, { facts, past }
   };
 }
 
-/** Returns nothing for an operation of one word without a route, such as `GET`, because that would not help to find it. */
+/**
+ * Names the operation that takes most of the time of a service's calls to the target. A one-word operation such as
+ * `GET` is named only if its route is known, because the word alone would not help to find the code.
+ */
 function formatCostliestOperation(service: string, target: Target, facts: Facts): string {
   const operation = findDominantOperation(listTimedOperations(listCallsOfService(service, target), facts));
   if (operation?.route) return `It mostly runs ${operation.of}, in ${formatWork(operation.route)}.`;
@@ -145,7 +154,8 @@ function formatCostliestOperation(service: string, target: Target, facts: Facts)
 export function formatCommonestOperation(service: string, target: Target, facts: Facts): string {
   const operations = listTimedOperations(listCallsOfService(service, target), facts);
   const [commonest] = operations.toSorted((left, right) => right.n - left.n);
-  // If the unnamed rest of the operations has the most calls, it may hide the commonest operation, so none is named.
+  // Operations without a name of their own are counted together in one entry. If that entry has the most calls, no
+  // operation is named, because the entry may hide the commonest one.
   if (!commonest?.of) return '';
   const count = sumBy(operations, ({ n }) => n);
   return `Its commonest ${chooseCallNouns(target)[0]} is ${commonest.of}: ${formatShare(divideOrZero(commonest.n, count))} of all that ${service} sends there.`;

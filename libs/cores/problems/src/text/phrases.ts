@@ -20,7 +20,7 @@ export const joinSentences = (...sentences: readonly (string | false | undefined
 export const chooseVerb = (count: number, singular: string, plural: string): string =>
   count === 1 ? singular : plural;
 
-/** Returns the word for one piece of work on a route, a handler or a job. */
+/** Returns `request` for a route, `message` for a message handler, and `run` for a job. */
 export function chooseWorkNoun(route: string): string {
   if (isHandler(route)) return 'message';
   return isJob(route) ? 'run' : 'request';
@@ -58,7 +58,10 @@ export function formatSharedTrait(failing: readonly Watched[], members: readonly
   return '';
 }
 
-/** Adds a recent rollout to the words if all these members belong to it. The words mention the rollout without blaming it. */
+/**
+ * Mentions a recent rollout in the text if all these members belong to that rollout. The text
+ * does not blame the rollout.
+ */
 export function mentionRollout(words: Words, service: Service, members: readonly Watched[], facts: Facts): Words {
   const rollout = findSharedRollout(service.name, members, facts);
   if (rollout === undefined) return words;

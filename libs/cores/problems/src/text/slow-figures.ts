@@ -10,7 +10,9 @@ export const formatPart = (part: number, whole: number): string => formatShare(M
 const formatMeanMs = (totals: Parameters<typeof computeMeanDurationMs>[0]): string =>
   formatMs(computeMeanDurationMs(totals));
 
-/** Returns a phrase such as `310 ms, usually 2 ms`. Without a baseline, the figure is compared with that of the peers. */
+/**
+ * Returns a phrase such as `310 ms, usually 2 ms`. Without a baseline, the figure is compared with that of the peers.
+ */
 export function formatComparison<Figure>(
   { slow }: Breakdown,
   { now, usual }: Comparison<Figure>,

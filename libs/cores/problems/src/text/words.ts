@@ -1,4 +1,6 @@
-/** Defines what the text for one cause consists of, and what it may read. Text decides nothing: it only makes strings. */
+/**
+ * Defines what the text for one cause consists of, and what it may read. Text decides nothing: it only makes strings.
+ */
 import type { TimelineEntry } from '@muster/contracts';
 import type { CauseOf } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';

@@ -5,7 +5,10 @@ import type { Link } from '../links/graph.js';
 import type { RatedIncident } from '../severity/severity.js';
 import type { AffectedParty, Evidence } from './verdict.js';
 
-/** Lists the victims, and then the parties that still recover. Each entry points to an earlier one or to the cause. */
+/**
+ * Lists the services and groups that suffer now, and then those that are still recovering. The field `through` of each
+ * entry holds the key of an earlier entry, or the key of the cause.
+ */
 export function listAffected(incident: RatedIncident): AffectedParty[] {
   const affected = new Map<string, AffectedParty>();
   const keepIfListed = (through: string): string => (affected.has(through) ? through : incident.key);
@@ -31,6 +34,9 @@ function findEvidence({ from, to, basis, breakdown, topic }: Link): Evidence | u
   return from.kind === 'crash' && basis === 'inferred' ? { kind: 'exit' } : undefined;
 }
 
-/** Returns true if members of the victim crashed because of the cause. Members that are lost with their host do not count. */
+/**
+ * Returns true if members of the affected service crashed because of the cause. Members that are lost with
+ * their host do not count.
+ */
 export const hasCrashedOnCause = ({ link }: Victim): boolean =>
   link.from.kind === 'crash' && link.basis !== 'shared-place';

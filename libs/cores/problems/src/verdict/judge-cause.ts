@@ -9,7 +9,10 @@ import * as targets from './of-targets.js';
 import * as work from './of-work.js';
 import type { CauseVerdict, Judge, JudgingContext } from './verdict.js';
 
-/** A recovering problem keeps its suspect and its subject, so that it still reaches the same receivers. */
+/**
+ * A recovering problem keeps its blamed party and its service, group or zone, so that it
+ * still reaches the same receivers.
+ */
 const judgeRecovery: Judge<'recovery'> = ({ problem: { cause, service, group, zone, openedAtUnixMs } }) => ({
   kind: 'back',
   fault: 'recovering',

@@ -1,8 +1,8 @@
 /**
  * Makes the verdict on an incident from the verdicts on its causes.
  *
- * The leading cause gives the kind, the suspect and the fault. All causes contribute members and listed symptoms. If the
- * leading cause lies in a service that no longer serves at all, the kind is `down` instead.
+ * The leading cause gives the kind, the suspect and the fault. All causes contribute members and listed symptoms. If
+ * the leading cause lies in a service that no longer serves at all, the kind is `down` instead.
  */
 import type { Problem, ProblemKind } from '@muster/contracts';
 import { findEarliest, type Facts } from '../input/facts.js';
@@ -104,8 +104,8 @@ function isStillAnswering({ expected }: Service, facts: Facts): boolean {
 }
 
 /**
- * Returns true if another incident fails more requests of this service than its own errors do. A route that always
- * fails must not make its problem say that the service is down, while a database outage is the real reason.
+ * Returns true if more requests of this service fail because of another incident than because of its own errors. If a
+ * database outage takes the service down, the problem about one route that always fails must not claim that outage.
  */
 function isLesserFault(incident: RatedIncident, incidents: readonly RatedIncident[]): boolean {
   const getShare = ({ ratings }: RatedIncident): number => ratings.get(incident.key)?.harm.failedShare ?? 0;

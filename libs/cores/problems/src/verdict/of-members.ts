@@ -12,7 +12,7 @@ import { findLatestCrash } from './of-targets.js';
 import { blameCheck, blamePlace, blameZone } from './suspects.js';
 import type { CauseVerdict, Judge } from './verdict.js';
 
-/** Lists the members that have the condition. Those that fail all their work come first. */
+/** Lists the members that the cause is about. Members that fail all their requests come first. */
 export function listConcernedMembers({ symptoms }: CauseOf<MemberKind>): Watched[] {
   const members = listMembersWithSymptoms(symptoms);
   const failsTotally = ({ failing }: Watched): boolean => failing?.isTotal === true;
@@ -54,7 +54,10 @@ export const judgeMarked: Judge<'marked'> = (cause) => {
 
 export const judgeNotReady: Judge<'not-ready'> = (cause) => buildMemberVerdict(cause, 'not-ready', 'not-ready');
 
-/** Low health scores are a problem only once all members have them, so the problem begins with the last member. */
+/**
+ * Low health scores are a problem only once all members have them, so the problem begins at the latest change
+ * of status among the members.
+ */
 export const judgeWeak: Judge<'weak'> = (cause) => ({
   ...buildMemberVerdict(cause, 'degraded', undefined),
   openedAtUnixMs: findLatest(listMembersWithSymptoms(cause.symptoms).map(({ changedAtUnixMs }) => changedAtUnixMs)),
@@ -106,7 +109,8 @@ export const judgeZone: Judge<'zone'> = ({ zone, members, lost, back }) => {
     culprit: suspect.kind === 'unknown' ? 'unknown' : 'source',
     zone: zone ?? undefined,
     members: concerned,
-    // The median is used, because a member that failed days ago says nothing about when this incident began.
+    // The problem begins at the median of the times at which the members changed status. The earliest time would
+    // mislead, because one member may have failed days before this incident.
     openedAtUnixMs: changeTimes[Math.floor(changeTimes.length / 2)] ?? 0,
   };
 };

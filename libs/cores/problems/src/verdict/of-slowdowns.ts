@@ -34,7 +34,10 @@ export const listSlowCallers = ({ breakdown, others }: SlowCause): string[] => [
   ...new Set([...listSlowParties(breakdown), ...listCallingServices(others?.slow ?? [])]),
 ];
 
-/** Lists the failing work that the slowdown alone explains. If the incident has another cause, that cause reports it. */
+/**
+ * Lists the failing routes of the slow service, if the slowdown is the only cause of the incident. If there is another
+ * cause, that cause reports the failing routes.
+ */
 export function listFailingWork({ key }: SlowCause, { causes, symptoms }: JudgingContext['incident']): WorkSymptom[] {
   const isOfSlowService = (symptom: Symptom): boolean => symptom.key === key && symptom.isMaterial;
   return causes.length === 1 ? filterByKind('work', symptoms).filter(isOfSlowService) : [];

@@ -48,7 +48,9 @@ export const listFailingCallers = ({ failing }: Target): Watched[] => [...new Se
 export const findLatestCrash = (symptoms: readonly CrashSymptom[]): Crashes =>
   symptoms.map(({ crash }) => crash).reduce((latest, crash) => (crash.lastAgoMs <= latest.lastAgoMs ? crash : latest));
 
-/** Lists the calls that fail in DNS or at a proxy. It leaves out external hosts, whose names may be those of customers. */
+/**
+ * Lists the calls that fail in DNS or at a proxy. It leaves out external hosts, whose names may be those of customers.
+ */
 export const listCallsThroughStep = ({ key, symptoms }: CauseOf<'dns' | 'egress'>): CallsSymptom[] =>
   symptoms.filter(({ target }) => !target.isExternal && target.key !== key);
 

@@ -10,7 +10,7 @@ import { ANY_ROUTE, type ClientSymptom, listMembersWithSymptoms, type RejectedSy
 import { blameEntry, blameExternalHosts, blameServer, blameVersion } from './suspects.js';
 import type { Judge } from './verdict.js';
 
-/** Returns the fault `other` for a class that only a newer agent knows. */
+/** Converts the class of a failure to a fault. A class that only a newer agent knows becomes the fault `other`. */
 function toFault(failure: Failures): Fault {
   const failureClass: string = classifyFailure(failure);
   return isFault(failureClass) ? failureClass : 'other';
@@ -40,7 +40,8 @@ function findVersionFault(cause: CauseOf<'version'>, facts: Facts): Fault | unde
   const reports = cause.version.members.flatMap((member) => getFreshReport(member, facts) ?? []);
   const findWorst = (routes: readonly RouteReport[]): Failures | undefined =>
     findCommonestFailure(routes.filter((route) => isBlamedRoute(cause, route)));
-  // If the current window has no failure, the window before it decides, so that a rare failure keeps its fault.
+  // If the current report window has no failure, the previous window is used, so that the fault of a rarely failing
+  // version does not come and go.
   const failure =
     findWorst(reports.flatMap(({ routes }) => routes)) ??
     findWorst(reports.flatMap(({ earlierRoutes }) => earlierRoutes));
@@ -55,7 +56,10 @@ export const judgeVersion: Judge<'version'> = (cause, { facts }) => ({
   members: cause.version.members,
 });
 
-/** If clients of several targets fail, only those of the target with the most symptoms count. */
+/**
+ * Lists the symptoms of the failing client library. If the clients for several targets fail, only the symptoms for the
+ * target with the most symptoms are listed.
+ */
 export const listFailingClients = ({ symptoms }: CauseOf<'client'>): readonly ClientSymptom[] =>
   findLargestGroup(symptoms, ({ to }) => to);
 
@@ -79,12 +83,15 @@ export const judgeRise: Judge<'rise'> = ({ key, symptoms, target }, { topology }
   if (target !== undefined)
     return { kind: 'failing', fault: undefined, faultyService: topology.getService(target.service) };
   const { failures, service } = symptoms.find((symptom) => symptom.key === key) as (typeof symptoms)[number];
-  // A small share of failures shows in turn as a rise and as failing work, so both causes must name the same fault.
+  // The fault must match the one that `judgeWork` would name. When only a small share of requests fails, the cause
+  // alternates between the kinds `rise` and `work`.
   const isOwnError = failures.class !== undefined && !failures.via;
   return { kind: 'failing', fault: isOwnError ? toFault(failures) : undefined, faultyService: service };
 };
 
-/** Prefers the rejection of all requests to that of a single route. */
+/**
+ * Returns the symptom that says that the whole service rejects requests, or else the first symptom of a single route.
+ */
 export const findLeadingRejection = ({ symptoms }: CauseOf<'rejected'>): RejectedSymptom =>
   symptoms.find(({ route }) => route === ANY_ROUTE) ?? (symptoms[0] as RejectedSymptom);
 

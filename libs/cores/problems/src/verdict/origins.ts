@@ -8,7 +8,10 @@ import type { ConcernedMember, Origins } from './verdict.js';
 type Process = Tagged & { readonly nodeId: string };
 
 const NO_ORIGINS: Origins = { nodeIdsByOrigin: new Map(), sharedOrigin: undefined };
-/** Caches the mixtures, so that all incidents of one evaluation share one pass over the members. */
+/**
+ * Caches which environments or programs are mixed under one name, so that all incidents of one evaluation share one
+ * pass over the members.
+ */
 const mixturesByFacts = new WeakMap<Facts, readonly Mixture[]>();
 
 export function findOrigins(members: readonly ConcernedMember[], causes: readonly Cause[], facts: Facts): Origins {
@@ -27,7 +30,9 @@ export function findOrigins(members: readonly ConcernedMember[], causes: readonl
   return { nodeIdsByOrigin, sharedOrigin: isShared ? [...nodeIdsByOrigin.keys()][0] : undefined };
 }
 
-/** Lists the processes that crashed at their start. They never became members, but they have an origin too. */
+/**
+ * Lists the processes that crashed at their start. They never became members, but they belong to an environment too.
+ */
 const listCrashedAtStart = ({ reports }: Facts): Process[] =>
   (reports?.crashes ?? []).flatMap(({ nodeId, service, tags = {}, isAtStart }) =>
     isAtStart ? { nodeId, service, tags, httpUrl: null } : [],

@@ -32,7 +32,8 @@ export function listOtherKeys(
       .sort()
       .slice(0, ALIASES_MAX);
   const callsByCause = causes.map((cause) => listCallsToSuspect(cause, topology));
-  // Aliases are listed only if every cause has an address, because muting an address must not hide a second fault.
+  // Aliases are listed only if every cause of the incident blames a called address. Otherwise muting an address would
+  // also hide a second fault that has nothing to do with that address.
   const aliases = callsByCause.every(({ length }) => length > 0) ? listKeysExcept(callsByCause.flat(), [key]) : [];
   const failingCalls = filterByKind('calls', symptoms).flatMap(({ target, calls }) => (target.isExternal ? [] : calls));
   const dependencies = listKeysExcept(failingCalls, [key, ...aliases]);
@@ -42,7 +43,9 @@ export function listOtherKeys(
 export const listDependencyKeys = (calls: readonly Calls[]): string[] =>
   [...new Set(calls.map(({ to }) => to))].flatMap((url) => buildDependencyKey(url) ?? []);
 
-/** Lists the calls whose addresses stand for the blamed party. A cause that a service reports itself has no such calls. */
+/**
+ * Lists the calls whose addresses stand for the blamed party. A cause that a service reports itself has no such calls.
+ */
 function listCallsToSuspect(cause: Cause, topology: Topology): readonly Calls[] {
   if (cause.kind === 'brokers' || cause.kind === 'virtual-hosts')
     return cause.servers.flatMap((server) => listCallsToSuspect(server, topology));
@@ -59,7 +62,10 @@ function listCallsToFailingServer({ calls, failing }: Target, topology: Topology
   return isBehindSentinel ? calls : keepCallsToSameServers(calls, preferUnreachedCalls(failing));
 }
 
-/** Returns no calls if they go to several nodes, because slowness and rising failures do not show which node is meant. */
+/**
+ * Returns the calls to the blamed server. Returns none if the calls go to several nodes, because slowness and rising
+ * failures do not show which node is at fault.
+ */
 function listCallsToSingleServer(target: Target | undefined, blamedKey: string): readonly Calls[] {
   if (target?.key !== blamedKey || target.service !== null) return [];
   return target.calls.every(({ server }) => server === target.calls[0]?.server) ? target.calls : [];

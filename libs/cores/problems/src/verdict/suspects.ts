@@ -35,7 +35,7 @@ export const blameService = (name: string): Suspect => ({ kind: 'service', name 
 
 export const blameServices = (names: readonly string[]): Suspect => blameService(formatNames(names, 5));
 
-/** Names the service in which the evidence ends, without blaming that service. */
+/** Names the last service to which the trouble could be traced, without blaming that service. */
 export const blameNobody = (name: string): Suspect => ({ kind: 'unknown', name });
 
 export const blameConnection = (callers: readonly string[], target: Target): Suspect => ({
@@ -70,7 +70,10 @@ export const blamePlace = (trait: 'host' | 'zone', value: string): Suspect => ({
   name: nameTrait(trait, value),
 });
 
-/** Blames a zone only if it has a name. Members of all zones, or of no zone, do not show what they have in common. */
+/**
+ * Blames a zone only if it has a name. If the lost members belong to all zones or to no zone, it is unknown what they
+ * have in common, so nobody is blamed.
+ */
 export function blameZone(zone: string | null, members: readonly Watched[]): Suspect {
   const name = plain(zone === NO_ZONE ? formatNames(listServiceNames(members), 4) : formatZone(zone));
   return { kind: zone === null || zone === NO_ZONE ? 'unknown' : 'zone', name };

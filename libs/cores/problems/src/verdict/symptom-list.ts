@@ -1,8 +1,8 @@
 /**
  * Decides which symptoms a problem lists, and gives each an id.
  *
- * A new id is notified, and silences match by id. One fault must therefore keep its id while it lasts, and two faults
- * must have different ids. The traits of a cause say which id it gets, unless that depends on the evidence.
+ * A new id causes a notification, and silences match by id. One fault must therefore keep its id while it lasts, and
+ * two faults must have different ids. The traits of a cause say which id it gets, unless that depends on the evidence.
  */
 import type { ProblemSymptom } from '@muster/contracts';
 import { classifyFailure, FAILURES_MIN, findCommonestFailure } from '@muster/reports';
@@ -20,11 +20,11 @@ import type { ListedSymptom, Origins, SymptomSubject } from './verdict.js';
 
 /** Holds what the rules know about the incident whose symptoms they list. */
 interface Listing {
-  /** Holds the symptoms that the open problem of this key lists already. */
+  /** Holds the symptoms that this incident's open problem already lists. */
   readonly listedBefore: readonly Omit<ProblemSymptom, 'title'>[];
-  /** Holds the material rises of failures in this incident. */
+  /** Holds the rises of failures in this incident that are serious enough for a problem. */
   readonly rises: readonly RiseSymptom[];
-  /** Holds those rises that no cause names directly, because they are linked to other symptoms. */
+  /** Holds those of the `rises` that lead to a cause only through other symptoms. */
   readonly linkedRises: readonly RiseSymptom[];
   /** If true, at least half of the requests of the incident's own service fail. */
   readonly isMostFailing: boolean;
@@ -57,7 +57,8 @@ export function listSymptoms(incident: RatedIncident, origins: Origins, past: Pa
     isMostFailing: (incident.ratings.get(incident.key)?.harm.failedShare ?? 0) >= 1 / 2,
   };
   const symptoms = incident.causes.flatMap((cause) => listCause(cause, listing));
-  // Spreading to a second environment is a new symptom, because the first message may have named only staging.
+  // A problem that spreads to a second environment gets a new symptom, because the first message
+  // may have named only staging.
   if (origins.nodeIdsByOrigin.size > 1) symptoms.push(buildSymptom('origins', { kind: 'origins' }));
   // Routes that throw the same error on the same line share one bug, so they are merged first.
   const byLine = mergeSymptoms(symptoms, ({ id, legacyId }) => [extractBugId(id), legacyId].join());
@@ -84,7 +85,7 @@ function listRise(cause: CauseOf<'rise'>): ListedSymptom[] {
 
 /**
  * Once a problem has said that the whole service rejects requests, its single routes are not listed. A quiet route is
- * noticed minutes later, and would otherwise be notified as a new symptom.
+ * noticed minutes later, and would otherwise cause a notification as a new symptom.
  */
 function listRejections(cause: CauseOf<'rejected'>, { listedBefore }: Listing): ListedSymptom[] {
   const ofService = buildSymptom(cause.kind, { kind: 'cause', cause });
@@ -114,11 +115,12 @@ function listRoutes(cause: CauseOf<'work' | 'version'>, listing: Listing): Liste
   return [...routes.flatMap((routeSymptoms) => listRoute(routeSymptoms, listing)), ...ofRises];
 }
 
-/** Takes the symptoms of one route on all members. */
+/** Returns the symptom to list for one failing route, if any. `symptoms` holds the route's symptoms on all members. */
 function listRoute(symptoms: readonly WorkSymptom[], listing: Listing): ListedSymptom[] {
   const rise = findRise(symptoms[0] as WorkSymptom, listing);
   const isInDoubt = isErrorInDoubt(symptoms);
-  // A few failures may have any error by chance, so the rise over minutes says which error is the lasting one.
+  // If the last seconds hold few failures or disagree on the error, the error is taken from the route's rise in
+  // failures over minutes. A few failures may show any error by chance.
   const usesRise = rise !== undefined && (isInDoubt || !symptoms.some((work) => work.isEstablished));
   const mayBeChance = isInDoubt || symptoms.every(({ isLeftOver }) => isLeftOver);
   if (!usesRise && mayBeChance && listing.listedBefore.length > 0) return [];
@@ -139,7 +141,10 @@ function isEstablished(work: WorkSymptom, listing: Listing): boolean {
   return work.isEstablished || staysListed || findRise(work, listing) !== undefined;
 }
 
-/** Returns false for failures that are left over from other trouble. A defect that has just failed is never left over. */
+/**
+ * Returns false for failures that are left over from other trouble. Recent failures with a defect, such as a bug, never
+ * count as left over.
+ */
 const isCurrent = ({ isLeftOver, failures }: WorkSymptom): boolean =>
   !isLeftOver || (failures.failed > 0 && isDefect(failures));
 

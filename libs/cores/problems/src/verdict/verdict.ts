@@ -15,10 +15,15 @@ import type { CauseKind } from '../links/traits.js';
 import type { CallsSymptom, RejectedSymptom, RiseSymptom, Symptom, WorkSymptom } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 
-/** A suspect is the party that a problem blames, such as a server or a version. Problems send it in the field `cause`. */
+/**
+ * A suspect is the party that a problem blames, such as a server or a version. Problems send it in the field `cause`.
+ */
 export type Suspect = ProblemCause;
 
-/** Says coarsely what is blamed. Suspects that turn into each other have the same culprit, so they are not sent again. */
+/**
+ * Says coarsely what is blamed. The exact suspect can change during one fault. Such suspects have the same culprit, so
+ * that the change causes no new message.
+ */
 export type Culprit =
   /** The service or server that the key of the problem names is blamed. */
   | 'source'
@@ -32,7 +37,10 @@ export interface Verdict {
   readonly key: string;
   readonly kind: ProblemKind;
   readonly severity: Severity;
-  /** Names the party that the leading cause blames. It is undefined for problems of Muster itself and of jobs. */
+  /**
+   * Names the party that the incident's leading (most severe) cause blames. It is undefined for problems of Muster
+   * itself and of jobs.
+   */
   readonly suspect: Suspect | undefined;
   /** Says what is wrong with the leading cause. It is undefined if the evidence does not show that. */
   readonly fault: Fault | undefined;
@@ -50,7 +58,9 @@ export interface CauseVerdict extends Pick<Problem, 'service' | 'group' | 'kafka
   readonly suspect?: Suspect | undefined;
   /** If this field is absent, the culprit is `source`. */
   readonly culprit?: Culprit;
-  /** Holds the service in whose members the cause lies. The problem then also says whether the whole service is down. */
+  /**
+   * Holds the service in whose members the cause lies. The problem then also says whether the whole service is down.
+   */
   readonly faultyService?: Service;
   readonly members?: readonly ConcernedMember[];
   /** If this field is absent, the problem begins with the earliest symptom of the cause. */
@@ -83,9 +93,12 @@ export type Evidence =
   | { readonly kind: 'growing-lag' | 'shrinking-lag' | 'exit' | 'last-words' | 'check' };
 
 export interface AffectedParty extends AffectedVerdict {
-  /** Holds the symptoms of the party. It is absent if the cause no longer acts on the party, which is still recovering. */
+  /**
+   * Holds the symptoms of the affected service or group. The field is absent if the cause no longer acts on that
+   * service or group, and it is only recovering.
+   */
   readonly victim?: Victim;
-  /** Says what ties the party to the cause. It is absent if the link between them rests on nothing that can be shown. */
+  /** Says what ties the affected service or group to the cause. The field is absent if there is no evidence to show. */
   readonly evidence?: Evidence | undefined;
 }
 
@@ -112,7 +125,10 @@ type ProblemFields = Pick<
 >;
 
 export interface IncidentVerdict extends Verdict {
-  /** Holds the faults of further causes that are as severe as the leading cause. A lesser cause must not page again. */
+  /**
+   * Holds the faults of the other causes that are as severe as the leading cause. The faults of less severe causes are
+   * left out, because they must not cause another page.
+   */
   readonly otherFaults: readonly Fault[];
   /** Holds the verdict on each cause, in the order of the incident's causes. */
   readonly causes: readonly [CauseVerdict, ...CauseVerdict[]];
@@ -128,7 +144,7 @@ export type Finding = Omit<Problem, 'closedAtUnixMs' | 'partOf' | 'earlier' | 'r
 
 /** Holds the parts of a verdict that are stored with a problem, but never shown or sent. Release 1.3 stores none. */
 export interface TrackingFields {
-  /** Holds the keys of the affected services whose members have crashed on the cause. */
+  /** Holds the keys of the affected services whose members have crashed because of the cause. */
   readonly crashedKeys?: readonly string[];
   readonly otherFaults?: readonly Fault[];
   readonly culprit?: Culprit;

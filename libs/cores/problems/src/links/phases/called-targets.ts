@@ -19,6 +19,7 @@ export const CALLED_TARGETS: Phase = [
   // The callers' reports alone are used only after `explainByCallee` has found no trouble in the called service.
   explainByCallers,
   explainByExternalHosts,
-  // Dependencies come last in this phase, because that explainer takes every remaining failing call to a dependency.
+  // Dependencies come last in this phase, because `explainByDependency` takes every remaining
+  // failing call to a dependency.
   explainByDependency,
 ];

@@ -11,7 +11,7 @@ import { explainMissingReplies, explainStuckGroups, explainUnfedGroups } from '.
 import type { Phase } from '../graph.js';
 
 export const FAILING_WORK: Phase = [
-  // Work is linked to its calls first, because that explainer skips work that another explainer has already linked.
+  // Failing routes are linked to their calls first, because `explainByCalls` skips routes that already have a link.
   explainByCalls,
   explainRejections,
   explainRises,

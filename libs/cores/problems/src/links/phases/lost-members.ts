@@ -1,8 +1,8 @@
 /**
  * Phase 1 explains members that have crashed, fail a health check, or are lost together with their zone.
  *
- * This phase runs first, because an error that names a server is the most direct evidence. A lost zone also takes all
- * symptoms of its lost members here, before the next phase could link those symptoms to single calls.
+ * This phase runs first, because an error that names a server is the most direct evidence. All symptoms of the members
+ * in a lost zone are also linked to that zone here, before the next phase could link those symptoms to single calls.
  */
 import { explainByChecks, explainByLastWords } from '../by-names.js';
 import { explainByZone } from '../by-zone.js';

@@ -9,7 +9,8 @@ import type { Phase } from '../graph.js';
 import { explainByCycle, explainByOwnFault } from '../own.js';
 
 export const OWN_FAULTS: Phase = [
-  // Consequences are linked first, so that one fault with several symptoms does not become several causes.
+  // Symptoms that are side effects of other symptoms are linked first, so that one fault
+  // does not become several causes.
   explainByConsequence,
   explainByOwnFault,
   // Cycles come last, because a cycle matters only for symptoms that still lead to no cause.
