@@ -24,9 +24,8 @@ const SAMPLE_EVERY_MS = WINDOW_MS / 2;
 const SAMPLES_MAX = JUMP.historyMs / SAMPLE_EVERY_MS;
 
 /**
- * Returns the number of calls that ended in the window, or the number of slow pending calls if that is larger. A
- * stalled server causes no jump in this number, because pending calls pile up only by their usual number in each
- * window.
+ * Returns the number of calls that ended in the last 10 s, or the number of slow calls if that is larger. The result
+ * does not jump merely because a server stalls, since only the usual number of calls begins to wait in each 10 s.
  */
 export const computeCallDemand = ({ n, slow = 0 }: CallReport): number => Math.max(n, slow);
 
@@ -67,7 +66,8 @@ function addSample(history: TargetHistory | undefined, demand: number, canJump: 
   // The previous sample is left out of the comparison, because its window overlaps the current window.
   const before = Math.max(0, ...samples.slice(1));
   const ongoingJump = lastJump !== undefined && isFarAbove(demand, lastJump.before) ? lastJump : undefined;
-  // A recent jump keeps its first time, because one step in load looks like a further rise until the window has filled.
+  // A recent jump keeps its original time, and is not counted again. The count covers 10 s, so it keeps rising for that
+  // long after a single increase in load.
   const hasRecentJump = ongoingJump !== undefined && nowMs - ongoingJump.atMs <= TOGETHER_MS;
   const isNewJump = canJump && isFarAbove(demand, before) && !hasRecentJump;
   return {

@@ -12,7 +12,10 @@ import { computeAgeMs, Starts } from './starts.js';
 export interface DeploymentsView {
   /** This is the latest rollout of the service, or null if no rollout has been seen. */
   readonly rollout: Rollout | null;
-  /** These rollouts, of the version or of other workloads, began before the latest rollout. The newest comes first. */
+  /**
+   * These rollouts began before the latest rollout, and come newest first. Each is the latest change of the service's
+   * version, or of the release of one workload.
+   */
   readonly earlier?: readonly Rollout[];
   /** This is the time since the latest series of orderly restarts outside a rollout began, or Infinity if none did. */
   readonly restartAgoMs: number;
@@ -31,7 +34,8 @@ export class Deployments {
   take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): void {
     if (beat.state !== 'running' || beat.hasIgnoredStop === true) this.leftAtMs = nowMs;
     const isNewVersion = this.versions.take(beat, previousResults, isFirstBeat, nowMs);
-    // Ended tracks are forgotten here, so that a version that returns is not compared with its own earlier release.
+    // The releases of workloads that no longer run are forgotten here. Otherwise a version that returns would be
+    // compared with its own earlier release.
     if (isNewVersion) this.forgetEndedTracks(nowMs);
     const releases = this.findOrAddReleases(beat, nowMs);
     releases?.take(beat, previousResults, isFirstBeat, nowMs);

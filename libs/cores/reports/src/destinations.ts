@@ -18,7 +18,9 @@ interface Subscriptions {
   readonly peerByDestination: Map<string, string>;
   /** These services have a subscribing member that has not left. */
   readonly presentServices: Set<string>;
-  /** These services have a subscribing member that serves, and reports neither failing nor waiting work. */
+  /**
+   * These services have a subscribing member that serves, and reports no requests, messages or jobs that fail or wait.
+   */
   readonly healthyServices: Set<string>;
 }
 
@@ -66,9 +68,9 @@ function collectSubscriptions(members: readonly Member[], reports: ReportsView):
 }
 
 /**
- * Chooses the receiver among the services that subscribe to one destination. If several services subscribe, the
- * receiver is the only service that has not left, or else the only service that is in trouble. Otherwise there is no
- * receiver.
+ * Chooses the receiver among the services that subscribe to one message pattern or queue. If just one of them still has
+ * a subscribing member, that service is the receiver. If several have one, and just one of those is in trouble, the
+ * troubled service is the receiver. A sole subscriber is always the receiver. Otherwise there is no receiver.
  */
 function chooseReceiver(services: readonly string[], subscriptions: Subscriptions): string | undefined {
   if (services.length === 1) return services[0];

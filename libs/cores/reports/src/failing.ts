@@ -1,7 +1,7 @@
 /**
  * This file decides whether the failures of a target or a route are an outage, or just the errors that every system
- * has. An outage is work that is stuck, a large share of failed or hanging calls, or a lasting streak. A streak is a
- * run of failures with no success in between.
+ * has. An outage is a route or handler that is stuck, a large share of failed or hanging calls, or a lasting streak. A
+ * streak is a run of failures with no success in between.
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
 import { classifyFailure } from './legacy.js';
@@ -27,8 +27,9 @@ export interface Judging {
   /** True if a problem is already open for these figures, in which case lower thresholds keep the problem open. */
   readonly isOpen: boolean;
   /**
-   * By default all rules apply. With `streaks`, the share of failures is ignored, and only consecutive failures count.
-   * With `quiet`, short streaks are ignored too, and only a streak that lasts as long as `QUIET_STREAK` counts.
+   * This field restricts which failures count as an outage. By default all rules apply. The value `streaks` ignores the
+   * share of failures, and counts only consecutive failures. The value `quiet` counts consecutive failures only if they
+   * last as long as `QUIET_STREAK` requires.
    */
   readonly only?: 'streaks' | 'quiet' | undefined;
 }
@@ -60,8 +61,9 @@ export const isUnreached = ({ overdue, failures }: Figures): boolean =>
   Boolean(overdue) || (failures !== undefined && ['connect', 'timeout'].includes(classifyFailure(failures)));
 
 /**
- * If some servers do not answer, returns only the failing calls to those servers; otherwise returns all failing calls.
- * The other calls are left out because the healthy nodes of a cluster answer with errors while one node is away.
+ * If some servers give no answer at all, returns only the failing calls to those servers. Otherwise returns all failing
+ * calls. Calls to the servers that do answer are left out, because the healthy nodes of a cluster answer with errors
+ * while one node is away.
  */
 export function preferUnreachedCalls<T extends Figures & OfServer>(failing: readonly T[]): readonly T[] {
   const unreached = failing.filter(isUnreached);
@@ -81,8 +83,8 @@ export function keepCallsToSameServers<T extends OfServer>(
 }
 
 /**
- * Takes one report from each member of a service. Returns the failing reports if they add up to an outage, or else
- * none.
+ * Takes one report from each member of a service. Returns the failing reports if they add up to an
+ * outage, or else none.
  */
 export function selectOutageReports<T extends Figures>(reports: readonly T[], judging: Judging): T[] {
   const troubled = reports.filter(isTroubled);

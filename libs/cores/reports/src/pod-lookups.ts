@@ -1,7 +1,7 @@
 /**
- * This file decides which pods to look up in Kubernetes, and when. After a process has ended, its pod is requested a
- * few times at growing intervals, until the answer is final. The caller supplies the monotonic time and makes the
- * requests.
+ * This file decides which pods to look up in Kubernetes, and when. After a process has ended, its pod is
+ * requested a few times at growing intervals, until the answer is final. The caller supplies the monotonic time
+ * and makes the requests.
  */
 import type { Beat } from '@muster/contracts';
 import { type EndedProcess, type ParseTime, type PodFacts, readPodFacts } from './pod.js';
@@ -94,7 +94,8 @@ export class PodLookups {
 
   private findOrBegin(end: PodEnd, nowMs: number): PodLookup | undefined {
     const known = this.lookups.get(end.of);
-    // A restart begins a new lookup, because a hanging process is declared DOWN long before Kubernetes kills it.
+    // The pod is looked up anew once its process has been restarted. A hanging process is declared DOWN long before
+    // Kubernetes kills it, so the first lookup may have come too early.
     if (known !== undefined && known.successor === end.successor) return known;
     const { namespace = '', pod = end.of.nodeId } = end.of.tags;
     if (!this.namespaces.includes(namespace) || !POD_NAME.test(pod)) return undefined;

@@ -66,7 +66,8 @@ export function readPodFacts(pod: unknown, ended: EndedProcess, parseTime: Parse
   const readTime: ReadTime = (json, key) => parseTime(readText(json, key));
   const spec = read(pod, 'spec');
   const status = read(pod, 'status');
-  // The kubelet sets `startTime` when it accepts the pod, so the pod of a process is never younger than the process.
+  // A pod that started after the process is a later pod with the same name. The kubelet sets `startTime` when it
+  // accepts a pod, which is before any process in the pod starts.
   const isPodOfProcess = readTime(status, 'startTime') <= ended.bootUnixMs;
   if (!isPodOfProcess) return null;
 

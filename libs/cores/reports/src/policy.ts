@@ -1,8 +1,9 @@
 /**
- * This file holds the numbers that turn reports into problems and causes, each with its reason. The only thresholds
- * that rules add themselves are "most" and "more than one". Limits on memory are declared where they apply, and so are
- * the frozen guesses for old agents that do not link failures to calls. Before you add a number, check whether the
- * agent could report a fact that makes the number unnecessary.
+ * This file holds the numbers that turn reports into problems and causes, each with its reason. The only
+ * thresholds that rules add themselves are "most" and "more than one". Two kinds of number are declared where they
+ * apply instead: limits on memory, and the guesses for old agents that do not say which call caused a failure.
+ * Those guesses are no longer changed. Before you add a number, check whether the agent could report a fact that
+ * makes the number unnecessary.
  */
 
 // When calls and routes fail
@@ -10,35 +11,39 @@
 /** A rule needs at least this many failures to open a problem or to keep a problem open. */
 export const FAILURES_MIN = 3;
 /**
- * Failures open a problem once they reach both the count and the share in `from`. An open problem stays open while they
- * reach the lower values in `until`, so that a share near the threshold does not open and close the problem repeatedly.
+ * A problem opens once the number of failures reaches `from.count` and their share of all calls or requests reaches
+ * `from.share`. The problem stays open while the failures reach the lower values in `until`, so that a share near the
+ * threshold does not open and close the problem repeatedly.
  */
 export const MANY_FAILURES = { from: { count: 10, share: 0.2 }, until: { count: FAILURES_MIN, share: 0.1 } };
 /**
- * Failures count as stopped after a pause of at least `leastMs`, provided that `missing` more failures would have
- * happened in that pause at their earlier rate.
+ * Failures count as stopped once the pause since the last failure is long enough. `leastMs` is the shortest such pause.
+ * `missing` is the number of failures that, at their earlier rate, would have to have happened during the pause.
  */
 export const STOPPED = { leastMs: 3000, missing: 8 };
 /**
- * Hanging calls open a problem once they reach this count and this share of all calls. The count is lower than the
- * count for errors, because hanging calls are rarer. An agent reports a call as overdue only after at least `afterMs`.
+ * Hanging calls open a problem once their number reaches `count` and their share of all calls reaches `share`. The
+ * count is lower than the count for errors, because hanging calls are rarer. `afterMs` is the shortest wait after which
+ * an agent reports a call as hanging (overdue).
  */
 export const OVERDUE = { count: 5, share: 0.2, afterMs: 5000 };
 /**
- * Consecutive failures open a problem once there are `count` of them, spread over `lastingMs`. The streak must last,
- * because a restart or one broken connection fails several calls at the same moment.
+ * A streak is a run of failures with no success in between. A streak opens a problem once it has `count` failures and
+ * has lasted for `lastingMs`. The duration is required because a restart or one broken connection fails several calls
+ * at the same moment.
  */
 export const STREAK = { count: 5, lastingMs: 4000 };
 /** With little traffic, fewer consecutive failures (`count`) open a problem if they are spread over a longer time. */
 export const QUIET_STREAK = { count: FAILURES_MIN, lastingMs: 20_000 };
 /**
- * The latest failure of a streak may be at most `from` old to open a problem, and at most `until` old to keep the
- * problem open. `until` is long, because callers that have stopped trying do not prove that the target has recovered.
+ * These are limits on the age of the latest failure in a run of consecutive failures. `from` is the highest age at
+ * which the run opens a problem. `until` is the highest age at which the run keeps a problem open. That second limit is
+ * long, because callers that have stopped trying do not prove that the target has recovered.
  */
 export const LAST_FAILURE_MS = { from: 10_000, until: 600_000 };
 /**
- * A member counts as just started for this long, because the figures of its callers may still hold failures from before
- * the start.
+ * A member counts as just started for this long, because the figures of its callers may still hold failures
+ * from before the start.
  */
 export const STARTED_MS = 12_000;
 /**
@@ -57,13 +62,13 @@ export const HANDFUL = 5;
  */
 export const ORDINARY_SHARE = 0.1;
 /**
- * A member or caller counts as clearly affected once this share of its work is affected. That is about the share that
- * fails when one of a few routes or targets is broken.
+ * A member or caller counts as clearly affected once this share of its requests, messages or calls is affected. That is
+ * about the share that fails when one of a few routes or targets is broken.
  */
 export const CLEAR_SHARE = 0.25;
 /**
- * A member is an outlier if its peers, had they failed at the member's rate, would have had this many times the
- * failures that they really had.
+ * A member is an outlier if it fails this many times as often as the other members of its service. The test applies the
+ * member's rate of failures to the traffic of the other members, and compares the result with their real failures.
  */
 export const OUTLIER_TIMES = 10;
 
@@ -85,15 +90,22 @@ export const SHARE_CHANGED_FROM = 12;
  */
 export const PERIOD = { ms: 30_000, count: 50 };
 /**
- * A period is "high" if its share of failures is `times` the usual share, and also exceeds the usual share by `more`.
- * Below `ORDINARY_SHARE` the factor is `harmlessTimes` instead, because chronic failures drift from hour to hour.
- * A rise begins when `from` of the last `of` periods are high, and lasts while at least `until` of them are high.
+ * These values define a rise, which is a lasting increase in the share of failures. The share is measured in periods.
+ * - `times`: a period is "high" only if its share is at least this multiple of the usual share.
+ * - `harmlessTimes`: this larger multiple applies below `ORDINARY_SHARE`, because chronic failures drift
+ *   from hour to hour.
+ * - `more`: the share of a high period must also exceed the usual share by this amount.
+ * - `of`: this many of the latest periods are examined.
+ * - `from`: a rise begins when this many of the examined periods are high.
+ * - `until`: a rise lasts while at least this many of the examined periods are high.
  */
 export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, from: 8, until: 3, of: 10 };
 /**
- * These limits decide whether failures may be just the retries of one client. One client causes at most `countMax`
- * failures in a window, and is only a small part of a route that has more successes than that. The route must have been
- * watched for `historyMs`, because the rate of a quiet route takes time to show. Clients give up within `lastingMs`.
+ * These limits decide whether the failures of a route may be just the retries of one client.
+ * - `countMax`: one client causes at most this many failures in 10 s. If the route usually has more successes than this
+ *   in 10 s, one client is only a small part of its traffic, and retries are ruled out too.
+ * - `historyMs`: the route must have been watched for this long, because the rate of a quiet route takes time to show.
+ * - `lastingMs`: a client gives up within this time.
  */
 export const RETRIES = { countMax: 20, historyMs: 60_000, lastingMs: 180_000 };
 /** A share of failures this high is an outage, and is never accepted as usual, however long it lasts. */
@@ -104,28 +116,35 @@ export const OUTAGE_SHARE = 0.9;
  */
 export const HARM_ACCEPTED_AFTER_MS = 86_400_000;
 /**
- * Successes or requests have vanished when their rate is below `share` of the usual rate. Successes must be missing for
- * `successesMs`, and all traffic for `trafficMs`, because renewing a token or reloading a proxy takes less time than
- * that. Refusals count as having replaced the successes only if they begin within `replacedWithinMs`.
+ * These values decide when the successes of a route, or all requests of a service, have vanished.
+ * - `share`: the current rate must be below this share of the usual rate.
+ * - `successesMs`: successes must be missing for this long.
+ * - `trafficMs`: all requests must be missing for this long. Both times are longer than it takes to renew a token or
+ *   to reload a proxy.
+ * - `replacedWithinMs`: refusals count as having replaced the successes only if they begin within this time.
  */
 export const VANISHED = { share: 0.25, successesMs: 15_000, trafficMs: 20_000, replacedWithinMs: 120_000 };
 /**
- * Traffic counts as steady after `historyMs`, which is longer than a load test. The time at which traffic ends each day
- * may vary by `nearMs`. Traffic counts as absent below `share` of the usual, because monitors inside the cluster still
- * send that much when nothing comes from outside.
+ * These values decide when the steady traffic of a service has stopped.
+ * - `historyMs`: traffic counts as steady once it has lasted this long, which is longer than a load test.
+ * - `nearMs`: the time of day at which the traffic usually ends may vary by this much.
+ * - `share`: traffic counts as absent below this share of its usual rate. The limit is above zero, because monitors
+ *   inside the cluster still send that much when nothing comes from outside.
  */
 export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 };
 /**
- * A service that calls at least this many hosts is assumed to take them from its data, because no source code names so
- * many hosts for one purpose. This is also the largest number of hosts that an agent reports for one route.
+ * A service that calls at least this many hosts is assumed to take them from its data, as with the webhooks of
+ * customers, because no source code names so many hosts for one purpose. This is also the largest number of hosts that
+ * an agent reports for one route.
  */
 export const EXTERNAL_HOSTS_MIN = 8;
 
 // What explains what
 
 /**
- * Failures that amount to less than this share of the largest group of failures neither explain that group nor join its
- * problem. The limit is needed because everyday errors also propagate along calls.
+ * A small group of failures is ignored if it has less than this share of the failures in the largest group. The small
+ * group then neither explains the largest group nor joins its problem. The limit is needed because everyday errors also
+ * pass from a called service to its callers.
  */
 export const MINOR_SHARE = 0.2;
 /** A streak of failures that has had no new failure for this long is no longer used to explain other symptoms. */
@@ -149,12 +168,12 @@ export const SAME_COUNT_SHARE = 0.2;
 export const NAMES = { keptMs: 86_400_000, everyMs: 5000 };
 /**
  * At least this many members must fail together before something that they share is blamed. Two failing members are
- * taken for a coincidence, unless both were lost and their host has no other members.
+ * taken for a coincidence, unless both are down and their host has no other members.
  */
 export const TOGETHER_MIN = 3;
 /**
- * A problem for a zone opens when more than the share `from` of its members is lost, and stays open while more than the
- * share `until` is lost.
+ * These are limits on the share of a zone's members that are lost. A problem for the zone opens when that share exceeds
+ * `from`. The problem stays open while that share exceeds `until`.
  */
 export const LOST_SHARE = { from: 1 / 2, until: 1 / 5 };
 /**
@@ -166,8 +185,8 @@ export const BUS_AWAY_MS = 5000;
 // Crashes
 
 /**
- * For this long, crashes alone are enough to blame a dependency. After that, failing calls of its callers must confirm
- * the blame.
+ * For this long after processes have crashed, their crashes alone are enough to blame a dependency. After that, the
+ * dependency is blamed only if calls to it fail too.
  */
 export const CRASH_RECENT_MS = 60_000;
 /**
@@ -183,8 +202,9 @@ export const CRASH_SERIES_GAP_MS = 360_000;
 /** A series of crashes is a crash loop from this many crashes on, because two crashes may be a coincidence. */
 export const LOOP_FROM = 3;
 /**
- * A crash loop is over after a time without a crash of at least `leastMs`, and at least `timesGap` times the gap
- * between the last two crashes. The factor is above 2, because supervisors double their delay before each restart.
+ * A crash loop is over once the time since the last crash has reached two limits. `leastMs` is a fixed limit.
+ * `timesGap` is multiplied by the time between the last two crashes. That factor is above 2, because supervisors double
+ * their delay before each restart.
  */
 export const LOOP_OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
 /**
@@ -193,13 +213,13 @@ export const LOOP_OVER_AFTER = { leastMs: 60_000, timesGap: 2.5 };
  */
 export const NEAR_MS = 2000;
 /**
- * A warning that a process was near a limit is remembered for this long, to explain a later crash. A full garbage
- * collection may free just enough memory to end the warning shortly before the heap is full.
+ * A warning that a process was near a limit is remembered for this long, to explain a later crash. The warning may be
+ * gone by the time of the crash, because a full garbage collection can free just enough memory shortly before.
  */
 export const WARNING_MS = 60_000;
 /**
- * Memory counts as full from this share of its limit on, because the process may then reach the limit before its next
- * heartbeat.
+ * Memory counts as full from this share of its limit on, because the process may then reach the limit
+ * before its next heartbeat.
  */
 export const MEMORY_FULL = 0.95;
 /**
@@ -231,8 +251,8 @@ export const VERSION_GONE_MS = 20_000;
 /** Restarts belong to the same rollout if each follows the previous restart within this time. */
 export const ROLLOUT_GAP_MS = 120_000;
 /**
- * A new version is blamed for failures once the likelihood ratio against it reaches this value. As a result, at most
- * one in this many good rollouts is blamed by mistake.
+ * A new version is blamed once its failures are this many times as likely for a worse version as for an equally good
+ * version. With this likelihood ratio, at most one in this many good rollouts is blamed by mistake.
  */
 export const BLAMED_FROM = 100;
 /**
@@ -264,8 +284,8 @@ export const SETTLING_MS = 3000;
  */
 export const SUSPECT_MS = 8000;
 /**
- * Symptoms stay with their problem for this long after its cause has ended, because symptoms may outlast their cause by
- * twice the window that the figures cover.
+ * After the cause of a problem has ended, the remaining symptoms still belong to that problem for this long. Symptoms
+ * may outlast their cause by twice the 10 s that the reported figures cover.
  */
 export const RECOVERY_MS = 20_000;
 /**
@@ -275,18 +295,20 @@ export const RECOVERY_MS = 20_000;
 export const MARK_LASTS_MS = 60_000;
 /**
  * A consumer group is proven to make progress only if its oldest unconsumed record is younger than this, and the group
- * has been watched for longer than this. The state `flowing` is no proof, because a stalled group also has that state
- * until it has been watched for long enough.
+ * has been watched for longer than this. The state `flowing` alone is no proof, because a stalled group also has that
+ * state until it has been watched for long enough.
  */
 export const PROOF_MS = 15_000;
 /**
- * The figures of a problem count as complete between `from` and `until` after its first notification. The figures cover
- * 10 s, so before that they keep rising even though nothing gets worse.
+ * The figures of a problem count as complete during a short time after its first notification. `from` is the
+ * start of that time, and `until` is its end. The figures cover 10 s, so before that time they keep rising even
+ * though nothing gets worse.
  */
 export const RISING_MS = { from: 15_000, until: 20_000 };
 /**
- * When the fault of a problem changes, the new fault is notified only after it has lasted this long. The errors of a
- * single fault change as it begins and as it is repaired, and each error stays in the figures for 10 s.
+ * The fault of a problem says what is wrong, such as a full disk. A change of the fault is notified only after the new
+ * fault has lasted this long. One failure shows different errors as it begins and as it is repaired, and each error
+ * stays in the figures for 10 s.
  */
 export const FAULT_LASTS_MS = 15_000;
 /**
@@ -295,7 +317,8 @@ export const FAULT_LASTS_MS = 15_000;
  */
 export const FLAPS_FROM_RETURNS = 2;
 /**
- * A problem that comes and goes must stay away for longer before it closes, but at most this many times `closeAfterMs`.
+ * A problem that comes and goes must stay away for longer than other problems before it closes. That wait is at most
+ * the setting `closeAfterMs` multiplied by this factor.
  */
 export const CALM_TIMES_MAX = 20;
 /**
@@ -314,16 +337,18 @@ export const DOWN_TIMES = 1.5;
  */
 export const MEMBER_TIMES = 2;
 /**
- * A problem is notified again when its share of failed requests has grown by the factor `times`, and also by the amount
- * `more`. The amount is required so that the normal variation of the share sends no message.
+ * A problem is notified again when its share of failed requests has grown in two ways. `times` is the factor by which
+ * the share must have grown. `more` is the amount by which it must have grown, so that the normal variation of the
+ * share sends no message.
  */
 export const WORSE_SHARE = { times: 2, more: 0.25 };
 
 // Slowdowns
 
 /**
- * Work is slow when it takes `times` its usual duration, and also `moreMs` longer than usual. A service chooses the row
- * with its tag `slowdowns`. On real series of durations, requiring `moreMs` removes nine false alarms in ten.
+ * A request, message or job is slow when its duration exceeds the usual duration by two margins. `times` is the
+ * required multiple of the usual duration. `moreMs` is the required extra time, which removes nine false alarms in ten
+ * on real series of durations. A service chooses the row with its tag `slowdowns`.
  */
 export const SLOW_FROM = {
   strict: { times: 2, moreMs: 50 },
@@ -331,24 +356,35 @@ export const SLOW_FROM = {
   lax: { times: 5, moreMs: 1000 },
 };
 /**
- * Calls that are slower than usual by these margins are learned only after no slowdown has followed them. The margins
- * are small, because the calls of a request add up, so that a small delay in each call makes the request slow.
+ * Calls that are slower than usual by these margins are not added to the baseline at once. They are added later, and
+ * only if no slowdown has followed. The margins are small, because a request may make many calls, so that a small delay
+ * in each call makes the request slow.
  */
 export const HELD_BACK = { times: 3, moreMs: 5 };
-/** An open slowdown lasts while the work exceeds its usual duration by this share of the margins in `SLOW_FROM`. */
+/**
+ * Once a slowdown is a problem, the margins in `SLOW_FROM` are multiplied by this share. The slowdown lasts while
+ * durations exceed the usual by those smaller margins.
+ */
 export const SLOW_UNTIL = 0.5;
 /**
- * A baseline can show a drastic slowdown after it has learned from `drastic` of traffic, and any slowdown after
- * `usable`. `usable` is less than a minute, because the first and last seconds of a minute of traffic are not learned
- * yet.
+ * These values say how much traffic a baseline must have learned before it can show a slowdown. `drastic` is the time
+ * needed for a drastic slowdown. `usable` is the time needed for any other slowdown. That time is less than a minute,
+ * because the first and last seconds of a minute of traffic are not learned yet.
  */
 export const LEARNED_MS = { drastic: 10_000, usable: 45_000 };
-/** A slowdown is drastic when work takes `times` its usual duration, and also `moreMs` longer than usual. */
+/**
+ * A slowdown is drastic when durations exceed the usual by two margins. `times` is the required multiple of the usual
+ * duration. `moreMs` is the required extra time.
+ */
 export const DRASTIC = { times: 10, moreMs: 500 };
 /**
- * Slowdowns are detected at three levels: the median, the slowest 10% and the slowest 1%. At each level, `share` of the
- * work must exceed a duration that at most `usualShare` exceeded before, so that the usual cache misses stay normal.
- * The tails need more learned requests (`learnedMin`), and must last longer (`lastingMs`), because tails vary more.
+ * Slowdowns are detected at three levels: the median, the slowest 10% and the slowest 1%.
+ * - `share`: this share of the current requests must be slow.
+ * - `usualShare`: a request is slow only above a duration that at most this share of the requests exceeded before, so
+ *   that the usual cache misses stay normal.
+ * - `learnedMin`: the baseline must hold this many requests.
+ * - `lastingMs`: the slowdown must last this long.
+ * The last two values are higher for the slowest 10% and 1%, because those durations vary more than the median.
  */
 export const LEVELS = [
   { share: 0.5, usualShare: 0.1, learnedMin: 5, lastingMs: 0 },
@@ -361,27 +397,33 @@ export const LEVELS = [
  */
 export const ALONE_FROM = 20;
 /**
- * A slowdown needs `from` slow requests to open, and `until` to stay open. Fewer slow requests may be just the large
- * requests of one customer.
+ * These are limits on the number of slow requests. `from` is the number that opens a slowdown. `until` is the number
+ * that keeps it open. Fewer slow requests may be just the large requests of one customer.
  */
 export const SLOW_COUNT = { from: 10, until: 3 };
 /**
- * Slow requests must fall into at least `count` intervals of `ms` each. The requests of one burst are slow together,
- * and must not count as a slowdown.
+ * A slowdown needs slow requests in several intervals, because one burst of requests that are slow together is no
+ * slowdown. `ms` is the length of an interval. `count` is the lowest number of intervals with slow requests.
  */
 export const SLOW_INTERVALS = { ms: 10_000, count: 3 };
 /**
- * Slowness is judged on the samples of the last `ms`. A quiet route also keeps its last `samples` samples, up to an age
- * of `quietMs`.
+ * Slowness is judged on recent samples of durations. `ms` is the age up to which all samples are used. `samples` is the
+ * number of latest samples that a quiet route may keep beyond that age. `quietMs` is the highest age of those samples.
  */
 export const SLOW_WINDOW = { ms: 60_000, samples: 12, quietMs: 900_000 };
-/** A slowdown ends when no slow work has been reported for this long, because then nobody is affected any more. */
+/**
+ * A slowdown ends when no slow request, message or job has been reported for this long, because then nobody
+ * is affected any more.
+ */
 export const SLOW_IDLE_MS = 120_000;
 /**
- * A slowdown becomes a problem after it has lasted this long. A slow `target` of calls needs the shortest time. A
- * slowdown in the service itself (`own`) needs longer, because bursts and cold starts show there and then pass. A `job`
- * may simply have more to do for a while. A `batch` in a queue, or a cache that is filling, takes longer still. The
- * `lag` of a consumer group must show in two of its trends, which are computed every 30 s.
+ * A slowdown becomes a problem after it has lasted for one of these times.
+ * - `target` applies if a called server is slow. This is the shortest time.
+ * - `own` applies if the service itself is slow. It is longer, because bursts and cold starts show there and then pass.
+ * - `job` applies to a job, which may simply have more to do for a while.
+ * - `batch` applies to a batch in a queue, or to a cache that is filling. Both take longer still.
+ * - `lag` applies to a consumer group that falls behind. The lag must show in two of the group's trends, which
+ *   are computed every 30 s.
  */
 export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batch: 900_000, lag: 35_000 };
 /** An answer that takes this long counts as useless, because people give up waiting for it. */
@@ -389,9 +431,10 @@ export const USELESS_MS = 3000;
 /** A slowdown, or a harmless rise of failures, that has lasted this long is accepted as the new usual level. */
 export const ACCEPTED_AFTER_MS = 3_600_000;
 /**
- * What a baseline has learned loses half of its weight in this time, counting only time with traffic. `durations` fade
- * slowly, so that the baseline does not follow a creeping slowdown. `load` fades quickly, so that it follows the time
- * of day. `rises` of failures fade over a week, because such a rise may return every week.
+ * What a baseline has learned loses half of its weight in these times, counting only time with traffic.
+ * - `durations` is long, so that the usual durations do not follow a creeping slowdown.
+ * - `load` is short, so that the usual load follows the time of day.
+ * - `rises` applies to earlier rises in the share of failures. It is a week, because such a rise may return every week.
  */
 export const HALF_LIFE_MS = { durations: 24 * 3_600_000, load: 600_000, rises: 7 * 24 * 3_600_000 };
 /**
@@ -412,9 +455,9 @@ export const GROWN_TIMES = 1.5;
 /** Traffic that has grown by this factor is accepted as the explanation of why its target has become slower. */
 export const SURGE_TIMES = 3;
 /**
- * A jump in the number of calls must also add at least `more` calls, because a quiet caller can triple its calls by
- * chance. The jump is measured against the peak of the last `historyMs`, because a caller with a timer has a peak every
- * minute.
+ * These values decide whether the number of calls has jumped. `more` is the number of calls that a jump must add
+ * besides multiplying them, because a quiet caller can triple its calls by chance. `historyMs` is the past time whose
+ * peak the calls are compared with, because a caller with a timer has a peak every minute.
  */
 export const JUMP = { more: 30, historyMs: 70_000 };
 /**
@@ -426,12 +469,16 @@ export const OTHER_CAUSE_MS = 30_000;
 // Charts
 
 /**
- * These thresholds decide what the performance page highlights; they never send a message. A new version is slower if
- * its median over at least `count` requests has grown by the factor `times` and by `moreMs`. Medians are used because
- * cold starts do not move them, and `times` exceeds the width of a histogram bucket, which is a factor of 1.4. A new
- * version fails more if it has `failed` failures, a share of `failedShare`, and `failedTimes` the old version's share.
- * Only figures within `aroundMs` of the rollout are compared, so that a later incident is not attributed to the
- * version.
+ * These thresholds decide when the performance page marks a new version as worse. They never send a message.
+ * - `times`: a version is slower only if its median duration has grown by this factor. Medians are used because cold
+ *   starts do not move them. The factor exceeds the width of a histogram bucket, which is a factor of 1.4.
+ * - `moreMs`: the median must also have grown by this time.
+ * - `count`: each median must come from at least this many requests.
+ * - `failed`: a version fails more only if it has at least this many failures.
+ * - `failedTimes`: its share of failures must also be this multiple of the old version's share.
+ * - `failedShare`: its share of failures must also reach this value.
+ * - `aroundMs`: only figures within this time of the rollout are compared, so that a later incident is not
+ *   attributed to the version.
  */
 export const NOTABLE = {
   times: 1.5,

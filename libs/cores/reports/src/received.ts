@@ -153,8 +153,9 @@ function updateWorkAndCalls(received: Received, results: Results, beat: Beat, no
 }
 
 /**
- * True if the process serves no HTTP and was seen from its start, like a job that has just begun. A new server is not
- * new load, because a server only takes over traffic from other servers.
+ * True if the process adds load that did not exist before, like a job that has just begun. That is assumed if the
+ * process serves no HTTP and was seen from its start. A new server adds no load, because it only takes over
+ * traffic from other servers.
  */
 function isNewLoad({ httpUrl, seq, intervalMs }: Beat, { firstAtMs }: Received, nowMs: number): boolean {
   const wasSeenFromStart = seq * intervalMs < nowMs - firstAtMs + REPORT_FRESH_MS;

@@ -179,7 +179,7 @@ const isGone = ({ status }: ProcessStatus): boolean => status === 'DOWN' || stat
 function findEndedPod(member: ProcessStatus, received: Received | undefined): PodProcess | undefined {
   if (!isGone(member)) return received?.earlierPod;
   const pod = [received?.pod, received?.earlierPod].find((candidate) => candidate?.incarnation === member.incarnation);
-  // The pod of a member that left in order is shown only after an eviction, because other leaves need no explanation.
+  // The pod of a member that left gracefully is shown only after an eviction, because other leaves need no explanation.
   const needsExplanation = member.status === 'DOWN' || pod?.facts?.eviction !== undefined;
   return needsExplanation ? pod : undefined;
 }

@@ -24,13 +24,16 @@ import { addCounts, ALL_ROUTES, type Blame, type Counts, createCounts, VersionTe
 export interface Rollout {
   readonly version: string;
   readonly previous: string;
-  /** The track is set only if `version` and `previous` name two releases of one workload, rather than two versions. */
+  /**
+   * The track identifies one workload, such as a Deployment, on one version. It is set only if the fields `version` and
+   * `previous` name two releases of that workload, rather than two versions.
+   */
   readonly track?: string;
   readonly agoMs: number;
   readonly blame: Blame | null;
   /**
-   * This time is set once the failures of the new version have lasted so long that they count as usual, and end the
-   * blame.
+   * This is the time at which the failures of the new version were accepted as usual, because they had lasted so long.
+   * From then on, the version is no longer blamed.
    */
   readonly acceptedAtMs?: number;
 }
@@ -49,7 +52,10 @@ interface CurrentRollout {
   readonly newest: SeenVersion;
   readonly previous: string;
   readonly test: VersionTest;
-  /** Each of these intervals from before the rollout stands in for the old version once, after that version is gone. */
+  /**
+   * These are the counts of intervals from before the rollout. Once the old version is gone, the new version is
+   * compared with these intervals instead, and each interval is used only once.
+   */
   readonly history: Counts[];
   acceptedAtMs?: number | undefined;
 }
@@ -116,8 +122,8 @@ export class Rollouts {
   }
 
   /**
-   * True if the process runs the newest version while another version ran recently, so its start is part of the
-   * rollout.
+   * True if the process runs the newest version while another version ran recently, so its start is
+   * part of the rollout.
    */
   isRollingOut({ tags }: Beat, nowMs: number): boolean {
     const version = this.readVersion(tags);
@@ -179,8 +185,8 @@ export class Rollouts {
   private closeInterval(nowMs: number): void {
     const { allVersions, oldVersion, newVersionByMember } = this.interval;
     const { rollout, history } = this;
-    // The time of acceptance is stored for good, so that a later change in the share of failures cannot revive the
-    // blame.
+    // The time of acceptance is stored for good, so that a later change in the share of failures
+    // cannot revive the blame.
     if (rollout !== null) rollout.acceptedAtMs ??= this.decideBlame(rollout, nowMs).acceptedAtMs;
     this.interval = createInterval(nowMs);
     if (allVersions.n > 0) history.push(allVersions);
@@ -217,7 +223,8 @@ const hasFailingCalls = ({ calls }: Results): boolean =>
 function omitBeforeChange(history: readonly Counts[]): Counts[] {
   const tallies = history.map(({ n, failed }) => ({ count: n, failed: failed.get(ALL_ROUTES) ?? 0 }));
   const changedAt = findChange(tallies, BEGAN_EARLIER_FROM);
-  // The change must hold without its worst intervals. Otherwise one burst of errors would discard most of the history.
+  // The share of failures counts as changed only if it still differs when the worst intervals after the change are left
+  // out. Otherwise one burst of errors would discard most of the history.
   const withoutBurst = tallies
     .slice(changedAt)
     .sort((a, b) => b.failed / b.count - a.failed / a.count)

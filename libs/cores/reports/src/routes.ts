@@ -11,7 +11,7 @@ export const isAwaitedHandler = (route: string): boolean => isHandler(route) && 
 export const isJob = (route: string): boolean => route.startsWith('job ');
 
 /**
- * True if the work counts in the request totals of a member. Jobs and plain message consumers do not count, because
+ * True if the route counts in the request totals of a member. Jobs and plain message consumers do not count, because
  * their failures are no reason to send fewer requests to the member.
  */
 export const isInTotals = (route: string): boolean => !isJob(route) && !route.startsWith('handler of ');

@@ -15,8 +15,8 @@ export interface Start {
   readonly startedMs: number;
   lastSeenMs: number;
   /**
-   * A server has an HTTP address, and a worker has none. The role `crashed` means that no heartbeat came before the
-   * end.
+   * A server has an HTTP address, and a worker has none. The role `crashed` means that no heartbeat
+   * came before the end.
    */
   role: 'server' | 'worker' | 'crashed';
   environment: Environment | undefined;
@@ -67,8 +67,8 @@ export function listAddressesOnlyIn(start: Start, other: Start): Address[] {
 }
 
 /**
- * Lists the servers that a new address may have replaced: servers of the same kind that only the earlier process
- * called.
+ * Lists the servers that a new address may have replaced: servers of the same kind that only
+ * the earlier process called.
  */
 export const listReplacedAddresses = (address: Address, { before, now }: Change): Address[] =>
   listAddressesOnlyIn(before, now).filter(
@@ -84,7 +84,7 @@ export class Starts {
   /** Processes that report an environment equal to the latest environment share this one object. */
   private latestEnvironment: Environment | undefined;
 
-  /** Maps `HOST:PORT` to each newly called address that has never answered, or that began to answer only just now. */
+  /** Holds each newly called address that has never answered, or has only just begun to. The key is `HOST:PORT`. */
   get newAddresses(): ReadonlyMap<string, Readonly<NewAddress>> {
     return this.newAddressByPlace;
   }
@@ -100,8 +100,8 @@ export class Starts {
     start.lastSeenMs = nowMs;
     if (start.role !== 'server') start.role = httpUrl === null ? 'worker' : 'server';
     if (environment !== undefined) start.environment = this.shareEnvironment(environment);
-    // Every agent that sends an environment also reports calls. So work without reported calls proves that there are
-    // none.
+    // Every agent that sends an environment also reports calls. So if such an agent reports requests but no calls, the
+    // process is known to make no calls.
     if (start.environment !== undefined && results?.count) start.calls ??= [];
     if (results?.calls !== undefined) this.takeCalls(start, results.calls, nowMs);
   }
@@ -169,8 +169,8 @@ export class Starts {
   }
 
   /**
-   * Stops treating an address as new once an older process calls the address too, or the address has answered for a
-   * while.
+   * Stops treating an address as new once an older process calls the address too, or the address has
+   * answered for a while.
    */
   private reviewNewAddress(place: string, caller: Start, isAnswered: boolean, nowMs: number): void {
     const newAddress = this.newAddressByPlace.get(place);
@@ -196,8 +196,8 @@ export class Starts {
 }
 
 /**
- * Returns a function that rates other processes: the same node id counts most, then the same workload, then being a
- * server.
+ * Returns a function that rates other processes: the same node id counts most, then the same workload,
+ * then being a server.
  */
 function createSimilarityRating({ nodeId, tags }: Start): (candidate: Start) => number {
   const workload = identifyWorkload(tags);

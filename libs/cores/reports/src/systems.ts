@@ -1,6 +1,6 @@
 /**
- * This file lists the kinds of server that members call. To support a new driver, add a row here; no rule has to
- * change.
+ * This file lists the kinds of server that members call. To support a new driver, add a row here; no
+ * rule has to change.
  */
 
 export interface System {

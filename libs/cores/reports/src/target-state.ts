@@ -80,8 +80,8 @@ function showsTrouble({ n, overdue, slow, failures }: Calls): boolean {
 }
 
 /**
- * Returns the error to show for the failing calls. Returns undefined if nearly all calls only wait, because the few
- * calls that fail are then everyday errors.
+ * Returns the error to show for a target whose calls fail or wait. Returns undefined if the slow calls far outnumber
+ * the calls that ended with an error, because those few errors are then everyday errors.
  */
 export function findErrorToShow(failing: readonly Calls[]): Failures | undefined {
   const hasRelevantError = ({ failures, slow = 0 }: Calls): boolean =>

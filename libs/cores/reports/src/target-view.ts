@@ -10,9 +10,9 @@ import type { ReportsView } from './view.js';
 const LISTED_MAX = 500;
 
 /**
- * Lists the services and dependencies that members call. Each address gets its own row even if it is an alias of
- * another address, because programs and metrics rely on the key of that row. `aliases` maps the key of a row to its
- * aliases.
+ * Lists the services and dependencies that members call. Each address gets its own row even if it is an alias
+ * of another address, because programs and metrics rely on the key of that row. `aliases` maps the key of a
+ * row to its aliases.
  */
 export function dependenciesOf(facts: TargetFacts, aliases?: ReadonlyMap<string, string[]>): ClusterDependencies {
   const { reports } = facts;
@@ -33,8 +33,8 @@ export function dependenciesOf(facts: TargetFacts, aliases?: ReadonlyMap<string,
 const isFailing = ({ failing }: Target): boolean => failing.length > 0;
 
 /**
- * Orders targets for a list that may be cut off: external hosts come last, failing targets first, then those with most
- * callers.
+ * Orders targets for a list that may be cut off. External hosts, such as the webhooks of customers, come last. Apart
+ * from that, failing targets come first, and then the targets with the most callers.
  */
 function compareImportance(a: Target, b: Target): number {
   if (a.isExternal !== b.isExternal) return a.isExternal ? 1 : -1;

@@ -167,7 +167,8 @@ function nameByMajority(target: Target): void {
 
 /** Chooses which address of a dependency to show. An address that fails is preferred. */
 function choosePlace({ calls, failing, place }: Target): string {
-  // Failed connections come first, because a Kafka client counts its sends under any broker, even if another is lost.
+  // An address to which connections fail is preferred to an address with failed calls. A Kafka client may report its
+  // failed sends under any broker, and not only under the broker that is lost.
   const unconnected = failing.length === 0 ? [] : keepCallsToSameServers(calls, failing).filter(({ step }) => step);
   const evidence = unconnected.length > 0 ? unconnected : preferUnreachedCalls(failing);
   const failingPlaces = evidence.map(({ to }) => addressIn(to)?.place);
@@ -184,8 +185,8 @@ function findFailingCalls({ calls, scheme, service }: Target, isOpen: boolean): 
   if (failing.length === 0) return [];
   // Once the calls of some members hang, members whose calls have only begun to wait count as failing too.
   const waiting = failing.some(({ overdue }) => overdue) ? calls.filter(({ slow = 0, n }) => slow > n / 2) : [];
-  // A member also counts as failing if its driver queues the calls, instead of failing them, while its connections
-  // fail.
+  // A member also counts as failing if its driver queues the calls, instead of failing them,
+  // while its connections fail.
   const queueing = calls.filter(({ slow, failures }) => slow && failures?.failed === 0);
   return [...new Set([...failing, ...waiting, ...queueing])];
 }
@@ -204,8 +205,8 @@ function findFailingByGroup(calls: readonly Calls[], { isOpen, only }: Judging):
   const usesOtherServer = ({ from, server }: Calls): boolean =>
     (answeringServerByCaller.get(from) ?? server) !== server;
   return [...Map.groupBy(calls, buildGroupKey).values()].flatMap((group) => {
-    // After a failover, old failures must not keep the problem open, because the callers never try the old server
-    // again.
+    // If all these callers now get answers from another server, their old failures must not keep the problem open.
+    // After a failover they never try the old server again, so no success would ever replace those failures.
     const hasFailedOver = group.every(usesOtherServer);
     return selectOutageReports(group, { isOpen: isOpen && !hasFailedOver, only });
   });

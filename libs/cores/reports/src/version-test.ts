@@ -3,10 +3,10 @@
  * result may be read at any time.
  *
  * If both versions are equally good, the chance that a failure belongs to the new version equals the new version's
- * share of the requests. The test multiplies up a likelihood ratio for the alternative that the new version fails 2, 5
- * or 20 times as often. For equal versions that ratio is a martingale, so it reaches 100 in at most 1% of rollouts
- * (Ville's inequality). The ratio must reach 100 whichever member is left out, so that one sick member cannot get a
- * version blamed.
+ * share of the requests. The test multiplies up a likelihood ratio for the alternative that the new version fails
+ * 2, 5 or 20 times as often. For equal versions that ratio is a martingale, so it reaches 100 in at most 1% of
+ * rollouts (Ville's inequality). The ratio must reach 100 whichever member is left out, so that one sick member
+ * cannot get a version blamed.
  */
 import { BLAMED_FROM, GAIN_MAX, RECOVERED_FROM } from './policy.js';
 
@@ -58,7 +58,8 @@ const buildTally = (counts: Counts, route: string): Tally => ({ count: counts.n,
 
 export class VersionTest {
   /**
-   * Maps each member to the evidence that remains when that member is left out. The key `NOBODY` leaves out no member.
+   * Maps each member to the evidence against the new version, computed without the requests of that member. The entry
+   * for `NOBODY` is computed from the requests of all members.
    */
   private readonly evidenceWithout = new Map<string, Evidence>([[NOBODY, new Map()]]);
   private readonly newTotal = createCounts();
@@ -72,7 +73,8 @@ export class VersionTest {
   }
 
   /**
-   * Takes the counts of one interval: those of each member on the new version, and those of the old version if known.
+   * Takes the counts of requests and failures in one interval. `newByMember` has the counts of each member on the new
+   * version. `oldCounts` has the counts of the old version, if they are known.
    */
   take(newByMember: ReadonlyMap<string, Counts>, oldCounts: Counts | undefined): void {
     const { evidenceWithout } = this;

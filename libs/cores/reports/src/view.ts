@@ -19,7 +19,7 @@ import type { PodFacts } from './pod.js';
 import type { Start, StartsView } from './starts.js';
 import type { Tally } from './version-test.js';
 
-/** A report holds what one process has most recently said about its work and its calls. */
+/** A report holds what one process has most recently said about its requests, messages, jobs and outgoing calls. */
 export interface Report {
   readonly calls: readonly CallReport[];
   readonly routes: readonly RouteReport[];
@@ -31,7 +31,8 @@ export interface Report {
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
   /**
-   * Until a process has reported its own peers, this field holds the peers of the previous process on the same node.
+   * The peers are the addresses that the process calls and gets requests from. Until a process has reported its own
+   * peers, this field holds the peers of the previous process on the same node.
    */
   readonly peers: Peers | undefined;
   readonly durations: (Pick<Durations, 'addRecent'> & Partial<Pick<Durations, 'queues'>>) | undefined;
@@ -47,18 +48,21 @@ export interface Report {
    * that time may be missing from the count.
    */
   readonly countRequestsWithin: (ms: number) => Tally;
-  /** True if the member has ever reported a request, message or job, which proves that its agent can see its work. */
+  /** True if the member has ever reported a request, message or job, which proves that its agent can observe them. */
   readonly hasWork: boolean;
   readonly nearLimits: readonly NearLimit[];
   /** This is the time for which the process has been near a resource limit. */
   readonly nearForMs: number;
   readonly blockedAt: string | undefined;
   /**
-   * This text lists what the agent cannot observe in the process. `environmentSchema` in the contracts defines the
-   * format.
+   * This text lists what the agent cannot observe in the process. `environmentSchema` in the
+   * contracts defines the format.
    */
   readonly unobserved?: string | undefined;
-  /** True if the member fails its readiness probe on purpose, because the member was found to be an outlier. */
+  /**
+   * True if the member fails its readiness probe on purpose, because the member was found to do much worse than the
+   * other members of its service.
+   */
   readonly isEjected: boolean;
   /** True if the figures are outdated, because the process has ended, has fallen silent or is blocked. */
   readonly isStale: boolean;

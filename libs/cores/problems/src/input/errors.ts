@@ -58,13 +58,14 @@ const stripFrame = (frame = ''): string =>
   frame.replaceAll(LINE_AND_COLUMN, '').replace(HEX_HASH, '').replace(SHORT_HASH, '').replace(MINIFIED_FRAME, '$1');
 
 /**
- * Returns an id that tells an error from other errors of its route. The id stays the same if a release only moves
- * lines.
+ * Returns an id that tells an error from other errors of its route. The id stays the same if a
+ * release only moves lines.
  */
 export function identifyBug(failure: Failures): string {
   const { handled } = failure;
   const failureClass = classifyFailure(failure);
-  // The error's class name is part of the id only for errors of the program, because one outage raises many classes.
+  // The name of the error, such as `TypeError`, is part of the id only if the program itself is at fault. One outage of
+  // a server raises errors with many different names.
   const isProgramError = failureClass === 'bug' || failureClass === 'other';
   const describe = (thrown: Failures | HandledError, frame: string | undefined): string[] => [
     stripFrame(frame),

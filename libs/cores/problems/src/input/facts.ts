@@ -16,7 +16,7 @@ export interface Outage {
   readonly detail: string;
 }
 
-/** A job is work that runs under a lease, so that only one member of the service runs the work at a time. */
+/** A job is a task that runs under a lease, so that only one member of the service runs the task at a time. */
 export interface Job {
   readonly service: string;
   readonly name: string;
@@ -29,7 +29,10 @@ export interface Job {
   readonly hasFitCandidate: boolean;
 }
 
-/** A script is a job that starts a new process for each run. A script is well if its last run has succeeded. */
+/**
+ * A script is a job that starts a new process for each run. For a script, `isWell` says that its
+ * last run has succeeded.
+ */
 export type Script = Omit<Job, 'holder' | 'hasFitCandidate'>;
 
 export interface Facts {

@@ -1,8 +1,9 @@
 /**
  * Lists the faults, which say what is wrong with a cause, and the repair that each fault needs.
  *
- * A fault that needs another repair is notified again. Faults with the same repair are not, because they turn into each
- * other while nothing changes for the reader, as when a slow server stops answering.
+ * When the fault of a problem changes, the problem is notified again only if the new fault needs another
+ * repair. Faults with the same repair turn into each other while nothing changes for the operator, as when a
+ * slow server stops answering.
  */
 
 /** The field `fault` of a slowdown's problem begins with this prefix. */
@@ -13,11 +14,14 @@ export const ABSENT_FAULT = 'no-traffic';
 interface FaultTraits {
   /** Names what an operator has to repair. The field is absent if the fault does not show that. */
   readonly repair?: string;
-  /** Holds the value for the field `fault` of a problem. The field is absent where released versions send no value. */
+  /**
+   * Holds the value that programs see in the field `fault` of a problem. There is none for a fault for which released
+   * versions of Muster send no value.
+   */
   readonly released?: string;
   /**
-   * Names a more general fault for which this fault gives the reason. The reason becomes known a little later, so it is
-   * sent as an update and does not page again.
+   * Names the more general fault that this fault explains, as an OOM kill explains why a member is down. The
+   * explanation becomes known a little later, so it is sent as an update and does not page again.
    */
   readonly explains?: 'down' | 'consumer-stuck';
 }
@@ -36,7 +40,8 @@ const FAULTS = {
   overload: { repair: 'limit', released: 'overload' },
   address: { repair: 'address', released: ADDRESS_FAULT },
 
-  // The following faults are those of a service's work. Most are named after the agent's class of the failure.
+  // The following faults are those of a service's requests, messages and jobs. Most are named after the agent's
+  // class of the failure.
   bug: { repair: 'code', released: 'bug' },
   other: { repair: 'code', released: 'other' },
   schema: { repair: 'schema', released: 'schema' },

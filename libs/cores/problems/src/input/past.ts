@@ -13,7 +13,10 @@ type Sentences = 'title' | 'reason' | 'advice' | 'impact' | 'earlier' | 'timelin
 
 export type AffectedVerdict = Pick<Affected, 'key' | 'through' | 'severity'>;
 
-/** A problem without its sentences. Rules get earlier problems in this form, so that no rewording can change a verdict. */
+/**
+ * This is a problem without its title, reason and other texts. Rules get earlier problems in this form, so that no
+ * rewording can change what a rule decides.
+ */
 export interface JudgedProblem extends Omit<Problem, Sentences | 'symptoms' | 'affected'> {
   readonly symptoms?: readonly Omit<ProblemSymptom, 'title'>[] | undefined;
   readonly affected?: readonly AffectedVerdict[] | undefined;
@@ -27,13 +30,15 @@ export interface LastHarm {
 
 /** Holds what one evaluation hands to the next. */
 export interface Memory {
-  /** Maps the id of an observation to the time since which every evaluation has made that observation. */
+  /**
+   * Maps the id of an observation, such as a failing route, to the time since which it has been made without a break.
+   */
   readonly seenSince: ReadonlyMap<string, number>;
   /** Maps the key of a problem to the last time at which that problem was open. */
   readonly openAt: ReadonlyMap<string, number>;
   /** Maps the key of a service, group or server to the last time at which a problem harmed it. */
   readonly harmed: ReadonlyMap<string, LastHarm>;
-  /** Maps the key of a service to the last time at which a failure kept its work waiting. */
+  /** Maps the key of a service to the last time at which a failure kept its requests, messages or jobs waiting. */
   readonly heldUp: ReadonlyMap<string, LastHarm>;
 }
 
@@ -51,7 +56,7 @@ export const listConcernedKeys = ({ key, affected = [] }: JudgedProblem): string
 export const hashId = (identity: string): string => fnv1a(identity).toString(36);
 
 export class Past implements Memory {
-  /** Holds the problems that are open and not over. */
+  /** Holds the open problems, without those that already have a closing time. */
   readonly problems: readonly JudgedProblem[];
   /** Holds the keys of the open problems. Rules ask for less evidence to keep a problem open than to open it. */
   readonly open: ReadonlySet<string>;
@@ -94,7 +99,10 @@ export class Past implements Memory {
     return this.problems.find((problem) => problem.key === key);
   }
 
-  /** Records that this evaluation has made an observation, and returns for how long every evaluation has made it. */
+  /**
+   * Records that this evaluation has made an observation, such as a failing route. Returns for how long that
+   * observation has been made without a break.
+   */
   measureLastingMs(id: string): number {
     const sinceUnixMs = this.seenBefore.get(id) ?? this.nowUnixMs;
     this.seenSince.set(id, sinceUnixMs);
@@ -108,8 +116,8 @@ export class Past implements Memory {
 }
 
 /**
- * Lists the keys of the servers that a service with a wrong address tries to call. These keys count as open too, so
- * that the problem stays open while no call is made.
+ * Lists the keys of the servers that a service with a wrong address tries to call. These servers are judged as if they
+ * had an open problem too, so that the service's problem stays open while no call is made.
  */
 function listWrongAddressKeys({ fault, service = '' }: JudgedProblem, { reports }: Facts): string[] {
   if (fault !== ADDRESS_FAULT) return [];

@@ -1,7 +1,7 @@
 /**
- * Extracts fields from sentences. The stored state and released agents provide some facts only as text, and this file
- * is the only place in the diagnosis that reads such text. Give a new fact a field in the contracts instead of a parser
- * here.
+ * Extracts fields from sentences. The stored state and released agents provide some facts only as text, and this
+ * file is the only place in the diagnosis that reads such text. Give a new fact a field in the contracts instead
+ * of a parser here.
  */
 import type { ConsumerGroup, Failures, Problem } from '@muster/contracts';
 import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, reasonsOf, stuckHandlerIn } from '@muster/explain';
@@ -63,8 +63,8 @@ export function parseMention(text = ''): Mention {
   const places = (text.match(ADDRESS) ?? [])
     .filter((match) => !SOURCE_LINE.test(match))
     .flatMap((match) => addressIn(`tcp://${match.replace('::1', 'localhost')}`)?.place ?? []);
-  // An IP address in the text fits every URL with the same port, because errors quote the resolved address, not the
-  // name.
+  // An IP address in the text fits every URL with the same port, because errors quote the resolved
+  // address, not the name.
   const fitsByPort = (url: string): boolean =>
     places.some((place) => STARTS_WITH_IPV4.test(place) && extractPort(place) === extractPort(url));
   const fitsByProduct = (url: string): boolean =>
@@ -96,8 +96,9 @@ export const isHandlerTooSlow = (group: ConsumerGroup): boolean =>
   stuckHandlerIn(reasonsOf(group)[0] ?? '') === 'outlasts';
 
 /**
- * True if the name of the problem's cause ends with the given `HOST:PORT`, as `Kafka at broker:9092` does. A stored
- * problem has no other field that says which of several brokers it is named after. The verdict makes that name.
+ * True if the name of the problem's cause ends with the given `HOST:PORT`, as `Kafka at broker:9092` does. The name
+ * is read because a stored problem has no other field that says which of several brokers is meant. The name is built
+ * in the `verdict` stage.
  */
 export const isCauseNamedAfter = ({ cause }: Pick<Problem, 'cause'>, place: string): boolean =>
   cause?.name.endsWith(place) === true;
@@ -114,5 +115,5 @@ export const readUnclassifiedError = (failures: Failures): string | undefined =>
 export const repeatsError = (routeFailures: Failures, callFailures: Failures | undefined): boolean =>
   containsFailureMessage(readUnclassifiedError(routeFailures), callFailures);
 
-/** Returns true if an affected service, as release 1.3 has stored it, is described as having crashed. */
+/** True if the text that release 1.3 has stored about an affected service says that the service has crashed. */
 export const readsAsCrashed = ({ effect }: { readonly effect: string }): boolean => effect.includes('crashed');

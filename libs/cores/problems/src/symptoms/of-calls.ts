@@ -49,8 +49,8 @@ export function findCallSymptoms(
 }
 
 /**
- * False while the cluster has only isolated errors. The calls are not analysed then, which saves a large cluster much
- * work.
+ * False while the cluster has only isolated errors. The calls are not analysed then, which saves a
+ * large cluster much work.
  */
 function isAnalysisNeeded({ facts, past }: Context, otherSymptoms: readonly Symptom[]): boolean {
   if ([...past.open].some((key) => key.startsWith('dependency/'))) return true;
@@ -108,8 +108,8 @@ function findCallerSymptoms(target: Target, { facts, topology }: Context): Calls
     const waitedCount = slow + sumBy(calls, countTimedOutCalls);
     const isBlocking = calls.some((report) => blocksHandler(report, facts));
     const isFailing = calls.some((report) => failing.has(report));
-    // Only recent failures are material, because callers may have stopped calling a service that was removed on
-    // purpose.
+    // Only recent failures can open a problem, because callers may have stopped calling a service that
+    // was removed on purpose.
     const hasRecentTrouble = sumBy(calls, countRecentFailures) + slow > 0;
     return {
       kind: 'calls',
@@ -139,13 +139,15 @@ const countTimedOutCalls = (calls: Calls): number =>
 const isTroubledByTarget = (calls: Calls, facts: Facts): boolean =>
   countFailedOrSlowCalls(calls) > 0 && (Boolean(calls.overdue) || !isQueuedInOwnPool(calls, facts));
 
-/** True if work of the calling member is stuck on these calls, or if a message handler waits or times out on them. */
+/**
+ * True if a route of the calling member is stuck on these calls, or if a message handler waits or times out on them.
+ */
 function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, facts: Facts): boolean {
   const hasRecentAnswers = n > 0 && !old;
   const isStalled = Boolean(slow ?? overdue) && !hasRecentAnswers;
   if (!failures?.streak && !isStalled) return false;
   const { waiting = [], routes = [] } = getFreshReport(from, facts) ?? {};
-  // If the agent cannot tell which call the work waits for, assume that the work waits for any overdue call.
+  // If the agent cannot tell which call a request or handler waits for, any overdue call is assumed to be that call.
   const isOnTheseCalls = ({ via }: Pick<Waiting, 'via'>): boolean =>
     via === undefined ? Boolean(overdue) : via === to;
   const failingRoutes = routes.filter((route) => route.failures.streak > 0 && isOnTheseCalls(route.failures));
@@ -179,7 +181,8 @@ export function findClientSymptoms(service: Service, { facts, past }: Context): 
     const calls = getFreshReport(member, facts)?.calls ?? [];
     for (const { to, n, local } of calls) {
       if (local === undefined) continue;
-      // Do not blame an exhausted pool while a target is slow, because work may hold its connection during that wait.
+      // An exhausted pool is not blamed while any target of the member is slow. Requests may hold their pooled
+      // connections while they wait for that slow target.
       if (classifyClientFault(local) === 'pool' && calls.some(isMostlySlow)) continue;
       const { overdue = 0, failures } = local;
       const figures = { ...local, n: n + (failures?.failed ?? 0) };

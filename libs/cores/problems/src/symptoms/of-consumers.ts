@@ -21,7 +21,7 @@ interface Sends {
 
 /**
  * Maps each group key to its consumer group. Groups with the same name on different Kafkas share a key, because members
- * do not say which Kafka they read. The worst of those groups is kept, which is the first in the facts.
+ * do not say which Kafka they read. Of such groups, the first in `facts.groups` is kept, because that is the worst.
  */
 const indexWorstGroups = ({ groups }: Facts): Map<string, ConsumerGroup> =>
   new Map((groups ?? []).toReversed().map((group) => [buildConsumerGroupKey(group), group]));
@@ -101,8 +101,9 @@ function listSubscriptions(members: readonly Watched[], facts: Facts): Set<strin
 }
 
 /**
- * Returns the member that left last among those whose subscriptions no remaining member of the service has. Returns
- * undefined if a different version has started since, because that version may have dropped the handlers on purpose.
+ * Returns the service's last consumer. That is the member that left most recently and whose subscriptions no remaining
+ * member of the service has. Returns undefined if a different version has started since, because that version may have
+ * dropped the handlers on purpose.
  */
 function findLastConsumer({ all: members }: Service, facts: Facts): Watched | undefined {
   const departed = members.filter(

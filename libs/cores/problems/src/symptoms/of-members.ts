@@ -44,11 +44,12 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   if (isBack(member)) return judgeReturnedMember(member, key, context);
   // A failure mark for errors is ignored here, because the failing routes get symptoms of their own.
   if (mark !== undefined && mark.cause !== 'errors') {
-    // A mark is not material on a starting member or for brief slowness, because both usually pass by themselves.
+    // Being marked as failing opens no problem if the member is still starting, or has been slow only briefly. Both
+    // cases usually pass by themselves.
     const isMaterial = status !== 'JOINING' && (mark.cause !== 'slow' || isMarkLasting);
     if (isMaterial || status !== 'SUSPECT') return { condition: 'marked', isMaterial, sinceUnixMs: mark.sinceUnixMs };
   }
-  // A suspect member cannot open a problem, but does keep an open problem open.
+  // A member that is only suspected of being down cannot open a problem, but does keep an open problem open.
   return status === 'SUSPECT' ? { condition: 'suspect', isMaterial: past.open.has(key) } : undefined;
 }
 
@@ -126,7 +127,8 @@ export function findCrashSymptoms({ facts, topology }: Context): CrashSymptom[] 
 }
 
 /**
- * Rebuilds the crashes of members that are still down from their last words, because exit reports expire after minutes.
+ * Rebuilds the crashes of members that are still down, from the stored text that says why each process ended. This is
+ * needed because exit reports expire after minutes.
  */
 function reconstructOlderCrashes(reported: readonly Crashes[], { members, reports, nowUnixMs }: Facts): Crashes[] {
   const reportedIds = new Set(reported.map(({ nodeId }) => nodeId));

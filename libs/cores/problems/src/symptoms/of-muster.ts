@@ -29,8 +29,8 @@ function findOutages({ facts, past }: Context): OwnSymptom[] {
 function findBacklog({ facts, past }: Context): OwnSymptom[] {
   const { bus, backlog } = facts;
   if (!backlog) return [];
-  // Late delivery is no separate symptom while the bus has a problem, because reading resumes some time after an
-  // outage.
+  // Late messages on the bus get no symptom while the bus is away or has an open problem. The outage explains the
+  // delay, because the coordinator resumes reading only some time after an outage.
   const hasBusProblem = bus !== null || past.open.has(BUS_KEY);
   if (backlog.cause === 'bus' && hasBusProblem) return [];
   const sinceUnixMs = convertToUnixMs(backlog.forMs, facts);

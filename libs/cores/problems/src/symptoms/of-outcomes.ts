@@ -48,7 +48,8 @@ export function findRiseSymptoms(service: Service, context: Context): RiseSympto
       const rise = isTarget(route) ? undefined : findRise(route, outcomes);
       const failures = outcomes.failures.leading;
       if (rise === undefined || failures === undefined) return [];
-      // A route on which most requests fail is left to the figures of the last seconds, which show its recovery sooner.
+      // A route on which most requests fail gets no symptom here. `of-work.ts` judges that route by the figures of the
+      // last seconds, which show its recovery sooner.
       if (computeTallyShare(rise) > 1 / 2) return [];
       const sinceUnixMs = convertToUnixMs(Math.min(rise.ms, serviceRise?.ms ?? Infinity), facts);
       return { kind: 'rise', key, service, route, rise, failures, isMaterial: rise.isLasting, sinceUnixMs };
@@ -63,7 +64,8 @@ export function findRiseSymptoms(service: Service, context: Context): RiseSympto
  */
 function findOngoingFailures(route: string, { failures }: Outcomes, serviceOutcomes: Outcomes): Rise | undefined {
   const isOwnError = !failures.latestError?.via && !failures.leading?.via;
-  // The failures are over once the whole service is calm, because all requests show that sooner than one quiet route.
+  // The route's failures are over once the whole service has stopped failing. The requests of all routes together show
+  // a recovery sooner than the few requests of one quiet route.
   const isOver = isInTotals(route) && serviceOutcomes.failures.isCalm;
   return isOwnError && !isOver ? failures.ongoing : undefined;
 }
@@ -101,16 +103,16 @@ export function findRejectionSymptoms(service: Service, { facts }: Context): Rej
 const computeExpectedRate = ({ rejection }: RejectedSymptom): number => rejection.expected / rejection.sinceMs;
 
 /**
- * Finds a service whose traffic has stopped. The symptom is material only for a service that is called from outside the
- * cluster, because members that call an internal service would report their failing calls themselves.
+ * Finds a service whose traffic has stopped. The symptom can open a problem only for a service that is called from
+ * outside the cluster, because members that call an internal service would report their failing calls themselves.
  */
 export function findAbsenceSymptoms(service: Service, context: Context): AbsentSymptom[] {
   const { facts, topology } = context;
   const baselines = facts.reports?.baselines.get(service.name);
   const absence = baselines?.outcomes.traffic.absence;
   if (baselines === undefined || absence === undefined || service.servingCount === 0) return [];
-  // Traffic has not stopped while requests hang. The figures only look empty, because a request is counted when it
-  // ends.
+  // Traffic has not stopped while requests hang. The figures only look empty, because a request is
+  // counted when it ends.
   const hasHangingRequest = (member: Watched): boolean =>
     getFreshReport(member, facts)?.waiting.some(({ route }) => isRequest(route)) === true;
   if (service.expected.some(hasHangingRequest)) return [];
@@ -118,7 +120,8 @@ export function findAbsenceSymptoms(service: Service, context: Context): AbsentS
   const outsideCount = countOutsideRequests(service, context);
   const isEntry = outsideCount > countUsualRequests(baselines.outcomes.all) / 2;
   const share = isEntry ? outsideCount / sumBy(topology.services, (other) => countOutsideRequests(other, context)) : 0;
-  // A small entry counts only once its daily pattern is known, because its traffic may stop every evening.
+  // A service that gets only a small share of the cluster's outside traffic counts only once it has been watched for a
+  // whole day, because its traffic may stop every evening.
   const isUnexpected = absence.isDayKnown || share >= CLEAR_SHARE;
   const isMaterial = isEntry && absence.isLasting && isUnexpected;
   const sinceUnixMs = convertToUnixMs(absence.sinceMs, facts);

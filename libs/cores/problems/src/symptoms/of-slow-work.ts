@@ -32,7 +32,8 @@ export function findSlowSymptoms(service: Service, context: Context): SlowSympto
 }
 
 /**
- * Builds a symptom for all work of a service. A slowdown that follows a failure is dated from the end of the recovery.
+ * Builds a symptom for all routes of a service together. If the slowdown follows a failure, the symptom begins only
+ * when the time allowed for recovery from that failure has passed.
  */
 export function buildSlowSymptom(service: Service, sinceMs: number, { facts, past }: Context): SlowSymptom {
   const recoveredUnixMs = (past.heldUp.get(service.key)?.atUnixMs ?? -Infinity) + RECOVERY_MS;
@@ -42,8 +43,8 @@ export function buildSlowSymptom(service: Service, sinceMs: number, { facts, pas
 }
 
 /**
- * True if the service's slow figures come from a recent failure that kept its work waiting. The slow samples remain for
- * a while after the failure, and must not open a separate problem about a slowdown.
+ * True if the service's slow figures come from a recent failure that kept its requests waiting. The slow samples remain
+ * for a while after the failure, and must not open a separate problem about a slowdown.
  */
 export function isAfterFailure(service: Service, { facts, past }: Context): boolean {
   const heldUp = past.heldUp.get(service.key);
@@ -56,7 +57,8 @@ export function isAfterFailure(service: Service, { facts, past }: Context): bool
   const lastSlowAgoMs =
     slowWork.length === 0 ? 0 : Math.min(...slowWork.map(({ lastMs }) => computeAgeMs(lastMs, facts)));
   const wasLastSlowNearFailure = failureAgoMs - lastSlowAgoMs < 2 * RECOVERY_MS;
-  // The end of the failure is moved one interval later, because work is reported some seconds after the work ends.
+  // The failure is treated as having ended one interval later, because a request is reported some
+  // seconds after it ends.
   const reportedAgoMs = failureAgoMs - SLOW_INTERVALS.ms;
   const beganBeforeFailureEnded = slowWork.some(({ sinceMs }) => computeAgeMs(sinceMs, facts) > reportedAgoMs);
   return wasLastSlowNearFailure || (reportedAgoMs < SLOW_WINDOW.ms && beganBeforeFailureEnded);

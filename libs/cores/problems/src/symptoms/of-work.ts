@@ -1,7 +1,7 @@
 /**
  * Finds requests, messages and jobs that fail or hang. Each route is judged separately, over all members of its
- * service. Every member that reports failures of the route gets a symptom. The symptom is material if the failures are
- * enough to open a problem, or to keep an open problem open.
+ * service. Every member that reports failures of the route gets a symptom. The symptom's `isMaterial` is true if the
+ * failures are enough to open a problem, or to keep an open problem open.
  */
 import type { RouteReport } from '@muster/contracts';
 import {
@@ -65,7 +65,8 @@ const findHighestShare = (reports: readonly MemberRoute[]): number =>
   reports.reduce((highest, report) => Math.max(highest, computeFailedShare(report)), 0);
 
 /**
- * Sorts routes by their recent failures. The streak only breaks ties, because a long-broken route has a huge streak.
+ * Sorts routes by their number of recent failures. The number of consecutive failures only breaks ties, because that
+ * number is huge for a route that has long been broken.
  */
 const compareByFailures = ({ failures: a }: MemberRoute, { failures: b }: MemberRoute): number =>
   b.failed - a.failed || b.streak - a.streak;
@@ -91,8 +92,8 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
   const isGroupStuck = isInStuckGroup(service, context);
   const countsForService = ({ route }: MemberRoute): boolean =>
     !isGroupStuck || (route !== ANY_ROUTE && !isAwaitedHandler(route));
-  // The worst route of a member that is marked for errors counts even with few failures, because callers avoid that
-  // member.
+  // If a member is marked as failing because of errors, its worst route counts even with few failures. Callers avoid
+  // such a member, so it gets few requests that could fail.
   const findMarkedRoute = (reports: readonly MemberRoute[]): MemberRoute | undefined =>
     reports.filter((report) => isMarkedForErrors(report.member) && countsForService(report)).sort(compareByFailures)[0];
   const marked = new Set(reportsByMember.flatMap((reports) => findMarkedRoute(reports) ?? []));
@@ -229,7 +230,8 @@ function findFailingReports(
   const isLongQueueJob = ({ route, isStuck, failures }: MemberRoute): boolean =>
     isOfQueue(route) && !isStuck && failures.code === 'hung';
   if (reports.every(isLongQueueJob)) return [];
-  // Handlers and jobs fail only by a long-lasting streak, because a Kafka client's instant retries inflate the count.
+  // A handler or job counts as failing only if it has failed without a success for a long time. The number of failures
+  // is no guide, because a Kafka client retries at once and so inflates that number.
   const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
   const failing = new Set(selectOutageReports(figures, { isOpen, only }));
   // A member with a far lower failure share than the worst member has only ordinary errors, and is left out.
@@ -240,8 +242,9 @@ function findFailingReports(
 }
 
 /**
- * Returns the reports in which a route of an open problem still fails with its own errors. Such a route recovers only
- * when the errors stop, so that a random dip of the failure share does not close the problem.
+ * Takes the reports of a route that an open problem lists. Returns those in which the route still fails by itself, and
+ * not because of a call. Such a route recovers only when the errors stop, so that a random dip of the failure share
+ * does not close the problem.
  */
 function findContinuing(reports: readonly MemberRoute[]): MemberRoute[] {
   const withOwnErrors = reports.filter(
@@ -256,8 +259,9 @@ function findContinuing(reports: readonly MemberRoute[]): MemberRoute[] {
 }
 
 /**
- * If all noticed members run a new version, adds the other members of that version that have had the same error on the
- * route. Near a threshold, chance decides which member is noticed first, and that member must not be blamed alone.
+ * `noticed` holds the reports of the members on which a route counts as failing. If all those members run a new
+ * version, adds the other members of that version that have had the same error on the route. Near a threshold, chance
+ * decides which member crosses it first, and that member must not be blamed alone.
  */
 function addSameVersion(
   noticed: MemberRoute[],
@@ -279,7 +283,8 @@ function addSameVersion(
   const withSameError = [...reports, ...earlierReports].filter(
     (report) => !noticed.includes(report) && identifyWorstError([report]) === noticedError,
   );
-  // A bug that only the new version has counts at any failure share. Other errors need a comparable failure share.
+  // A bug that only the new version has counts at any failure share. With other errors, a member is added only if its
+  // failure share is comparable to that of the worst failing member.
   const isNewBug = withSameError.every((report) => runsNewVersion(report) && isBug(report.failures));
   const leastShare = isNewBug ? 0 : MINOR_SHARE * findHighestShare(noticed);
   const added = withSameError.filter((report) => runsNewVersion(report) && computeFailedShare(report) >= leastShare);

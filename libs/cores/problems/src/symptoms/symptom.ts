@@ -12,7 +12,9 @@ interface Base {
    */
   readonly isMaterial: boolean;
   readonly sinceUnixMs: number;
-  /** True if the symptom is only a failure mark or a low health score that remains from failures which have ended. */
+  /**
+   * True if the failures have ended, and the member is only still marked as failing or still has a low health score.
+   */
   readonly isLeftOver?: boolean;
 }
 
@@ -73,7 +75,10 @@ export interface AbsentSymptom extends OfService {
   readonly share: number;
 }
 
-/** A service's calls to some external hosts fail or wait. The symptom is material if the failing share has jumped. */
+/**
+ * A service's calls to some external hosts fail or wait. The symptom can open a problem only if the share of
+ * failed calls has jumped.
+ */
 export interface ExternalSymptom extends OfService {
   readonly kind: 'external';
   readonly calls: readonly CallsSymptom[];
@@ -97,7 +102,8 @@ export interface ClientSymptom extends OfMember {
 }
 
 /**
- * Some calls from one service to one target fail or wait. The symptom can be material only if the target is a service.
+ * Some calls from one service to one target fail or wait. The symptom can open a problem only if the
+ * target is a service.
  */
 export interface CallsSymptom extends OfService {
   readonly kind: 'calls';
@@ -147,7 +153,10 @@ export interface MemberSymptom extends OfMember {
   readonly condition: Condition;
 }
 
-/** A process has crashed. The symptom is material if the process crashes during its start, or crashes repeatedly. */
+/**
+ * A process has crashed. The symptom is serious enough for a problem if the process crashes during its
+ * start, or crashes repeatedly.
+ */
 export interface CrashSymptom extends OfService {
   readonly kind: 'crash';
   readonly crash: Crashes;
@@ -177,10 +186,10 @@ export interface UnconsumedSymptom extends OfMember {
   readonly senders: readonly string[];
 }
 
-/** Work of a service takes much longer than usual. */
+/** Requests, messages or jobs of a service take much longer than usual. */
 export interface SlowSymptom extends OfService {
   readonly kind: 'slow';
-  /** The slow route. If the field is absent, the symptom stands for all work of the service together. */
+  /** The slow route. If the field is absent, the symptom stands for all routes of the service together. */
   readonly work?: SlowWork;
   /** The start of the slowdown, on the clock that the baselines use, which is not Unix time. */
   readonly sinceMs: number;
@@ -239,7 +248,8 @@ export const listMembersWithSymptoms = (symptoms: readonly OfMember[]): Watched[
 ];
 
 /**
- * True for slow work and for a lagging consumer group. These symptoms take longer to become a problem than failures.
+ * True for slow requests, messages or jobs, and for a lagging consumer group. These symptoms take longer to become
+ * a problem than failures.
  */
 export const isSlowness = (symptom: Symptom): boolean =>
   symptom.kind === 'slow' || (symptom.kind === 'group' && symptom.condition === 'lags');

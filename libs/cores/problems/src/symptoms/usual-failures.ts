@@ -14,7 +14,10 @@ interface UsualComparison {
 const isAtStandstill = ({ isStuck, failures }: RouteReport): boolean =>
   isStuck === true && ['hung', 'unsubscribed'].includes(failures.code);
 
-/** True if the route's own code threw the error. One client's bad input can cause such an error, but not an outage. */
+/**
+ * True if the route's own code threw the error. Only such errors may be put down to one client, because bad input can
+ * make a route throw, but cannot cause an outage.
+ */
 const isThrownByRoute = ({ failures }: RouteReport): boolean =>
   isBug(failures) || (failures.class === 'other' && !failures.via);
 
@@ -39,8 +42,9 @@ export function compareWithUsual(
   const isKnownError = reports.every(({ failures }) => outcomes.failures.isKnown(failures));
   const isWithinTolerance = isKnownError ? lastedMs < RETRIES.lastingMs : isBrief;
   const mayBeRetries = isOnTop && !past.open.has(key) && isWithinTolerance;
-  // Failures are also usual if the whole service fails no more than usual. That excuse ends when the route's own
-  // failure share has clearly grown, because a rarely used route hardly changes the share of the whole service.
+  // The failures of a route also count as usual if the whole service fails no more than usual. This does not
+  // apply once the route's own failure share has clearly grown, because a rarely used route hardly changes the
+  // share of the whole service.
   const isUsualForService =
     isInTotals(route) &&
     baselines?.outcomes.all.failures.isUsual(figures) === true &&

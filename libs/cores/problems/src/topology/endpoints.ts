@@ -77,8 +77,8 @@ export function joinEndpoints(endpoints: readonly Endpoint[], facts: JoinFacts):
     const aliases = [findAliasAddress(endpoint, facts.aliases) ?? [], aliasTargets.has(place) ? place : []].flat();
     const aliasIds = aliases.map((alias) => `alias/${alias}`);
     const clusterIds = Array.from(clusters, (cluster) => `cluster/${cluster}`);
-    // Two names are the same server only if their whole sets of IP addresses are equal. A name with several addresses
-    // therefore stays separate from each single address.
+    // Two host names are the same server only if their whole sets of IP addresses are equal. A name with several
+    // addresses therefore stays separate from each single address.
     const addressIds = hasVirtualHosts(scheme) || resolved.size === 0 ? [] : [[...resolved].sort().join()];
     // A whole Kafka cluster counts as one server, because a Kafka client reports all its calls under one broker.
     const serverIds = scheme === 'kafka' ? [...addressIds, ...clusterIds] : addressIds;
@@ -93,9 +93,9 @@ export function joinEndpoints(endpoints: readonly Endpoint[], facts: JoinFacts):
 }
 
 /**
- * Returns the address in the key of an open problem if nobody calls that address any more, while calls to an alias of
- * the address still fail. The problem must keep its key, because a new key would notify again and lose the
- * acknowledgement.
+ * Returns the address that an open problem is named after, if nobody calls that address any more while calls to another
+ * address of the same dependency still fail. The problem must keep that address in its key, because a problem with a
+ * new key would be notified again and would lose its acknowledgement.
  */
 function findFormerPlace(joined: readonly Endpoint[], { openProblems, allEndpoints }: JoinFacts): string | undefined {
   const failing = joined.filter(({ isFailing, scheme }) => isFailing && !hasVirtualHosts(scheme));

@@ -30,8 +30,8 @@ interface ParsedUrl {
   readonly address: Address | null;
   readonly isLocal: boolean;
   /**
-   * The endpoints of the URL. The map's key is the caller's machine for a loopback URL, and else the caller's
-   * namespace.
+   * One URL may mean different servers to different callers, so it has one endpoint for each group of callers. The
+   * map's key is the caller's machine for a loopback URL, and else the caller's namespace.
    */
   readonly endpointsByScope: Map<string | undefined, Endpoint>;
 }
@@ -171,11 +171,11 @@ export class Identities {
   }
 
   private findServiceUrlByName({ scheme, id, resolved }: Endpoint): string | undefined {
-    // Only HTTP and gRPC addresses are matched by name, because a database is often named after the service that uses
-    // it.
+    // Only HTTP and gRPC addresses are matched by name, because a database is often named after the
+    // service that uses it.
     if (!hasVirtualHosts(scheme)) return undefined;
-    // A name like `stock.shop` could be a public domain, so the name counts only if it resolves to a private IP
-    // address.
+    // A name like `stock.shop` could be a public domain, so the name counts only if it resolves to
+    // a private IP address.
     const namespacedService = resolved.size > 0 ? this.servicesByNamespacedHost.get(stripPort(id)) : undefined;
     const service = this.names.all.get(id)?.service ?? namespacedService;
     return service ? `muster://${service}` : undefined;
@@ -186,8 +186,8 @@ export class Identities {
 function recordConnection(endpoint: Endpoint, { ips = [], cluster, proxy }: Outbound, caller: Watched): void {
   if (!proxy) for (const ip of ips) endpoint.resolved.add(qualifyIpAddress(ip + extractPort(endpoint.place), caller));
   if (cluster === undefined) return;
-  // A Redis cluster name is valid only in the caller's namespace, because Redis has no id and the name comes from
-  // settings.
+  // The name of a Redis cluster identifies that cluster only within the caller's namespace. Redis reports no unique id,
+  // and the name merely comes from settings.
   endpoint.clusters.add(endpoint.scheme === 'redis' ? `${cluster}@${namespaceIn(caller.tags)}` : cluster);
 }
 

@@ -15,9 +15,11 @@ export const isAnswering = (member: Watched): boolean =>
   isServing(member) || (member.failing?.cause === 'errors' && member.status !== 'DOWN');
 
 /**
- * True if the member counts towards the minimum size of its service. Besides serving members, these count too:
- * suspects, whose loss is not confirmed; stuck consumers, whose group gets the problem; and members that an operator
- * holds back.
+ * True if the member counts towards the minimum size of its service. Serving members count, and so
+ * do three other kinds:
+ * - a member that is only suspected of being down, because its loss is not confirmed;
+ * - a stuck consumer, because its consumer group gets the problem;
+ * - a member that an operator keeps out of traffic.
  */
 export function isCounted(member: Watched): boolean {
   const { status, marks, failing } = member;

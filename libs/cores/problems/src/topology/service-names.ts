@@ -80,8 +80,8 @@ function collectClaims({ members, reports }: NameFacts): Map<string, Set<string>
     for (const { host, ips } of inbound) for (const ip of ips) addToSet(hostsBySenderIp, ip, host);
     for (const [senderIp, hosts] of hostsBySenderIp) {
       const sentByHost = Array.from(hosts, (host) => listSentRequests(senderIp, host));
-      // A sender is a proxy if it sends a host name that no member at its address calls. Ignore a proxy, because the
-      // host names that a proxy forwards may be forged.
+      // A sending IP address belongs to a proxy if its requests carry a host name that no member at that IP address
+      // calls. Requests from a proxy are ignored, because the host names that a proxy forwards may be forged.
       const isProxy = sentByHost.some(({ length }) => length === 0);
       if (isProxy) continue;
       for (const sent of sentByHost) {
@@ -94,8 +94,9 @@ function collectClaims({ members, reports }: NameFacts): Map<string, Set<string>
 }
 
 /**
- * Returns the one address that all the requests were sent to, if that address resolves to a virtual IP. The IP of a
- * member's machine does not qualify, because several services may listen there on different ports.
+ * Returns the one address that all the requests were sent to, if that address resolves to a virtual IP, like that
+ * of a Kubernetes Service. The IP of a member's machine does not qualify, because several services may listen
+ * there on different ports.
  */
 function findClaimableName(sent: readonly SentRequests[], memberIps: ReadonlySet<string>): string | undefined {
   const isMachineIp = (ip: string): boolean => memberIps.has(ip) || isLoopback(ip);

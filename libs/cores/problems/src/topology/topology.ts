@@ -128,14 +128,16 @@ export class Topology {
   }
 
   /**
-   * True if the API and the metrics list the URL as a dependency. They do so unless the URL literally names a service.
+   * True if the API and the metrics list the URL as a dependency. They do so unless the URL names a service directly,
+   * without an alias or a learned name.
    */
   isListedAsDependency(url: string): boolean {
     return this.identities.findServiceNamedBy(url) === undefined;
   }
 
   /**
-   * Maps the key of each service that has called the given service in recent days to about one day's number of calls.
+   * Lists the services that have called the given service in recent days. The result maps the key of each caller to the
+   * number of calls that it makes in about one day.
    */
   listUsualCallers({ name }: Service): ReadonlyMap<string, number> {
     this.cachedUsualCalls ??= this.countUsualCalls();

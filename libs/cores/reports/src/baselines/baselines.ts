@@ -33,7 +33,10 @@ export type BaselinesView = Pick<
   'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'isExternal'
 >;
 
-/** An increment is the work that a process has added to one of its histograms since it last sent that histogram. */
+/**
+ * An increment holds the requests, messages, jobs or calls that a process has added to one of its histograms since it
+ * last sent that histogram.
+ */
 export interface Increment {
   readonly name: string;
   readonly isTarget: boolean;
@@ -64,8 +67,9 @@ interface Process extends Source {
 }
 
 /**
- * Processes and series beyond these limits are not measured. A service that has reached `ofService` series makes room
- * for a new series by dropping the series that has been unused for longest.
+ * Processes and series beyond these limits are not measured. A series is one route, handler, job or call
+ * target. `ofService` limits the series of one service. At that limit, a new series replaces the series that
+ * has been unused for longest.
  */
 export const BASELINE_LIMITS = { processes: 3000, series: 50_000, ofService: 400, ofAllProcesses: 200_000 };
 /** An unused series is kept for eight days, so that a weekly job keeps its baseline. */
@@ -174,8 +178,8 @@ export class Baselines {
   }
 
   /**
-   * Returns the record of the sending process. A process gets a record only once it reports work or calls, and there is
-   * room.
+   * Returns the record of the sending process. A process gets a record only once it reports its usage or durations, and
+   * only if the limit on processes leaves room.
    */
   private findOrAddProcess(beat: Beat, knownMs: number, nowMs: number): Process | undefined {
     const { nodeId, incarnation, service, tags, results } = beat;
@@ -268,8 +272,8 @@ function takeUsage(source: Process, { results, vitals }: Beat, nowMs: number): v
   const { usage, calls = [] } = results ?? {};
   const lastUsage = source.usage;
   if (lastUsage === undefined) {
-    // The time of the first work moves forward until usage is reported, because a process may make calls long before
-    // that.
+    // The time of the first request, message or job is set to now until the process reports its usage. An earlier
+    // heartbeat does not mark that time, because a process may make calls long before it handles anything.
     if (source.firstWorkMs > -Infinity) source.firstWorkMs = nowMs;
     source.usage = usage;
     return;

@@ -1,7 +1,7 @@
 /**
- * This file tells a service's external hosts from its dependencies. External hosts are the many hosts that a service
- * takes from its data, such as the webhooks of customers. Dependencies are the few hosts that the service needs for its
- * work.
+ * This file tells a service's external hosts from its dependencies. External hosts are the many hosts that a
+ * service takes from its data, such as the webhooks of customers. Dependencies are the few hosts that the service
+ * needs for its work.
  */
 import { addressIn, isPrivateIp, isPrivateName } from '../addresses.js';
 import { sumBy } from '../failing.js';
@@ -49,8 +49,8 @@ function listRouteDependencies({ usual: { n, uses = [] } }: Series): string[] {
 }
 
 /**
- * Lists the hosts that get a large share of all calls, although no route is known to call them. For calls that cannot
- * be traced to a route, a large share is the only sign that the host is a dependency.
+ * Lists the hosts that get a large share of all calls, although no route is known to call them. Such hosts count as
+ * dependencies, because without a known route, a large share of the calls is the only sign of a dependency.
  */
 function listBusyHostsOutsideRoutes(hosts: readonly Series[], routes: readonly Series[]): string[] {
   const countMin = Math.max(ALONE_FROM, CLEAR_SHARE * sumBy(hosts, ({ usual }) => usual.n));

@@ -1,5 +1,6 @@
 /**
- * This file tracks the current and the usual load of one service: the work, calls and CPU time of all its processes.
+ * This file tracks the current and the usual load of one service: the requests, messages, jobs, calls and CPU time
+ * of all its processes.
  */
 import { GROWN_TIMES, HALF_LIFE_MS, PEAK_WEIGHT, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
 import type { Sample } from './slow-periods.js';

@@ -19,6 +19,6 @@ export function isLongPoll({ name, now, usual }: SlowWork, usualLoad: Totals): b
   return isUsuallyLong && isUsuallyIdle && isIdleNow;
 }
 
-/** Computes the time that the work spent computing or waiting for calls, divided by the time that has elapsed. */
+/** Computes the time that requests spent computing or waiting for calls, divided by the time that has elapsed. */
 const measureActivity = ({ busyMs, uses = [], spanMs }: Totals): number =>
   (busyMs + sumBy(uses, ({ waitMs }) => waitMs)) / Math.max(1, spanMs);

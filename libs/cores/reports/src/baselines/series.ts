@@ -1,10 +1,10 @@
 /**
  * This file decides whether one series is slow. A series is one route, handler, job or call target of a service.
  *
- * An ordinary sample is learned at once, and becomes part of the usual durations. When a sample looks slow, the series
- * starts to keep its samples. Each review then looks for a slow period in the kept samples (`detect`), and describes
- * that period (`conclude`). Samples of a slow period are never learned, unless the slowdown lasts long enough to be
- * accepted.
+ * An ordinary sample is learned at once, and becomes part of the usual durations. When a sample looks slow, the
+ * series starts to keep its samples. Each review then looks for a slow period in the kept samples (`detect`), and
+ * describes that period (`conclude`). Samples of a slow period are never learned, unless the slowdown lasts long
+ * enough to be accepted.
  */
 import { Outcomes } from '../outcomes/outcomes.js';
 import {
@@ -46,14 +46,15 @@ export interface SlowWork {
   readonly name: string;
   readonly level: Level;
   readonly sinceMs: number;
-  /** This is the time at which slow work was last reported. */
+  /** This is the time at which a slow request, message or job was last reported. */
   readonly lastMs: number;
   /**
-   * This is how long the work has been slow at its current level, up to the latest slow sample. The value is capped at
-   * the age of the oldest slow process, so that the cold starts of several processes do not add up.
+   * This is how long the route has been slow at its current level (median, slowest 10% or slowest 1%), up to the latest
+   * slow sample. The value is capped at the age of the oldest slow process, so that the cold starts of several
+   * processes do not add up.
    */
   readonly lastedMs: number;
-  /** True if the slow members have been slow since they began to work. */
+  /** True if the slow members have been slow since their first request, message or job. */
   readonly isSinceStart: boolean;
   readonly now: Totals;
   readonly usual: Totals;
@@ -63,11 +64,14 @@ export interface SlowWork {
    */
   readonly isAgainstPeers: boolean;
   readonly nodeIds: readonly string[];
-  /** These members do the same work as the slow members, but are not slow. */
+  /** These members handle the same route as the slow members, but are not slow. */
   readonly peerIds: readonly string[];
 }
 
-/** A detection says when a slow period began, at which level, and which usual durations the work was compared with. */
+/**
+ * A detection says when a slow period began, whether the median or only the slowest requests are slow, and which usual
+ * durations the requests were compared with.
+ */
 export interface Detection {
   readonly level: Level;
   readonly usual: Totals;
@@ -78,7 +82,7 @@ const TAILS = LEVELS.slice(1);
 const NONE: readonly never[] = [];
 
 export class Series {
-  /** These samples are kept while some of the work looks slow. The oldest sample comes first. */
+  /** These samples are kept while some of the requests look slow. The oldest sample comes first. */
   samples: Sample[] = [];
   slow: SlowWork | null = null;
   outcomes: Outcomes;
@@ -101,8 +105,8 @@ export class Series {
   }
 
   /**
-   * True if the slowdown has lasted long enough to be a problem. From then on, lower thresholds keep the slowdown
-   * going.
+   * True if the slowdown has lasted long enough to be a problem. From then on, lower thresholds
+   * keep the slowdown going.
    */
   get isOpen(): boolean {
     const { slow } = this;
@@ -131,8 +135,9 @@ export class Series {
   }
 
   /**
-   * Removes old samples, and learns those that were not part of a slowdown. At most `countMax` samples are kept. The
-   * last few samples, at most `oldCountMax`, may stay beyond the window, so that a quiet route can still be judged.
+   * Removes old samples, and adds those that were not part of a slowdown to the baseline. `countMax` is the highest
+   * number of samples to keep. `oldCountMax` is the highest number of latest samples that may stay beyond the usual
+   * minute, so that a quiet route can still be judged.
    */
   expire(nowMs: number, countMax: number, oldCountMax: number): void {
     const { samples } = this;
@@ -153,7 +158,7 @@ export class Series {
 
   /**
    * Looks for a slowdown, and returns the first that is found. The tests are, in order: the median of all members, the
-   * median of each member, a comparison between members, and the slowest 10% and 1% of the work.
+   * median of each member, a comparison between members, and the slowest 10% and 1% of the requests.
    */
   detect(margins: Margins, isPresent: IsPresent): Detection | null {
     if (this.usual.n < ALONE_FROM || this.isTarget) return null;
@@ -167,8 +172,8 @@ export class Series {
   }
 
   /**
-   * Updates the field `slow` from the detection. The field becomes null if nothing was detected or slow work has
-   * stopped.
+   * Updates the field `slow` from the detection. The field becomes null if nothing was detected or no slow request has
+   * been reported for a while.
    */
   conclude(detection: Detection | null, margins: Margins, nowMs: number): void {
     this.slow = detection && this.followSlowdown(detection, margins, nowMs);
@@ -181,8 +186,8 @@ export class Series {
     const { slow } = this;
     if (slow === null || nowMs - slow.sinceMs < ACCEPTED_AFTER_MS) return false;
     this.acceptedIds = slow.peerIds.length > 0 ? slow.nodeIds : NONE;
-    // The new baseline holds only the slow members. If it held their faster peers too, they would be slow again at
-    // once.
+    // The new baseline is built only from the slow members. If it included the faster members too, the slow members
+    // would exceed the baseline again at once.
     this.usual = sumTotals([slow.now]);
     this.samples = [];
     this.slow = null;
@@ -190,8 +195,8 @@ export class Series {
   }
 
   /**
-   * True if members may be compared with each other on this work. That holds only for requests, which a load balancer
-   * spreads evenly. Partitions and jobs may give each member different work.
+   * True if members may be compared with each other on this route. That holds only for requests, which a load balancer
+   * spreads evenly. With messages and jobs, each member may get different partitions or tasks.
    */
   private get isComparable(): boolean {
     return isRequest(this.name);
@@ -202,8 +207,8 @@ export class Series {
   }
 
   /**
-   * True if most of the work is slow compared with the fastest 10% of the baseline, so the member may lag behind its
-   * peers.
+   * True if most of the member's requests are slow compared with the fastest 10% of the baseline. The member may then
+   * be slower than the other members of its service.
    */
   private mayLagBehindPeers(totals: Totals, margins: Margins): boolean {
     if (!this.isComparable) return false;
@@ -250,7 +255,7 @@ export class Series {
     const lastMs = slowSamples.at(-1)?.atMs ?? -Infinity;
     if (nowMs - lastMs > SLOW_IDLE_MS) return null;
     excludeFromLearning(judged);
-    // The first samples are left out of the figures, because they also contain work from before the slowdown began.
+    // The first samples are left out of the figures, because they also contain requests from before the slowdown began.
     const settledMs = Math.min(fromMs + SLOW_INTERVALS.ms, lastMs - SLOW_INTERVALS.ms);
     const settled = judged.filter(({ sample }) => sample.atMs >= settledMs && sample.atMs <= lastMs);
     const { ofSlowMembers, ofPeers } = separatePeers(settled);
@@ -273,8 +278,9 @@ export class Series {
   }
 
   /**
-   * Returns how long the work has been slow at the detected level. The time starts again when a larger share of the
-   * work becomes slow, so that a short burst during a long slow tail is not taken for a long slowdown.
+   * Returns how long the route has been slow at the detected level. The time starts again when a larger share of the
+   * requests becomes slow. Otherwise, after the slowest 1% had been slow for long, one short burst would look like a
+   * long slowdown of the median.
    */
   private updateLastedMs({ level, fromMs }: Detection, slowSamples: readonly Sample[], lastMs: number): number {
     const previous = this.slow;
@@ -317,8 +323,9 @@ const computeSlowShare = (judged: readonly Judged[]): number => countSlowWork(ju
 const listSamples = (groups: readonly Judged[][]): Sample[] => groups.flat().map(({ sample }) => sample);
 
 /**
- * Separates the samples of the slow members from those of their peers. A peer has a far lower share of slow work than
- * the worst member. If the peers have done too little work to prove that difference, all members count as slow.
+ * Separates the samples of the slow members from those of the healthy members (peers). A member is healthy if its share
+ * of slow requests is far lower than that of the worst member. If the healthy members have had too few requests to
+ * prove that difference, all members count as slow.
  */
 function separatePeers(judged: readonly Judged[]): Record<'ofSlowMembers' | 'ofPeers', Sample[]> {
   const members = groupBySource(judged);

@@ -1,6 +1,6 @@
 /**
- * This file holds all baselines of one service, and reviews every few seconds which of its work is slow. Every
- * coordinator keeps these baselines, so that a new leader does not have to learn them first.
+ * This file holds all baselines of one service, and reviews every few seconds which of its routes, handlers and jobs
+ * are slow. Every coordinator keeps these baselines, so that a new leader does not have to learn them first.
  */
 import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
 import { DRASTIC, HELD_BACK, LEARNED_MS, REPORT_FRESH_MS, SLOW_FROM, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
@@ -15,8 +15,8 @@ import { detectAcrossRoutes } from './spread-slowdowns.js';
 export const SLOWDOWNS_TAG = 'slowdowns';
 const REVIEW_EVERY_MS = 2500;
 /**
- * One service keeps at most `all` samples; beyond that, its window becomes shorter. Its quiet routes together keep at
- * most `old` samples from before the window.
+ * These are limits on the samples that one service keeps. `all` limits the total, and beyond it the oldest samples are
+ * removed early. `old` limits the samples older than a minute that all its quiet routes keep together.
  */
 const SAMPLES_MAX = { all: 20_000, old: 120 };
 const NEVER_SLOW: Margins = { times: 1, moreMs: Infinity };
@@ -33,7 +33,8 @@ export class ServiceBaselines {
   acceptedAtMs = -Infinity;
   private setting = { incarnation: 0, value: '' };
   /**
-   * A series is a suspect while it keeps samples because some of its work has looked slow. Only suspects are reviewed.
+   * This set holds the routes, handlers, jobs and call targets that keep their samples because some durations have
+   * looked slow. Only these series are checked for a slowdown.
    */
   private readonly suspects = new Set<Series>();
   private learnedAtMs = Infinity;
@@ -47,8 +48,8 @@ export class ServiceBaselines {
   }
 
   /**
-   * Takes the tag `slowdowns` of a process. The tag of the newest process applies, so that a rollout can change the
-   * setting.
+   * Takes the tag `slowdowns` of a process. The tag of the newest process applies, so that a rollout
+   * can change the setting.
    */
   configure(incarnation: number, tag = ''): void {
     if (incarnation >= this.setting.incarnation) this.setting = { incarnation, value: tag.trim().toLowerCase() };

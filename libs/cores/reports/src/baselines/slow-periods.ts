@@ -1,22 +1,26 @@
 /**
- * This file decides whether the latest samples of some work are slow, and since when. It counts the requests in each
- * sample that exceed a limit, and groups the samples into intervals of ten seconds. The slow period is the run of slow
- * intervals that ends with the newest sample.
+ * This file decides whether the latest samples of a route, handler or job are slow, and since when. It counts the
+ * requests in each sample that exceed a limit, and groups the samples into intervals of ten seconds. The slow period is
+ * the run of slow intervals that ends with the newest sample.
  */
 import { sumBy } from '../failing.js';
 import { LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy.js';
 import { countAbove, exceededMs, type Totals } from './totals.js';
 
-/** A level says which share of the work must be slow: half of the work, the slowest 10%, or the slowest 1%. */
+/** A level says which share of the requests must be slow: half of them, the slowest 10%, or the slowest 1%. */
 export type Level = (typeof LEVELS)[number];
-/** Work is slow if it takes `times` its usual duration, and also `moreMs` longer than usual. */
+/**
+ * A request is slow if its duration exceeds the usual duration by two margins. `times` is the required multiple of the
+ * usual duration. `moreMs` is the required extra time.
+ */
 export type Margins = Readonly<Record<'times' | 'moreMs', number>>;
 
 /** A source is the process that a sample comes from. */
 export interface Source {
   readonly nodeId: string;
   /**
-   * This is the time of the first work of the process, or -Infinity if this coordinator has not seen the process start.
+   * This is the time of the first request, message or job of the process, or -Infinity if this coordinator has not
+   * seen the process start.
    */
   readonly firstWorkMs: number;
   lastSeenMs: number;
@@ -25,7 +29,7 @@ export interface Source {
 /** Tells whether a process still sends heartbeats. */
 export type IsPresent = (source: Source) => boolean;
 
-/** A sample holds the work that one process has done between two of its reports. */
+/** A sample holds the requests, messages, jobs or calls that one process has ended between two of its reports. */
 export interface Sample {
   readonly source: Source;
   readonly atMs: number;
@@ -37,7 +41,7 @@ export interface Sample {
   isPending: boolean;
 }
 
-/** A judged sample is a sample together with the number of its requests that exceeded the limit for slow work. */
+/** A judged sample is a sample together with the number of its requests that were slow. */
 export interface Judged {
   readonly sample: Sample;
   readonly slowCount: number;
@@ -52,15 +56,17 @@ export interface SlowPeriod<T> {
 
 export const [MEDIAN] = LEVELS;
 
-/** Returns the duration above which work is slow. While a slowdown is open, only a part of the margins is added. */
+/**
+ * Returns the duration above which a request is slow. While a slowdown is open, only a part of the margins is added.
+ */
 export function addMargins(usualMs: number, { times, moreMs }: Margins, isOpen = false): number {
   const marginMs = Math.max((times - 1) * usualMs, moreMs);
   return usualMs + (isOpen ? SLOW_UNTIL : 1) * marginMs;
 }
 
 /**
- * Returns the duration above which work is slow at the given level, or Infinity while the baseline has too few
- * requests.
+ * Returns the duration above which a request is slow at the given level, or Infinity while the baseline
+ * has too few requests.
  */
 export function computeLimitMs(usual: Totals, level: Level, margins: Margins, isOpen = false): number {
   if (usual.n < level.learnedMin) return Infinity;
@@ -82,8 +88,8 @@ export function groupBySource<T extends Judged>(judged: readonly T[], isPresent?
 }
 
 /**
- * True if the samples are slow enough to be a part of a slow period. Half of the level's share of slow work is enough,
- * because a short part of the period may have less slow work by chance.
+ * True if the samples are slow enough to be a part of a slow period. Their share of slow requests needs to be only half
+ * of the share that the level requires, because a short part of the period may have fewer slow requests by chance.
  */
 export const isSlowPart = (judged: readonly Judged[], { share }: Level): boolean =>
   countSlowWork(judged) >= Math.max(1, share * countWork(judged)) / 2;
@@ -92,8 +98,8 @@ const hasFullShare = (judged: readonly Judged[], { share }: Level): boolean =>
   countSlowWork(judged) >= share * countWork(judged);
 
 /**
- * Finds the run of slow intervals that ends with the newest sample, or returns null if there is too little slow work. A
- * slowdown that is already open needs less slow work, and is not ended by a single fast interval.
+ * Finds the run of slow intervals that ends with the newest sample, or returns null if too few requests are slow. A
+ * slowdown that is already a problem needs fewer slow requests, and is not ended by a single fast interval.
  */
 export function findSlowPeriod<T extends Judged>(
   samples: readonly T[],
@@ -106,8 +112,8 @@ export function findSlowPeriod<T extends Judged>(
   const isSlowAt = intervals.map((interval) => isSlowPart(interval, level));
   const isTolerated = (index: number): boolean => isOpen && isSlowAt[index - 1] === true;
   const lastFastIndex = isSlowAt.findLastIndex((isSlow, index) => !isSlow && !isTolerated(index));
-  // To open a slowdown of the median, every interval needs the full share of slow work. Otherwise the many requests of
-  // one burst could make the intervals around the burst count as slow too.
+  // To open a slowdown of the median, at least half of the requests in every interval must be slow. Otherwise the many
+  // requests of one burst could make the intervals around the burst count as slow too.
   const needsFullShare = level === MEDIAN && !isOpen;
   const lastWeakIndex = needsFullShare ? intervals.findLastIndex((interval) => !hasFullShare(interval, level)) : -1;
   const slowIntervals = intervals.filter(

@@ -28,7 +28,10 @@ interface JudgedOnRoute extends Judged {
   readonly series: Series;
 }
 
-/** A route is part of a spread slowdown only if this many of its latest samples, taken together, are still slow. */
+/**
+ * When a slowdown is detected over several routes together, a route is included only if this many of its latest
+ * samples, taken together, are still slow.
+ */
 const LATEST_SAMPLES = 3;
 
 export function detectAcrossRoutes(routes: readonly Series[], review: Review): Map<Series, Detection> {
@@ -52,7 +55,7 @@ export function detectAcrossRoutes(routes: readonly Series[], review: Review): M
 /**
  * Looks for a lasting slow period in the samples of a whole service or of one member, and lists the routes that are
  * slow in that period. Returns undefined if there is no such period, or if the slow requests are a small part of all
- * work.
+ * requests, messages and jobs.
  */
 function detectInGroup(
   group: readonly JudgedOnRoute[],
@@ -87,8 +90,9 @@ const computeStartMs = ([first]: readonly Judged[]): number =>
   first ? first.sample.atMs - first.sample.totals.spanMs : 0;
 
 /**
- * Returns the time by which the routes with half of the slow requests had become slow. The very first slow request is
- * not used, because a few large requests may happen to come before a short burst.
+ * Returns the start of a slowdown that several routes share. That is the time by which enough routes had become slow to
+ * account for half of the slow requests. The very first slow request is not used as the start, because a few large
+ * requests may happen to come before a short burst.
  */
 function findSharedStartMs(routes: readonly (readonly Judged[])[]): number {
   let remainingCount = countSlowWork(routes.flat()) / 2;

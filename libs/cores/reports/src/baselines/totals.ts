@@ -1,4 +1,7 @@
-/** This file defines `Totals`, the sums that describe some amount of work, and the arithmetic on those sums. */
+/**
+ * This file defines `Totals`, the sums that describe requests, messages, jobs or calls, and the
+ * arithmetic on those sums.
+ */
 import type { CallReport, Histogram, Usage } from '@muster/contracts';
 import { BUCKETS } from '../durations.js';
 import { WINDOW_MS } from '../failing.js';
@@ -9,18 +12,19 @@ import { WINDOW_MS } from '../failing.js';
  */
 const FIELDS = ['n', 'ms', 'busyMs', 'spanMs', 'cpuMs', 'runQueueMs', 'gcMs'] as const;
 
-/** A use sums up the calls that some work has made to the one target `to`. */
+/** A use sums up the calls that some requests, messages or jobs have made to the one target `to`. */
 export type Use = Record<'n' | 'ms' | 'poolMs' | 'waitMs', number> & { readonly to: string };
 
 /**
- * Totals describe the work of one sample, of several samples, or of a baseline, in which old work gradually loses
- * weight.
+ * Totals sum up the requests, messages, jobs or calls of one sample, of several samples, or of a baseline. In a
+ * baseline, old samples gradually lose weight.
  */
 export interface Totals extends Record<(typeof FIELDS)[number], number> {
   /** This list holds the number of requests in each duration bucket, and omits the empty buckets at the end. */
   counts: number[];
   /**
-   * The uses list the calls that the work has made. They are undefined if the agent cannot trace calls to their work.
+   * This list sums up the outgoing calls, with one entry per target. The list is undefined if the agent cannot tell
+   * which request, message or job made a call.
    */
   uses: Use[] | undefined;
 }
@@ -90,7 +94,7 @@ function addUses(sums: Use[], added: readonly Use[], weight: number): Use[] {
 export const sumTotals = (list: readonly Totals[]): Totals =>
   list.reduce((sum, totals) => addTotals(sum, totals), noTotals());
 
-/** Fades the baseline `usual` by the given number of half-lives, and then adds the new work to the baseline. */
+/** Fades the baseline `usual` by the given number of half-lives, and then adds the totals `added` to the baseline. */
 export function learn(usual: Totals, added: Totals, halfLives: number, weight = 1): void {
   const keptShare = 0.5 ** (weight * halfLives);
   addTotals(usual, usual, keptShare - 1);
@@ -105,7 +109,8 @@ export const computeIncrease = (current = 0, previous = 0): number =>
   Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, current - previous)) || 0;
 
 /**
- * Returns the work between two histograms of one process. Without a previous histogram, all work so far is returned.
+ * Returns the totals of what has ended between two histograms of one process. Without a previous histogram, the totals
+ * since the start of the process are returned.
  */
 export function subtractHistograms(
   current: Histogram,
@@ -171,7 +176,7 @@ export function subtractUsages(current: Usage, previous: Usage, calls: readonly 
 }
 
 /**
- * Returns the duration that the given share of the work exceeds, so a share of 0.05 gives the 95th percentile.
+ * Returns the duration that the given share of the requests exceeds, so a share of 0.05 gives the 95th percentile.
  * Durations are assumed to be spread evenly within each bucket.
  */
 export function exceededMs({ counts, n }: Totals, share: number): number {

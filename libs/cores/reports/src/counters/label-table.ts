@@ -17,13 +17,14 @@ const SERVICE_SHARE_MAX = 1 / 4;
 /** At most this many services get an overflow row of their own. All further services share a single overflow row. */
 const OVERFLOWS_MAX = 200;
 /**
- * The shared overflow row uses this name as its service. No real service can have this name, because it contains a
- * space.
+ * The shared overflow row uses this name as its service. No real service can have this name, because
+ * it contains a space.
  */
 const OTHER_SERVICES = 'other services';
 /**
- * A row may be dropped after being unused for this long, but only when room is needed. Rows are otherwise kept, because
- * Prometheus misses the first count of a new row, and for a rare job that would be every count.
+ * A row may be dropped after being unused for this long, but only when room is needed. Rows are otherwise
+ * kept, because Prometheus misses the first count of a new row. A rare job whose row was dropped after each
+ * run would never be counted.
  */
 const IDLE_MS = 3_600_000;
 const SWEEP_EVERY_MS = 60_000;
@@ -60,7 +61,8 @@ export class LabelTable<T> {
   }
 
   private addRow(key: string, service: string, labels: Labels, nowMs: number): Row<T> | undefined {
-    // Labels that equal the overflow labels get no second row. They occur because agents name their own overflow alike.
+    // If the labels equal those of the overflow row, that row is used and no second row is added. Such labels occur
+    // because an agent uses the same names for what exceeds its own limits.
     const isOverflow = Object.keys(labels).every((name) => labels[name] === this.overflow[name]);
     if (isOverflow) return undefined;
     if (!this.hasRoom(service) && nowMs - this.sweptAtMs >= SWEEP_EVERY_MS) this.sweep(nowMs);

@@ -1,6 +1,6 @@
 /**
- * This file counts the work and the calls of each service since this coordinator started, for export to Prometheus. The
- * number of different labels is limited, so that the metrics cannot grow without bound.
+ * This file counts the requests, messages, jobs and calls of each service since this coordinator started, for export to
+ * Prometheus. The number of different labels is limited, so that the metrics cannot grow without bound.
  */
 import type { Increment } from '../baselines/baselines.js';
 import type { Totals } from '../baselines/totals.js';
@@ -26,14 +26,15 @@ const RESOLVER_KEPT_MS = 5000;
 const IP_ADDRESS_KEY = /^dependency\/(?:[\d.]+|\[.*\])(?=:\d+$)/;
 
 export interface Counters {
-  /** Counts all work, including work whose duration is not measured, such as streams and long polls. */
+  /** Counts all requests, messages, jobs or calls, including untimed ones, such as streams and long polls. */
   count: number;
   failed: number;
   ms: number;
   /** This list holds one count for each bound in `BOUNDS_MS`. The counts are not cumulative. */
   readonly buckets: number[];
   /**
-   * Splits the total time by where it was spent. The field is undefined if the agent cannot trace calls to their work.
+   * Splits the total time by where it was spent. The field is undefined if the agent cannot tell which request, message
+   * or job made a call.
    */
   partsMs?: Record<'calls' | 'pool' | 'event-loop' | 'other', number>;
 }
@@ -90,8 +91,8 @@ export class WorkCounters {
       this.resolver = { atMs: nowMs, resolve: createResolver(members, reports, new Map()) };
     }
     const key = this.resolver.resolve(url)?.target.key ?? OTHER_TARGETS;
-    // For HTTP and gRPC, an IP address is replaced by `*`. Otherwise every pod that is not a member would get its own
-    // label.
+    // For HTTP and gRPC, an IP address is replaced by `*`. Otherwise every pod that is not a member would
+    // get its own label.
     return /^(?:https?|grpc):/.test(url) ? key.replace(IP_ADDRESS_KEY, 'dependency/*') : key;
   }
 }

@@ -17,8 +17,9 @@ import {
 import { hasVanished, isFarBelow } from './chance.js';
 
 /**
- * Counts how the requests of `ms` milliseconds were answered. `stray` counts the redirects and refusals of the whole
- * service that belong to no working route, such as those of a middleware that answers before a route is chosen.
+ * Counts how requests were answered. `ms` is the time that the counts cover. `stray` counts the redirects and
+ * refusals of the whole service that belong to no working route, such as those of a middleware that answers before
+ * a route is chosen.
  */
 export type AnswerCounts = Record<'ms' | 'succeeded' | 'redirected' | 'refused' | 'failed' | 'stray', number>;
 
@@ -73,8 +74,8 @@ export class Answers {
    */
   private gap = createAnswerCounts();
   /**
-   * These counts are learned like `usual`, but fade faster. Without them, the refusals of a scanner that has left would
-   * still count as usual, and could hide an outage.
+   * These counts are learned like the usual counts, but fade faster. With only the usual counts, the refusals of a
+   * scanner that has left would still count as usual, and could hide an outage.
    */
   private readonly lately = createAnswerCounts();
   private outage: Outage | undefined;
@@ -132,15 +133,16 @@ export class Answers {
   private judgeGap(step: AnswerCounts): void {
     const { gap } = this;
     const isStray = !this.areReplaced(false);
-    // Stray answers count only once the gap is twice the longest recent pause. Agents send their histograms in turns,
-    // so a shorter gap may only mean that the histogram of this route is late.
+    // Redirects and refusals outside this route count only once its successes have been missing for twice their
+    // longest recent pause. Agents send their histograms in turns, so a shorter gap may only mean that the histogram
+    // of this route is late.
     const areRequestsRejected = !isStray || (gap.ms >= 2 * this.longestPauseMs && this.areReplaced(true));
     if (areRequestsRejected) {
       const isStillRejecting = this.countRejected(step, isStray) > 0 && this.hasFewSuccesses(step);
       if (isStillRejecting) this.outage = { isStray, latest: createAnswerCounts(), isGoingOn: true };
     } else if (gap.failed > this.countSuccesses(gap)) {
-      // A gap that failures explain is not learned. Other rules report failures, and the usual successes are still
-      // expected.
+      // If successes are missing because requests fail, the low rate of successes is not learned. Other rules report
+      // the failures, and the usual successes are still expected.
       this.discardGap();
     } else if (gap.ms >= VANISHED.replacedWithinMs) {
       this.usual = gap;
@@ -154,8 +156,8 @@ export class Answers {
   }
 
   /**
-   * Counts the successes. Redirects count as successes on a route that usually redirects, such as a form or a short
-   * link.
+   * Counts the successes. Redirects count as successes on a route that usually redirects, such as a form
+   * or a short link.
    */
   private countSuccesses({ succeeded, redirected }: AnswerCounts): number {
     const usuallyRedirects = this.usual.redirected > this.usual.succeeded;
@@ -179,8 +181,9 @@ export class Answers {
   }
 
   /**
-   * True if additional rejections account for at least half of the expected successes. Stray rejections do not count if
-   * they far outnumber the usual requests of this route, because they must then come from some other traffic.
+   * True if the redirects and refusals beyond their usual number amount to at least half of the expected successes.
+   * With `isStray`, those that belong to no working route are counted. They are ignored if they far outnumber the usual
+   * requests of this route, because they must then come from some other traffic.
    */
   private areReplaced(isStray: boolean): boolean {
     const excess = this.countExcess(this.gap, isStray);
@@ -209,7 +212,8 @@ export class Answers {
     const excess = this.countExcess(latest, isStray);
     const hasFewRequests = successes + excess < MANY_FAILURES.from.count;
     if (latest.ms < (hasFewRequests ? LAST_FAILURE_MS.until : WINDOW_MS)) return;
-    // An outage with stray answers is given up after a long quiet time, because later stray answers may be unrelated.
+    // An outage that was inferred from refusals or redirects outside this route is forgotten after a long quiet time,
+    // because later answers of that kind may be unrelated to this route.
     const isAbandoned = isStray && excess < MANY_FAILURES.from.count && latest.ms >= LAST_FAILURE_MS.until;
     const hasRecovered =
       successes >= FAILURES_MIN && successes >= Math.min(excess, this.countExpectedSuccesses(latest.ms) / 2);

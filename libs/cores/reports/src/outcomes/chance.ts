@@ -68,15 +68,15 @@ export function exceedsShare(tally: Tally, usualShare: number): boolean {
 export const isFarBelow = (count: number, expected: number): boolean => count < VANISHED.share * expected;
 
 /**
- * True if a Poisson test finds the count lower than expected. The threshold is low, because this test only confirms
- * other evidence.
+ * True if a Poisson test finds the count lower than expected. The threshold is low, because this test
+ * only confirms other evidence.
  */
 export const fallsShort = (count: number, expected: number): boolean =>
   count < expected && computePoissonRatio(count, expected) >= HANDFUL;
 
 /**
- * True if a Poisson test finds the count higher than expected. The threshold is low, because this test only confirms
- * other evidence.
+ * True if a Poisson test finds the count higher than expected. The threshold is low, because this test
+ * only confirms other evidence.
  */
 export const exceedsCount = (count: number, expected: number): boolean =>
   count > expected && computePoissonRatio(count, expected) >= HANDFUL;

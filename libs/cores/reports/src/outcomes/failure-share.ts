@@ -1,7 +1,8 @@
 /**
- * This file learns how often some work or some calls usually fail, and detects when that share has risen for minutes.
+ * This file learns how often requests, messages, jobs or calls usually fail, and detects when that share
+ * has risen for minutes.
  *
- * The work is cut into periods of at least 30 s. A period is "high" if its share of failures is clearly above the usual
+ * Time is cut into periods of at least 30 s. A period is "high" if its share of failures is clearly above the usual
  * share. From the first high period on, periods are held back instead of being learned. When most of the held periods
  * are high, a rise begins. The rise ends when the failures stop, when few periods are high any more, or when the rise
  * has lasted so long that its share is accepted as usual.
@@ -45,18 +46,19 @@ export interface FailureState {
   toldShare: number;
 }
 
-/** A rise sums up the work and the failures since the share of failures became higher than usual. */
+/** A rise sums up the requests or calls and the failures since the share of failures became higher than usual. */
 export interface Rise extends Readonly<Period> {
   readonly usualShare: number;
   /**
-   * This share of failures leaves out the worst burst, so that a single outage does not count but recurring failures
-   * do.
+   * This share of failures leaves out the worst burst, so that a single outage does not count
+   * but recurring failures do.
    */
   readonly steadyShare: number;
   /** This is the lowest share of failures in any of the last few periods. */
   readonly latestShare: number;
   /**
-   * True if no usual share has been learned, because the work has failed this often for as long as it has been watched.
+   * True if no usual share has been learned, because failures have been this frequent ever since the route or
+   * target was first watched.
    */
   readonly isFromStart: boolean;
   readonly isLasting: boolean;
@@ -65,13 +67,13 @@ export interface Rise extends Readonly<Period> {
 const ERRORS_MAX = 8;
 /**
  * This many failures are added to the learned failures before a period is compared with them, because a share that was
- * measured on little work may be too low by chance.
+ * measured on few requests may be too low by chance.
  */
 const UNSEEN_FAILURES = 2;
 
 /**
- * Hashes the class, code and location of an error. The line number is left out, because a new version may move the
- * line.
+ * Hashes the class, code and location of an error. The line number is left out, because a new version
+ * may move the line.
  */
 const computeFingerprint = ({ class: errorClass, code, at: location = '' }: Failures): number =>
   fnv1a([errorClass, code, location.replace(/:\d+/, '')].join());
@@ -79,8 +81,8 @@ const computeFingerprint = ({ class: errorClass, code, at: location = '' }: Fail
 const computeTotalShare = (periods: readonly Period[]): number => computeTallyShare(sumPeriods(periods));
 
 /**
- * Removes the burst with the most failures. A burst is a run of periods whose share of failures is clearly above
- * `share`.
+ * Removes the burst with the most failures. A burst is a run of periods whose share of failures
+ * is clearly above `share`.
  */
 function omitWorstBurst(periods: readonly Period[], share: number): Period[] {
   let worstBurst: Period[] = [];
@@ -97,10 +99,14 @@ export class FailureShare {
   private sinceFailureCount = 0;
   private readonly stepErrors = new LeadingError();
   private readonly periodErrors = new LeadingError();
-  /** Each held period votes once for its main error, so that a short outage with many failures cannot win the vote. */
+  /**
+   * This vote finds the main error of the periods that are not learned yet (held). Each period votes once for its own
+   * main error, so that a short outage with many failures cannot win the vote.
+   */
   private readonly heldErrors = new LeadingError();
   /**
-   * Each recent step with failures votes once for its main error, so that a single different error cannot win the vote.
+   * This vote finds the main error of the last seconds. Each step of about 2 s that has failures votes once for its own
+   * main error, so that a single different error cannot win the vote.
    */
   private readonly recentErrors = new LeadingError();
   private latest: Failures | undefined;
@@ -112,11 +118,15 @@ export class FailureShare {
    */
   private unconfirmedError: number | undefined;
   private current = createPeriod();
-  /** While periods are held, the lull sums up the work since failures fell far below their rate in the held periods. */
+  /**
+   * The lull sums up the requests or calls since failures fell far below their share in the periods that are not
+   * learned yet (held). It is tracked only while there are such periods.
+   */
   private lull = createPeriod();
   /**
-   * This is the share of failures in the held periods at the moment when the lull began. The share is frozen then,
-   * because the periods of the lull itself would lower the share and so delay the end of the rise.
+   * This is the share of failures in the periods that are not learned yet, at the moment when failures became rare
+   * again (the lull). The share is frozen then, because the quiet periods that follow would lower the share and so
+   * delay the end of the rise.
    */
   private shareBeforeLull = 0;
   private readonly plateau = new Plateau();
@@ -147,12 +157,17 @@ export class FailureShare {
     return this.latest;
   }
 
-  /** Sums up the work that has not been learned yet, which is the held periods and the current period. */
+  /**
+   * Sums up the requests or calls that are not part of the usual share yet: the held periods and the current period.
+   */
   get recent(): Period {
     return sumPeriods([...this.state.held, this.current]);
   }
 
-  /** Describes the held periods once several of them are high. The result can exist before `isLasting` becomes true. */
+  /**
+   * Describes the periods that are not learned yet, once several of them have a high share of failures. The result
+   * exists even before the rise has lasted long enough to be reported, and its `isLasting` is then false.
+   */
   get rise(): Rise | undefined {
     const { held, risenMs, usual } = this.state;
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
@@ -171,15 +186,16 @@ export class FailureShare {
   }
 
   /**
-   * Describes the latest work if its share of failures is still raised. This shows that failures are going on, even
-   * before enough periods have passed for a rise.
+   * Describes the latest requests or calls if their share of failures is still raised. This shows that failures are
+   * going on, even before enough periods have passed for a rise.
    */
   get ongoing(): Rise | undefined {
     const { toleratedShare } = this;
-    // A share stays raised while it is halfway between the tolerated share and the share that would start a rise.
+    // The share of failures counts as still raised while it exceeds the midpoint between the tolerated share and the
+    // share that would start a rise.
     const total = this.plateau.findExcess((toleratedShare + computeGrownShare(toleratedShare)) / 2);
-    // A usual error needs several failures to count as ongoing, because single failures with that error happen all the
-    // time.
+    // A usual error needs several failures to count as ongoing, because single failures with that error
+    // happen all the time.
     const failedMin = this.latest !== undefined && this.isKnown(this.latest) ? FAILURES_MIN : 1;
     if (total.failed < failedMin || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
     const share = computeTallyShare(total);
@@ -202,7 +218,7 @@ export class FailureShare {
 
   /**
    * Returns the share of failures since that share last changed. Returns undefined if there has been too little time or
-   * work since the change, or if the latest figures of the members, given as `window`, contradict that share.
+   * traffic since the change, or if the latest figures of the members, given as `window`, contradict that share.
    */
   estimateShare(window: Tally = createPeriod()): number | undefined {
     const { total } = this.plateau;
@@ -211,8 +227,8 @@ export class FailureShare {
   }
 
   /**
-   * True if the current share of failures harms users, and is clearly above `share`. All work since the share last
-   * changed is used for this test, because a single window may be too short to show the difference.
+   * True if the current share of failures harms users, and is clearly above `share`. All requests or calls since the
+   * share last changed are used for this test, because a single window may be too short to show the difference.
    */
   hasOutgrown(share: number): boolean {
     const { total } = this.plateau;
@@ -220,8 +236,8 @@ export class FailureShare {
   }
 
   /**
-   * True if there was a failure in the last `ms`, and too little has succeeded since to prove that the failures are
-   * over.
+   * True if there was a failure in the last `ms`, and too little has succeeded since to prove that
+   * the failures are over.
    */
   isFailingWithin(ms: number): boolean {
     const { count, failed } = this.recent;
@@ -245,8 +261,8 @@ export class FailureShare {
   /** True if the latest reports of the members show only usual errors, and no more failures than chance can explain. */
   isUsual(reports: readonly Figures[]): boolean {
     const { rise } = this;
-    // During a small rise, the risen share counts as usual here. The rise is reported by its own rule, and its worst
-    // ten seconds must not page anybody.
+    // While a lasting rise is too small to harm users, its share of failures counts as usual here. Another rule reports
+    // that rise, and its worst ten seconds must not page anybody.
     const smallRiseShare = rise?.isLasting && rise.steadyShare < ORDINARY_SHARE ? rise.steadyShare : 0;
     const expectedShare = smallRiseShare || this.toleratedShare;
     if (this.hasOutgrown(expectedShare)) return false;
@@ -261,7 +277,9 @@ export class FailureShare {
     return isChance(total, countSharedStreak(reports), expectedShare);
   }
 
-  /** Adds the work of the last `ms`. Returns true if a rise has just been accepted as the new usual share. */
+  /**
+   * Adds the requests or calls of the last `ms`. Returns true if a rise has just been accepted as the new usual share.
+   */
   advance(count: number, failed: number, ms: number): boolean {
     const { current, state } = this;
     const step = { count, failed, ms };
@@ -292,8 +310,8 @@ export class FailureShare {
     const { usualShare, leading, state } = this;
     const isChronic = state.toldShare > usualShare && leading !== undefined && this.isKnown(leading);
     if (!isChronic) return usualShare;
-    // The tolerated share is capped, because the earlier rise may have been an outage, which must not excuse another
-    // outage.
+    // The tolerated share is capped, because the earlier rise may have been an outage, which must
+    // not excuse another outage.
     return Math.min(state.toldShare, RISE.times * usualShare, usualShare + ORDINARY_SHARE * (1 - usualShare));
   }
 
@@ -330,7 +348,8 @@ export class FailureShare {
   }
 
   /**
-   * Releases the oldest held periods for learning, until the first held period is high and at most `RISE.of` remain.
+   * Takes the oldest periods off the list of held periods, and learns them as usual unless they were an outage. This
+   * stops once the oldest remaining period has a high share of failures, and at most `RISE.of` periods remain.
    */
   private releaseHeldPeriods(): void {
     const { held } = this.state;
@@ -361,8 +380,8 @@ export class FailureShare {
   }
 
   /**
-   * Replaces the usual share with the share of the held periods, weighted as if that share had lasted for the whole
-   * rise.
+   * Replaces the usual share with the share of the held periods, weighted as if that share had lasted
+   * for the whole rise.
    */
   private acceptRise(heldTotal: Period): void {
     const { state } = this;

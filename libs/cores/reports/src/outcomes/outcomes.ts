@@ -1,6 +1,7 @@
 /**
- * This file counts how the work of one route, handler, job or target ends: in success, failure, a redirect or a
- * refusal. It passes the counts on to the detection of rising failures and to the detection of rejections.
+ * This file counts how the requests, runs or calls of one route, handler, job or target end: in success,
+ * failure, a redirect or a refusal. It passes the counts on to the detection of rising failures and to
+ * the detection of rejections.
  */
 import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
 import { HANDFUL, MANY_FAILURES, RETRIES } from '../policy.js';
@@ -14,7 +15,10 @@ export interface StoredOutcomes {
   readonly answers?: AnswerCounts | undefined;
 }
 
-/** Counts work that has ended. `count` is the total, which includes the failed, redirected and refused work. */
+/**
+ * Counts requests, messages, jobs or calls that have ended. `count` is the total, which includes the failed,
+ * redirected and refused ones.
+ */
 export type Ended = Readonly<Record<'count' | 'failed' | 'redirected' | 'refused', number>>;
 
 /**
@@ -72,8 +76,8 @@ export class Outcomes {
   }
 
   /**
-   * Judges the work that was taken in the last `ms`. Returns true if a rise of failures has just been accepted as
-   * usual.
+   * Judges the requests or calls that were counted in the last `ms`. Returns true if a rise of failures has just
+   * been accepted as usual.
    */
   advance(ms: number, stray: number): boolean {
     const { step } = this;
@@ -81,18 +85,18 @@ export class Outcomes {
     step.ms = ms;
     step.stray = stray;
     this.answers?.advance(step);
-    // Refused requests are not counted here, because a scanner's many refused requests would lower the share of
-    // failures.
+    // Refused requests are not counted here, because a scanner's many refused requests would lower
+    // the share of failures.
     return this.failures.advance(step.succeeded + step.redirected + step.failed, step.failed, ms);
   }
 
   /**
-   * True if a large share of the work has been failing for a while. Such failures are never taken for retries, because
-   * they have already lowered the number of successes that is expected.
+   * True if a large share of the requests has been failing for a while. Such failures are never taken for retries. They
+   * have already lowered the expected number of successes, so the successes would wrongly look normal.
    */
   private hasLastingFailures(): boolean {
-    // The current share must be high as well, because on a quiet route separate short bursts can make every period
-    // high.
+    // The current share must be high as well, because on a quiet route separate short bursts can give every period a
+    // high share of failures.
     const lastingShare = Math.min(this.failures.rise?.latestShare ?? 0, this.failures.estimateShare() ?? 0);
     return lastingShare >= MANY_FAILURES.from.share;
   }

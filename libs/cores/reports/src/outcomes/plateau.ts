@@ -1,5 +1,5 @@
 /**
- * This file measures the current share of failures over a plateau, which is the work since that share last changed. A
+ * This file measures the current share of failures over a plateau, which is the time since that share last changed. A
  * fixed window cannot do this: ten seconds have gaps and clusters by chance, and a longer window mixes the present with
  * trouble that is over. So after each step, the plateau looks for a change of the share, and drops the steps before it.
  */
@@ -7,12 +7,12 @@ import { WINDOW_MS } from '../failing.js';
 import { PERIOD, RISE, SHARE_CHANGED_FROM } from '../policy.js';
 import { compareShares, findChange, sumTallies } from './chance.js';
 
-/** A period counts the work that ended in `ms` milliseconds, and how much of that work failed. */
+/** A period counts the requests or calls that ended in `ms` milliseconds, and how many of them failed. */
 export type Period = Record<'count' | 'failed' | 'ms', number>;
 
 /**
- * A plateau keeps at most this many steps. Beyond that, the two neighbouring steps with the most similar shares are
- * merged.
+ * A plateau keeps at most this many steps. Beyond that, the two neighbouring steps with the most
+ * similar shares are merged.
  */
 const STEPS_MAX = 16;
 
@@ -34,7 +34,8 @@ export const computeTallyShare = ({ count, failed }: Omit<Period, 'ms'>): number
 export class Plateau {
   total = createPeriod();
   /**
-   * The oldest step comes first. Consecutive steps without failures are merged, so work that never fails has one step.
+   * The oldest step comes first. Consecutive steps without failures are merged, so a route that never fails
+   * has only one step.
    */
   private readonly steps: Period[] = [];
   /**
@@ -58,8 +59,8 @@ export class Plateau {
   }
 
   /**
-   * Among all stretches of work that end now, returns the stretch with the most failures in excess of `share` (a CUSUM
-   * test). The result is empty if no such stretch exceeds that share.
+   * Among all stretches of time that end now, returns the stretch whose failures exceed the given share of its requests
+   * by the largest number (a CUSUM test). The result is empty if no such stretch exceeds that share.
    */
   findExcess(share: number): Period {
     const countExcess = ({ count, failed }: Period): number => failed - share * count;
@@ -90,7 +91,10 @@ export class Plateau {
     steps.splice(index, 2, addPeriods(steps[index] as Period, steps[index + 1] as Period));
   }
 
-  /** Trims the plateau to the length of `RISE.of` periods, so that the plateau follows a share that drifts slowly. */
+  /**
+   * Drops the oldest steps beyond the length of ten periods (`RISE.of`), so that the measured share of failures
+   * follows a slow drift.
+   */
   private forgetOldest(): void {
     const { steps, total } = this;
     const [oldest = createPeriod()] = steps;

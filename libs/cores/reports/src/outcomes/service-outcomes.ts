@@ -1,7 +1,7 @@
 /**
- * This file collects the outcomes of all work and calls of one service, and has them judged in steps of about two
- * seconds. Time counts only while some member sends heartbeats. So a restart of the service, or a coordinator that is
- * cut off, does not look like traffic or successes that have vanished.
+ * This file collects the outcomes of all requests, messages, jobs and calls of one service, and has them judged in
+ * steps of about two seconds. Time counts only while some member sends heartbeats. So a restart of the service, or a
+ * coordinator that is cut off, does not look like traffic or successes that have vanished.
  */
 import type { Failures, Results } from '@muster/contracts';
 import { WINDOW_MS } from '../failing.js';
@@ -75,7 +75,10 @@ export class ServiceOutcomes {
     };
   }
 
-  /** Returns the status code that has replaced the successes, or undefined while no member has reported such a code. */
+  /**
+   * Returns the status code of the redirects or refusals that have replaced the successes, or undefined while no member
+   * has reported such a code.
+   */
   findRejectionStatus(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
     const isKnownByRoute = !isStray && outcomes !== this.all;
     if (isKnownByRoute) return isRedirect ? outcomes.redirect : outcomes.refusal;
@@ -119,8 +122,8 @@ export class ServiceOutcomes {
   }
 
   /**
-   * Lets time pass, and judges a step once the step is complete. Call this method for each heartbeat of a running
-   * member.
+   * Lets time pass, and judges a step once the step is complete. Call this method for each heartbeat
+   * of a running member.
    */
   advance(nowMs: number, intervalMs: number): void {
     this.step.ms += Math.min(2 * intervalMs, Math.max(0, nowMs - this.beatAtMs));

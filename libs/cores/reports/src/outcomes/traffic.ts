@@ -94,8 +94,8 @@ export class Traffic {
     const { state } = this;
     this.isAbsent = true;
     this.window = createCount();
-    // The recent floors are raised back to the expected level, so that this outage does not make the next one look
-    // usual.
+    // The lowest request counts of the recent slots are raised back to the expected count, so that this outage does not
+    // make the next outage look usual.
     const firstRecentSlot = state.floors.length - SLOTS_NEAR;
     state.floors = state.floors.map((floor, slot) => (slot < firstRecentSlot ? floor : Math.max(floor, this.floor)));
   }
@@ -110,7 +110,8 @@ export class Traffic {
   }
 
   /**
-   * Ends the absence if traffic has returned. The usual floor is recorded meanwhile, so that the outage is not learned.
+   * Ends the absence if traffic has returned. During the absence, the expected number of requests is recorded instead
+   * of the real number, so that the outage is not learned as usual.
    */
   private followAbsence(seenCount: number): void {
     const { gap, state } = this;

@@ -6,9 +6,9 @@ import { addTotals, noTotals, type Totals } from '../baselines/totals.js';
 import { BUCKETS } from '../durations.js';
 import { computePoolWaitMs } from './time-split.js';
 
-/** Sums describe work that has ended: how much there was, how it ended, and how long it took. */
+/** Sums describe requests, messages, jobs or calls that have ended: their number, outcomes and durations. */
 export interface Sums {
-  /** Counts all work, including work whose duration is not measured, such as streams and long polls. */
+  /** Counts all requests, messages, jobs or calls, including untimed ones, such as streams and long polls. */
   count: number;
   failed: number;
   redirected: number;
@@ -16,7 +16,7 @@ export interface Sums {
   readonly totals: Totals;
 }
 
-/** A sample holds what heartbeats said about the current calls and waiting work, at one or more moments. */
+/** A sample holds what heartbeats said about the current calls and waiting requests, at one or more moments. */
 export interface Sample {
   /** This is the number of moments that were merged into this sample. */
   readonly times: number;
@@ -35,10 +35,13 @@ export interface Cell extends Sums {
   readonly name: string;
   /** This text is the version of the service. If a release is known too, the release follows on a second line. */
   readonly version: string;
-  /** The work in the cell began at this time, which may be earlier than the time slot in which the cell is stored. */
+  /** The cell covers the time from this moment on, which may be earlier than the slot in which the cell is stored. */
   fromUnixMs: number;
   untilUnixMs: number;
-  /** A cell holds either a sample or sums of ended work, never both. If the sample is set, the sums are zero. */
+  /**
+   * A cell holds either a sample or sums of ended requests or calls, never both. If the sample is set,
+   * the sums are zero.
+   */
   sample?: Sample | undefined;
 }
 
@@ -56,7 +59,7 @@ type PackedCell = [
 ];
 
 /**
- * One time slot holds at most this many cells. Work under any further name is added to a shared cell named `others`.
+ * One time slot holds at most this many cells. Cells with any further name are added to a shared cell named `others`.
  */
 const CELLS_MAX = 600;
 const EMPTY_BUCKETS = Array.from({ length: BUCKETS.count }, () => 0);

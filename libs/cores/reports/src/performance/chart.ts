@@ -1,7 +1,7 @@
 /**
- * This file turns cells into the lines of a chart. It divides a range of time into steps, adds each cell to the steps
- * that the cell covers, and computes one point of each line per step. A point is null if nothing is known about its
- * step.
+ * This file turns cells into the lines of a chart. It divides a range of time into steps, adds each cell to
+ * the steps that the cell covers, and computes one point of each line per step. A point is null if nothing is
+ * known about its step.
  */
 import type { Performance, TimePart } from '@muster/contracts';
 import { sumBy, WINDOW_MS } from '../failing.js';
@@ -22,7 +22,7 @@ type Line = (number | null)[];
 
 interface Point {
   readonly sums: Sums;
-  /** Counts the work that was done during this step, even if that work was reported during a later step. */
+  /** Counts the requests or calls that ended during this step, even if they were reported during a later step. */
   doneCount: number;
   uptimeMs: number;
   /** Maps the name of each route or caller to its sample for this step. */
@@ -40,7 +40,7 @@ interface Summary {
   readonly callSample: Sample | undefined;
   /** Durations are computed from these sums. The sums are empty if too few reports for the step have arrived yet. */
   readonly timed: Sums;
-  /** True if some of the work of the step may not have been reported yet. */
+  /** True if some of the requests or calls of the step may not have been reported yet. */
   readonly isIncomplete: boolean;
 }
 
@@ -59,14 +59,15 @@ export class Chart implements Range {
   readonly untilUnixMs: number;
   private readonly points: Point[];
   /**
-   * Sums up how far reports reach back before the slot in which they arrived, weighted by their amount of work. The
-   * mean of that time is half of the interval between reports.
+   * These sums estimate the interval between reports. Each report covers some time before the slot in which it arrived.
+   * `ms` adds up that time once for each request or call in the report, and `count` adds up those requests or calls.
+   * The mean time is half of the interval between reports.
    */
   private readonly reach = { ms: 0, count: 0 };
 
   /**
-   * `slotMs` is the length of the coarsest stored slot in the range. The steps of the chart are never shorter than
-   * that.
+   * `slotMs` is the length of the coarsest stored slot in the range. The steps of the chart are
+   * never shorter than that.
    */
   constructor({ fromUnixMs, untilUnixMs }: Range, slotMs: number) {
     const stepMinMs = Math.max(slotMs, (untilUnixMs - fromUnixMs) / POINTS_MAX);
@@ -83,7 +84,8 @@ export class Chart implements Range {
   }
 
   /**
-   * Adds a cell, and spreads its work over the time that the cell covers, because one report may cover several steps.
+   * Adds a cell, and spreads its requests or calls over the time that the cell covers, because one report
+   * may cover several steps.
    */
   add(cell: Cell, slotUnixMs: number): void {
     if (cell.sample !== undefined) return this.addSample(cell.name, cell.sample, slotUnixMs);
@@ -149,8 +151,8 @@ export class Chart implements Range {
     const reportedUntil = this.computePosition(nowUnixMs - reportIntervalMs);
     return points.map((point, index) => {
       const sample = [...point.samples.values()].reduce(addSamples, NO_SAMPLE);
-      // A step that has just begun gets no durations, because routes report in turns, and only some have reported so
-      // far.
+      // A step that has just begun gets no durations, because routes report in turns, and only some
+      // have reported so far.
       const hasJustBegun = index + STEP_MS / 2 / stepMs > reportedUntil;
       return {
         point,

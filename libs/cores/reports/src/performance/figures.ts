@@ -8,8 +8,8 @@ import { addSums, createSums, type Sums } from './cells.js';
 import { splitTime } from './time-split.js';
 
 /**
- * A label names a row on the performance page. If the row stands for a service or dependency, the label has its key
- * too.
+ * A label names a row on the performance page. If the row stands for a service or dependency, the label
+ * has its key too.
  */
 export interface Label {
   readonly key?: string;
@@ -19,7 +19,7 @@ export interface Label {
 
 export type LabelTarget = (url: string) => Label;
 
-/** Pairs the measured work of one route or target with its baseline, if there is a baseline. */
+/** Pairs the measured figures of one route or target with its baseline, if there is a baseline. */
 export interface Measured {
   readonly sums: Sums;
   readonly usual: Totals | undefined;
@@ -65,8 +65,8 @@ export function listTimeParts(totals: Totals, labelTarget: LabelTarget): TimePar
 }
 
 /**
- * Builds one row from the work of one or more routes or targets. Their baselines are weighted by the measured amount of
- * work, so that the usual durations describe the same mix of work as the measured durations.
+ * Builds one row from the figures of one or more routes or targets. The baseline of each is weighted by its measured
+ * number of requests or calls, so that the usual and the measured durations describe the same mix of routes or targets.
  */
 export function buildRow(
   label: Label,

@@ -89,8 +89,8 @@ export class PerformanceHistory {
   tick(nowUnixMs: number): void {
     const elapsedMs = Math.min(STEP_MS, Math.round(nowUnixMs - this.tickedAtUnixMs));
     this.tickedAtUnixMs = nowUnixMs;
-    // The first 30 s after a restart do not count as uptime, because the first report of each route adds no work. That
-    // report only gives the totals from which later reports are counted.
+    // The first 30 s after a restart do not count as uptime, because no requests can be counted in that time. The first
+    // report of each route only gives the totals from which later reports are counted.
     const isRestart = this.series.byteCount > 0;
     this.uptimeDelayMs ??= isRestart ? 2 * STEP_MS : 0;
     this.uptimeDelayMs -= Math.max(0, elapsedMs);
@@ -102,8 +102,8 @@ export class PerformanceHistory {
   }
 
   /**
-   * Records what the histograms do not show, or show too late: operations, requests for unknown paths, waiting work and
-   * current calls. Call this method every few seconds.
+   * Records what the histograms do not show, or show too late: operations, requests for unknown paths, waiting requests
+   * and current calls. Call this method every few seconds.
    */
   sample(members: readonly Member[], reports: ReportsView, nowUnixMs: number): void {
     const previousUnmatched = this.unmatchedByNode;
@@ -170,8 +170,8 @@ export class PerformanceHistory {
     for (const { route, failures } of report.routes) this.addError(serviceKey, route, failures, nowUnixMs);
     for (const { to, failures } of report.calls) {
       if (failures === undefined) continue;
-      // Errors of external hosts are not listed for the service, because dead hosts would push out the service's own
-      // errors.
+      // Errors of external hosts, such as the webhooks of customers, are not listed for the service. The list is
+      // limited, and the many dead hosts would push out the service's own errors.
       const isExternalHost = reports.baselines.get(service)?.isExternal?.(to);
       if (!isExternalHost) this.addError(serviceKey, `calls to ${formatTargetName(to)}`, failures, nowUnixMs);
       const dependencyKey = buildDependencyKey(to);

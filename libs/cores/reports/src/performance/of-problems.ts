@@ -1,6 +1,6 @@
 /**
- * This file chooses the chart and the figures that are shown with a problem, and keeps a snapshot after the problem
- * closes.
+ * This file chooses the chart and the figures that are shown with a problem, and keeps a snapshot
+ * after the problem closes.
  */
 import type { Performance, PerformanceRow, Problem } from '@muster/contracts';
 import { isMostlySlow } from './figures.js';
@@ -9,17 +9,17 @@ import { type PerformanceFacts, performanceOf } from './query.js';
 
 const MARGIN_MS = { before: 600_000, after: 180_000 };
 /**
- * A snapshot keeps only this many rows of each list. Those are the worst rows, because the lists are sorted worst
- * first.
+ * A snapshot keeps only this many rows of each list. Those are the worst rows, because the lists
+ * are sorted worst first.
  */
 const ROWS_MAX = 5;
 
 const buildSnapshotId = ({ key, openedAtUnixMs }: Problem): string => `${openedAtUnixMs} ${key}`;
 
 /**
- * Returns the figures of the problem's cause. If the cause has no figures, those of its service or of an affected
- * service are returned. If only a minority of the routes shows the problem, the chart shows just the worst of those
- * routes.
+ * Returns the figures of the service or dependency that the problem blames. If there are none, the figures of the
+ * problem's service or of an affected service are returned. If only a minority of the routes shows the problem, the
+ * chart shows just the worst of those routes.
  */
 export function* performanceOfProblem(problem: Problem, facts: PerformanceFacts): Generator<void, Performance> {
   const { service, affected = [], openedAtUnixMs, closedAtUnixMs = Infinity } = problem;
@@ -59,8 +59,8 @@ function listRejectingRows(rows: PerformanceRow[]): PerformanceRow[] {
 }
 
 function listFailingRows(rows: PerformanceRow[]): PerformanceRow[] {
-  // If requests wait on other routes than the worst route, no route is singled out, because its failures may be
-  // unrelated.
+  // No route is singled out if requests wait on other routes but not on the worst route. The failures of the worst
+  // route may then be unrelated to the problem.
   const waitsOnlyElsewhere = !rows[0]?.waiting && rows.some(({ waiting }) => waiting);
   return waitsOnlyElsewhere ? rows : rows.filter(({ failed, waiting }) => failed > 0 || waiting);
 }
@@ -78,8 +78,8 @@ export function dueForSnapshot(
     const hasMarginPassed = nowUnixMs > (problem.closedAtUnixMs ?? Infinity) + MARGIN_MS.after;
     return hasMarginPassed && !snapshots.has(buildSnapshotId(problem));
   });
-  // Snapshots are deleted only when a problem is due, because a coordinator that has just started knows no problems
-  // yet.
+  // Snapshots are deleted only when a closed problem needs a new one. A coordinator that has just started knows no
+  // problems yet, and would otherwise delete all snapshots.
   if (due === undefined) return undefined;
   const keptIds = new Set(closed.map(buildSnapshotId));
   for (const id of snapshots.keys()) {

@@ -1,7 +1,7 @@
 /**
- * This file records the operations that take the most time, such as database queries, and lists them for the
- * performance page. Each operation is recorded twice: for the service that calls, and for the dependency that is
- * called.
+ * This file records the operations that take the most time, such as database queries, and lists them for
+ * the performance page. Each operation is recorded twice: for the service that calls, and for the
+ * dependency that is called.
  */
 import type { Performance, TopOperations } from '@muster/contracts';
 import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
@@ -42,8 +42,8 @@ function listSides(service: string, url: string): Side[] {
 }
 
 /**
- * Builds the cells for reported operations. The name of each cell has three lines: the peer, the operation and the
- * route.
+ * Builds the cells for reported operations. The name of each cell has three lines: the peer, the
+ * operation and the route.
  */
 export function* buildOperationCells(
   service: string,

@@ -118,8 +118,9 @@ function limitRange(series: TimeSeries, { fromUnixMs, untilUnixMs }: Range): Ran
 }
 
 /**
- * Adds up the cells of a table within the range, by the name of the cell. `onCell` is called for each cell. It is also
- * called for cells that arrived up to a minute after the range, because their work may reach back into the range.
+ * Adds up the cells of a table within the range, by the name of the cell. `onCell` is called for each cell. It is
+ * also called for cells that arrived up to a minute after the range, because the requests in those cells may have
+ * ended within the range.
  */
 function* readTable(
   series: TimeSeries,
@@ -177,8 +178,8 @@ const findUsual = ({ baselines }: ReportsView, service: string, seriesName: stri
   baselines.get(service)?.series.get(seriesName)?.usual;
 
 /**
- * Labels the figures of the subject. A service gets one row per route, and a dependency gets one row per calling
- * service.
+ * Labels the figures of the subject. A service gets one row per route, and a dependency gets one
+ * row per calling service.
  */
 function listRowParts({ isService, id }: Subject, figures: SubjectFigures, reports: ReportsView): RowPart[] {
   return Array.from(figures.sumsByCellName, ([cellName, sums]) => {

@@ -1,7 +1,7 @@
 /**
- * This file samples the current calls and the waiting work from the latest heartbeats. Charts need these samples
- * because histograms hold only work that has ended, and the histograms of calls arrive up to a minute late. With
- * histograms alone, a server that hangs would look healthy.
+ * This file samples the current calls and the waiting requests, messages and jobs from the latest heartbeats. Charts
+ * need these samples because histograms hold only what has ended, and the histograms of calls arrive up to a minute
+ * late. With histograms alone, a server that hangs would look healthy.
  */
 import type { CallReport } from '@muster/contracts';
 import { buildDependencyKey } from '../addresses.js';
@@ -40,8 +40,8 @@ const sampleWaitingWork = (service: string, { waiting }: Report): PlacedSample[]
 function sampleCalls(service: string, call: CallReport, report: Report): PlacedSample | undefined {
   const { to, n, ms, old, failures } = call;
   const waiting = countWaiting(call, report);
-  // If no call has ended lately while calls wait, the calls in the window are ignored. They ended before the server
-  // stalled.
+  // The server has stalled if some calls are waiting, and no call has ended in the last seconds or failed. The
+  // completed calls that the report still counts are then ignored, because they ended before the stall.
   const hasStalled = old === true && waiting > 0 && !failures?.failed;
   const count = hasStalled ? 0 : n;
   if (count + waiting === 0 || to.startsWith('tcp:')) return undefined;
@@ -56,8 +56,8 @@ function sampleCalls(service: string, call: CallReport, report: Report): PlacedS
 }
 
 function countWaiting({ to, overdue = 0, queued = 0, local }: CallReport, report: Report): number {
-  // Work that waits at a leaked connection pool is not counted for the server, because that work never reached the
-  // server.
+  // Requests that wait at a connection pool with leaked connections do not count as waiting for the server, because
+  // their calls never reached the server.
   const waitingWork = local === undefined ? report.waiting.filter(({ via }) => via === to) : [];
   const waitingWorkCount = sumBy(waitingWork, ({ n = 1 }) => n);
   return Math.max(overdue, queued, waitingWorkCount);

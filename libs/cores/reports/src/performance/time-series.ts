@@ -64,8 +64,8 @@ const countBytes = (slots: readonly Slot[]): number => sumBy(slots, ({ bytes }) 
 export class TimeSeries {
   byteCount = 0;
   /**
-   * Holds the start times of the blocks that were changed or dropped. The code that saves the blocks must clear this
-   * set.
+   * Holds the start times of the blocks that were changed or dropped. The code that saves the blocks
+   * must clear this set.
    */
   readonly changed = new Set<number>();
   private readonly blocks = new Map<number, Block>();

@@ -1,6 +1,6 @@
 /**
- * This file splits the time of some work into calls, waits for a pooled connection, the event loop, and the rest.
- * Charts and metrics both use this file, so that they agree with each other.
+ * This file splits the time of requests, messages or jobs into calls, waits for a pooled connection, the event loop,
+ * and the rest. Charts and metrics both use this file, so that they agree with each other.
  */
 import type { Beat, CallReport } from '@muster/contracts';
 import type { Increment } from '../baselines/baselines.js';
@@ -20,14 +20,14 @@ export interface TimeSplit {
 }
 
 /**
- * A call that takes longer than this many times the event loop's delay is slow by itself, and not because of that
- * delay.
+ * The delay of a busy event loop can explain a slow call only if the call takes at most this many times that delay. A
+ * longer call is slow by itself.
  */
 const LOOP_DELAYS_MAX = 4;
 
 /**
- * Corrects the waiting times of some work, using the heartbeat that reported the work. After this correction, charts
- * and metrics point to the same cause as the diagnosis of a problem does.
+ * Corrects how long requests have waited for their calls, using the heartbeat that reported those requests. After this
+ * correction, charts and metrics point to the same cause as the diagnosis of a problem does.
  */
 export function attributed(increment: Increment, { results, vitals, mainLagMs }: Beat): Increment {
   const { totals } = increment;
@@ -41,8 +41,8 @@ export function attributed(increment: Increment, { results, vitals, mainLagMs }:
 }
 
 function correctUse(use: Use, call: CallReport | undefined, { ms, busyMs }: Totals, loopDelayMs: number): Use {
-  // A request that is given up ends before its call does. The agent then reports the wait, but not where the call
-  // waited.
+  // A request that is given up ends before its call does. The agent then reports how long the request waited, but not
+  // whether the call waited for a pooled connection or for the server.
   const unassignedMs = Math.max(0, use.waitMs - use.ms - use.poolMs);
   const isPoolLeaked = call !== undefined && hasLeakedPool(call);
   const hasOverdueCalls = call?.overdue !== undefined;
@@ -70,8 +70,8 @@ const hasLeakedPool = ({ local }: CallReport): boolean =>
 export const computePoolWaitMs = ({ ms, poolMs, waitMs }: Use): number => poolMs && waitMs * (poolMs / (ms + poolMs));
 
 /**
- * Splits the total time of some work into parts that add up to that total. Waits that overlap are scaled down to fit.
- * The event loop is only given time that was not spent waiting for calls.
+ * Splits the total time of requests, messages or jobs into parts that add up to that total. Waits that overlap are
+ * scaled down to fit. The event loop is only given time that was not spent waiting for calls.
  */
 export function splitTime({ ms, busyMs, uses = [] }: Totals): TimeSplit {
   const waitMs = sumBy(uses, (use) => use.waitMs);

@@ -78,8 +78,9 @@ function readLibraryVersions({ node, libraries }: Environment): Map<string, stri
 const listVariableNames = ({ variables = '' }: Environment): string[] => variables.match(/[^ +]+/g) ?? [];
 
 /**
- * Returns those of the names that are not set in the environment. If the environment's sorted list of variables was cut
- * off, names that would come after the cut are not returned, because they may be set.
+ * Returns the given variable names that are not set in the environment. The environment lists its variables in
+ * sorted order, and that list may be cut off. A name that sorts after the cut is not returned, because that
+ * variable may be set.
  */
 function listMissingVariables(environment: Environment, names: readonly string[]): string[] {
   const listedNames = listVariableNames(environment);
@@ -90,8 +91,9 @@ function listMissingVariables(environment: Environment, names: readonly string[]
 
 function describeVariableChanges(before: Environment, now: Environment, hasCrashed: boolean): string[] {
   if (before.variables === undefined || now.variables === undefined) return [];
-  // A `+` marks a variable that the program set after its start. Such variables are not expected in a process that may
-  // have crashed before it could load its `.env` file.
+  // A `+` marks a variable that the program set after its start. If the new process has crashed and has no
+  // such variable, these variables do not count as missing, because the crash may have come before it
+  // loaded its `.env` file.
   const hasCrashedEarly = hasCrashed && !now.variables.includes('+');
   const expectedNames = hasCrashedEarly
     ? before.variables.split(' ').filter((name) => name && !name.endsWith('+'))

@@ -16,8 +16,8 @@ interface LastSeen {
 }
 
 /**
- * Maps exit codes to signals. A container that is ended by a signal has the exit code 128 plus the number of the
- * signal.
+ * Maps exit codes to signals. A container that is ended by a signal has the exit code 128 plus the
+ * number of the signal.
  */
 const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
 const MIB = 2 ** 20;
@@ -42,8 +42,8 @@ function formatCause({ cause, code, signal, error = 'error', frames, via, handle
 }
 
 /**
- * Combines the known last words of a process with what Kubernetes reports. An OOM kill or an eviction replaces the
- * known words. The exit code of the container is used only if no words are known.
+ * Combines the last words of a process, which say why it ended, with what Kubernetes reports. An OOM kill or an
+ * eviction replaces the last words. The exit code of the container is used only if there are no last words.
  */
 export function addPodToLastWords(lastWords: string | undefined, pod: PodFacts | undefined): string | undefined {
   if (pod === undefined) return lastWords;
@@ -75,9 +75,9 @@ export function formatNearLimit({ resource, used, limit }: NearLimit): string {
 }
 
 /**
- * Returns the last words from the exit report, or else infers them from the last heartbeats. Inference is needed
- * because no code can run at the heap limit or at an OOM kill. A guessed cause is marked as a guess, and is given only
- * if the process is known to have ended.
+ * Returns the last words of a process, which say why it ended. They come from its exit report, or else are inferred
+ * from its last heartbeats, because no code can run at the heap limit or at an OOM kill. A guessed cause is marked as a
+ * guess, and is given only if the process is known to have ended.
  */
 export function inferLastWords(seen: LastSeen, hasEnded: boolean): string | undefined {
   const { lastWords, warning, blockedAt, stallGrowth, memory } = seen;

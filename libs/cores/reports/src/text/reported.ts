@@ -47,8 +47,9 @@ export function withPodLastWords<T extends Member>(member: T, reports: ReportsVi
 }
 
 /**
- * Returns a sentence with what Kubernetes reports about a member, or an empty string if nothing is known. This sentence
- * is kept out of the member's last words, because the name of an image could be mistaken for an address there.
+ * Returns a sentence with what Kubernetes reports about a member, or an empty string if nothing is known. The sentence
+ * is kept apart from the text that says why the process ended. Rules search that text for addresses, and could mistake
+ * the name of an image for an address.
  */
 export function formatPodSentence(member: Member, reports: ReportsView | undefined): string {
   const pod = reports?.findPodFacts(member);

@@ -98,8 +98,8 @@ const countOperations = (calls: readonly Calls[], field: 'waiting' | 'overtaken'
   sumBy(calls, ({ troubled = [] }) => sumBy(troubled, (operation) => operation[field]));
 
 /**
- * Builds a one-line headline for a failing target. The headline contains names and fixed phrases, but never error
- * messages.
+ * Builds a one-line headline for a failing target. The headline contains names and fixed phrases,
+ * but never error messages.
  */
 export function formatTargetHeadline(target: Target): string {
   const { name, failing } = target;
@@ -140,7 +140,8 @@ function findErrorPhrase(error: Failures): string | undefined {
 
 /** Builds a few sentences that say which callers of a failing target are affected, how badly, and by which error. */
 export function formatTargetSummary(target: Target): string {
-  // Connections are counted only if no member reports failing calls, so that calls and connections are never added up.
+  // Some members report single calls, and others only connections. Failing connections are counted only if no member
+  // reports failing calls, so that calls and connections are never added up.
   const failingCalls = target.failing.filter((call) => !isConnections(call));
   const hasCalls = failingCalls.length > 0;
   const counted = hasCalls ? failingCalls : target.failing;

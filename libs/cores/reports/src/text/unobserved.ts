@@ -1,6 +1,6 @@
 /**
- * This file describes the gaps in the figures of a service or dependency, which are things that the agents cannot
- * observe.
+ * This file describes the gaps in the figures of a service or dependency, which are things that
+ * the agents cannot observe.
  */
 import { formatNames, isServing, plain } from '@muster/explain';
 import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
