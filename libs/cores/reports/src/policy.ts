@@ -6,7 +6,7 @@
  * makes the number unnecessary.
  */
 
-// When calls and routes fail
+// The following numbers decide when calls and routes count as failing.
 
 /** A rule needs at least this many failures to open a problem or to keep a problem open. */
 export const FAILURES_MIN = 3;
@@ -72,7 +72,7 @@ export const CLEAR_SHARE = 0.25;
  */
 export const OUTLIER_TIMES = 10;
 
-// The usual outcome
+// The following numbers decide which share of failures is usual, and which is a rise.
 
 /**
  * A count differs from the usual by more than chance once its log-likelihood ratio reaches this value. The value is
@@ -139,7 +139,7 @@ export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 
  */
 export const EXTERNAL_HOSTS_MIN = 8;
 
-// What explains what
+// The following numbers decide which symptom explains another.
 
 /**
  * A small group of failures is ignored if it has less than this share of the failures in the largest group. The small
@@ -182,7 +182,7 @@ export const LOST_SHARE = { from: 1 / 2, until: 1 / 5 };
  */
 export const BUS_AWAY_MS = 5000;
 
-// Crashes
+// The following numbers decide when crashes are a problem.
 
 /**
  * For this long after processes have crashed, their crashes alone are enough to blame a dependency. After that, the
@@ -228,7 +228,7 @@ export const MEMORY_FULL = 0.95;
  */
 export const QUICK_RETURN_MS = 10_000;
 
-// Deployments
+// The following numbers decide what counts as a deployment, and when a new version is blamed.
 
 /** A deployment that is older than this is not considered as the cause of a new problem. */
 export const RECENT_DEPLOYMENT_MS = 1_800_000;
@@ -271,7 +271,7 @@ export const BEGAN_EARLIER_FROM = 5;
  */
 export const RECOVERED_FROM = 12;
 
-// The life of a problem
+// The following numbers decide when a problem opens, is sent again, and closes.
 
 /**
  * A doubtful cause waits this long for better evidence. The heartbeats of a caller and of its target arrive at
@@ -343,7 +343,7 @@ export const MEMBER_TIMES = 2;
  */
 export const WORSE_SHARE = { times: 2, more: 0.25 };
 
-// Slowdowns
+// The following numbers decide when work counts as slow, and what is blamed for that.
 
 /**
  * A request, message or job is slow when its duration exceeds the usual duration by two margins. `times` is the
@@ -466,7 +466,7 @@ export const JUMP = { more: 30, historyMs: 70_000 };
  */
 export const OTHER_CAUSE_MS = 30_000;
 
-// Charts
+// The following numbers decide what the charts keep and show.
 
 /**
  * These thresholds decide when the performance page marks a new version as worse. They never send a message.

@@ -109,7 +109,7 @@ export class Past implements Memory {
     return this.agoMs(sinceUnixMs);
   }
 
-  /** Returns the distance from now to a time. The result is never negative, because the clock may have been set back. */
+  /** Returns the absolute difference between now and a past time, which may lie ahead if the clock was set back. */
   agoMs(atUnixMs: number): number {
     return Math.abs(this.nowUnixMs - atUnixMs);
   }

@@ -83,7 +83,7 @@ export interface VirtualHostsCause extends BaseCause<'virtual-hosts'> {
 
 /** Says why calls to a service fail, although that service reports no failures itself. */
 export type CalleeKind =
-  /** No member of the called service serves. */
+  /** The called service has no member left that takes requests. */
   | 'unanswered'
   /** The calls went to a member while that member was restarting. */
   | 'restart'

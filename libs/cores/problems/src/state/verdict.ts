@@ -144,8 +144,8 @@ export const hasImproved = ({ conditions = [] }: TrackedProblem): boolean =>
   conditions.some(({ id, hasEnded }) => id === PAGING && hasEnded);
 
 /**
- * Lowers the severity of a problem that is stored as critical but has improved since. This is needed because the state
- * keeps a problem's worst form, which is all that is known once the problem is over or the leader has changed.
+ * Lowers the severity of a problem that is stored as critical but has improved since. The state keeps only a problem's
+ * worst form. Without this step, a problem that is over, or that a new leader takes over, would look critical again.
  */
 export const applyCurrentSeverity = (problem: TrackedProblem): TrackedProblem =>
   isPage(problem.severity) && hasImproved(problem) ? { ...problem, severity: LOWEST_SEVERITY } : problem;
