@@ -4,8 +4,10 @@
  * @slow
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
+import { dueNotifications } from '../src/index.js';
+import { chooseSymptomConditionId, type TrackedProblem } from '../src/state/conditions.js';
 import { TimedWorld } from '../testing/timed-world.js';
-import { CRASH, World } from '../testing/world.js';
+import { CRASH, SETTINGS, World } from '../testing/world.js';
 
 const DB = 'postgres://db:5432';
 const route = (name: string, failed: number, n: number, more: Partial<Failures>): RouteReport => ({
@@ -128,10 +130,45 @@ test('routes that wait for different services are traced to the slow database th
   expect(timed.sent).toEqual(['opened dependency/db:5432']);
 });
 
+test('two slow servers that different routes of one service wait for are two problems', () => {
+  const timed = new TimedWorld();
+  timed.start('web', 1);
+  const servers = [DB, 'redis://cache:6379'];
+  for (const ms of [2, 600]) {
+    timed.programs['web'] = {
+      perSecond: 8,
+      piece() {
+        const index = Math.floor(2 * timed.random());
+        return { route: `GET /${index}`, calls: [{ to: servers[index]!, n: 1, ms }] };
+      },
+    };
+    timed.run(150);
+  }
+  expect(timed.open.map(({ key }) => key).sort()).toEqual(['dependency/cache:6379', 'dependency/db:5432']);
+});
+
+test.each([
+  [1, []],
+  [60, ['worsened']],
+])('while the cause is unknown, a new symptom is sent only once it has lasted (%d s)', (seconds, changes) => {
+  report([route('GET /a', 20, 20, { via: undefined })], 100);
+  const [problem] = world.current.open as TrackedProblem[];
+  expect(problem?.culprit).toBe('unknown');
+  const symptom = { id: 'totals', title: 'shop fails its requests' };
+  const condition = { id: chooseSymptomConditionId(symptom, []), sinceUnixMs: world.nowUnixMs - 1000 * seconds };
+  const changed = {
+    ...problem!,
+    symptoms: [...problem!.symptoms!, symptom],
+    conditions: [...problem!.conditions!, condition],
+  };
+  const due = dueNotifications({ ...world.current, open: [changed] }, 'r', { ...SETTINGS, nowUnixMs: world.nowUnixMs });
+  expect(due.map(({ change }) => change)).toEqual(changes);
+});
+
 describe('a problem that a release up to 1.2 has sent as a warning', () => {
   beforeEach(() => {
     report([EXPORT], 100);
-    const told = world.state.told.map(({ extent, ...entry }) => ({
+    const told = world.state.told.map(({ extent, verdict: _verdict, ...entry }) => ({
       ...entry,
       severity: 'warning' as const,
       extent: { ...extent!, symptoms: undefined, faults: [] },

@@ -250,6 +250,19 @@ describe('the share of failures', () => {
     ]);
   });
 
+  test('a share of failures that has risen to 7% does not page for an outage of another route in between', () => {
+    const risen = { 'GET /a': failing(0.07, 20), 'GET /b': failing(0, 15), [DB]: { 200: 5 } };
+    const world = shop({ ...risen, 'GET /a': failing(0, 20) }, 600);
+    world.change('shop', risen);
+    world.run(600, 5);
+    world.change('shop', { 'GET /b': failing(1, 15, { via: DB, class: 'connect' }), [DB]: failing(1, 5, {}) });
+    world.run(60, 5);
+    world.change('shop', risen);
+    world.run(600, 5);
+    expect(sentOf(world).filter((message) => message.includes('critical service/shop'))).toEqual([]);
+    expect(sentOf(world)).toContain('opened warning service/shop');
+  });
+
   test('a share of failures is not sent again when the last seconds show the same error', () => {
     const world = shop({ 'GET /a': failing(0, 10), 'GET /b': { 200: 50 } }, 600);
     world.change('shop', { 'GET /a': failing(0.12, 10) });
