@@ -124,9 +124,8 @@ export class FailureShare {
    */
   private lull = createPeriod();
   /**
-   * This is the share of failures in the periods that are not learned yet, at the moment when failures became rare
-   * again (the lull). The share is frozen then, because the quiet periods that follow would lower the share and so
-   * delay the end of the rise.
+   * This is the recent share of failures at the moment when failures became rare again. A rise ends once far fewer
+   * requests have failed than this share predicts. The share is frozen, because the quiet time itself would lower it.
    */
   private shareBeforeLull = 0;
   private readonly plateau = new Plateau();
