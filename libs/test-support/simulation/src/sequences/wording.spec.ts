@@ -27,9 +27,7 @@ test.each(Array.from({ length: 20 }, (_, index) => index + 1))(
   'with one constant in place of every sentence, sequence %i has the same verdicts, sent at the same times',
   (seed) => {
     const reworded = playSequence(generateSequence(seed), { onStages: ({ found }) => replaceSentences(found) });
-    expect(new Set(reworded.problems.flat().map(({ title }) => title)).difference(new Set(['Some words'])).size).toBe(
-      0,
-    );
+    expect(reworded.problems.flat().filter(({ title }) => title !== 'Some words')).toEqual([]);
     expect(keepDecisions(reworded)).toEqual(keepDecisions(playSequence(generateSequence(seed))));
   },
 );
