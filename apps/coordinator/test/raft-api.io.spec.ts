@@ -395,7 +395,7 @@ describe('a saved state', () => {
           'the snapshot has a state of version 2, and that of this group has version 1: nothing was restored. Raise it first, with `muster raft upgrade`',
       },
     });
-    expect(await restore(5)).toMatchObject({
+    expect(await restore(6)).toMatchObject({
       code: 400,
       body: { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('reads it up to version 5: restore it with') },
     });

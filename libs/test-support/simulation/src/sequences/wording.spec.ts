@@ -5,6 +5,7 @@
  */
 import { generateSequence } from './generate.js';
 import { playSequence, type Run } from './play.js';
+import type { Heard } from './receivers.js';
 
 const SENTENCES = new Set(['title', 'reason', 'advice', 'impact', 'earlier', 'effect', 'evidence', 'detail', 'text']);
 
@@ -16,12 +17,25 @@ function replaceSentences(value: unknown): void {
 }
 
 /** A timeline is left out as a whole, because it lists an unchanged sentence only once. */
-const keepDecisions = ({ problems, receivers }: Run): unknown =>
-  JSON.parse(
-    JSON.stringify({ problems, receivers }, (field, value: unknown) =>
-      SENTENCES.has(field) || field === 'timeline' ? undefined : value,
-    ),
+const dropSentences = (value: unknown): string =>
+  JSON.stringify(value, (field, inner: unknown) => (SENTENCES.has(field) || field === 'timeline' ? undefined : inner));
+
+/** Alertmanager gets its open alerts again at every tick, and its model notes each new title as if it were a message. */
+function dropNewTitles(heard: readonly Heard[]): readonly Heard[] {
+  const findShownBefore = (key: string, index: number) =>
+    heard.slice(0, index).findLast((entry) => entry.key === key)?.shown;
+  return heard.filter(
+    ({ key, shown, isPage }, index) =>
+      isPage || dropSentences([shown]) !== dropSentences([findShownBefore(key, index)]),
   );
+}
+
+const keepDecisions = ({ problems, receivers }: Run): string[] => [
+  ...problems.map(dropSentences),
+  ...receivers.flatMap(({ name, heard }) =>
+    (name === 'alertmanager' ? dropNewTitles(heard) : heard).map(dropSentences),
+  ),
+];
 
 test.each(Array.from({ length: 20 }, (_, index) => index + 1))(
   'with one constant in place of every sentence, sequence %i has the same verdicts, sent at the same times',
