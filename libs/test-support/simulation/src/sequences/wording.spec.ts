@@ -20,7 +20,7 @@ function replaceSentences(value: unknown): void {
 const dropSentences = (value: unknown): string =>
   JSON.stringify(value, (field, inner: unknown) => (SENTENCES.has(field) || field === 'timeline' ? undefined : inner));
 
-/** Alertmanager gets its open alerts again at every tick, and its model notes each new title as if it were a message. */
+/** The models of PagerDuty and Alertmanager note an update only if its title is new. Webhooks note every message. */
 function dropNewTitles(heard: readonly Heard[]): readonly Heard[] {
   const findShownBefore = (key: string, index: number) =>
     heard.slice(0, index).findLast((entry) => entry.key === key)?.shown;
@@ -33,7 +33,7 @@ function dropNewTitles(heard: readonly Heard[]): readonly Heard[] {
 const keepDecisions = ({ problems, receivers }: Run): string[] => [
   ...problems.map(dropSentences),
   ...receivers.flatMap(({ name, heard }) =>
-    (name === 'alertmanager' ? dropNewTitles(heard) : heard).map(dropSentences),
+    (name.endsWith('webhook') ? heard : dropNewTitles(heard)).map(dropSentences),
   ),
 ];
 
