@@ -68,6 +68,40 @@ const usual: Beat = {
         },
       ],
     },
+    errors: {
+      upMs: 9,
+      spanMs: 9,
+      counts: [
+        {
+          of: 'UPDATE a',
+          to: 'postgres://db:5432',
+          n: 9,
+          earlier: 20,
+          errors: [
+            {
+              source: 'call',
+              name: 'DatabaseError',
+              code: '23514',
+              message: 'violates check constraint',
+              at: 'a.js:1',
+              via: 'postgres://db:5432',
+              operation: 'UPDATE a',
+              isWrite: true,
+              isCallFailure: true,
+              n: 9,
+              refused: { n: 1, status: 400 },
+            },
+          ],
+        },
+      ],
+    },
+    flows: {
+      upMs: 9,
+      spanMs: 9,
+      inputs: [{ of: 'handler Payments.pay', topic: 'placed', n: 9 }],
+      outputs: [{ topic: 'paid', of: 'handler Payments.pay', n: 8 }],
+      isTruncated: true,
+    },
     subscriptions: '1a2b3c',
     isEjected: true,
     peers: {

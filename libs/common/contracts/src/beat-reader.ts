@@ -155,6 +155,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     subscriptions,
     calls,
     operations,
+    errors,
+    flows,
     peers,
     isEjected,
   } = json;
@@ -179,6 +181,10 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (callsRead === null) return null;
   const operationsRead = operations === undefined ? undefined : readOperations(operations);
   if (operationsRead === null) return null;
+  const errorsRead = errors === undefined ? undefined : readErrors(errors);
+  if (errorsRead === null) return null;
+  const flowsRead = flows === undefined ? undefined : readFlows(flows);
+  if (flowsRead === null) return null;
   const peersRead = peers === undefined ? undefined : readOtherPeers(peers);
   if (peersRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
@@ -195,6 +201,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (subscriptions !== undefined) result.subscriptions = subscriptions;
   if (callsRead !== undefined) result.calls = callsRead;
   if (operationsRead !== undefined) result.operations = operationsRead;
+  if (errorsRead !== undefined) result.errors = errorsRead;
+  if (flowsRead !== undefined) result.flows = flowsRead;
   if (peersRead !== undefined) result.peers = peersRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
   return result;
@@ -238,6 +246,123 @@ function readOutboundItem(
   if (host !== undefined) result.host = host;
   if (cluster !== undefined) result.cluster = cluster;
   if (proxy !== undefined) result.proxy = proxy;
+  return result;
+}
+
+function readFlows(json: unknown): NonNullable<NonNullable<Beat['results']>['flows']> | null {
+  if (!isFields(json)) return null;
+  const { upMs, spanMs, inputs, outputs, isTruncated } = json;
+  if (!isNumber(upMs, 0, Infinity)) return null;
+  if (!isNumber(spanMs, 0, Infinity)) return null;
+  const inputsRead = readList(inputs, 24, readInputsItem);
+  if (inputsRead === null) return null;
+  const outputsRead = readList(outputs, 32, readOutputsItem);
+  if (outputsRead === null) return null;
+  if (isTruncated !== undefined && !(typeof isTruncated === 'boolean')) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['flows']> = {
+    upMs,
+    spanMs,
+    inputs: inputsRead,
+    outputs: outputsRead,
+  };
+  if (isTruncated !== undefined) result.isTruncated = isTruncated;
+  return result;
+}
+
+function readOutputsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['flows']>['outputs'][number] | null {
+  if (!isFields(json)) return null;
+  const { topic, of, n } = json;
+  if (!isText(topic, 1, 249)) return null;
+  if (of !== undefined && !isText(of, 0, 200)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['flows']>['outputs'][number] = { topic, n };
+  if (of !== undefined) result.of = of;
+  return result;
+}
+
+function readInputsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['flows']>['inputs'][number] | null {
+  if (!isFields(json)) return null;
+  const { of, topic, n } = json;
+  if (!isText(of, 1, 200)) return null;
+  if (topic !== undefined && !isText(topic, 1, 249)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['flows']>['inputs'][number] = { of, n };
+  if (topic !== undefined) result.topic = topic;
+  return result;
+}
+
+function readErrors(json: unknown): NonNullable<NonNullable<Beat['results']>['errors']> | null {
+  if (!isFields(json)) return null;
+  const { upMs, spanMs, counts } = json;
+  if (!isNumber(upMs, 0, Infinity)) return null;
+  if (!isNumber(spanMs, 0, Infinity)) return null;
+  const countsRead = readList(counts, 16, readCountsItem);
+  if (countsRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['errors']> = { upMs, spanMs, counts: countsRead };
+  return result;
+}
+
+function readCountsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['errors']>['counts'][number] | null {
+  if (!isFields(json)) return null;
+  const { of, to, n, earlier, errors } = json;
+  if (!isText(of, 1, 200)) return null;
+  if (to !== undefined && !isText(to, 1, 280)) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (earlier !== undefined && !isWhole(earlier, 0, Infinity)) return null;
+  const errorsRead = errors === undefined ? undefined : readList(errors, 4, readErrorsItem);
+  if (errorsRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['errors']>['counts'][number] = { of, n };
+  if (to !== undefined) result.to = to;
+  if (earlier !== undefined) result.earlier = earlier;
+  if (errorsRead !== undefined) result.errors = errorsRead;
+  return result;
+}
+
+function readErrorsItem(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['errors']>['counts'][number]['errors']>[number] | null {
+  if (!isFields(json)) return null;
+  const { source, name, code, message, at, via, operation, isWrite, isCallFailure, n, refused } = json;
+  if (!isText(source, 1, 32)) return null;
+  if (!isText(name, 0, 64)) return null;
+  if (code !== undefined && !isText(code, 0, 64)) return null;
+  if (message !== undefined && !isText(message, 0, 256)) return null;
+  if (at !== undefined && !isText(at, 0, 128)) return null;
+  if (via !== undefined && !isText(via, 1, 280)) return null;
+  if (operation !== undefined && !isText(operation, 0, 128)) return null;
+  if (isWrite !== undefined && !(typeof isWrite === 'boolean')) return null;
+  if (isCallFailure !== undefined && !(typeof isCallFailure === 'boolean')) return null;
+  if (!isWhole(n, 0, Infinity)) return null;
+  const refusedRead = refused === undefined ? undefined : readRefused(refused);
+  if (refusedRead === null) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['errors']>['counts'][number]['errors']>[number] = {
+    source,
+    name,
+    n,
+  };
+  if (code !== undefined) result.code = code;
+  if (message !== undefined) result.message = message;
+  if (at !== undefined) result.at = at;
+  if (via !== undefined) result.via = via;
+  if (operation !== undefined) result.operation = operation;
+  if (isWrite !== undefined) result.isWrite = isWrite;
+  if (isCallFailure !== undefined) result.isCallFailure = isCallFailure;
+  if (refusedRead !== undefined) result.refused = refusedRead;
+  return result;
+}
+
+function readRefused(
+  json: unknown,
+): NonNullable<
+  NonNullable<NonNullable<NonNullable<Beat['results']>['errors']>['counts'][number]['errors']>[number]['refused']
+> | null {
+  if (!isFields(json)) return null;
+  const { n, status } = json;
+  if (!isWhole(n, 0, Infinity)) return null;
+  if (!isWhole(status, 400, 499)) return null;
+  const result: NonNullable<
+    NonNullable<NonNullable<NonNullable<Beat['results']>['errors']>['counts'][number]['errors']>[number]['refused']
+  > = { n, status };
   return result;
 }
 

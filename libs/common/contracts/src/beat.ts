@@ -6,6 +6,7 @@
  */
 import { z } from 'zod';
 import { environmentSchema } from './environment.js';
+import { errorCountsSchema } from './error-counts.js';
 import { FRAMES_LENGTH_MAX } from './exits.js';
 import {
   incarnationSchema,
@@ -19,6 +20,7 @@ import {
   zoneSchema,
 } from './identity.js';
 import { peersSchema } from './peers.js';
+import { topicFlowsSchema } from './topic-flows.js';
 import {
   CALL_TARGETS_MAX,
   callReportSchema,
@@ -121,6 +123,10 @@ export const resultsSchema = z.object({
   calls: z.array(callReportSchema).max(CALL_TARGETS_MAX).optional(),
   /** Every 10 s while it calls a database. */
   operations: topOperationsSchema.optional(),
+  /** Every 5 s while work meets errors without failing, and otherwise every 30 s while it has work. */
+  errors: errorCountsSchema.optional(),
+  /** Every 5 s while a process with a Kafka client has work, or sends. */
+  flows: topicFlowsSchema.optional(),
   /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */
   peers: peersSchema.optional(),
   /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */

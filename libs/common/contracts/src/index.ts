@@ -310,6 +310,8 @@ export {
 export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';
 export * from './dependencies.js';
 export * from './environment.js';
+export * from './error-counts.js';
+export * from './topic-flows.js';
 export * from './exits.js';
 export * from './traffic.js';
 export * from './trends.js';

@@ -14,6 +14,8 @@ import { reportLastWords } from './exits/last-words.js';
 import { CallDetails } from './observe/call-details.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
 import { followContext, routesBy } from './observe/context.js';
+import { ErrorTable } from './observe/error-table.js';
+import { FlowTable } from './observe/flow-table.js';
 import { failingOwnCalls, takeOwnWork } from './observe/own-work.js';
 import { PeersSchedule } from './observe/peers-schedule.js';
 import { subscriptions } from './observe/subscriptions.js';
@@ -48,6 +50,7 @@ export class Instrumentation {
   private readonly undo: Undo[] = [];
   private readonly usage = new UsageMeter();
   private readonly peers = new PeersSchedule();
+  private readonly flows = new FlowTable(nowMs);
   private agent: InstrumentedAgent | undefined;
   private table: CallTable | undefined;
   private details: CallDetails | undefined;
@@ -106,12 +109,16 @@ export class Instrumentation {
       this.peers.take({ outbound: table?.outbound(calls) ?? [], inbound: requests.inbound.report(nowMs()) }, nowMs()),
     );
     const operations = safely(() => this.details?.takeOperations(nowMs()));
+    const intervals = Object.entries({
+      errors: safely(() => requests.routes.errors.take(nowMs(), requests.routes.show)),
+      flows: safely(() => this.flows.take(requests.routes.show)),
+    }).filter(([, counts]) => counts !== undefined);
     const statuses = requests.statusTotals();
-    if (parts.length === 0 && (isEjected ?? usage ?? peers ?? statuses.redirected ?? statuses.refused) === undefined)
-      return null;
+    const hasOtherNews = (isEjected ?? usage ?? peers ?? statuses.redirected ?? statuses.refused) !== undefined;
+    if (parts.length + intervals.length === 0 && !hasOtherNews) return null;
     return {
       ...statuses,
-      ...Object.fromEntries(parts),
+      ...Object.fromEntries([...parts, ...intervals]),
       ...(usage && { usage: { ...usage, ...requests.routes.durations.takeBusiest(nowMs()) } }),
       ...(operations && { operations }),
       ...(peers && { peers }),
@@ -131,8 +138,10 @@ export class Instrumentation {
 
   private countWork(): Undo[] {
     Tasks.current = this.requests.tasks;
+    FlowTable.current = this.flows;
+    ErrorTable.current = this.requests.routes.errors;
     return [
-      () => void (Tasks.current = null),
+      () => void (Tasks.current = FlowTable.current = ErrorTable.current = null),
       this.requests.countAll(),
       ...(isEnabled('http-server') ? [this.requests.noteAuthorities()] : []),
     ];

@@ -52,7 +52,7 @@ const watchedMessages =
     work.started(offset, 1);
     const attempt: Attempt | null = work.failure === null ? null : {};
     try {
-      await asTask(payload.topic, () =>
+      await asTask(payload.topic, 1, () =>
         attempt === null ? handler(payload) : during(attempt, () => handler(payload)),
       );
     } catch (error) {
@@ -75,7 +75,7 @@ const watchedBatches =
     if (Number(batch.highWatermark) >= 0) work.endOffset = Number(batch.highWatermark);
     work.started(first, batch.messages.length);
     try {
-      await asTask(batch.topic, () => handler({ ...payload, resolveOffset }));
+      await asTask(batch.topic, batch.messages.length, () => handler({ ...payload, resolveOffset }));
     } catch (error) {
       noted(work, error);
       throw error;
@@ -94,10 +94,11 @@ export const placesIn = (
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
 ): TopicPartition[] => topics.flatMap(({ topic, partitions }) => placesOf(topic, partitions));
 
-const ruleOf = memoized((topic) => ({ name: `handler of topic ${topic}`, isWatched: true }));
+export const ruleOfTopic = memoized((topic) => ({ name: `handler of topic ${topic}`, topic, isWatched: true }));
 
-async function asTask(topic: string, handler: () => unknown): Promise<void> {
-  const task = Tasks.current?.begin(ruleOf(topic));
+async function asTask(topic: string, records: number, handler: () => unknown): Promise<void> {
+  const task = Tasks.current?.begin(ruleOfTopic(topic));
+  if (task !== undefined) task.work.records = records;
   try {
     await (task === undefined ? handler() : task.run(handler));
   } catch (error) {

@@ -33,6 +33,7 @@ const HOOKS = [
   'context',
   'operations',
   'loggers',
+  'files',
   'signals',
   'stalls',
   'variables',

@@ -1,9 +1,9 @@
 /** The route and the error of a request to Express. */
-import { before, fieldsOf } from '../hooks/guards.js';
+import { after, before, fieldsOf, oncePerClass } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { memoized } from '../hooks/memoized.js';
 import { enter } from '../observe/context.js';
-import { exchanges, expressPattern } from '../requests/exchange.js';
+import { exchanges, expressPattern, noteError } from '../requests/exchange.js';
 import { declaredSegments } from '../requests/route-names.js';
 import type { Integration } from './integration.js';
 
@@ -16,14 +16,22 @@ export const express: Integration = {
     'index.js'(exports) {
       before(prototypeOf(exports, 'Route'), 'dispatch', (_, args) => enterRoute(args));
       // Express 4 has these methods on `Router` itself.
-      for (const owner of [prototypeOf(exports, 'Router'), fieldsOf(exports).Router])
+      for (const owner of [prototypeOf(exports, 'Router'), fieldsOf(exports).Router]) {
         for (const method of ['use', 'route']) before(owner, method, (_, [paths]) => declare(paths));
+        after(owner, 'use', (_, { stack }: { stack: readonly unknown[] }) => observeErrorHandlers(stack[0]));
+      }
     },
     // Express 4 binds `dispatch` when a route is declared, which may have been before the agent was loaded.
     'lib/router/layer.js': ({ prototype }: { prototype: unknown }) =>
       before(prototype, 'handle_request', ({ route }: { route?: unknown }, args) => route && enterRoute(args)),
   },
 };
+
+/** Sees the errors of middleware and of templates, which pass no route. Only a layer reveals its class. */
+const observeErrorHandlers = oncePerClass((layer) => {
+  for (const method of ['handleError', 'handle_error'])
+    before(layer, method, (_, [error, request]) => typeof error === 'object' && noteError(request, error));
+});
 
 function declare(paths: unknown): void {
   for (const path of [paths].flat()) if (typeof path === 'string') declaredSegments.addDeclared(path);

@@ -60,7 +60,10 @@ function declareRoutes({ middleware }: { middleware: readonly Middleware[] }): v
 
 /** Programs also throw to answer with a status such as 404. */
 function noteThrown({ req }: Context, error: unknown): void {
-  if (error && !(Number(fieldsOf(error).status) < 500)) noteError(req, error);
+  const exchange = exchanges.get(req);
+  if (!error || exchange === undefined) return;
+  if (Number(fieldsOf(error).status) < 500) exchange.refusalError ??= error;
+  else noteError(req, error);
 }
 
 /** The caller gets the derived promise, so a rejection that it does not handle stays unhandled. */

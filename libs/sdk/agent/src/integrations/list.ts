@@ -5,6 +5,7 @@ import { CallTable } from '../observe/call-table.js';
 import { DRIVERS } from './drivers.js';
 import { express } from './express.js';
 import { fastify, observeBundledFastify } from './fastify.js';
+import { observeFiles } from './files.js';
 import { observeHttp, observeServiceCalls } from './http.js';
 import { install, libraries } from './integration.js';
 import { observePlatformatic } from './kafka-clients.js';
@@ -29,6 +30,7 @@ export function installEarlyHooks(): void {
   if (isEnabled('fastify')) safely(observeBundledFastify);
   if (isEnabled('koa')) safely(observeKoaMiddleware);
   if (isEnabled('loggers')) safely(observeLoggers);
+  if (isEnabled('files')) safely(observeFiles);
   if (isEnabled('net')) safely(findImportedLibraries);
 }
 

@@ -1,12 +1,17 @@
-/** Sees the `Error` objects that the application gives to the console, to pino and to NestJS's logger. No text is read. */
+/**
+ * Sees the `Error` objects that the application gives to the console, to pino and to NestJS's logger. A line without
+ * one is seen only at the level `error` and above.
+ */
 import { types } from 'node:util';
 import { whenDecorated } from '../hooks/decorated.js';
 import { isEnabled } from '../hooks/disabled.js';
 import { before, type Fields, fieldsOf, oncePerPrototype, onChannel } from '../hooks/guards.js';
-import { noteLogged } from '../observe/handled-errors.js';
+import { noteLogged, noteLoggedLine } from '../observe/handled-errors.js';
 
 const CONSOLE_CHANNELS_FROM_NODE = 24;
 const PINO_WARN = 40;
+/** A message, and then the message or stack of an error. */
+const TEXTS_MAX = 2;
 
 /** Neither this test nor `fieldOf` runs a getter of the application. */
 const isError = (value: unknown): boolean => typeof value === 'object' && types.isNativeError(value);
@@ -21,13 +26,15 @@ const errorsIn = (record: unknown): unknown[] =>
 function noteAmong(values: readonly unknown[], method: string): void {
   const isWarning = method === 'warn' || method === 'log';
   const error = values.find(isError) ?? (isWarning ? undefined : values.flatMap(errorsIn).find(isError));
-  if (error !== undefined) noteLogged(error, isWarning);
+  if (error !== undefined) return noteLogged(error, isWarning);
+  const texts = isWarning ? [] : values.slice(0, TEXTS_MAX).filter((value) => typeof value === 'string');
+  if (texts.length > 0) noteLoggedLine(texts);
 }
 
-function notePinoRecord({ arguments: { 0: record, 2: level } }: { arguments: Fields }): void {
+function notePinoRecord({ arguments: { 0: record, 1: message, 2: level } }: { arguments: Fields }): void {
   // For each 5xx, pino-http logs the response with an error of its own making.
   if (Number(level) >= PINO_WARN && fieldOf(record, 'res') === undefined)
-    noteAmong(errorsIn(record), level === PINO_WARN ? 'warn' : 'error');
+    noteAmong([message, ...errorsIn(record)], level === PINO_WARN ? 'warn' : 'error');
 }
 
 export const observeNestLogger = oncePerPrototype((Logger) => {

@@ -2,6 +2,7 @@
 import { fieldsOf, type Outcome } from '../hooks/guards.js';
 import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { currentWork, within } from './context.js';
+import { ErrorTable, isWrite } from './error-table.js';
 import { classOfStatus, type Failure, failureOf, isCallersFault } from './failure.js';
 import { noteCheckout } from './holders.js';
 import type { Running } from './operation-table.js';
@@ -124,7 +125,9 @@ export class Call implements Outcome {
     const { kind } = this.rule;
     if (kind === 'pool' || kind === 'checkout')
       noteCheckout(result, this.work, kind === 'pool' ? this.nowMs() : this.startedMs);
+    const write = this.isOver ? undefined : this.write;
     this.end(undefined);
+    if (write !== undefined) ErrorTable.current?.addWrite(this.target.url, write, this.work, this.target.usedAtMs);
   }
 
   /** `request`: what an error for this status may refer to. `headers`: names and values in turn, or an object. */
@@ -150,10 +153,11 @@ export class Call implements Outcome {
     const { name, cause } = fieldsOf(error);
     const isTimeout = name === 'TimeoutError' || fieldsOf(cause).name === 'TimeoutError';
     if (!isTimeout && (name === 'AbortError' || name === 'CanceledError') && this.rule.kind !== 'checkout')
-      this.cancelled(error);
-    else if (this.rule.kind === 'pool' || this.rule.kind === 'checkout') this.failedAtPool(error);
+      return this.cancelled(error);
+    if (this.rule.kind === 'pool' || this.rule.kind === 'checkout') this.failedAtPool(error);
     else if (isTimeout) this.end(TIMEOUT, error);
     else this.end((this.rule.failureOf ?? failureOf)(error) ?? this.withoutBroker(error));
+    if (!this.target.isIgnored) this.countError(error);
   }
 
   cancelled(reason?: unknown): void {
@@ -212,6 +216,26 @@ export class Call implements Outcome {
     if (this.operation !== undefined) target.operations?.add(this.operation, durationMs, failure !== undefined);
     // A server that lacks a column has answered.
     target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
+  }
+
+  /** Its operation, if that writes to a database. */
+  private get write(): string | undefined {
+    const name = this.operation?.name;
+    return name !== undefined && isWrite(name) ? name : undefined;
+  }
+
+  private countError(error: unknown): void {
+    const known = originOf(error)?.failure.class;
+    const met = {
+      source: 'call',
+      error,
+      via: this.target.url,
+      operation: this.operation?.name,
+      isWrite: this.write !== undefined,
+      // A server that lacks a column has answered, so its report has no failure.
+      isCallFailure: known !== undefined && known !== 'schema',
+    } as const;
+    ErrorTable.current?.addError(met, this.work?.isOver ? undefined : this.work, this.nowMs());
   }
 
   private leaveProxy(): void {

@@ -27,6 +27,9 @@ export function currentWork(): Work | undefined {
   return work?.isOver === false ? work : undefined;
 }
 
+/** The work that has started the running code, also if that work is over. */
+export const startingWork = (): Work | undefined => storage?.getStore();
+
 /** For the rest of this turn of the event loop, and all that it starts. Returns the work before. */
 export function enter(work: Work | undefined): Work | undefined {
   const before = storage?.getStore();

@@ -1,17 +1,17 @@
 /**
  * Errors that the application has caught: those that it logs, and those of its calls. One of them may be unrelated to
- * the failure that follows, so it is only quoted, and gives that failure neither a class nor a link.
+ * the failure that follows, so it is only quoted, and gives that failure neither a class nor a link. If no failure
+ * follows, the `ErrorTable` counts it.
  */
 import { errorClassOf, redactedError } from '@muster/base';
 import type { HandledError } from '@muster/contracts';
 import { fieldsOf, safely } from '../hooks/guards.js';
 import { originOf } from '../runtime/frames.js';
 import { currentWork, hasContext } from './context.js';
-import { causesOf, type Failure, type Handled } from './failure.js';
+import { ErrorTable, JUST_BEFORE_MS } from './error-table.js';
+import { causesOf, classOf, type Failure, type Handled } from './failure.js';
+import { LoggedLine } from './met-error.js';
 import type { Work } from './work.js';
-
-/** Without a context, an error counts for a request that fails this soon after it. */
-const JUST_BEFORE_MS = 50;
 
 const latest: Partial<Record<'log' | 'warning' | 'call', Handled & { atMs: number; work: Work | undefined }>> = {};
 
@@ -25,6 +25,7 @@ const isOfStatus = (error: unknown): boolean => {
 export function noteLogged(error: unknown, isWarning: boolean): void {
   const work = currentWork();
   latest[isWarning ? 'warning' : 'log'] = { source: 'log', error, atMs: performance.now(), work };
+  ErrorTable.current?.addError({ source: 'log', error }, work, performance.now());
   if (work === undefined) return;
   const isBetter = isWarning === work.isWarning ? !isOfStatus(error) : work.isWarning;
   if (work.loggedError === undefined || isBetter) [work.loggedError, work.isWarning] = [error, isWarning];
@@ -36,6 +37,28 @@ export function noteCallError(error: unknown, work: Work | undefined): void {
   work.callError = error;
   // The work has gone on after that one.
   work.loggedError = undefined;
+}
+
+/** A line without an error object is only counted, because it does not say which failure it is about. */
+export function noteLoggedLine(texts: readonly string[]): void {
+  ErrorTable.current?.addError({ source: 'log', error: new LoggedLine(texts) }, currentWork(), performance.now());
+}
+
+export function noteFileError(error: unknown, work: Work | undefined): void {
+  noteCallError(error, work);
+  if (!work?.isOver) ErrorTable.current?.addError({ source: 'file', error }, work, performance.now());
+}
+
+/** The error has reached the error handler of a framework, which has answered without a 5xx. */
+export function noteThrown(error: unknown, work: Work, nowMs: number): void {
+  if (error !== undefined) ErrorTable.current?.addError({ source: 'thrown', error }, work, nowMs);
+}
+
+/** Work that has found its disk full, and then fails with no error of a known class, has failed for that reason. */
+export function withFileError(failure: Failure, { errors }: Work): Failure {
+  if (failure.class !== 'other') return failure;
+  const full = errors?.find(({ source, error }) => source === 'file' && classOf(error) === 'disk');
+  return full === undefined ? failure : { ...failure, class: 'disk', error: full.error };
 }
 
 /** The latest logged error, or else warning, or else error of a call. The process has outlived those of work that is over. */

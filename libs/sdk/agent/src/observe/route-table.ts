@@ -4,8 +4,11 @@ import { originOf } from '../runtime/frames.js';
 import { safely } from '../hooks/guards.js';
 import { CallTable } from './call-table.js';
 import { hasContext } from './context.js';
+import { ErrorTable } from './error-table.js';
+import { ErrorTally } from './error-tally.js';
 import type { Failure } from './failure.js';
-import { handledBy } from './handled-errors.js';
+import { FlowTable } from './flow-table.js';
+import { handledBy, withFileError } from './handled-errors.js';
 import { type Histogram, Histograms } from './histograms.js';
 import { Quotation } from './quotation.js';
 import { ResultWindow } from './result-window.js';
@@ -40,6 +43,7 @@ const QUIET_QUEUE_MS = 7_200_000;
 
 interface Route {
   readonly durations: Histogram;
+  readonly errors: ErrorTally;
   /** When the newest work began that has succeeded. */
   newestMs: number;
   stuckAtMs: number;
@@ -72,12 +76,18 @@ export class RouteTable {
   private readonly histogramNames = new HistogramNames();
 
   readonly durations = new Histograms({ countMax: ROUTES_MAX, others: 'other routes', everyMs: 5000 });
+  readonly errors: ErrorTable;
 
   /** `shown` gives the name under which the durations of a route may leave the process. */
   constructor(
     private readonly hasMessages: boolean,
     private readonly shown = (name: string): string => name,
-  ) {}
+  ) {
+    this.errors = new ErrorTable(hasMessages);
+  }
+
+  /** The name that a route has in its histogram, and in the counts of errors and flows. */
+  readonly show = (name: string): string => this.histogramNames.of(this.shown(name));
 
   has(name: string): boolean {
     return this.routes.has(name);
@@ -90,16 +100,21 @@ export class RouteTable {
     work.name = name;
     route.durations.addWork(work, nowMs, false);
     route.durations.statuses.add(status);
+    FlowTable.current?.addWork(name, work, status < 400);
+    this.errors.addWork(route.errors, work, status, nowMs);
     route.newestMs = Math.max(route.newestMs, work.startedMs);
     for (const { target, failure, hasRecovered } of work.uses)
       if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
   }
 
-  failed(name: string, nowMs: number, work: Work, failure: Failure): void {
+  failed(name: string, nowMs: number, work: Work, given: Failure): void {
+    const failure = withFileError(given, work);
     const { results, durations, survivedAtMs } = this.route(name);
     if (failure.class !== 'timeout') work.isTimed = false;
     work.name = name;
     durations.addWork(work, nowMs, true);
+    FlowTable.current?.addWork(name, work, false);
+    this.errors.addFailedWork(work, nowMs);
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
     const origin =
       safely(() => blameThrottling(failure.error, nowMs) ?? work.originOf(failure, nowMs, isOptional)) ??
@@ -229,7 +244,8 @@ export class RouteTable {
     }
     const route = {
       results: new ResultWindow(this.hasMessages, (error) => safely(() => originOf(error))),
-      durations: this.durations.of(this.histogramNames.of(this.shown(name))),
+      durations: this.durations.of(this.show(name)),
+      errors: new ErrorTally(name),
       newestMs: -Infinity,
       stuckAtMs: -Infinity,
       runningAtMs: -Infinity,

@@ -9,6 +9,8 @@ import { Work } from './work.js';
 export interface TaskRule {
   /** `handler Orders.create`, `handler of queue mails`, or `job Reports.send` for one that a schedule starts. */
   readonly name: string;
+  /** The Kafka topic that it reads. */
+  readonly topic?: string;
   /** The watch of a Kafka consumer judges whether it hangs. */
   readonly isWatched?: boolean;
   /** It runs inside the task of its transport, and counts in its place. */
@@ -105,6 +107,7 @@ export class Tasks {
       this.routes.succeeded(ofTransport.rule.name, this.nowMs());
     const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end);
     task.work.name = given.name;
+    task.work.topic = given.topic ?? ofTransport?.rule.topic;
     if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
     if (given.isWatched) this.watchedCount += 1;
     return task;

@@ -1,6 +1,7 @@
 /** A request, message or job under way, with the calls that it makes. Contexts keep it alive, so it holds nothing large. */
 import { busyMsAt, responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { type Failure, isCallersFault } from './failure.js';
+import type { MetError } from './met-error.js';
 import { type Origin, originOf, quotedOriginOf } from './origins.js';
 import { noteWoken } from './self-time.js';
 import type { Target } from './target.js';
@@ -16,6 +17,11 @@ export class Work {
   isTimed = true;
   /** Its route, once it has been counted. */
   name: string | undefined;
+  /** The Kafka topic that it has read, and how many records of it. */
+  topic: string | undefined;
+  records = 1;
+  /** The records that it has sent to each topic, while it has no name. */
+  sent: Map<string, number> | undefined;
   /** For how long the event loop has run its own code. */
   selfMs = 0;
   uses: Use[] = [];
@@ -25,6 +31,10 @@ export class Work {
   loggedError: unknown;
   /** That one was logged below the level `error`. */
   isWarning = false;
+  /** The first errors that it has met. */
+  errors: MetError[] | undefined;
+  /** The database to which it has last written. */
+  writesTo: string | undefined;
 
   private readonly responsiveMs: number;
   private readonly busyBeforeMs: number;
@@ -102,7 +112,7 @@ export class Work {
   end(): void {
     this.isOver = true;
     this.uses = [];
-    this.callError = this.loggedError = undefined;
+    this.callError = this.loggedError = this.errors = undefined;
   }
 }
 

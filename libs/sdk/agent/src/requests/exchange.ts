@@ -15,6 +15,8 @@ export class Exchange {
   /** For a router that is asked, and not hooked. */
   findPattern: (() => string | undefined) | undefined;
   error: unknown;
+  /** One that was thrown in order to answer with a status such as 401, and so explains no 5xx. */
+  refusalError: unknown;
   mayBeGraphql = false;
   /** A failure that the status does not show. */
   failure: Failure | undefined;

@@ -8,6 +8,7 @@ import type { Operations } from '../vitals/operations.js';
 import { Call } from '../observe/call.js';
 import { enter, hasContext } from '../observe/context.js';
 import { classOf, classOfStatus, type Failure } from '../observe/failure.js';
+import { noteThrown } from '../observe/handled-errors.js';
 import { Statuses } from '../observe/statuses.js';
 import { Tasks, thrownFailure } from '../observe/tasks.js';
 import { lateMsAt } from '../runtime/stalls.js';
@@ -204,6 +205,7 @@ export class Requests {
     if (failure !== undefined) return this.failed(exchange, nowMs, failure);
     if (LOGIN_REFUSED.has(statusCode)) excuseRefusals(exchange.work);
     this.statuses.add(statusCode);
+    noteThrown(exchange.error ?? exchange.refusalError, exchange.work, nowMs);
     // Scanners ask for paths that do not exist.
     if (statusCode !== 404 || this.routes.has(route)) this.routes.succeeded(route, nowMs, exchange.work, statusCode);
     else this.unmatched += 1;
