@@ -3,6 +3,7 @@
  * before the hook cannot be found later.
  */
 import type { EventEmitter } from 'node:events';
+import { setImmediate } from 'node:timers';
 import { isOwn } from '@muster/net';
 import {
   countSends,
@@ -17,6 +18,7 @@ import { configs } from '../consumers/watch-kafkajs.js';
 import { isEnabled } from '../hooks/disabled.js';
 import { after, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
+import { noteKafkaClient } from '../observe/flow-table.js';
 import type { Integration } from './integration.js';
 
 /** `group` is given where the consumer does not expose it. */
@@ -33,6 +35,7 @@ const onPlatformatic = (take: (made: never) => void): Undo =>
   isEnabled('@platformatic/kafka') ? onChannel('plt:kafka:instances', take) : () => undefined;
 
 function found(consumer: WatchableConsumer, group?: string): void {
+  noteKafkaClient();
   onFound?.(consumer);
   if (watcher !== null) watcher(consumer, group);
   else if (waiting.push([new WeakRef(consumer), group]) > WAITING_MAX) waiting.shift();
@@ -67,10 +70,23 @@ export function watchEveryConsumer(watch: Watcher): Undo {
 
 export const observePlatformatic = (): Undo =>
   onPlatformatic(({ type, instance }: { type: string; instance: EventEmitter }) => {
+    noteKafkaClient();
     if (type === 'producer')
       countSends(instance, followPlatformatic(instance), () => fieldsOf(instance).closed === true);
     else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
   });
+
+let hasOwnProducer = false;
+
+/**
+ * Loading kafkajs counts as using it, because a program may make its producer only at the first send. The agent loads
+ * it too, for `heartbeat.kafka`, and then makes its own producer in the same turn of the event loop.
+ */
+function noteKafkaJsLoaded(): void {
+  setImmediate(() => {
+    if (!hasOwnProducer) noteKafkaClient();
+  }).unref();
+}
 
 export const kafkajs: Integration = {
   module: 'kafkajs',
@@ -79,10 +95,13 @@ export const kafkajs: Integration = {
     'src/cluster/brokerPool.js': followMetadata,
     'index.js'(exports) {
       const kafka = prototypeOf(exports, 'Kafka');
+      noteKafkaJsLoaded();
       after(kafka, 'admin', followKafkaJs);
       after(kafka, 'producer', (producer: KafkaJsClient, maker: object) => {
         const broker = followKafkaJs(producer);
-        if (!isOwn(maker)) countSends(producer, broker, followDisconnects(producer));
+        if (isOwn(maker)) return void (hasOwnProducer = true);
+        noteKafkaClient();
+        countSends(producer, broker, followDisconnects(producer));
       });
       after(kafka, 'consumer', (consumer: KafkaJsClient & WatchableConsumer, _, [config]) => {
         configs.set(consumer, config ?? {});
@@ -98,6 +117,7 @@ export const confluent: Integration = {
   majors: [0, 1],
   patches: {
     'lib/kafkajs/index.js'(exports) {
+      noteKafkaClient();
       after(prototypeOf(exports, 'Kafka'), 'consumer', (consumer: WatchableConsumer, _, [config]) => {
         const group = fieldsOf(config)['group.id'] ?? fieldsOf(fieldsOf(config).kafkaJS).groupId;
         if (typeof group === 'string') found(consumer, group);

@@ -1,11 +1,13 @@
 /** Sends of kafkajs and `@platformatic/kafka`. A cluster is named after the first broker that a client has reached. */
 import type { EventEmitter } from 'node:events';
-import { before, fieldsOf, follow, safely } from '../hooks/guards.js';
+import { before, follow, safely } from '../hooks/guards.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
 import { clusters } from '../observe/clusters.js';
 import { failureOf } from '../observe/failure.js';
+import { FlowTable } from '../observe/flow-table.js';
 import { AFTER_CLOSE } from './connections.js';
+import { countRecordsByTopic } from './kafka-records.js';
 
 export interface KafkaJsClient {
   readonly events: { readonly REQUEST: string };
@@ -22,7 +24,6 @@ interface BrokerPool {
 /** Undefined until a broker has answered. Until then, the client's socket failures are reported instead. */
 type FirstBroker = () => string | undefined;
 
-const TOPIC_LENGTH_MAX = 249;
 const nothing = (): void => undefined;
 
 function followBrokers(listen: (answered: (address: string) => void) => void): FirstBroker {
@@ -79,13 +80,13 @@ export function countSends(producer: unknown, broker: FirstBroker, isClosed: () 
   }));
 }
 
-function beginSend(address: string | undefined, record: unknown, isClosed: boolean): Call | undefined {
+function beginSend(address: string | undefined, given: unknown, isClosed: boolean): Call | undefined {
+  const counts = countRecordsByTopic(given);
+  for (const [topic, records] of counts) if (records > 0) FlowTable.current?.addSent(topic, records);
   const table = CallTable.current;
   if (table === null || address === undefined) return undefined;
   if (isClosed) return table.begin('kafka', address, AFTER_CLOSE);
-  const { topic: only, topicMessages, messages } = fieldsOf(record);
-  const given = only ?? fieldsOf(fieldsOf(topicMessages ?? messages)[0]).topic;
-  const topic = typeof given === 'string' ? given.slice(0, TOPIC_LENGTH_MAX) : undefined;
+  const [topic] = counts.keys();
   table.target('kafka', address).topic = topic;
   return table.begin('kafka', address, { failureOf: (error) => ({ ...failureOf(error), topic }) });
 }

@@ -24,6 +24,9 @@ const PRISMA_ENGINES = 'PrismaLibraryEngineCache';
 /** A second driver may connect to a port after the pool of the first has filled. */
 const READ_MAX = { ports: 32, stacks: 50 };
 
+const NOTED_MAX = { entries: 8, length: 120 };
+
+const noted = new Set<string>();
 const onStacks = new Set<string>();
 const stacksByPort = new Map<unknown, number>();
 
@@ -45,6 +48,11 @@ export function findImportedLibraries(): void {
   before(Server.prototype, 'listen', readStack);
 }
 
+/** Adds to what the service's page lists as not observed, such as `the lag of consumers of X`. Commas separate entries. */
+export function noteUnobserved(what: string): void {
+  if (noted.size < NOTED_MAX.entries) noted.add(what.replaceAll(',', '').slice(0, NOTED_MAX.length));
+}
+
 /** Such as `the calls of the package mqtt`. */
 export function unobservedLibraries(): string[] {
   const files = loadedFiles();
@@ -52,7 +60,7 @@ export function unobservedLibraries(): string[] {
     files.some((file) => file.includes('prisma') && PRISMA_ENGINE.test(file)) ||
     Object.getOwnPropertySymbols(globalThis).some(({ description }) => description === PRISMA_ENGINES);
   return [
-    ...new Set([...onStacks, ...files.filter((file) => FOLDER.test(file)).flatMap(missedIn)]),
+    ...new Set([...noted, ...onStacks, ...files.filter((file) => FOLDER.test(file)).flatMap(missedIn)]),
     ...(hasEngine ? ['the calls of Prisma without a driver adapter'] : []),
   ].sort();
 }
