@@ -32,12 +32,32 @@ const outcomesSchema = z.object({
   answers: z.object({ ms: sum, succeeded: sum, redirected: sum, refused: sum, failed: sum, stray: sum }).optional(),
 });
 const trafficSchema = z.object({ floors: z.array(sum), slotMs: sum });
+const errorSeriesSchema = z.object({
+  of: name,
+  to: name.optional(),
+  count: sum,
+  kinds: z.array(z.object({ id: z.string(), count: sum })),
+});
+const flowsSchema = z.object({
+  inputs: z.array(z.object({ input: name, taken: sum, ms: z.number().positive(), flowedMs: sum })),
+  topics: z.array(
+    z.object({
+      topic: name,
+      sources: z.array(z.object({ input: name, taken: sum, sent: sum, sentAnywhere: sum })),
+      steadyMs: sum,
+      mayBeBatch: z.boolean(),
+      longestGap: sum,
+    }),
+  ),
+});
 const lineSchema = z.object({
   service: serviceSchema,
   learnedMs: sum,
   load: totalsSchema,
   series: z.array(z.object({ name, idleMs: sum, usual: totalsSchema, outcomes: outcomesSchema.optional() })),
   outcomes: z.object({ all: outcomesSchema, hosts: failuresSchema, traffic: trafficSchema }).optional(),
+  errors: z.array(errorSeriesSchema).optional(),
+  flows: flowsSchema.optional(),
 });
 
 const rounded = (_: string, value: unknown): unknown =>

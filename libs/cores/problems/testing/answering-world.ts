@@ -45,6 +45,8 @@ class Counter {
 export class AnsweringWorld extends World {
   /** The current rates of answers, by the name of the service and then by route or call target. */
   readonly rates: Record<string, Record<string, Rates>> = {};
+  /** Gives further results that all members report in that second. */
+  moreResults: (second: number) => Partial<Results> = () => ({});
   private readonly counters = new Map<string, Counter>();
   private second = 0;
   private seed = 1;
@@ -88,7 +90,7 @@ export class AnsweringWorld extends World {
         if (failures) lists.routes.push({ route: name, n, failures });
       }
     }
-    return { ...totals, ...lists };
+    return { ...totals, ...lists, ...this.moreResults(this.second) };
   }
 
   /** Adds requests that arrive as a Poisson process. The random numbers come from Park and Miller's generator. */

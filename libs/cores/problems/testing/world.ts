@@ -69,6 +69,11 @@ export class World extends MemoryLeader {
     for (const nodeId of [nodeIds].flat()) this.beats.set(nodeId, fields);
   }
 
+  /** Makes a member send no more heartbeats. */
+  silence(nodeId: string): void {
+    this.beats.delete(nodeId);
+  }
+
   /** Removes all knowledge of a member, as a coordinator does when the member has been gone for a long time. */
   forget(nodeId: string): void {
     this.members.delete(nodeId);

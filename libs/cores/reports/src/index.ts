@@ -25,6 +25,10 @@ export {
   type Use,
 } from './baselines/totals.js';
 export { computeCallDemand } from './call-jumps.js';
+export { identifyError } from './caught-errors/error-series.js';
+export { type CaughtError, rankError } from './caught-errors/service-errors.js';
+export { findTopicOfInput } from './flows/period.js';
+export type { DryTopic } from './flows/topic-flow.js';
 export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
 export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { isOtherRelease, identifyTrack } from './releases.js';

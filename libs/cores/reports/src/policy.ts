@@ -5,6 +5,7 @@
  * Those guesses are no longer changed. Before you add a number, check whether the agent could report a fact that
  * makes the number unnecessary.
  */
+export * from './slowdown-policy.js';
 
 // The following numbers decide when calls and routes count as failing.
 
@@ -138,6 +139,25 @@ export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 
  * an agent reports for one route.
  */
 export const EXTERNAL_HOSTS_MIN = 8;
+
+// The following numbers decide when trouble that fails no work is a problem.
+
+/**
+ * These values decide when an error that the application catches or logs is a problem.
+ * - `learnedMin`: this much work must have been seen before, so that the error is known to be new.
+ * - `reports`: the error must be in this many reports, which are 5 s apart. A reconnect or a cold start ends sooner.
+ * - `familiarShare`: an error that usually hits this share is part of ordinary use, as a wrong password is.
+ */
+export const CAUGHT = { learnedMin: 20, reports: 4, familiarShare: 0.01 };
+/**
+ * These values decide when a service has stopped sending to a topic.
+ * - `periodMs`: input and output are compared in periods of this length, which hold a few reports of every member.
+ * - `steadyMs`: records must have flowed for this long. With the start of a process, that takes two minutes.
+ * - `sentMin`: a ratio rests on at least this many records once there are so many, because a few give it only by chance.
+ * - `lastingMs`: the records must be missing for this long, which is longer than a rebalance or a rolling restart.
+ * - `timesLongestGap`: the gap must exceed every recent harmless gap by this factor, so that batches raise no alarm.
+ */
+export const DRY = { periodMs: 14_000, steadyMs: 80_000, sentMin: 200, lastingMs: 42_000, timesLongestGap: 3 };
 
 // The following numbers decide which symptom explains another.
 
@@ -342,150 +362,3 @@ export const MEMBER_TIMES = 2;
  * share sends no message.
  */
 export const WORSE_SHARE = { times: 2, more: 0.25 };
-
-// The following numbers decide when work counts as slow, and what is blamed for that.
-
-/**
- * A request, message or job is slow when its duration exceeds the usual duration by two margins. `times` is the
- * required multiple of the usual duration. `moreMs` is the required extra time, which removes nine false alarms in ten
- * on real series of durations. A service chooses the row with its tag `slowdowns`.
- */
-export const SLOW_FROM = {
-  strict: { times: 2, moreMs: 50 },
-  normal: { times: 3, moreMs: 200 },
-  lax: { times: 5, moreMs: 1000 },
-};
-/**
- * Calls that are slower than usual by these margins are not added to the baseline at once. They are added later, and
- * only if no slowdown has followed. The margins are small, because a request may make many calls, so that a small delay
- * in each call makes the request slow.
- */
-export const HELD_BACK = { times: 3, moreMs: 5 };
-/**
- * Once a slowdown is a problem, the margins in `SLOW_FROM` are multiplied by this share. The slowdown lasts while
- * durations exceed the usual by those smaller margins.
- */
-export const SLOW_UNTIL = 0.5;
-/**
- * These values say how much traffic a baseline must have learned before it can show a slowdown. `drastic` is the time
- * needed for a drastic slowdown. `usable` is the time needed for any other slowdown. That time is less than a minute,
- * because the first and last seconds of a minute of traffic are not learned yet.
- */
-export const LEARNED_MS = { drastic: 10_000, usable: 45_000 };
-/**
- * A slowdown is drastic when durations exceed the usual by two margins. `times` is the required multiple of the usual
- * duration. `moreMs` is the required extra time.
- */
-export const DRASTIC = { times: 10, moreMs: 500 };
-/**
- * Slowdowns are detected at three levels: the median, the slowest 10% and the slowest 1%.
- * - `share`: this share of the current requests must be slow.
- * - `usualShare`: a request is slow only above a duration that at most this share of the requests exceeded before, so
- *   that the usual cache misses stay normal.
- * - `learnedMin`: the baseline must hold this many requests.
- * - `lastingMs`: the slowdown must last this long.
- * The last two values are higher for the slowest 10% and 1%, because those durations vary more than the median.
- */
-export const LEVELS = [
-  { share: 0.5, usualShare: 0.1, learnedMin: 5, lastingMs: 0 },
-  { share: 0.1, usualShare: 0.02, learnedMin: 100, lastingMs: 40_000 },
-  { share: 0.01, usualShare: 0.002, learnedMin: 2000, lastingMs: 300_000 },
-] as const;
-/**
- * A route is judged by itself once its baseline has this many requests. A route with fewer requests is judged only
- * together with other routes.
- */
-export const ALONE_FROM = 20;
-/**
- * These are limits on the number of slow requests. `from` is the number that opens a slowdown. `until` is the number
- * that keeps it open. Fewer slow requests may be just the large requests of one customer.
- */
-export const SLOW_COUNT = { from: 10, until: 3 };
-/**
- * A slowdown needs slow requests in several intervals, because one burst of requests that are slow together is no
- * slowdown. `ms` is the length of an interval. `count` is the lowest number of intervals with slow requests.
- */
-export const SLOW_INTERVALS = { ms: 10_000, count: 3 };
-/**
- * Slowness is judged on recent samples of durations. `ms` is the age up to which all samples are used. `samples` is the
- * number of latest samples that a quiet route may keep beyond that age. `quietMs` is the highest age of those samples.
- */
-export const SLOW_WINDOW = { ms: 60_000, samples: 12, quietMs: 900_000 };
-/**
- * A slowdown ends when no slow request, message or job has been reported for this long, because then nobody
- * is affected any more.
- */
-export const SLOW_IDLE_MS = 120_000;
-/**
- * A slowdown becomes a problem after it has lasted for one of these times.
- * - `target` applies if a called server is slow. This is the shortest time.
- * - `own` applies if the service itself is slow. It is longer, because bursts and cold starts show there and then pass.
- * - `job` applies to a job, which may simply have more to do for a while.
- * - `batch` applies to a batch in a queue, or to a cache that is filling. Both take longer still.
- * - `lag` applies to a consumer group that falls behind. The lag must show in two of the group's trends, which
- *   are computed every 30 s.
- */
-export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batch: 900_000, lag: 35_000 };
-/** An answer that takes this long counts as useless, because people give up waiting for it. */
-export const USELESS_MS = 3000;
-/** A slowdown, or a harmless rise of failures, that has lasted this long is accepted as the new usual level. */
-export const ACCEPTED_AFTER_MS = 3_600_000;
-/**
- * What a baseline has learned loses half of its weight in these times, counting only time with traffic.
- * - `durations` is long, so that the usual durations do not follow a creeping slowdown.
- * - `load` is short, so that the usual load follows the time of day.
- * - `rises` applies to earlier rises in the share of failures. It is a week, because such a rise may return every week.
- */
-export const HALF_LIFE_MS = { durations: 24 * 3_600_000, load: 600_000, rises: 7 * 24 * 3_600_000 };
-/**
- * A load far above the usual is learned with only this weight. A consumer can fall behind without any single message
- * being slow, and that overload must not become the usual load.
- */
-export const PEAK_WEIGHT = 0.01;
-/**
- * A slowdown is blamed on the event loop if the loop was busy for this share of the added time. A busy event loop reads
- * answers late, so every call looks slow even though its target is not.
- */
-export const BUSY_SHARE = 0.75;
-/**
- * A rate or a mean counts as grown once it has risen by this factor, because rates and means over half a minute
- * normally vary by less.
- */
-export const GROWN_TIMES = 1.5;
-/** Traffic that has grown by this factor is accepted as the explanation of why its target has become slower. */
-export const SURGE_TIMES = 3;
-/**
- * These values decide whether the number of calls has jumped. `more` is the number of calls that a jump must add
- * besides multiplying them, because a quiet caller can triple its calls by chance. `historyMs` is the past time whose
- * peak the calls are compared with, because a caller with a timer has a peak every minute.
- */
-export const JUMP = { more: 30, historyMs: 70_000 };
-/**
- * The cause of a slowdown is replaced only by another cause that has held for this long, because the figures are
- * misleading while a slowdown ends.
- */
-export const OTHER_CAUSE_MS = 30_000;
-
-// The following numbers decide what the charts keep and show.
-
-/**
- * These thresholds decide when the performance page marks a new version as worse. They never send a message.
- * - `times`: a version is slower only if its median duration has grown by this factor. Medians are used because cold
- *   starts do not move them. The factor exceeds the width of a histogram bucket, which is a factor of 1.4.
- * - `moreMs`: the median must also have grown by this time.
- * - `count`: each median must come from at least this many requests.
- * - `failed`: a version fails more only if it has at least this many failures.
- * - `failedTimes`: its share of failures must also be this multiple of the old version's share.
- * - `failedShare`: its share of failures must also reach this value.
- * - `aroundMs`: only figures within this time of the rollout are compared, so that a later incident is not
- *   attributed to the version.
- */
-export const NOTABLE = {
-  times: 1.5,
-  moreMs: 20,
-  count: 20,
-  failed: 5,
-  failedTimes: 3,
-  failedShare: 0.01,
-  aroundMs: 1_800_000,
-};

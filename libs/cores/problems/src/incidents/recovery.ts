@@ -7,6 +7,7 @@
  */
 import { buildDependencyKey, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { type Facts, extractKeyName, type Watched } from '../input/facts.js';
+import { isHiddenFault } from '../input/fault.js';
 import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys } from '../input/past.js';
 import type { Graph } from '../links/graph.js';
 import { isGroupUnjudged } from '../symptoms/of-consumers.js';
@@ -184,7 +185,8 @@ function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts
   const baselines = key.startsWith('service/') ? reports.baselines.get(extractKeyName(key)) : undefined;
   const usualOutcomes = problem.kind === 'failing' ? baselines?.outcomes : undefined;
   const rollouts = problem.cause?.kind === 'version' ? listRollouts(extractKeyName(key), reports) : [];
-  return [isSlowdown(problem) ? baselines : usualOutcomes, ...rollouts].some(
+  const hidden = isHiddenFault(problem.faultKind) ? [baselines?.errors, baselines?.flows] : [];
+  return [isSlowdown(problem) ? baselines : usualOutcomes, ...rollouts, ...hidden].some(
     (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms,
   );
 }
@@ -197,15 +199,19 @@ function isUnjudged({ problem, facts, topology }: Situation): boolean {
   // A process that hangs in its shutdown reports no more failures, although it serves nobody.
   if (servingCount === 0 && members.some(({ status }) => status === 'LEAVING')) return true;
   if (isSlowdown(problem)) return isSlowdownUnjudged(problem, members, facts);
+  if (isHiddenFault(problem.faultKind)) return isOlderThanSamples(problem, facts);
   // A dependency cannot be judged while nobody calls it, as when all its callers have crashed.
   const isUncalled = topology.targets.some((target) => target.key === key && target.calls.length === 0);
   return key.startsWith('dependency/') && isUncalled;
 }
 
-function isSlowdownUnjudged({ openedAtUnixMs }: JudgedProblem, members: readonly Watched[], facts: Facts): boolean {
-  const { nowUnixMs, sinceUnixMs } = facts;
-  // A coordinator that has just started has too few samples to say that an older slowdown is over.
-  if (openedAtUnixMs < sinceUnixMs && nowUnixMs - sinceUnixMs < SLOW_IDLE_MS) return true;
+/** A coordinator that has just started has too few samples to say that an older problem is over. */
+const isOlderThanSamples = ({ openedAtUnixMs }: JudgedProblem, { nowUnixMs, sinceUnixMs }: Facts): boolean =>
+  openedAtUnixMs < sinceUnixMs && nowUnixMs - sinceUnixMs < SLOW_IDLE_MS;
+
+function isSlowdownUnjudged(problem: JudgedProblem, members: readonly Watched[], facts: Facts): boolean {
+  const { nowUnixMs } = facts;
+  if (isOlderThanSamples(problem, facts)) return true;
   // A service whose members have all left has not recovered. After a while it counts as removed, and the problem ends.
   const hasLeftRecently = members.some(({ changedAtUnixMs }) => nowUnixMs - changedAtUnixMs < SLOW_WINDOW.quietMs);
   return hasLeftRecently && members.every(({ status }) => status === 'LEFT');

@@ -60,6 +60,11 @@ const FAULTS = {
   invalid: { repair: 'validation', released: 'rejected' },
   'no-traffic': { repair: 'entry', released: ABSENT_FAULT },
 
+  // The following faults fail no work, so they show only in what the work has met or left undone.
+  'caught-errors': { repair: 'code', released: 'caught-errors' },
+  'writes-lost': { repair: 'writes', released: 'writes-lost' },
+  'dry-topic': { repair: 'flow', released: 'dry-topic' },
+
   // The following faults are those of members.
   suspected: { repair: 'members' },
   down: { repair: 'members', released: 'down' },
@@ -111,6 +116,10 @@ export const findRepair = (fault: string | undefined): Repair | undefined =>
 
 /** Maps a fault to the coarser value that programs know from the field `fault` of a problem. */
 export const toReleasedFault = (fault: Fault | undefined): string | undefined => findTraits(fault).released;
+
+/** True for a fault that fails no work. Only figures over a longer time show such a fault. */
+export const isHiddenFault = (fault: string | undefined): boolean =>
+  fault === 'caught-errors' || fault === 'writes-lost' || fault === 'dry-topic';
 
 export const explainsCrash = (fault: string | undefined): boolean => findTraits(fault).explains === 'down';
 export const isExplanation = (fault: Fault | undefined): boolean => findTraits(fault).explains !== undefined;

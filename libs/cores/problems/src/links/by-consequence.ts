@@ -9,7 +9,15 @@ import type { Graph } from './graph.js';
 /**
  * Symptoms of these kinds say nothing about the health of a member, so they cannot explain a slow or suspect member.
  */
-const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = ['calls', 'shortage', 'rise', 'external', 'absent'];
+const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = [
+  'calls',
+  'shortage',
+  'rise',
+  'external',
+  'absent',
+  'caught',
+  'dry',
+];
 
 const hasCondition = (symptom: Symptom, ...conditions: Condition[]): boolean =>
   symptom.kind === 'member' && conditions.includes(symptom.condition);

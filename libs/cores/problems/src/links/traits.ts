@@ -87,6 +87,8 @@ export const CAUSE_TRAITS = {
   handler: { ...USUAL, verdict: { kind: 'failing', fault: 'timeout' }, listedAs: 'none' },
   rise: { ...USUAL, listedAs: 'from-evidence' },
   rejected: { ...USUAL, listedAs: 'from-evidence' },
+  caught: { ...USUAL, symptomKind: 'caught', listedAs: 'from-evidence' },
+  dry: { ...USUAL, symptomKind: 'dry', verdict: { kind: 'failing', fault: 'dry-topic' }, listedAs: 'from-evidence' },
   absent: USUAL,
   external: USUAL,
   slow: { ...USUAL, priority: 10 },

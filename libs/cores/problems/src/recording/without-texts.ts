@@ -28,6 +28,8 @@ function replaceText(this: object, name: string, value: unknown): unknown {
   if (typeof value !== 'string' || value === '') return value;
   const isAuthorOfSilence = name === 'by' && 'createdAtUnixMs' in this;
   if (isAuthorOfSilence) return REMOVED;
+  const isMessageOfError = name === 'message' && 'source' in this;
+  if (isMessageOfError) return REMOVED;
   if (name === 'error') return `${ERROR_CLASS.exec(value)?.[0] ?? 'Error'}: ${REMOVED}`;
   if (!FREE_TEXT_FIELDS.includes(name)) return value;
   const isStatusText = 'incarnation' in this ? name === 'reason' : 'isTotal' in this;

@@ -14,6 +14,8 @@ export const HARMS = [
   'work-hangs',
   'too-slow',
   'messages-lost',
+  /** Work ends well without writing to its database, so nobody repeats that work. */
+  'writes-lost',
   'consumers-stopped',
   'job-undone',
   'below-minimum',
@@ -23,6 +25,10 @@ export const HARMS = [
    */
   'unobserved',
   'some-fail',
+  /** Work ends well, but most of it meets a new error. */
+  'errors-caught',
+  /** A service no longer sends what it used to send for its input. That may be intended. */
+  'output-stopped',
   /** One small public service gets no requests. Its team may have retired it on purpose. */
   'less-traffic',
   'lag',

@@ -20,11 +20,13 @@ import {
 import { type Facts, getFreshReport, extractKeyName, type Watched } from '../input/facts.js';
 import { computeMeanDurationMs } from '../links/added-time.js';
 import { isBatch } from '../links/slow-verdict.js';
+import { losesWrites } from '../symptoms/of-hidden.js';
 import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
 import {
   type AbsentSymptom,
   ANY_ROUTE,
   type CallsSymptom,
+  type CaughtSymptom,
   type GroupSymptom,
   type MemberSymptom,
   filterByKind,
@@ -142,6 +144,10 @@ function assessSymptom(symptom: Symptom, facts: Facts): HarmKind {
       return assessSlowWork(symptom, facts);
     case 'rejected':
       return assessRejection(symptom);
+    case 'caught':
+      return assessCaught(symptom);
+    case 'dry':
+      return 'output-stopped';
     case 'absent':
       return assessAbsence(symptom);
     case 'rise':
@@ -185,6 +191,11 @@ function assessMember({ condition, service, member }: MemberSymptom): HarmKind {
 function assessMarkedMember({ isMarked, member, service }: WorkSymptom): HarmKind {
   const failsEverything = isMarked && member.failing?.isTotal === true;
   return failsEverything && assessLoss(service) !== undefined ? 'route-fails' : 'none';
+}
+
+function assessCaught(symptom: CaughtSymptom): HarmKind {
+  if (losesWrites(symptom)) return 'writes-lost';
+  return symptom.isMaterial ? 'errors-caught' : 'none';
 }
 
 function assessAbsence({ isMaterial, share }: AbsentSymptom): HarmKind {

@@ -85,8 +85,10 @@ function findPartOfServiceRise(route: string, { failures }: Outcomes, serviceRis
 }
 
 export function findRejectionSymptoms(service: Service, { facts }: Context): RejectedSymptom[] {
-  const serviceOutcomes = facts.reports?.baselines.get(service.name)?.outcomes;
-  if (serviceOutcomes === undefined || service.servingCount === 0) return [];
+  const { reports } = facts;
+  const baselines = reports?.baselines.get(service.name);
+  if (reports === undefined || baselines === undefined || service.servingCount === 0) return [];
+  const serviceOutcomes = baselines.outcomes;
   return [{ name: ANY_ROUTE, outcomes: serviceOutcomes.all }, ...serviceOutcomes.unusual]
     .flatMap(({ name: route, outcomes }): RejectedSymptom | [] => {
       const rejection = outcomes.answers?.rejection;
@@ -94,7 +96,9 @@ export function findRejectionSymptoms(service: Service, { facts }: Context): Rej
       if (rejection === undefined || status === undefined) return [];
       const isMaterial = rejection.isLasting;
       const sinceUnixMs = convertToUnixMs(rejection.sinceMs, facts);
-      return { kind: 'rejected', key: service.key, service, route, status, rejection, isMaterial, sinceUnixMs };
+      const refusingRoute = route === ANY_ROUTE || rejection.isStray ? undefined : route;
+      const error = baselines.errors.findRefusalError(refusingRoute, status, rejection, reports.nowMs);
+      return { kind: 'rejected', key: service.key, service, route, status, rejection, error, isMaterial, sinceUnixMs };
     })
     .sort((a, b) => computeExpectedRate(b) - computeExpectedRate(a))
     .slice(0, ROUTES_MAX);

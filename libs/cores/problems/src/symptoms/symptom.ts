@@ -1,6 +1,17 @@
 /** Declares the kinds of symptoms. A symptom is an observation that something is worse than usual, without a reason. */
-import type { ConsumerGroup, Failures, NearLimit } from '@muster/contracts';
-import type { Absence, Calls, Crashes, Rejection, Rise, Rollout, SlowWork, Target } from '@muster/reports';
+import type { ConsumerGroup, CountedError, Failures, NearLimit } from '@muster/contracts';
+import type {
+  Absence,
+  Calls,
+  CaughtError,
+  Crashes,
+  DryTopic,
+  Rejection,
+  Rise,
+  Rollout,
+  SlowWork,
+  Target,
+} from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
 import type { Service } from '../topology/topology.js';
 
@@ -63,6 +74,20 @@ export interface RejectedSymptom extends OfService {
   readonly route: string;
   readonly status: number;
   readonly rejection: Rejection;
+  /** The error that most of the refused requests have met. The field is undefined if the agent sees no such error. */
+  readonly error: CountedError | undefined;
+}
+
+/** On one member, a new error hits most work of a route, or most calls of a write, although that work ends well. */
+export interface CaughtSymptom extends OfMember {
+  readonly kind: 'caught';
+  readonly caught: CaughtError;
+}
+
+/** A service takes in as much as usual, but no longer sends to a topic what it used to send for that input. */
+export interface DrySymptom extends OfService {
+  readonly kind: 'dry';
+  readonly dry: DryTopic;
 }
 
 /** A service that used to receive steady traffic no longer receives requests. */
@@ -220,6 +245,8 @@ export type Symptom =
   | WorkSymptom
   | RiseSymptom
   | RejectedSymptom
+  | CaughtSymptom
+  | DrySymptom
   | AbsentSymptom
   | ExternalSymptom
   | HandlerSymptom

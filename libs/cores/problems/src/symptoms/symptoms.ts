@@ -5,6 +5,7 @@ import type { Context, Service } from '../topology/topology.js';
 import { findCallSymptoms, findClientSymptoms } from './of-calls.js';
 import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
 import { findExternalSymptoms } from './of-external-hosts.js';
+import { findCaughtSymptoms, findDrySymptoms } from './of-hidden.js';
 import { findJobSymptoms } from './of-jobs.js';
 import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
 import { findMusterSymptoms } from './of-muster.js';
@@ -25,6 +26,8 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findRiseSymptoms,
   findRejectionSymptoms,
   findAbsenceSymptoms,
+  findCaughtSymptoms,
+  findDrySymptoms,
 ];
 
 export function findSymptoms(context: Context): Symptom[] {

@@ -13,6 +13,7 @@ import type { Victim } from '../incidents/incidents.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
 import { isCause } from '../links/graph.js';
+import { losesWrites } from '../symptoms/of-hidden.js';
 import { type CallsSymptom, listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import { hasCrashedOnCause } from '../verdict/affected.js';
 import type { AffectedParty, Evidence } from '../verdict/verdict.js';
@@ -82,7 +83,16 @@ function formatCalls({ target, calls, count, failed, slow }: CallsSymptom): stri
 function wordEffect(victim: Victim, failedShare: number | undefined, facts: Facts): Effect {
   const effect = formatLostMembers(victim) ?? formatGroupEffect(victim) ?? formatMissingSuccesses(victim);
   if (effect !== undefined) return { effect };
-  return wordFailingWork(victim, failedShare) ?? { effect: formatDelay(victim, facts) };
+  return wordFailingWork(victim, failedShare) ?? { effect: formatHidden(victim) ?? formatDelay(victim, facts) };
+}
+
+function formatHidden({ symptoms }: Victim): string | undefined {
+  const caught = filterByKind('caught', symptoms);
+  const lost = caught.find(losesWrites);
+  if (lost) return plain(`${lost.caught.of} catches the error, and its writes are lost`);
+  const [dry] = filterByKind('dry', symptoms);
+  if (dry) return plain(`it no longer sends to ${dry.dry.topic}`);
+  return caught[0] && plain(`${caught[0].caught.of} catches errors`);
 }
 
 function formatLostMembers(victim: Victim): string | undefined {

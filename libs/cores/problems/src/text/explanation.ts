@@ -143,6 +143,12 @@ function formatSymptom(symptom: Symptom): string {
     case 'absent':
     case 'external':
       return formatOutcome(symptom);
+    case 'caught': {
+      const { of, error, tally } = symptom.caught;
+      return `${of} on ${symptom.member.nodeId}, ${tally.failed} of ${tally.count} meet ${error.code ?? (error.name || 'a logged line')} from ${error.via ?? error.source}`;
+    }
+    case 'dry':
+      return `${symptom.dry.sent} of the usual ${Math.round(symptom.dry.expected)} records go to ${symptom.dry.topic}`;
     case 'dependency':
       return `fails for ${symptom.target?.failing.length ?? 0} of ${formatCount(symptom.target?.calls.length ?? 0, 'calling member')}`;
     case 'slow':

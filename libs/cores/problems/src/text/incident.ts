@@ -13,6 +13,7 @@ import { formatPassedOn } from './addresses.js';
 import { type AffectedWords, wordAffected } from './affected.js';
 import { formatWhatChanged, listDeployments } from './changes.js';
 import { formatImpact } from './impact.js';
+import { formatCaughtTitle, formatDryTitle } from './of-hidden.js';
 import { formatRejectionTitle, formatRiseTitle } from './of-outcomes.js';
 import { formatRouteTitle } from './of-work.js';
 import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
@@ -85,6 +86,10 @@ function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>,
       return formatRiseTitle(subject.symptom);
     case 'rejection':
       return formatRejectionTitle(subject.symptom);
+    case 'caught':
+      return formatCaughtTitle(subject.symptoms);
+    case 'dry':
+      return formatDryTitle(subject.symptom);
     case 'origins':
       return `It affects members ${formatNames([...origins.nodeIdsByOrigin.keys()])}`;
   }

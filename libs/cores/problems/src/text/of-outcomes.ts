@@ -17,6 +17,7 @@ import {
   type RiseSymptom,
 } from '../symptoms/symptom.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
+import { formatCountedError } from './of-hidden.js';
 import { formatRoutes } from './of-work.js';
 import { chooseWorkNoun, joinSentences, mentionRollout } from './phrases.js';
 import type { Wording } from './words.js';
@@ -82,11 +83,13 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
   const { sinceMs, succeeded, expected, rejected, isStray } = leading.rejection;
   const successes = succeeded === 0 ? 'no request' : `only ${formatCount(succeeded, 'request')}`;
   const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
+  const error = leading.error ?? symptoms.find((symptom) => symptom.error)?.error;
   const words = {
     title: formatRejectionTitle(leading),
     reason: joinSentences(
       `In the last ${formatSeconds(sinceMs)}, ${successes} succeeded, where about ${formatNumber(expected)} usually do.`,
       `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'refused'}${isStray ? ' before they reached a route' : ''}.`,
+      error && asSentence(`the error behind them: ${formatCountedError(error)}`),
       otherRoutes.length > 0 &&
         `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
     ),

@@ -3,6 +3,7 @@ import type { Cause } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
 import { wordRecovery } from './affected.js';
 import * as consumers from './of-consumers.js';
+import { wordCaught, wordDry } from './of-hidden.js';
 import * as members from './of-members.js';
 import * as muster from './of-muster.js';
 import * as outcomes from './of-outcomes.js';
@@ -36,6 +37,8 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   handler: work.wordHandler,
   rise: outcomes.wordRise,
   rejected: outcomes.wordRejection,
+  caught: wordCaught,
+  dry: wordDry,
   absent: outcomes.wordAbsence,
   external: outcomes.wordExternalHosts,
   slow: wordSlowdown,

@@ -3,6 +3,7 @@ import type { Cause } from '../links/cause.js';
 import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
 import { listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
 import { judgeGroup, judgeJob, judgeWatchedKafka } from './of-consumers.js';
+import { judgeCaught } from './of-hidden.js';
 import * as members from './of-members.js';
 import { judgeSlowdown } from './of-slowdowns.js';
 import * as targets from './of-targets.js';
@@ -44,6 +45,7 @@ const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } =
   client: work.judgeClient,
   rise: work.judgeRise,
   rejected: work.judgeRejection,
+  caught: judgeCaught,
   absent: work.judgeAbsence,
   external: work.judgeExternalHosts,
   slow: judgeSlowdown,

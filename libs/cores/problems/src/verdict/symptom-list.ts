@@ -5,7 +5,7 @@
  * two faults must have different ids. The traits of a cause say which id it gets, unless that depends on the evidence.
  */
 import type { ProblemSymptom } from '@muster/contracts';
-import { classifyFailure, FAILURES_MIN, findCommonestFailure } from '@muster/reports';
+import { classifyFailure, FAILURES_MIN, findCommonestFailure, identifyError } from '@muster/reports';
 import { identifyBug, isDefect, findErrorPlace } from '../input/errors.js';
 import { ROUTES_MAX, SYMPTOMS_MAX } from '../input/limits.js';
 import { hashId, type Past } from '../input/past.js';
@@ -16,6 +16,7 @@ import type { RatedIncident } from '../severity/severity.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteFailures } from '../symptoms/of-work.js';
 import { ANY_ROUTE, filterByKind, type RiseSymptom, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
+import { groupByError } from './of-hidden.js';
 import type { ListedSymptom, Origins, SymptomSubject } from './verdict.js';
 
 /** Holds what the rules know about the incident whose symptoms they list. */
@@ -37,6 +38,11 @@ const LIST_RULES: { readonly [Kind in KindsFromEvidence<'listedAs'>]: ListRule<K
   version: listRoutes,
   rise: listRise,
   rejected: listRejections,
+  caught: (cause) =>
+    groupByError(cause.symptoms).map((symptoms) =>
+      buildSymptom(identifyError(symptoms[0].caught.error), { kind: 'caught', symptoms }),
+    ),
+  dry: (cause) => cause.symptoms.map((symptom) => buildSymptom(`dry,${symptom.dry.topic}`, { kind: 'dry', symptom })),
   client: (cause) =>
     cause.symptoms.map((client) => buildSymptom(classifyClientFault(client), { kind: 'cause', cause })),
 };

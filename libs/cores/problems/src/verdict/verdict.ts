@@ -12,7 +12,15 @@ import type { Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import type { Cause, CauseOf } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
-import type { CallsSymptom, RejectedSymptom, RiseSymptom, Symptom, WorkSymptom } from '../symptoms/symptom.js';
+import type {
+  CallsSymptom,
+  CaughtSymptom,
+  DrySymptom,
+  RejectedSymptom,
+  RiseSymptom,
+  Symptom,
+  WorkSymptom,
+} from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
 
 /**
@@ -80,6 +88,8 @@ export type SymptomSubject =
   | { readonly kind: 'route'; readonly symptoms: readonly WorkSymptom[] }
   | { readonly kind: 'rise'; readonly symptom: RiseSymptom }
   | { readonly kind: 'rejection'; readonly symptom: RejectedSymptom }
+  | { readonly kind: 'caught'; readonly symptoms: readonly [CaughtSymptom, ...CaughtSymptom[]] }
+  | { readonly kind: 'dry'; readonly symptom: DrySymptom }
   | { readonly kind: 'origins' };
 
 export interface ListedSymptom extends Omit<ProblemSymptom, 'title'> {

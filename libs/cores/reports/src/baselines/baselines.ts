@@ -4,6 +4,9 @@
  * service. The numbers of processes and series are limited, so that memory is bounded.
  */
 import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
+import { releaseIn } from '@muster/membership';
+import type { StoredErrorSeries } from '../caught-errors/error-series.js';
+import type { StoredFlows } from '../flows/service-flows.js';
 import { type Ended, Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
 import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
 import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
@@ -26,11 +29,14 @@ export interface StoredBaselines {
   }[];
   /** This field is optional, because releases up to 1.2 neither write nor read outcomes. */
   readonly outcomes?: StoredServiceOutcomes | undefined;
+  /** The following fields are optional, because releases up to 1.3 neither write nor read them. */
+  readonly errors?: readonly StoredErrorSeries[] | undefined;
+  readonly flows?: StoredFlows | undefined;
 }
 
 export type BaselinesView = Pick<
   ServiceBaselines,
-  'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'isExternal'
+  'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'errors' | 'flows' | 'isExternal'
 >;
 
 /**
@@ -64,6 +70,8 @@ interface Process extends Source {
   /** These results come from the last heartbeat that the process sent while it was not blocked. */
   results: Results | undefined;
   readonly histograms: Map<Series, LastHistogram>;
+  /** Holds the age that the process had at its latest report of errors, and of flows. */
+  readonly reportedUpMs: Record<'errors' | 'flows', number>;
 }
 
 /**
@@ -104,6 +112,7 @@ export class Baselines {
       for (const listener of this.listeners) listener(increment, beat);
     }
     takeOutcomes(source, beat, nowMs);
+    takeIntervals(source, beat, nowMs);
     source.baselines.reviewHosts(nowMs);
     source.baselines.review(nowMs, beat.intervalMs);
   }
@@ -139,6 +148,8 @@ export class Baselines {
           outcomes: outcomes.stored,
         })),
         outcomes: baselines.outcomes.stored,
+        errors: baselines.errors.stored,
+        flows: baselines.flows.stored,
       };
     }
   }
@@ -148,6 +159,8 @@ export class Baselines {
     baselines.learnedMs = stored.learnedMs;
     baselines.load.usual = sumTotals([stored.load]);
     baselines.outcomes = new ServiceOutcomes(baselines.series, stored.outcomes);
+    baselines.errors.restore(stored.errors ?? [], nowMs);
+    if (stored.flows !== undefined) baselines.flows.restore(stored.flows);
     for (const { name, idleMs, usual, outcomes } of stored.series) {
       const series = this.findOrAddSeries(baselines, name, nowMs - idleMs);
       if (series === undefined) continue;
@@ -185,7 +198,7 @@ export class Baselines {
     const { nodeId, incarnation, service, tags, results } = beat;
     const known = this.processes.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    const hasMeasurements = (results?.usage ?? results?.durations) !== undefined;
+    const hasMeasurements = (results?.usage ?? results?.durations ?? results?.errors ?? results?.flows) !== undefined;
     const hasRoom = known !== undefined || this.processes.size < BASELINE_LIMITS.processes;
     if (!hasMeasurements || !hasRoom) return undefined;
     const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;
@@ -200,8 +213,10 @@ export class Baselines {
       usage: undefined,
       results: undefined,
       histograms: new Map(),
+      reportedUpMs: { errors: -1, flows: -1 },
     };
     source.baselines.configure(incarnation, tags[SLOWDOWNS_TAG]);
+    source.baselines.flows.noteProcess(incarnation, [tags['version'], releaseIn(tags)].join());
     this.processes.set(nodeId, source);
     return source;
   }
@@ -249,6 +264,7 @@ export class Baselines {
         if (nowMs - usedAtMs > KEPT_MS) series.delete(name);
       }
       this.counts.series += series.size;
+      baselines.errors.expire(nowMs);
       if (runningServices.has(baselines)) continue;
       baselines.review(nowMs, 0);
       if (series.size === 0) this.services.delete(service);
@@ -284,6 +300,19 @@ function takeUsage(source: Process, { results, vitals }: Beat, nowMs: number): v
   const totals = subtractUsages(usage, lastUsage, calls);
   const isFailing = calls.some(({ overdue }) => overdue) || vitals.errorRate > CLEAR_SHARE;
   source.baselines.load.take({ source, atMs: nowMs, totals, isPending: !isFailing && totals.spanMs < SLOW_WINDOW.ms });
+}
+
+/** Each interval counts once, although a process may repeat its last report while it is blocked. */
+function takeIntervals({ nodeId, baselines, reportedUpMs }: Process, { results }: Beat, nowMs: number): void {
+  const { errors, flows } = results ?? {};
+  if (errors !== undefined && errors.upMs > reportedUpMs.errors) {
+    reportedUpMs.errors = errors.upMs;
+    baselines.errors.take(nodeId, errors, nowMs);
+  }
+  if (flows !== undefined && flows.upMs > reportedUpMs.flows) {
+    reportedUpMs.flows = flows.upMs;
+    baselines.flows.take(flows, nowMs);
+  }
 }
 
 function buildIncrement(

@@ -2,6 +2,8 @@
  * This file holds all baselines of one service, and reviews every few seconds which of its routes, handlers and jobs
  * are slow. Every coordinator keeps these baselines, so that a new leader does not have to learn them first.
  */
+import { ServiceErrors } from '../caught-errors/service-errors.js';
+import { ServiceFlows } from '../flows/service-flows.js';
 import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
 import { DRASTIC, HELD_BACK, LEARNED_MS, REPORT_FRESH_MS, SLOW_FROM, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
 import { detectExternalHosts, type IsExternal } from './external-hosts.js';
@@ -25,6 +27,8 @@ export class ServiceBaselines {
   readonly series = new Map<string, Series>();
   readonly load = new Load();
   outcomes = new ServiceOutcomes(this.series);
+  readonly errors = new ServiceErrors();
+  readonly flows = new ServiceFlows();
   /** This function tells whether a URL is an external host. It is undefined if the service has no external hosts. */
   isExternal: IsExternal | undefined;
   /** This is the total time during which the service has had ordinary traffic to learn from. */

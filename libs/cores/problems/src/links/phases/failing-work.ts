@@ -6,6 +6,7 @@
  * calls do harm, and which failing work is still unexplained.
  */
 import { explainByCalls } from '../by-calls.js';
+import { explainCaughtErrors, explainDryTopics } from '../by-hidden.js';
 import { explainAbsentTraffic, explainRejections, explainRises } from '../by-outcomes.js';
 import { explainMissingReplies, explainStuckGroups, explainUnfedGroups } from '../by-topics.js';
 import type { Phase } from '../graph.js';
@@ -16,6 +17,9 @@ export const FAILING_WORK: Phase = [
   explainRejections,
   explainRises,
   explainAbsentTraffic,
+  // Dry topics must come after caught errors, because they use the links of those errors.
+  explainCaughtErrors,
+  explainDryTopics,
   explainMissingReplies,
   // Stuck groups must come after `explainByCalls`, because they use its links from message handlers to calls.
   explainStuckGroups,

@@ -1,0 +1,69 @@
+/** Explains caught errors and dry topics by other trouble of the same service, so that one fault stays one problem. */
+import { TOGETHER_MS } from '@muster/reports';
+import {
+  type CallsSymptom,
+  type CaughtSymptom,
+  type DrySymptom,
+  filterByKind,
+  type Symptom,
+} from '../symptoms/symptom.js';
+import type { Graph } from './graph.js';
+
+const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
+
+const failsForWork = ({ isFailing, calls }: CallsSymptom): boolean =>
+  isFailing && calls.some(({ isBackground }) => !isBackground);
+
+/** Returns the failing calls that the service makes for its work, if they began with the symptom or cost it writes. */
+const findFailingCalls = (symptom: Symptom, graph: Graph): CallsSymptom[] =>
+  filterByKind('calls', graph.listSymptomsAt(symptom.key)).filter(
+    (calls) =>
+      (failsForWork(calls) && beganTogether(symptom, calls)) ||
+      graph.listDirectEffects(calls).some((effect) => effect.kind === 'caught' && beganTogether(symptom, effect)),
+  );
+
+export function explainCaughtErrors(graph: Graph): void {
+  for (const symptom of graph.listUnlinked('caught'))
+    if (symptom.caught.error.isCallFailure) graph.link(symptom, findFailedCall(symptom, graph), 'same-work');
+  for (const symptom of graph.listUnlinked('caught').filter(({ isMaterial }) => isMaterial)) {
+    const { error, to } = symptom.caught;
+    if (to !== undefined) graph.link(symptom, findFailuresBehindWrite(symptom, graph), 'inferred');
+    // Before Node 24, an agent cannot tell that a logged error is about a call that has failed.
+    else if (error.via === undefined && error.source !== 'file')
+      graph.link(symptom, findFailingCalls(symptom, graph), 'inferred');
+  }
+}
+
+/** Returns the symptoms of the failed call that the work has caught, at the server or inside the process. */
+function findFailedCall({ member, caught: { error } }: CaughtSymptom, graph: Graph): Symptom[] {
+  const clients = filterByKind('client', graph.listMemberSymptoms(member.nodeId)).filter(({ to }) => to === error.via);
+  if (clients.length > 0) return clients;
+  return graph.listMemberCalls(member.nodeId).flatMap(({ symptom, calls }) => (calls.to === error.via ? symptom : []));
+}
+
+/**
+ * Returns the failures or refusals to which a failing write probably leads. The write is then not lost unnoticed. None
+ * are returned if some work is seen to end well after that write has failed.
+ */
+function findFailuresBehindWrite(write: CaughtSymptom, graph: Graph): Symptom[] {
+  const inService = graph.listMaterialAt(write.key);
+  const isSwallowed = filterByKind('caught', inService).some(
+    ({ caught }) => caught.to === undefined && caught.error.operation === write.caught.of,
+  );
+  if (isSwallowed) return [];
+  return inService.filter((other) => ['work', 'rejected'].includes(other.kind) && beganTogether(write, other));
+}
+
+/** A service that catches a new error, or whose calls fail, has no result to send. */
+export function explainDryTopics(graph: Graph): void {
+  for (const dry of graph.listUnlinked('dry')) {
+    const errors = findErrorsBehind(dry, graph);
+    if (errors.length > 0) graph.link(dry, errors, 'consequence');
+    else graph.link(dry, findFailingCalls(dry, graph), 'inferred');
+  }
+}
+
+const findErrorsBehind = (dry: DrySymptom, graph: Graph): CaughtSymptom[] =>
+  filterByKind('caught', graph.listSymptomsAt(dry.key)).filter(
+    (caught) => (caught.isMaterial || !graph.isUnlinked(caught)) && beganTogether(dry, caught),
+  );

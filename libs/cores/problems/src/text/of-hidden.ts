@@ -1,0 +1,141 @@
+/** Words the trouble that fails no work: caught errors, lost writes, and topics that have dried up. */
+import type { CountedError } from '@muster/contracts';
+import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import { findTopicOfInput, formatWork, isRequest, sumBy } from '@muster/reports';
+import { type Facts, findEarliest } from '../input/facts.js';
+import { losesWrites } from '../symptoms/of-hidden.js';
+import { type DrySymptom, filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
+import { listRecentRollouts } from '../topology/rollouts.js';
+import type { Service } from '../topology/topology.js';
+import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
+import { nameRollout } from '../verdict/suspects.js';
+import { listDeployments } from './changes.js';
+import { chooseVerb, chooseWorkNoun, joinSentences, mentionRollout } from './phrases.js';
+import type { Wording, WordingContext } from './words.js';
+
+/** Formats an error, such as `TokenExpiredError: jwt expired, at verify (auth.ts:12)`. */
+export function formatCountedError({ name, code, message, at }: CountedError): string {
+  const text = [name === 'Error' && message !== undefined ? '' : name, message].filter(Boolean).join(': ');
+  const codeText = code === undefined || text.includes(code) ? '' : ` (${code})`;
+  return plain(`${text || 'a line at the level error'}${codeText}${at === undefined ? '' : `, at ${at}`}`);
+}
+
+/** Returns the symptoms of routes. The symptoms of the operation stand in for them if no route is mostly hit. */
+function selectShown(group: ErrorGroup): ErrorGroup {
+  const [first, ...others] = group.filter(({ caught }) => caught.to === undefined);
+  return first === undefined ? group : [first, ...others];
+}
+
+export function formatCaughtTitle(group: ErrorGroup): string {
+  const [leading] = selectShown(group);
+  const { name } = leading.service;
+  const { of, error } = leading.caught;
+  if (losesWrites(leading)) return plain(`${name} loses database writes: ${error.operation ?? formatWork(of)} fails`);
+  if (error.source === 'file') return plain(`${name} cannot write files in ${formatWork(of)}`);
+  return plain(`${name} ${error.source === 'log' ? 'logs' : 'catches'} a new error in ${formatWork(of)}`);
+}
+
+function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
+  const shown = selectShown(group);
+  const { of, to, error, usualShare } = shown[0].caught;
+  const ofRoute = shown.filter(({ caught }) => caught.of === of);
+  const hitCount = formatNumber(sumBy(ofRoute, ({ caught }) => caught.tally.failed));
+  const count = sumBy(ofRoute, ({ caught }) => caught.tally.count);
+  const time = formatSeconds(nowUnixMs - findEarliest(ofRoute.map(({ sinceUnixMs }) => sinceUnixMs)));
+  const what =
+    to === undefined
+      ? `${formatWork(of)} met ${error.operation ? `an error in ${error.operation}` : 'this error'} for ${hitCount} of ${formatCount(count, chooseWorkNoun(of))}`
+      : `${of} failed in ${hitCount} of ${formatCount(count, 'call')}`;
+  const withMessage = group.find(({ caught }) => caught.error.message !== undefined)?.caught.error ?? error;
+  const otherRoutes = [...new Set(shown.map(({ caught }) => caught.of))].slice(1).map(plain);
+  return joinSentences(
+    asSentence(`in the last ${time}, ${plain(what)}: ${formatCountedError(withMessage)}`),
+    `Before, that ${usualShare < 0.01 ? 'hardly ever happened' : `happened to ${formatShare(usualShare)}`}.`,
+    otherRoutes.length > 0 && `The same error hits ${formatNames(otherRoutes)}.`,
+  );
+}
+
+function formatSwallowing(group: ErrorGroup): string {
+  const { of, to } = selectShown(group)[0].caught;
+  if (to !== undefined) return 'No request, message or job is seen to fail for it.';
+  if (isRequest(of)) return 'The requests are still answered as successful.';
+  return `The ${chooseWorkNoun(of)}s still count as done, so nothing retries them.`;
+}
+
+function adviseOnError([{ service, caught }]: ErrorGroup): string {
+  const { error } = caught;
+  if (error.isWrite)
+    return 'Look for a migration or a change of the data that the write now violates. After the repair, redo the writes that were lost.';
+  if (error.source === 'file')
+    return `Check the free space and the permissions of the volume on which ${service.name} writes.`;
+  return `Look for that error in the ${error.at === undefined ? 'log' : 'code'} of ${service.name}, and at what has changed in its input.`;
+}
+
+export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { facts, incident }) => {
+  const [leading, ...others] = groupByError(symptoms) as [ErrorGroup, ...ErrorGroup[]];
+  const dryTopics = filterByKind('dry', incident.symptoms).flatMap((dry) =>
+    dry.key === key ? plain(dry.dry.topic) : [],
+  );
+  const words = {
+    title: formatCaughtTitle(leading),
+    reason: joinSentences(
+      formatOccurrences(leading, facts),
+      formatSwallowing(leading),
+      dryTopics.length > 0 && `${service.name} no longer sends to ${formatNames(dryTopics)}.`,
+      others[0] && asSentence(`also, ${formatCaughtTitle(others[0])}`),
+    ),
+    advice: adviseOnError(leading),
+  };
+  return mentionRollout(words, service, listMembersWithSymptoms(symptoms), facts);
+};
+
+export const formatDryTitle = ({ service, dry }: DrySymptom): string =>
+  plain(`${service.name} has stopped sending to the topic ${dry.topic}`);
+
+function formatInput({ dry: { input, taken } }: DrySymptom): string {
+  const topic = findTopicOfInput(input);
+  if (topic !== undefined) return `read ${formatCount(taken, 'record')} from ${topic}`;
+  if (input === '') return `handled ${formatCount(taken, 'request or message', 'requests and messages')}`;
+  return `handled ${formatCount(taken, chooseWorkNoun(input))} in ${formatWork(input)}`;
+}
+
+function listServices(topic: string | undefined, role: 'reads' | 'sendsTo', context: WordingContext): Service[] {
+  const { topology, facts } = context;
+  if (topic === undefined) return [];
+  return topology.services.filter(({ name }) => facts.reports?.baselines.get(name)?.flows[role](topic));
+}
+
+/** A release of the service that produces the input may have changed the records, so the text mentions it too. */
+export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
+  const { facts } = context;
+  const [leading, ...others] = symptoms as [DrySymptom, ...DrySymptom[]];
+  const { topic, input, sent, expected } = leading.dry;
+  const inputTopic = findTopicOfInput(input);
+  const readers = listServices(topic, 'reads', context).map(({ name }) => name);
+  const producers = listServices(inputTopic, 'sendsTo', context).filter((producer) => producer !== service);
+  const releases = producers.flatMap(({ name }) =>
+    listRecentRollouts(name, facts)
+      .slice(0, 1)
+      .map(
+        (rollout) =>
+          `${name}, which sends that input, began to roll out ${nameRollout(rollout)} ${formatSeconds(rollout.agoMs)} ago.`,
+      ),
+  );
+  const time = formatSeconds(facts.nowUnixMs - leading.sinceUnixMs);
+  const words = {
+    title: formatDryTitle(leading),
+    reason: plain(
+      joinSentences(
+        `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sent === 0 ? 'no record' : `only ${formatCount(sent, 'record')}`} to ${topic}. It usually sends about ${formatNumber(Math.round(expected))} for that much.`,
+        others.length > 0 && `The same holds for ${formatNames(others.map(({ dry }) => dry.topic))}.`,
+        readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,
+        ...releases.slice(0, 2),
+      ),
+    ),
+    advice: plain(
+      `Look at why ${service.name} skips its input: compare a recent ${inputTopic === undefined ? 'request' : `record of ${inputTopic}`} with the fields and conditions that its code expects.`,
+    ),
+  };
+  const timeline = producers.flatMap((producer) => listDeployments(producer, facts)).slice(0, 2);
+  return { ...mentionRollout(words, service, service.expected, facts), timeline };
+};

@@ -1,0 +1,182 @@
+/**
+ * This file learns how often one route, handler, job or database write usually meets each error without failing. An
+ * error that is rare there starts an episode on the member that reports it. The error is learned only if that episode
+ * ends without having become a problem, so that an incident never becomes the usual.
+ */
+import type { CountedError, ErrorCount } from '@muster/contracts';
+import {
+  CAUGHT,
+  CLEAR_SHARE,
+  HALF_LIFE_MS,
+  HARM_ACCEPTED_AFTER_MS,
+  LAST_FAILURE_MS,
+  PERIOD,
+  ROLLOUT_GAP_MS,
+} from '../policy.js';
+import { isRequest } from '../routes.js';
+import { Episode } from './episode.js';
+
+export interface StoredErrorSeries {
+  readonly of: string;
+  readonly to?: string | undefined;
+  readonly count: number;
+  readonly kinds: readonly { readonly id: string; readonly count: number }[];
+}
+
+/** Holds what one member has reported about the series. */
+interface Track {
+  reportedAtMs: number;
+  /** These counts give the member's recent rate of work without errors. They leave out the time of problems. */
+  readonly load: { count: number; ms: number };
+  readonly episodes: Map<string, Episode>;
+}
+
+/** A further kind of error replaces the rarest one. */
+const KINDS_MAX = 16;
+/** Further members of a service are not followed. A fault that hits so many also shows on those that are. */
+const MEMBERS_MAX = 32;
+
+/** The place of an error is no part of its identity, because every release moves lines. */
+export const identifyError = ({ source, name, code, operation }: CountedError): string =>
+  [source, name, code, operation].join();
+
+export class ErrorSeries {
+  readonly tracks = new Map<string, Track>();
+  usedAtMs: number;
+  private count: number;
+  /** Holds the error that was last seen in an established episode. */
+  private latestFault: { readonly id: string; readonly atMs: number } | undefined;
+  private readonly countByKind: Map<string, number>;
+
+  constructor(
+    readonly of: string,
+    readonly to: string | undefined,
+    nowMs: number,
+    stored?: StoredErrorSeries,
+  ) {
+    this.usedAtMs = nowMs;
+    this.count = stored?.count ?? 0;
+    this.countByKind = new Map(stored?.kinds.map(({ id, count }) => [id, count]));
+  }
+
+  get stored(): StoredErrorSeries {
+    const kinds = Array.from(this.countByKind, ([id, count]) => ({ id, count }));
+    return { of: this.of, to: this.to, count: this.count, kinds };
+  }
+
+  get hasEpisodes(): boolean {
+    return [...this.tracks.values()].some(({ episodes }) => episodes.size > 0);
+  }
+
+  isKnownFault(id: string, nowMs: number): boolean {
+    return this.latestFault?.id === id && nowMs - this.latestFault.atMs < ROLLOUT_GAP_MS;
+  }
+
+  /** Takes the report of one member. Returns true if a lasting error has just been accepted as usual. */
+  take(nodeId: string, { n, earlier = 0, errors = [] }: ErrorCount, spanMs: number, nowMs: number): boolean {
+    this.decay(nowMs);
+    const track = this.findOrAddTrack(nodeId, nowMs - spanMs);
+    if (track === undefined) return false;
+    const elapsedMs = Math.max(0, nowMs - track.reportedAtMs);
+    const earlierMs = Math.max(0, elapsedMs - spanMs);
+    track.reportedAtMs = nowMs;
+    this.takeInterval(track, earlier, new Map(), earlierMs, nowMs);
+    const errorsById = new Map(errors.filter((error) => error.n > 0).map((error) => [identifyError(error), error]));
+    this.takeInterval(track, n, errorsById, elapsedMs - earlierMs, nowMs);
+    return this.acceptOldEpisodes(track, nowMs);
+  }
+
+  /** Forgets the members that have long reported nothing, and with them their episodes. */
+  expire(nowMs: number): void {
+    for (const [nodeId, { reportedAtMs }] of this.tracks)
+      if (nowMs - reportedAtMs > LAST_FAILURE_MS.until) this.tracks.delete(nodeId);
+  }
+
+  private takeInterval(
+    track: Track,
+    count: number,
+    errorsById: ReadonlyMap<string, CountedError>,
+    ms: number,
+    nowMs: number,
+  ): void {
+    const { episodes, load } = track;
+    for (const [id, error] of errorsById) {
+      if (episodes.has(id)) continue;
+      const episode = this.beginEpisode(id, error, track, nowMs - ms);
+      if (episode === undefined) this.learn(id, Math.min(count, error.n));
+      else episodes.set(id, episode);
+    }
+    for (const [id, episode] of episodes) {
+      const isGoingOn = episode.add(count, errorsById.get(id), ms);
+      if (episode.isEstablished) this.latestFault = { id, atMs: nowMs };
+      else if (!isGoingOn) this.learn(id, episode.total.failed);
+      if (!isGoingOn) episodes.delete(id);
+    }
+    this.count += count;
+    if ([...episodes.values()].some(({ isEstablished }) => isEstablished)) return;
+    const metCount = Math.max(0, ...Array.from(errorsById.values(), ({ n }) => n));
+    const keptShare = 0.5 ** (ms / HALF_LIFE_MS.load);
+    load.count = keptShare * load.count + Math.max(0, count - metCount);
+    load.ms = keptShare * load.ms + ms;
+  }
+
+  /** Returns undefined if the error is common, or if too little work has been seen to call it new. */
+  private beginEpisode(
+    id: string,
+    error: CountedError,
+    { load, episodes }: Track,
+    sinceMs: number,
+  ): Episode | undefined {
+    const share = (this.countByKind.get(id) ?? 0) / this.count;
+    if (this.count < CAUGHT.learnedMin || share >= CLEAR_SHARE || episodes.size >= KINDS_MAX) return undefined;
+    const hasRate = this.to === undefined && isRequest(this.of) && load.ms >= PERIOD.ms;
+    return new Episode(
+      error,
+      { share, count: this.count, wellRate: hasRate ? load.count / load.ms : undefined },
+      sinceMs,
+    );
+  }
+
+  /** Lost writes are never accepted, however long they last. */
+  private acceptOldEpisodes({ episodes }: Track, nowMs: number): boolean {
+    const old = [...episodes].filter(
+      ([, { sinceMs, error }]) => !error.isWrite && nowMs - sinceMs >= HARM_ACCEPTED_AFTER_MS,
+    );
+    for (const [id, { total }] of old) {
+      this.learn(id, (total.failed / total.count) * this.count - (this.countByKind.get(id) ?? 0));
+      for (const track of this.tracks.values()) track.episodes.delete(id);
+    }
+    return old.length > 0;
+  }
+
+  private learn(id: string, count: number): void {
+    const { countByKind } = this;
+    if (!countByKind.has(id) && countByKind.size >= KINDS_MAX) {
+      const [rarest] = [...countByKind].reduce((a, b) => (b[1] < a[1] ? b : a));
+      countByKind.delete(rarest);
+    }
+    countByKind.set(id, (countByKind.get(id) ?? 0) + count);
+  }
+
+  /** A pause counts only briefly, so that a route that is rarely used keeps what it has learned. */
+  private decay(nowMs: number): void {
+    const keptShare = 0.5 ** (Math.min(PERIOD.ms, Math.max(0, nowMs - this.usedAtMs)) / HALF_LIFE_MS.durations);
+    this.usedAtMs = nowMs;
+    this.count *= keptShare;
+    for (const [id, count] of this.countByKind) this.countByKind.set(id, keptShare * count);
+  }
+
+  private findOrAddTrack(nodeId: string, sinceMs: number): Track | undefined {
+    const known = this.tracks.get(nodeId);
+    if (known !== undefined) return known;
+    if (this.tracks.size >= MEMBERS_MAX) {
+      // A member that has been replaced in a rollout makes room for its successor.
+      const [oldestId, oldest] = [...this.tracks].reduce((a, b) => (b[1].reportedAtMs < a[1].reportedAtMs ? b : a));
+      if (sinceMs - oldest.reportedAtMs <= PERIOD.ms) return undefined;
+      this.tracks.delete(oldestId);
+    }
+    const track = { reportedAtMs: sinceMs, load: { count: 0, ms: 0 }, episodes: new Map<string, Episode>() };
+    this.tracks.set(nodeId, track);
+    return track;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * This file collects what the members of one service take in and send to Kafka, in periods. It learns the usual rate of
+ * each input, and has each topic judged.
+ */
+import type { TopicFlows } from '@muster/contracts';
+import { DRY, HALF_LIFE_MS, HANDFUL, LAST_FAILURE_MS, SINCE_START_MS, SURGE_TIMES } from '../policy.js';
+import { findTopicOfInput, INPUTS_MAX, Period, TOPICS_MAX } from './period.js';
+import { type DryTopic, type FlowState, TopicFlow } from './topic-flow.js';
+
+/** Holds the learned counts of one input. They fade, so that the usual rate follows the time of day. */
+interface Input {
+  readonly input: string;
+  taken: number;
+  ms: number;
+  /** This is the time for which the input has flowed since the service last changed its release. */
+  flowedMs: number;
+}
+
+export interface StoredFlows {
+  readonly inputs: readonly Input[];
+  readonly topics: readonly FlowState[];
+}
+
+const copyState = (state: FlowState): FlowState => ({
+  ...state,
+  sources: state.sources.map((source) => ({ ...source })),
+});
+
+export class ServiceFlows {
+  acceptedAtMs = -Infinity;
+  private readonly inputs = new Map<string, Input>();
+  private readonly topics = new Map<string, TopicFlow>();
+  private period = new Period();
+  private periodSinceMs: number | undefined;
+  private newest: { readonly incarnation: number; readonly release: string } | undefined;
+
+  get stored(): StoredFlows | undefined {
+    if (this.topics.size === 0) return undefined;
+    const inputs = Array.from(this.inputs.values(), (input) => ({ ...input }));
+    return { inputs, topics: Array.from(this.topics.values(), ({ state }) => copyState(state)) };
+  }
+
+  restore({ inputs, topics }: StoredFlows): void {
+    for (const input of inputs.slice(0, INPUTS_MAX)) this.inputs.set(input.input, { ...input });
+    for (const state of topics.slice(0, TOPICS_MAX)) this.topics.set(state.topic, new TopicFlow(copyState(state)));
+  }
+
+  /** A topic that begins to flow with a new release belongs to that release, and is no batch. */
+  noteProcess(incarnation: number, release: string): void {
+    const { newest } = this;
+    if (newest !== undefined && incarnation < newest.incarnation) return;
+    this.newest = { incarnation, release };
+    if (newest !== undefined && newest.release !== release)
+      for (const input of this.inputs.values()) input.flowedMs = 0;
+  }
+
+  take(flows: TopicFlows, nowMs: number): void {
+    this.period.add(flows);
+    const elapsedMs = nowMs - (this.periodSinceMs ??= nowMs - flows.spanMs);
+    if (elapsedMs < DRY.periodMs) return;
+    // A service without input reports nothing. Such a pause counts only briefly, so that it proves no gap.
+    this.period.ms = Math.min(elapsedMs, 2 * DRY.periodMs);
+    this.judge(this.period, nowMs);
+    this.period = new Period();
+    this.periodSinceMs = nowMs;
+  }
+
+  /** A topic is not listed while the service has long had no input, because nothing is missing then. */
+  listDry(nowMs: number): DryTopic[] {
+    if (nowMs - (this.periodSinceMs ?? -Infinity) > LAST_FAILURE_MS.until) return [];
+    return [...this.topics.values()].flatMap(({ dry }) => dry ?? []);
+  }
+
+  sendsTo(topic: string): boolean {
+    return (this.topics.get(topic)?.state.sources.length ?? 0) > 0;
+  }
+
+  reads(topic: string): boolean {
+    return [...this.inputs.keys()].some((input) => findTopicOfInput(input) === topic);
+  }
+
+  private judge(period: Period, nowMs: number): void {
+    for (const topic of period.sent.keys()) this.addTopic(topic, period);
+    const usuallyTaken = new Map(
+      Array.from(this.inputs, ([input, { taken, ms }]) => [input, (taken / ms) * period.ms]),
+    );
+    for (const [topic, flow] of this.topics) {
+      if (period.isIncomplete && !period.sent.has(topic)) continue;
+      if (flow.advance(period, usuallyTaken, nowMs) === 'accepted') this.acceptedAtMs = nowMs;
+    }
+    this.learnInputs(period, usuallyTaken);
+  }
+
+  private addTopic(topic: string, period: Period): void {
+    const { topics } = this;
+    if (topics.has(topic)) return;
+    if (topics.size >= TOPICS_MAX) {
+      const [leastSteady] = [...topics].reduce((a, b) => (b[1].state.steadyMs < a[1].state.steadyMs ? b : a));
+      topics.delete(leastSteady);
+    }
+    const hasFlowedWithoutIt = (input: string): boolean => (this.inputs.get(input)?.flowedMs ?? 0) > SINCE_START_MS / 2;
+    const inputs = [...(period.sent.get(topic)?.keys() ?? [])];
+    const mayBeBatch = period.sentInBackground.has(topic) || inputs.every(hasFlowedWithoutIt);
+    topics.set(topic, new TopicFlow({ topic, sources: [], steadyMs: 0, mayBeBatch, longestGap: 0 }));
+  }
+
+  private learnInputs(period: Period, usuallyTaken: ReadonlyMap<string, number>): void {
+    const { inputs } = this;
+    for (const [input, taken] of period.taken) {
+      if (inputs.has(input) || taken === 0) continue;
+      if (inputs.size >= INPUTS_MAX)
+        inputs.delete([...inputs.values()].reduce((a, b) => (b.taken < a.taken ? b : a)).input);
+      inputs.set(input, { input, taken: 0, ms: 0, flowedMs: 0 });
+    }
+    const keptShare = 0.5 ** (period.ms / HALF_LIFE_MS.load);
+    for (const [input, learned] of inputs) {
+      const taken = period.taken.get(input) ?? 0;
+      // A surge is learned only in part, so that a replay does not become the usual input while it lasts.
+      const takenMax = learned.ms < DRY.lastingMs ? Infinity : SURGE_TIMES * (usuallyTaken.get(input) ?? 0) + HANDFUL;
+      learned.taken = keptShare * learned.taken + Math.min(taken, takenMax);
+      learned.ms = keptShare * learned.ms + period.ms;
+      if (taken > 0) learned.flowedMs += period.ms;
+    }
+  }
+}

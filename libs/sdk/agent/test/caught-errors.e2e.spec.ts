@@ -1,0 +1,70 @@
+/** Errors that fail no request: those behind an error page, a refusal or a swallowed write. */
+import type { CountedError } from '@muster/contracts';
+import { type Preloaded, preloadFixture } from '../testing/preloaded.js';
+import { routeOf } from '../testing/work.js';
+
+const start = preloadFixture();
+
+async function ask(program: Preloaded, ...paths: string[]): Promise<void> {
+  const url = await program.joined();
+  for (const path of paths) await (await fetch(url + path)).text();
+}
+
+async function errorsOf(program: Preloaded, name: string): Promise<CountedError[] | undefined> {
+  const beat = await program.beat(({ results }) => results?.errors?.counts.some(({ of }) => of === name));
+  return beat.results?.errors?.counts.find(({ of }) => of === name)?.errors;
+}
+
+test('the errors behind an error page and behind the refusal of a middleware are counted', async () => {
+  const program = await start({
+    'main.mjs': `import express from 'express';
+      class TokenExpiredError extends Error { status = 401; }
+      express().engine('html', () => {}).get('/page', (_, to) => to.render('gone.html'))
+        .use('/secret', (_, __, next) => next(new TokenExpiredError('token of jane')))
+        .use((error, _, to, __) => to.status(error.status ?? 200).end()).listen(0, '127.0.0.1');`,
+  });
+  await ask(program, '/page', '/secret');
+  expect(await errorsOf(program, 'GET /page')).toEqual([
+    { source: 'thrown', name: 'Error', at: expect.stringContaining('main.mjs:3'), n: 1 },
+  ]);
+  expect(await errorsOf(program, 'GET /secret')).toMatchObject([
+    { name: 'TokenExpiredError', n: 0, refused: { n: 1, status: 401 } },
+  ]);
+  expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
+});
+
+(process.platform === 'linux' ? test : test.skip)(
+  'a full disk is seen, whichever way a route writes and answers',
+  async () => {
+    const program = await start({
+      'main.mjs': `import express from 'express'; import fs from 'node:fs'; import { writeFile } from 'node:fs/promises';
+      express().get('/promise', (_, to) => writeFile('/dev/full', 'a').catch(() => to.end()))
+        .get('/callback', (_, to) => fs.writeFile('/dev/full', 'a', () => to.end()))
+        .get('/stream', (_, to) => fs.createWriteStream('/dev/full').on('error', () => to.status(500).end()).end('a'))
+        .listen(0, '127.0.0.1');`,
+    });
+    await ask(program, '/promise', '/callback', '/stream');
+    for (const route of ['GET /promise', 'GET /callback'])
+      expect(await errorsOf(program, route)).toMatchObject([{ source: 'file', code: 'ENOSPC', n: 1 }]);
+    expect((await routeOf(program, 'GET /stream')).failures).toMatchObject({
+      class: 'disk',
+      error: expect.stringContaining('ENOSPC'),
+    });
+  },
+);
+
+(process.env['DATABASE_URL'] ? describe : describe.skip)('with PostgreSQL', () => {
+  test('a swallowed violation of a constraint counts as a lost write, and a duplicate key does not', async () => {
+    const source = `import express from 'express'; import pg from 'pg';
+      const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 });
+      await db.query("create temporary table item (id int primary key check (id > 0)); insert into item values (1)");
+      const insert = (id) => (_, to) => db.query('insert into item values ($1)', [id]).catch(() => {}).then(() => to.end());
+      express().get('/negative', insert(-1)).get('/again', insert(1)).listen(0, '127.0.0.1');`;
+    const program = await start({ 'main.mjs': source }, { env: { DATABASE_URL: process.env['DATABASE_URL'] } });
+    await ask(program, '/negative', '/again');
+    expect(await errorsOf(program, 'GET /negative')).toMatchObject([
+      { source: 'call', code: '23514', operation: 'INSERT item', isWrite: true },
+    ]);
+    expect(await errorsOf(program, 'GET /again')).toBeUndefined();
+  });
+});
