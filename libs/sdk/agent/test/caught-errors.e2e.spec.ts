@@ -33,9 +33,8 @@ test('the errors behind an error page and behind the refusal of a middleware are
   expect(JSON.stringify(program.coordinator.beats)).not.toContain('jane');
 });
 
-(process.platform === 'linux' ? test : test.skip)(
-  'a full disk is seen, whichever way a route writes and answers',
-  async () => {
+(process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {
+  test('a full disk is seen, whichever way a route writes and answers', async () => {
     const program = await start({
       'main.mjs': `import express from 'express'; import fs from 'node:fs'; import { writeFile } from 'node:fs/promises';
       express().get('/promise', (_, to) => writeFile('/dev/full', 'a').catch(() => to.end()))
@@ -50,8 +49,8 @@ test('the errors behind an error page and behind the refusal of a middleware are
       class: 'disk',
       error: expect.stringContaining('ENOSPC'),
     });
-  },
-);
+  });
+});
 
 (process.env['DATABASE_URL'] ? describe : describe.skip)('with PostgreSQL', () => {
   test('a swallowed violation of a constraint counts as a lost write, and a duplicate key does not', async () => {

@@ -6,6 +6,7 @@ export const SECTIONS = [
   [/^(host|zone|check) |silence/, 'many-fail-together'],
   [/^(cluster|kafka) /, 'muster-itself-is-unwell'],
   [/^group|unconsumed| evicted/, 'messages-pile-up'],
+  [/caught-errors|writes-lost|dry-topic/, 'work-ends-well-and-goes-wrong'],
   [/version|address/, 'a-rollout-went-wrong'],
   [/pool/, 'a-pool-is-exhausted'],
   [/rejected|no-traffic/, 'requests-are-refused-or-missing'],

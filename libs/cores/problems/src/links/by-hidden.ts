@@ -24,21 +24,25 @@ const findFailingCalls = (symptom: Symptom, graph: Graph): CallsSymptom[] =>
 
 export function explainCaughtErrors(graph: Graph): void {
   for (const symptom of graph.listUnlinked('caught'))
-    if (symptom.caught.error.isCallFailure) graph.link(symptom, findFailedCall(symptom, graph), 'same-work');
+    if (symptom.caught.counted.isCallFailure) graph.link(symptom, findFailedCall(symptom, graph), 'same-work');
   for (const symptom of graph.listUnlinked('caught').filter(({ isMaterial }) => isMaterial)) {
-    const { error, to } = symptom.caught;
+    const { counted, to } = symptom.caught;
     if (to !== undefined) graph.link(symptom, findFailuresBehindWrite(symptom, graph), 'inferred');
     // Before Node 24, an agent cannot tell that a logged error is about a call that has failed.
-    else if (error.via === undefined && error.source !== 'file')
+    else if (counted.via === undefined && counted.source !== 'file')
       graph.link(symptom, findFailingCalls(symptom, graph), 'inferred');
   }
 }
 
 /** Returns the symptoms of the failed call that the work has caught, at the server or inside the process. */
-function findFailedCall({ member, caught: { error } }: CaughtSymptom, graph: Graph): Symptom[] {
-  const clients = filterByKind('client', graph.listMemberSymptoms(member.nodeId)).filter(({ to }) => to === error.via);
+function findFailedCall({ member, caught: { counted } }: CaughtSymptom, graph: Graph): Symptom[] {
+  const clients = filterByKind('client', graph.listMemberSymptoms(member.nodeId)).filter(
+    ({ to }) => to === counted.via,
+  );
   if (clients.length > 0) return clients;
-  return graph.listMemberCalls(member.nodeId).flatMap(({ symptom, calls }) => (calls.to === error.via ? symptom : []));
+  return graph
+    .listMemberCalls(member.nodeId)
+    .flatMap(({ symptom, calls }) => (calls.to === counted.via ? symptom : []));
 }
 
 /**
@@ -48,7 +52,7 @@ function findFailedCall({ member, caught: { error } }: CaughtSymptom, graph: Gra
 function findFailuresBehindWrite(write: CaughtSymptom, graph: Graph): Symptom[] {
   const inService = graph.listMaterialAt(write.key);
   const isSwallowed = filterByKind('caught', inService).some(
-    ({ caught }) => caught.to === undefined && caught.error.operation === write.caught.of,
+    ({ caught }) => caught.to === undefined && caught.counted.operation === write.caught.of,
   );
   if (isSwallowed) return [];
   return inService.filter((other) => ['work', 'rejected'].includes(other.kind) && beganTogether(write, other));

@@ -24,7 +24,7 @@ export function findCaughtSymptoms(service: Service, { facts, past }: Context): 
       const member = service.expected.find(({ nodeId }) => nodeId === caught.nodeId);
       if (member === undefined || getFreshReport(member, facts) === undefined) return [];
       // If a server fails, that server is the problem, and the caught error only shows the harm.
-      const isMaterial = !caught.error.isCallFailure && (caught.isEstablished || (isReported && caught.isKnownFault));
+      const isMaterial = !caught.counted.isCallFailure && (caught.isEstablished || (isReported && caught.isKnownFault));
       const sinceUnixMs = convertToUnixMs(reports.nowMs - caught.sinceMs, facts);
       return { kind: 'caught', key, service, member, caught, isMaterial, sinceUnixMs };
     })
@@ -36,11 +36,11 @@ export function findCaughtSymptoms(service: Service, { facts, past }: Context): 
  * True for an operation whose server fails. Only the route that has gone on without the write shows a loss, because a
  * timer that writes in the background usually tries again.
  */
-const isRetriedWrite = ({ to, error }: CaughtError): boolean => to !== undefined && error.isCallFailure === true;
+const isRetriedWrite = ({ to, counted }: CaughtError): boolean => to !== undefined && counted.isCallFailure === true;
 
 /** True if the symptom shows that work has ended well without writing what it usually writes to a database. */
-export const losesWrites = ({ caught: { error }, isMaterial }: CaughtSymptom): boolean =>
-  error.isWrite === true && (isMaterial || error.isCallFailure === true);
+export const losesWrites = ({ caught: { counted }, isMaterial }: CaughtSymptom): boolean =>
+  counted.isWrite === true && (isMaterial || counted.isCallFailure === true);
 
 export function findDrySymptoms(service: Service, { facts }: Context): DrySymptom[] {
   const { reports } = facts;

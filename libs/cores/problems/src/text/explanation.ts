@@ -144,7 +144,7 @@ function formatSymptom(symptom: Symptom): string {
     case 'external':
       return formatOutcome(symptom);
     case 'caught': {
-      const { of, error, tally } = symptom.caught;
+      const { of, counted: error, tally } = symptom.caught;
       return `${of} on ${symptom.member.nodeId}, ${tally.failed} of ${tally.count} meet ${error.code ?? (error.name || 'a logged line')} from ${error.via ?? error.source}`;
     }
     case 'dry':

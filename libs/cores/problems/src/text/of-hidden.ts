@@ -29,7 +29,7 @@ function selectShown(group: ErrorGroup): ErrorGroup {
 export function formatCaughtTitle(group: ErrorGroup): string {
   const [leading] = selectShown(group);
   const { name } = leading.service;
-  const { of, error } = leading.caught;
+  const { of, counted: error } = leading.caught;
   if (losesWrites(leading)) return plain(`${name} loses database writes: ${error.operation ?? formatWork(of)} fails`);
   if (error.source === 'file') return plain(`${name} cannot write files in ${formatWork(of)}`);
   return plain(`${name} ${error.source === 'log' ? 'logs' : 'catches'} a new error in ${formatWork(of)}`);
@@ -37,7 +37,7 @@ export function formatCaughtTitle(group: ErrorGroup): string {
 
 function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
   const shown = selectShown(group);
-  const { of, to, error, usualShare } = shown[0].caught;
+  const { of, to, counted: error, usualShare } = shown[0].caught;
   const ofRoute = shown.filter(({ caught }) => caught.of === of);
   const hitCount = formatNumber(sumBy(ofRoute, ({ caught }) => caught.tally.failed));
   const count = sumBy(ofRoute, ({ caught }) => caught.tally.count);
@@ -46,7 +46,7 @@ function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
     to === undefined
       ? `${formatWork(of)} met ${error.operation ? `an error in ${error.operation}` : 'this error'} for ${hitCount} of ${formatCount(count, chooseWorkNoun(of))}`
       : `${of} failed in ${hitCount} of ${formatCount(count, 'call')}`;
-  const withMessage = group.find(({ caught }) => caught.error.message !== undefined)?.caught.error ?? error;
+  const withMessage = group.find(({ caught }) => caught.counted.message !== undefined)?.caught.counted ?? error;
   const otherRoutes = [...new Set(shown.map(({ caught }) => caught.of))].slice(1).map(plain);
   return joinSentences(
     asSentence(`in the last ${time}, ${plain(what)}: ${formatCountedError(withMessage)}`),
@@ -63,7 +63,7 @@ function formatSwallowing(group: ErrorGroup): string {
 }
 
 function adviseOnError([{ service, caught }]: ErrorGroup): string {
-  const { error } = caught;
+  const error = caught.counted;
   if (error.isWrite)
     return 'Look for a migration or a change of the data that the write now violates. After the repair, redo the writes that were lost.';
   if (error.source === 'file')

@@ -16,12 +16,12 @@ const countOccurrences = (group: ErrorGroup): number => sumBy(group, ({ caught }
  */
 export function groupByError(symptoms: readonly CaughtSymptom[]): ErrorGroup[] {
   const groups = [
-    ...Map.groupBy(symptoms, ({ caught }) => identifyError(caught.error)).values(),
+    ...Map.groupBy(symptoms, ({ caught }) => identifyError(caught.counted)).values(),
   ] as unknown as ErrorGroup[];
   groups.sort(
     (a, b) =>
       Number(losesWrites(b[0])) - Number(losesWrites(a[0])) ||
-      rankError(a[0].caught.error) - rankError(b[0].caught.error) ||
+      rankError(a[0].caught.counted) - rankError(b[0].caught.counted) ||
       countOccurrences(b) - countOccurrences(a),
   );
   const covered = new Set<string>();

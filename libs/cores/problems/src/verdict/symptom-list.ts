@@ -40,7 +40,7 @@ const LIST_RULES: { readonly [Kind in KindsFromEvidence<'listedAs'>]: ListRule<K
   rejected: listRejections,
   caught: (cause) =>
     groupByError(cause.symptoms).map((symptoms) =>
-      buildSymptom(identifyError(symptoms[0].caught.error), { kind: 'caught', symptoms }),
+      buildSymptom(identifyError(symptoms[0].caught.counted), { kind: 'caught', symptoms }),
     ),
   dry: (cause) => cause.symptoms.map((symptom) => buildSymptom(`dry,${symptom.dry.topic}`, { kind: 'dry', symptom })),
   client: (cause) =>

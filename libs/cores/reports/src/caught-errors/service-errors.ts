@@ -15,7 +15,8 @@ export interface CaughtError {
   /** Names a route, handler or job. If `to` is set, it names an operation on that database instead. */
   readonly of: string;
   readonly to: string | undefined;
-  readonly error: CountedError;
+  /** Describes the error as the member has last reported it. */
+  readonly counted: CountedError;
   /** In this tally, `failed` counts the work that has met the error since `sinceMs`. */
   readonly tally: Tally;
   readonly usualShare: number;
@@ -89,7 +90,15 @@ export class ServiceErrors {
         for (const [id, { error, total, before, sinceMs, isEstablished }] of episodes) {
           const figures = { tally: { ...total }, usualShare: before.share, sinceMs };
           const isKnownFault = series.isKnownFault(id, nowMs);
-          caught.push({ nodeId, of: series.of, to: series.to, error, ...figures, isEstablished, isKnownFault });
+          caught.push({
+            nodeId,
+            of: series.of,
+            to: series.to,
+            counted: error,
+            ...figures,
+            isEstablished,
+            isKnownFault,
+          });
         }
       }
     return caught;
