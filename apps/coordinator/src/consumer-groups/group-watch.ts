@@ -1,6 +1,6 @@
 /** The leader's view of consumer groups, from members and brokers. Not stored: a new leader starts afresh. */
 import type { Timers } from '@muster/base';
-import { MemberReports, RemedyTurns, type ReportingMember, withBlame } from '@muster/consumption';
+import { BacklogJudge, MemberReports, RemedyTurns, type ReportingMember, withBlame } from '@muster/consumption';
 import type { Beat, ConsumerGroups, Logger, RemedyTurn } from '@muster/contracts';
 import { GroupReader, kafkaOptions } from '@muster/messaging';
 import { KafkaWatch, type Reader } from './kafka-watch.js';
@@ -24,8 +24,11 @@ export class GroupWatch {
   kafkas: readonly KafkaWatch[] = [];
   private turns: RemedyTurns | null = null;
   private isClosed = false;
+  private readonly backlogs: BacklogJudge;
 
-  constructor(private readonly options: GroupWatchOptions) {}
+  constructor(private readonly options: GroupWatchOptions) {
+    this.backlogs = new BacklogJudge(options.prefix);
+  }
 
   get isLeading(): boolean {
     return this.turns !== null;
@@ -51,8 +54,12 @@ export class GroupWatch {
     this.isClosed = true;
   }
 
-  /** Adds a failing check to the heartbeat of a member that holds a stuck partition. Detection does the rest. */
+  /**
+   * Notes the backlogs in a heartbeat, and adds a failing check to that of a member that holds a stuck partition.
+   * Detection does the rest.
+   */
   amend(beat: Beat): Beat {
+    this.backlogs.take(beat, this.options.timers.nowMs());
     for (const { blamed } of this.kafkas) {
       const blame = blamed.get(beat.nodeId);
       if (blame !== undefined) return withBlame(beat, blame.group, blame.reason);
@@ -67,7 +74,7 @@ export class GroupWatch {
       problem: kafka.judge.problem,
       ...(this.removing.includes(kafka) ? { handOver: { problem: kafka.handOverProblem } } : {}),
     }));
-    const groups = this.reports().merged(this.kafkas.flatMap((kafka) => kafka.groups));
+    const groups = this.reports().merged(this.kafkas.flatMap((kafka) => kafka.groups), (merged) => this.backlogs.addTo(merged, this.options.timers.nowMs()));
     if (name === null) return { kafkas, groups };
     const partitionsIn = (kafka: string | null) =>
       this.kafkas

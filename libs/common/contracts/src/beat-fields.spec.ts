@@ -102,6 +102,19 @@ const usual: Beat = {
       outputs: [{ topic: 'paid', of: 'handler Payments.pay', n: 8 }],
       isTruncated: true,
     },
+    backlogs: [
+      {
+        group: 'billing',
+        topic: 'placed',
+        partition: 2,
+        waitMs: 9000,
+        records: 90,
+        forMs: 12_000,
+        isInherited: true,
+        growth: { forMs: 9000, records: 80, handled: 20 },
+        skew: { records: 110, others: 4 },
+      },
+    ],
     subscriptions: '1a2b3c',
     isEjected: true,
     peers: {

@@ -157,6 +157,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     operations,
     errors,
     flows,
+    backlogs,
     peers,
     isEjected,
   } = json;
@@ -185,6 +186,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (errorsRead === null) return null;
   const flowsRead = flows === undefined ? undefined : readFlows(flows);
   if (flowsRead === null) return null;
+  const backlogsRead = backlogs === undefined ? undefined : readList(backlogs, 8, readBacklogsItem);
+  if (backlogsRead === null) return null;
   const peersRead = peers === undefined ? undefined : readOtherPeers(peers);
   if (peersRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
@@ -203,6 +206,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (operationsRead !== undefined) result.operations = operationsRead;
   if (errorsRead !== undefined) result.errors = errorsRead;
   if (flowsRead !== undefined) result.flows = flowsRead;
+  if (backlogsRead !== undefined) result.backlogs = backlogsRead;
   if (peersRead !== undefined) result.peers = peersRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
   return result;
@@ -246,6 +250,62 @@ function readOutboundItem(
   if (host !== undefined) result.host = host;
   if (cluster !== undefined) result.cluster = cluster;
   if (proxy !== undefined) result.proxy = proxy;
+  return result;
+}
+
+function readBacklogsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['backlogs']>[number] | null {
+  if (!isFields(json)) return null;
+  const { group, topic, partition, waitMs, records, forMs, isInherited, growth, skew } = json;
+  if (!isText(group, 1, 64)) return null;
+  if (!isText(topic, 1, 249)) return null;
+  if (!isWhole(partition, 0, Infinity)) return null;
+  if (!isNumber(waitMs, 0, Infinity)) return null;
+  if (!isWhole(records, 0, Infinity)) return null;
+  if (!isNumber(forMs, 0, Infinity)) return null;
+  if (isInherited !== undefined && !(typeof isInherited === 'boolean')) return null;
+  const growthRead = growth === undefined ? undefined : readGrowth(growth);
+  if (growthRead === null) return null;
+  const skewRead = skew === undefined ? undefined : readSkew(skew);
+  if (skewRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['backlogs']>[number] = {
+    group,
+    topic,
+    partition,
+    waitMs,
+    records,
+    forMs,
+  };
+  if (isInherited !== undefined) result.isInherited = isInherited;
+  if (growthRead !== undefined) result.growth = growthRead;
+  if (skewRead !== undefined) result.skew = skewRead;
+  return result;
+}
+
+function readSkew(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['backlogs']>[number]['skew']> | null {
+  if (!isFields(json)) return null;
+  const { records, others } = json;
+  if (!isWhole(records, 0, Infinity)) return null;
+  if (others !== undefined && !isWhole(others, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['backlogs']>[number]['skew']> = { records };
+  if (others !== undefined) result.others = others;
+  return result;
+}
+
+function readGrowth(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['backlogs']>[number]['growth']> | null {
+  if (!isFields(json)) return null;
+  const { forMs, records, handled } = json;
+  if (!isNumber(forMs, 0, Infinity)) return null;
+  if (!isWhole(records, 0, Infinity)) return null;
+  if (!isWhole(handled, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['backlogs']>[number]['growth']> = {
+    forMs,
+    records,
+    handled,
+  };
   return result;
 }
 

@@ -5,6 +5,7 @@
  * judged by the receiver's own clock.
  */
 import { z } from 'zod';
+import { BACKLOGS_MAX, backlogSchema } from './backlogs.js';
 import { environmentSchema } from './environment.js';
 import { errorCountsSchema } from './error-counts.js';
 import { FRAMES_LENGTH_MAX } from './exits.js';
@@ -127,6 +128,8 @@ export const resultsSchema = z.object({
   errors: errorCountsSchema.optional(),
   /** Every 5 s while a process with a Kafka client has work, or sends. */
   flows: topicFlowsSchema.optional(),
+  /** The Kafka consumers that are behind. Absent: none, or an agent that does not measure that. */
+  backlogs: z.array(backlogSchema).max(BACKLOGS_MAX).optional(),
   /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */
   peers: peersSchema.optional(),
   /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */

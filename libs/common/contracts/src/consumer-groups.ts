@@ -1,5 +1,6 @@
 /** The response of `GET /cluster/groups`: the progress of each consumer group. See `docs/guides/stuck-consumers.md`. */
 import { z } from 'zod';
+import { backlogSchema } from './backlogs.js';
 import { nodeIdSchema } from './identity.js';
 
 /** Worst first. A group has the worst state of its partitions. */
@@ -37,6 +38,20 @@ export const groupPartitionSchema = z.object({
 });
 export type GroupPartition = z.infer<typeof groupPartitionSchema>;
 
+const groupBacklogSchema = z.object({
+  nodeId: z.string(),
+  topic: z.string(),
+  partition: z.int(),
+  /** The records of that partition have waited at least this long. */
+  waitSeconds: z.number(),
+  /** The wait is long, and the consumer is not just catching up: the backlog keeps growing, or the partition is hot. */
+  isExcessive: z.boolean(),
+  growth: backlogSchema.shape.growth,
+  /** Only if this partition alone causes the backlog. */
+  hot: backlogSchema.shape.skew,
+});
+export type GroupBacklog = z.infer<typeof groupBacklogSchema>;
+
 export const consumerGroupSchema = z.object({
   /** Name in `groups.kafka`; null for a group known only from its members' reports. */
   kafka: z.string().nullable(),
@@ -49,6 +64,8 @@ export const consumerGroupSchema = z.object({
   members: z.array(z.string()),
   /** The topics of its partitions, sorted. Absent for a group known only from its members' reports. */
   topics: z.array(z.string()).optional(),
+  /** Only while an agent reports that its consumer is behind: the worst such report. */
+  backlog: groupBacklogSchema.optional(),
   /** Only in the answer about one group. */
   partitions: z.array(groupPartitionSchema).optional(),
 });

@@ -280,6 +280,7 @@ export {
   type GroupPartition,
   remedyAskedSchema,
   remedyRequestSchema,
+  type GroupBacklog,
   type RemedyTurn,
   remedyTurnSchema,
 } from './consumer-groups.js';
@@ -310,6 +311,7 @@ export {
 export { decodeSmallBeat, isSmallBeat, type SmallBeat, smallBeatSchema } from './small-beat.js';
 export * from './dependencies.js';
 export * from './environment.js';
+export * from './backlogs.js';
 export * from './error-counts.js';
 export * from './topic-flows.js';
 export * from './exits.js';

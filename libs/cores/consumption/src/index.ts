@@ -1,4 +1,5 @@
-export { checkNameOf, checkOf, idCheckNameOf, isReportedAs, reportIn, withBlame } from './check.js';
+export { BacklogJudge } from './backlog-judge.js';
+export { checkNameOf, checkOf, groupInCheck, idCheckNameOf, isReportedAs, reportIn, withBlame } from './check.js';
 export {
   type BrokerAnswer,
   ConsumerJudge,

@@ -55,8 +55,11 @@ export class MemberReports {
     return this.of(group).some((it) => it.nodeId === nodeId && it.state === 'stuck');
   }
 
-  /** Adds what members say to the groups that brokers know, and the groups that only members know. Worst first. */
-  merged(outside: readonly ConsumerGroup[]): ConsumerGroup[] {
+  /**
+   * Adds what members say to the groups that brokers know, and the groups that only members know. Worst first, by the
+   * states that they have after `complete`.
+   */
+  merged(outside: readonly ConsumerGroup[], complete = (groups: ConsumerGroup[]) => groups): ConsumerGroup[] {
     const namesakes = Map.groupBy(outside, ({ group }) => group);
     const used = new Set<Report>();
     const groups = outside.map((seen) => {
@@ -70,7 +73,7 @@ export class MemberReports {
       const reports = all.filter((report) => !used.has(report));
       if (reports.length > 0) groups.push(withReports({ ...UNSEEN, group }, reports));
     }
-    return groups.toSorted((a, b) => RANK[a.state] - RANK[b.state] || (a.group < b.group ? -1 : 1));
+    return complete(groups).toSorted((a, b) => RANK[a.state] - RANK[b.state] || (a.group < b.group ? -1 : 1));
   }
 
   private of(group: string): readonly Report[] {

@@ -3,9 +3,11 @@
  *
  * Only observed time counts: a process that was suspended, or a clock that jumps, makes no consumer stuck.
  */
-import type { TopicPartition } from '@muster/contracts';
+import type { Backlog, TopicPartition } from '@muster/contracts';
+import { groupInCheck } from '../check.js';
 import { BATCH_MS_MAX, StallTolerance, RECOVERY_MS } from '../stall-tolerance.js';
 import { place, quoted, standstill } from '../texts.js';
+import { LagMeter } from './lag-meter.js';
 import { type Failure, PartitionWork } from './partition-work.js';
 
 export const POLL_INSIDE_MS = 500;
@@ -17,6 +19,8 @@ const ASK_AHEAD_MS = 4000;
 const FAILURES_MIN = 3;
 /** A record that is not tried any more was skipped. */
 const FAILURE_KEPT_MS = 120_000;
+/** A process that was not polled for this long was suspended, and has a backlog for that reason. */
+const SUSPENDED_MS = 10_000;
 /** Records over which the speed of the handler is averaged. */
 const RATE_RECORDS = 10_000;
 
@@ -37,6 +41,7 @@ export class ConsumerJudge {
   private readonly lost = new Set<PartitionWork>();
   private readonly handler: StallTolerance;
   private readonly fetching: StallTolerance;
+  private readonly lag = new LagMeter();
   private verdict: ConsumerVerdict = { state: 'joining' };
   private isJoining = true;
   private crash: string | null = null;
@@ -67,6 +72,11 @@ export class ConsumerJudge {
     this.held.push(work);
     this.isJoining = false;
     return work;
+  }
+
+  findHeld(topic: string, partition: number): PartitionWork | undefined {
+    const work = this.topics.get(topic)?.get(partition);
+    return work === undefined || this.lost.has(work) ? undefined : work;
   }
 
   assigned(partitions: readonly TopicPartition[]): void {
@@ -144,10 +154,12 @@ export class ConsumerJudge {
   }
 
   poll(nowMs: number): ConsumerVerdict {
-    const passedMs = Math.min(2 * POLL_INSIDE_MS, Math.max(0, nowMs - (this.polledAtMs ?? nowMs)));
+    const gapMs = Math.max(0, nowMs - (this.polledAtMs ?? nowMs));
+    const passedMs = Math.min(2 * POLL_INSIDE_MS, gapMs);
     this.polledAtMs = nowMs;
     this.graceMs = Math.max(0, this.graceMs - passedMs);
     this.idleMs += passedMs;
+    this.timeLag(passedMs, gapMs >= SUSPENDED_MS);
     this.timeFetches(passedMs, nowMs);
     for (const work of this.held) this.timeWork(work, passedMs, nowMs);
     for (const work of this.lost) this.timeLost(work, passedMs);
@@ -155,6 +167,18 @@ export class ConsumerJudge {
     const isExcused = this.graceMs > 0 && this.verdict.state !== 'stuck' && this.crash === null;
     this.verdict = stuck === null ? { state: this.state() } : isExcused ? { state: 'waiting' } : stuck;
     return this.verdict;
+  }
+
+  /** Undefined while the consumer is up to date. */
+  readBacklog(): Backlog | undefined {
+    const backlog = this.lag.read();
+    return backlog && { group: groupInCheck(this.group), ...backlog };
+  }
+
+  private timeLag(passedMs: number, wasSuspended: boolean): void {
+    const isHeldUp = this.verdict.state === 'stuck' || this.verdict.state === 'waiting';
+    if (wasSuspended || isHeldUp || this.isJoining || this.graceMs > 0) this.lag.interrupt();
+    this.lag.poll(this.held, passedMs);
   }
 
   private lose(work: PartitionWork): void {

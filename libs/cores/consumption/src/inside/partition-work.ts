@@ -30,6 +30,12 @@ export class PartitionWork {
   /** Of the record that is being handled, or is next. -1: not known yet. */
   offset = -1;
   endOffset = -1;
+  /** The latest end offset that the client has learnt. Unlike `endOffset`, it outlasts a new assignment. */
+  seenEnd = -1;
+  /** Where the client first fetched from, which stands for `offset` until a record is handled. -1: not known. */
+  firstOffset = -1;
+  /** The number of partitions of the topic. 0: not known. */
+  partitionCount = 0;
   /** Records that the handler holds; 0 while it does not run. */
   inHand = 0;
   /** Records finished since the last poll. */
@@ -45,6 +51,7 @@ export class PartitionWork {
   slow: SlowRecord | null = null;
   /** The first offset that the repetition has not reached. */
   private unreached = -1;
+  private isEndNew = false;
 
   constructor(
     readonly topic: string,
@@ -53,6 +60,28 @@ export class PartitionWork {
 
   get waiting(): number {
     return this.offset < 0 ? 0 : Math.max(0, this.endOffset - this.offset);
+  }
+
+  /** The client has just learnt the end offset. A negative one means that it does not know. */
+  fetched(endOffset: number, fromOffset = -1): void {
+    if (!(endOffset >= 0)) return;
+    this.seenEnd = endOffset;
+    this.isEndNew = true;
+    if (this.firstOffset < 0 && fromOffset >= 0) this.firstOffset = fromOffset;
+  }
+
+  /** The end offset that came with a record or a batch. It may be from an old fetch, so only a higher one is news. */
+  noteEnd(endOffset: number): void {
+    if (!(endOffset >= 0)) return;
+    this.endOffset = endOffset;
+    if (endOffset > this.seenEnd) this.fetched(endOffset);
+  }
+
+  /** Returns -1 if the client has learnt no end offset since the last call. */
+  takeSeenEnd(): number {
+    const end = this.isEndNew ? this.seenEnd : -1;
+    this.isEndNew = false;
+    return end;
   }
 
   started(offset: number, records: number): void {

@@ -1,6 +1,6 @@
 /** Follows the committed offset of one partition of one group. `GroupJudge` decides whether it is stuck. */
 import type { ConsumptionState, TopicPartition } from '@muster/contracts';
-import { Arrivals } from './arrivals.js';
+import { Arrivals } from '../arrivals.js';
 import type { PartitionReading } from './reading.js';
 
 /** Lag that may consist only of transaction markers, aborted records or compaction gaps. Only a read can show that. */

@@ -32,18 +32,21 @@ export function findGroupSymptoms(context: Context): GroupSymptom[] {
 
 function judgeGroup(key: string, group: ConsumerGroup, context: Context): GroupSymptom | undefined {
   const { facts, past, topology } = context;
-  const { state } = group;
+  const { state, backlog } = group;
   const common = { kind: 'group', key, group, isMaterial: true } as const;
   if (state === 'stuck' || state === 'overtaken' || (state === 'unowned' && past.open.has(key)))
     return { ...common, condition: state, sinceUnixMs: convertToUnixMs(NOTICED_AFTER_MS, facts) };
 
   const isInOpenSlowdown = past.slow.has(key);
-  const isLagging = state === 'falling-behind' || (state === 'catching-up' && isInOpenSlowdown);
-  if (!isLagging) return undefined;
+  // The backlog of an open problem counts until it is worked off.
+  const isWorkingOff = isInOpenSlowdown && (state === 'catching-up' || (backlog !== undefined && state !== 'paused'));
+  const isExcessive = backlog?.isExcessive === true;
+  if (state !== 'falling-behind' && !isExcessive && !isWorkingOff) return undefined;
   const lastedMs = past.measureLastingMs(`lag/${key}`);
   const consumer = topology.findConsumer(group);
   if (consumer === undefined || isAfterFailure(consumer, context)) return undefined;
-  if (!isInOpenSlowdown && lastedMs < SLOW_LASTING_MS.lag) return undefined;
+  // An excessive backlog has lasted already, by the clock of its consumer.
+  if (!isInOpenSlowdown && !isExcessive && lastedMs < SLOW_LASTING_MS.lag) return undefined;
   return { ...common, condition: 'lags', sinceUnixMs: convertToUnixMs(lastedMs, facts) };
 }
 

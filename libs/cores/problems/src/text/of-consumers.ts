@@ -1,13 +1,16 @@
 /** Words the causes that lie in consumer groups, in messages without a consumer, and in jobs under a lease. */
-import type { ConsumerGroup } from '@muster/contracts';
-import { asSentence, formatCount, formatNames, formatNumber, plain, reasonsOf, stuckRemedy } from '@muster/explain';
+import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
+import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, plain, reasonsOf, stuckRemedy } from '@muster/explain';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
 import { truncate } from '../input/limits.js';
-import type { GroupSymptom, JobSymptom, UnconsumedSymptom } from '../symptoms/symptom.js';
+import type { Breakdown } from '../links/breakdown.js';
+import { filterByKind, type GroupSymptom, type JobSymptom, type UnconsumedSymptom } from '../symptoms/symptom.js';
 import { isScript } from '../verdict/of-consumers.js';
 import { joinSentences } from './phrases.js';
-import type { Wording, Words } from './words.js';
+import type { Wording, WordingContext, Words } from './words.js';
 
+/** A shorter time of growth says little about the rates. */
+const GROWTH_SHOWN_MS = 30_000;
 const JOB_NAME_LENGTH_MAX = 120;
 const JOB_ERROR_LENGTH_MAX = 400;
 
@@ -63,6 +66,45 @@ export const wordGroup: Wording<'group'> = ({ symptoms }, { facts }) => {
   const symptom = symptoms[0] as GroupSymptom;
   return mentionSharedGroupId(wordGroupCondition(symptom), symptom.group, facts);
 };
+
+function formatGrowth({ growth }: GroupBacklog): string {
+  if (growth === undefined || growth.forMs < GROWTH_SHOWN_MS) return '';
+  const { forMs, records, handled } = growth;
+  return `In ${formatSeconds(forMs)} it got ${formatCount(records + handled, 'record')}, and handled ${formatNumber(handled)}.`;
+}
+
+function wordHotPartition(name: string, { partition, topic, nodeId, hot }: GroupBacklog): Words {
+  const { records = 0, others } = hot ?? {};
+  const got = `Since it fell behind, that partition got ${formatCount(records, 'record')}`;
+  const isShareKnown = others !== undefined;
+  return {
+    title: `${name} falls behind: partition ${partition} of ${plain(topic)} is hot`,
+    reason: isShareKnown
+      ? `${got}, and all others together got ${formatNumber(others)}.`
+      : `${got}. No other member of the group is nearly as far behind.`,
+    advice: joinSentences(
+      `Find what sends to ${plain(topic)} with one key or to one partition, such as an import, and spread those records over more keys.`,
+      'More consumers do not speed that partition up, because only one can read it.',
+      !isShareKnown && `If the other partitions get as many records, find out why ${nodeId} is slower.`,
+    ),
+  };
+}
+
+/**
+ * Words the lag of a service from what its agents have measured. `general` holds the words that fit any lag, and is
+ * returned as it is if only the brokers show the lag.
+ */
+export function wordBacklog(general: Words, { service }: Breakdown, { incident }: WordingContext): Words {
+  const groups = filterByKind('group', incident.symptoms).map(({ group }) => group);
+  const group = groups.find(({ backlog }) => backlog?.isExcessive) ?? groups.find(({ backlog }) => backlog);
+  if (group?.backlog === undefined) return general;
+  const { backlog } = group;
+  const place = `partition ${backlog.partition} of ${plain(backlog.topic)}`;
+  const wait = `Records on ${place} wait for at least ${formatSeconds(1000 * backlog.waitSeconds)} for ${backlog.nodeId}, in the consumer group ${plain(group.group)}.`;
+  if (backlog.hot === undefined) return { ...general, reason: joinSentences(wait, formatGrowth(backlog), general.reason) };
+  const words = wordHotPartition(service.name, backlog);
+  return { ...words, reason: joinSentences(wait, words.reason) };
+}
 
 function formatQueues(member: Watched, { reports }: Facts): string {
   const queues = reports?.findReport(member)?.durations?.queues ?? [];

@@ -72,7 +72,7 @@ const watchedBatches =
       payload.resolveOffset(offset, ...more);
     };
     const first = Number(batch.messages[0]?.offset);
-    if (Number(batch.highWatermark) >= 0) work.endOffset = Number(batch.highWatermark);
+    work.noteEnd(Number(batch.highWatermark));
     work.started(first, batch.messages.length);
     try {
       await asTask(batch.topic, batch.messages.length, () => handler({ ...payload, resolveOffset }));

@@ -12,7 +12,7 @@ export async function watchedSubscribe(
   const onBatch = async (batch: RecordBatch): Promise<void> => {
     const { topic, partition, records, highWatermark } = batch;
     const work = judge.partition(topic, partition);
-    work.endOffset = Number(highWatermark);
+    work.noteEnd(Number(highWatermark));
     work.started(Number(records[0]?.offset), records.length);
     try {
       await options.onBatch(batch);

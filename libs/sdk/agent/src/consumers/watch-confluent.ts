@@ -3,6 +3,7 @@
  * polled.
  */
 import type { TopicPartition } from '@muster/contracts';
+import { safely } from '../hooks/guards.js';
 import { ANSWER_MS_MAX, BrokerCheck } from './broker-check.js';
 import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConfluentConsumer, ConsumerWatch, WatchableConsumer } from './port.js';
@@ -13,7 +14,11 @@ interface Consumer extends ConfluentConsumer {
   committed(partitions: readonly TopicPartition[], timeoutMs: number): Promise<unknown>;
   run: (config?: RunConfig) => Promise<void>;
   disconnect: () => Promise<void>;
+  _getInternalClient?(): { getWatermarkOffsets?(topic: string, partition: number): { highOffset?: number } } | null;
 }
+
+/** Each end offset costs a call into native code, so they are read at one poll in four. */
+const POLLS_PER_READING = 4;
 
 export const isConfluent = (consumer: WatchableConsumer): consumer is Consumer =>
   ['run', 'assignment', 'paused', 'committed'].every(
@@ -33,8 +38,11 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
     if (some.length > 0) await consumer.committed(some, ANSWER_MS_MAX);
     return 'answering';
   });
+  let polls = 0;
   watch.beforeLook = () => {
-    judge.assigned(heldBy(consumer));
+    const held = heldBy(consumer);
+    judge.assigned(held);
+    if (watch.verdict.state !== 'idle' && ++polls % POLLS_PER_READING === 0) readEndOffsets(consumer, held, watch);
     judge.paused(placesIn(consumer.paused()));
     if (judge.needsBrokerCheck) brokers.ask();
   };
@@ -50,6 +58,16 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
       watch.close();
     },
   };
+}
+
+/** librdkafka fetches ahead in a thread of its own, and keeps the end offsets of its latest fetch. No broker is asked. */
+function readEndOffsets(consumer: Consumer, held: readonly TopicPartition[], watch: Watch): void {
+  for (const { topic, partition } of held) {
+    const client = consumer._getInternalClient?.();
+    if (client?.getWatermarkOffsets === undefined) return watch.noteLagUnobserved('its client shows no end offsets');
+    const offsets = safely(() => client.getWatermarkOffsets?.(topic, partition));
+    watch.judge.findHeld(topic, partition)?.fetched(offsets?.highOffset ?? -1);
+  }
 }
 
 function heldBy(consumer: Consumer): readonly TopicPartition[] {

@@ -1,8 +1,9 @@
-/** Reports to `ConsumerJudge` what a consumer of kafkajs does, through its public events and methods alone. */
+/** Reports to `ConsumerJudge` what a consumer of kafkajs does, through its public events and methods. */
 import type { TopicPartition } from '@muster/contracts';
 import { before, type Method, safely, wrap } from '../hooks/guards.js';
 import { causesOf } from '../observe/failure.js';
 import { BrokerCheck } from './broker-check.js';
+import { judgesByMemberId } from './kafkajs-fetches.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
 import { errorText } from './error-text.js';
@@ -72,6 +73,7 @@ class KafkaJsWatch implements ConsumerWatch {
   private readonly undo: (() => void)[] = [];
   /** Null when the consumer ran before it was watched: then only whole batches are seen. */
   private config: RunConfig | null = null;
+  private fetchingAs: string | null = null;
   private readonly brokers: BrokerCheck;
 
   constructor(
@@ -94,7 +96,15 @@ class KafkaJsWatch implements ConsumerWatch {
 
   close(): void {
     for (const undo of this.undo.splice(0)) undo();
+    this.takeFetchesOf(null);
     this.watch.close();
+  }
+
+  private takeFetchesOf(memberId: string | null): void {
+    if (memberId === this.fetchingAs) return;
+    if (this.fetchingAs !== null) judgesByMemberId.delete(this.fetchingAs);
+    if (memberId !== null) judgesByMemberId.set(memberId, this.watch.judge);
+    this.fetchingAs = memberId;
   }
 
   private on<Name extends keyof Events>(name: Name, listener: (payload: Events[Name]) => void): void {
@@ -120,6 +130,7 @@ class KafkaJsWatch implements ConsumerWatch {
     const { judge } = watch;
     const belongs = ({ groupId, memberId }: Membership): void => {
       if (watch.memberId !== memberId) watch.begin(groupId);
+      this.takeFetchesOf(memberId);
       watch.memberId = memberId;
     };
     let hasStopped = false;
@@ -134,6 +145,7 @@ class KafkaJsWatch implements ConsumerWatch {
     this.on('rebalancing', () => judge.joining());
     this.on('stop', () => {
       hasStopped = true;
+      this.takeFetchesOf(null);
       judge.joining();
     });
     this.on('crash', ({ groupId, error, restart }) => {
@@ -158,7 +170,7 @@ class KafkaJsWatch implements ConsumerWatch {
     });
     this.on('start_batch_process', ({ topic, partition, highWatermark, firstOffset, batchSize }) => {
       const work = judge.partition(topic, partition);
-      work.endOffset = Number(highWatermark);
+      work.noteEnd(Number(highWatermark));
       if (this.config !== null) return;
       if (judge.group === '') this.brokers.ask();
       // A batch that begins again without having ended has failed.

@@ -4,6 +4,7 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
+import { before, type Method, safely, type Undo } from '../hooks/guards.js';
 import { ANSWER_MS_MAX } from './broker-check.js';
 import { placesIn } from './kafkajs-handlers.js';
 import type { ConsumerWatch, PlatformaticConsumer, WatchableConsumer } from './port.js';
@@ -12,10 +13,21 @@ import type { Watch } from './watch.js';
 
 type Consumed = (error: unknown, stream?: Readable) => void;
 
+type Topics<Partition> = readonly { readonly topicId: string; readonly partitions: readonly Partition[] }[];
+
+interface FetchRequest {
+  readonly topics: Topics<{ readonly partition: number; readonly fetchOffset: bigint }>;
+}
+
+interface FetchResponse {
+  readonly responses: Topics<{ readonly partitionIndex: number; readonly highWatermark: bigint }>;
+}
+
 interface Consumer extends PlatformaticConsumer, EventEmitter {
   readonly assignments: Parameters<typeof placesIn>[0] | null;
   readonly streamsCount: number;
   readonly closed: boolean;
+  readonly currentMetadata?: { readonly topics: ReadonlyMap<string, { id: string; partitionsCount: number }> };
   consume: (options: unknown, callback?: Consumed) => Promise<Readable> | undefined;
 }
 
@@ -27,6 +39,7 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
   const { judge } = watch;
   const readings = new Set<StreamReading>();
   const heartbeats = followHeartbeats(consumer);
+  const unfollowFetches = followFetches(consumer, watch);
   const noteMemberId = (): void => void (watch.memberId = consumer.memberId === '' ? null : consumer.memberId);
   const follow = (stream: Readable): Readable => {
     const reading = new StreamReading(stream, judge, (fault) => {
@@ -58,10 +71,40 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
     close() {
       consumer.consume = consume;
       heartbeats.stop();
+      unfollowFetches();
       watch.close();
     },
   };
 }
+
+/** Streams fetch through the consumer's public method, with a callback. They stop fetching while their buffer is full. */
+function followFetches(consumer: Consumer, watch: Watch): Undo {
+  return before(consumer, 'fetch', (_, args) => {
+    const callback = args[1] as Method | undefined;
+    if (typeof callback !== 'function') return;
+    args[1] = function (this: unknown, ...results: unknown[]) {
+      if (!results[0]) safely(() => noteEndOffsets(consumer, args[0] as FetchRequest, results[1] as FetchResponse, watch));
+      return callback.apply(this, results);
+    };
+  });
+}
+
+function noteEndOffsets(consumer: Consumer, request: FetchRequest, { responses }: FetchResponse, watch: Watch): void {
+  if (!('currentMetadata' in consumer)) return watch.noteLagUnobserved('its client shows no end offsets');
+  for (const [topic, { id, partitionsCount }] of consumer.currentMetadata?.topics ?? []) {
+    const ends = new Map(listPartitions(responses, id).map((it) => [it.partitionIndex, Number(it.highWatermark)]));
+    for (const { partition, fetchOffset } of listPartitions(request.topics, id)) {
+      const work = watch.judge.findHeld(topic, partition);
+      if (work === undefined) continue;
+      // In a fetch session, brokers leave out the partitions in which nothing has changed.
+      work.fetched(ends.get(partition) ?? Math.max(work.seenEnd, Number(fetchOffset)), Number(fetchOffset));
+      work.partitionCount = partitionsCount;
+    }
+  }
+}
+
+const listPartitions = <Partition>(topics: Topics<Partition>, id: string): Partition[] =>
+  topics.flatMap(({ topicId, partitions }) => (topicId === id ? partitions : []));
 
 /** Group heartbeats continue independently of the reader, so they show whether the brokers answer. */
 function followHeartbeats(consumer: Consumer): { areFailing(): boolean; stop(): void } {

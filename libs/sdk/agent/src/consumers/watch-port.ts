@@ -9,15 +9,20 @@ export function portOf(group: string, watch: Watch): ConsumerPort {
   const { judge } = watch;
   const workAt = ({ topic, partition, endOffset }: RecordPlace): PartitionWork => {
     const work = judge.partition(topic, Number(partition));
-    if (endOffset !== undefined) work.endOffset = Number(endOffset);
+    if (endOffset !== undefined) work.noteEnd(Number(endOffset));
     return work;
   };
+  let isFirstRecord = true;
   watch.begin(group);
   return {
     joined: (memberId) => void (watch.memberId = String(memberId)),
     assigned: (partitions) => judge.assigned(partitions),
     paused: (partitions) => judge.paused(partitions),
-    started: (at, records = 1) => workAt(at).started(Number(at.offset), records),
+    started(at, records = 1) {
+      if (isFirstRecord && at.endOffset === undefined) watch.noteLagUnobserved('its port gets no endOffset');
+      isFirstRecord = false;
+      workAt(at).started(Number(at.offset), records);
+    },
     progress: (at) => workAt(at).finished(Number(at.offset)),
     failed(at, error) {
       const work = workAt(at);

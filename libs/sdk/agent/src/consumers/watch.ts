@@ -1,8 +1,9 @@
 /** The timer and the check of one watched consumer. Both exist only between `begin` and `rest`. */
 import { inspect } from 'node:util';
-import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } from '@muster/consumption';
+import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, groupInCheck, POLL_INSIDE_MS } from '@muster/consumption';
 import type { Logger } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
+import { noteUnobserved } from '../integrations/unobserved.js';
 import type { CheckFunction } from '../vitals/checks.js';
 import type { ConsumerStatus, WatchOptions } from './port.js';
 
@@ -72,6 +73,11 @@ export class Watch {
     const isNew = memberId !== null && memberId !== this.joinedAs;
     this.joinedAs = memberId;
     if (isNew) this.enrolment?.sendAtOnce?.();
+  }
+
+  /** Says on the service's page that the client gives no end offsets, and why. */
+  noteLagUnobserved(why: string): void {
+    noteUnobserved(`the lag of the consumer group ${groupInCheck(this.judge.group)} (${why})`);
   }
 
   /** The application stopped its consumer, and may run it again. */

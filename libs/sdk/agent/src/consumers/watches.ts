@@ -2,6 +2,7 @@
 import { checkNameOf, type FetchWatch, idCheckNameOf } from '@muster/consumption';
 import type { Logger, MessageBus } from '@muster/contracts';
 import type { CheckFunction } from '../vitals/checks.js';
+import { checkNamesByWatch } from './backlogs.js';
 import type { ConsumerPort, ConsumerStatus, ConsumerWatch, WatchableConsumer, WatchOptions } from './port.js';
 import { watchedSubscribe } from './watch-bus.js';
 import { isConfluent, watchConfluent } from './watch-confluent.js';
@@ -64,6 +65,7 @@ export class Watches implements WatchHost {
     const name = checkNameOf(group, ordinal);
     const unregister = this.register(group, name, check);
     this.byCheck.set(name, watch);
+    if (this.member !== null) checkNamesByWatch.set(watch, name);
     let unregisterId: (() => void) | null = null;
     const sendMemberId = (isWanted: boolean): void => {
       if (isWanted)
@@ -80,6 +82,7 @@ export class Watches implements WatchHost {
         sendMemberId(false);
         unregister();
         this.byCheck.delete(name);
+        checkNamesByWatch.delete(watch);
       },
     };
   }

@@ -9,6 +9,7 @@ import {
   UNREACHED_MAX,
   urlSchema,
 } from '@muster/contracts';
+import { listBacklogs } from '../consumers/backlogs.js';
 import type { MainFacts } from '../engine/messages.js';
 import { safely } from '../hooks/guards.js';
 import { ownEnvironment } from '../identity/environment.js';
@@ -45,13 +46,16 @@ export class MainFactsSource {
   /** Returns the facts since the last call and reruns the checks. `lateMs` is the delay of this call. */
   take(lateMs: number): MainFacts {
     this.checks.runAll();
-    const traffic = this.instrumentation.traffic(this.checks.links());
+    const checks = this.checks.results();
+    const observed = this.instrumentation.traffic(this.checks.links());
+    const backlogs = safely(() => listBacklogs(checks));
+    const traffic = backlogs === undefined ? observed : { ...observed, backlogs };
     return {
       ...this.known(),
       vitals: {
         eventLoopDelayMs: this.delay.take(lateMs),
         errorRate: this.operations.takeErrorRate(),
-        checks: this.checks.results(),
+        checks,
       },
       results:
         traffic === null ? this.operations.totals() : { count: 0, failed: 0, ...this.operations.totals(), ...traffic },

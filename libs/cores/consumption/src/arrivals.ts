@@ -30,6 +30,11 @@ export class Arrivals {
     return nowMs - oldest.fromMs - share * (oldest.toMs - oldest.fromMs);
   }
 
+  /** The time for which the record at `position` is known to have been there. */
+  leastAgeMs(position: number, nowMs: number): number {
+    return nowMs - (this.spans.find(({ end }) => end > position)?.toMs ?? nowMs);
+  }
+
   private mergeClosest(): void {
     const { spans } = this;
     const widthMs = (at: number): number => spans[at + 1]!.toMs - spans[at]!.fromMs;
