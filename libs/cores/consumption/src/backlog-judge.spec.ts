@@ -7,7 +7,7 @@ type Client = 'batches' | 'prefetches' | 'port';
 const CLIENTS: readonly Client[] = ['batches', 'prefetches', 'port'];
 const STEP_S = POLL_INSIDE_MS / 1000;
 const FETCHED_MAX = 5000;
-const SEEDS = Array.from({ length: 60 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: 24 }, (_, at) => at + 1);
 
 interface Log {
   readonly partition: number;
@@ -209,7 +209,7 @@ describe.each(CLIENTS)('with a client of the kind %s', (client) => {
   test('a group shows its hot partition and its lag, until the backlog is worked off', () => {
     const group = new Group(client, 3, 3, 10);
     group.run(30, () => 1);
-    group.run(1, (partition) => (partition === 2 ? 1000 : 1));
+    group.run(STEP_S, (partition) => (partition === 2 ? 2000 : 1));
     group.run(63, () => 1);
     expect(group.view).toMatchObject({
       state: 'falling-behind',

@@ -1,4 +1,5 @@
-import type { ConsumerGroup } from '@muster/contracts';
+import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
+import { TimedWorld } from '../testing/timed-world.js';
 import { groupIn, T0, World } from '../testing/world.js';
 
 const reason =
@@ -85,4 +86,53 @@ test('a lost bus is one problem with the watched Kafkas, and a bus that has not 
     world.run(300);
     expect([world.sent, world.messages[0]?.atUnixMs]).toEqual([['opened cluster/bus'], T0 + afterMs]);
   }
+});
+
+describe('a backlog that an agent reports', () => {
+  const BACKLOG = { nodeId: 'orders-1', topic: 'placed', partition: 2, waitSeconds: 64, isExcessive: true };
+  const HOT = { ...BACKLOG, hot: { records: 1500, others: 40 } };
+  let world: TimedWorld;
+
+  const handle = (queryMs: number, perSecond: number): void => {
+    const piece = { route: 'handler Orders.take', calls: [{ to: 'postgres://db:5432', n: 4, ms: queryMs }] };
+    world.programs['orders'] = { perSecond, piece: () => piece };
+  };
+  const see = (state: ConsumerGroup['state'], backlog: GroupBacklog | undefined, seconds: number, kafka?: string) => {
+    const figures = backlog && { backlog, lagRecords: 900, lagSeconds: backlog.waitSeconds };
+    const group = groupIn(state, { kafka: kafka ?? null, members: ['orders-1'], ...figures });
+    world.facts = { ...world.facts, groups: [group] };
+    world.run(seconds);
+  };
+
+  beforeEach(() => {
+    world = new TimedWorld(true, 1);
+    world.start('orders', 1);
+    handle(2, 20);
+    see('flowing', undefined, 70);
+  });
+
+  test('is one warning from the moment that it is excessive until it is worked off', () => {
+    see('catching-up', { ...HOT, isExcessive: false }, 60);
+    expect(world.sent).toEqual([]);
+    see('falling-behind', HOT, 10);
+    expect(world.open).toMatchObject([{ key: 'service/orders', severity: 'warning' }]);
+    see('flowing', { ...BACKLOG, isExcessive: false }, 60);
+    expect(world.open).toHaveLength(1);
+    see('flowing', undefined, 40);
+    expect(world.sent).toEqual(['opened service/orders', 'closed service/orders']);
+  });
+
+  test('joins the problem that the brokers have opened', () => {
+    see('falling-behind', undefined, 45, 'main');
+    see('catching-up', HOT, 45, 'main');
+    expect(world.sent).toEqual(['opened service/orders']);
+  });
+
+  test('is part of the problem of a slow database that explains it', () => {
+    handle(25, 9);
+    world.run(60);
+    see('falling-behind', HOT, 20);
+    expect(world.open).toMatchObject([{ title: 'PostgreSQL at db:5432 is slow' }]);
+    expect(world.open[0]?.affected?.map(({ key }) => key)).toContain('group/orders');
+  });
 });

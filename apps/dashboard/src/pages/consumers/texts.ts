@@ -31,7 +31,7 @@ export function headlineOf({ groups }: ConsumerGroups): string {
 
 export function leadOf(answer: ConsumerGroups): string {
   if (answer.kafkas.length === 0)
-    return 'This is what members report. For lag and for services without an agent, set groups.kafka at the coordinators.';
+    return 'This is what members report. For each partition and for services without an agent, set groups.kafka at the coordinators.';
   return kafkaProblems(answer)
     .map((problem) => `${problem}.`)
     .join(' ');

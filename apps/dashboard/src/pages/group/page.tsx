@@ -96,7 +96,7 @@ function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
       <Section title="Partitions">
         <p>
           {group.kafka === null
-            ? 'Only its members report this group. For partitions and lag, set groups.kafka at the coordinators to the Kafka that it reads.'
+            ? 'Only its members report this group. For its partitions, set groups.kafka at the coordinators to the Kafka that it reads.'
             : 'The brokers name no partition of this group.'}
         </p>
         <p className={table.members}>

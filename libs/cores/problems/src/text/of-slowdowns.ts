@@ -16,6 +16,7 @@ import {
   listSlowParties,
 } from '../verdict/of-slowdowns.js';
 import { nameRollout, nameTrait } from '../verdict/suspects.js';
+import { wordBacklog } from './of-consumers.js';
 import { formatRoutes } from './of-work.js';
 import {
   type Detail,
@@ -28,7 +29,7 @@ import {
 import { chooseVerb, joinSentences } from './phrases.js';
 import { formatAllSlowWork, formatWait } from './slow-figures.js';
 import { type SlowReason, wordSlowCalls, wordSlowProcess } from './slow-reasons.js';
-import type { Wording, Words } from './words.js';
+import type { Wording, WordingContext, Words } from './words.js';
 
 export const wordSlowdown: Wording<'slow'> = (cause, context) => {
   const words = wordSource(cause, context);
@@ -36,14 +37,14 @@ export const wordSlowdown: Wording<'slow'> = (cause, context) => {
   return { ...words, reason: joinSentences(words.reason, failingRoutes) };
 };
 
-function wordSource(cause: SlowCause, context: Context): Words {
+function wordSource(cause: SlowCause, context: WordingContext): Words {
   const { breakdown } = cause;
   const source = findSlowSource(cause);
   switch (source.kind) {
     case 'host':
       return wordStarvedHost(cause);
     case 'lag':
-      return wordLag(breakdown);
+      return wordBacklog(wordLag(breakdown), breakdown, context);
     case 'version':
       return wordSlowVersion(breakdown, source.rollout, context.facts);
     case 'target':

@@ -13,6 +13,7 @@ import {
   followPlatformatic,
   type KafkaJsClient,
 } from './kafka-sends.js';
+import { followFetches } from '../consumers/kafkajs-fetches.js';
 import type { WatchableConsumer } from '../consumers/port.js';
 import { configs } from '../consumers/watch-kafkajs.js';
 import { isEnabled } from '../hooks/disabled.js';
@@ -92,6 +93,7 @@ export const kafkajs: Integration = {
   module: 'kafkajs',
   majors: [1, 2],
   patches: {
+    'src/consumer/consumerGroup.js': followFetches,
     'src/cluster/brokerPool.js': followMetadata,
     'index.js'(exports) {
       const kafka = prototypeOf(exports, 'Kafka');
