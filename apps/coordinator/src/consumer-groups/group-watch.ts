@@ -74,7 +74,10 @@ export class GroupWatch {
       problem: kafka.judge.problem,
       ...(this.removing.includes(kafka) ? { handOver: { problem: kafka.handOverProblem } } : {}),
     }));
-    const groups = this.reports().merged(this.kafkas.flatMap((kafka) => kafka.groups), (merged) => this.backlogs.addTo(merged, this.options.timers.nowMs()));
+    const groups = this.reports().merged(
+      this.kafkas.flatMap((kafka) => kafka.groups),
+      (merged) => this.backlogs.addTo(merged, this.options.timers.nowMs()),
+    );
     if (name === null) return { kafkas, groups };
     const partitionsIn = (kafka: string | null) =>
       this.kafkas

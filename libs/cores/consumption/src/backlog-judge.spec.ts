@@ -102,7 +102,7 @@ class Group {
 
   /** `rateOf` gives the records per second that come to a partition. */
   run(seconds: number, rateOf: (partition: number) => number): void {
-    for (const untilS = this.nowS + seconds; this.nowS < untilS; ) {
+    for (const untilS = this.nowS + seconds; this.nowS < untilS;) {
       this.nowS += STEP_S;
       for (const log of this.logs)
         for (log.due += rateOf(log.partition) * STEP_S; log.due >= 1; log.due--) log.cameAtS.push(this.nowS);
@@ -210,10 +210,11 @@ describe.each(CLIENTS)('with a client of the kind %s', (client) => {
     const group = new Group(client, 3, 3, 10);
     group.run(30, () => 1);
     group.run(STEP_S, (partition) => (partition === 2 ? 2000 : 1));
-    group.run(63, () => 1);
+    // The wait is a lower bound, which may fall short by an eighth.
+    group.run(69, () => 1);
     expect(group.view).toMatchObject({
       state: 'falling-behind',
-      detail: expect.stringMatching(/^partition 2 of "orders" is hot: records wait for at least (5[5-9]|6\d) s$/),
+      detail: expect.stringMatching(/^partition 2 of "orders" is hot: records wait for at least 6\d s$/),
       backlog: { nodeId: 'billing-2', isExcessive: true },
     });
     group.run(80, () => 1);

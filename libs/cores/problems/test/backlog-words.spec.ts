@@ -5,9 +5,19 @@ import { groupIn } from '../testing/world.js';
 const WAIT = 'Records on partition 2 of placed wait for at least 64 s for orders-1, in the consumer group billing.';
 
 test.each<[string, Partial<GroupBacklog>, string, string]>([
-  ['a hot partition', { hot: { records: 1500, others: 40 } }, 'got 1,500 records, and all others together got 40', 'over more keys'],
+  [
+    'a hot partition',
+    { hot: { records: 1500, others: 40 } },
+    'got 1,500 records, and all others together got 40',
+    'over more keys',
+  ],
   ['a partition of one member', { hot: { records: 1500 } }, 'No other member', 'why orders-1 is slower'],
-  ['a growing backlog', { growth: { forMs: 180_000, records: 900, handled: 1800 } }, 'In 3 min it got 2,700 records, and handled 1,800', 'add consumers'],
+  [
+    'a growing backlog',
+    { growth: { forMs: 180_000, records: 900, handled: 1800 } },
+    'In 3 min it got 2,700 records, and handled 1,800',
+    'add consumers',
+  ],
 ])('the message about %s names the group, the topic and the wait', (_, more, evidence, advice) => {
   const world = new TimedWorld(true, 1);
   world.start('orders', 1);

@@ -5,11 +5,13 @@
 import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
 import { withoutMessages } from './consumers/error-text.js';
 import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
+import { Watch } from './consumers/watch.js';
 import { earlyCallsIn } from './identity/preloaded.js';
 import { installEarlyHooks, observeCalls } from './integrations/list.js';
 import { isEnabled } from './hooks/disabled.js';
 import { safely, type Undo } from './hooks/guards.js';
 import { watchEveryConsumer } from './integrations/kafka-clients.js';
+import { noteUnobserved } from './integrations/unobserved.js';
 import { reportLastWords } from './exits/last-words.js';
 import { CallDetails } from './observe/call-details.js';
 import { CallTable, withReportedVia } from './observe/call-table.js';
@@ -66,6 +68,7 @@ export class Instrumentation {
 
   start(agent: InstrumentedAgent, { onExit, onHeapNear }: Reactions): void {
     this.agent = agent;
+    Watch.noteUnobserved = noteUnobserved;
     tasksOf.set(agent, this.requests.tasks);
     const { hasMessages, options } = this;
     const { vitalsOf, countCalls, countRequests, watchConsumers } = options;

@@ -1,6 +1,15 @@
 /** Words the causes that lie in consumer groups, in messages without a consumer, and in jobs under a lease. */
 import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
-import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, plain, reasonsOf, stuckRemedy } from '@muster/explain';
+import {
+  asSentence,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  plain,
+  reasonsOf,
+  stuckRemedy,
+} from '@muster/explain';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
 import { truncate } from '../input/limits.js';
 import type { Breakdown } from '../links/breakdown.js';
@@ -101,7 +110,8 @@ export function wordBacklog(general: Words, { service }: Breakdown, { incident }
   const { backlog } = group;
   const place = `partition ${backlog.partition} of ${plain(backlog.topic)}`;
   const wait = `Records on ${place} wait for at least ${formatSeconds(1000 * backlog.waitSeconds)} for ${backlog.nodeId}, in the consumer group ${plain(group.group)}.`;
-  if (backlog.hot === undefined) return { ...general, reason: joinSentences(wait, formatGrowth(backlog), general.reason) };
+  if (backlog.hot === undefined)
+    return { ...general, reason: joinSentences(wait, formatGrowth(backlog), general.reason) };
   const words = wordHotPartition(service.name, backlog);
   return { ...words, reason: joinSentences(wait, words.reason) };
 }

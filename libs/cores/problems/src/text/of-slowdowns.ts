@@ -70,7 +70,10 @@ function wordLag(breakdown: Breakdown): Words {
   const isTraffic = breakdown.fault === 'traffic';
   return {
     title: `${name} falls behind${isTraffic ? ': more records than usual' : ''}`,
-    reason: `${formatAllSlowWork(breakdown)} ${isTraffic ? wordSlowProcess(breakdown).evidence : 'The cause is not known.'}`,
+    reason: joinSentences(
+      breakdown.load.now.n > 0 && formatAllSlowWork(breakdown),
+      isTraffic ? wordSlowProcess(breakdown).evidence : 'The cause is not known.',
+    ),
     advice: `Look at what is sent to ${name}. To handle more, add consumers and partitions.`,
   };
 }

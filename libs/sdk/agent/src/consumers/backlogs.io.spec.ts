@@ -7,9 +7,9 @@ import { eventually } from '@muster/testing';
 import { Consumer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
 import { recorder } from '../../testing/agents.js';
-import { unobservedLibraries } from '../integrations/unobserved.js';
 import { listBacklogs } from './backlogs.js';
 import { followFetches } from './kafkajs-fetches.js';
+import { Watch } from './watch.js';
 import { Watches } from './watches.js';
 
 const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
@@ -43,9 +43,11 @@ describe('a port', () => {
   });
 
   test('without end offsets says that its lag is not observed', () => {
+    const unobserved: string[] = [];
+    Watch.noteUnobserved = (what) => unobserved.push(what);
     handleSlowly('mailing', undefined);
     expect(backlogOf('mailing')).toBeUndefined();
-    expect(unobservedLibraries()).toContain('the lag of the consumer group mailing (its port gets no endOffset)');
+    expect(unobserved).toEqual(['the lag of the consumer group mailing (its port gets no endOffset)']);
   });
 
   test.each([100.5, Infinity, NaN])('keeps the end offset %p out of the heartbeat', (endOffset) => {
@@ -81,7 +83,9 @@ const CLIENTS: Record<string, Start> = {
   },
   ...(confluent !== undefined && {
     "Confluent's client"(topic, handle) {
-      const { KafkaJS } = require(confluent) as { KafkaJS: { Kafka: new (config: object) => { consumer(config: object): kafkajs.Consumer } } };
+      const { KafkaJS } = require(confluent) as {
+        KafkaJS: { Kafka: new (config: object) => { consumer(config: object): kafkajs.Consumer } };
+      };
       const kafka = new KafkaJS.Kafka({ kafkaJS: { brokers, logLevel: 0 } });
       return run(kafka.consumer({ kafkaJS: { groupId: topic, fromBeginning: true } }), topic, handle);
     },
@@ -103,14 +107,29 @@ else
       let [handled, handlerMs] = [0, 50];
       const stop = await start(topic, () => sleep(handlerMs).then(() => void handled++));
       try {
-        await eventually('a first record', () => send(0, 2).then(() => handled), (count) => count > 0, LIMIT_MS);
+        await eventually(
+          'a first record',
+          () => send(0, 2).then(() => handled),
+          (count) => count > 0,
+          LIMIT_MS,
+        );
         await send(...Array<number>(2000).fill(1));
-        const behind = await eventually('a wait', () => backlogOf(topic), (it) => it?.skew !== undefined, LIMIT_MS);
+        const behind = await eventually(
+          'a wait',
+          () => backlogOf(topic),
+          (it) => it?.skew !== undefined,
+          LIMIT_MS,
+        );
         expect(backlogSchema.parse(behind)).toMatchObject({ group: topic, topic, partition: 1 });
         expect(behind?.waitMs).toBeGreaterThanOrEqual(4000);
         expect(behind?.records).toBeGreaterThan(1000);
         handlerMs = 0;
-        await eventually('no backlog', () => backlogOf(topic), (it) => it === undefined, LIMIT_MS);
+        await eventually(
+          'no backlog',
+          () => backlogOf(topic),
+          (it) => it === undefined,
+          LIMIT_MS,
+        );
       } finally {
         await Promise.all([stop(), admin.disconnect(), producer.disconnect()]);
       }

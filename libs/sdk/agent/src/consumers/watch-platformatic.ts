@@ -83,7 +83,8 @@ function followFetches(consumer: Consumer, watch: Watch): Undo {
     const callback = args[1] as Method | undefined;
     if (typeof callback !== 'function') return;
     args[1] = function (this: unknown, ...results: unknown[]) {
-      if (!results[0]) safely(() => noteEndOffsets(consumer, args[0] as FetchRequest, results[1] as FetchResponse, watch));
+      if (!results[0])
+        safely(() => noteEndOffsets(consumer, args[0] as FetchRequest, results[1] as FetchResponse, watch));
       return callback.apply(this, results);
     };
   });
