@@ -1,6 +1,6 @@
 import type { GroupBacklog } from '@muster/contracts';
 import { TimedWorld } from '../testing/timed-world.js';
-import { groupIn } from '../testing/world.js';
+import { groupIn, World } from '../testing/world.js';
 
 const WAIT = 'Records on partition 2 of placed wait for at least 64 s for orders-1, in the consumer group billing.';
 
@@ -32,4 +32,16 @@ test.each<[string, Partial<GroupBacklog>, string, string]>([
   expect(problem?.reason).toContain(WAIT);
   expect(problem?.reason).toContain(evidence);
   expect(problem?.advice).toContain(advice);
+});
+
+test('the lag of a service that times no work, as with a port, is reported without figures of work', () => {
+  const world = new World();
+  const place = { topic: 'placed', partition: 2 };
+  const backlogs = [{ ...place, group: 'billing', waitMs: 64_000, records: 900, forMs: 64_000 }];
+  world.report(world.add('orders', 1), { results: { count: 0, failed: 0, backlogs } });
+  const backlog = { ...place, nodeId: 'orders-1', waitSeconds: 64, isExcessive: true };
+  const group = groupIn('falling-behind', { kafka: null, group: 'billing', members: ['orders-1'], backlog });
+  world.facts = { ...world.facts, groups: [group] };
+  world.run(10);
+  expect(world.open).toMatchObject([{ severity: 'warning', reason: `${WAIT} The cause is not known.` }]);
 });

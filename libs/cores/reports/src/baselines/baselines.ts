@@ -198,7 +198,8 @@ export class Baselines {
     const { nodeId, incarnation, service, tags, results } = beat;
     const known = this.processes.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    const hasMeasurements = (results?.usage ?? results?.durations ?? results?.errors ?? results?.flows) !== undefined;
+    const { usage, durations, errors, flows, backlogs } = results ?? {};
+    const hasMeasurements = (usage ?? durations ?? errors ?? flows ?? backlogs) !== undefined;
     const hasRoom = known !== undefined || this.processes.size < BASELINE_LIMITS.processes;
     if (!hasMeasurements || !hasRoom) return undefined;
     const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;
