@@ -21,11 +21,17 @@ test('baselines without outcomes, as release 1.2 writes them, open whole', async
   expect(await restored(OLD)).toMatchObject([OLD]);
 });
 
-test('the usual outcomes survive a restart', async () => {
+test('the usual outcomes, errors and flows survive a restart', async () => {
   const period = { count: 100, failed: 2, ms: 30_000 };
   const failures = { usual: period, held: [period], risenMs: 1, errors: [4_000_000_000], toldShare: 0.05 };
   const all = { failures, answers: { ms: 1, succeeded: 2, redirected: 3, refused: 4, failed: 5, stray: 6 } };
   const outcomes = { all, hosts: failures, traffic: { floors: [80, 0], slotMs: 7 } };
-  const stored = { ...OLD, series: [{ ...series, outcomes: all }], outcomes };
+  const errors = [{ of: 'UPDATE a', to: 'postgres://db:5432', count: 90, kinds: [{ id: 'log,Error,,', count: 2 }] }];
+  const sources = [{ input: 'topic placed', taken: 50, sent: 40, sentAnywhere: 45 }];
+  const flows = {
+    inputs: [{ input: 'topic placed', taken: 50, ms: 90_000, flowedMs: 90_000 }],
+    topics: [{ topic: 'paid', sources, steadyMs: 90_000, mayBeBatch: false, longestGap: 3 }],
+  };
+  const stored = { ...OLD, series: [{ ...series, outcomes: all }], outcomes, errors, flows };
   expect(await restored(stored)).toEqual([stored]);
 });

@@ -48,7 +48,7 @@ export class PipelineWorld extends World {
     const old = this.listRunning(service);
     this.add(service, old.length, { tags: { version }, changedAtUnixMs: this.nowUnixMs });
     this.set(old, 'LEFT');
-    for (const nodeId of old) this.silence(nodeId);
+    for (const nodeId of old) this.stopHeartbeats(nodeId);
   }
 
   override run(seconds: number, stepSeconds = 1): void {

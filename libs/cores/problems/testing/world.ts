@@ -70,7 +70,7 @@ export class World extends MemoryLeader {
   }
 
   /** Makes a member send no more heartbeats. */
-  silence(nodeId: string): void {
+  stopHeartbeats(nodeId: string): void {
     this.beats.delete(nodeId);
   }
 

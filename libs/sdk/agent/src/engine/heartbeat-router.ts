@@ -108,17 +108,20 @@ export class HeartbeatRouter {
     this.unconfirmed.clear();
   }
 
-  /** Usage, durations and peers are sent in turns, so newer results may lack them. */
+  /** These parts are sent in turns, so newer results may lack them. */
   private withMissed(beat: Beat): Beat {
     const missed = this.missed?.seq === beat.seq - 1 ? this.missed.results : undefined;
     if (missed === undefined) return beat;
-    const { usage, durations, peers } = missed;
+    const { usage, durations, peers, operations, errors, flows } = missed;
     return {
       ...beat,
       results: {
         ...(usage && { usage }),
         ...(durations && { durations }),
         ...(peers && { peers }),
+        ...(operations && { operations }),
+        ...(errors && { errors }),
+        ...(flows && { flows }),
         ...(beat.results ?? missed),
       },
     };
