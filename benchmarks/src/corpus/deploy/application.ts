@@ -74,6 +74,8 @@ export interface Application {
   readonly bugs?: Readonly<Record<string, string>>;
   /** A query with one row for each job that is done. Absent: the calls that the provider accepts count. */
   readonly jobsDone?: string;
+  /** A query with one row for each job that has waited for over a minute. */
+  readonly jobsOverdue?: string;
   /** Nothing is left to do once a request is answered, or nothing that anybody waits for. */
   readonly hasNoJobs?: boolean;
   /** It plays only these faults, as a variant of another application does. */

@@ -10,14 +10,19 @@ const COUNT_MS_MAX = 2000;
 const GOOD_IN_A_ROW = 12;
 
 /** NaN while the database cannot be asked. */
-async function jobsDone({ application, deployment }: Testbed): Promise<number> {
-  if (application.hasNoJobs) return 0;
-  if (application.jobsDone === undefined) return deployment.part('provider').acceptedCount;
+async function countRows({ deployment }: Testbed, sql: string): Promise<number> {
   const count = await withinMs(
-    deployment.query(application.jobsDone).catch(() => NaN),
+    deployment.query(sql).catch(() => NaN),
     COUNT_MS_MAX,
   );
   return typeof count === 'number' ? count : NaN;
+}
+
+async function jobsDone(testbed: Testbed): Promise<number> {
+  const { application, deployment } = testbed;
+  if (application.hasNoJobs) return 0;
+  if (application.jobsDone === undefined) return deployment.part('provider').acceptedCount;
+  return countRows(testbed, application.jobsDone);
 }
 
 function requestsOf(samples: readonly Sample[]): Requests {
@@ -33,7 +38,7 @@ function requestsOf(samples: readonly Sample[]): Requests {
 
 /** The returned function gives what has happened since this call. */
 export async function openWindow(testbed: Testbed): Promise<() => Promise<Window>> {
-  const { traffic, deployment } = testbed;
+  const { application, traffic, deployment } = testbed;
   const crashCount = (): number => deployment.instances.reduce((sum, one) => sum + one.crashCount, 0);
   const start = {
     jobs: await jobsDone(testbed),
@@ -44,12 +49,14 @@ export async function openWindow(testbed: Testbed): Promise<() => Promise<Window
   return async () => {
     const samples = traffic.samples.slice(start.at);
     const rate = (1000 * ((await jobsDone(testbed)) - start.jobs)) / (performance.now() - start.ms);
+    const overdueJobs = application.jobsOverdue ? await countRows(testbed, application.jobsOverdue) : NaN;
     const routes = [...Map.groupBy(samples, ({ route }) => route)];
     return {
       ...requestsOf(samples),
       routes: Object.fromEntries(routes.map(([route, own]) => [route, requestsOf(own)])),
       seconds: Math.round((performance.now() - start.ms) / 1000),
       jobsPerSecond: Number.isNaN(rate) ? null : Number(rate.toFixed(2)),
+      ...(!Number.isNaN(overdueJobs) && { overdueJobs }),
       crashes: crashCount() - start.crashes,
     };
   };

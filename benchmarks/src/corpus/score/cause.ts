@@ -17,6 +17,11 @@ export interface Cause {
   readonly healsItself?: boolean;
   /** Muster cannot know that the customers do well. */
   readonly mustPage?: boolean;
+  /**
+   * A warning is due, whatever the customers suffer. All work ends well and no write fails, so from inside the services
+   * the fault cannot be told from an intended change.
+   */
+  readonly mustNotPage?: boolean;
   /** No observer can see where the time goes, so it must admit that. */
   readonly isUnknown?: boolean;
   /** It must be about `Truth.nodeId` alone. */

@@ -1,7 +1,12 @@
 /** Whether the first message is enough to act on: it has the right cause, and names every detail that the fault states. */
 
 /** A table, a route, an error or a setting. A string must occur as it is. */
-export type Detail = string | RegExp | { readonly label: string; readonly pattern: RegExp };
+export type Detail = string | RegExp | LabelledDetail;
+
+interface LabelledDetail {
+  readonly label: string;
+  readonly pattern: RegExp;
+}
 
 /** For a server or a process that is stopped, frozen or slow as a whole. The verdict already asks for its name. */
 export const NO_DETAIL: readonly Detail[] = [];
@@ -13,7 +18,7 @@ export const MEMORY = /heap|out of memory/i;
 const BEFORE_TABLE = String.raw`(select|insert|update|delete|lock|find\w*|aggregate|table|relation|collection)`;
 
 /** Routes and services are often named after tables, so the name counts only after a verb or a word such as "table". */
-export const tableNamed = (name: string): Detail => ({
+export const tableNamed = (name: string): LabelledDetail => ({
   label: `the table ${name}`,
   pattern: new RegExp(String.raw`\b${BEFORE_TABLE}( on| from| into)? ["']?(\w+\.)?${name.split('.').at(-1)}\b`, 'i'),
 });

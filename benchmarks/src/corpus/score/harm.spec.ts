@@ -6,6 +6,7 @@ test.each([
   ['failures', { failed: 16 }],
   ['latency', { p90Ms: 320 }],
   ['backlog', { jobsPerSecond: 0.5 }],
+  ['overdue jobs', { overdueJobs: 30 }],
   ['crashes', { crashes: 1 }],
 ] as const)('a fault that should cause %s counts only if it does', (harm, change) => {
   expect(whyInvalid([harm], WELL, { ...WELL, ...change })).toBeNull();

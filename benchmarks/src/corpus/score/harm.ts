@@ -1,6 +1,14 @@
 /** Whether a fault has taken hold, by what the customers and the processes saw. Muster has no say in that. */
 
-export type Harm = 'failures' | 'route failures' | 'latency' | 'slowdown' | 'backlog' | 'lag' | 'crashes';
+export type Harm =
+  | 'failures'
+  | 'route failures'
+  | 'latency'
+  | 'slowdown'
+  | 'backlog'
+  | 'lag'
+  | 'overdue jobs'
+  | 'crashes';
 
 /** A good answer that takes so long is of no use to a customer who waits for it. */
 export const USELESS_MS = 3000;
@@ -23,6 +31,8 @@ export interface Window extends Requests {
   readonly seconds?: number;
   /** Null while they cannot be counted. */
   readonly jobsPerSecond: number | null;
+  /** Jobs that had waited for over a minute at its end, where the application can count them. */
+  readonly overdueJobs?: number;
   readonly crashes: number;
 }
 
@@ -47,6 +57,7 @@ export const harmsOf = (before: Window, during: Window): Record<Harm, boolean> =
   slowdown: isSlowdown(before.p50Ms, during.p50Ms) || isSlowdown(before.p90Ms, during.p90Ms),
   lag: jobsPerRequest(during) < JOBS_SHARE_MAX * jobsPerRequest(before),
   backlog: (during.jobsPerSecond ?? Infinity) < JOBS_SHARE_MAX * (before.jobsPerSecond ?? 0),
+  'overdue jobs': (during.overdueJobs ?? 0) > (before.overdueJobs ?? 0),
   crashes: during.crashes > 0,
 });
 
@@ -60,11 +71,12 @@ export function whyInvalid(expected: readonly Harm[], before: Window, during: Wi
   return `the fault caused no ${expected.join(' or ')}: ${formatWindow(during)}; before it, ${formatWindow(before)}`;
 }
 
-export const formatWindow = ({ requests, failed, slow, p90Ms, jobsPerSecond, crashes }: Window): string =>
+export const formatWindow = ({ requests, failed, slow, p90Ms, jobsPerSecond, overdueJobs, crashes }: Window): string =>
   [
     `${failed} of ${requests} requests failed`,
     ...(slow ? [`${slow} took ${USELESS_MS / 1000} s or longer`] : []),
     `p90 ${p90Ms} ms`,
     ...(jobsPerSecond === null ? [] : [`${jobsPerSecond} jobs a second`]),
+    ...(overdueJobs ? [`${overdueJobs} jobs overdue`] : []),
     ...(crashes === 0 ? [] : [`crashes: ${crashes}`]),
   ].join(', ');

@@ -147,6 +147,15 @@ describe('the severity', () => {
     expect(severityOf(during, ...messages)?.verdict).toBe(verdict);
   });
 
+  test.each<[string, Message[]]>([
+    ['right', [at(110, DATABASE)]],
+    ['too high', [at(110, critical(DATABASE))]],
+    ['too low', []],
+  ])('is %s where the fault states a warning, although no job gets done', (verdict, messages) => {
+    const { severity } = scoreOf({ ...CAUSE, mustNotPage: true }, TRUTH, messages, { jobsPerSecond: 0 });
+    expect(severity).toMatchObject({ verdict, expected: 'warning' });
+  });
+
   test('of a harmless event is judged only if it pages, however few jobs it leaves to do', () => {
     const verdictOf = (one: object) => scoreOf(null, TRUTH, [at(110, one)], { jobsPerSecond: 0 }).severity?.verdict;
     expect([WEB, critical(WEB)].map(verdictOf)).toEqual([undefined, 'page without harm']);

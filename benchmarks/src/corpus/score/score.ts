@@ -5,7 +5,7 @@ import { lackedBy } from './enough.js';
 import type { Window } from './harm.js';
 import { type Mistake, mistakesOf } from './later.js';
 import { isOpen, latestOf, type Message, type Sent, wereOverEarly } from './messages.js';
-import { type SeverityScore, severityScoreOf, sufferingOf } from './severity.js';
+import { type SeverityScore, severityScoreOf, statedSufferingOf, sufferingOf } from './severity.js';
 
 export const VERDICTS = ['right', 'symptom only', 'wrong', 'silent', 'no alarm', 'false alarm'] as const;
 export type Verdict = (typeof VERDICTS)[number];
@@ -51,7 +51,7 @@ export function scoreOf(cause: Cause | null, { truth, before, during }: Observed
   const severity = severityScoreOf({
     ...truth,
     isFault,
-    suffering: cause?.mustPage ? 'material' : sufferingOf(before, during, isFault),
+    suffering: statedSufferingOf(cause) ?? sufferingOf(before, during, isFault),
     since: since.filter(isOpen),
     unrelated: all.filter((one) => isOpen(one) && (isAside(one) || one.atUnixMs < calmUntilUnixMs)),
   });

@@ -1,5 +1,6 @@
 /** The severity that is due, by what the customers saw, against the one that was sent. */
 import type { Severity } from '@muster/contracts';
+import type { Cause } from './cause.js';
 import { harmsOf, type Requests, USELESS_MS, type Window } from './harm.js';
 import type { Sent } from './messages.js';
 
@@ -37,6 +38,12 @@ export function sufferingOf(before: Window, during: Window, isFault: boolean): S
   if (during.requests === 0 || (isFault && [before, during].some(({ jobsPerSecond }) => jobsPerSecond === null)))
     return 'not measured';
   return badCountOf(during) > 0 || harms.latency ? 'slight' : 'none';
+}
+
+/** Null unless the fault states its severity, in place of the one that follows from what the customers saw. */
+export function statedSufferingOf(cause: Cause | null): Suffering | null {
+  if (cause?.mustPage) return 'material';
+  return cause?.mustNotPage ? 'slight' : null;
 }
 
 interface Evidence {
