@@ -59,7 +59,12 @@ describe('a port', () => {
 /** Each starts a consumer of the group `topic`, and returns a function that ends it. */
 type Start = (topic: string, handle: () => Promise<void>) => Promise<() => Promise<unknown>>;
 
-async function run(consumer: kafkajs.Consumer, topic: string, eachMessage: () => Promise<void>, from = {}): ReturnType<Start> {
+async function run(
+  consumer: kafkajs.Consumer,
+  topic: string,
+  eachMessage: () => Promise<void>,
+  from = {},
+): ReturnType<Start> {
   watches.consumer(consumer, { group: topic });
   await consumer.connect();
   await consumer.subscribe({ topic, ...from });
@@ -71,7 +76,9 @@ const CLIENTS: Record<string, Start> = {
   kafkajs(topic, handle) {
     const { Kafka } = require('kafkajs') as typeof kafkajs;
     followFetches(require('kafkajs/src/consumer/consumerGroup.js'));
-    return run(new Kafka(client).consumer({ groupId: topic, maxWaitTimeInMs: 300 }), topic, handle, { fromBeginning: true });
+    return run(new Kafka(client).consumer({ groupId: topic, maxWaitTimeInMs: 300 }), topic, handle, {
+      fromBeginning: true,
+    });
   },
   async '@platformatic/kafka'(topic, handle) {
     const options = { clientId: 'billing', groupId: topic, bootstrapBrokers: brokers, maxWaitTime: 300, retries: 30 };
