@@ -7,26 +7,32 @@ import { noteFileError } from '../observe/handled-errors.js';
 
 /** A file that is missing or exists already is how programs ask about it, and no fault of the storage. */
 const STORAGE_ERROR = /^E(?:NOSPC|DQUOT|ROFS|ACCES|PERM|IO|FBIG)$/;
-/** `writeFile`, `appendFile` and streams call these. */
-const WITH_CALLBACK = ['open', 'write', 'writev', 'mkdir', 'rename', 'copyFile'];
+/** With the number of arguments that must precede the callback. `writeFile`, `appendFile` and streams call these. */
+const WITH_CALLBACK = { open: 1, write: 2, writev: 2, mkdir: 1, rename: 2, copyFile: 2 };
 const WITH_PROMISE = ['writeFile', 'appendFile', 'mkdir', 'rename', 'copyFile'];
 const OF_HANDLE = ['write', 'writev', 'writeFile', 'appendFile'];
 const SYNCHRONOUS = ['writeFileSync', 'appendFileSync'];
+const WRITE_FLAGS = fs.constants.O_WRONLY | fs.constants.O_RDWR;
 
 const nothing = (): void => undefined;
+/** A function in the wrong place must reach Node unwrapped, because Node's error names it. */
+const isFunction = (value: unknown): boolean => typeof value === 'function';
 
 /** A call outside of any work is left alone. */
-function beginWrite(succeeded: Outcome['succeeded'] = nothing): Outcome | undefined {
+function beginWrite(): Outcome | undefined {
   const work = currentWork();
   if (work === undefined && hasContext()) return undefined;
   const failed = (error: unknown): void => {
     if (STORAGE_ERROR.test(String(fieldsOf(error).code))) noteFileError(error, work);
   };
-  return { succeeded, failed, drop: nothing };
+  return { succeeded: nothing, failed, drop: nothing };
 }
 
+const beginPromisedWrite = (_: unknown, args: unknown[]): Outcome | undefined =>
+  args.some(isFunction) ? undefined : beginWrite();
+
 const followHandle = oncePerClass((prototype) => {
-  for (const name of OF_HANDLE) follow(prototype, name, () => beginWrite());
+  for (const name of OF_HANDLE) follow(prototype, name, beginPromisedWrite);
 });
 
 function noteIfDiskIsFull(path: unknown): void {
@@ -53,17 +59,30 @@ const checkingSpace = (original: Method): Method =>
     }
   };
 
+/** The flags of `open` are a string, a number, or absent for reading. */
+const isForWriting = (flags: unknown): boolean =>
+  typeof flags === 'number' ? (flags & WRITE_FLAGS) !== 0 : typeof flags === 'string' && /[wa+]/.test(flags);
+
 /** The wrapper gets the symbols of its function, because `util.promisify` reads the names of the results there. */
-function followCallback(name: string): void {
+function followCallback(name: string, requiredArguments: number): void {
   const original = fieldsOf(fs)[name] as Method;
-  follow(fs, name, () => beginWrite());
+  follow(fs, name, (_, args) => {
+    const hasCallback = args.findIndex(isFunction) >= requiredArguments;
+    return hasCallback && (name !== 'open' || isForWriting(args[1])) ? beginWrite() : undefined;
+  });
   for (const symbol of Object.getOwnPropertySymbols(original))
     Reflect.defineProperty(fieldsOf(fs)[name] as Method, symbol, { value: Reflect.get(original, symbol) });
 }
 
+/** Only a handle reveals its class. One that is opened outside of any work may be written by work later. */
+function beginOpen(_: unknown, args: unknown[]): Outcome | undefined {
+  if (!isForWriting(args[1]) || args.some(isFunction)) return undefined;
+  return { failed: nothing, drop: nothing, ...beginWrite(), succeeded: followHandle };
+}
+
 export function observeFiles(): void {
-  WITH_CALLBACK.forEach(followCallback);
-  for (const name of WITH_PROMISE) follow(fs.promises, name, () => beginWrite());
-  follow(fs.promises, 'open', () => beginWrite(followHandle));
+  for (const [name, requiredArguments] of Object.entries(WITH_CALLBACK)) followCallback(name, requiredArguments);
+  for (const name of WITH_PROMISE) follow(fs.promises, name, beginPromisedWrite);
+  follow(fs.promises, 'open', beginOpen);
   for (const name of SYNCHRONOUS) wrap(fs, name, checkingSpace);
 }

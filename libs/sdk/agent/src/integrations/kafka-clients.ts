@@ -20,7 +20,15 @@ import { isEnabled } from '../hooks/disabled.js';
 import { after, fieldsOf, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { noteKafkaClient } from '../observe/flow-table.js';
+import {
+  countProducedRecords,
+  followKafkaJsProducer,
+  learnErrorNames,
+  markKafkaJsConsumers,
+  noteUnwatchedConsumers,
+} from './confluent-sends.js';
 import type { Integration } from './integration.js';
+import { followRecords } from './platformatic-records.js';
 
 /** `group` is given where the consumer does not expose it. */
 type Watcher = (consumer: WatchableConsumer, group: string | undefined) => void;
@@ -75,6 +83,7 @@ export const observePlatformatic = (): Undo =>
     if (type === 'producer')
       countSends(instance, followPlatformatic(instance), () => fieldsOf(instance).closed === true);
     else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
+    else if (type === 'messages-stream') followRecords(instance);
   });
 
 let hasOwnProducer = false;
@@ -118,6 +127,11 @@ export const confluent: Integration = {
   module: '@confluentinc/kafka-javascript',
   majors: [0, 1],
   patches: {
+    'lib/error.js': learnErrorNames,
+    'lib/producer.js': countProducedRecords,
+    'lib/kafka-consumer.js': noteUnwatchedConsumers,
+    'lib/kafkajs/_producer.js': followKafkaJsProducer,
+    'lib/kafkajs/_consumer.js': markKafkaJsConsumers,
     'lib/kafkajs/index.js'(exports) {
       noteKafkaClient();
       after(prototypeOf(exports, 'Kafka'), 'consumer', (consumer: WatchableConsumer, _, [config]) => {

@@ -4,9 +4,8 @@ import { before, follow, safely } from '../hooks/guards.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call } from '../observe/call.js';
 import { clusters } from '../observe/clusters.js';
-import { failureOf } from '../observe/failure.js';
+import { type Failure, failureOf } from '../observe/failure.js';
 import { FlowTable } from '../observe/flow-table.js';
-import { AFTER_CLOSE } from './connections.js';
 import { countRecordsByTopic } from './kafka-records.js';
 
 export interface KafkaJsClient {
@@ -72,7 +71,7 @@ export function followDisconnects(producer: unknown): () => boolean {
 
 export function countSends(producer: unknown, broker: FirstBroker, isClosed: () => boolean): void {
   for (const name of ['send', 'sendBatch'])
-    follow(producer, name, (_, [record]) => beginSend(broker(), record, isClosed()));
+    follow(producer, name, (_, [record]) => beginSend(broker(), record, isClosed() ? failureAfterClose : failureOf));
   follow(producer, 'transaction', () => ({
     succeeded: (transaction) => countSends(transaction, broker, isClosed),
     failed: nothing,
@@ -80,13 +79,24 @@ export function countSends(producer: unknown, broker: FirstBroker, isClosed: () 
   }));
 }
 
-function beginSend(address: string | undefined, given: unknown, isClosed: boolean): Call | undefined {
+const failureAfterClose = (error: unknown): Failure => failureOf(error, 'local');
+
+/** Counts the records at once. The send is a call only if the `address` of its cluster is known. */
+export function beginSend(
+  address: string | undefined,
+  given: unknown,
+  classify: (error: unknown) => Failure,
+): Call | undefined {
   const counts = countRecordsByTopic(given);
   for (const [topic, records] of counts) if (records > 0) FlowTable.current?.addSent(topic, records);
   const table = CallTable.current;
   if (table === null || address === undefined) return undefined;
-  if (isClosed) return table.begin('kafka', address, AFTER_CLOSE);
   const [topic] = counts.keys();
   table.target('kafka', address).topic = topic;
-  return table.begin('kafka', address, { failureOf: (error) => ({ ...failureOf(error), topic }) });
+  return table.begin('kafka', address, {
+    failureOf(error) {
+      const failure = classify(error);
+      return failure.class === 'local' ? failure : { ...failure, topic };
+    },
+  });
 }

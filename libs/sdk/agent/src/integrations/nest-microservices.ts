@@ -1,11 +1,12 @@
 /** `send()` and `emit()` of NestJS on any transport, as calls to their pattern. Payloads are never read. */
 import { pathToFileURL } from 'node:url';
 import { isEnabled } from '../hooks/disabled.js';
-import { after, type Fields, fieldsOf, oncePerClass, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
+import { after, before, type Fields, fieldsOf, oncePerClass, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
 import { classOf, failureOf } from '../observe/failure.js';
+import { noteKafkaClient } from '../observe/flow-table.js';
 import { originOf } from '../observe/origins.js';
 import type { Transport } from '../observe/target.js';
 import type { Integration } from './integration.js';
@@ -98,7 +99,14 @@ function subscribed(stream: Stream, call: Call, to?: Observer): unknown {
   return subscription;
 }
 
+/** `ClientKafka` may load kafkajs only at its first message. */
+function noteIfKafka(client: unknown): void {
+  if (fieldsOf(client).subscribeToResponseOf !== undefined) noteKafkaClient();
+}
+
 const patch = oncePerPrototype((prototype) => {
+  // The constructor of each client reads its options in this way.
+  before(prototype, 'getOptionsProp', noteIfKafka);
   wrap(
     prototype,
     'send',
@@ -132,9 +140,12 @@ export const nestMicroservices: Integration = {
   majors: [10, 12],
   patches: { [FILE]: patchFile },
   classes: {
-    ClientsModule: (_, folder) =>
+    ClientsModule(type, folder) {
+      // `register` makes its clients before the import below has ended.
+      after(type, 'assignOnAppShutdownHook', noteIfKafka);
       queueMicrotask(() => {
         import(pathToFileURL(folder + FILE).href).then(patchFile).catch(() => undefined);
-      }),
+      });
+    },
   },
 };

@@ -18,10 +18,14 @@ export interface Setup {
 const KIT = '{ HOST, PORT, SPARE_PORT, ORIGIN, once, say, sayError, ready, done, block, listen, act, serve }';
 
 export function testRows(rows: readonly Row[], setup: Setup): void {
-  for (const row of rows)
-    if (row.server !== undefined && !process.env[row.server]) test.todo(`${row.title} (set ${row.server} to run it)`);
-    else test.concurrent(row.title, () => compare(row, setup));
+  for (const row of rows) {
+    const missing = listVariables(row).find((name) => !process.env[name]);
+    if (missing === undefined) test.concurrent(row.title, () => compare(row, setup));
+    else test.todo(`${row.title} (set ${missing} to run it)`);
+  }
 }
+
+const listVariables = ({ server, library }: Row): string[] => [server ?? [], library ?? []].flat();
 
 async function compare(row: Row, { node, preload, home = SCRATCH }: Setup): Promise<void> {
   const { main = 'main.cjs', args = [], bare: wanted } = row;
@@ -33,7 +37,7 @@ async function compare(row: Row, { node, preload, home = SCRATCH }: Setup): Prom
     PORT: String(port),
     SPARE_PORT: String(await freePort()),
     MUSTER_URL: row.agent === 'cannot-join' ? `http://127.0.0.1:${await freePort()}` : coordinator.url,
-    ...(row.server && { [row.server]: process.env[row.server] }),
+    ...Object.fromEntries(listVariables(row).map((name) => [name, process.env[name]])),
     ...row.env,
   };
   const run = (option: string, cluster?: FakeCoordinator) => {
@@ -156,6 +160,9 @@ class Run {
   }
 }
 
-/** The agent's wrappers may appear among the frames of a stack. Node puts the process id into each warning. */
+/** The agent's wrappers may appear among the frames of a stack, also among those that Node folds. Node puts the process id into each warning. */
 const comparable = (output: string): string =>
-  output.replaceAll(/(?:\n +at .*?(?=(?: \{)?$))+/gm, '\n    at …').replaceAll(/^\(node:\d+\)/gm, '(node)');
+  output
+    .replaceAll(/\n +\.{3} \d+ lines matching cause stack trace \.{3}/g, '')
+    .replaceAll(/(?:\n +at .*?(?=(?: \{)?$))+/gm, '\n    at …')
+    .replaceAll(/^\(node:\d+\)/gm, '(node)');

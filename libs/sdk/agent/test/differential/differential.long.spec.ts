@@ -14,7 +14,7 @@ import { fastify } from './rows/fastify.js';
 import { ROWS, rowsOf } from './rows/index.js';
 import { tsNode } from './rows/ts-node.js';
 
-const NODES = ['20.20.2', '22.24.0', '24.21.0'];
+const NODES = ['20.20.2', '22.24.0', '24.21.0', '26.15.1'];
 const LIBRARIES = ['express@4.21.2', 'fastify@4.29.1', 'ts-node@10.9.2', 'typescript@5.9.3'];
 
 const preload = packedPreload();
@@ -22,7 +22,7 @@ const home = mkdtempSync(join(tmpdir(), 'muster-differential-'));
 
 beforeAll(() => {
   const nodes = NODES.map((version) => `node-${version}@npm:node-linux-${process.arch}@${version}`);
-  // All three packages of Node would link the same command.
+  // All packages of Node would link the same command.
   const options = ['--no-audit', '--no-bin-links', '--prefer-offline', '--prefix', home];
   execFileSync('npm', ['install', ...options, ...nodes, ...LIBRARIES], { timeout: 170_000 });
 });
@@ -30,6 +30,11 @@ afterAll(() => rmSync(home, { recursive: true }));
 
 describe.each(NODES)('on Node %s the preload changes nothing', (version) => {
   const node = join(home, 'node_modules', `node-${version}`, 'bin', 'node');
-  testRows(ROWS, { node, preload });
+  // A native library is built for one major version of Node, which is that of the tests.
+  const fitsLibraries = parseInt(version) === parseInt(process.versions.node);
+  testRows(
+    ROWS.filter(({ library }) => fitsLibraries || library === undefined),
+    { node, preload },
+  );
   testRows(rowsOf({ 'express 4': express, 'fastify 4': fastify, 'ts-node': tsNode }), { node, preload, home });
 });

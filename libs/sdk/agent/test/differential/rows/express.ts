@@ -1,4 +1,6 @@
-import { gets, type Row } from './row.js';
+import { gets, type Row, UNREADABLE } from './row.js';
+
+const STATUSES = [200, 409, 500];
 
 const APP = `const express = require('express'), app = express().set('env', 'production');
   const fail = () => { throw new RangeError('sold out'); };`;
@@ -33,5 +35,50 @@ export const express: Row[] = [
       serve(app.use((error, request, response, next) => response.sendStatus(500)));`,
     steps: [...gets('/'), { beat: ({ results }) => results?.failed }, ...gets('/')],
     bare: { statuses: [500, 500] },
+  },
+  {
+    title: 'errors of middleware, parameters and templates, and error handlers that throw, reject or come too late',
+    source: `${APP}
+      app.engine('cjs', (file, options, callback) => callback(new RangeError('bad template'))).set('views', __dirname);
+      app.use('/throws', fail).use('/passes', (request, response, next) => setImmediate(next, new RangeError('later')));
+      app.use('/refuses', (request, response, next) => next(Object.assign(new Error('who'), { status: 401, headers: { 'www-authenticate': 'Basic' } })));
+      app.use('/late', (request, response, next) => response.write('half', () => next(new RangeError('too late'))));
+      app.param('id', fail).get('/items/:id', fail).get('/page', (request, response) => response.render('kit.cjs'));
+      app.use('/again', fail, (error, request, response, next) => { throw new TypeError('in the handler'); });
+      app.use('/recovers', fail, (error, request, response, next) => next(), (request, response) => response.sendStatus(202));
+      app.use('/inner', express().use(fail));
+      app.use(function report(error, request, response, next) { say(request.url, error.message, arguments.length, this === globalThis, next.name); next(error); });
+      const layer = (Object.hasOwn(app, '_router') ? app._router : app.router).stack.at(-1), { handleError, handle_error = handleError } = layer;
+      say(layer.name, Reflect.ownKeys(layer), Object.keys(Object.getPrototypeOf(layer)), handle_error.name, handle_error.length);
+      serve(app);`,
+    steps: gets('/throws', '/passes', '/refuses', '/late', '/items/1', '/page', '/again', '/recovers', '/inner'),
+    bare: { statuses: [500, 500, 401, 200, 500, 500, 500, 202, 500], stdout: 'in the handler', stderr: 'bad template' },
+  },
+  {
+    title: 'an error handler that rejects',
+    source: `${APP}
+      process.on('unhandledRejection', (error) => say('unhandled', error.message));
+      app.use(fail, async (error, request, response, next) => { response.sendStatus(409); throw new TypeError('in the handler'); });
+      serve(app.use((error, request, response, next) => say('passed on', error.message)));`,
+    steps: [...gets('/'), { output: 'in the handler' }],
+    bare: { statuses: [409], stdout: 'in the handler' },
+  },
+  {
+    title: 'errors of middleware and routes that cannot be read, behind a success, a refusal and a failure',
+    source: `${APP} ${UNREADABLE}
+      const makers = { getters: () => withGetters('code', 'cause', 'message', 'name', 'stack', 'status', 'constructor'), traps: withTraps, revoked };
+      const pass = (request, response, next) => next(makers[request.query.error]());
+      app.use('/middleware', pass).get('/route', pass).get('/after', (request, response, next) => next(new RangeError('plain')));
+      serve(app.use((error, request, response, next) => response.sendStatus(Number(request.query.status))));`,
+    steps: [
+      ...['/middleware', '/route'].flatMap((path) =>
+        ['getters', 'traps', 'revoked'].flatMap((error) =>
+          gets(...STATUSES.map((status) => `${path}?error=${error}&status=${status}`)),
+        ),
+      ),
+      ...gets('/after?status=200'),
+      { beat: ({ results }) => results?.errors?.counts.some(({ of, errors }) => of === 'GET /after' && errors) },
+    ],
+    bare: { statuses: [...Array.from({ length: 6 }, () => STATUSES).flat(), 200] },
   },
 ];

@@ -1,7 +1,9 @@
+import { confluent } from './confluent.js';
 import { connections } from './connections.js';
 import { endings } from './endings.js';
 import { express } from './express.js';
 import { fastify } from './fastify.js';
+import { files } from './files.js';
 import { graphql } from './graphql.js';
 import { grpc } from './grpc.js';
 import { http } from './http.js';
@@ -11,6 +13,7 @@ import { koa } from './koa.js';
 import { loggers } from './loggers.js';
 import { nest } from './nest.js';
 import { pg } from './pg.js';
+import { platformatic } from './platformatic.js';
 import { pools } from './pools.js';
 import { runtime } from './runtime.js';
 import { signals } from './signals.js';
@@ -27,6 +30,8 @@ export const rowsOf = (subjects: Readonly<Record<string, readonly Row[]>>): Row[
 export const ROWS = rowsOf({
   stalls,
   kafkajs,
+  platformatic,
+  confluent,
   signals,
   endings,
   runtime,
@@ -37,6 +42,7 @@ export const ROWS = rowsOf({
   fastify,
   koa,
   loggers,
+  files,
   nest,
   grpc,
   pg,

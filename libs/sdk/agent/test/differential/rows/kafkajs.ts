@@ -1,4 +1,4 @@
-import type { Row } from './row.js';
+import { type Row, UNREADABLE } from './row.js';
 
 const KAFKA = `const { KAFKA_BROKERS, UNIQUE: topic } = process.env;
   const kafka = new (require('kafkajs').Kafka)({ brokers: KAFKA_BROKERS.split(','), logLevel: 0, connectionTimeout: 20000, retry: { retries: 10 } });
@@ -37,5 +37,26 @@ export const kafkajs: Row[] = [
     args: ARGS,
     source: `${KAFKA} listen().then(() => producer.connect()).then(() => { producer.send({ messages: [] }); });`,
     bare: { end: 1, stderr: 'Invalid topic' },
+  },
+  {
+    title: 'batches, transactions and arguments that are no records',
+    server: 'KAFKA_BROKERS',
+    args: ARGS,
+    source: `${KAFKA} ${UNREADABLE} act(async () => {
+      const admin = kafka.admin(), atomic = kafka.producer({ transactionalId: topic, maxInFlightRequests: 1, idempotent: true });
+      await admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false });
+      while (!(await admin.fetchTopicOffsets(topic).catch(() => false)));
+      await Promise.all([producer.connect(), atomic.connect()]);
+      const records = Object.freeze({ topic, messages: Object.freeze([{ value: 'a' }, { value: 'b' }]) });
+      say((await producer.sendBatch({ topicMessages: [records, records] })).length);
+      for (const given of [undefined, null, { topic: 7 }, withTraps(), revoked(), { topicMessages: [null] }, { topicMessages: 'text' }])
+        for (const method of ['send', 'sendBatch']) await producer[method](given).then(() => say('sent'), (error) => say(error.name));
+      const transaction = await atomic.transaction();
+      say(Object.keys(transaction), (await transaction.send(records)).length, (await transaction.sendBatch({ topicMessages: [records] })).length);
+      await transaction.abort();
+      try { await transaction.send(records); } catch (error) { sayError(error); }
+      await Promise.all([producer.disconnect(), atomic.disconnect(), admin.disconnect()]);
+    });`,
+    bare: { stdout: /TypeError.*isActive.*once ended/s },
   },
 ];

@@ -1,4 +1,8 @@
-import type { Row } from './row.js';
+import type { Beat } from '@muster/contracts';
+import { gets, type Row, UNREADABLE } from './row.js';
+
+const hasLoggedError = ({ results }: Beat): unknown =>
+  results?.errors?.counts.some(({ errors }) => errors?.some(({ source }) => source === 'log'));
 
 export const loggers: Row[] = [
   {
@@ -10,5 +14,37 @@ export const loggers: Row[] = [
       process.exitCode = 2;
     });`,
     bare: { end: 2, stderr: 'RangeError: sold out' },
+  },
+  {
+    title: 'lines without an error, in a request and outside of one',
+    source: `const log = () => {
+        console.error('payment %s failed: %d%%', 'p1', 7); console.error(); console.error(''); console.error(null, undefined, 1n, Symbol('s'));
+        console.error('failed', 'Error: no\\n    at pay (/srv/pay.js:1:1)'); console.error('\\ud800'.repeat(3), 'x'.repeat(20000));
+        console.error({ toString() { say('toString'); return 'text'; }, get err() { say('getter'); } });
+        console.assert(false, 'asserted'); console.warn('warned'); new console.Console(process.stdout).error('own console');
+      };
+      log(); serve((request, response) => { log(); response.end(); });`,
+    steps: [...gets('/'), { beat: hasLoggedError }],
+    bare: { statuses: [200], stdout: 'own console', stderr: 'payment p1 failed: 7%' },
+  },
+  {
+    title: "lines and unreadable errors given to pino and to NestJS's logger",
+    main: 'main.mjs',
+    source: `import pino from 'pino'; import { Logger } from '@nestjs/common'; ${UNREADABLE}
+      const log = pino({ base: null, timestamp: false, serializers: { err: () => 'an error' } }, { write: say });
+      Logger.overrideLogger({ log() {}, warn() {}, error: (...values) => say('nest', values.length), fatal: (...values) => say('fatal', values.length) });
+      const nest = new Logger('Orders');
+      serve((request, response) => {
+        if (request.url === '/lines') {
+          log.error('no rate for %s', 'EUR'); log.error({ order: 1 }, 'skipped'); log.child({ part: 'tax' }).fatal({ order: 1 }); log.error(null); log.error();
+          nest.error('no rate', 'Error: no\\n    at pay (/srv/pay.js:1:1)'); nest.fatal('gone'); nest.error(); Logger.error({ order: 1 });
+        } else for (const error of [withGetters('code', 'cause', 'name', 'stack', 'status'), withTraps(), revoked()]) {
+          nest.error(error); nest.error('failed', { error });
+          try { log.error({ err: error }, 'failed'); } catch (thrown) { sayError(thrown); }
+        }
+        response.end();
+      });`,
+    steps: [...gets('/unreadable', '/lines'), { beat: hasLoggedError }],
+    bare: { statuses: [200, 200], stdout: /nest 3.*no rate for EUR.*fatal 2/s },
   },
 ];

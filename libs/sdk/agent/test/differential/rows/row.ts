@@ -22,6 +22,8 @@ export interface Row {
   readonly env?: Readonly<Record<string, string>>;
   /** The variable that names the real server which the program uses. */
   readonly server?: 'DATABASE_URL' | 'REDIS_URL' | 'KAFKA_BROKERS';
+  /** The variable that names the folder of a package which the workspace does not have. */
+  readonly library?: 'CONFLUENT_KAFKA';
   /** What proves that the preload was at work. Default: `joins`. A program that `reports-failed-start` is never ready. */
   readonly agent?: 'joins' | 'cannot-join' | 'reports-failed-start';
   readonly steps?: readonly Step[];
@@ -36,5 +38,11 @@ export interface Row {
     readonly stderr?: string | RegExp;
   };
 }
+
+/** Makes values that throw when anybody looks at them. */
+export const UNREADABLE = `const refuse = () => { throw new Error('do not look'); };
+  const withGetters = (...names) => Object.defineProperties(new RangeError('sold out'), Object.fromEntries(names.map((name) => [name, { get: refuse }])));
+  const withTraps = () => new Proxy(new RangeError('sold out'), Object.fromEntries(Object.getOwnPropertyNames(Reflect).map((trap) => [trap, refuse])));
+  const revoked = () => { const { proxy, revoke } = Proxy.revocable({}, {}); revoke(); return proxy; };`;
 
 export const gets = (...paths: string[]): Step[] => paths.map((path) => ({ request: `GET ${path}` }));

@@ -1,0 +1,87 @@
+/**
+ * Sends of `@confluentinc/kafka-javascript`. It connects from native code, so its sockets are not seen, and a cluster is
+ * named after the first broker in the configuration.
+ */
+import type { FailureClass } from '@muster/contracts';
+import { before, type Fields, fieldsOf, follow } from '../hooks/guards.js';
+import { prototypeOf } from '../hooks/libraries.js';
+import { memoized } from '../hooks/memoized.js';
+import { addressOf } from '../observe/call-table.js';
+import { classIn, type Failure, failureOf } from '../observe/failure.js';
+import { FlowTable } from '../observe/flow-table.js';
+import { beginSend } from './kafka-sends.js';
+import { noteUnobserved } from './unobserved.js';
+
+/** A producer or consumer of the KafkaJS interface. From `connect()` on, it has a client of the other interface. */
+interface Facade {
+  _getInternalClient(): { readonly globalConfig?: Fields } | null;
+}
+
+const KAFKA_PORT = 9092;
+/** `[PROTOCOL://]HOST[:PORT]`, at the start of a list. */
+const FIRST_BROKER = /^[\s,]*(?:\w+:\/\/)?(?:\[([^\]]+)\]|([^\s,:]+))(?::(\d+))?/;
+/** By the names of librdkafka. Two underscores mark an error that the client has raised itself. */
+const CLASSES: readonly (readonly [RegExp, FailureClass])[] = [
+  [/TIMED_OUT/, 'timeout'],
+  [/^ERR_(?:_TRANSPORT|_ALL_BROKERS_DOWN|_RESOLVE|_SSL|NETWORK_EXCEPTION)$/, 'connect'],
+  [/AUTHENTICATION|AUTHORIZATION/, 'auth'],
+  [/^ERR__(?:STATE|INVALID_ARG|KEY_SERIALIZATION|VALUE_SERIALIZATION)$/, 'local'],
+];
+
+const errorNames = new Map<unknown, string>();
+const behindFacades = new WeakSet<object>();
+
+/** Takes the exports of `lib/error.js`. The errors of this client have a number as their code. */
+export function learnErrorNames({ codes }: { readonly codes: Fields }): void {
+  for (const [name, code] of Object.entries(codes)) errorNames.set(code, name);
+}
+
+export function failureOfConfluent(error: unknown): Failure {
+  const name = errorNames.get(fieldsOf(error).code);
+  return name === undefined ? failureOf(error) : { class: classIn(CLASSES, name) ?? 'remote', code: name, error };
+}
+
+export const readFirstBroker = memoized((brokers): string | undefined => {
+  const [, ipv6, host = ipv6, port = KAFKA_PORT] = FIRST_BROKER.exec(brokers) ?? [];
+  return host === undefined ? undefined : addressOf(host, port);
+});
+
+/** Marks the client behind a facade, so that what the facade does with it is not counted again. */
+function markInternalClient(facade: Facade): Fields | undefined {
+  const client = facade._getInternalClient();
+  if (client !== null) behindFacades.add(client);
+  return client?.globalConfig;
+}
+
+/** `sendBatch` calls `send` for each topic, and a transaction is the producer itself. */
+export function followKafkaJsProducer(exports: unknown): void {
+  const producer = prototypeOf(exports, 'Producer');
+  // Version 0 hides its internal client, so its records are counted where they reach `produce`.
+  if (fieldsOf(producer)['_getInternalClient'] === undefined) return;
+  follow(producer, 'send', (facade: Facade, [given]) => {
+    const config = markInternalClient(facade);
+    const brokers = config?.['bootstrap.servers'] ?? config?.['metadata.broker.list'];
+    if (brokers !== undefined) noteUnobserved("the connections of Confluent's Kafka client");
+    return beginSend(typeof brokers === 'string' ? readFirstBroker(brokers) : undefined, given, failureOfConfluent);
+  });
+}
+
+export function markKafkaJsConsumers(exports: unknown): void {
+  before(prototypeOf(exports, 'Consumer'), 'run', markInternalClient);
+}
+
+/** The outcome of `produce` arrives in a delivery report, and only if the application has asked for those. */
+export function countProducedRecords({ prototype }: { readonly prototype: object }): void {
+  before(prototype, 'produce', (client: object, [topic]) => {
+    if (behindFacades.has(client) || typeof topic !== 'string') return;
+    FlowTable.current?.addSent(topic, 1);
+    noteUnobserved("whether Kafka takes the records given to produce() of Confluent's client");
+  });
+}
+
+export function noteUnwatchedConsumers({ prototype }: { readonly prototype: object }): void {
+  before(prototype, 'consume', (client: object) => {
+    if (!behindFacades.has(client))
+      noteUnobserved("consumers that use the node-rdkafka interface of Confluent's client");
+  });
+}
