@@ -33,7 +33,7 @@ describe.each(NODES)('on Node %s the preload changes nothing', (version) => {
   // A native library is built for one major version of Node, which is that of the tests.
   const fitsLibraries = parseInt(version) === parseInt(process.versions.node);
   testRows(
-    ROWS.filter(({ library }) => fitsLibraries || library === undefined),
+    ROWS.filter(({ library, nodeMajorMin = 0 }) => parseInt(version) >= nodeMajorMin && (fitsLibraries || !library)),
     { node, preload },
   );
   testRows(rowsOf({ 'express 4': express, 'fastify 4': fastify, 'ts-node': tsNode }), { node, preload, home });

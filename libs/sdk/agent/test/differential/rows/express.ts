@@ -66,7 +66,7 @@ export const express: Row[] = [
   {
     title: 'errors of middleware and routes that cannot be read, behind a success, a refusal and a failure',
     source: `${APP} ${UNREADABLE}
-      const makers = { getters: () => withGetters('code', 'cause', 'message', 'name', 'stack', 'status', 'constructor'), traps: withTraps, revoked };
+      const makers = { getters: () => withGetters('stack', 'code', 'cause', 'message', 'name', 'status', 'constructor'), traps: withTraps, revoked };
       const pass = (request, response, next) => next(makers[request.query.error]());
       app.use('/middleware', pass).get('/route', pass).get('/after', (request, response, next) => next(new RangeError('plain')));
       serve(app.use((error, request, response, next) => response.sendStatus(Number(request.query.status))));`,

@@ -38,7 +38,7 @@ export const loggers: Row[] = [
         if (request.url === '/lines') {
           log.error('no rate for %s', 'EUR'); log.error({ order: 1 }, 'skipped'); log.child({ part: 'tax' }).fatal({ order: 1 }); log.error(null); log.error();
           nest.error('no rate', 'Error: no\\n    at pay (/srv/pay.js:1:1)'); nest.fatal('gone'); nest.error(); Logger.error({ order: 1 });
-        } else for (const error of [withGetters('code', 'cause', 'name', 'stack', 'status'), withTraps(), revoked()]) {
+        } else for (const error of [withGetters('stack', 'code', 'cause', 'name', 'status'), withTraps(), revoked()]) {
           nest.error(error); nest.error('failed', { error });
           try { log.error({ err: error }, 'failed'); } catch (thrown) { sayError(thrown); }
         }

@@ -17,6 +17,7 @@ const KAFKA = `import { Admin, Consumer, Producer, stringDeserializers, stringSe
 const row = (title: string, source: string, bare: Row['bare']): Row => ({
   title,
   server: 'KAFKA_BROKERS',
+  nodeMajorMin: 22,
   main: 'main.mjs',
   source: `${KAFKA}\n${source}`,
   bare,

@@ -24,6 +24,8 @@ export interface Row {
   readonly server?: 'DATABASE_URL' | 'REDIS_URL' | 'KAFKA_BROKERS';
   /** The variable that names the folder of a package which the workspace does not have. */
   readonly library?: 'CONFLUENT_KAFKA';
+  /** The oldest Node on which its library runs. Default: any. */
+  readonly nodeMajorMin?: number;
   /** What proves that the preload was at work. Default: `joins`. A program that `reports-failed-start` is never ready. */
   readonly agent?: 'joins' | 'cannot-join' | 'reports-failed-start';
   readonly steps?: readonly Step[];
@@ -39,7 +41,7 @@ export interface Row {
   };
 }
 
-/** Makes values that throw when anybody looks at them. */
+/** Makes values that throw when anybody looks at them. Name `stack` first, because Node 20 reads the others for it. */
 export const UNREADABLE = `const refuse = () => { throw new Error('do not look'); };
   const withGetters = (...names) => Object.defineProperties(new RangeError('sold out'), Object.fromEntries(names.map((name) => [name, { get: refuse }])));
   const withTraps = () => new Proxy(new RangeError('sold out'), Object.fromEntries(Object.getOwnPropertyNames(Reflect).map((trap) => [trap, refuse])));
