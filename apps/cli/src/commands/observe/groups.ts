@@ -72,7 +72,7 @@ function printGroups(terminal: Terminal, { kafkas, groups }: ConsumerGroups, pro
   if (kafkas.length === 0)
     printNote(
       terminal,
-      'This is what members report. For lag, partitions and services without an agent, set groups.kafka at the coordinators.',
+      'This is what members report. For exact lag, partitions and services without an agent, set groups.kafka at the coordinators.',
     );
 }
 

@@ -48,7 +48,8 @@ class ErrorKind {
   refused: CountedError['refused'];
   private readonly messages: string[] = [];
   private sampledAtMs = -Infinity;
-  private at: string | undefined;
+  /** The first error of this interval. Its stack is read late, because that changes what Node prints if it is uncaught. */
+  private example: unknown;
 
   constructor(private readonly identity: Identity) {}
 
@@ -57,14 +58,20 @@ class ErrorKind {
   }
 
   sample(error: unknown, hasMessages: boolean, nowMs: number): void {
-    if (this.total === 0) this.at = safely(() => readPlace(error));
+    if (this.total === 0) this.example = error;
     if (!hasMessages || nowMs - this.sampledAtMs < SAMPLES.apartMs) return;
     this.sampledAtMs = nowMs;
     if (this.messages.push(readMessage(error)) > SAMPLES.kept) this.messages.shift();
   }
 
+  reset(): void {
+    this.n = 0;
+    this.refused = this.example = undefined;
+  }
+
   report(): CountedError {
-    const { messages, at, n, refused } = this;
+    const { messages, n, refused } = this;
+    const at = safely(() => readPlace(this.example));
     const message = messages.find((text) => messages.filter((other) => other === text).length >= SAMPLES.same);
     return { ...this.identity, ...(message && { message }), ...(at && { at }), n, ...(refused && { refused }) };
   }
@@ -127,7 +134,7 @@ export class ErrorTally {
   private reset(): void {
     this.n = 0;
     this.hasErrors = false;
-    for (const kind of this.kinds?.values() ?? []) [kind.n, kind.refused] = [0, undefined];
+    for (const kind of this.kinds?.values() ?? []) kind.reset();
   }
 
   private findKind(identity: Identity): ErrorKind | undefined {
