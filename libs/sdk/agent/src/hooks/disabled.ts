@@ -21,6 +21,7 @@ const HOOKS = [
   'bullmq',
   'amqplib',
   'nodemailer',
+  'jsonwebtoken',
   '@grpc/grpc-js',
   'kafkajs',
   '@platformatic/kafka',

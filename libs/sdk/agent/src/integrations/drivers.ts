@@ -1,7 +1,8 @@
-/** Clients of databases and other servers. They are patched once calls are counted. */
+/** Clients of databases and other servers, and other libraries whose errors programs catch. They are patched once calls are counted. */
 import { grpc } from './grpc.js';
 import type { Integration } from './integration.js';
 import { ioredis } from './ioredis.js';
+import { jsonwebtoken } from './jsonwebtoken.js';
 import { knex } from './knex.js';
 import { mariadb } from './mariadb.js';
 import { mongodb } from './mongodb.js';
@@ -26,4 +27,5 @@ export const DRIVERS: readonly Integration[] = [
   nodemailer,
   grpc,
   undici,
+  jsonwebtoken,
 ];

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { fieldsOf, follow, type Method, oncePerClass, type Outcome, safely, wrap } from '../hooks/guards.js';
 import { currentWork, hasContext } from '../observe/context.js';
-import { noteFileError } from '../observe/handled-errors.js';
+import { noteLibraryError } from '../observe/handled-errors.js';
 
 /** A file that is missing or exists already is how programs ask about it, and no fault of the storage. */
 const STORAGE_ERROR = /^E(?:NOSPC|DQUOT|ROFS|ACCES|PERM|IO|FBIG)$/;
@@ -23,7 +23,7 @@ function beginWrite(): Outcome | undefined {
   const work = currentWork();
   if (work === undefined && hasContext()) return undefined;
   const failed = (error: unknown): void => {
-    if (STORAGE_ERROR.test(String(fieldsOf(error).code))) noteFileError(error, work);
+    if (STORAGE_ERROR.test(String(fieldsOf(error).code))) noteLibraryError('file', error, work);
   };
   return { succeeded: nothing, failed, drop: nothing };
 }
@@ -40,7 +40,7 @@ function noteIfDiskIsFull(path: unknown): void {
   const { blocks, bavail } = fs.statfsSync(dirname(path));
   if (blocks === 0 || bavail > 0) return;
   const error = Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
-  noteFileError(error, currentWork());
+  noteLibraryError('file', error, currentWork());
 }
 
 /**

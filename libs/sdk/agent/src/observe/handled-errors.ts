@@ -44,9 +44,10 @@ export function noteLoggedLine(texts: readonly string[]): void {
   ErrorTable.current?.addError({ source: 'log', error: new LoggedLine(texts) }, currentWork(), performance.now());
 }
 
-export function noteFileError(error: unknown, work: Work | undefined): void {
+/** For an error of a library that calls no server. */
+export function noteLibraryError(source: 'call' | 'file', error: unknown, work: Work | undefined): void {
   noteCallError(error, work);
-  if (!work?.isOver) ErrorTable.current?.addError({ source: 'file', error }, work, performance.now());
+  if (!work?.isOver) ErrorTable.current?.addError({ source, error }, work, performance.now());
 }
 
 /** The error has reached the error handler of a framework, which has answered without a 5xx. */

@@ -45,6 +45,12 @@ export const pg: Row[] = [
     bare: { end: 1, stderr: 'division by zero' },
   },
   {
+    title: 'a rejected write that nobody handles',
+    server: 'DATABASE_URL',
+    source: `${PG} listen().then(() => client.connect()).then(() => { client.query('UPDATE nowhere SET a = 1'); });`,
+    bare: { end: 1, stderr: 'does not exist' },
+  },
+  {
     title: 'a callback that throws',
     server: 'DATABASE_URL',
     source: `${PG} listen().then(() => client.connect(() => client.query('SELECT 1', () => { throw new RangeError('sold out'); })));`,

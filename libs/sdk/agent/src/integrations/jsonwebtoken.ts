@@ -1,0 +1,28 @@
+/** The reasons for which a token is refused. Guards and Passport catch that error, and answer a bare 401. */
+import { safely } from '../hooks/guards.js';
+import { currentWork } from '../observe/context.js';
+import { noteLibraryError } from '../observe/handled-errors.js';
+import type { Integration } from './integration.js';
+
+/**
+ * The constructor of all its errors sets `message`, which stays an ordinary property. A wrapper of `verify` could not
+ * see a thrown error without changing the line that Node prints if nobody catches it.
+ */
+function observeErrors({ prototype }: { readonly prototype: object }): void {
+  const ofOtherAgent = Object.getOwnPropertyDescriptor(prototype, 'message');
+  Reflect.defineProperty(prototype, 'message', {
+    configurable: true,
+    get: () => '',
+    set(this: object, value: unknown) {
+      ofOtherAgent?.set?.call(this, value);
+      Reflect.defineProperty(this, 'message', { value, writable: true, enumerable: true, configurable: true });
+      safely(() => noteLibraryError('call', this, currentWork()));
+    },
+  });
+}
+
+export const jsonwebtoken: Integration = {
+  module: 'jsonwebtoken',
+  majors: [8, 9],
+  patches: { 'lib/JsonWebTokenError.js': observeErrors },
+};
