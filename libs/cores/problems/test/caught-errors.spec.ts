@@ -58,6 +58,18 @@ test('an error page with the status 200 is a warning that names route and error'
   expect(world.open[0]?.reason).toContain('Failed to lookup view, at show (pages.js:9).');
 });
 
+test('the first seconds of a fault are not learned as usual', () => {
+  const world = calm({ [HANDLER]: { rate: 8 } });
+  for (const [share, seconds] of [
+    [0.3, 5],
+    [1, 30],
+  ] as const) {
+    world.change('stock', HANDLER, { errors: [{ ...LINE, share }] });
+    world.run(seconds);
+  }
+  expect(world.open[0]?.reason).toContain('Before, that hardly ever happened.');
+});
+
 test('an error on one of four members is reported for that member', () => {
   const world = calm({ [HANDLER]: { rate: 8 } }, 60, 4);
   world.change('stock', HANDLER, {

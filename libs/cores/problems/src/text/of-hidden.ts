@@ -122,20 +122,23 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
       ),
   );
   const time = formatSeconds(facts.nowUnixMs - leading.sinceUnixMs);
-  const words = {
+  const sentRecords = sent === 0 ? 'no record' : `only ${formatCount(sent, 'record')}`;
+  const example = inputTopic === undefined ? 'request' : `record of ${inputTopic}`;
+  const ofStep = {
     title: formatDryTitle(leading),
     reason: plain(
-      joinSentences(
-        `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sent === 0 ? 'no record' : `only ${formatCount(sent, 'record')}`} to ${topic}. It usually sends about ${formatNumber(Math.round(expected))} for that much.`,
-        others.length > 0 && `The same holds for ${formatNames(others.map(({ dry }) => dry.topic))}.`,
-        readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,
-        ...releases.slice(0, 2),
-      ),
+      `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sentRecords} to ${topic}. It usually sends about ${formatNumber(Math.round(expected))} for that much.`,
     ),
     advice: plain(
-      `Look at why ${service.name} skips its input: compare a recent ${inputTopic === undefined ? 'request' : `record of ${inputTopic}`} with the fields and conditions that its code expects.`,
+      `Look at why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
     ),
   };
+  const words = mentionRollout(ofStep, service, service.expected, facts);
+  const ofChain = joinSentences(
+    others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ dry }) => dry.topic))}.`,
+    readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,
+    ...releases.slice(0, 2),
+  );
   const timeline = producers.flatMap((producer) => listDeployments(producer, facts)).slice(0, 2);
-  return { ...mentionRollout(words, service, service.expected, facts), timeline };
+  return { ...words, reason: joinSentences(words.reason, plain(ofChain)), timeline };
 };

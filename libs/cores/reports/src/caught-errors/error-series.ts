@@ -78,9 +78,9 @@ export class ErrorSeries {
     const track = this.findOrAddTrack(nodeId, nowMs - spanMs);
     if (track === undefined) return false;
     const elapsedMs = Math.max(0, nowMs - track.reportedAtMs);
-    const earlierMs = Math.max(0, elapsedMs - spanMs);
+    const earlierMs = earlier === 0 ? 0 : Math.max(0, elapsedMs - spanMs);
     track.reportedAtMs = nowMs;
-    this.takeInterval(track, earlier, new Map(), earlierMs, nowMs);
+    if (earlier > 0) this.takeInterval(track, earlier, new Map(), earlierMs, nowMs);
     const errorsById = new Map(errors.filter((error) => error.n > 0).map((error) => [identifyError(error), error]));
     this.takeInterval(track, n, errorsById, elapsedMs - earlierMs, nowMs);
     return this.acceptOldEpisodes(track, nowMs);
