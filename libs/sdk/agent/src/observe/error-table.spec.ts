@@ -2,7 +2,7 @@ import { errorCountsSchema } from '@muster/contracts';
 import { followContext } from './context.js';
 import { ErrorTable } from './error-table.js';
 import { ErrorTally } from './error-tally.js';
-import { LoggedLine, type MetError } from './met-error.js';
+import { LoggedLine, type MetError, readLoggedTexts } from './met-error.js';
 import { Work } from './work.js';
 
 const DB = 'postgres://db:5432';
@@ -107,12 +107,16 @@ describe('the message of an error', () => {
     ).toBeUndefined();
   });
 
-  test('of a logged line comes without its stack, which gives the place', () => {
+  test('of a logged line is compared without its numbers', () => {
+    expect(messageOf(NAMES.map((_, id) => readLoggedTexts([`cannot ship order ${id}`])))).toBe('cannot ship order …');
+  });
+
+  test('is that of a logged stack, which also gives class and place', () => {
     const { handle, take } = setUp();
     const stack = 'TypeError: x is not a function\n    at pay (/app/pay.js:7:3)';
-    for (const _ of NAMES) handle([logged(new LoggedLine(['cannot pay', stack]))]);
+    for (const name of NAMES) handle([logged(readLoggedTexts([`cannot pay for ${name}`, stack]))]);
     expect(take()['handler a']?.errors).toMatchObject([
-      { name: '', message: 'cannot pay TypeError: x is not a function', at: 'pay (pay.js:7)' },
+      { name: 'TypeError', message: 'x is not a function', at: 'pay (pay.js:7)' },
     ]);
   });
 });

@@ -13,7 +13,6 @@ import { LoggedLine, type MetError } from './met-error.js';
 const SAMPLES = { kept: 8, same: 5, apartMs: 500 };
 /** A new kind replaces one that the interval has not seen, and is otherwise not counted. */
 const KINDS_MAX = 8;
-const STACK_FRAME = /\n\s+at /;
 
 type Identity = Omit<CountedError, 'n' | 'refused' | 'message' | 'at'>;
 
@@ -32,16 +31,9 @@ function identify({ source, error, via, operation, isWrite, isCallFailure }: Met
   };
 }
 
-function readMessage(error: unknown): string {
-  if (!(error instanceof LoggedLine)) return redactedMessage(error);
-  return redact(error.texts.map((text) => text.split(STACK_FRAME, 1)[0]).join(' '));
-}
-
-function readPlace(error: unknown): string {
-  if (!(error instanceof LoggedLine)) return originOf(error);
-  const stack = error.texts.find((text) => STACK_FRAME.test(text)) ?? '';
-  return originOf({ stack, message: stack.split(STACK_FRAME, 1)[0] });
-}
+/** The numbers in a line are mostly ids. Without them, the lines about different records are the same. */
+const readMessage = (error: unknown): string =>
+  error instanceof LoggedLine ? redact(error.texts.join(' ')).replaceAll(/\b\d+\b/g, '…') : redactedMessage(error);
 
 class ErrorKind {
   n = 0;
@@ -71,7 +63,7 @@ class ErrorKind {
 
   report(): CountedError {
     const { messages, n, refused } = this;
-    const at = safely(() => readPlace(this.example));
+    const at = safely(() => originOf(this.example));
     const message = messages.find((text) => messages.filter((other) => other === text).length >= SAMPLES.same);
     return { ...this.identity, ...(message && { message }), ...(at && { at }), n, ...(refused && { refused }) };
   }

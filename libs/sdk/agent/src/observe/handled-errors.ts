@@ -10,7 +10,7 @@ import { originOf } from '../runtime/frames.js';
 import { currentWork, hasContext } from './context.js';
 import { ErrorTable, JUST_BEFORE_MS } from './error-table.js';
 import { causesOf, classOf, type Failure, type Handled } from './failure.js';
-import { LoggedLine } from './met-error.js';
+import { readLoggedTexts } from './met-error.js';
 import type { Work } from './work.js';
 
 const latest: Partial<Record<'log' | 'warning' | 'call', Handled & { atMs: number; work: Work | undefined }>> = {};
@@ -41,7 +41,7 @@ export function noteCallError(error: unknown, work: Work | undefined): void {
 
 /** A line without an error object is only counted, because it does not say which failure it is about. */
 export function noteLoggedLine(texts: readonly string[]): void {
-  ErrorTable.current?.addError({ source: 'log', error: new LoggedLine(texts) }, currentWork(), performance.now());
+  ErrorTable.current?.addError({ source: 'log', error: readLoggedTexts(texts) }, currentWork(), performance.now());
 }
 
 /** For an error of a library that calls no server. */
