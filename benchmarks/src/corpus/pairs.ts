@@ -6,6 +6,7 @@ import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
 import { PARSE } from './applications/parse.js';
+import { SAGA } from './applications/saga.js';
 import { SHOP, SHOP_OF_ONE } from './applications/shop.js';
 import { STRAPI } from './applications/strapi.js';
 import { UNLEASH } from './applications/unleash.js';
@@ -16,6 +17,7 @@ import { FLEET_FAULTS } from './faults/of-fleet.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { PARSE_FAULTS } from './faults/of-parse.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
+import { SAGA_FAULTS } from './faults/of-saga.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
 import { STRAPI_FAULTS } from './faults/of-strapi.js';
 import { PORTABLE_FAULTS } from './faults/portable.js';
@@ -37,6 +39,7 @@ export const APPLICATIONS = [
   PARSE,
   NEXT,
   ...NEST,
+  SAGA,
   SHOP_OF_ONE,
   SHOP,
   MARKET,
@@ -68,6 +71,7 @@ export const PAIRS: readonly Pair[] = [
   ...GENERAL,
   ...pairsOf(STRAPI, STRAPI_FAULTS),
   ...pairsOf(PARSE, PARSE_FAULTS),
+  ...pairsOf(SAGA, SAGA_FAULTS),
   ...pairsOf(FLEET, FLEET_FAULTS),
 ];
 
