@@ -38,7 +38,7 @@ export const groupPartitionSchema = z.object({
 });
 export type GroupPartition = z.infer<typeof groupPartitionSchema>;
 
-const groupBacklogSchema = z.object({
+export const groupBacklogSchema = z.object({
   nodeId: z.string(),
   topic: z.string(),
   partition: z.int(),

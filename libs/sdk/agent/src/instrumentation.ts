@@ -5,7 +5,7 @@
 import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Results } from '@muster/contracts';
 import { withoutMessages } from './consumers/error-text.js';
 import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
-import { Watch } from './consumers/watch.js';
+import { onUnobservedLag } from './consumers/unobserved-lag.js';
 import { earlyCallsIn } from './identity/preloaded.js';
 import { installEarlyHooks, observeCalls } from './integrations/list.js';
 import { isEnabled } from './hooks/disabled.js';
@@ -68,7 +68,7 @@ export class Instrumentation {
 
   start(agent: InstrumentedAgent, { onExit, onHeapNear }: Reactions): void {
     this.agent = agent;
-    Watch.noteUnobserved = noteUnobserved;
+    onUnobservedLag(noteUnobserved);
     tasksOf.set(agent, this.requests.tasks);
     const { hasMessages, options } = this;
     const { vitalsOf, countCalls, countRequests, watchConsumers } = options;

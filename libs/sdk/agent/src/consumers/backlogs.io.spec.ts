@@ -9,7 +9,7 @@ import kafkajs from 'kafkajs';
 import { recorder } from '../../testing/agents.js';
 import { listBacklogs } from './backlogs.js';
 import { followFetches } from './kafkajs-fetches.js';
-import { Watch } from './watch.js';
+import { onUnobservedLag } from './unobserved-lag.js';
 import { Watches } from './watches.js';
 
 const { jest } = import.meta as unknown as { jest: typeof globalThis.jest };
@@ -44,7 +44,7 @@ describe('a port', () => {
 
   test('without end offsets says that its lag is not observed', () => {
     const unobserved: string[] = [];
-    Watch.noteUnobserved = (what) => unobserved.push(what);
+    onUnobservedLag((what) => unobserved.push(what));
     handleSlowly('mailing', undefined);
     expect(backlogOf('mailing')).toBeUndefined();
     expect(unobserved).toEqual(['the lag of the consumer group mailing (its port gets no endOffset)']);

@@ -7,6 +7,7 @@ import { safely } from '../hooks/guards.js';
 import { ANSWER_MS_MAX, BrokerCheck } from './broker-check.js';
 import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConfluentConsumer, ConsumerWatch, WatchableConsumer } from './port.js';
+import { noteLagUnobserved } from './unobserved-lag.js';
 import type { Watch } from './watch.js';
 
 interface Consumer extends ConfluentConsumer {
@@ -64,7 +65,7 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
 function readEndOffsets(consumer: Consumer, held: readonly TopicPartition[], watch: Watch): void {
   for (const { topic, partition } of held) {
     const client = consumer._getInternalClient?.();
-    if (client?.getWatermarkOffsets === undefined) return watch.noteLagUnobserved('its client shows no end offsets');
+    if (client?.getWatermarkOffsets === undefined) return noteLagUnobserved(watch, 'its client shows no end offsets');
     const offsets = safely(() => client.getWatermarkOffsets?.(topic, partition));
     watch.judge.findHeld(topic, partition)?.fetched(offsets?.highOffset ?? -1);
   }

@@ -9,6 +9,7 @@ import { ANSWER_MS_MAX } from './broker-check.js';
 import { placesIn } from './kafkajs-handlers.js';
 import type { ConsumerWatch, PlatformaticConsumer, WatchableConsumer } from './port.js';
 import { StreamReading } from './stream-reading.js';
+import { noteLagUnobserved } from './unobserved-lag.js';
 import type { Watch } from './watch.js';
 
 type Consumed = (error: unknown, stream?: Readable) => void;
@@ -91,7 +92,7 @@ function followFetches(consumer: Consumer, watch: Watch): Undo {
 }
 
 function noteEndOffsets(consumer: Consumer, request: FetchRequest, { responses }: FetchResponse, watch: Watch): void {
-  if (!('currentMetadata' in consumer)) return watch.noteLagUnobserved('its client shows no end offsets');
+  if (!('currentMetadata' in consumer)) return noteLagUnobserved(watch, 'its client shows no end offsets');
   for (const [topic, { id, partitionsCount }] of consumer.currentMetadata?.topics ?? []) {
     const ends = new Map(listPartitions(responses, id).map((it) => [it.partitionIndex, Number(it.highWatermark)]));
     for (const { partition, fetchOffset } of listPartitions(request.topics, id)) {

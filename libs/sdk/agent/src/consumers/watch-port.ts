@@ -19,7 +19,7 @@ export function portOf(group: string, watch: Watch): ConsumerPort {
     assigned: (partitions) => judge.assigned(partitions),
     paused: (partitions) => judge.paused(partitions),
     started(at, records = 1) {
-      if (isFirstRecord && at.endOffset === undefined) watch.noteLagUnobserved('its port gets no endOffset');
+      if (isFirstRecord && at.endOffset === undefined) noteLagUnobserved(watch, 'its port gets no endOffset');
       isFirstRecord = false;
       workAt(at).started(Number(at.offset), records);
     },

@@ -1,13 +1,6 @@
 /** The timer and the check of one watched consumer. Both exist only between `begin` and `rest`. */
 import { inspect } from 'node:util';
-import {
-  checkOf,
-  ConsumerJudge,
-  type ConsumerVerdict,
-  type FetchWatch,
-  groupInCheck,
-  POLL_INSIDE_MS,
-} from '@muster/consumption';
+import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } from '@muster/consumption';
 import type { Logger } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
 import type { CheckFunction } from '../vitals/checks.js';
@@ -31,8 +24,6 @@ export interface WatchHost {
 }
 
 export class Watch {
-  /** Adds to what the service's page lists as not observed. Null until an agent has started. */
-  static noteUnobserved: ((what: string) => void) | null = null;
   readonly judge: ConsumerJudge;
   verdict: ConsumerVerdict = { state: 'joining' };
   /** Called before each evaluation, to report state for which the client emits no events. */
@@ -81,11 +72,6 @@ export class Watch {
     const isNew = memberId !== null && memberId !== this.joinedAs;
     this.joinedAs = memberId;
     if (isNew) this.enrolment?.sendAtOnce?.();
-  }
-
-  /** Says on the service's page that the client gives no end offsets, and why. */
-  noteLagUnobserved(why: string): void {
-    Watch.noteUnobserved?.(`the lag of the consumer group ${groupInCheck(this.judge.group)} (${why})`);
   }
 
   /** The application stopped its consumer, and may run it again. */
