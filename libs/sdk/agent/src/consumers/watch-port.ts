@@ -2,6 +2,7 @@
 import type { PartitionWork } from '@muster/consumption';
 import type { ConsumerPort, RecordPlace } from './port.js';
 import { errorText } from './error-text.js';
+import { noteLagUnobserved } from './unobserved-lag.js';
 import { requireGroup, type Watch } from './watch.js';
 
 export function portOf(group: string, watch: Watch): ConsumerPort {
