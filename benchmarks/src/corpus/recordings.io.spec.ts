@@ -1,28 +1,16 @@
 /**
- * Replays the corpus with today's rules. `runs.jsonl` lists each known score, the misses too. After a change that is meant,
- * `npm run bench -- corpus --replay --save` shows and writes the new ones.
+ * Replays a cross-section of the corpus with today's rules.
  *
  * @quick
  */
-import { globSync, readdirSync, statSync } from 'node:fs';
+import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { PAIRS, pairsNamed } from './pairs.js';
+import { expectKnownScore, listQuickRecordings } from '../../testing/known-scores.js';
+import { PAIRS } from './pairs.js';
 import { RECORDINGS, Runs } from './runs.js';
-import { scoreOf } from './score/score.js';
 
-describe.each(readdirSync(RECORDINGS))('recordings of the agent %s', (set) => {
-  const runs = new Runs(join(RECORDINGS, set));
-
-  test.each([...runs.read()])('%s has its known score', (name, run) => {
-    const { verdict, falseAlarms, problems, severity, later, closed, seconds } = run.score;
-    const replayed = scoreOf(pairsNamed([name])[0]!.fault.cause, run, runs.replay(name));
-    expect(replayed).toMatchObject({ verdict, falseAlarms, problems, later, closed });
-    expect(replayed.severity?.verdict).toBe(severity?.verdict);
-    expect(replayed.lacks).toEqual(run.score.lacks);
-    expect(replayed.blame).toEqual(run.score.blame);
-    // A replay sends at its ticks, which are a second apart.
-    expect(replayed.seconds ?? 0).toBeLessThanOrEqual((seconds ?? 0) + 1);
-  });
+test.each(listQuickRecordings())('in the recordings %s, %s has its known score', (folder, pair) => {
+  expectKnownScore(folder, pair);
 });
 
 test('every pair has a recording', () => {

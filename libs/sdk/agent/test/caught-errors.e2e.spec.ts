@@ -55,7 +55,7 @@ test('the errors behind an error page and behind the refusal of a middleware are
 (process.env['DATABASE_URL'] ? describe : describe.skip)('with PostgreSQL', () => {
   test('a swallowed violation of a constraint counts as a lost write, and a duplicate key does not', async () => {
     const source = `import express from 'express'; import pg from 'pg';
-      const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 });
+      const db = new pg.Client({ connectionString: process.env.DATABASE_URL }); await db.connect();
       await db.query("create temporary table item (id int primary key check (id > 0)); insert into item values (1)");
       const insert = (id) => (_, to) => db.query('insert into item values ($1)', [id]).catch(() => {}).then(() => to.end());
       express().get('/negative', insert(-1)).get('/again', insert(1)).listen(0, '127.0.0.1');`;
