@@ -1,5 +1,4 @@
 /** Explains caught errors and dry topics by other trouble of the same service, so that one fault stays one problem. */
-import { TOGETHER_MS } from '@muster/reports';
 import {
   type CallsSymptom,
   type CaughtSymptom,
@@ -7,9 +6,8 @@ import {
   filterByKind,
   type Symptom,
 } from '../symptoms/symptom.js';
+import { beganTogether } from './by-outcomes.js';
 import type { Graph } from './graph.js';
-
-const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
 
 const failsForWork = ({ isFailing, calls }: CallsSymptom): boolean =>
   isFailing && calls.some(({ isBackground }) => !isBackground);

@@ -23,7 +23,8 @@ import type { Basis, Graph } from './graph.js';
  */
 const FAILURE_KINDS: readonly Symptom['kind'][] = ['dependency', 'work', 'version', 'rejected', 'crash'];
 
-const beganTogether = (a: Symptom, b: Symptom): boolean => Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
+export const beganTogether = (a: Symptom, b: Symptom): boolean =>
+  Math.abs(a.sinceUnixMs - b.sinceUnixMs) <= TOGETHER_MS;
 const computeFailureRate = ({ rise }: RiseSymptom): number => rise.failed / rise.ms;
 
 /** Returns the candidates that the symptom can be linked to without creating a circle of links. */

@@ -1,6 +1,6 @@
 /** Collects the backlogs of the watched consumers for a heartbeat. */
-import { type Backlog, BACKLOGS_MAX, type CheckResult, TOPIC_LENGTH_MAX } from '@muster/contracts';
-import { maskedName } from '../observe/work-names.js';
+import { type Backlog, BACKLOGS_MAX, type CheckResult } from '@muster/contracts';
+import { shownTopic } from '../observe/work-names.js';
 import type { Watch } from './watch.js';
 
 /** The consumers that the agents of this process watch, each with the name of its check. */
@@ -12,7 +12,7 @@ export function listBacklogs(checks: readonly CheckResult[]): Backlog[] | undefi
   for (const [{ judge }, checkName] of checkNamesByWatch) {
     const backlog = judge.readBacklog();
     if (backlog === undefined || !checks.some(({ name }) => name === checkName)) continue;
-    const topic = maskedName(String(backlog.topic)).slice(0, TOPIC_LENGTH_MAX).toWellFormed();
+    const topic = shownTopic(String(backlog.topic));
     if (isValid(backlog) && topic !== '') backlogs.push({ ...backlog, topic });
   }
   return backlogs.length === 0 ? undefined : backlogs.sort((a, b) => b.waitMs - a.waitMs).slice(0, BACKLOGS_MAX);

@@ -16,7 +16,7 @@ const CLEAN_EVERY_MS = 30_000;
 const LISTED_MAX = 1024;
 const OPERATIONS_MAX = 256;
 /** Further errors of one request, message or job are not counted. */
-export const ERRORS_OF_WORK_MAX = 6;
+const ERRORS_OF_WORK_MAX = 6;
 /** Without a context, an error counts for the work that ends this soon after it. */
 export const JUST_BEFORE_MS = 50;
 /** The weight of one request, message or job in the share that writes. */

@@ -1,15 +1,7 @@
 /** Counts what the process takes in, and the Kafka records that it sends for each input. Its memory is bounded. */
-import {
-  FLOW_INPUTS_MAX,
-  FLOW_OUTPUTS_MAX,
-  type FlowInput,
-  type FlowOutput,
-  TOPIC_LENGTH_MAX,
-  type TopicFlows,
-} from '@muster/contracts';
-import { memoized } from '../hooks/memoized.js';
+import { FLOW_INPUTS_MAX, FLOW_OUTPUTS_MAX, type FlowInput, type FlowOutput, type TopicFlows } from '@muster/contracts';
 import { hasContext, startingWork } from './context.js';
-import { maskedName } from './work-names.js';
+import { shownTopic } from './work-names.js';
 import type { Work } from './work.js';
 
 const EVERY_MS = 5000;
@@ -22,8 +14,6 @@ const COUNTED_MAX = 256;
 const AFTER_START_MS = 10_000;
 /** Further topics of one request are counted as sent outside of any work. */
 const TOPICS_OF_REQUEST_MAX = 16;
-
-const shownTopic = memoized((topic) => maskedName(topic).slice(0, TOPIC_LENGTH_MAX).toWellFormed());
 
 let hasKafkaClient = false;
 

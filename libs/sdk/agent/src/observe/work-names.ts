@@ -6,7 +6,7 @@
  * one in 4,093 has the same. It covers only the hidden part, so further queues of one customer tell nothing more.
  */
 import { isHarmlessWord } from '@muster/base';
-import { ROUTE_LENGTH_MAX } from '@muster/contracts';
+import { ROUTE_LENGTH_MAX, TOPIC_LENGTH_MAX } from '@muster/contracts';
 import { memoized } from '../hooks/memoized.js';
 
 /** The largest prime of three hexadecimal digits. */
@@ -85,6 +85,9 @@ export const shownWork = memoized((work) => {
   const end = hidden(shown);
   return shown.slice(0, ROUTE_LENGTH_MAX - end.length).toWellFormed() + end;
 });
+
+/** The name under which a Kafka topic leaves the process. */
+export const shownTopic = memoized((topic) => maskedName(topic).slice(0, TOPIC_LENGTH_MAX).toWellFormed());
 
 /** The names of histograms. After the first ones with a hash, further ones share the name without it. */
 export class HistogramNames {
