@@ -144,6 +144,8 @@ const usual: Beat = {
   },
   blockedAt: 'rateOf (tax.js:41)',
   stallGrowth: { bytes: 9, heapLimit: 10 },
+  threadPool: { size: 4, waitMs: 900, filledBy: 'crypto', operation: 'pbkdf2' },
+  hotFunction: { at: 'rateOf (tax.js:41)', library: 'lodash', share: 0.9 },
   hasIgnoredStop: true,
   environment: { node: '24.1.0', libraries: 'pg@8.1.0', unobserved: 'jobs', variables: 'A B+', isTruncated: true },
   nearLimits: [{ resource: 'heap', used: 9, limit: 10 }],

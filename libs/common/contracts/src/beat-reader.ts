@@ -38,6 +38,8 @@ export function readBeat(json: unknown): Beat | null {
     results,
     blockedAt,
     stallGrowth,
+    threadPool,
+    hotFunction,
     nearLimits,
     hasIgnoredStop,
     environment,
@@ -70,6 +72,10 @@ export function readBeat(json: unknown): Beat | null {
   if (blockedAt !== undefined && !isText(blockedAt, 0, 400)) return null;
   const stallGrowthRead = stallGrowth === undefined ? undefined : readStallGrowth(stallGrowth);
   if (stallGrowthRead === null) return null;
+  const threadPoolRead = threadPool === undefined ? undefined : readThreadPool(threadPool);
+  if (threadPoolRead === null) return null;
+  const hotFunctionRead = hotFunction === undefined ? undefined : readHotFunction(hotFunction);
+  if (hotFunctionRead === null) return null;
   const nearLimitsRead = nearLimits === undefined ? undefined : readList(nearLimits, 4, readNearLimitsItem);
   if (nearLimitsRead === null) return null;
   if (hasIgnoredStop !== undefined && !(typeof hasIgnoredStop === 'boolean')) return null;
@@ -98,6 +104,8 @@ export function readBeat(json: unknown): Beat | null {
   if (resultsRead !== undefined) result.results = resultsRead;
   if (blockedAt !== undefined) result.blockedAt = blockedAt;
   if (stallGrowthRead !== undefined) result.stallGrowth = stallGrowthRead;
+  if (threadPoolRead !== undefined) result.threadPool = threadPoolRead;
+  if (hotFunctionRead !== undefined) result.hotFunction = hotFunctionRead;
   if (nearLimitsRead !== undefined) result.nearLimits = nearLimitsRead;
   if (hasIgnoredStop !== undefined) result.hasIgnoredStop = hasIgnoredStop;
   if (environmentRead !== undefined) result.environment = environmentRead;
@@ -126,6 +134,30 @@ function readNearLimitsItem(json: unknown): NonNullable<Beat['nearLimits']>[numb
   if (!isWhole(used, 0, Infinity)) return null;
   if (!isWhole(limit, 1, Infinity)) return null;
   const result: NonNullable<Beat['nearLimits']>[number] = { resource, used, limit };
+  return result;
+}
+
+function readHotFunction(json: unknown): NonNullable<Beat['hotFunction']> | null {
+  if (!isFields(json)) return null;
+  const { at, library, share } = json;
+  if (!isText(at, 1, 128)) return null;
+  if (library !== undefined && !isText(library, 1, 128)) return null;
+  if (!isNumber(share, 0, 1)) return null;
+  const result: NonNullable<Beat['hotFunction']> = { at, share };
+  if (library !== undefined) result.library = library;
+  return result;
+}
+
+function readThreadPool(json: unknown): NonNullable<Beat['threadPool']> | null {
+  if (!isFields(json)) return null;
+  const { size, waitMs, filledBy, operation } = json;
+  if (!isWhole(size, 1, Infinity)) return null;
+  if (!isNumber(waitMs, 0, Infinity)) return null;
+  if (filledBy !== undefined && !isText(filledBy, 1, 32)) return null;
+  if (operation !== undefined && !isText(operation, 1, 64)) return null;
+  const result: NonNullable<Beat['threadPool']> = { size, waitMs };
+  if (filledBy !== undefined) result.filledBy = filledBy;
+  if (operation !== undefined) result.operation = operation;
   return result;
 }
 

@@ -21,6 +21,7 @@ import {
   zoneSchema,
 } from './identity.js';
 import { peersSchema } from './peers.js';
+import { hotFunctionSchema, threadPoolSchema } from './strain.js';
 import { topicFlowsSchema } from './topic-flows.js';
 import {
   CALL_TARGETS_MAX,
@@ -191,6 +192,10 @@ export const beatSchema = z.object({
   blockedAt: z.string().max(FRAMES_LENGTH_MAX).optional(),
   /** The memory that it has gained while its event loop is blocked, if that takes it near its heap limit. Bytes. */
   stallGrowth: z.object({ bytes: z.number().min(0), heapLimit: z.number().min(0) }).optional(),
+  /** In every heartbeat while its work suffers. Absent: not measured. */
+  threadPool: threadPoolSchema.optional(),
+  /** The result of the latest sample, in every heartbeat while its event loop stays saturated. Absent: no sample. */
+  hotFunction: hotFunctionSchema.optional(),
   /** Resources whose limit the process has nearly reached. Absent: none. */
   nearLimits: z.array(nearLimitSchema).max(4).optional(),
   /** It was asked to stop and goes on, as a container's PID 1 without a handler does. A kill usually follows. */

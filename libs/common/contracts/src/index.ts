@@ -8,6 +8,7 @@ export {
   storedLogSchema,
   storedLogsSchema,
 } from './log-answers.js';
+export { type HotFunction, hotFunctionSchema, type PoolJobKind, type ThreadPool, threadPoolSchema } from './strain.js';
 export type { BackupHead, Imported, RestoreTarget } from './backup.js';
 export {
   ALL_TOPICS,
