@@ -148,17 +148,8 @@ export const wordDropped: Wording<'dropped'> = ({ address, crashes }) => {
   };
 };
 
-const wordServer: Wording<'dependency' | 'dropped'> = (cause, context) =>
+export const wordServer: Wording<'dependency' | 'dropped'> = (cause, context) =>
   cause.kind === 'dropped' ? wordDropped(cause, context) : wordDependency(cause, context);
-
-export const wordBrokers: Wording<'brokers'> = ({ servers: [first, ...others], isBus }, context) => {
-  const words = wordServer(first, context);
-  const ofOthers = others
-    .map((broker) => wordServer(broker, context))
-    .map(({ title, reason }) => `${title}: ${reason}`);
-  const ofBus = isBus && 'The leading coordinator cannot reach Kafka either.';
-  return { ...words, reason: joinSentences(words.reason, ofBus, ...ofOthers) };
-};
 
 export const wordWrongAddress: Wording<'address'> = ({ service: { name }, added, server }, context) => {
   const formerNames = listReplacedAddresses(added.address, added).map(formatAddressName);

@@ -2,6 +2,7 @@
 import type { Cause } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
 import { wordRecovery } from './affected.js';
+import { wordBrokers } from './of-brokers.js';
 import * as consumers from './of-consumers.js';
 import { wordCaught, wordDry } from './of-hidden.js';
 import * as members from './of-members.js';
@@ -17,7 +18,7 @@ import type { Wording, WordingContext, Words } from './words.js';
 const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   dependency: targets.wordDependency,
   dropped: targets.wordDropped,
-  brokers: targets.wordBrokers,
+  brokers: wordBrokers,
   'virtual-hosts': targets.wordVirtualHosts,
   dns: steps.wordDns,
   egress: steps.wordEgressProxy,
