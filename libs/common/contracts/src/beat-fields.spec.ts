@@ -137,6 +137,7 @@ const usual: Beat = {
         transactions: [{ route: '', ms: 4000, operations: ['LOCK a'], running: 'SELECT' }],
         holders: [{ route: 'GET /a', n: 2, of: 3, ms: 900, idle: 1, ended: 1 }],
         failures,
+        isResolved: true,
         isBackground: true,
         local: { overdue: 1, failures },
       },

@@ -517,6 +517,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
     queued,
     failures,
     step,
+    isResolved,
     isBackground,
     local,
     troubled,
@@ -535,6 +536,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   const failuresRead = failures === undefined ? undefined : readFailures(failures);
   if (failuresRead === null) return null;
   if (step !== undefined && !isText(step, 1, 32)) return null;
+  if (isResolved !== undefined && !(typeof isResolved === 'boolean')) return null;
   if (isBackground !== undefined && !(typeof isBackground === 'boolean')) return null;
   const localRead = local === undefined ? undefined : readLocal(local);
   if (localRead === null) return null;
@@ -553,6 +555,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (queued !== undefined) result.queued = queued;
   if (failuresRead !== undefined) result.failures = failuresRead;
   if (step !== undefined) result.step = step;
+  if (isResolved !== undefined) result.isResolved = isResolved;
   if (isBackground !== undefined) result.isBackground = isBackground;
   if (localRead !== undefined) result.local = localRead;
   if (troubledRead !== undefined) result.troubled = troubledRead;

@@ -172,6 +172,8 @@ export const callReportSchema = z.object({
   failures: failuresSchema.optional(),
   /** The `CallStep` at which most of those fail or wait; more may be added. Absent: at the answer, or not known. */
   step: z.string().min(1).max(32).optional(),
+  /** While the lookups of other targets fail: a name server has just answered for this name. Absent: not known. */
+  isResolved: z.boolean().optional(),
   /** While some fail or are slow: no request, message or job has made such a call. Absent: false, or not known. */
   isBackground: z.boolean().optional(),
   /**

@@ -1,9 +1,15 @@
-/** What a heartbeat says of operations and of those who hold connections. Only a few targets have room for it. */
+/**
+ * What a heartbeat says of operations, of those who hold connections, and of names that still resolve. Only a few
+ * targets have room for it.
+ */
 import { type CallReport, DETAILED_TARGETS_MAX, type TopOperations, TRAFFIC_WINDOW_MS } from '@muster/contracts';
+import { NameChecks } from './name-checks.js';
 import type { RouteOf } from './routed.js';
 import type { Target } from './target.js';
 
 export class CallDetails {
+  private readonly names = new NameChecks();
+
   constructor(
     private readonly targets: () => readonly Target[],
     private readonly routeOf: RouteOf,
@@ -14,7 +20,8 @@ export class CallDetails {
   addTo(calls: readonly CallReport[], nowMs: number): CallReport[] {
     const targets = this.targets();
     let count = 0;
-    return calls.map((call) => {
+    const isDirect = ({ to }: CallReport): boolean => targets.find(({ url }) => url === to)?.proxy === undefined;
+    return this.names.addTo(calls, isDirect, nowMs).map((call) => {
       const details = targets.find(({ url }) => url === call.to)?.details(call, nowMs, this.routeOf);
       return details !== undefined && ++count <= DETAILED_TARGETS_MAX ? { ...call, ...details } : call;
     });
