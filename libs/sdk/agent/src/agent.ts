@@ -48,7 +48,6 @@ import type { Watches } from './consumers/watches.js';
 import { CoordinatorList } from './lane/coordinator-list.js';
 import { deferred } from './runtime/deferred.js';
 import { EngineHost } from './engine/engine-host.js';
-import { markAt } from './engine/main-watch.js';
 import { completed, type EngineSetup, type FromEngine, type MainFacts, TOO_LATE } from './engine/messages.js';
 import { RUNS_FROM_SOURCE } from './engine/worker-program.js';
 import { type ExitingMember, reportExit, reportOwnExit } from './exits/exit-reporter.js';
@@ -119,7 +118,7 @@ export class Agent {
       onChange: (urls) => this.engine.post({ kind: 'coordinators', urls }),
       logger: this.logger,
     });
-    this.source = new MainFactsSource(options, this.logger, (dueMs) => this.shared.set('mainMark', markAt(dueMs)));
+    this.source = new MainFactsSource(options, this.logger, this.shared);
     this.facts = { ...this.source.known(), vitals: { eventLoopDelayMs: 0, errorRate: 0, checks: [] } };
     const draft = firstBeat(
       options.nodeId ?? defaultNodeId(options.service, hostname()),
@@ -431,6 +430,8 @@ export class Agent {
         return this.leases.healthChanged();
       case 'outlier':
         return this.source.instrumentation.readiness?.follow(message);
+      case 'pool-probed':
+        return this.source.instrumentation.pool.probed(message.probeId, message.waitMs, performance.now());
       case 'said':
         return this.lastBeats.answered(message.seq, message.wasAccepted);
       case 'log':
@@ -448,12 +449,7 @@ export class Agent {
     const isOld = nowMs - draft.sentMonoMs > this.intervalMs;
     const isOverruled = this.state !== 'running' && draft.state !== this.state;
     if (isOld || isOverruled)
-      return this.engine.post({
-        kind: 'confirmed',
-        seq: draft.seq,
-        reason: TOO_LATE,
-        facts: this.facts,
-      });
+      return this.engine.post({ kind: 'confirmed', seq: draft.seq, reason: TOO_LATE, facts: this.facts });
     this.facts = this.source.take(Math.max(0, nowMs - dueMonoMs));
     this.latest = completed(draft, this.facts);
     const facts = this.facts;

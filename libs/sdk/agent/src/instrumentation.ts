@@ -6,6 +6,7 @@ import { CALL_TARGETS_MAX, type CallReport, type Ending, type NearLimit, type Re
 import { withoutMessages } from './consumers/error-text.js';
 import type { WatchableConsumer, WatchOptions } from './consumers/port.js';
 import { onUnobservedLag } from './consumers/unobserved-lag.js';
+import type { MainFacts } from './engine/messages.js';
 import { earlyCallsIn } from './identity/preloaded.js';
 import { installEarlyHooks, observeCalls } from './integrations/list.js';
 import { isEnabled } from './hooks/disabled.js';
@@ -25,6 +26,8 @@ import { Tasks } from './observe/tasks.js';
 import type { AgentOptions } from './options/options.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
+import { PoolWatch } from './strain/pool-watch.js';
+import { Suffering } from './strain/suffering.js';
 import { NearLimits } from './vitals/near-limits.js';
 import type { Operations } from './vitals/operations.js';
 import { UsageMeter } from './vitals/usage.js';
@@ -45,6 +48,7 @@ export const tasksOf = new WeakMap<object, Tasks>();
 
 export class Instrumentation {
   readonly requests: Requests;
+  readonly pool = new PoolWatch();
   calls: () => CallReport[] = () => failingOwnCalls(this.agent, nowMs());
   /** Undefined unless this agent stands for a process that answers readiness probes. */
   readiness: Readiness | undefined;
@@ -53,6 +57,7 @@ export class Instrumentation {
   private readonly usage = new UsageMeter();
   private readonly peers = new PeersSchedule();
   private readonly flows = new FlowTable(nowMs);
+  private readonly suffering = new Suffering();
   private agent: InstrumentedAgent | undefined;
   private table: CallTable | undefined;
   private details: CallDetails | undefined;
@@ -129,6 +134,24 @@ export class Instrumentation {
     };
   }
 
+  /** `traffic` is that of the same heartbeat. */
+  strain(traffic: Pick<Results, 'routes' | 'calls'> | null, loopDelayMs: number): MainFacts['strain'] {
+    const { requests, table } = this;
+    const { routes = [], calls = [] } = traffic ?? {};
+    const { endedCount, slowCount } = requests.routes.durations.counts();
+    const signs = {
+      endedCount,
+      slowCount: slowCount + (table?.durations.counts().slowCount ?? 0),
+      longestWaitMs: requests.longestWaitMs(),
+      loopDelayMs,
+      routes,
+      calls,
+    };
+    const isSuffering = this.suffering.step(signs, nowMs());
+    const pool = this.pool.take(isSuffering, nowMs());
+    return isSuffering || endedCount > 0 ? { isSuffering, pool } : undefined;
+  }
+
   nearLimits(): NearLimit[] | undefined {
     const near = this.limits?.take(performance.now());
     return near?.length === 0 ? undefined : near;
@@ -137,6 +160,7 @@ export class Instrumentation {
   close(): void {
     for (const undo of this.undo.splice(0)) undo();
     this.limits?.close();
+    this.pool.close();
   }
 
   private countWork(): Undo[] {

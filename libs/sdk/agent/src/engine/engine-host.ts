@@ -12,7 +12,7 @@ import type { SharedCounters } from '../runtime/shared-counters.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
 import type { ExitDelivery, ExitJob } from './send-exit.js';
-import { serveStack } from './stall-sampler.js';
+import { serveStack } from './main-stack.js';
 import { startWorker } from './start-worker.js';
 import { WorkerDeaths } from './worker-deaths.js';
 

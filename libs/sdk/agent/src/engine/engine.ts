@@ -34,7 +34,7 @@ import {
 } from './messages.js';
 import { PartialListCheck } from './partial-list-check.js';
 import { StallGrowth } from './stall-growth.js';
-import { StallSampler } from './stall-sampler.js';
+import { StrainEvidence } from './strain-evidence.js';
 
 /** Time between checks of the main loop, the lanes and this thread's own delay. Milliseconds. */
 const POLL_MS = 50;
@@ -82,7 +82,7 @@ export class Engine {
   private readonly welcomed = deferred();
   private readonly partialList = new PartialListCheck();
   private readonly growth: StallGrowth;
-  private readonly sampler = new StallSampler();
+  private readonly strain: StrainEvidence;
   private readonly pendingBeats = new Map<number, PendingBeat>();
   /** Coordinators that have reported their known incarnation. Null if a previous engine already asked them. */
   private readonly spoken: Set<string> | null;
@@ -109,6 +109,7 @@ export class Engine {
   ) {
     this.shared = new SharedCounters(setup.shared);
     this.growth = new StallGrowth(setup.heapLimitBytes ?? Infinity);
+    this.strain = new StrainEvidence(this.shared, timers, post);
     this.vitals = new ProcessVitals(new HostLimits(), setup.vitalsOf);
     this.state = setup.state;
     this.facts = setup.facts;
@@ -172,6 +173,7 @@ export class Engine {
     switch (message.kind) {
       case 'confirmed':
         this.facts = message.facts;
+        this.strain.follow(message.facts);
         return this.router.confirmed(message.seq, message.reason, message.facts);
       case 'urgent':
         this.facts = message.facts;
@@ -179,7 +181,7 @@ export class Engine {
           this.router.handAtOnce(completed(this.makeBeat('running'), this.facts));
         return;
       case 'stack':
-        return this.sampler.sampled(message.frames);
+        return this.strain.sampled(message);
       case 'coordinators':
         return this.lanes.keepTo(message.urls);
       case 'say':
@@ -195,7 +197,13 @@ export class Engine {
     this.probeServer?.close();
   }
 
+  /** The process is about to exit. */
+  noteExit(): void {
+    this.strain.close();
+  }
+
   private fallSilent(): void {
+    this.strain.close();
     this.state = 'stopped';
     this.timer?.cancel();
     this.router.close();
@@ -275,7 +283,7 @@ export class Engine {
       httpUrl,
       probeUrl: this.probeServer?.url ?? null,
       mainLagMs: this.watch.lagMs,
-      ...this.sampler.finding,
+      ...this.strain.finding,
       ...this.growth.finding,
       vitals: {
         ...this.vitals.read(),
@@ -315,7 +323,8 @@ export class Engine {
     // One check falls on the moment at which the stall has to be reported.
     if (this.watch.isOverdue) this.pollSoon(lagMs < STALLED_MS ? Math.min(POLL_MS, STALLED_MS - lagMs + 1) : POLL_MS);
     this.shared.set('mainLagMs', Math.round(lagMs));
-    this.sampler.tick(lagMs, nowMs);
+    this.strain.tick(lagMs, nowMs);
+    if (this.strain.isSampling) this.pollSoon();
     if (this.growth.tick(lagMs > 0) && this.hasBeaten && this.state === 'running')
       this.router.handAtOnce(this.makeBeat(this.state));
     if (this.isStalled ? lagMs > 0 : lagMs < STALLED_MS) return;

@@ -1,7 +1,8 @@
 /** Messages between the main thread and the engine. Plain data, because they cross threads. */
-import type { Beat, OutlierMessage, Vitals } from '@muster/contracts';
+import type { Beat, OutlierMessage, ThreadPool, Vitals } from '@muster/contracts';
 import type { ClientTlsOptions } from '@muster/net';
 import type { Frame } from '../runtime/frames.js';
+import type { PoolFacts } from '../strain/pool-watch.js';
 
 /** What only the main thread knows. */
 export interface MainFacts {
@@ -17,6 +18,16 @@ export interface MainFacts {
   readonly environment?: Beat['environment'];
   readonly nearLimits?: Beat['nearLimits'];
   readonly hasIgnoredStop?: boolean | undefined;
+  /** Undefined until the process has had work. */
+  readonly strain?: { readonly isSuffering: boolean; readonly pool: PoolFacts | undefined } | undefined;
+}
+
+/** Where the main thread was when the engine interrupted it. */
+export interface MainStack {
+  readonly kind: 'stack';
+  readonly frames: readonly Frame[];
+  /** A debugger may attach, or a profiler runs. */
+  readonly isInspected: boolean;
 }
 
 export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' | 'zone' | 'tags' | 'resources'>;
@@ -56,6 +67,7 @@ export type FromEngine =
   | { readonly kind: 'incarnation'; readonly incarnation: number }
   | { readonly kind: 'drain'; readonly isDraining: boolean; readonly reason: string }
   | OutlierMessage
+  | { readonly kind: 'pool-probed'; readonly probeId: number; readonly waitMs: number }
   /** The result of a `say`; after the final heartbeat the lanes are closed. */
   | { readonly kind: 'said'; readonly seq: number; readonly wasAccepted: boolean }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly facts: object; readonly message: string };
@@ -64,8 +76,7 @@ export type ToEngine =
   | { readonly kind: 'confirmed'; readonly seq: number; readonly reason: string | null; readonly facts: MainFacts }
   /** A critical check changed its result: an extra beat says so at once. */
   | { readonly kind: 'urgent'; readonly facts: MainFacts }
-  /** Where the main thread was when the engine interrupted it. */
-  | { readonly kind: 'stack'; readonly frames: readonly Frame[] }
+  | MainStack
   | { readonly kind: 'coordinators'; readonly urls: readonly string[] }
   /** A `leaving` or `left` beat made by the main thread. After `left` the engine stops beating. See `wake`. */
   | { readonly kind: 'say'; readonly beat: Beat; readonly done?: Int32Array };
@@ -81,6 +92,12 @@ export const TAGS_MAX = 32;
 export const tagsWith = (tags: Beat['tags'], { rpcUrl }: MainFacts): Beat['tags'] =>
   rpcUrl === undefined || Object.keys(tags).length >= TAGS_MAX ? tags : { ...tags, 'rpc-url': rpcUrl };
 
+const withHolders = ({ size, waitMs }: ThreadPool, { strain }: MainFacts): ThreadPool => ({
+  size,
+  waitMs,
+  ...strain?.pool?.holders,
+});
+
 export const completed = (beat: Beat, facts: MainFacts): Beat => ({
   ...beat,
   tags: tagsWith(beat.tags, facts),
@@ -90,6 +107,8 @@ export const completed = (beat: Beat, facts: MainFacts): Beat => ({
     ...facts.vitals,
     ...(beat.vitals.unmeasured?.eventLoop === true && { eventLoopDelayMs: 0 }),
   },
+  // The draft has the holders that were known one heartbeat earlier.
+  ...(beat.threadPool && { threadPool: withHolders(beat.threadPool, facts) }),
   ...(facts.results === undefined ? {} : { results: facts.results }),
   ...(facts.environment === undefined ? {} : { environment: facts.environment }),
   ...(facts.nearLimits === undefined ? {} : { nearLimits: facts.nearLimits }),

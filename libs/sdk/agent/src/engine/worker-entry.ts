@@ -13,9 +13,11 @@ const given = workerData as EngineSetup | ExitJob;
 if ('kind' in given) void deliver(given);
 else {
   const engine = new Engine(given, (message) => parentPort?.postMessage(message));
-  parentPort?.on('message', (message: ToEngine | ExitJob) =>
-    message.kind === 'exit' ? void deliver(message) : engine.receive(message),
-  );
+  parentPort?.on('message', (message: ToEngine | ExitJob) => {
+    if (message.kind !== 'exit') return engine.receive(message);
+    engine.noteExit();
+    void deliver(message);
+  });
   // A worker started from source text cannot use top-level `await`. A rejection still ends the thread.
   void engine.start();
 }

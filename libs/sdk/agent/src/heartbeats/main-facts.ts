@@ -10,12 +10,14 @@ import {
   urlSchema,
 } from '@muster/contracts';
 import { listBacklogs } from '../consumers/backlogs.js';
+import { markAt } from '../engine/main-watch.js';
 import type { MainFacts } from '../engine/messages.js';
 import { safely } from '../hooks/guards.js';
 import { ownEnvironment } from '../identity/environment.js';
 import { ignoredStopIn, lateIdentityIn } from '../identity/preloaded.js';
 import { Instrumentation } from '../instrumentation.js';
 import type { AgentOptions } from '../options/options.js';
+import type { SharedCounters } from '../runtime/shared-counters.js';
 import { Checks } from '../vitals/checks.js';
 import { LoopDelay } from '../vitals/loop-delay.js';
 import { Operations } from '../vitals/operations.js';
@@ -36,10 +38,13 @@ export class MainFactsSource {
   constructor(
     private readonly options: AgentOptions,
     private readonly logger: Logger,
-    onTick?: (dueMs: number) => void,
+    shared?: SharedCounters,
   ) {
     this.checks = new Checks(options.errorMessages !== false);
-    this.delay = new LoopDelay(onTick);
+    this.delay = new LoopDelay((dueMs, idleMs) => {
+      shared?.set('mainMark', markAt(dueMs));
+      shared?.set('mainIdleMs', markAt(idleMs));
+    });
     this.instrumentation = new Instrumentation(options, this.operations);
   }
 
@@ -50,16 +55,18 @@ export class MainFactsSource {
     const observed = this.instrumentation.traffic(this.checks.links());
     const backlogs = safely(() => listBacklogs(checks));
     const traffic = backlogs === undefined ? observed : { ...observed, backlogs };
+    const eventLoopDelayMs = this.delay.take(lateMs);
     return {
       ...this.known(),
       vitals: {
-        eventLoopDelayMs: this.delay.take(lateMs),
+        eventLoopDelayMs,
         errorRate: this.operations.takeErrorRate(),
         checks,
       },
       results:
         traffic === null ? this.operations.totals() : { count: 0, failed: 0, ...this.operations.totals(), ...traffic },
       nearLimits: this.instrumentation.nearLimits(),
+      strain: safely(() => this.instrumentation.strain(observed, eventLoopDelayMs)),
       environment: this.environment.take(),
       unreached: reportsOf(this.unreached, UNREACHED_MAX),
       faulted: reportsOf(this.faulted, FAULTED_MAX),

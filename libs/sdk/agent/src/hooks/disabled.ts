@@ -37,6 +37,8 @@ const HOOKS = [
   'files',
   'signals',
   'stalls',
+  'hot-function',
+  'thread-pool',
   'variables',
 ] as const;
 

@@ -7,6 +7,7 @@ export type Method = (this: unknown, ...args: unknown[]) => unknown;
 export type Fields = Readonly<Partial<Record<string, unknown>>>;
 
 export const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
+export const isFunction = (value: unknown): boolean => typeof value === 'function';
 
 /**
  * Undefined if `run` throws. That loses one observation, which is better than failing the application's call.
@@ -50,6 +51,9 @@ export function wrap(owner: unknown, name: string | symbol, wrapperOf: (original
   const isInherited = !Object.hasOwn(methods, name);
   const wrapper = wrapperOf(isInherited ? inherited(methods, name) : (original as Method));
   Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } });
+  // `util.promisify` reads the names of the results from a symbol of the function.
+  for (const symbol of Object.getOwnPropertySymbols(original))
+    Reflect.defineProperty(wrapper, symbol, { value: Reflect.get(original, symbol) });
   if (isInherited) Reflect.defineProperty(methods, name, { value: wrapper, writable: true, configurable: true });
   else Reflect.set(methods, name, wrapper);
   return () => {
@@ -98,6 +102,29 @@ export const after = (
       },
   );
 
+/** Calls `take` when an instance first gets that property, which stays an ordinary one. Until then it reads as `unset`. */
+export function onFirstSet(
+  prototype: object,
+  name: string,
+  take: (self: never, value: never) => void,
+  unset?: unknown,
+): void {
+  const ofOtherAgent = Object.getOwnPropertyDescriptor(prototype, name);
+  Reflect.defineProperty(prototype, name, {
+    configurable: true,
+    get: () => unset,
+    set(this: object, value: unknown) {
+      ofOtherAgent?.set?.call(this, value);
+      Reflect.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+      try {
+        take(this as never, value as never);
+      } catch {
+        // See `safely`.
+      }
+    },
+  });
+}
+
 /** For a class that is found in several ways. The result calls `patch` once with each prototype. */
 export function oncePerPrototype(patch: (prototype: object) => void): (prototype: object) => void {
   const patched = new WeakSet<object>();
@@ -141,7 +168,7 @@ export const follow = (
           // See `safely`.
         }
         if (outcome === undefined) return original.apply(this, args);
-        const at = args.findLastIndex((one) => typeof one === 'function');
+        const at = args.findLastIndex(isFunction);
         if (at >= 0) args[at] = followedCallback(args[at] as Method, outcome);
         let hasReturned = false;
         try {

@@ -2,7 +2,7 @@
  * The route and the error of a request to Fastify, from its `Reply`. A subscriber of its tracing channel would make it
  * set the status before error handlers run, and a hook would become a part of the application's plugins.
  */
-import { before, fieldsOf, onChannel } from '../hooks/guards.js';
+import { before, fieldsOf, onChannel, onFirstSet } from '../hooks/guards.js';
 import { exchanges, noteError } from '../requests/exchange.js';
 import { type Integration, isSupported } from './integration.js';
 
@@ -38,19 +38,9 @@ function observeReplies(prototype: object): void {
     isError ??= symbolOf(reply, 'fastify.reply.isError');
     if (payload instanceof Error || Reflect.get(reply, isError) === true) noteError(reply.request, payload);
   });
-  const ofOtherAgent = Object.getOwnPropertyDescriptor(prototype, 'request');
-  // The constructor sets `request`, so a request that hangs has its route too. It stays an ordinary property.
-  Reflect.defineProperty(prototype, 'request', {
-    configurable: true,
-    set(this: object, value: Reply['request']) {
-      ofOtherAgent?.set?.call(this, value);
-      Reflect.defineProperty(this, 'request', { value, writable: true, enumerable: true, configurable: true });
-      try {
-        const exchange = exchanges.get(value.raw);
-        if (exchange !== undefined) exchange.pattern = value.routeOptions?.url;
-      } catch {
-        // See `safely`.
-      }
-    },
+  // The constructor sets `request`, so a request that hangs has its route too.
+  onFirstSet(prototype, 'request', (_, request: Reply['request']) => {
+    const exchange = exchanges.get(request.raw);
+    if (exchange !== undefined) exchange.pattern = request.routeOptions?.url;
   });
 }

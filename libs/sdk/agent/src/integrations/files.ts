@@ -1,7 +1,16 @@
 /** Sees when a file cannot be written, as on a full disk. Neither paths nor contents leave the process. */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
-import { fieldsOf, follow, type Method, oncePerClass, type Outcome, safely, wrap } from '../hooks/guards.js';
+import {
+  fieldsOf,
+  follow,
+  isFunction,
+  type Method,
+  oncePerClass,
+  type Outcome,
+  safely,
+  wrap,
+} from '../hooks/guards.js';
 import { currentWork, hasContext } from '../observe/context.js';
 import { noteLibraryError } from '../observe/handled-errors.js';
 
@@ -15,8 +24,6 @@ const SYNCHRONOUS = ['writeFileSync', 'appendFileSync'];
 const WRITE_FLAGS = fs.constants.O_WRONLY | fs.constants.O_RDWR;
 
 const nothing = (): void => undefined;
-/** A function in the wrong place must reach Node unwrapped, because Node's error names it. */
-const isFunction = (value: unknown): boolean => typeof value === 'function';
 
 /** A call outside of any work is left alone. */
 function beginWrite(): Outcome | undefined {
@@ -63,15 +70,12 @@ const checkingSpace = (original: Method): Method =>
 const isForWriting = (flags: unknown): boolean =>
   typeof flags === 'number' ? (flags & WRITE_FLAGS) !== 0 : typeof flags === 'string' && /[wa+]/.test(flags);
 
-/** The wrapper gets the symbols of its function, because `util.promisify` reads the names of the results there. */
+/** A function in the wrong place must reach Node unwrapped, because Node's error names it. */
 function followCallback(name: string, requiredArguments: number): void {
-  const original = fieldsOf(fs)[name] as Method;
   follow(fs, name, (_, args) => {
     const hasCallback = args.findIndex(isFunction) >= requiredArguments;
     return hasCallback && (name !== 'open' || isForWriting(args[1])) ? beginWrite() : undefined;
   });
-  for (const symbol of Object.getOwnPropertySymbols(original))
-    Reflect.defineProperty(fieldsOf(fs)[name] as Method, symbol, { value: Reflect.get(original, symbol) });
 }
 
 /** Only a handle reveals its class. One that is opened outside of any work may be written by work later. */

@@ -1,5 +1,5 @@
 /** The reasons for which a token is refused. Guards and Passport catch that error, and answer a bare 401. */
-import { safely } from '../hooks/guards.js';
+import { onFirstSet } from '../hooks/guards.js';
 import { currentWork } from '../observe/context.js';
 import { noteLibraryError } from '../observe/handled-errors.js';
 import type { Integration } from './integration.js';
@@ -9,16 +9,7 @@ import type { Integration } from './integration.js';
  * see a thrown error without changing the line that Node prints if nobody catches it.
  */
 function observeErrors({ prototype }: { readonly prototype: object }): void {
-  const ofOtherAgent = Object.getOwnPropertyDescriptor(prototype, 'message');
-  Reflect.defineProperty(prototype, 'message', {
-    configurable: true,
-    get: () => '',
-    set(this: object, value: unknown) {
-      ofOtherAgent?.set?.call(this, value);
-      Reflect.defineProperty(this, 'message', { value, writable: true, enumerable: true, configurable: true });
-      safely(() => noteLibraryError('call', this, currentWork()));
-    },
-  });
+  onFirstSet(prototype, 'message', (error: object) => noteLibraryError('call', error, currentWork()), '');
 }
 
 export const jsonwebtoken: Integration = {

@@ -3,7 +3,7 @@
  * they need no hook, and may be ES modules.
  */
 import { pathOf } from '@muster/base';
-import { before, fieldsOf, safely } from '../hooks/guards.js';
+import { before, fieldsOf, isFunction, safely } from '../hooks/guards.js';
 import { wrapExport } from '../hooks/libraries.js';
 import { KEPT_MS } from '../observe/route-table.js';
 import { Exchange, exchanges, noteError } from '../requests/exchange.js';
@@ -100,8 +100,6 @@ export function observeKoaMiddleware(): void {
     };
   });
 }
-
-const isFunction = (one: unknown): boolean => typeof one === 'function';
 
 export const koa: Integration = {
   module: 'koa',

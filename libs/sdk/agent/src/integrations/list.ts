@@ -2,6 +2,7 @@
 import { isEnabled } from '../hooks/disabled.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { CallTable } from '../observe/call-table.js';
+import { observeCostlyCrypto } from '../strain/pool-jobs.js';
 import { DRIVERS } from './drivers.js';
 import { express } from './express.js';
 import { fastify, observeBundledFastify } from './fastify.js';
@@ -31,6 +32,7 @@ export function installEarlyHooks(): void {
   if (isEnabled('koa')) safely(observeKoaMiddleware);
   if (isEnabled('loggers')) safely(observeLoggers);
   if (isEnabled('files')) safely(observeFiles);
+  if (isEnabled('thread-pool')) safely(observeCostlyCrypto);
   if (isEnabled('net')) safely(findImportedLibraries);
 }
 

@@ -19,6 +19,9 @@ const USE_KEPT_MS = 60_000;
 /** Of the elapsed time. A route that keeps the event loop less busy is not named. */
 const BUSIEST_SHARE_MIN = 0.1;
 
+/** A duration is slow from `alwaysMs` on, or from `leastMs` on if it is several times the usual one. */
+const SLOW = { alwaysMs: 500, leastMs: 100, timesUsual: 2, usualFromCount: 5, weight: 0.02 };
+
 type UseTotals = Record<'n' | 'ms' | 'poolMs' | 'waitMs' | 'usedAtMs', number> & { readonly to: string };
 
 interface Measured {
@@ -30,6 +33,7 @@ interface Measured {
 export class Histogram {
   isChanged = false;
   count = 0;
+  slowCount = 0;
   sumMs = 0;
   busyMs = 0;
   /** The work since the last usage, and the time of its own code. */
@@ -39,6 +43,8 @@ export class Histogram {
   private readonly counts: number[] = Array.from({ length: BUCKETS.count }, () => 0);
   private failed = 0;
   private untimed = 0;
+  /** The mean of the recent durations that were not slow. */
+  private usualMs = 0;
   private uses: UseTotals[] | undefined;
 
   add(durationMs: number, hasFailed = false): void {
@@ -49,6 +55,8 @@ export class Histogram {
     this.sumMs += Math.max(0, durationMs);
     if (hasFailed) this.failed += 1;
     this.isChanged = true;
+    if (this.isSlow(durationMs)) this.slowCount += 1;
+    else this.usualMs += (durationMs - this.usualMs) * Math.max(SLOW.weight, 1 / (this.count - this.slowCount));
   }
 
   addWork(work: Work, nowMs: number, hasFailed: boolean): void {
@@ -99,6 +107,12 @@ export class Histogram {
       ...(busyMs >= 1 && { busyMs: Math.round(busyMs) }),
       ...(uses && { uses: uses.map(encodeUse) }),
     };
+  }
+
+  private isSlow(durationMs: number): boolean {
+    if (durationMs < SLOW.leastMs) return false;
+    const isUnusual = this.count > SLOW.usualFromCount && durationMs >= SLOW.timesUsual * this.usualMs;
+    return isUnusual || durationMs >= SLOW.alwaysMs;
   }
 }
 
@@ -157,6 +171,15 @@ export class Histograms {
     const sumOf = (field: 'count' | 'sumMs' | 'busyMs'): number =>
       Math.round([...this.byName.values()].reduce((sum, one) => sum + one[field], 0));
     return { n: sumOf('count'), ms: sumOf('sumMs'), busyMs: sumOf('busyMs') };
+  }
+
+  counts(): { endedCount: number; slowCount: number } {
+    const counts = { endedCount: 0, slowCount: 0 };
+    for (const { count, slowCount } of this.byName.values()) {
+      counts.endedCount += count;
+      counts.slowCount += slowCount;
+    }
+    return counts;
   }
 
   /** Since the last call. Without a context, calls do not show whose code runs. */

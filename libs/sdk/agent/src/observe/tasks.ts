@@ -152,6 +152,12 @@ export class Tasks {
       .map(({ rule, work }) => ({ route: rule.name, work }));
   }
 
+  /** Infinity if none is under way but streams. */
+  oldestStartMs(): number {
+    for (const { work, isOpenEnded } of this.open.values()) if (!isOpenEnded) return work.startedMs;
+    return Infinity;
+  }
+
   /** Without a context, a handler of another transport may have been taken for that of a Kafka consumer. */
   private isInsideWatched({ rule }: Task): boolean {
     return !rule.isNested || hasContext() || this.watchedCount > 0;

@@ -149,6 +149,15 @@ export class Requests {
     });
   }
 
+  /** The age of the oldest request, message or job that should end soon. */
+  longestWaitMs(): number {
+    const nowMs = this.nowMs();
+    let startedMs = Math.min(nowMs, this.tasks.oldestStartMs());
+    for (const exchange of this.uncounted)
+      if (exchange.work.startedMs < startedMs && isOwed(exchange)) startedMs = exchange.work.startedMs;
+    return nowMs - startedMs;
+  }
+
   /** The route of any work, as it may leave the process. */
   nameOf(work: Pick<Work, 'name'>): string | undefined {
     const open = work.name === undefined ? this.uncounted.find((one) => one.work === work) : undefined;

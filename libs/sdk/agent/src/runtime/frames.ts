@@ -8,6 +8,8 @@ export interface Frame {
   readonly file: string;
   readonly line: number;
   readonly column?: number;
+  /** The line at which its function begins. */
+  readonly functionLine?: number;
 }
 
 const FRAMES_MAX = 3;
@@ -20,7 +22,7 @@ const FUNCTION_NAME = /^[\p{L}\d_$#.<>[\] ]+$/u;
 /** The preload, or the folder of the compiled agent. Neither need lie in `node_modules`. Inside a program's bundle: none. */
 const AGENT_URL = /^file:.*\/(?:register\.cjs$|(?=runtime\/frames\.js$))/.exec(import.meta.url)?.[0];
 const AGENT_FILES = AGENT_URL === undefined ? [] : [AGENT_URL, fileURLToPath(AGENT_URL)];
-const isOfAgent = (file: string): boolean => AGENT_FILES.some((start) => file.startsWith(start));
+export const isOfAgent = (file: string): boolean => AGENT_FILES.some((start) => file.startsWith(start));
 
 const framesIn = (lines: readonly string[]): Frame[] =>
   lines.flatMap((text) => {
@@ -55,13 +57,17 @@ export function formatFrames(frames: readonly Frame[]): string {
     .join(', from ');
 }
 
-function formatFrame(frame: Frame): string {
+/** The package below `node_modules` to which a path or URL belongs. */
+export function packageOf(file: string): { readonly name: string; readonly folder: string } | undefined {
+  const [folder, name] = /^.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)(?=[/\\])/.exec(file) ?? [];
+  return folder === undefined || name === undefined ? undefined : { name: name.replace('\\', '/'), folder };
+}
+
+export function formatFrame(frame: Frame): string {
   const { name, column } = frame;
   const isOwn = column !== undefined && !frame.file.includes('node_modules');
   const { file, line } = (isOwn && sourceOf(frame, column)) || frame;
-  const parts = file.replace(/\?.*/, '').split(/[/\\]/);
-  const at = parts.lastIndexOf('node_modules') + 1;
-  const library = at === 0 ? [] : parts.slice(at, at + (parts[at]?.startsWith('@') ? 2 : 1));
-  const place = `${[...library, parts.at(-1)].join('/').slice(-PART_LENGTH_MAX)}:${line}`;
+  const path = file.replace(/\?.*/, '');
+  const place = `${[packageOf(path)?.name ?? [], path.split(/[/\\]/).at(-1)].flat().join('/').slice(-PART_LENGTH_MAX)}:${line}`;
   return FUNCTION_NAME.test(name) ? `${name.slice(0, PART_LENGTH_MAX)} (${place})` : place;
 }

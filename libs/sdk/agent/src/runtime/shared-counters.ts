@@ -6,6 +6,8 @@
 const SLOTS = [
   /** When the main loop last moved; see `markAt`. */
   'mainMark',
+  /** How long the main loop had waited for input by then, since its start. It wraps around. */
+  'mainIdleMs',
   /** Sequence number of the latest beat. */
   'seq',
   /** 1 once the cluster has reported its known incarnation. */

@@ -20,8 +20,8 @@ export class LoopDelay {
   private readonly timer = new TickTimer(() => this.tick(), false);
   private dueMs = this.timer.arm(this.periodMs);
 
-  /** `onTick` gets the time at which the next tick is due. */
-  constructor(private readonly onTick?: (dueMs: number) => void) {}
+  /** `onTick` gets the time at which the next tick is due, and how long the loop has been idle since its start. */
+  constructor(private readonly onTick?: (dueMs: number, idleMs: number) => void) {}
 
   /**
    * 99th percentile since the last call, in milliseconds; begins a new window. `lateMs` is how late the caller itself
@@ -53,7 +53,7 @@ export class LoopDelay {
     this.busyMs = busyMs;
     this.dueMs = this.timer.arm(this.periodMs);
     noteTick(performance.now(), this.dueMs - nowMs);
-    this.onTick?.(this.dueMs);
+    this.onTick?.(this.dueMs, nowMs - busyMs);
   }
 
   private sample(lateMs: number, busyMs: number): void {

@@ -12,6 +12,7 @@ import { testRows } from './compare.js';
 import { express } from './rows/express.js';
 import { fastify } from './rows/fastify.js';
 import { ROWS, rowsOf } from './rows/index.js';
+import { longStrain } from './rows/strain.js';
 import { tsNode } from './rows/ts-node.js';
 
 const NODES = ['20.20.2', '22.24.0', '24.21.0', '26.15.1'];
@@ -36,5 +37,6 @@ describe.each(NODES)('on Node %s the preload changes nothing', (version) => {
     ROWS.filter(({ library, nodeMajorMin = 0 }) => parseInt(version) >= nodeMajorMin && (fitsLibraries || !library)),
     { node, preload },
   );
+  testRows(rowsOf({ strain: longStrain }), { node, preload });
   testRows(rowsOf({ 'express 4': express, 'fastify 4': fastify, 'ts-node': tsNode }), { node, preload, home });
 });

@@ -18,6 +18,7 @@ import { pools } from './pools.js';
 import { runtime } from './runtime.js';
 import { signals } from './signals.js';
 import { stalls } from './stalls.js';
+import { strain } from './strain.js';
 import type { Row } from './row.js';
 
 /** Prefixes each title with its subject. One flat list lets rows of different subjects run at the same time. */
@@ -29,6 +30,7 @@ export const rowsOf = (subjects: Readonly<Record<string, readonly Row[]>>): Row[
 /** The rows whose libraries the workspace has. Those that wait longest come first. */
 export const ROWS = rowsOf({
   stalls,
+  strain,
   kafkajs,
   platformatic,
   confluent,

@@ -1,0 +1,46 @@
+import { HotSampler } from './hot-sampler.js';
+
+const FRAMES = [{ name: 'rateOf', file: 'tax.js', line: 41 }];
+const repeated = (share: number, seconds: number): number[] => Array<number>(seconds).fill(share);
+
+/** Plays one busy share for each second. Returns the seconds with a sample, and those that end with a finding. */
+function play(shares: number[], { isSuffering = true, isInspected = false, answers = true } = {}) {
+  const sampler = new HotSampler(() => ({ at: 'rateOf (tax.js:41)', share: 1 }));
+  const [asked, found]: [number[], number[]] = [[], []];
+  let idleMs = 0;
+  for (const [second, share] of shares.entries()) {
+    for (let nowMs = second * 1000; nowMs < (second + 1) * 1000; nowMs += 50) {
+      if (sampler.tick({ nowMs, idleMs, isSuffering })) {
+        asked.push(second);
+        if (answers) sampler.sampled(FRAMES, isInspected, nowMs);
+      }
+      idleMs += Math.round(50 * (1 - share));
+    }
+    if (sampler.finding !== undefined) found.push(second);
+  }
+  return { asked, found };
+}
+
+test('a saturated loop is sampled for two seconds in thirty', () => {
+  const { asked, found } = play(repeated(0.6, 40));
+  expect([...new Set(asked)]).toEqual([3, 4, 33, 34]);
+  expect([found[0], found.length]).toEqual([5, 35]);
+});
+
+test('the finding outlasts idle gaps, and ends with the saturation', () => {
+  const { found } = play([...repeated(0, 10), ...repeated(1, 5), 0, 0, 1, 1, 1, 0, 0, 1, 1, ...repeated(0, 10)]);
+  expect(found).toEqual(Array.from({ length: 14 }, (_, at) => 14 + at));
+});
+
+test('nothing is sampled while the loop has room, or while no work suffers', () => {
+  expect(play(repeated(0.4, 20)).asked).toEqual([]);
+  expect(play(repeated(1, 20), { isSuffering: false }).asked).toEqual([]);
+});
+
+test('it yields to a debugger after one answer', () => {
+  expect(play(repeated(1, 12), { isInspected: true })).toEqual({ asked: [2], found: [] });
+});
+
+test('requests do not pile up behind a native call', () => {
+  expect(play(repeated(1, 60), { answers: false }).asked).toEqual([2]);
+});

@@ -1,0 +1,72 @@
+/** Gathers what the engine knows of a strained process: where it is blocked or busy, and the wait for its thread pool. */
+import type { Timers } from '@muster/base';
+import type { Beat } from '@muster/contracts';
+import { isEnabled } from '../hooks/disabled.js';
+import { safely } from '../hooks/guards.js';
+import type { SharedCounters } from '../runtime/shared-counters.js';
+import { isApplicationPackage } from '../strain/application-packages.js';
+import { findHotFunction } from '../strain/hot-function.js';
+import { HotSampler } from './hot-sampler.js';
+import { requestStack } from './main-stack.js';
+import type { FromEngine, MainFacts, MainStack } from './messages.js';
+import { PoolProbe } from './pool-probe.js';
+import { StallSampler } from './stall-sampler.js';
+
+/** A main loop that stands still for this long keeps work waiting, and may be too late for every heartbeat to say so. */
+const SUFFERING_LAG_MS = 500;
+
+export class StrainEvidence {
+  private readonly stalls = isEnabled('stalls') ? new StallSampler() : null;
+  private readonly hot = isEnabled('hot-function')
+    ? new HotSampler((samples) => safely(() => findHotFunction(samples, isApplicationPackage)))
+    : null;
+  private readonly probe: PoolProbe;
+  private facts: MainFacts['strain'];
+  private isClosed = false;
+
+  constructor(
+    private readonly shared: SharedCounters,
+    private readonly timers: Timers,
+    post: (message: FromEngine) => void,
+  ) {
+    this.probe = new PoolProbe(timers, (probeId, waitMs) => post({ kind: 'pool-probed', probeId, waitMs }));
+  }
+
+  /** While it is true, each call of `tick` takes a sample. */
+  get isSampling(): boolean {
+    return !this.isClosed && this.hot?.isSampling === true;
+  }
+
+  get finding(): Pick<Beat, 'blockedAt' | 'hotFunction' | 'threadPool'> {
+    const { waitMs } = this.probe;
+    const pool = this.facts?.pool;
+    return {
+      ...this.stalls?.finding,
+      ...(this.hot?.finding && { hotFunction: this.hot.finding }),
+      ...(pool && waitMs !== undefined && { threadPool: { size: pool.size, waitMs, ...pool.holders } }),
+    };
+  }
+
+  follow({ strain }: MainFacts): void {
+    this.facts = strain;
+    safely(() => this.probe.order(strain?.pool?.probeId));
+  }
+
+  tick(lagMs: number, nowMs: number): void {
+    if (this.isClosed) return;
+    const isSuffering = this.facts !== undefined && (this.facts.isSuffering || lagMs >= SUFFERING_LAG_MS);
+    const isForStall = this.stalls?.tick(lagMs, nowMs) ?? false;
+    const isForHot = this.hot?.tick({ nowMs, idleMs: this.shared.get('mainIdleMs'), isSuffering }) ?? false;
+    if (isForStall || isForHot) safely(() => requestStack(isForHot));
+  }
+
+  sampled({ frames, isInspected }: MainStack): void {
+    this.stalls?.sampled(frames);
+    this.hot?.sampled(frames, isInspected, this.timers.nowMs());
+  }
+
+  /** Call it before the process exits, which would print a line about a debugger if it met a request for a stack. */
+  close(): void {
+    this.isClosed = true;
+  }
+}

@@ -1,0 +1,39 @@
+import { PoolWatch } from './pool-watch.js';
+
+class GetAddrInfoReqWrap {
+  readonly hostname = 'db';
+}
+
+/** What fills the pool after each probe. Each entry lists the lookups that are unfinished during one probe. */
+function listHolders(rounds: readonly (readonly object[])[]): (string | undefined)[] {
+  const original: unknown = Reflect.get(process, '_getActiveRequests');
+  const watch = new PoolWatch();
+  try {
+    return rounds.map((lookups, at) => {
+      Reflect.set(process, '_getActiveRequests', () => lookups);
+      const facts = watch.take(true, at * 1000);
+      watch.probed(facts?.probeId ?? 0, 0, at * 1000 + 1);
+      return facts?.holders?.filledBy;
+    });
+  } finally {
+    watch.close();
+    Reflect.set(process, '_getActiveRequests', original);
+  }
+}
+
+const newLookups = (): object[] => Array.from({ length: 600 }, () => new GetAddrInfoReqWrap());
+
+test('unanswered lookups are named, although other jobs do not wait', () => {
+  const hung = newLookups();
+  expect(listHolders([hung, hung, hung, [], []])).toEqual([undefined, undefined, 'lookups', 'lookups', undefined]);
+});
+
+test('lookups that are answered between two probes are not named', () => {
+  expect(listHolders([newLookups(), newLookups(), newLookups()])).toEqual([undefined, undefined, undefined]);
+});
+
+test('no probe is ordered before work suffers, and none while another waits', () => {
+  const watch = new PoolWatch();
+  const ids = [false, true, true, false].map((isSuffering, at) => watch.take(isSuffering, at * 1000)?.probeId);
+  expect(ids).toEqual([undefined, 1, 1, undefined]);
+});

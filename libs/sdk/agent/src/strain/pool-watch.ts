@@ -1,0 +1,91 @@
+/** The main thread's part in measuring the thread pool: it orders one probe at a time, and names what holds the pool. */
+import { isEnabled } from '../hooks/disabled.js';
+import { safely, type Undo } from '../hooks/guards.js';
+import { otherThreadsCpuMs } from '../vitals/usage.js';
+import {
+  findHoldersAfterWait,
+  findHoldersDuringWait,
+  type Holders,
+  lookupThreadsMax,
+  type PoolEvidence,
+} from './pool-holders.js';
+import { listPoolJobs, observeCompression, type PoolJobs } from './pool-jobs.js';
+import { readPoolSize } from './pool-size.js';
+
+export interface PoolFacts {
+  readonly size: number;
+  readonly holders: Holders | undefined;
+  /** The engine makes one probe for each number. */
+  readonly probeId: number;
+}
+
+interface Probe {
+  readonly jobs: PoolJobs;
+  readonly orderedAtMs: number;
+  readonly cpuMs: number;
+}
+
+/** After a shorter wait the pool is not full, so nothing fills it. */
+const WAITED_MS = 50;
+/** Of one core. The collector's threads use a little at any time. */
+const COMPUTING_SHARE = 0.15;
+/** A lookup that is answered at once may outlast one probe by chance. */
+const UNANSWERED_PROBES = 2;
+
+export class PoolWatch {
+  private readonly isEnabled = isEnabled('thread-pool');
+  /** Null while work does not suffer. */
+  private episode: { readonly size: number; readonly undo: Undo | undefined } | null = null;
+  private probeId = 0;
+  private probe: Probe | null = null;
+  private holders: Holders | undefined;
+  /** The oldest lookup, and how many probes it has outlasted as the oldest. */
+  private oldestLookup: { readonly request: object | undefined; readonly probes: number } | null = null;
+
+  /** Call it for each heartbeat. */
+  take(isSuffering: boolean, nowMs: number): PoolFacts | undefined {
+    if (!isSuffering || !this.isEnabled) {
+      this.close();
+      return undefined;
+    }
+    const { size } = (this.episode ??= { size: readPoolSize(), undo: safely(observeCompression) });
+    if (this.probe === null) {
+      this.probeId += 1;
+      this.probe = { jobs: listPoolJobs(), orderedAtMs: nowMs, cpuMs: otherThreadsCpuMs() };
+    } else this.holders = findHoldersDuringWait(evidenceOf(this.probe, listPoolJobs(), size, nowMs)) ?? this.holders;
+    return { size, probeId: this.probeId, holders: this.holders };
+  }
+
+  probed(probeId: number, waitMs: number, nowMs: number): void {
+    const { probe, episode } = this;
+    if (probe === null || episode === null || probeId !== this.probeId) return;
+    this.probe = null;
+    const jobs = listPoolJobs();
+    if (this.areLookupsUnanswered(probe.jobs, jobs, episode.size)) this.holders = { filledBy: 'lookups' };
+    else if (waitMs < WAITED_MS) this.holders = undefined;
+    else this.holders = findHoldersAfterWait(evidenceOf(probe, jobs, episode.size, nowMs));
+  }
+
+  close(): void {
+    this.episode?.undo?.();
+    this.episode = this.probe = this.oldestLookup = null;
+    this.holders = undefined;
+  }
+
+  /** Whether lookups hold all the threads that they may take. The oldest lookup runs, once a later probe has ended. */
+  private areLookupsUnanswered(earlier: PoolJobs, now: PoolJobs, size: number): boolean {
+    const lookups = [...earlier].filter(([, { kind }]) => kind === 'lookups').map(([request]) => request);
+    const [request] = lookups;
+    const before = this.oldestLookup !== null && this.oldestLookup.request === request ? this.oldestLookup.probes : 0;
+    const probes = request !== undefined && now.has(request) ? before + 1 : 0;
+    this.oldestLookup = { request, probes };
+    return probes >= UNANSWERED_PROBES && lookups.length >= lookupThreadsMax(size);
+  }
+}
+
+const evidenceOf = ({ jobs, orderedAtMs, cpuMs }: Probe, now: PoolJobs, size: number, nowMs: number): PoolEvidence => ({
+  size,
+  earlier: [...jobs.values()],
+  remaining: [...jobs].filter(([key]) => now.has(key)).map(([, job]) => job),
+  isComputing: otherThreadsCpuMs() - cpuMs > COMPUTING_SHARE * (nowMs - orderedAtMs),
+});
