@@ -31,7 +31,7 @@ test('a crash is sent once within 10 s, with its reason and advice, and closes w
       downCount: 1,
       fault: 'down',
       faultKind: 'down',
-      impact: 'No request is seen to fail, but web has less reserve.',
+      impact: 'web still serves, with less reserve. Muster cannot see requests that reach no working member.',
       symptoms: [{ id: expect.any(String), title: 'web-2 has crashed' }],
       cause: { kind: 'service', name: 'web' },
       timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 has crashed' }],

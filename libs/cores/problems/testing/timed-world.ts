@@ -19,6 +19,8 @@ export interface Program {
   piece: (nodeId: string, ageSeconds: number) => Piece;
   /** These fields replace the simulated values in the results that the member reports. */
   results?: Partial<Beat['results']>;
+  /** The member sends these further fields in its heartbeats. */
+  beat?: Partial<Beat>;
 }
 
 class Process {
@@ -103,12 +105,13 @@ export class TimedWorld extends World {
     const gap = (): number => -Math.log(this.random());
     for (let second = 0; second < seconds; second++) {
       for (const [nodeId, process] of this.processes) {
-        const { perSecond, piece, results } =
+        const { perSecond, piece, results, beat } =
           this.programs[nodeId] ?? this.programs[this.members.get(nodeId)!.service]!;
         for (let at = gap(); at < perSecond; at += gap())
           process.add(piece(nodeId, process.age), 0.7 + 0.6 * this.random());
         this.report(nodeId, {
           results: { ...process.results(this.hasContext), ...results },
+          ...beat,
           seq: process.age,
           environment: process.age === 1 ? this.environment : undefined,
         });

@@ -6,7 +6,7 @@ import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { ROLLOUT_GAP_MS, VERSION_GONE_MS } from './policy.js';
 import { identifyTrack } from './releases.js';
-import { type Rollout, Rollouts } from './rollouts.js';
+import { type ReleaseRecords, type Rollout, Rollouts } from './rollouts.js';
 import { computeAgeMs, Starts } from './starts.js';
 
 export interface DeploymentsView {
@@ -51,6 +51,16 @@ export class Deployments {
       .flatMap((rollouts) => rollouts.describeLatest(nowMs) ?? [])
       .sort((a, b) => a.agoMs - b.agoMs);
     return { rollout, ...(earlier.length > 0 && { earlier }), restartAgoMs: nowMs - this.restarts.firstMs };
+  }
+
+  /** Rules out the version and the release with these tags as the target of a rollback. */
+  rejectRelease(tags: Beat['tags']): void {
+    this.versions.reject(tags);
+    this.releasesByTrack.get(identifyTrack(tags))?.reject(tags);
+  }
+
+  findRecords({ track }: Rollout): ReleaseRecords | undefined {
+    return (track === undefined ? this.versions : this.releasesByTrack.get(track))?.records;
   }
 
   private findOrAddReleases({ tags }: Beat, nowMs: number): Rollouts | undefined {

@@ -7,6 +7,7 @@ import type { PodProcess } from './pod-lookups.js';
 import { MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
 import { keepNewer, readIfRecent, type RecentOf } from './recent-work.js';
 import type { Start } from './starts.js';
+import { Strain } from './strain.js';
 import { inferLastWords } from './text/endings.js';
 import type { Tally } from './version-test.js';
 import type { Report } from './view.js';
@@ -22,7 +23,7 @@ export interface Received {
   readonly deployments: Deployments;
   readonly start: Start;
   /** Each sample holds the request totals of the process at one recent moment. The oldest sample comes first. */
-  readonly samples: (Tally & { readonly atMs: number })[];
+  readonly samples: (Tally & { readonly refused: number; readonly atMs: number })[];
   isLeaving: boolean;
   hasIgnoredStop: boolean;
   hasWork: boolean;
@@ -40,6 +41,8 @@ export interface Received {
   durations: Durations | undefined;
   operations: RecentOf<'operations'>;
   usage: RecentOf<'usage'>;
+  errors: RecentOf<'errors'>;
+  readonly strain: Strain;
   jumps: CallJumps | undefined;
   blockedAt: string | undefined;
   stallGrowth: Beat['stallGrowth'];
@@ -83,6 +86,8 @@ export function createReceived(
     durations: undefined,
     operations: undefined,
     usage: undefined,
+    errors: undefined,
+    strain: new Strain(),
     jumps: undefined,
     blockedAt: undefined,
     stallGrowth: undefined,
@@ -106,6 +111,7 @@ export function updateState(received: Received, beat: Beat, nowMs: number): void
   received.seq = beat.seq;
   received.blockedAt = beat.blockedAt;
   received.stallGrowth = beat.stallGrowth;
+  received.strain.take(beat, nowMs);
   received.memory = beat.vitals.memory;
   if (received.pod !== undefined) {
     received.pod.lastBeatUnixMs = beat.sentUnixMs;
@@ -118,6 +124,7 @@ export function updateState(received: Received, beat: Beat, nowMs: number): void
 export function updateRecentWork(received: Received, { results }: Beat, nowMs: number): void {
   received.operations = keepNewer(received.operations, results?.operations, nowMs);
   received.usage = keepNewer(received.usage, results?.usage, nowMs);
+  received.errors = keepNewer(received.errors, results?.errors, nowMs);
 }
 
 /** Stores the figures of a heartbeat. Call this function only for a process whose event loop is not blocked. */
@@ -162,11 +169,15 @@ function isNewLoad({ httpUrl, seq, intervalMs }: Beat, { firstAtMs }: Received, 
   return httpUrl === null && wasSeenFromStart;
 }
 
-function sampleTotals({ samples, firstAtMs }: Received, { count, failed }: Results, nowMs: number): void {
+const countRefused = ({ refused = 0, unmatched = 0 }: Partial<Results> = {}): number => refused - unmatched;
+
+function sampleTotals({ samples, firstAtMs }: Received, results: Results, nowMs: number): void {
+  const { count, failed } = results;
   // If the earlier heartbeats of the process had no results, its requests are counted from zero.
-  if (samples.length === 0 && firstAtMs < nowMs) samples.push({ count: 0, failed: 0, atMs: nowMs });
+  if (samples.length === 0 && firstAtMs < nowMs) samples.push({ count: 0, failed: 0, refused: 0, atMs: nowMs });
   const sampledAtMs = samples.at(-1)?.atMs ?? -Infinity;
-  if (nowMs - sampledAtMs >= SAMPLES.everyMs) samples.push({ count, failed, atMs: nowMs });
+  if (nowMs - sampledAtMs >= SAMPLES.everyMs)
+    samples.push({ count, failed, refused: countRefused(results), atMs: nowMs });
   while (nowMs - (samples[1]?.atMs ?? nowMs) >= SAMPLES.keptMs) samples.shift();
 }
 
@@ -176,6 +187,9 @@ function countRequests({ results, samples }: Received, fromMs = -Infinity): Repo
   const failed = Math.max(0, (results?.failed ?? 0) - (base?.failed ?? 0));
   return { count, failed: Math.min(count, failed), status: results?.status };
 }
+
+const countRecentRefusals = ({ results, samples: [oldest] }: Received): number =>
+  oldest === undefined ? 0 : Math.max(0, countRefused(results) - oldest.refused);
 
 function listEarlierRoutes({ results, lastRoutes }: Received): readonly RouteReport[] {
   return results?.routes?.length ? NONE : (lastRoutes?.routes ?? NONE);
@@ -195,8 +209,12 @@ export function buildReport(received: Received, nowMs: number): Report {
     durations: received.durations,
     operations: readIfRecent(received.operations, nowMs),
     busiest: readIfRecent(received.usage, nowMs)?.busiest,
+    errors: readIfRecent(received.errors, nowMs),
+    threadPool: received.strain.readThreadPool(nowMs),
+    hotFunction: received.strain.readHotFunction(nowMs),
     jumps: received.jumps,
     requests: countRequests(received),
+    refusedCount: countRecentRefusals(received),
     countRequestsWithin: (ms) => countRequests(received, nowMs - ms),
     hasWork: received.hasWork,
     nearLimits: received.nearLimits ?? NONE,

@@ -1,4 +1,4 @@
-/** This file remembers the parts of a report that only some heartbeats carry: the top operations and the usage. */
+/** This file remembers the parts of a report that only some heartbeats carry: operations, usage and errors. */
 import type { Results } from '@muster/contracts';
 import { WINDOW_MS } from './failing.js';
 
@@ -10,7 +10,7 @@ export interface Recent<T> {
   readonly atMs: number;
 }
 
-export type RecentOf<K extends 'usage' | 'operations'> = Recent<NonNullable<Results[K]>> | undefined;
+export type RecentOf<K extends 'usage' | 'operations' | 'errors'> = Recent<NonNullable<Results[K]>> | undefined;
 
 /**
  * Replaces the remembered value with a new value. A value with an unchanged uptime is ignored, because a blocked

@@ -101,6 +101,8 @@ test('a coordinator that starts during a rollout sees which version is the new o
     version: 'new',
     previous: 'old',
     agoMs: 60_000,
+    isRollback: false,
+    rollbackTarget: 'old',
     blame: null,
   });
 });

@@ -11,6 +11,7 @@ import { CrashSeries } from './crash-series.js';
 import { Deployments } from './deployments.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
+import { LOOP_FROM } from './policy.js';
 import {
   buildReport,
   createReceived,
@@ -19,6 +20,7 @@ import {
   updateRecentWork,
   updateState,
 } from './received.js';
+import { readExitTags } from './starts.js';
 import { addPodToLastWords, formatEnding, inferLastWords } from './text/endings.js';
 import type { Process, ProcessStatus, ReportsView } from './view.js';
 
@@ -60,6 +62,8 @@ export class Reports {
     const start = this.deploymentsByService.get(report.service)?.starts.takeExit(received?.start, report, nowMs);
     const targets = this.receivedByNode.get(report.nodeId)?.lastCalls?.map(({ to }) => to);
     this.crashes.add(report, { lastWords, start, targets }, nowMs);
+    const isOwnCrashLoop = !report.via && (this.crashes.find(report)?.count ?? 0) >= LOOP_FROM;
+    if (isOwnCrashLoop) this.deploymentsByService.get(report.service)?.rejectRelease(readExitTags(report));
   }
 
   /** Returns the results in the latest heartbeat of a process, or undefined if those results are stale. */
@@ -124,6 +128,7 @@ export class Reports {
       },
       measureAgeMs: (nodeId) => nowMs - (receivedByNode.get(nodeId)?.firstAtMs ?? -Infinity),
       findDeployments: (service) => deploymentsByService.get(service)?.buildView(nowMs),
+      findReleaseRecords: (service, rollout) => deploymentsByService.get(service)?.findRecords(rollout),
       findStarts: (service) => deploymentsByService.get(service)?.starts,
       findLatestStart: (node) => {
         const series = crashes.find(node);

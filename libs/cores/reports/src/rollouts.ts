@@ -16,6 +16,8 @@ import {
   VERSION_GONE_MS,
   WARM_MS,
 } from './policy.js';
+import { chooseRollbackTarget, isReleasedBefore, type SeenVersion } from './release-order.js';
+import { ReleaseRecord, type ReleaseRecordView } from './release-record.js';
 import { identifyTrack } from './releases.js';
 import { isInTotals } from './routes.js';
 import { computeAgeMs } from './starts.js';
@@ -30,6 +32,10 @@ export interface Rollout {
    */
   readonly track?: string;
   readonly agoMs: number;
+  /** True if `version` was released before `previous`, so that the rollout has withdrawn `previous`. */
+  readonly isRollback: boolean;
+  /** This earlier version is the one to roll back to. The field is null if no earlier version is known to be better. */
+  readonly rollbackTarget: string | null;
   readonly blame: Blame | null;
   /**
    * This is the time at which the failures of the new version were accepted as usual, because they had lasted so long.
@@ -42,15 +48,12 @@ export interface Rollout {
 export const isOfRollout = ({ tags }: Pick<Beat, 'tags'>, { version, track }: Rollout): boolean =>
   track === undefined ? tags['version'] === version : releaseIn(tags) === version && identifyTrack(tags) === track;
 
-interface SeenVersion {
-  readonly version: string;
-  readonly startedMs: number;
-  lastSeenMs: number;
-}
+/** Holds the records of the version that a rollout has introduced, and of the version that it has replaced. */
+export type ReleaseRecords = Readonly<Record<'own' | 'previous', ReleaseRecordView>>;
 
 interface CurrentRollout {
   readonly newest: SeenVersion;
-  readonly previous: string;
+  readonly previous: SeenVersion;
   readonly test: VersionTest;
   /**
    * These are the counts of intervals from before the rollout. Once the old version is gone, the new version is
@@ -77,6 +80,7 @@ const HISTORY_MAX = 90;
 const VERSIONS_MAX = 8;
 /** All heartbeats without failures share this empty map, so the map must never be changed. */
 const NO_FAILURES = new Map<string, number>();
+const NO_RESULTS: Results = { count: 0, failed: 0 };
 
 export class Rollouts {
   /** The versions are ordered by their start, with the newest version first. */
@@ -101,22 +105,34 @@ export class Rollouts {
     const isReturning = hasJustStarted && seen !== undefined && this.wasReplaced(seen);
     const mayAddVersion = isFirstBeat || this.versions.length === 0;
     const isNew = mayAddVersion && version !== undefined && (seen === undefined || isReturning);
-    if (isNew) this.addVersion({ version, startedMs: nowMs - computeAgeMs(beat), lastSeenMs: nowMs });
+    if (isNew) this.addVersion(createSeenVersion(version, nowMs - computeAgeMs(beat), seen, nowMs));
     if (seen === undefined) return isNew;
     seen.lastSeenMs = nowMs;
+    if (beat.results !== undefined && !isFirstBeat && beat.mainLagMs === 0)
+      seen.record.take(beat.results, previousResults ?? NO_RESULTS, nowMs);
     if (nowMs - this.interval.fromMs >= INTERVAL_MS) this.closeInterval(nowMs);
     if (previousResults !== undefined) this.countRequests(beat, previousResults, nowMs);
     return isNew;
   }
 
+  get records(): ReleaseRecords | undefined {
+    return this.rollout === null
+      ? undefined
+      : { own: this.rollout.newest.record, previous: this.rollout.previous.record };
+  }
+
   describeLatest(nowMs: number): Rollout | null {
     const { rollout, track } = this;
     if (rollout === null) return null;
+    const { newest, previous } = rollout;
+    const others = this.versions.filter((seen) => seen !== newest).sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     return {
-      version: rollout.newest.version,
-      previous: rollout.previous,
+      version: newest.version,
+      previous: previous.version,
       ...(track !== undefined && { track }),
-      agoMs: nowMs - rollout.newest.startedMs,
+      agoMs: nowMs - newest.startedMs,
+      isRollback: isReleasedBefore(newest, previous),
+      rollbackTarget: chooseRollbackTarget(newest, others),
       ...this.decideBlame(rollout, nowMs),
     };
   }
@@ -129,6 +145,11 @@ export class Rollouts {
     const version = this.readVersion(tags);
     if (version !== this.rollout?.newest.version) return false;
     return this.versions.some((seen) => seen.version !== version && nowMs - seen.lastSeenMs < ROLLOUT_GAP_MS);
+  }
+
+  reject(tags: Beat['tags']): void {
+    const seen = this.versions.find(({ version }) => version === this.readVersion(tags));
+    if (seen !== undefined) seen.isRejected = true;
   }
 
   hasEnded(nowMs: number): boolean {
@@ -146,9 +167,11 @@ export class Rollouts {
     const [newest = added, ...older] = this.versions;
     const [previous] = older.sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     if (previous === undefined || newest === this.rollout?.newest) return;
+    if (this.rollout?.test.blame) this.rollout.newest.isRejected = true;
+    for (const other of older) other.isRejected ||= isReleasedBefore(newest, other);
     this.interval = createInterval(added.lastSeenMs);
     const history = omitBeforeChange(this.history.splice(0));
-    this.rollout = { newest, previous: previous.version, test: new VersionTest(), history };
+    this.rollout = { newest, previous, test: new VersionTest(), history };
   }
 
   /**
@@ -176,7 +199,7 @@ export class Rollouts {
     addCounts(allVersions, counts);
     if (rollout === null || isTestOver(rollout, nowMs)) return;
     const version = this.readVersion(tags);
-    if (version === rollout.previous) addCounts(oldVersion, counts);
+    if (version === rollout.previous.version) addCounts(oldVersion, counts);
     if (version === rollout.newest.version) {
       newVersionByMember.set(nodeId, addCounts(newVersionByMember.get(nodeId) ?? createCounts(), counts));
     }
@@ -200,10 +223,21 @@ export class Rollouts {
    */
   private takeStandIn(rollout: CurrentRollout, nowMs: number): Counts | undefined {
     const isOldRunning = this.versions.some(
-      ({ version, lastSeenMs }) => version === rollout.previous && nowMs - lastSeenMs < VERSION_GONE_MS,
+      ({ version, lastSeenMs }) => version === rollout.previous.version && nowMs - lastSeenMs < VERSION_GONE_MS,
     );
     return isOldRunning ? undefined : rollout.history.pop();
   }
+}
+
+/** `earlier` describes the previous time that the same version ran. */
+function createSeenVersion(
+  version: string,
+  startedMs: number,
+  earlier: SeenVersion | undefined,
+  nowMs: number,
+): SeenVersion {
+  const firstStartedMs = earlier?.firstStartedMs ?? startedMs;
+  return { version, startedMs, firstStartedMs, lastSeenMs: nowMs, record: new ReleaseRecord(), isRejected: false };
 }
 
 function createInterval(fromMs: number): Interval {

@@ -105,6 +105,11 @@ export const PEAK_WEIGHT = 0.01;
  */
 export const BUSY_SHARE = 0.75;
 /**
+ * A thread pool counts as full once a job waits this long for a thread. It is the least delay that makes work slow, and
+ * far more than a busy host adds.
+ */
+export const POOL_FULL_MS = SLOW_FROM.normal.moreMs;
+/**
  * A rate or a mean counts as grown once it has risen by this factor, because rates and means over half a minute
  * normally vary by less.
  */

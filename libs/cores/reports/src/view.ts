@@ -2,10 +2,13 @@
 import type {
   Beat,
   CallReport,
+  ErrorCounts,
   ExitReport,
+  HotFunction,
   NearLimit,
   Peers,
   RouteReport,
+  ThreadPool,
   TopOperations,
   Usage,
   Waiting,
@@ -16,6 +19,7 @@ import type { CallJumps } from './call-jumps.js';
 import type { DeploymentsView } from './deployments.js';
 import type { Durations } from './durations.js';
 import type { PodFacts } from './pod.js';
+import type { ReleaseRecords, Rollout } from './rollouts.js';
 import type { Start, StartsView } from './starts.js';
 import type { Tally } from './version-test.js';
 
@@ -40,9 +44,17 @@ export interface Report {
   readonly operations: TopOperations | undefined;
   /** This is the busiest route in the latest usage report. The field is undefined if that report is too old. */
   readonly busiest: Usage['busiest'];
+  /** These errors were caught in the latest interval that had any counts, if that interval is recent. */
+  readonly errors: ErrorCounts | undefined;
+  /** This is the longest wait for a thread in the last 10 s. The field is undefined if none was measured. */
+  readonly threadPool: ThreadPool | undefined;
+  /** This function has recently kept the saturated event loop busiest. The field is undefined without a sample. */
+  readonly hotFunction: HotFunction | undefined;
   readonly jumps: Pick<CallJumps, 'findJump'> | undefined;
   /** Counts the requests that the process has handled in about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };
+  /** Counts the requests that the process has answered with 4xx in about the last 10 s, without unknown paths. */
+  readonly refusedCount: number;
   /**
    * Counts the requests that have ended in the last `ms`, looking back about 10 s at most. Up to 2 s at the start of
    * that time may be missing from the count.
@@ -104,6 +116,8 @@ export interface ReportsView {
    */
   measureAgeMs(nodeId: string): number;
   findDeployments(service: string): DeploymentsView | undefined;
+  /** Returns how the two versions of a rollout of the service have done. */
+  findReleaseRecords(service: string, rollout: Rollout): ReleaseRecords | undefined;
   findStarts(service: string): StartsView | undefined;
   /** Returns the latest process of a node, even if that process crashed during startup. */
   findLatestStart(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;

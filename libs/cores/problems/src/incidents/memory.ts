@@ -51,8 +51,8 @@ function listHarmedKeys({ key, causes, symptoms, victims, recovering }: Incident
     .filter(({ isMaterial }) => isMaterial)
     .flatMap(({ group }) => topology.findConsumer(group) ?? []);
   const keys = [...victims.filter(isSuffering), ...recovering, ...otherServers, ...consumers].map((party) => party.key);
-  // A service with a wrong address counts as harmed too, because it both causes the incident and suffers from it.
-  return causes.some(({ kind }) => kind === 'address') ? [...keys, key] : keys;
+  // A service that is blamed for its own failing calls counts as harmed too, because it also suffers from the incident.
+  return causes.some(({ kind }) => ['address', 'thread-pool', 'caller'].includes(kind)) ? [...keys, key] : keys;
 }
 
 /**

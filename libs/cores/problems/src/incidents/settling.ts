@@ -4,7 +4,16 @@
  * A slowdown must last for a time that depends on the slow work. For any other cause, the first rule in `WAIT_RULES`
  * that applies sets the wait. Most causes do not wait at all.
  */
-import { FAILURES_MIN, isJob, LEVELS, RECOVERY_MS, SETTLING_MS, SLOW_LASTING_MS, SUSPECT_MS } from '@muster/reports';
+import {
+  FAILURES_MIN,
+  isJob,
+  LEVELS,
+  RECOVERY_MS,
+  SETTLING_MS,
+  SLOW_LASTING_MS,
+  SUSPECT_MS,
+  WINDOW_MS,
+} from '@muster/reports';
 import { isDefect } from '../input/errors.js';
 import type { Facts } from '../input/facts.js';
 import type { Past } from '../input/past.js';
@@ -27,7 +36,13 @@ interface NewCause extends Context {
 /** Returns how many milliseconds the cause must wait, or undefined if the rule does not apply to it. */
 type WaitRule = (newCause: NewCause) => number | undefined;
 
-const WAIT_RULES: readonly WaitRule[] = [waitAfterEndedCalls, waitAfterIncident, waitForSuspects, waitForUnknownCause];
+const WAIT_RULES: readonly WaitRule[] = [
+  skipWaitForCallers,
+  waitAfterEndedCalls,
+  waitAfterIncident,
+  waitForSuspects,
+  waitForUnknownCause,
+];
 
 export function isSettled(cause: Cause, materialSymptoms: readonly Symptom[], graph: Graph, context: Context): boolean {
   const { facts, past } = context;
@@ -48,6 +63,16 @@ function findWaitMs(newCause: NewCause): number {
     if (waitMs !== undefined) return waitMs;
   }
   return getTraits(newCause.cause).settleMs;
+}
+
+/**
+ * Evidence against a caller does not wait, because until it counts a healthy server may be blamed. Evidence from figures
+ * is exempt only while the trouble is new, because a caller that catches up after an outage also multiplies its calls.
+ */
+function skipWaitForCallers({ cause, past }: NewCause): number | undefined {
+  if (cause.kind === 'thread-pool') return 0;
+  const ofTarget = cause.kind === 'caller' ? past.findProblem(cause.calls.target.key) : undefined;
+  return ofTarget !== undefined && past.agoMs(ofTarget.openedAtUnixMs) <= WINDOW_MS ? 0 : undefined;
 }
 
 /**

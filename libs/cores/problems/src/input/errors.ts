@@ -31,6 +31,9 @@ export const isDefect = (failure: Failures): boolean => DEFECT_CLASSES.includes(
 /** True if the failure is an HTTP 5xx status, which shows that the called side did answer. */
 export const isErrorStatus = (failure: Failures | undefined): boolean => /^5\d\d$/.test(failure?.code ?? '');
 
+/** True for HTTP 502 and 504, which a server sends only about another server behind it. */
+export const isBadGateway = (failure: Failures | undefined): boolean => /^50[24]$/.test(failure?.code ?? '');
+
 /** True for HTTP 502, 503 and 504, with which a proxy reports that the server behind the proxy gives no answer. */
 export const isGatewayStatus = (failure: Failures | undefined): boolean => /^50[234]$/.test(failure?.code ?? '');
 

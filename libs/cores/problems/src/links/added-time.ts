@@ -29,11 +29,22 @@ export type Comparison<T = Totals> = Readonly<Record<'now' | 'usual', T>>;
  * - `connection`: calls are slow although their target is quick.
  * - `calls`: the work makes more calls than usual.
  * - `pool`: the work waits for a free connection.
+ * - `threads`: the work waits for a thread of Node's pool.
  * - `cpu` and `gc`: the process spends more time on computing, or on garbage collection.
  * - `starved`: the process is ready to run, but gets no CPU.
  * - `traffic`: more work arrives than usual.
  */
-export type Fault = 'target' | 'connection' | 'calls' | 'pool' | 'cpu' | 'gc' | 'starved' | 'traffic' | 'unknown';
+export type Fault =
+  | 'target'
+  | 'connection'
+  | 'calls'
+  | 'pool'
+  | 'threads'
+  | 'cpu'
+  | 'gc'
+  | 'starved'
+  | 'traffic'
+  | 'unknown';
 
 /** A wait compares the current and the usual calls that some work makes to one target. */
 export interface Wait extends Comparison<Use> {

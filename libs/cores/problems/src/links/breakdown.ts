@@ -9,7 +9,7 @@ import {
   SLOW_WINDOW,
   type SlowWork,
 } from '@muster/reports';
-import type { Watched } from '../input/facts.js';
+import type { Facts, Watched } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import {
   type AddedTime,
@@ -20,6 +20,7 @@ import {
   divideOrZero,
   computeWorkRate,
 } from './added-time.js';
+import { findFullPool, mayNeedThread } from './thread-pool.js';
 
 /** A breakdown says where some work of one service spends its added time, and holds the figures behind that result. */
 export interface Breakdown extends AddedTime {
@@ -74,16 +75,38 @@ export function computeBreakdown(
   const scale =
     worst && !worst.isAgainstPeers ? divideOrZero(measureRate(new Set([...slowIds, ...peerIds])), measureRate()) : 1;
   const rate = { now: computeWorkRate(load.now), usual: computeWorkRate(load.usual) * Math.max(1, scale) };
+  const members = worst ? running.filter(({ nodeId }) => slowIds.has(nodeId)) : running;
+  const addedTime = analyzeAddedTime(worst ? slow : [load], load, rate, (url) =>
+    topology.findTargetByUrl(url, service),
+  );
+  const isAtThreadPool = waitsForThreads(addedTime, worst ?? load, members, facts);
   return {
-    ...analyzeAddedTime(worst ? slow : [load], load, rate, (url) => topology.findTargetByUrl(url, service)),
+    ...(isAtThreadPool ? { fault: 'threads', addedMs: addedTime.addedMs } : addedTime),
     service,
     slow,
     sinceMs: beganMs,
     load,
     rate,
-    members: worst ? running.filter(({ nodeId }) => slowIds.has(nodeId)) : running,
+    members,
     peers: running.filter(({ nodeId }) => peerIds.has(nodeId)),
   };
+}
+
+/**
+ * True if most slow members wait so long for a thread that the wait accounts for the delay of the work. A lack of CPU
+ * gives way to this reason, because the pool's own threads take that CPU. Time in the event loop or at a server does not.
+ */
+function waitsForThreads(
+  { fault, wait, isBlocked }: AddedTime,
+  work: Comparison,
+  members: readonly Watched[],
+  facts: Facts,
+): boolean {
+  if (fault === 'cpu' || fault === 'gc' || fault === 'calls' || isBlocked) return false;
+  const awaited = wait?.target.calls.filter(({ from }) => members.includes(from)) ?? [];
+  if (fault !== 'pool' && !awaited.every(mayNeedThread)) return false;
+  const delayMs = computeMeanDurationMs(work.now) - computeMeanDurationMs(work.usual);
+  return members.filter((member) => findFullPool(member, delayMs, facts)).length > members.length / 2;
 }
 
 /**

@@ -218,13 +218,16 @@ function waitsForOtherTarget(route: Breakdown, whole: Breakdown): boolean {
 }
 
 /**
- * Returns a failure that explains the slow calls: either the calls fail in DNS or at a
- * proxy, or their dependency fails.
+ * Returns a failure that explains the slow work: its calls fail in DNS, at a proxy or by the caller's own fault, their
+ * dependency fails, or the thread pool that it waits for is blamed for failures too.
  */
 function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph: Graph): Symptom | undefined {
-  const failingAtStep = filterByKind('calls', graph.listSymptomsAt(symptom.key)).find(
+  if (breakdown.fault === 'threads')
+    return graph.causes.find((cause) => cause.kind === 'thread-pool' && cause.key === symptom.key)?.symptoms[0];
+  const explainedCalls = filterByKind('calls', graph.listSymptomsAt(symptom.key)).find(
     (calls) =>
-      calls.target.key === breakdown.wait?.target.key && graph.listLinksFrom(calls)[0]?.basis === 'shared-step',
+      calls.target.key === breakdown.wait?.target.key &&
+      ['shared-step', 'caller'].includes(graph.listLinksFrom(calls)[0]?.basis ?? ''),
   );
-  return failingAtStep ?? filterByKind('dependency', graph.listMaterialAt(key))[0];
+  return explainedCalls ?? filterByKind('dependency', graph.listMaterialAt(key))[0];
 }

@@ -3,6 +3,7 @@
  * callee's own symptoms if those fit. If the callee shows no fitting symptom, a cause is built from the
  * reports of the callers alone.
  */
+import type { Failures } from '@muster/contracts';
 import {
   type Calls,
   CLEAR_SHARE,
@@ -16,12 +17,12 @@ import {
   type Target,
   findCommonestFailure,
 } from '@muster/reports';
-import { isErrorStatus } from '../input/errors.js';
+import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { getFreshReport } from '../input/facts.js';
 import { countRecentFailures } from '../symptoms/of-calls.js';
 import { type CallsSymptom, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import { isAnswering } from '../topology/members.js';
-import type { Context, Service } from '../topology/topology.js';
+import { type Context, isObserved, type Service } from '../topology/topology.js';
 import { groupNotableCalls, isHarmful } from './by-calls.js';
 import type { CalleeKind } from './cause.js';
 import type { Graph } from './graph.js';
@@ -156,7 +157,7 @@ export function explainByCallers(graph: Graph, context: Context): void {
     const evidence = collectEvidence(target, callers, graph);
     if (evidence === undefined) continue;
     const callee = context.topology.getService(target.service);
-    const kind = chooseCalleeKind(evidence, callee);
+    const kind = chooseCalleeKind(evidence, callee, context);
     const service = kind === 'connection' ? (evidence.symptoms[0]?.service ?? callee) : callee;
     const restsOnCallersAlone = kind === 'callers' || kind === 'connection';
     const isUnknown = kind === 'messages' || (restsOnCallersAlone && mayPassOnFailure(evidence, callee, context));
@@ -164,11 +165,20 @@ export function explainByCallers(graph: Graph, context: Context): void {
   }
 }
 
-function chooseCalleeKind({ symptoms: callers, target }: Evidence, callee: Service): CalleeKind {
+/**
+ * True if the status is an error of the called service itself. A service whose requests Muster does not observe cannot
+ * confirm its errors, so the status is all the evidence there is. 502 and 504 do not count, because proxies send them.
+ */
+export function isOwnErrorStatus(failure: Failures | undefined, callee: Service, { facts }: Context): boolean {
+  return isErrorStatus(failure) && !isBadGateway(failure) && !isObserved(callee, facts);
+}
+
+function chooseCalleeKind({ symptoms: callers, target }: Evidence, callee: Service, context: Context): CalleeKind {
   const areAllUnconnected = callers.every(({ isUnconnected }) => isUnconnected);
   if (!callee.expected.some(isAnswering) && callers.some(({ isFailing }) => isFailing)) return 'unanswered';
   if (areAllUnconnected && target.failing.every((report) => target.excused.includes(report))) return 'restart';
   if (!areAllUnconnected && callers.some(isSentThroughBroker)) return 'messages';
+  if (isOwnErrorStatus(findCommonestFailure(target.failing), callee, context)) return 'error-answers';
   return callers.length > 1 ? 'callers' : 'connection';
 }
 

@@ -4,6 +4,7 @@
  * cluster, or names of one HTTP server. All other candidates are blamed as they are.
  */
 import { addressIn, CRASH_RECENT_MS, computeTargetState, type Target, findCommonestFailure } from '@muster/reports';
+import { isBadGateway } from '../input/errors.js';
 import { type CallsSymptom, type DependencySymptom, filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { blameKafkaBrokers } from './by-brokers.js';
@@ -100,7 +101,7 @@ const mayBeIntermediary = (target: Target): boolean =>
  * else in the cluster fails too.
  */
 function mayPassOnFailure(target: Target, graph: Graph, { past }: Context): boolean {
-  if (/^50[24]$/.test(findCommonestFailure(target.failing)?.code ?? '')) return true;
+  if (isBadGateway(findCommonestFailure(target.failing))) return true;
   if (!mayBeIntermediary(target)) return false;
   // If the open problem of this server has an unknown cause, the cause stays unknown. The end of the failure elsewhere
   // does not prove that this server is at fault.

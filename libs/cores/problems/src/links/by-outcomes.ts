@@ -2,7 +2,14 @@
  * Explains the symptoms that show only in a comparison with a service's usual outcomes: refusals, rises
  * of failures, and lost traffic.
  */
-import { type Calls, MANY_FAILURES, MINOR_SHARE, type Target, TOGETHER_MS } from '@muster/reports';
+import {
+  type Calls,
+  findCommonestFailure,
+  MANY_FAILURES,
+  MINOR_SHARE,
+  type Target,
+  TOGETHER_MS,
+} from '@muster/reports';
 import { hasWaited, isOwnFault } from '../input/errors.js';
 import { ABSENT_FAULT } from '../input/fault.js';
 import {
@@ -15,6 +22,7 @@ import {
   type WorkSymptom,
 } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
+import { isOwnErrorStatus } from './by-callee.js';
 import type { Basis, Graph } from './graph.js';
 
 /**
@@ -107,8 +115,10 @@ function blameRises(rises: readonly RiseSymptom[], graph: Graph, context: Contex
     const hasOwnRise = symptoms.some((rise) => rise.key === key);
     const target = hasOwnRise ? undefined : symptoms.map(findBlamedTarget)[0];
     // The cause is unknown if the called service reports no rise itself, because something in
-    // between may fail the calls.
-    const isUnknown = Boolean(target?.service);
+    // between may fail the calls. A service without an agent is blamed for its error statuses all the same.
+    const callee = target && context.topology.findServiceByKey(target.key);
+    const failing = target?.calls.filter(({ failures }) => failures) ?? [];
+    const isUnknown = callee !== undefined && !isOwnErrorStatus(findCommonestFailure(failing), callee, context);
     graph.blame({ kind: 'rise', key, symptoms, target, isUnknown }, target ? 'same-work' : 'own');
   }
 }

@@ -5,13 +5,14 @@
 import { namespaceIn } from '@muster/membership';
 import {
   addressIn,
+  type Calls,
   stripPort,
   isPrivateName,
   findFailingStep,
   type Target,
   findCommonestFailure,
 } from '@muster/reports';
-import { DNS_KEY } from '../input/facts.js';
+import { DNS_KEY, type Facts, getFreshReport } from '../input/facts.js';
 import type { CallsSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { findOutbound } from '../topology/upstreams.js';
@@ -46,7 +47,26 @@ function findStepKey({ calls, target }: CallsSymptom, { facts, topology }: Conte
   // either, because Docker forwards the name of a stopped container to an outside resolver that may not answer.
   const isNameGone =
     findCommonestFailure(calls)?.code === 'ENOTFOUND' || topology.findServiceByKey(target.key)?.servingCount === 0;
-  return step === 'lookup' && !isNameGone ? DNS_KEY : undefined;
+  return step === 'lookup' && !isNameGone && findResolvedName(calls, facts) === undefined ? DNS_KEY : undefined;
+}
+
+/**
+ * Returns a private name for which DNS answers the same member, while every lookup of the private name in these calls
+ * fails. The fault then lies with that one name. Public and private names prove nothing about each other, because
+ * different name servers answer for them.
+ */
+export function findResolvedName(failing: readonly Calls[], facts: Facts): string | undefined {
+  const isPrivate = (report: Calls): boolean => {
+    const address = addressIn(report.to);
+    return address !== null && (isPrivateName(address) || Boolean(findOutbound(report, facts)?.ips?.length));
+  };
+  const failsAlways = ({ failures }: Calls): boolean => failures === undefined || failures.streak >= failures.failed;
+  if (findFailingStep(failing) !== 'lookup' || !failing.every((report) => isPrivate(report) && failsAlways(report)))
+    return undefined;
+  const resolved = failing
+    .flatMap(({ from }) => (getFreshReport(from, facts)?.calls ?? []).map((report) => ({ ...report, from })))
+    .find((report) => report.isResolved && isPrivate(report));
+  return resolved && stripPort(addressIn(resolved.to)?.place ?? '');
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   sumBy,
   type Target,
   TOGETHER_MS,
+  WINDOW_MS,
   findCommonestFailure,
 } from '@muster/reports';
 import { isGatewayStatus } from '../input/errors.js';
@@ -62,6 +63,15 @@ export function explainByUpstream(graph: Graph, context: Context): void {
 }
 
 function findPaths(target: Target, callers: readonly CallsSymptom[], graph: Graph, context: Context): Path[] {
+  const candidates = listCandidates(target, callers, graph, context);
+  const sufficient = candidates.filter((path) => doFiguresAgree([path], graph, context));
+  // One proxy may spread the calls over several services, none of which accounts for the failures alone.
+  const areSufficientTogether = candidates.length > 1 && doFiguresAgree(candidates, graph, context);
+  return sufficient.length === 0 && areSufficientTogether ? candidates : sufficient;
+}
+
+/** Lists the services behind the target whose trouble fits the callers' errors, and began with those errors. */
+function listCandidates(target: Target, callers: readonly CallsSymptom[], graph: Graph, context: Context): Path[] {
   const { topology } = context;
   return [...topology.listUpstreams(target)].flatMap(([name, knownBy]): Path | [] => {
     const service = topology.getService(name);
@@ -72,7 +82,7 @@ function findPaths(target: Target, callers: readonly CallsSymptom[], graph: Grap
     const effects = graph.collectExplained(callers);
     if (trouble.some((symptom) => effects.has(symptom))) return [];
     const path = { target, callers, service, knownBy, trouble };
-    return isPlausible(path) && doFiguresAgree(path, graph, context) ? path : [];
+    return isPlausible(path) && (isInOpenProblem(path, context) || didBeginTogether(path, context)) ? path : [];
   });
 }
 
@@ -87,10 +97,10 @@ function linkPath({ target, callers, service, trouble }: Path, graph: Graph): vo
 
 /** True if the callers' errors are of a kind that the upstream service could have caused. */
 function isPlausible({ callers, service, knownBy, trouble }: Path): boolean {
-  // Refused connections mean that the proxy itself is down. The exception is the virtual IP of a service, which refuses
-  // connections when the service has no pod left.
-  const isEmptyVirtualIp = knownBy === 'name' && isGone(service);
-  if (callers.every(({ isUnconnected }) => isUnconnected) && !isEmptyVirtualIp) return false;
+  // Refused connections mean that the proxy itself is down. The exception is another address of the service, such as its
+  // virtual IP or a second port, which refuses connections when the service has no member left.
+  const isEmptyAddress = (knownBy === 'name' || knownBy === 'host') && isGone(service);
+  if (callers.every(({ isUnconnected }) => isUnconnected)) return isEmptyAddress;
   // A 4xx status or throttling is the server's own refusal, and not a failure that the server passes on.
   if (REFUSAL_CODE.test(findCommonestFailure(callers.flatMap(({ calls }) => calls))?.code ?? '')) return false;
   // A service that is only guessed to be behind the server must have symptoms. Having no members is not enough, because
@@ -98,20 +108,34 @@ function isPlausible({ callers, service, knownBy, trouble }: Path): boolean {
   return knownBy !== 'stranger' || trouble.length > 0;
 }
 
-/**
- * True if the calls to the server and the service behind it began to fail at about the same
- * time, and in similar numbers.
- */
-function doFiguresAgree(path: Path, graph: Graph, context: Context): boolean {
-  const { callers, service, knownBy } = path;
-  const badCount = countBadCalls(callers);
-  const unaccounted = countUnaccounted(service, graph, context);
-  const coversHalf = unaccounted.failed + unaccounted.missed >= badCount / 2;
-  if (isInOpenProblem(path, context)) return isGone(service) || coversHalf;
-  const isGuessed = knownBy === 'stranger';
-  const toleranceMs = isGuessed && !callers.some(({ isWaiting }) => isWaiting) ? SETTLING_MS : TOGETHER_MS;
-  if (!coversHalf || measureStartGapMs(path, context) > toleranceMs) return false;
-  return !isGuessed || doCountsMatch(callers, unaccounted);
+/** The start must match more closely the weaker the evidence is that the service stands behind the server. */
+function didBeginTogether(path: Path, context: Context): boolean {
+  const gapMs = measureStartGapMs(path, context);
+  if (path.knownBy === 'host') return gapMs <= WINDOW_MS;
+  if (path.knownBy !== 'stranger' || path.callers.some(({ isWaiting }) => isWaiting)) return gapMs <= TOGETHER_MS;
+  return gapMs <= (isSameStatus(path, context) ? WINDOW_MS : SETTLING_MS);
+}
+
+/** True if the service answers with the very status that the callers get from the server. */
+function isSameStatus({ callers, service }: Path, { facts }: Context): boolean {
+  const code = findCommonestFailure(callers.flatMap(({ calls }) => calls))?.code;
+  return service.expected.some((member) => {
+    const { status, failed = 0 } = getFreshReport(member, facts)?.requests ?? {};
+    return failed > 0 && String(status) === code;
+  });
+}
+
+/** True if the services on these paths together fail about as many requests as the callers see fail. */
+function doFiguresAgree(paths: readonly Path[], graph: Graph, context: Context): boolean {
+  const { callers = [] } = paths[0] ?? {};
+  const counts = paths.map(({ service }) => countUnaccounted(service, graph, context));
+  const unaccounted = { failed: sumBy(counts, ({ failed }) => failed), missed: sumBy(counts, ({ missed }) => missed) };
+  const coversHalf = unaccounted.failed + unaccounted.missed >= countBadCalls(callers) / 2;
+  if (paths.every((path) => isInOpenProblem(path, context)))
+    return coversHalf || paths.every(({ service }) => isGone(service));
+  // A service that sends the same status may fail more requests than the callers see, because a proxy has other clients.
+  const needsExactCount = paths.some((path) => path.knownBy === 'stranger' && !isSameStatus(path, context));
+  return coversHalf && (!needsExactCount || doCountsMatch(callers, unaccounted));
 }
 
 /** True if an open problem already joins the server, its callers and the upstream service. */
@@ -172,7 +196,7 @@ const findLastChange = (service: Service): number =>
 function measureStartGapMs({ target, callers, service, trouble }: Path, { past }: Context): number {
   // The opening time of a problem also counts as a start, because intermittent failures do not show when they began.
   const findOpenedAt = (key: string): number =>
-    past.problems.find((problem) => problem.key === key)?.openedAtUnixMs ?? Infinity;
+    past.problems.find((problem) => listConcernedKeys(problem).includes(key))?.openedAtUnixMs ?? Infinity;
   const callersStart = Math.min(...callers.map(({ sinceUnixMs }) => sinceUnixMs), findOpenedAt(target.key));
   const troubleStarts = trouble.map((symptom) => {
     const isIntermittent = symptom.kind === 'work' && symptom.failures.streak < HANDFUL;

@@ -89,11 +89,34 @@ export type CalleeKind =
   | 'restart'
   /** The calls are messages that pass through a broker. */
   | 'messages'
+  /** The called service answers with errors, and has no agent that could report them. */
+  | 'error-answers'
   /** Several calling services see the failures, so the called service is blamed. */
   | 'callers'
   /** Only one calling service sees the failures, so its connection is blamed. */
   | 'connection';
 export type CalleeCause<Kind extends CalleeKind> = ServiceCause<Kind, CallsSymptom> & { readonly target: Target };
+
+/** Describes a service whose work or calls wait for a thread of its full pool. */
+export interface ThreadPoolCause extends ServiceCause<'thread-pool'> {
+  readonly members: readonly Watched[];
+}
+
+/** Says why a caller is at fault for the timeouts of its own calls. */
+export type CallerMistake =
+  /** It gives up sooner than the calls usually take. The limit is unknown while no call is made. */
+  | { readonly fault: 'time-limit'; readonly limitMs?: number; readonly usualMs: number }
+  /** It makes several times as many calls for each request, message or job as usual. */
+  | { readonly fault: 'call-surge'; readonly perWork: Readonly<Record<'now' | 'usual', number>> }
+  /** The calls worked on its previous release, and have never worked on its new release. */
+  | { readonly fault: 'new-release' };
+
+export interface CallerCause extends ServiceCause<'caller', CallsSymptom> {
+  readonly calls: CallsSymptom;
+  readonly mistake: CallerMistake;
+  /** Holds the rollout with which the timeouts came, if there is one. */
+  readonly rollout: Rollout | undefined;
+}
 
 /** Describes the loss of most members of a zone. */
 export interface ZoneCause extends BaseCause<'zone'> {
@@ -196,6 +219,8 @@ type CauseWithEvidence =
   | BaseCause<'dns', CallsSymptom>
   | BaseCause<'egress', CallsSymptom>
   | { [Kind in CalleeKind]: CalleeCause<Kind> }[CalleeKind]
+  | ThreadPoolCause
+  | CallerCause
   | ZoneCause
   | PlaceCause
   | CheckCause

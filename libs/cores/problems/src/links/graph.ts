@@ -10,6 +10,7 @@ import type { Cause } from './cause.js';
  * - `same-work`: the agent saw the work fail on that call.
  * - `inferred`: only the figures suggest the link.
  * - `call`: one side calls the other side.
+ * - `caller`: the process that waits is itself the reason for the wait.
  * - `named`: the error of a crash or of a health check names the other side.
  * - `topic`: both sides use the same Kafka topic.
  * - `shared-place`: the members share a host, a zone or a health check.
@@ -23,6 +24,7 @@ export type Basis =
   | 'same-work'
   | 'inferred'
   | 'call'
+  | 'caller'
   | 'named'
   | 'topic'
   | 'shared-place'

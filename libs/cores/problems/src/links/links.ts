@@ -10,6 +10,7 @@ import type { Context } from '../topology/topology.js';
 import type { AddedTimeExplainer } from './by-added-time.js';
 import { Graph, type Phase } from './graph.js';
 import { CALLED_TARGETS } from './phases/called-targets.js';
+import { CALLERS } from './phases/callers.js';
 import { FAILING_WORK } from './phases/failing-work.js';
 import { LOST_MEMBERS } from './phases/lost-members.js';
 import { OWN_FAULTS } from './phases/own-faults.js';
@@ -22,6 +23,7 @@ export function linkSymptoms(symptoms: readonly Symptom[], context: Context, add
   const phases: readonly Phase[] = [
     LOST_MEMBERS,
     FAILING_WORK,
+    CALLERS,
     SHARED_INFRASTRUCTURE,
     buildSlowdownsPhase(addedTime),
     CALLED_TARGETS,

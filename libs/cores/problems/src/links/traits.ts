@@ -72,8 +72,13 @@ export const CAUSE_TRAITS = {
   restart: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS },
   messages: { ...USUAL, listedAs: 'none' },
   callers: { ...USUAL, listedAs: 'none' },
+  'error-answers': { ...USUAL, verdict: { kind: 'failing', fault: 'server-errors' }, listedAs: 'server' },
   connection: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS },
   cycle: { ...USUAL, listedAs: 'none' },
+
+  // These causes blame the process that waits, instead of the server that it waits for.
+  'thread-pool': { ...USUAL, priority: 6 },
+  caller: { ...USUAL, priority: 6 },
 
   // These causes blame something that failing members of several services share.
   zone: { ...USUAL, isMaterialTogether: true, pagesIfUnobserved: true },

@@ -10,6 +10,8 @@ export const HARMS = [
   'route-fails',
   /** Requests that used to succeed are now redirected or refused. */
   'requests-rejected',
+  /** A process has no descriptor left, so Node closes new connections before they become requests. */
+  'connections-reset',
   'no-traffic',
   'work-hangs',
   'too-slow',
@@ -25,6 +27,8 @@ export const HARMS = [
    */
   'unobserved',
   'some-fail',
+  /** Some requests are answered with 4xx while the service's calls fail. */
+  'some-refused',
   /** Work ends well, but most of it meets a new error. */
   'errors-caught',
   /** A service no longer sends what it used to send for its input. That may be intended. */
@@ -35,6 +39,8 @@ export const HARMS = [
   'slow',
   /** Some members are lost or unwell, and the other members still serve. */
   'reserve-lost',
+  /** The service's calls fail, and Muster observes none of the work that may depend on them. */
+  'not-known',
   /** Muster itself works, but sees less than usual. */
   'less-seen',
   'none',

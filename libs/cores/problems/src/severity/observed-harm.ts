@@ -28,6 +28,7 @@ import {
   type CallsSymptom,
   type CaughtSymptom,
   type GroupSymptom,
+  type LimitSymptom,
   type MemberSymptom,
   filterByKind,
   type RejectedSymptom,
@@ -39,6 +40,7 @@ import {
 import { isPeer, isServing } from '../topology/members.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
+import { assessUnfailedWork } from './unfailed-work.js';
 
 const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
   stuck: 'consumers-stopped',
@@ -58,6 +60,7 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
   }));
   for (const [route, routeSymptoms] of Map.groupBy(filterByKind('work', symptoms), (work) => work.route))
     harms.push({ key, kind: assessRoute(routeSymptoms), route });
+  for (const calls of filterByKind('calls', symptoms)) harms.push(...assessUnfailedWork(calls, context.facts));
   if ((failedShare ?? 0) >= ORDINARY_SHARE) harms.push({ key, kind: 'requests-fail' });
   return { ...findWorstHarm(harms, key), ...(failedShare && { failedShare }) };
 }
@@ -154,7 +157,7 @@ function assessSymptom(symptom: Symptom, facts: Facts): HarmKind {
     case 'version':
       return 'some-fail';
     case 'limit':
-      return 'reserve-lost';
+      return assessLimit(symptom);
     case 'member':
       return assessMember(symptom);
     case 'crash':
@@ -191,6 +194,11 @@ function assessMember({ condition, service, member }: MemberSymptom): HarmKind {
 function assessMarkedMember({ isMarked, member, service }: WorkSymptom): HarmKind {
   const failsEverything = isMarked && member.failing?.isTotal === true;
   return failsEverything && assessLoss(service) !== undefined ? 'route-fails' : 'none';
+}
+
+/** The last few descriptors are no reserve, because the count is a snapshot of sockets that open and close. */
+function assessLimit({ limit: { resource, used, limit } }: LimitSymptom): HarmKind {
+  return resource === 'files' && limit - used < HANDFUL ? 'connections-reset' : 'reserve-lost';
 }
 
 function assessCaught(symptom: CaughtSymptom): HarmKind {

@@ -6,7 +6,7 @@ import { HANDFUL, listCallingServices } from '@muster/reports';
 import type { Cause, CauseOf, ZoneCause } from '../links/cause.js';
 import { getTraits } from '../links/traits.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
-import type { Context, Service } from '../topology/topology.js';
+import { type Context, isObserved, type Service } from '../topology/topology.js';
 import type { Harm } from './harm.js';
 import { assessLoss } from './observed-harm.js';
 
@@ -17,7 +17,7 @@ export function presumeHarms(cause: Cause, symptoms: readonly Symptom[], context
   if (cause.kind === 'zone') return presumeHarmsOfZone(cause, symptoms, context);
   const ofSuspects = cause.kind === 'place' ? presumeSuspectsLost(cause) : [];
   const services = isVital(cause) ? listServices(symptoms, context) : [];
-  return [...ofSuspects, ...services.filter((service) => !isObserved(service, context)).map(toUnobservedHarm)];
+  return [...ofSuspects, ...services.filter((service) => !isObserved(service, context.facts)).map(toUnobservedHarm)];
 }
 
 /** If two public services lose their traffic together, treat it as an outage, and not as a planned shutdown. */
@@ -33,7 +33,7 @@ function presumeHarmsOfZone(cause: ZoneCause, symptoms: readonly Symptom[], cont
   const services = isVital(cause) ? listServices(symptoms, context) : [];
   // No harm is presumed for unobserved services if Muster observes the requests, messages or jobs of any service in the
   // zone. The observed service then shows how much harm the loss does.
-  const isAnyObserved = services.some((service) => isObserved(service, context));
+  const isAnyObserved = services.some((service) => isObserved(service, context.facts));
   return [...presumeSuspectsLost(cause), ...(isAnyObserved ? [] : services.map(toUnobservedHarm))];
 }
 
@@ -63,9 +63,6 @@ function isVital(cause: Cause): boolean {
 const listServices = (symptoms: readonly Symptom[], { topology }: Context): Service[] => [
   ...new Set(symptoms.flatMap(({ key }) => topology.findServiceByKey(key) ?? [])),
 ];
-
-const isObserved = (service: Service, { facts }: Context): boolean =>
-  service.all.some((member) => facts.reports?.findReport(member)?.hasWork);
 
 const toUnobservedHarm = ({ key }: Service): Harm => ({ kind: 'unobserved', key });
 

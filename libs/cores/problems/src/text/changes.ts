@@ -25,7 +25,12 @@ export function listDeployments({ name }: Service, facts: Facts): TimelineEntry[
     text: truncate(text, TITLE_LENGTH_MAX),
   });
   const entries = listRecentRollouts(name, facts).map((rollout) =>
-    buildEntry(rollout.agoMs, `${capital(nameRollout(rollout))} of ${name} began to replace ${rollout.previous}`),
+    buildEntry(
+      rollout.agoMs,
+      rollout.isRollback
+        ? `The rollback of ${name} from ${rollout.previous} to ${rollout.version} began`
+        : `${capital(nameRollout(rollout))} of ${name} began to replace ${rollout.previous}`,
+    ),
   );
   const { restartAgoMs = Infinity } = facts.reports?.findDeployments(name) ?? {};
   if (restartAgoMs < RECENT_DEPLOYMENT_MS) entries.push(buildEntry(restartAgoMs, `Members of ${name} were restarted`));

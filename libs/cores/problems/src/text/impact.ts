@@ -12,6 +12,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> 
     route ? asSentence(`${formatWork(route)} of ${name} mostly fails`) : `Most work of ${name} fails.`,
   'requests-rejected': (name, { route }) =>
     `Requests to ${route ? `${route} of ` : ''}${name} that used to succeed no longer do.`,
+  'connections-reset': (name) => `New connections to ${name} are reset. Muster cannot count those requests.`,
   'no-traffic': (name) => `The users of ${name} do not reach it.`,
   'work-hangs': (name) => `Work of ${name} hangs.`,
   'too-slow': (name) => `Much work of ${name} takes over ${formatSeconds(USELESS_MS)}.`,
@@ -22,13 +23,16 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> 
   'below-minimum': (name) => `There are fewer members of ${name} than it needs.`,
   unobserved: (name) => `Not known, because no work of ${name} is observed.`,
   'some-fail': (name, { key }) => (key.startsWith('service/') ? `Some work of ${name} fails.` : 'Its runs fail.'),
+  'some-refused': (name) => `Some requests of ${name} end in 4xx while its calls fail.`,
   'errors-caught': (name) => `Work of ${name} is reported as done, but its results may be wrong.`,
   'output-stopped': (name) => `Unless this is intended, the steps after ${name} do not happen.`,
   'less-traffic': (name) => `Unless ${name} was retired, its users do not reach it.`,
   lag: (name) => `The messages for ${name} are handled late.`,
   slow: (name) => `Work of ${name} is slower than usual, and gets done.`,
-  'reserve-lost': (name) => `No request is seen to fail, but ${name} has less reserve.`,
-  'less-seen': () => 'No request is seen to fail, but Muster sees less than usual.',
+  'reserve-lost': (name) =>
+    `${name} still serves, with less reserve. Muster cannot see requests that reach no working member.`,
+  'not-known': (name) => `Not known, because no work of ${name} is observed.`,
+  'less-seen': () => 'Muster sees less than usual, so it may miss some harm.',
   none: () => 'No request is seen to fail.',
 };
 

@@ -5,12 +5,13 @@ import { findTopicOfInput, formatWork, isRequest, sumBy } from '@muster/reports'
 import { type Facts, findEarliest } from '../input/facts.js';
 import { losesWrites } from '../symptoms/of-hidden.js';
 import { type DrySymptom, filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
-import { listRecentRollouts } from '../topology/rollouts.js';
+import { findRolloutAtOnset, listRecentRollouts } from '../topology/rollouts.js';
 import type { Service } from '../topology/topology.js';
 import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
 import { nameRollout } from '../verdict/suspects.js';
 import { listDeployments } from './changes.js';
-import { chooseVerb, chooseWorkNoun, joinSentences, mentionRollout } from './phrases.js';
+import { chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
+import { mentionRollout } from './rollouts.js';
 import type { Wording, WordingContext } from './words.js';
 
 /** Formats an error, such as `TokenExpiredError: jwt expired, at verify (auth.ts:12)`. */
@@ -86,7 +87,7 @@ export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { fact
     ),
     advice: adviseOnError(leading),
   };
-  return mentionRollout(words, service, listMembersWithSymptoms(symptoms), facts);
+  return mentionRollout(words, findRolloutAtOnset(service.name, listMembersWithSymptoms(symptoms), symptoms, facts));
 };
 
 export const formatDryTitle = ({ service, dry }: DrySymptom): string =>
@@ -133,7 +134,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
       `Look at why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
     ),
   };
-  const words = mentionRollout(ofStep, service, service.expected, facts);
+  const words = mentionRollout(ofStep, findRolloutAtOnset(service.name, service.expected, [leading], facts));
   const ofChain = joinSentences(
     others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ dry }) => dry.topic))}.`,
     readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,

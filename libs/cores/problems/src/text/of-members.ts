@@ -16,20 +16,14 @@ import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
 import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
 import type { LimitSymptom } from '../symptoms/symptom.js';
-import { findFailedRollout } from '../topology/rollouts.js';
+import { findFailedRollout, findSharedRollout, type Release } from '../topology/rollouts.js';
 import { COORDINATOR } from '../topology/topology.js';
 import { listConcernedMembers, listMembersNearLimit, listMissingMembers } from '../verdict/of-members.js';
 import { findLatestCrash } from '../verdict/of-targets.js';
-import { nameRollout } from '../verdict/suspects.js';
-import { formatBusiestRoute } from './operations.js';
-import {
-  attributeSentence,
-  chooseVerb,
-  formatMembersTitle,
-  joinSentences,
-  mentionRollout,
-  type Verbs,
-} from './phrases.js';
+import { formatBusiestCode } from './operations.js';
+import { attributeSentence, chooseVerb, formatMembersTitle, joinSentences, type Verbs } from './phrases.js';
+import { adviseOnRelease, formatOnRelease, formatRollbackTarget, mentionRollout } from './rollouts.js';
+import { formatHotFunction } from './strain.js';
 import type { Wording, Words } from './words.js';
 
 const FIX_THE_CAUSE = 'Fix that cause, or it will happen again.';
@@ -115,7 +109,7 @@ export const wordStalls: Wording<'stalls'> = (cause, { facts }) => {
   return {
     title: formatMembersTitle(cause.service, members, ['stalls again and again', 'stall again and again']),
     reason: joinSentences(
-      formatBusiestRoute(members, facts),
+      formatBusiestCode(members, facts),
       'A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.',
     ),
     advice: 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
@@ -154,7 +148,7 @@ export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
   const verbs = members.every(({ failing }) => failing?.cause === mark) ? VERBS_BY_MARK[mark] : undefined;
   return {
     title: formatMembersTitle(cause.service, members, verbs ?? ['is failing', 'are failing']),
-    reason: attributeSentence(example, members, asSentence(detail)),
+    reason: joinSentences(attributeSentence(example, members, asSentence(detail)), formatHotFunction(members, facts)),
     advice: adviseOnMember({ ...example, status: 'DEGRADED' }),
   };
 };
@@ -172,7 +166,10 @@ export const wordWeak: Wording<'weak'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   return {
     title: members.length > 1 ? `All members of ${cause.service.name} run badly` : `${example.nodeId} runs badly`,
-    reason: attributeSentence(example, members, briefly(example, facts.nowUnixMs)),
+    reason: joinSentences(
+      attributeSentence(example, members, briefly(example, facts.nowUnixMs)),
+      formatHotFunction(members, facts),
+    ),
     advice: remedies(example).join(' ') || 'Its page says what lowers its health score.',
   };
 };
@@ -183,11 +180,11 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
   const nodeIds = crashes.map(({ nodeId }) => nodeId).sort();
   const crashCount = sumBy(crashes, ({ count }) => count);
   const spanMs = Math.max(...crashes.map(({ firstAgoMs }) => firstAgoMs));
-  const rollout = findFailedRollout(latest, service);
+  const rollout = findFailedRollout(latest, service, facts);
   const member = latest.isAtStart ? undefined : service.all.find(({ nodeId }) => nodeId === latest.nodeId);
   const pod = wordPod(member, facts);
   const when = latest.isAtStart ? 'at start' : 'again and again';
-  const onRollout = rollout ? ` on the new ${nameRollout(rollout)}` : '';
+  const onRollout = rollout ? ` ${formatOnRelease(rollout)}` : '';
   return {
     ...pod,
     title: `${formatNames(nodeIds)} ${chooseVerb(nodeIds.length, 'crashes', 'crash')} ${when}${onRollout}`,
@@ -197,11 +194,15 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
       crashCount !== 1 && `${formatCount(crashCount, 'crash', 'crashes')} in ${formatSeconds(spanMs)}.`,
       pod.reason,
     ),
-    advice: rollout
-      ? `Fix that error, or roll ${service.name} back to ${rollout.previous}.`
-      : `Fix that error, or roll back the last change to ${service.name} or its settings.`,
+    advice: adviseOnCrash(service.name, rollout),
   };
 };
+
+function adviseOnCrash(service: string, rollout: Release | undefined): string {
+  if (rollout === undefined) return `Fix that error, or undo the last change to ${service} or its settings.`;
+  const target = formatRollbackTarget(rollout);
+  return target ? `Fix that error, or roll ${service} ${target}.` : adviseOnRelease(service, rollout);
+}
 
 export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
   const { limit, member } = cause.symptoms[0] as LimitSymptom;
@@ -216,7 +217,7 @@ export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
       ? 'Restart it before it crashes. Then look for a leak, or raise --max-old-space-size.'
       : 'Look for sockets or files that are never closed, or raise ulimit -n.',
   };
-  return mentionRollout(words, cause.service, members, facts);
+  return mentionRollout(words, findSharedRollout(cause.service.name, members, facts));
 };
 
 function formatLastMissing(member: Watched | undefined, facts: Facts): string {

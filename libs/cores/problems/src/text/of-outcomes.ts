@@ -16,10 +16,12 @@ import {
   type RejectedSymptom,
   type RiseSymptom,
 } from '../symptoms/symptom.js';
+import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
 import { formatCountedError } from './of-hidden.js';
 import { formatRoutes } from './of-work.js';
-import { chooseWorkNoun, joinSentences, mentionRollout } from './phrases.js';
+import { chooseWorkNoun, joinSentences } from './phrases.js';
+import { mentionRollout } from './rollouts.js';
 import type { Wording } from './words.js';
 
 function formatUsualShare({ usualShare, isFromStart }: Rise): string {
@@ -60,7 +62,7 @@ export const wordRise: Wording<'rise'> = ({ key, symptoms, target }, { facts }) 
     reason: formatRises(rises),
     advice: `Look for that error in the ${failures.at === undefined ? 'log' : 'code'} of ${service.name}, and at what has changed in its input.`,
   };
-  return mentionRollout(words, service, service.expected, facts);
+  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
 };
 
 const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => string>> = {
@@ -95,7 +97,7 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
     ),
     advice: ADVICE_BY_REJECTION[fault](service.name),
   };
-  return mentionRollout(words, service, service.expected, facts);
+  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
 };
 
 /** The title mentions no rollout, because it may name several services. */
@@ -107,7 +109,10 @@ export const wordAbsence: Wording<'absent'> = ({ service, symptoms }, { facts })
     reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members run, and health probes are not counted.`,
     advice: 'Try it from outside. Look at the ingress or load balancer, its certificate, and DNS.',
   };
-  return { ...mentionRollout(words, service, service.expected, facts), title: words.title };
+  return {
+    ...mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts)),
+    title: words.title,
+  };
 };
 
 /** The text names no external host, because those hosts may belong to customers. */

@@ -1,5 +1,5 @@
 /** Words a slowdown, according to the source that the verdict has found for it. */
-import { asSentence, capital, formatCount, formatMs, formatNames, formatSeconds } from '@muster/explain';
+import { asSentence, capital, formatCount, formatMs, formatNames } from '@muster/explain';
 import { findDatabaseAdvice, chooseCallNouns, type Rollout, sumBy } from '@muster/reports';
 import { type Facts, extractKeyName, listServiceNames } from '../input/facts.js';
 import { divideOrZero, type Wait } from '../links/added-time.js';
@@ -20,16 +20,17 @@ import { wordBacklog } from './of-consumers.js';
 import { formatRoutes } from './of-work.js';
 import {
   type Detail,
-  formatBusiestRoute,
+  formatBusiestCode,
   formatCommonestOperation,
   formatConnectionHolder,
   wordOverload,
   wordSlowOperation,
 } from './operations.js';
 import { chooseVerb, joinSentences } from './phrases.js';
+import { adviseOnRelease, formatRolloutAge } from './rollouts.js';
 import { formatAllSlowWork, formatWait } from './slow-figures.js';
-import { type SlowReason, wordSlowCalls, wordSlowProcess } from './slow-reasons.js';
-import type { Wording, WordingContext, Words } from './words.js';
+import { wordSlowCalls, wordSlowProcess } from './slow-reasons.js';
+import type { Reason, Wording, WordingContext, Words } from './words.js';
 
 export const wordSlowdown: Wording<'slow'> = (cause, context) => {
   const words = wordSource(cause, context);
@@ -42,9 +43,9 @@ function wordSource(cause: SlowCause, context: WordingContext): Words {
   const source = findSlowSource(cause);
   switch (source.kind) {
     case 'host':
-      return wordStarvedHost(cause);
+      return wordStarvedHost(cause, context.facts);
     case 'lag':
-      return wordBacklog(wordLag(breakdown), breakdown, context);
+      return wordBacklog(wordLag(breakdown, context.facts), breakdown, context);
     case 'version':
       return wordSlowVersion(breakdown, source.rollout, context.facts);
     case 'target':
@@ -56,23 +57,23 @@ function wordSource(cause: SlowCause, context: WordingContext): Words {
   }
 }
 
-function wordStarvedHost({ key, breakdown, members }: SlowCause): Words {
+function wordStarvedHost({ key, breakdown, members }: SlowCause, facts: Facts): Words {
   const services = listServiceNames(members);
   return {
     title: `${formatNames(services)} ${chooseVerb(services.length, 'is', 'are')} slow: starved of CPU on ${nameTrait('host', extractKeyName(key))}`,
-    reason: `${breakdown.service.name}: ${formatAllSlowWork(breakdown)} ${wordSlowProcess(breakdown).evidence}`,
+    reason: `${breakdown.service.name}: ${formatAllSlowWork(breakdown)} ${wordSlowProcess(breakdown, facts).evidence}`,
     advice: 'Look at what else runs on that host, and at the CPU limits.',
   };
 }
 
-function wordLag(breakdown: Breakdown): Words {
+function wordLag(breakdown: Breakdown, facts: Facts): Words {
   const { name } = breakdown.service;
   const isTraffic = breakdown.fault === 'traffic';
   return {
     title: `${name} falls behind${isTraffic ? ': more records than usual' : ''}`,
     reason: joinSentences(
       breakdown.load.now.n > 0 && formatAllSlowWork(breakdown),
-      isTraffic ? wordSlowProcess(breakdown).evidence : 'The cause is not known.',
+      isTraffic ? wordSlowProcess(breakdown, facts).evidence : 'The cause is not known.',
     ),
     advice: `Look at what is sent to ${name}. To handle more, add consumers and partitions.`,
   };
@@ -82,10 +83,10 @@ function wordLag(breakdown: Breakdown): Words {
  * Says why the service is slow. The evidence includes the figures of the slow work, and the
  * route or operation behind it.
  */
-function wordOwnReason(breakdown: Breakdown, facts: Facts): SlowReason {
+function wordOwnReason(breakdown: Breakdown, facts: Facts): Reason {
   const { fault, wait } = breakdown;
   const reason =
-    wait !== undefined && fault !== 'traffic' ? wordSlowCalls(breakdown, wait) : wordSlowProcess(breakdown);
+    wait !== undefined && fault !== 'traffic' ? wordSlowCalls(breakdown, wait) : wordSlowProcess(breakdown, facts);
   const evidence = joinSentences(formatAllSlowWork(breakdown), reason.evidence, formatBackground(breakdown, facts));
   return { ...reason, evidence };
 }
@@ -93,8 +94,8 @@ function wordOwnReason(breakdown: Breakdown, facts: Facts): SlowReason {
 function formatBackground(breakdown: Breakdown, facts: Facts): string {
   const { fault, wait, service, members, isBlocked } = breakdown;
   if (wait === undefined) {
-    const isOwnCodeAtFault = fault !== 'starved' && (fault !== 'unknown' || isBlocked);
-    return isOwnCodeAtFault ? formatBusiestRoute(members, facts) : '';
+    const isOwnCodeAtFault = fault !== 'starved' && fault !== 'threads' && (fault !== 'unknown' || isBlocked);
+    return isOwnCodeAtFault ? formatBusiestCode(members, facts) : '';
   }
   if (fault === 'pool') return formatConnectionHolder(service.name, wait.target);
   if (fault === 'calls' || fault === 'traffic') return formatCommonestOperation(service.name, wait.target, facts);
@@ -110,8 +111,8 @@ function wordSlowVersion(breakdown: Breakdown, rollout: Rollout, facts: Facts): 
   const { name } = breakdown.service;
   return {
     title: `${capital(nameRollout(rollout))} of ${name} is slower than ${rollout.previous}`,
-    reason: `${wordOwnReason(breakdown, facts).evidence} Its rollout began ${formatSeconds(rollout.agoMs)} ago.`,
-    advice: `Roll ${name} back to ${rollout.previous}.`,
+    reason: `${wordOwnReason(breakdown, facts).evidence} ${formatRolloutAge(rollout)}`,
+    advice: adviseOnRelease(name, rollout),
   };
 }
 

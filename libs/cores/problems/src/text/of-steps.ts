@@ -12,7 +12,7 @@ import {
   sumBy,
   findCommonestFailure,
 } from '@muster/reports';
-import { extractKeyName } from '../input/facts.js';
+import { extractKeyName, getFreshReport } from '../input/facts.js';
 import type { CauseOf } from '../links/cause.js';
 import { listCallsThroughStep } from '../verdict/of-targets.js';
 import { chooseVerb, joinSentences } from './phrases.js';
@@ -47,9 +47,11 @@ const formatEvidence = ({ calls, count, hosts, failure }: StepEvidence, where: s
     failure && asSentence(`the error: ${formatFailure(failure)}`),
   );
 
-export const wordDns: Wording<'dns'> = (cause) => {
+export const wordDns: Wording<'dns'> = (cause, { facts }) => {
   const evidence = gatherEvidence(cause);
   const { calls, hosts, isSilent } = evidence;
+  const isPoolMeasured = calls.some(({ from }) => getFreshReport(from, facts)?.threadPool !== undefined);
+  const mayBeThreadPool = isSilent && !isPoolMeasured && listCallingServices(calls).length === 1;
   const isOnKubernetes = calls.some(({ from }) => namespaceIn(from.tags) !== undefined);
   return {
     title: isSilent ? 'DNS does not answer' : 'DNS lookups fail',
@@ -59,7 +61,7 @@ export const wordDns: Wording<'dns'> = (cause) => {
         ? "Check the cluster's DNS: kubectl -n kube-system get pods -l k8s-app=kube-dns."
         : 'Check the name servers in /etc/resolv.conf, and the network to them.',
       `To try a lookup, run getent hosts ${hosts[0]} beside a caller.`,
-      isSilent && listCallingServices(calls).length === 1 && "If that is quick, other work fills Node's thread pool.",
+      mayBeThreadPool && "If that is quick, other work fills Node's thread pool.",
     ),
   };
 };

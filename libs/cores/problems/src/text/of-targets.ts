@@ -1,6 +1,7 @@
 /** Words the causes that lie in a server or in a called service. */
-import { asSentence, capital, formatCount, formatNames, formatSeconds } from '@muster/explain';
+import { asSentence, capital, formatCount, formatNames, formatNumber, formatSeconds, plain } from '@muster/explain';
 import {
+  chooseCallNouns,
   classifyFailure,
   CLEAR_SHARE,
   type Crashes,
@@ -8,7 +9,10 @@ import {
   DRASTIC,
   describeEnvironmentDifferences,
   formatVersions,
+  formatWork,
+  HANDFUL,
   formatTargetHeadline,
+  isOfRollout,
   stripPort,
   findKnownError,
   formatAddressName,
@@ -24,14 +28,19 @@ import {
   type Target,
   findCommonestFailure,
 } from '@muster/reports';
+import { isBadGateway } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
+import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
+import { countAnswered } from '../links/waits.js';
+import { listRecentRollouts } from '../topology/rollouts.js';
 import { findOutbound } from '../topology/upstreams.js';
 import { findLatestCrash, listFailingCallers } from '../verdict/of-targets.js';
 import { blameConnection, blameServices } from '../verdict/suspects.js';
 import { formatServerIdentity } from './addresses.js';
 import { type Detail, NO_DETAIL, wordOverload, wordSlowOperation, wordStall } from './operations.js';
 import { chooseVerb, formatSharedTrait, joinSentences } from './phrases.js';
+import { formatRollbackTarget } from './rollouts.js';
 import type { Wording } from './words.js';
 
 export const wordDependency: Wording<'dependency'> = (cause, context) => {
@@ -39,6 +48,7 @@ export const wordDependency: Wording<'dependency'> = (cause, context) => {
   const { failing, calls } = target;
   const isWaitingAtServer = isWaitingAt(target);
   const detail = isWaitingAtServer ? wordWait(target, context.facts) : NO_DETAIL;
+  const part = isWaitingAtServer && !cause.isPartial ? wordUnansweredPart(target, context.facts) : NO_DETAIL;
   const mayBeOverloaded = isWaitingAtServer || findCommonestClass(target) === 'overload';
   const overload = mayBeOverloaded ? wordOverload(target, measureTroubleMs(failing), context) : NO_DETAIL;
   const services = listCallingServices(failing);
@@ -48,9 +58,10 @@ export const wordDependency: Wording<'dependency'> = (cause, context) => {
     ? [detail.reason, formatTargetSummary(target)]
     : [formatTargetSummary(target), detail.reason];
   return {
-    title: detail.title ?? formatTargetHeadline(target),
+    title: detail.title ?? part.title ?? formatTargetHeadline(target),
     reason: joinSentences(
       ...evidence,
+      detail.title === undefined && part.reason,
       overload.reason,
       formatServerIdentity(target, context.topology),
       formatSharedTrait(listFailingCallers(target), peers),
@@ -83,6 +94,27 @@ function wordWait(target: Target, facts: Facts): Detail {
   return slow.title === undefined ? wordStall(target) : slow;
 }
 
+/** Says which calls time out, if the server answers most other calls of the same members. */
+function wordUnansweredPart(target: Target, facts: Facts): Detail {
+  const { name, failing } = target;
+  const answeredCount = sumBy(failing, countAnswered);
+  const timedOutCount = sumBy(failing, ({ failures }) => failures?.failed);
+  // Answers count only if they go on between the timeouts. Earlier answers stay in the figures after a server freezes.
+  const areInterleaved = failing.every(
+    ({ failures }) => failures !== undefined && failures.streak < failures.failed / 2,
+  );
+  if (!areInterleaved || answeredCount < Math.max(HANDFUL, timedOutCount)) return NO_DETAIL;
+  const routes = failing.flatMap(({ from, to }) =>
+    (getFreshReport(from, facts)?.routes ?? []).flatMap(({ route, failures }) => (failures.via === to ? route : [])),
+  );
+  const [, calls] = chooseCallNouns(target);
+  const owners = formatNames([...new Set(routes)].map(formatWork).map(plain));
+  return {
+    title: `${name} does not answer some ${calls} in time`,
+    reason: `It has answered ${formatNumber(answeredCount)} others.${owners && ` Those that time out come from ${owners}.`}`,
+  };
+}
+
 /** Returns the most specific advice that the evidence allows. */
 function adviseOnDependency({ target, isPartial }: DependencyCause, detail: Detail, facts: Facts): string {
   const { place, failing } = target;
@@ -107,13 +139,16 @@ function adviseOnServer(target: Target): string {
     return place === extractKeyName(key)
       ? `Check every broker of this Kafka, not only ${place}, and the network to them.`
       : `Check the broker at ${place} first, then the others, and the network to them.`;
-  if (/^50[24]$/.test(findCommonestFailure(failing)?.code ?? ''))
+  if (isBadGateway(findCommonestFailure(failing)))
     return `Check the server at ${place}, and what it passes requests on to.`;
   return `Check the server at ${place}, ${computeTargetState(target).isWaiting ? 'its load, ' : ''}and the network to it.`;
 }
 
 function adviseOnStep({ place, failing }: Target, facts: Facts): string | undefined {
   const step = findFailingStep(failing);
+  const resolvedName = findResolvedName(failing, facts);
+  if (resolvedName !== undefined)
+    return `DNS works: it answers for ${resolvedName}. Check that the container or service named ${stripPort(place)} runs.`;
   if (step === 'lookup')
     return `Check that the name ${stripPort(place)} still exists, and that its name servers answer.`;
   const [proxy] = step === 'proxy' ? failing.flatMap((calls) => findOutbound(calls, facts)?.proxy ?? []) : [];
@@ -157,7 +192,9 @@ export const wordWrongAddress: Wording<'address'> = ({ service: { name }, added,
   const formerly = formerNames.length === 0 ? 'did not call that address' : `called ${formatNames(formerNames)}`;
   const differences = [...formatVersions(added).map(capital), ...describeEnvironmentDifferences(added)].join('; ');
   const previousVersion = findRollbackVersion(added);
-  const rollback = previousVersion ? `, or roll back to ${previousVersion}` : '';
+  const [rollout] = listRecentRollouts(name, context.facts).filter((recent) => isOfRollout(added.now, recent));
+  const target = previousVersion && (rollout ? formatRollbackTarget(rollout) : `back to ${previousVersion}`);
+  const rollback = target ? `, or roll ${target}` : '';
   return {
     title: `${name} cannot reach ${formatAddressName(added.address)} since its restart`,
     reason: joinSentences(
@@ -198,6 +235,12 @@ export const wordCallers: Wording<'callers'> = ({ service: { name }, target }) =
   title: formatTargetHeadline({ ...target, calls: target.failing }),
   reason: formatTargetSummary(target),
   advice: `Check ${name}: its load, the address that its callers use, and the network to it.`,
+});
+
+export const wordErrorAnswers: Wording<'error-answers'> = ({ service: { name }, target }) => ({
+  title: `${name} answers with ${findCommonestFailure(target.failing)?.code ?? 'errors'}`,
+  reason: `${formatTargetSummary(target)} Muster does not observe the requests of ${name}, so it cannot see the error.`,
+  advice: `Look for the error in the log of ${name}, and at its last change.`,
 });
 
 export const wordConnection: Wording<'connection'> = ({ service, target }, { facts, topology }) => {

@@ -27,18 +27,14 @@ import { groupByRoute } from '../links/own-work.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteRequests, countRouteFailures } from '../symptoms/of-work.js';
 import { ANY_ROUTE, listMembersWithSymptoms, filterByKind, type WorkSymptom } from '../symptoms/symptom.js';
+import { findSharedRollout, findSuspectedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
 import { blameVersion } from '../verdict/suspects.js';
-import { formatBusiestRoute, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
-import {
-  attributeSentence,
-  chooseWorkNoun,
-  formatMembersTitle,
-  joinSentences,
-  listNodeIds,
-  mentionRollout,
-} from './phrases.js';
+import { formatBusiestCode, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
+import { attributeSentence, chooseWorkNoun, formatMembersTitle, joinSentences, listNodeIds } from './phrases.js';
+import { adviseOnRelease, mentionRollout } from './rollouts.js';
+import { formatHotFunction } from './strain.js';
 import type { Wording } from './words.js';
 
 /** Holds the symptoms of one route on all members. */
@@ -151,8 +147,9 @@ function formatBackground(service: Service, failure: Pick<Failures, 'class' | 'v
   const { facts, topology } = context;
   const target = failure.via ? topology.findTargetByUrl(failure.via, service) : undefined;
   if (failure.class === 'pool') return formatConnectionHolder(service.name, target);
-  if (failure.class === 'starved') return formatBusiestRoute(service.expected, facts);
-  if (failure.class !== 'timeout' || target === undefined) return '';
+  if (failure.class === 'starved') return formatBusiestCode(service.expected, facts);
+  if (failure.class !== 'timeout') return '';
+  if (target === undefined) return formatHotFunction(service.expected, facts);
   return wordStall(target).reason || formatCommonestOperation(service.name, target, facts);
 }
 
@@ -182,7 +179,9 @@ export const wordWork: Wording<'work'> = ({ service, routes, blame }, context) =
     reason: joinSentences(formatRoutes(routes), formatBackground(service, failure ?? {}, context)),
     advice: ADVICE_BY_BLAME[blame](service.name, failure, listNodeIds(members)),
   };
-  return mentionRollout(words, service, members, context.facts);
+  // A failure whose class names an exhausted resource may come long after the release that leaks it.
+  const datedRoutes = blame === 'class' && failure?.class !== 'schema' ? [] : worstRoute;
+  return mentionRollout(words, findSuspectedRollout(service.name, members, datedRoutes, context.facts));
 };
 
 export const wordVersion: Wording<'version'> = (cause, { facts }) => {
@@ -200,10 +199,10 @@ export const wordVersion: Wording<'version'> = (cause, { facts }) => {
     title: `${capital(blameVersion(rollout, service.name).name)} fails ${route === ALL_ROUTES ? 'more requests' : route}`,
     reason: joinSentences(
       failure && asSentence(formatFailure(failure)),
-      `Since its rollout ${formatSeconds(rollout.agoMs)} ago, ${newFigures}; ${oldFigures}.`,
+      `Since ${rollout.isRollback ? 'the rollback' : 'its rollout'} ${formatSeconds(rollout.agoMs)} ago, ${newFigures}; ${oldFigures}.`,
       formatRoutes(otherRoutes),
     ),
-    advice: `Roll ${service.name} back to ${rollout.previous}.`,
+    advice: adviseOnRelease(service.name, rollout),
   };
 };
 
@@ -243,5 +242,5 @@ export const wordClient: Wording<'client'> = (cause, context) => {
     ),
     advice: ADVICE_BY_CLASS[fault]?.(service.name) ?? '',
   };
-  return mentionRollout(words, service, members, context.facts);
+  return mentionRollout(words, findSharedRollout(service.name, members, context.facts));
 };

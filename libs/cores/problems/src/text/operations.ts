@@ -25,6 +25,7 @@ import {
 import { findBlocker, findBusiestRoute, findHolder, findOverloader } from '../links/suspects.js';
 import type { Context } from '../topology/topology.js';
 import { chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
+import { formatHotFunction } from './strain.js';
 
 /** A detail adds to the text about a server. If it has a title, that title replaces the one about the whole server. */
 export interface Detail {
@@ -176,8 +177,11 @@ export function formatConnectionHolder(service: string, target: Target | undefin
   );
 }
 
-/** Names the route whose own code takes most of the time of the event loop. */
-export function formatBusiestRoute(members: readonly Watched[], facts: Facts): string {
+/** Names the route and the function that take most of the time of the event loop. */
+export const formatBusiestCode = (members: readonly Watched[], facts: Facts): string =>
+  joinSentences(formatBusiestRoute(members, facts), formatHotFunction(members, facts));
+
+function formatBusiestRoute(members: readonly Watched[], facts: Facts): string {
   const busiest = findBusiestRoute(members, facts);
   if (busiest === undefined) return '';
   const { route, ms, busyMs } = busiest;

@@ -1,12 +1,10 @@
 /** Builds the phrases that the texts of several causes share. */
-import { formatCount, formatNumber, formatSeconds } from '@muster/explain';
+import { formatCount, formatNumber } from '@muster/explain';
 import { isHandler, isJob, isOtherRelease } from '@muster/reports';
-import type { Facts, Watched } from '../input/facts.js';
+import type { Watched } from '../input/facts.js';
 import { type Trait, TRAITS } from '../topology/members.js';
-import { findSharedRollout } from '../topology/rollouts.js';
 import type { Service } from '../topology/topology.js';
-import { nameRollout, nameTrait } from '../verdict/suspects.js';
-import type { Words } from './words.js';
+import { nameTrait } from '../verdict/suspects.js';
 
 export type Verbs = readonly [singular: string, plural: string];
 
@@ -56,18 +54,4 @@ export function formatSharedTrait(failing: readonly Watched[], members: readonly
     return `${failingIds.size === 1 ? 'It has' : 'They share'} ${nameTrait(trait, value)}, unlike ${rest}.`;
   }
   return '';
-}
-
-/**
- * Mentions a recent rollout in the text if all these members belong to that rollout. The text
- * does not blame the rollout.
- */
-export function mentionRollout(words: Words, service: Service, members: readonly Watched[], facts: Facts): Words {
-  const rollout = findSharedRollout(service.name, members, facts);
-  if (rollout === undefined) return words;
-  return {
-    title: `${words.title} on the new ${nameRollout(rollout)}`,
-    reason: `${words.reason} Its rollout began ${formatSeconds(rollout.agoMs)} ago.`,
-    advice: `If this came with ${rollout.version}, roll back to ${rollout.previous}. ${words.advice}`,
-  };
 }

@@ -1,22 +1,25 @@
 /** Says why a service itself is slow: because of how it calls a target, or because of its process. */
-import { formatMean, formatMs } from '@muster/explain';
+import { formatMean, formatMs, plain } from '@muster/explain';
 import { chooseCallNouns } from '@muster/reports';
+import type { Facts } from '../input/facts.js';
 import { computeGrowth, divideOrZero, computeWorkRate, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { chooseWorkNoun, joinSentences } from './phrases.js';
 import { formatAddedShare, formatComparison, formatPart, formatWait } from './slow-figures.js';
+import { findHotFunction, wordFullPool } from './strain.js';
+import type { Reason } from './words.js';
 
-export interface SlowReason {
-  /** Completes a title such as `shop is slow: …`. It is empty if the reason is not known. */
-  readonly label: string;
-  readonly evidence: string;
-  readonly advice: string;
-}
+/** A verdict outlasts the measurement that it rests on, so the text must do without figures for a while. */
+const FORMERLY_FULL_POOL: Reason = {
+  label: 'its thread pool is full',
+  evidence: 'Its jobs have waited for a thread of the pool.',
+  advice: 'Look at its file system calls, crypto and compression, or raise UV_THREADPOOL_SIZE.',
+};
 
 const chooseNoun = ({ slow: [worst] }: Breakdown): string =>
   worst === undefined ? 'request or message' : chooseWorkNoun(worst.name);
 
-export function wordSlowCalls(breakdown: Breakdown, wait: Wait): SlowReason {
+export function wordSlowCalls(breakdown: Breakdown, wait: Wait): Reason {
   const service = breakdown.service.name;
   const target = wait.target.name;
   const share = formatAddedShare(breakdown, wait);
@@ -48,7 +51,7 @@ export function wordSlowCalls(breakdown: Breakdown, wait: Wait): SlowReason {
   };
 }
 
-export function wordSlowProcess(breakdown: Breakdown): SlowReason {
+export function wordSlowProcess(breakdown: Breakdown, facts: Facts): Reason {
   const { fault, load } = breakdown;
   const service = breakdown.service.name;
   const formatTimeShare = (field: 'gcMs' | 'runQueueMs'): string =>
@@ -56,12 +59,18 @@ export function wordSlowProcess(breakdown: Breakdown): SlowReason {
   switch (fault) {
     case 'cpu': {
       const cpu = formatComparison(breakdown, load, ({ cpuMs, n }) => formatMs(divideOrZero(cpuMs, n)), ' of CPU');
+      const hot = findHotFunction(breakdown.members, facts);
+      const place = hot && hot.share > 1 / 2 ? plain(hot.at) : undefined;
       return {
-        label: 'its own code keeps the CPU busy',
+        label: `${place ?? 'its own code'} keeps the CPU busy`,
         evidence: `For each ${chooseNoun(breakdown)} the event loop uses ${cpu}.`,
-        advice: `Take a CPU profile of ${service}, for example with node --cpu-prof.`,
+        advice: place
+          ? `Look at ${place}, and at the data that it is given.`
+          : `Take a CPU profile of ${service}, for example with node --cpu-prof.`,
       };
     }
+    case 'threads':
+      return wordFullPool(breakdown.members, facts) ?? FORMERLY_FULL_POOL;
     case 'gc':
       return {
         label: 'garbage collection',
@@ -86,7 +95,7 @@ export function wordSlowProcess(breakdown: Breakdown): SlowReason {
 }
 
 /** Gives the rate of the slowest route if that rate has grown more than the rate of the whole service. */
-function wordMoreTraffic(breakdown: Breakdown): SlowReason {
+function wordMoreTraffic(breakdown: Breakdown): Reason {
   const { slow, rate, wait, service } = breakdown;
   const route = slow.slice(0, 1).find((work) => computeGrowth(work, computeWorkRate) > computeGrowth(rate, Number));
   const traffic = route ? { now: computeWorkRate(route.now), usual: computeWorkRate(route.usual) } : rate;
@@ -105,7 +114,7 @@ function wordMoreTraffic(breakdown: Breakdown): SlowReason {
   };
 }
 
-function wordUnplacedTime({ isBlocked, service }: Breakdown): SlowReason {
+function wordUnplacedTime({ isBlocked, service }: Breakdown): Reason {
   if (isBlocked)
     return {
       label: 'its event loop stands still',

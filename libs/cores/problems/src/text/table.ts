@@ -3,6 +3,7 @@ import type { Cause } from '../links/cause.js';
 import type { CauseKind } from '../links/traits.js';
 import { wordRecovery } from './affected.js';
 import { wordBrokers } from './of-brokers.js';
+import { wordCaller, wordThreadPool } from './of-callers.js';
 import * as consumers from './of-consumers.js';
 import { wordCaught, wordDry } from './of-hidden.js';
 import * as members from './of-members.js';
@@ -27,8 +28,11 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   restart: targets.wordRestart,
   messages: targets.wordMessages,
   callers: targets.wordCallers,
+  'error-answers': targets.wordErrorAnswers,
   connection: targets.wordConnection,
   cycle: targets.wordCycle,
+  'thread-pool': wordThreadPool,
+  caller: wordCaller,
   zone: places.wordZone,
   place: places.wordPlace,
   check: places.wordCheck,

@@ -18,6 +18,14 @@ export interface Words {
   readonly timeline?: readonly TimelineEntry[];
 }
 
+/** Says why a service is slow or blocked. */
+export interface Reason {
+  /** Completes a title such as `shop is slow: …`. It is empty if the reason is not known. */
+  readonly label: string;
+  readonly evidence: string;
+  readonly advice: string;
+}
+
 export interface WordingContext extends Context {
   readonly incident: RatedIncident;
 }

@@ -58,6 +58,10 @@ export function readNewestTag(members: readonly Watched[], tag: string): string 
   return newest?.tags[tag]?.trim() ?? '';
 }
 
+/** True if an agent has reported a request, message or job of the service, which proves that it can observe them. */
+export const isObserved = ({ all }: Service, { reports }: Facts): boolean =>
+  all.some((member) => reports?.findReport(member)?.hasWork);
+
 export class Topology {
   readonly learned: Learned;
   private readonly servicesByName = new Map<string, Service>();

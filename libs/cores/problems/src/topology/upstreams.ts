@@ -6,14 +6,16 @@ import type { Outbound } from '@muster/contracts';
 import { addressIn, type Calls, CLEAR_SHARE, stripPort, sumBy, type Target } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
 import { findOwnHost, hasVirtualHosts, identifyMachine, isLoopback } from './hosts.js';
+import { isAnswering } from './members.js';
 
 /**
  * Says why a service is thought to be behind a server, from the strongest evidence to the weakest.
  * - `address`: the service gets requests from the server's IP address.
  * - `name`: the service gets requests with the server's host name, in numbers that fit the calls to the server.
+ * - `host`: the service has no member left, ran on the server's machine, and got requests with the server's host name.
  * - `stranger`: the service gets requests from a private address that belongs to no member, such as a proxy's pod.
  */
-export type UpstreamEvidence = 'address' | 'name' | 'stranger';
+export type UpstreamEvidence = 'address' | 'name' | 'host' | 'stranger';
 
 /** The requests that one member receives with one `Host` header. */
 interface ReceivedRequests {
@@ -48,6 +50,9 @@ export function findUpstreams(target: Target, facts: Facts): Map<string, Upstrea
     if (isLoopback(ip)) return targetMachines.has(identifyMachine(receiver));
     return targetIps.has(ip) || targetMachines.has(ip) || !memberIps.has(ip);
   };
+  const calledHosts = new Set(direct.map(({ host }) => host));
+  const wasAtTargetAddress = ({ member, host }: ReceivedRequests): boolean =>
+    calledHosts.has(host) && (targetIps.has(findOwnHost(member)) || targetMachines.has(identifyMachine(member)));
   const callCount = sumBy(target.calls, ({ n }) => n);
 
   for (const [service, members] of Map.groupBy(facts.members, (member) => member.service)) {
@@ -55,6 +60,7 @@ export function findUpstreams(target: Target, facts: Facts): Map<string, Upstrea
     const namedCount = sumBy(received, ({ host, ips, count }) => (targetHosts.has(host) && ips.length > 0 ? count : 0));
     if (received.some(({ ips }) => ips.some(isTargetIp))) upstreams.set(service, 'address');
     else if (namedCount > CLEAR_SHARE * callCount) upstreams.set(service, 'name');
+    else if (!members.some(isAnswering) && received.some(wasAtTargetAddress)) upstreams.set(service, 'host');
     else if (received.some(({ ips, member }) => ips.some((ip) => isStrangerIp(ip, member))))
       upstreams.set(service, 'stranger');
   }

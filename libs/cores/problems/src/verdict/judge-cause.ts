@@ -2,6 +2,7 @@
 import type { Cause } from '../links/cause.js';
 import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
 import { listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
+import { judgeCaller, judgeThreadPool } from './of-callers.js';
 import { judgeGroup, judgeJob, judgeWatchedKafka } from './of-consumers.js';
 import { judgeCaught } from './of-hidden.js';
 import * as members from './of-members.js';
@@ -37,6 +38,8 @@ const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } =
   callers: targets.judgeCallee,
   connection: targets.judgeConnection,
   cycle: targets.judgeCycle,
+  'thread-pool': judgeThreadPool,
+  caller: judgeCaller,
   zone: members.judgeZone,
   place: members.judgePlace,
   check: members.judgeCheck,

@@ -50,7 +50,12 @@ function listCallsToSuspect(cause: Cause, topology: Topology): readonly Calls[] 
   if (cause.kind === 'brokers' || cause.kind === 'virtual-hosts')
     return cause.servers.flatMap((server) => listCallsToSuspect(server, topology));
   if (cause.kind === 'dependency') return listCallsToFailingServer(cause.target, topology);
-  if (cause.kind === 'callers' || cause.kind === 'connection' || cause.kind === 'unanswered')
+  if (
+    cause.kind === 'callers' ||
+    cause.kind === 'connection' ||
+    cause.kind === 'unanswered' ||
+    cause.kind === 'error-answers'
+  )
     return cause.target.service === null ? [] : cause.target.failing;
   if (cause.kind === 'slow') return listCallsToSingleServer(cause.breakdown.wait?.target, cause.key);
   return cause.kind === 'rise' ? listCallsToSingleServer(cause.target, cause.key) : [];

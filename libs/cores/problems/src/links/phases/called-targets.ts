@@ -1,5 +1,5 @@
 /**
- * Phase 5 explains failing calls by their target. A call is linked to the trouble of the called service, or of whatever
+ * Phase 6 explains failing calls by their target. A call is linked to the trouble of the called service, or of whatever
  * stands behind a proxy or a pooler. If no such trouble is seen, the target itself is blamed.
  *
  * This phase runs before a service is blamed for its own fault, because a service whose failures lead to a broken

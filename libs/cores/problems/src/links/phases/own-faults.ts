@@ -1,5 +1,5 @@
 /**
- * Phase 6 blames a service, group or job for the symptoms that no earlier phase has explained.
+ * Phase 7 blames a service, group or job for the symptoms that no earlier phase has explained.
  *
  * This phase must be the last, because it gives a cause to whatever is left. An explainer for a more specific cause
  * belongs in an earlier phase, or just before `explainByOwnFault`.

@@ -1,5 +1,5 @@
 /**
- * Phase 3 explains symptoms of several services or targets by one thing that they share: DNS, an egress proxy, a host,
+ * Phase 4 explains symptoms of several services or targets by one thing that they share: DNS, an egress proxy, a host,
  * a zone or a health check.
  *
  * This phase runs before slowdowns and called targets, because those phases would blame each target separately and so

@@ -1,5 +1,5 @@
 /**
- * Phase 4 explains slow work and lagging consumer groups by where the added time is spent.
+ * Phase 5 explains slow work and lagging consumer groups by where the added time is spent.
  *
  * This phase runs before called targets are blamed, because an overloaded process makes its own calls time out. Those
  * timeouts must be linked to the slowdown first, or else a healthy server would be blamed for them.

@@ -1,0 +1,164 @@
+/**
+ * Rules out the caller before its timeouts are blamed on a server or the network. The caller is blamed if it gives up
+ * sooner than its calls usually take, if it has multiplied its calls, or if only its new release has such timeouts.
+ * None of these applies while the called side shows trouble by itself.
+ */
+import {
+  type Calls,
+  CLEAR_SHARE,
+  countAbove,
+  findCommonestFailure,
+  findFailingStep,
+  findServerError,
+  GROWN_TIMES,
+  HANDFUL,
+  isOfRollout,
+  JUMP,
+  type Rollout,
+  SLOW_INTERVALS,
+  sumBy,
+  SURGE_TIMES,
+  WINDOW_MS,
+} from '@muster/reports';
+import { type Facts, getFreshReport } from '../input/facts.js';
+import type { Fault } from '../input/fault.js';
+import { countFailedOrSlowCalls, countSlowCalls } from '../symptoms/of-calls.js';
+import type { CallsSymptom } from '../symptoms/symptom.js';
+import { findSharedRollout } from '../topology/rollouts.js';
+import type { Context } from '../topology/topology.js';
+import { computeMeanDurationMs, computeWorkRate, divideOrZero } from './added-time.js';
+import { listNotableCalls } from './by-calls.js';
+import type { CallerCause, CallerMistake } from './cause.js';
+import type { Graph } from './graph.js';
+import {
+  countAnswered,
+  doGetAnswers,
+  isAbandoned,
+  isFailure,
+  isOnlyWaiting,
+  isTargetTroubled,
+  listOtherCallers,
+} from './waits.js';
+
+export const CALLER_FAULTS: Readonly<Record<CallerMistake['fault'], Fault>> = {
+  'time-limit': 'time-limit',
+  'call-surge': 'overload',
+  'new-release': 'timeout',
+};
+
+export function explainByCaller(graph: Graph, context: Context): void {
+  for (const calls of listNotableCalls(graph)) {
+    const { key, service, target } = calls;
+    if (!mayBeCallersFault(calls, graph)) continue;
+    const rollout = findRolloutThatBroughtTrouble(calls, context.facts);
+    const mistake =
+      findShortTimeLimit(calls, context) ?? findCallSurge(calls, context) ?? (rollout && { fault: 'new-release' });
+    if (mistake === undefined) continue;
+    // The called service sees the same timeouts as requests that their caller has abandoned.
+    const abandoned = graph.listSymptomsAt(target.key).filter(isAbandoned).filter(graph.isUnlinked);
+    const isUnknown = mistake.fault === 'new-release' && !isReleaseProven(calls, context);
+    const cause: CallerCause = { kind: 'caller', key, service, symptoms: [calls], calls, mistake, rollout, isUnknown };
+    graph.blame(cause, 'caller');
+    for (const work of abandoned) graph.link(work, [calls], 'consequence');
+  }
+}
+
+function mayBeCallersFault(symptom: CallsSymptom, graph: Graph): boolean {
+  const { target, calls } = symptom;
+  const hasReachedServer = findFailingStep(calls) === '';
+  const namesServerError = findServerError(findCommonestFailure(calls)) !== undefined;
+  if (target.isExternal || !calls.every(isOnlyWaiting) || !hasReachedServer || namesServerError) return false;
+  return isFailure([symptom], graph) && !isTargetTroubled(symptom, graph);
+}
+
+/** True if the open problem of the calling service already blames it for this fault. */
+const isBlamedAlready = ({ key }: CallsSymptom, fault: CallerMistake['fault'], { past }: Context): boolean =>
+  past.findProblem(key)?.faultKind === CALLER_FAULTS[fault];
+
+/**
+ * Finds timeouts that come so early that they would also have hit the calls of a normal day. The caller's time limit
+ * must then have become shorter, because those calls used to succeed.
+ */
+function findShortTimeLimit(symptom: CallsSymptom, context: Context): CallerMistake | undefined {
+  const { service, calls } = symptom;
+  const usual = context.facts.reports?.baselines.get(service.name)?.series.get(calls[0]?.to ?? '')?.usual;
+  const count = sumBy(calls, ({ n }) => n);
+  const failedShare = divideOrZero(count - sumBy(calls, countAnswered), count);
+  if (usual === undefined || usual.n < HANDFUL || sumBy(calls, countSlowCalls) > 0) return undefined;
+  const usualMs = computeMeanDurationMs(usual);
+  if (failedShare === 0)
+    return isBlamedAlready(symptom, 'time-limit', context) ? { fault: 'time-limit', usualMs } : undefined;
+  // A report has one mean for all calls. The answered calls are assumed to have taken their usual time, and the rest of
+  // the time is that of the calls that timed out.
+  const meanMs = sumBy(calls, ({ n, ms }) => n * ms) / count;
+  const limitMs = Math.max(meanMs, (meanMs - (1 - failedShare) * usualMs) / failedShare);
+  // Histogram buckets are a factor of 1.4 wide and timers fire late, so the limit is only known within a factor.
+  const usuallyLongerShare = countAbove(usual, limitMs / GROWN_TIMES) / usual.n;
+  return usuallyLongerShare >= failedShare / 2 ? { fault: 'time-limit', limitMs, usualMs } : undefined;
+}
+
+/**
+ * Finds a caller that makes several times as many calls for each request as usual. The server must also answer clearly
+ * more calls than usual, because retries multiply the calls to a broken server too.
+ */
+function findCallSurge(symptom: CallsSymptom, context: Context): CallerMistake | undefined {
+  const { facts } = context;
+  const { service, calls, sinceUnixMs } = symptom;
+  const { reports } = facts;
+  const load = reports?.baselines.get(service.name)?.load;
+  if (reports === undefined || load === undefined) return undefined;
+  const beganUnixMs = context.past.findProblem(symptom.key)?.openedAtUnixMs ?? sinceUnixMs;
+  const usual = load.sumUsualBefore(reports.nowMs - (facts.nowUnixMs - beganUnixMs) - SLOW_INTERVALS.ms);
+  const usualCalls = sumBy(usual.uses ?? [], ({ to, n }) => (calls.some((report) => report.to === to) ? n : 0));
+  if (usualCalls === 0 || usual.n === 0) return undefined;
+
+  const usualInWindow = (calls.length * WINDOW_MS * usualCalls) / usual.spanMs;
+  const workCount = Math.max(
+    sumBy(calls, ({ from }) => getFreshReport(from, facts)?.requests.count),
+    calls.length * WINDOW_MS * computeWorkRate(usual),
+  );
+  const perWork = { now: sumBy(calls, ({ n }) => n) / workCount, usual: usualCalls / usual.n };
+  const answeredCount = sumBy(calls, countAnswered);
+  const hasMultiplied = perWork.now >= SURGE_TIMES * perWork.usual;
+  const answersMore = answeredCount >= GROWN_TIMES * perWork.usual * workCount + JUMP.more;
+  const goesOn = isBlamedAlready(symptom, 'call-surge', context) && answeredCount >= usualInWindow;
+  return hasMultiplied && (answersMore || goesOn) ? { fault: 'call-surge', perWork } : undefined;
+}
+
+/**
+ * Returns the recent rollout with which the trouble came. The calls must never have worked on the new release, while
+ * they worked up to the last report of the process that it replaces.
+ */
+function findRolloutThatBroughtTrouble(symptom: CallsSymptom, facts: Facts): Rollout | undefined {
+  const { service, calls } = symptom;
+  const members = calls.map(({ from }) => from);
+  const rollout = findSharedRollout(service.name, members, facts);
+  const record = rollout && facts.reports?.findReleaseRecords(service.name, rollout)?.own;
+  if (rollout === undefined || record === undefined) return undefined;
+  const worksOnNewRelease =
+    calls.some(({ to }) => record.findFirstSuccessMs(to) !== undefined) ||
+    doGetAnswers(
+      listOtherCallers(symptom).filter(({ from }) => from.service === service.name && isOfRollout(from, rollout)),
+    );
+  return !worksOnNewRelease && calls.some((report) => didWorkBefore(report, facts)) ? rollout : undefined;
+}
+
+function didWorkBefore({ from, to }: Calls, { reports }: Facts): boolean {
+  const start = reports?.findLatestStart(from);
+  const before = start && reports?.findStarts(from.service)?.findEarlierStart(start, start.startedMs);
+  const report = before?.calls?.find((earlier) => earlier.to === to);
+  if (report === undefined || report.n === 0) return false;
+  return countFailedOrSlowCalls({ ...report, from }) < CLEAR_SHARE * report.n && !report.failures?.streak;
+}
+
+/**
+ * True if the called side is seen to work for others, so that only the release is left to blame. One failing member
+ * among several does not prove that, because its host may be at fault.
+ */
+function isReleaseProven(symptom: CallsSymptom, { facts, topology }: Context): boolean {
+  const { service, target, calls } = symptom;
+  const callee = target.service === null ? undefined : topology.getService(target.service);
+  const isCalleeAnswering = callee?.expected.some((member) => getFreshReport(member, facts)?.requests.count) === true;
+  const isTargetWorking = isCalleeAnswering || doGetAnswers(listOtherCallers(symptom));
+  return isTargetWorking && (calls.length > 1 || service.expected.length === 1);
+}

@@ -1,0 +1,104 @@
+/** Words the causes in which a service's own process or settings make its calls and its work wait. */
+import { capital, formatMean, formatMs, formatNames } from '@muster/explain';
+import { chooseCallNouns, formatTargetSummary } from '@muster/reports';
+import type { CallerCause } from '../links/cause.js';
+import { groupByRoute } from '../links/own-work.js';
+import { filterByKind } from '../symptoms/symptom.js';
+import { findSharedRollout } from '../topology/rollouts.js';
+import { blameVersion, nameRollout } from '../verdict/suspects.js';
+import { formatRoutes } from './of-work.js';
+import { formatCommonestOperation } from './operations.js';
+import { joinSentences, listNodeIds } from './phrases.js';
+import {
+  adviseOnRelease,
+  formatOnRelease,
+  formatRollbackTarget,
+  formatRolloutAge,
+  mentionRollout,
+} from './rollouts.js';
+import { wordFullPool } from './strain.js';
+import type { Wording, WordingContext, Words } from './words.js';
+
+/** Describes the routes of the blamed service that fail in this incident. */
+function formatFailingRoutes(key: string, { incident }: WordingContext): string {
+  const work = filterByKind('work', incident.symptoms).filter((symptom) => symptom.key === key && symptom.isMaterial);
+  return formatRoutes(groupByRoute(work));
+}
+
+export const wordThreadPool: Wording<'thread-pool'> = ({ key, service, members, symptoms }, context) => {
+  const { label = '', evidence, advice = '' } = wordFullPool(members, context.facts) ?? {};
+  const who = members.length < service.expected.length ? formatNames(listNodeIds(members)) : service.name;
+  const targets = filterByKind('calls', symptoms).map(({ target }) => target.name);
+  const words = {
+    title: `${who} is blocked: ${label}`,
+    reason: joinSentences(
+      evidence,
+      targets.length > 0 && `Its calls to ${formatNames(targets)} wait for those threads too.`,
+      formatFailingRoutes(key, context),
+    ),
+    advice,
+  };
+  return mentionRollout(words, findSharedRollout(service.name, members, context.facts));
+};
+
+export const wordCaller: Wording<'caller'> = (cause, context) => {
+  const { key, service, calls, rollout, mistake } = cause;
+  const words = wordCallersFault(cause, context);
+  const reason = joinSentences(
+    words.reason,
+    formatTargetSummary({ ...calls.target, failing: [...calls.calls] }),
+    formatFailingRoutes(key, context),
+  );
+  if (rollout === undefined || mistake.fault === 'new-release') return { ...words, reason };
+  return {
+    title: `${words.title} ${formatOnRelease(rollout)}`,
+    reason: `${reason} ${formatRolloutAge(rollout)}`,
+    advice: joinSentences(formatRollbackTarget(rollout) && adviseOnRelease(service.name, rollout), words.advice),
+  };
+};
+
+function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words {
+  const { service, calls, mistake } = cause;
+  const { name } = service;
+  const { target } = calls;
+  const [, nouns] = chooseCallNouns(target);
+  switch (mistake.fault) {
+    case 'time-limit': {
+      const limit = mistake.limitMs === undefined ? 'sooner' : `after about ${formatMs(mistake.limitMs)}`;
+      return {
+        title: `The time limit of ${name} for ${target.name} is too short`,
+        reason: `It gives up ${limit}, and these ${nouns} usually take ${formatMs(mistake.usualMs)}.`,
+        advice: `Raise the timeout that ${name} sets for its ${nouns} to ${target.name}.`,
+      };
+    }
+    case 'call-surge':
+      return {
+        title: `${name} floods ${target.name} with ${nouns}`,
+        reason: joinSentences(
+          `It makes ${formatMean(mistake.perWork.now)} ${nouns} for each request or message, usually ${formatMean(mistake.perWork.usual)}. The server answers more of them than usual.`,
+          formatCommonestOperation(name, target, facts),
+        ),
+        advice: `Look for ${nouns} in a loop in ${name}, for retries, for a new batch, and for a cache that misses.`,
+      };
+    case 'new-release':
+      return wordNewRelease(cause);
+  }
+}
+
+function wordNewRelease({ service: { name }, calls: { target }, rollout, isUnknown }: CallerCause): Words {
+  if (rollout === undefined) return { title: '', reason: '', advice: '' };
+  const [, nouns] = chooseCallNouns(target);
+  const history = `These ${nouns} worked on ${rollout.previous}, and have never worked on ${rollout.version}. ${formatRolloutAge(rollout)}`;
+  if (!isUnknown)
+    return {
+      title: `${capital(blameVersion(rollout, name).name)} times out on its ${nouns} to ${target.name}`,
+      reason: `${history} ${target.name} answers other ${nouns}.`,
+      advice: `${adviseOnRelease(name, rollout)} Then compare the ${nouns} and their time limits.`,
+    };
+  const rollback = formatRollbackTarget(rollout);
+  return {
+    title: `The ${nouns} of ${name} to ${target.name} time out ${formatOnRelease(rollout)}`,
+    reason: `${history} Muster cannot tell whether ${nameRollout(rollout)} or ${target.name} is at fault.`,
+    advice: `Check whether ${target.name} answers from where ${name} runs. If it does, ${rollback ? `roll ${name} ${rollback}` : `compare the ${nouns} and their time limits`}.`,
+  };
+}

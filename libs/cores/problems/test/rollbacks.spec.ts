@@ -1,0 +1,88 @@
+/** Tests that a rollback is recognised, and is advised only towards a better release that the failure came after. */
+import { CallingWorld } from '../testing/calling-world.js';
+
+const bug = (name: string) => ({ class: 'bug', via: '', error: `${name}: no`, at: `${name} (cart.js:1)` });
+
+let world: CallingWorld;
+beforeEach(() => void (world = new CallingWorld()));
+
+/** Replaces all members with a version whose requests all fail with the given error, or all succeed. */
+function release(version: string, seconds: number, error?: string): void {
+  world.deploy('shop', version);
+  fail(seconds, error);
+}
+
+function fail(seconds: number, error?: string): void {
+  world.change('shop', { ownFailure: () => (error === undefined ? undefined : bug(error)) });
+  world.run(seconds);
+}
+
+const describeOpen = (): string => world.open.map(({ title, advice }) => `${title}. ${advice}`).join();
+
+test.each([
+  ['1.0.0', '1.1.0'],
+  ['9f8b5c4', '5c4b7d9'],
+])('a later failure of %s is not blamed on the rollback from %s', (good, broken) => {
+  release(good, 50);
+  release(broken, 25, 'TypeError');
+  expect(describeOpen()).toContain(`roll back to ${good}`);
+  release(good, 100);
+  fail(10, 'RangeError');
+  expect(describeOpen()).toBe('shop fails GET /a. Fix that error in shop, where it is thrown.');
+  expect(world.open[0]?.timeline?.map(({ text }) => text)).toContain(
+    `The rollback of shop from ${broken} to ${good} began`,
+  );
+});
+
+test('a version that fails from the moment of a rollback is named, without advice to return', () => {
+  release('2.0.0', 90);
+  release('1.9.0', 60, 'TypeError');
+  const texts = world.told.map(({ title, advice }) => `${title}. ${advice}`);
+  expect(texts[0]).toContain('since the rollback to version 1.9.0');
+  expect([...texts, describeOpen()].join()).not.toContain('back to 2.0.0');
+});
+
+test('a release that is deployed again after its rollback is new again', () => {
+  for (const version of ['aa', 'bb', 'aa']) release(version, 50);
+  release('bb', 15, 'TypeError');
+  expect(describeOpen()).toContain('on the new version bb. If this came with bb, roll back to aa.');
+});
+
+test('a failed fix is rolled back to the last good release, and not to the one that it was to fix', () => {
+  release('1.0.0', 50);
+  release('1.1.0', 25, 'TypeError');
+  release('1.1.1', 15, 'RangeError');
+  expect(describeOpen()).toContain('roll back to 1.0.0 (1.1.0 had faults too).');
+});
+
+test('a release is not mentioned for an error that the previous release had too', () => {
+  release('1.0.0', 200);
+  fail(15, 'TypeError');
+  release('1.1.0', 15, 'TypeError');
+  expect(describeOpen()).toBe('shop fails GET /a. Fix that error in shop, where it is thrown.');
+});
+
+test('a release is not mentioned for a route that has worked on it for minutes', () => {
+  release('1.0.0', 50);
+  release('1.1.0', 400);
+  fail(15, 'TypeError');
+  expect(describeOpen()).not.toContain('1.0.0');
+});
+
+test.each([
+  ['1.2.0', 'on the new version 1.2.0. Fix that error, or roll shop back to 1.1.0.'],
+  ['1.0.0', 'since the rollback to version 1.0.0. 1.0.0 may not fit what 1.1.0 has left behind.'],
+])(
+  'if %s crashes at its start while no member serves, the release that ran last is the previous one',
+  (version, text) => {
+    release('1.0.0', 50);
+    release('1.1.0', 50);
+    world.deploy('shop', version, { count: 0 });
+    for (const incarnation of [1, 2, 3]) {
+      const report = { nodeId: 'new', service: 'shop', isAtStart: true, cause: 'exception', version, incarnation };
+      world.reports.takeExit(report, world.nowUnixMs);
+      world.run(5);
+    }
+    expect(describeOpen()).toContain(text);
+  },
+);
