@@ -95,8 +95,14 @@ export const failuresSchema = z.object({
   at: z.string().max(128).optional(),
   /** Only for routes whose own error says no more than their status. */
   handled: handledErrorSchema.optional(),
-  /** The Kafka topic of that failure. */
+  /**
+   * The Kafka topic of that failure. While one topic or broker fails, the streak counts only its sends, including those
+   * that the client still retries. The code is then Kafka's name of its answer, or `broker-silent`, or `overtaken` for
+   * sends that wait while later ones succeed.
+   */
   topic: z.string().max(256).optional(),
+  /** Only with the code `broker-silent`: the `HOST:PORT` of the one Kafka broker that does not answer. */
+  broker: z.string().max(TARGET_LENGTH_MAX).optional(),
 });
 export type Failures = z.infer<typeof failuresSchema>;
 

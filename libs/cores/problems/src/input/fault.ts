@@ -40,6 +40,16 @@ const FAULTS = {
   overload: { repair: 'limit', released: 'overload' },
   address: { repair: 'address', released: ADDRESS_FAULT },
 
+  // The following faults are those of one topic or broker in a Kafka cluster that still answers.
+  'topic-missing': { repair: 'topic', released: 'unavailable' },
+  'topic-denied': { repair: 'topic-rights', released: 'unavailable' },
+  // Confluent's client reports a missing right with the class `auth`, and programs know it by that value.
+  'topic-denied-auth': { repair: 'topic-rights', released: 'auth' },
+  'record-too-large': { repair: 'record-size', released: 'unavailable' },
+  'no-leader': { repair: 'partition-leader', released: 'unavailable' },
+  'too-few-replicas': { repair: 'replicas', released: 'unavailable' },
+  'broker-silent': { repair: 'broker', released: 'unavailable' },
+
   // The following faults are those of a service's requests, messages and jobs. Most are named after the agent's
   // class of the failure.
   bug: { repair: 'code', released: 'bug' },

@@ -15,6 +15,7 @@ import {
 import { extractKeyName, convertToUnixMs, type Watched } from '../input/facts.js';
 import type { Fault } from '../input/fault.js';
 import type { CauseOf } from '../links/cause.js';
+import { type KafkaAnswer, listKafkaAnswers } from '../links/kafka-answers.js';
 import type { CallsSymptom, CrashSymptom } from '../symptoms/symptom.js';
 import {
   blameAbsentMember,
@@ -25,7 +26,7 @@ import {
   blameServices,
   DNS_SUSPECT,
 } from './suspects.js';
-import type { Judge } from './verdict.js';
+import type { Judge, Suspect } from './verdict.js';
 
 const SERVER_FAULTS: Readonly<Record<ServerError, Fault>> = {
   'postgres-read-only': 'read-only',
@@ -97,11 +98,22 @@ export const judgeDropped: Judge<'dropped'> = ({ address, crashes }, { facts }) 
 const judgeServer: Judge<'dependency' | 'dropped'> = (cause, context) =>
   cause.kind === 'dropped' ? judgeDropped(cause, context) : judgeDependency(cause, context);
 
-export const judgeBrokers: Judge<'brokers'> = ({ servers: [first], isBus }, context) => ({
-  ...judgeServer(first, context),
-  kind: isBus ? 'bus' : 'failing',
-  culprit: 'source',
-});
+export const judgeBrokers: Judge<'brokers'> = (cause, context) => {
+  const [first] = cause.servers;
+  const [answer] = listKafkaAnswers(cause);
+  const ofPart = answer &&
+    first.kind === 'dependency' && { fault: findKafkaFault(answer), suspect: blameKafka(answer, first.target) };
+  return { ...judgeServer(first, context), ...ofPart, kind: cause.isBus ? 'bus' : 'failing', culprit: 'source' };
+};
+
+function findKafkaFault({ kind, calls }: KafkaAnswer): Fault {
+  if (kind === 'overtaken') return 'unresponsive';
+  return kind === 'topic-denied' && findCommonestFailure(calls)?.class === 'auth' ? 'topic-denied-auth' : kind;
+}
+
+/** A silent broker is blamed in place of the broker after which the cluster happens to be named. */
+const blameKafka = ({ brokers: [broker] }: KafkaAnswer, { scheme, place }: Target): Suspect =>
+  blameServer({ scheme, place: broker ?? place });
 
 export const judgeVirtualHosts: Judge<'virtual-hosts'> = ({ servers }, context) => ({
   ...judgeDependency(servers[0], context),

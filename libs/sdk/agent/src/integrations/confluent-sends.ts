@@ -9,6 +9,7 @@ import { memoized } from '../hooks/memoized.js';
 import { addressOf } from '../observe/call-table.js';
 import { classIn, type Failure, failureOf } from '../observe/failure.js';
 import { FlowTable } from '../observe/flow-table.js';
+import { findRefusalBehind, type Refusal } from '../observe/kafka-refusals.js';
 import { beginSend } from './kafka-sends.js';
 import { noteUnobserved } from './unobserved.js';
 
@@ -41,6 +42,20 @@ export function failureOfConfluent(error: unknown): Failure {
   return name === undefined ? failureOf(error) : { class: classIn(CLASSES, name) ?? 'remote', code: name, error };
 }
 
+/** librdkafka has codes of its own for a topic or partition that Kafka's metadata lacks. */
+const MISSING_TOPIC_CODES: ReadonlySet<string> = new Set([
+  'ERR__UNKNOWN_TOPIC',
+  'ERR__UNKNOWN_PARTITION',
+  'ERR_UNKNOWN_TOPIC_ID',
+]);
+
+/** The refusal keeps librdkafka's name of the error, which is the one that the application logs. */
+function findRefusalOfConfluent({ code, error }: Failure): Refusal | undefined {
+  if (MISSING_TOPIC_CODES.has(code)) return { code, isOfPartition: false };
+  const refusal = findRefusalBehind(error);
+  return refusal && { ...refusal, code };
+}
+
 export const readFirstBroker = memoized((brokers): string | undefined => {
   const [, ipv6, host = ipv6, port = KAFKA_PORT] = FIRST_BROKER.exec(brokers) ?? [];
   return host === undefined ? undefined : addressOf(host, port);
@@ -62,7 +77,12 @@ export function followKafkaJsProducer(exports: unknown): void {
     const config = markInternalClient(facade);
     const brokers = config?.['bootstrap.servers'] ?? config?.['metadata.broker.list'];
     if (brokers !== undefined) noteUnobserved("the connections of Confluent's Kafka client");
-    return beginSend(typeof brokers === 'string' ? readFirstBroker(brokers) : undefined, given, failureOfConfluent);
+    return beginSend(
+      typeof brokers === 'string' ? readFirstBroker(brokers) : undefined,
+      given,
+      failureOfConfluent,
+      findRefusalOfConfluent,
+    );
   });
 }
 

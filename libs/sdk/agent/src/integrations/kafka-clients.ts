@@ -27,7 +27,8 @@ import {
   markKafkaJsConsumers,
   noteUnwatchedConsumers,
 } from './confluent-sends.js';
-import type { Integration } from './integration.js';
+import { type Integration, libraries } from './integration.js';
+import { followKafkaJsAnswers, followPlatformaticAnswers } from './kafka-answers.js';
 import { followRecords } from './platformatic-records.js';
 
 /** `group` is given where the consumer does not expose it. */
@@ -77,14 +78,22 @@ export function watchEveryConsumer(watch: Watcher): Undo {
   };
 }
 
-export const observePlatformatic = (): Undo =>
-  onPlatformatic(({ type, instance }: { type: string; instance: EventEmitter }) => {
+export function observePlatformatic(): Undo {
+  let undoAnswers: Undo | undefined;
+  const undoInstances = onPlatformatic(({ type, instance }: { type: string; instance: EventEmitter }) => {
     noteKafkaClient();
+    libraries.patched.add('@platformatic/kafka');
+    undoAnswers ??= followPlatformaticAnswers();
     if (type === 'producer')
       countSends(instance, followPlatformatic(instance), () => fieldsOf(instance).closed === true);
     else if (type === 'consumer' || type === 'admin') followPlatformatic(instance);
     else if (type === 'messages-stream') followRecords(instance);
   });
+  return () => {
+    undoInstances();
+    undoAnswers?.();
+  };
+}
 
 let hasOwnProducer = false;
 
@@ -104,6 +113,7 @@ export const kafkajs: Integration = {
   patches: {
     'src/consumer/consumerGroup.js': followFetches,
     'src/cluster/brokerPool.js': followMetadata,
+    'src/network/connection.js': followKafkaJsAnswers,
     'index.js'(exports) {
       const kafka = prototypeOf(exports, 'Kafka');
       noteKafkaJsLoaded();

@@ -1,11 +1,12 @@
 /** Sends of kafkajs and `@platformatic/kafka`. A cluster is named after the first broker that a client has reached. */
 import type { EventEmitter } from 'node:events';
-import { before, follow, safely } from '../hooks/guards.js';
+import { before, follow, type Outcome, safely } from '../hooks/guards.js';
+import { memoized } from '../hooks/memoized.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
-import type { Call } from '../observe/call.js';
 import { clusters } from '../observe/clusters.js';
 import { type Failure, failureOf } from '../observe/failure.js';
 import { FlowTable } from '../observe/flow-table.js';
+import type { Refusal } from '../observe/kafka-refusals.js';
 import { countRecordsByTopic } from './kafka-records.js';
 
 export interface KafkaJsClient {
@@ -25,6 +26,12 @@ type FirstBroker = () => string | undefined;
 
 const nothing = (): void => undefined;
 
+/** kafkajs joins host and port as it has got them, without brackets around an IPv6 address. */
+const normalizeBroker = memoized((broker): string => {
+  const colonAt = broker.lastIndexOf(':');
+  return addressOf(broker.slice(0, colonAt), broker.slice(colonAt + 1));
+});
+
 function followBrokers(listen: (answered: (address: string) => void) => void): FirstBroker {
   let first: string | undefined;
   listen((address) => {
@@ -35,7 +42,12 @@ function followBrokers(listen: (answered: (address: string) => void) => void): F
 }
 
 export const followKafkaJs = (client: KafkaJsClient): FirstBroker =>
-  followBrokers((answered) => client.on(client.events.REQUEST, ({ payload }) => answered(payload.broker)));
+  followBrokers((answered) =>
+    client.on(client.events.REQUEST, ({ payload }) => {
+      answered(payload.broker);
+      CallTable.current?.brokerResponded(normalizeBroker(payload.broker));
+    }),
+  );
 
 function nameCluster(id: unknown, brokers: Iterable<Broker>, seed: string | undefined): void {
   const nodes = [...brokers].map(({ host, port }) => addressOf(host, port));
@@ -81,22 +93,47 @@ export function countSends(producer: unknown, broker: FirstBroker, isClosed: () 
 
 const failureAfterClose = (error: unknown): Failure => failureOf(error, 'local');
 
-/** Counts the records at once. The send is a call only if the `address` of its cluster is known. */
+/**
+ * Counts the records at once. The send is a call only if the `address` of its cluster is known. `findRefusal` is for a
+ * client that shows Kafka's answer only in the error with which a send ends.
+ */
 export function beginSend(
   address: string | undefined,
   given: unknown,
   classify: (error: unknown) => Failure,
-): Call | undefined {
+  findRefusal?: (failure: Failure) => Refusal | undefined,
+): Outcome | undefined {
   const counts = countRecordsByTopic(given);
   for (const [topic, records] of counts) if (records > 0) FlowTable.current?.addSent(topic, records);
   const table = CallTable.current;
   if (table === null || address === undefined) return undefined;
   const [topic] = counts.keys();
-  table.target('kafka', address).topic = topic;
-  return table.begin('kafka', address, {
+  const target = table.target('kafka', address);
+  target.topic = topic;
+  const topics = table.topicsOf(target);
+  const send = topics.begin(counts.keys());
+  const call = table.begin('kafka', address, {
     failureOf(error) {
       const failure = classify(error);
-      return failure.class === 'local' ? failure : { ...failure, topic };
+      if (failure.class === 'local') return failure;
+      const refusal = findRefusal?.(failure);
+      if (refusal !== undefined && topic !== undefined) topics.noteRefusal(topic, refusal, failure.class);
+      return topics.explainFailure(send, failure);
     },
   });
+  return {
+    succeeded(result) {
+      topics.end(send, true);
+      call.succeeded(result);
+    },
+    failed(error) {
+      topics.end(send, false);
+      call.failed(error);
+    },
+    drop() {
+      topics.end(send, false);
+      call.drop();
+    },
+    resume: (callback) => call.resume(callback),
+  };
 }

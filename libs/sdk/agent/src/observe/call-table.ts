@@ -8,6 +8,9 @@ import { clusters } from './clusters.js';
 import { hasContext } from './context.js';
 import { Histograms } from './histograms.js';
 import { digestOfHost } from './hosts.js';
+import { KafkaBrokers, mayShareCluster } from './kafka-brokers.js';
+import type { Refusal } from './kafka-refusals.js';
+import { KafkaTopics } from './kafka-topics.js';
 import { OperationTable } from './operation-table.js';
 import type { Origin } from './origins.js';
 import { Sockets } from './sockets.js';
@@ -55,6 +58,8 @@ export class CallTable {
   private readonly blamed = new WeakSet<Target>();
   /** When no send last failed or waited. */
   private readonly calmAtMs = new WeakMap<Target, number>();
+  private readonly kafkaBrokers = new KafkaBrokers();
+  private readonly kafkaTopics = new WeakMap<Target, KafkaTopics>();
   private brokerAnsweredAtMs = -Infinity;
 
   constructor(private readonly options: CallTableOptions) {}
@@ -134,6 +139,35 @@ export class CallTable {
   brokerAnswered(address: string): void {
     this.addBroker(address);
     this.brokerAnsweredAtMs = this.options.nowMs();
+  }
+
+  /** A request behind a send has gone to this broker. */
+  brokerAsked(address: string): void {
+    if (ADDRESS.test(address)) this.kafkaBrokers.noteRequest(address, this.options.nowMs());
+  }
+
+  /** A response has arrived. `brokerAnswered` also counts a new connection, which even a frozen broker accepts. */
+  brokerResponded(address: string): void {
+    this.kafkaBrokers.noteAnswer(address, this.options.nowMs());
+  }
+
+  brokerRefused(address: string, topic: string, refusal: Refusal): void {
+    for (const sends of this.schemes.get('kafka')?.values() ?? [])
+      if (mayShareCluster(address, sends.address)) this.kafkaTopics.get(sends)?.noteRefusal(topic, refusal);
+  }
+
+  /** Returns the topics of the Kafka cluster whose sends count under this target. */
+  topicsOf(sends: Target): KafkaTopics {
+    const known = this.kafkaTopics.get(sends);
+    if (known !== undefined) return known;
+    const topics = new KafkaTopics(
+      sends,
+      this.kafkaBrokers,
+      () => this.listLostBrokers(sends).length > 0,
+      this.options.nowMs,
+    );
+    this.kafkaTopics.set(sends, topics);
+    return topics;
   }
 
   report(): CallReport[] {
@@ -216,7 +250,8 @@ export class CallTable {
 
   /** A driver that retries or queues has no error yet, so the error of its sockets explains why its calls wait. */
   private ofDriver(target: Target, nowMs: number): CallReport {
-    const report = target.report(nowMs);
+    const figures = target.report(nowMs);
+    const report = this.kafkaTopics.get(target)?.explainReport(figures) ?? figures;
     const isTroubled = (report.failures ?? report.slow) !== undefined;
     if (isTroubled && hasContext() && !target.isUsedByWork) report.isBackground = true;
     const sockets = this.schemes.get('tcp')?.get(target.address);
@@ -245,13 +280,19 @@ export class CallTable {
     if (sends === undefined) return [];
     const isCalm = (failures ?? slow) === undefined;
     if (isCalm) this.calmAtMs.set(sends, nowMs);
+    if (isCalm || sends.sockets()?.isUnreachable) return [];
+    return this.listLostBrokers(sends)
+      .filter((one) => !one.isIgnored && !this.has('kafka', one.address))
+      .map((one) => ({ ...one.report(nowMs), to: KAFKA + one.address }));
+  }
+
+  /** Lists the sockets of the brokers in this cluster that were lost around the time when its sends began to suffer. */
+  private listLostBrokers(sends: Target): Target[] {
     const id = clusters.idOf(sends.address);
-    if (isCalm || id === undefined || sends.sockets()?.isUnreachable) return [];
     const sinceMs = (this.calmAtMs.get(sends) ?? 0) - BROKER_RETRIES_MS;
     return [...(this.schemes.get('tcp')?.values() ?? [])]
-      .filter((one) => clusters.idOf(one.address) === id && !one.isIgnored && !this.has('kafka', one.address))
-      .filter((one) => isDisconnected(one) && one.hasFailedSince(sinceMs))
-      .map((one) => ({ ...one.report(nowMs), to: KAFKA + one.address }));
+      .filter(({ address }) => address === sends.address || (id !== undefined && clusters.idOf(address) === id))
+      .filter((one) => isDisconnected(one) && one.hasFailedSince(sinceMs));
   }
 
   /** Connections are reported only if the calls on them are not observed. */

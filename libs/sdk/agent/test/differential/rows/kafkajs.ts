@@ -32,6 +32,26 @@ export const kafkajs: Row[] = [
     bare: { stdout: /disconnected.*larger.*record a.*record b.*record b.*committed 2/s },
   },
   {
+    title: 'sends to a missing topic that are retried, with the log of the client, and a send without acknowledgement',
+    server: 'KAFKA_BROKERS',
+    args: ARGS,
+    source: `${KAFKA} act(async () => {
+      const logged = new Set(), logCreator = () => ({ log }) => logged.add(log.error ?? log.message);
+      const client = new (require('kafkajs').Kafka)({ brokers: KAFKA_BROKERS.split(','), logLevel: 1, logCreator, connectionTimeout: 20000 });
+      const strict = client.producer({ allowAutoTopicCreation: false, retry: { retries: 2, initialRetryTime: 10 } }), admin = kafka.admin();
+      const records = { topic, messages: [{ value: 'a' }] };
+      await strict.connect();
+      await strict.send(records).catch((error) => say(error.name, error.retryCount, error.cause.type, Object.keys(error.cause)));
+      say([...logged]);
+      await admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false });
+      while (!(await admin.fetchTopicOffsets(topic).catch(() => false)));
+      await producer.connect();
+      say(await producer.send({ ...records, acks: 0 }), Object.keys((await producer.send(records))[0]));
+      await Promise.all([strict.disconnect(), producer.disconnect(), admin.disconnect()]);
+    });`,
+    bare: { stdout: /UNKNOWN_TOPIC_OR_PARTITION.*does not host.*baseOffset/s },
+  },
+  {
     title: 'a rejected send that nobody handles',
     server: 'KAFKA_BROKERS',
     args: ARGS,

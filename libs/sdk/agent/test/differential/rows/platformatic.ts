@@ -68,14 +68,16 @@ export const platformatic: Row[] = [
     { stdout: /A\nB\n.*sold out.*0\na\n/s },
   ),
   row(
-    'sends with a callback, in a transaction, of no records and after the end',
+    'sends with a callback, in a transaction, of no records, to a missing topic and after the end',
     `const atomic = new Producer({ ...client, serializers: stringSerializers, idempotent: true, transactionalId: topic });
     await new Promise((resolve) => say(producer.send({ messages }, (error, result) => resolve(say(error, Object.keys(result))))));
     const transaction = await atomic.beginTransaction();
     say((await transaction.send({ messages })).offsets.length); await transaction.abort();
     for (const given of [{ messages: [] }, { messages: [{ topic, value: 'a'.repeat(2 ** 21) }] }]) await producer.send(given).then(say, sayError);
-    await atomic.close(); await end(); await producer.send({ messages }).catch(sayError);`,
-    { stdout: /null \[ 'offsets' \].*PLT_KFK.*closed/s },
+    const hasty = new Producer({ ...client, serializers: stringSerializers, retries: 1, retryDelay: 10 });
+    await hasty.send({ messages: [{ topic: topic + '-missing', value: 'a' }] }).catch((error) => say(error.code, Object.keys(error)));
+    await hasty.close(); await atomic.close(); await end(); await producer.send({ messages }).catch(sayError);`,
+    { stdout: /null \[ 'offsets' \].*PLT_KFK.*PLT_KFK_USER.*closed/s },
   ),
   ...Object.entries({
     'a loop': 'for await (const record of await read()) fail();',

@@ -1,0 +1,129 @@
+import type { CallReport, Failures } from '@muster/contracts';
+import { World } from '../testing/world.js';
+
+const KEY = 'dependency/kafka-1:9092';
+const WELL: CallReport = { to: 'kafka://kafka-1:9092', n: 200, ms: 2 };
+
+/** The sends to `paid` are few, and all others succeed. */
+function refused(code: string, more: Partial<Failures> = {}): CallReport {
+  const failures = { failed: 0, streak: 6, streakMs: 6000, lastMs: 0, class: 'remote', code, topic: 'paid', ...more };
+  return { ...WELL, slow: 6, overdue: 1, failures };
+}
+
+const SILENT = refused('broker-silent', { class: 'timeout', broker: 'kafka-3:9092' });
+const LOST: CallReport = {
+  to: 'kafka://kafka-3:9092',
+  n: 20,
+  ms: 0,
+  step: 'connect',
+  failures: { failed: 20, streak: 20, streakMs: 6000, lastMs: 0, class: 'connect', code: 'ECONNREFUSED' },
+};
+
+class KafkaWorld extends World {
+  constructor() {
+    super();
+    for (const service of ['shop', 'mails', 'audit']) {
+      this.add(service, 1);
+      this.send(service, WELL);
+    }
+    this.run(60);
+  }
+
+  send(service: string, ...calls: CallReport[]): void {
+    const peers = { inbound: [], outbound: calls.map(({ to }) => ({ to, cluster: 'main' })) };
+    this.report(`${service}-1`, { results: { count: 0, failed: 0, calls, peers } });
+  }
+}
+
+function play(...calls: CallReport[]): KafkaWorld {
+  const world = new KafkaWorld();
+  world.send('shop', ...calls);
+  world.run(10);
+  return world;
+}
+
+test.each([
+  ['UNKNOWN_TOPIC_OR_PARTITION', 'Kafka does not have the topic paid', 'Create the topic paid'],
+  ['ERR__UNKNOWN_TOPIC', 'Kafka does not have the topic paid', 'Create the topic paid'],
+  ['TOPIC_AUTHORIZATION_FAILED', 'Kafka does not allow shop to write to the topic paid', 'the right Write'],
+  ['MESSAGE_TOO_LARGE', 'Records for the topic paid are too large for Kafka', 'max.message.bytes'],
+  ['LEADER_NOT_AVAILABLE', 'A partition of the topic paid has no leader in Kafka', '--unavailable-partitions'],
+  ['NOT_ENOUGH_REPLICAS', 'Kafka has too few in-sync replicas of the topic paid', 'min.insync.replicas'],
+])('%s for a minority of the sends reads "%s"', (code, title, step) => {
+  const world = play(refused(code));
+  expect(world.sent).toEqual([`opened ${KEY}`]);
+  expect(world.open).toMatchObject([
+    {
+      title,
+      severity: 'critical',
+      fault: 'unavailable',
+      cause: { kind: 'dependency', name: 'Kafka at kafka-1:9092', product: 'Kafka' },
+      reason: expect.stringContaining(`answers ${code} for the topic paid, which has failed or held up 6 sends`),
+      advice: expect.stringContaining(step),
+    },
+  ]);
+  expect(JSON.stringify(world.messages)).not.toMatch(/does not answer|every broker/);
+});
+
+test("a missing right keeps the fault `auth` where Confluent's client reports it", () => {
+  const world = play(refused('ERR_TOPIC_AUTHORIZATION_FAILED', { class: 'auth' }));
+  expect(world.open).toMatchObject([{ title: 'Kafka does not allow shop to write to the topic paid', fault: 'auth' }]);
+});
+
+test('one silent broker is blamed, and not the broker after which the cluster is named', () => {
+  const [problem] = play(SILENT).open;
+  expect(problem).toMatchObject({
+    title: 'The Kafka broker at kafka-3:9092 does not answer',
+    cause: { name: 'Kafka at kafka-3:9092' },
+    fault: 'unavailable',
+  });
+  expect(`${problem?.reason} ${problem?.advice}`).not.toMatch(/kafka-1|every broker/);
+});
+
+test('overtaken sends name their topic, and say that the cause is not known', () => {
+  expect(play(refused('overtaken', { class: 'timeout' })).open).toMatchObject([
+    {
+      title: 'Sends to the topic paid hang, while Kafka takes other sends',
+      reason: expect.stringContaining('the cause is not known'),
+    },
+  ]);
+});
+
+test('each change to another kind of answer is sent, and the problem closes when the sends succeed', () => {
+  const world = play(refused('UNKNOWN_TOPIC_OR_PARTITION'));
+  const codes = ['TOPIC_AUTHORIZATION_FAILED', 'MESSAGE_TOO_LARGE', 'LEADER_NOT_AVAILABLE', 'NOT_ENOUGH_REPLICAS'];
+  for (const calls of [...codes.map((code) => refused(code)), SILENT, WELL]) {
+    world.run(600);
+    world.send('shop', calls);
+  }
+  world.run(60);
+  expect(world.messages.map(({ notifications }) => notifications[0]?.problem.faultKind).slice(0, -1)).toEqual([
+    'topic-missing',
+    'topic-denied',
+    'record-too-large',
+    'no-leader',
+    'too-few-replicas',
+    'broker-silent',
+  ]);
+  expect(world.sent.at(-1)).toBe(`closed ${KEY}`);
+});
+
+test('two services with different answers are both described', () => {
+  const world = play(refused('MESSAGE_TOO_LARGE'));
+  world.send('mails', refused('UNKNOWN_TOPIC_OR_PARTITION', { topic: 'sent' }));
+  world.run(10);
+  expect(world.open[0]?.reason).toMatch(/topic sent, .* in mails.*Records for the topic paid are too large/);
+});
+
+test('a broker that refuses connections is blamed for the partition that it has left without a leader', () => {
+  const world = play(refused('LEADER_NOT_AVAILABLE'), LOST);
+  expect(world.open).toMatchObject([{ title: 'Kafka at kafka-3:9092 refuses connections', faultKind: 'unreachable' }]);
+});
+
+test('a refused topic of one service does not hide that Kafka has stopped answering the others', () => {
+  const world = play(refused('MESSAGE_TOO_LARGE'));
+  for (const service of ['mails', 'audit']) world.send(service, { ...WELL, n: 0, slow: 50, overdue: 50 });
+  world.run(10);
+  expect(world.open[0]?.title).not.toContain('too large');
+  expect(world.open[0]?.advice).toContain('every broker');
+});

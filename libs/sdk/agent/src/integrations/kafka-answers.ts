@@ -1,0 +1,101 @@
+/**
+ * Reads the brokers' answers to the requests behind a send, which kafkajs and `@platformatic/kafka` hide while they
+ * retry. Only names of topics and error codes are read.
+ */
+import { before, type Fields, fieldsOf, type Method, onChannel, safely, type Undo } from '../hooks/guards.js';
+import { addressOf, CallTable } from '../observe/call-table.js';
+import { findRefusal } from '../observe/kafka-refusals.js';
+
+interface Connection {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Holds the names that one client gives to the fields of one kind of response. */
+interface Layout {
+  readonly topics: string;
+  readonly name: string;
+  readonly topicError?: string;
+  readonly partitions: string;
+  readonly partitionError: string;
+}
+
+/** These are the keys of the two APIs that a send uses. */
+const PRODUCE = 0;
+const METADATA = 3;
+
+const KAFKAJS_LAYOUTS = new Map<unknown, Layout>([
+  [PRODUCE, { topics: 'topics', name: 'topicName', partitions: 'partitions', partitionError: 'errorCode' }],
+  [
+    METADATA,
+    {
+      topics: 'topicMetadata',
+      name: 'topic',
+      topicError: 'topicErrorCode',
+      partitions: 'partitionMetadata',
+      partitionError: 'partitionErrorCode',
+    },
+  ],
+]);
+const PLATFORMATIC_LAYOUTS = new Map<unknown, Layout>([
+  [PRODUCE, { topics: 'responses', name: 'name', partitions: 'partitionResponses', partitionError: 'errorCode' }],
+  [
+    METADATA,
+    { topics: 'topics', name: 'name', topicError: 'errorCode', partitions: 'partitions', partitionError: 'errorCode' },
+  ],
+]);
+
+const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? (value as Fields[]) : []);
+
+function noteRefusals(broker: string, response: unknown, layout: Layout): void {
+  for (const topic of listOf(fieldsOf(response)[layout.topics])) {
+    let refusal = layout.topicError === undefined ? undefined : findRefusal(topic[layout.topicError]);
+    for (const partition of listOf(topic[layout.partitions])) refusal ??= findRefusal(partition[layout.partitionError]);
+    if (refusal !== undefined) CallTable.current?.brokerRefused(broker, String(topic[layout.name]), refusal);
+  }
+}
+
+/** The error that kafkajs makes of a response names no topic, so the response is read just before it is parsed. */
+export function followKafkaJsAnswers({ prototype }: { readonly prototype: object }): void {
+  before(prototype, 'send', ({ host, port }: Connection, args) => {
+    const protocol = fieldsOf(args[0]);
+    const layout = KAFKAJS_LAYOUTS.get(fieldsOf(protocol.request).apiKey);
+    const table = CallTable.current;
+    if (layout === undefined || table === null) return;
+    const broker = addressOf(host, port);
+    const response = fieldsOf(protocol.response);
+    const parse = (decoded: unknown): unknown => {
+      safely(() => noteRefusals(broker, decoded, layout));
+      return (response.parse as Method)(decoded);
+    };
+    args[0] = { ...protocol, response: { ...response, parse } };
+    table.brokerAsked(broker);
+  });
+}
+
+interface ApiEvent {
+  readonly connection: Connection;
+  readonly apiKey: number;
+  readonly error?: unknown;
+}
+
+const PLATFORMATIC_API = 'tracing:plt:kafka:connections:api';
+
+/** The event `asyncStart` is published for each response. The error for a response with error codes holds it. */
+export function followPlatformaticAnswers(): Undo {
+  const undoRequests = onChannel(`${PLATFORMATIC_API}:start`, ({ connection, apiKey }: ApiEvent) => {
+    if (PLATFORMATIC_LAYOUTS.has(apiKey)) CallTable.current?.brokerAsked(addressOf(connection.host, connection.port));
+  });
+  const undoResponses = onChannel(`${PLATFORMATIC_API}:asyncStart`, ({ connection, apiKey, error }: ApiEvent) => {
+    const { response } = fieldsOf(error);
+    if (error !== undefined && response === undefined) return;
+    const broker = addressOf(connection.host, connection.port);
+    CallTable.current?.brokerResponded(broker);
+    const layout = PLATFORMATIC_LAYOUTS.get(apiKey);
+    if (layout !== undefined) noteRefusals(broker, response, layout);
+  });
+  return () => {
+    undoRequests();
+    undoResponses();
+  };
+}
