@@ -1,6 +1,6 @@
 /**
  * What heartbeats say of Kafka's answers to sends, on real brokers. Each client keeps its own retries and time limits.
- * @minutes 4
+ * @minutes 3
  */
 import type { Failures } from '@muster/contracts';
 import {
@@ -194,8 +194,12 @@ describe('on three brokers, of which the third is frozen and then stopped', () =
     'a client that has never met that broker names the topic %s with %s',
     async (topic, code) => {
       await third.end('SIGKILL');
-      const describeCluster = () => withAdmin(first.url, (admin) => admin.describeCluster());
-      await eventually('Kafka has dropped it', describeCluster, ({ brokers }) => brokers.length === 2);
+      const describePair = () => withAdmin(first.url, (admin) => admin.fetchTopicMetadata({ topics: ['pair'] }));
+      await eventually(
+        'Kafka has dropped it',
+        describePair,
+        ({ topics }) => topics[0]?.partitions[0]?.isr.length === 1,
+      );
       await expectStreaks(await startSenders(first.url, topic), { code, topic });
     },
     LONG_MS,
