@@ -2,11 +2,13 @@
  * The direct lane to one coordinator: an open connection on which each heartbeat is answered. Reconnects with back-off,
  * independently of other lanes. A connection on which answers stop is closed.
  */
+import type { LookupFunction } from 'node:net';
 import type { Timer, Timers } from '@muster/base';
 import type { AgentMessage, Beat, BeatResult, CoordinatorMessage } from '@muster/contracts';
 import type { TlsConnectOptions } from '@muster/net';
 import { LaneBackOff } from './lane-back-off.js';
 import { type ConnectionOptions, LaneConnection } from './lane-connection.js';
+import { lookupWithFallback } from './lookup-with-fallback.js';
 
 export interface DirectLaneOptions {
   /** Base URL of the coordinator, with a slash at its end. */
@@ -65,8 +67,11 @@ export class DirectLane {
   private isResting = true;
   private isRefusalReported = false;
   private latestFault = 'it was not opened yet';
+  private readonly lookup: LookupFunction;
 
-  constructor(private readonly options: DirectLaneOptions) {}
+  constructor(private readonly options: DirectLaneOptions) {
+    this.lookup = lookupWithFallback(options.timers);
+  }
 
   get isOpen(): boolean {
     return this.openedMs !== null;
@@ -163,6 +168,7 @@ export class DirectLane {
       hello: hello(),
       token: token?.(),
       tls: tls?.(),
+      lookup: this.lookup,
       onMessage: (message) => this.take(message),
       onUnread: () => listener.unread(),
       onRefused: (reason) => this.refused(reason),

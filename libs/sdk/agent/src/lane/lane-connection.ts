@@ -4,7 +4,7 @@
  * Reports messages and its end. The lane decides where to connect and what to send.
  */
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import type { Socket } from 'node:net';
+import type { LookupFunction, Socket } from 'node:net';
 import { systemTimers, type Timer, type Timers } from '@muster/base';
 import type { AgentMessage, CoordinatorMessage } from '@muster/contracts';
 import { LineSplitter, requestOf, type TlsConnectOptions, tlsFault } from '@muster/net';
@@ -20,6 +20,7 @@ export interface ConnectionOptions {
   readonly backlogMs?: number;
   readonly token?: string | undefined;
   readonly tls?: TlsConnectOptions | undefined;
+  readonly lookup?: LookupFunction;
   readonly onMessage: (message: CoordinatorMessage) => void;
   /** Called for a line that is unreadable or precedes the welcome; it is skipped. */
   readonly onUnread: () => void;
@@ -47,10 +48,11 @@ export class LaneConnection {
   private isWelcomed = false;
 
   constructor(private readonly options: ConnectionOptions) {
-    const { url, wire, token, tls, timers = systemTimers } = options;
+    const { url, wire, token, tls, lookup, timers = systemTimers } = options;
     const target = new URL(wire.path.slice(1), url);
     this.request = requestOf(target.protocol)(target, {
       ...tls,
+      ...(lookup && { lookup }),
       agent: false,
       headers: {
         connection: 'Upgrade',

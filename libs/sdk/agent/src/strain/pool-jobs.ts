@@ -5,13 +5,15 @@
 import { createRequire } from 'node:module';
 import type { Transform } from 'node:stream';
 import type { PoolJobKind } from '@muster/contracts';
-import { type Fields, fieldsOf, follow, isFunction, type Outcome, type Undo } from '../hooks/guards.js';
+import { before, type Fields, fieldsOf, follow, isFunction, type Outcome, type Undo } from '../hooks/guards.js';
+import { underSymbol } from '../hooks/symbols.js';
 import type { PoolJob } from './pool-holders.js';
 
 /** By an object that stands for the job for as long as it is unfinished. */
 export type PoolJobs = ReadonlyMap<object, PoolJob>;
 
-type ZlibStream = Transform & { readonly bytesWritten: number };
+/** The native side of a stream of zlib. It has a buffer until that chunk is done. */
+type ZlibHandle = Readonly<{ buffer?: unknown }>;
 
 const KIND_OF_REQUEST: Readonly<Partial<Record<string, PoolJobKind>>> = {
   FSReqCallback: 'files',
@@ -22,11 +24,13 @@ const KIND_OF_REQUEST: Readonly<Partial<Record<string, PoolJobKind>>> = {
 };
 /** With the number of arguments that must precede the callback. */
 const COSTLY_CRYPTO = { pbkdf2: 5, scrypt: 3, argon2: 2, generateKeyPair: 1, generatePrime: 1 };
+/** One class of stream for each class of handle. */
+const ZLIB_CLASSES = ['Gzip', 'BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress'];
 const JOBS_MAX = 1000;
 
 const cryptoJobs = new Set<PoolJob>();
-/** A stream gives the pool one job after the other for a large chunk. Its progress tells them apart. */
-const zlibJobs = new Map<ZlibStream, PoolJob & { readonly bytesWritten: number }>();
+/** The latest job of each handle, which may have ended. */
+const zlibJobs = new Map<ZlibHandle, PoolJob>();
 
 const load = (name: string): Fields => createRequire(import.meta.url)(name) as Fields;
 const endingWith = (end: () => void): Outcome => ({ succeeded: end, failed: end, drop: end });
@@ -45,16 +49,18 @@ export function observeCostlyCrypto(): void {
     });
 }
 
-/** Many answers are compressed, so this hook is installed only while work suffers. */
+/** Many answers are compressed, so this hook is installed only while work suffers. Each `write` is one job. */
 export function observeCompression(): Undo {
-  const ofZlib: unknown = Object.getPrototypeOf(fieldsOf(load('node:zlib')['Gzip']).prototype);
-  const undo = follow(Object.getPrototypeOf(ofZlib), '_transform', (stream: ZlibStream) => {
-    if (zlibJobs.size >= JOBS_MAX) return undefined;
-    zlibJobs.set(stream, zlibJobOf(stream));
-    return endingWith(() => zlibJobs.delete(stream));
+  const zlib = load('node:zlib');
+  const undos = ZLIB_CLASSES.filter((name) => name in zlib).map((name) => {
+    // Only a stream reveals the class of its handle.
+    const stream = new (zlib[name] as new () => Transform)();
+    const prototype: unknown = Object.getPrototypeOf(fieldsOf(stream)['_handle']);
+    stream.destroy();
+    return before(prototype, 'write', noteZlibJob);
   });
   return () => {
-    undo();
+    for (const undo of undos) undo();
     zlibJobs.clear();
   };
 }
@@ -68,18 +74,24 @@ export function listPoolJobs(): PoolJobs {
     if (kind !== undefined && jobs.size < JOBS_MAX) jobs.set(request, { kind });
   }
   for (const job of cryptoJobs) jobs.set(job, job);
-  for (const [stream, known] of zlibJobs) {
-    const job = known.bytesWritten === stream.bytesWritten ? known : zlibJobOf(stream);
-    if (stream.destroyed) zlibJobs.delete(stream);
-    else zlibJobs.set(stream, job);
-    // A stream whose output nobody reads waits for its reader, and not for the pool.
-    if (!stream.destroyed && stream.readableLength < stream.readableHighWaterMark) jobs.set(job, job);
-  }
+  for (const [handle, job] of zlibJobs)
+    if (isAtWork(handle)) jobs.set(job, job);
+    else zlibJobs.delete(handle);
   return jobs;
 }
 
+const streamOf = (handle: ZlibHandle): Transform => underSymbol(handle, 'owner_symbol') as Transform;
+
 /** The class `BrotliCompress` belongs to the function `brotliCompress`. */
-function zlibJobOf({ constructor: { name }, bytesWritten }: ZlibStream): PoolJob & { readonly bytesWritten: number } {
+function noteZlibJob(handle: ZlibHandle): void {
+  const { name } = streamOf(handle).constructor;
   const operation = /^\w{1,64}$/.test(name) ? name.charAt(0).toLowerCase() + name.slice(1) : undefined;
-  return { kind: 'compression', ...(operation !== undefined && { operation }), bytesWritten };
+  if (zlibJobs.size >= JOBS_MAX) zlibJobs.clear();
+  zlibJobs.set(handle, { kind: 'compression', ...(operation !== undefined && { operation }) });
+}
+
+/** A stream whose output nobody reads waits for its reader, and not for the pool. */
+function isAtWork(handle: ZlibHandle): boolean {
+  const { destroyed, readableLength, readableHighWaterMark } = streamOf(handle);
+  return Boolean(handle.buffer) && !destroyed && readableLength < readableHighWaterMark;
 }
