@@ -305,6 +305,8 @@ export class Engine {
   }
 
   private poll(): void {
+    // Cancelling a timer that has fired would only cost time.
+    this.polling = undefined;
     const nowMs = this.timers.nowMs();
     const lateMs = Math.max(0, nowMs - this.pollDueMs);
     this.prober.noteLate(lateMs);

@@ -4,7 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import { callingFolderOf } from './decorated.js';
-import { before, oncePerClass } from './guards.js';
+import { type Method, oncePerClass, wrap } from './guards.js';
 
 type Take = (prototype: object, folder: string) => void;
 
@@ -12,7 +12,28 @@ const wanted: (readonly [module: string, method: string, take: Take])[] = [];
 
 /** Calls `take` at the first instance of each class of that package that defines `method`. */
 export function whenConstructed(module: string, method: string, take: Take): void {
-  if (wanted.push([module, method, take]) === 1) before(EventEmitter, 'init', oncePerClass(recognise));
+  if (wanted.push([module, method, take]) === 1) wrap(EventEmitter, 'init', recognising);
+}
+
+const recogniseOnce = oncePerClass(recognise);
+
+/**
+ * Each request makes several emitters. So this wrapper shares no code with other hooks, which lets V8 specialise it, and
+ * it looks up the class only of an emitter that has a wanted method.
+ */
+const recognising = (init: Method): Method =>
+  function (...args) {
+    try {
+      if (hasWantedMethod(this as object)) recogniseOnce(this);
+    } catch {
+      // See `safely`.
+    }
+    return init.apply(this, args);
+  };
+
+function hasWantedMethod(emitter: object): boolean {
+  for (const { 1: method } of wanted) if (method in emitter) return true;
+  return false;
 }
 
 function recognise(prototype: object): void {

@@ -50,7 +50,9 @@ export function observeCalls(table: CallTable): Undo[] {
 }
 
 export const foundLibraries = (): Record<'patched' | 'unsupported' | 'unobserved', string[]> => ({
-  patched: INTEGRATIONS.map(({ module }) => module).filter((one) => libraries.patched.has(one)),
+  patched: [...INTEGRATIONS.map(({ module }) => module), '@platformatic/kafka'].filter((one) =>
+    libraries.patched.has(one),
+  ),
   unobserved: unobservedLibraries(),
   unsupported: [...libraries.unsupported],
 });
