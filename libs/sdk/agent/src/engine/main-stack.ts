@@ -45,7 +45,7 @@ export function requestStack(isOneOfMany: boolean): void {
 
 /** The main thread's part: it answers the requests of `worker` while that runs. */
 export function serveStack(worker: Worker): void {
-  const inspector = isEnabled('stalls') || isEnabled('hot-function') ? safely(loadInspector) : undefined;
+  const inspector = isEnabled('stalls') ? safely(loadInspector) : undefined;
   if (inspector === undefined) return;
   const isProfiled = PROFILER_OPTION.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '));
   const key = Symbol.for(keyOf(worker.threadId));

@@ -17,9 +17,11 @@ const SUFFERING_LAG_MS = 500;
 
 export class StrainEvidence {
   private readonly stalls = isEnabled('stalls') ? new StallSampler() : null;
-  private readonly hot = isEnabled('hot-function')
-    ? new HotSampler((samples) => safely(() => findHotFunction(samples, isApplicationPackage)))
-    : null;
+  /** Whoever switches `stalls` off wants no interrupts of the main thread at all. */
+  private readonly hot =
+    isEnabled('stalls') && isEnabled('hot-function')
+      ? new HotSampler((samples) => safely(() => findHotFunction(samples, isApplicationPackage)))
+      : null;
   private readonly probe: PoolProbe;
   private facts: MainFacts['strain'];
   private isClosed = false;
