@@ -431,7 +431,7 @@ export class Agent {
       case 'outlier':
         return this.source.instrumentation.readiness?.follow(message);
       case 'pool-probed':
-        return this.source.instrumentation.pool.probed(message.probeId, message.waitMs, performance.now());
+        return this.source.instrumentation.pool.probed(message.probeId, message.waitMs);
       case 'said':
         return this.lastBeats.answered(message.seq, message.wasAccepted);
       case 'log':

@@ -32,6 +32,7 @@ test.each([
     { filledBy: 'compression', operation: 'gzip' },
   ],
   ['hashes that end together', evidenceOf('pppppppp', '', true), { filledBy: 'crypto', operation: 'pbkdf2' }],
+  ['files that ran beside it, between the jobs of an addon', evidenceOf('ffff', 'ff', true), undefined],
   ['a slow disk', evidenceOf('ffffpppp', 'fff', false), { filledBy: 'files' }],
   ['jobs that only queued behind an addon', evidenceOf('ffffzzzzllll', 'flll', true), undefined],
 ])('after a probe has waited, %s', (_, evidence, expected) => {

@@ -28,7 +28,10 @@ export const lookupThreadsMax = (size: number): number => Math.ceil(size / 2);
 
 /** After a probe that had to wait. Lookups are left out, because their own queue lets them outlast it without running. */
 export function findHoldersAfterWait(evidence: PoolEvidence): Holders | undefined {
-  const running = evidence.remaining.filter(({ kind }) => kind !== 'lookups');
+  // A quick file operation may run beside the probe by chance. Those that hold a thread use no CPU.
+  const running = evidence.remaining.filter(
+    ({ kind }) => kind !== 'lookups' && !(kind === 'files' && evidence.isComputing),
+  );
   return findCommonest(running, evidence.size / 2) ?? findCostlyCrypto(evidence);
 }
 

@@ -7,12 +7,15 @@ class GetAddrInfoReqWrap {
 /** What fills the pool after each probe. Each entry lists the lookups that are unfinished during one probe. */
 function listHolders(rounds: readonly (readonly object[])[]): (string | undefined)[] {
   const original: unknown = Reflect.get(process, '_getActiveRequests');
-  const watch = new PoolWatch();
+  const watch = new PoolWatch({
+    immediately: (run) => run(),
+    wakeAfter: (_, wake) => (wake(), { cancel: () => undefined }),
+  });
   try {
     return rounds.map((lookups, at) => {
       Reflect.set(process, '_getActiveRequests', () => lookups);
       const facts = watch.take(true, at * 1000);
-      watch.probed(facts?.probeId ?? 0, 0, at * 1000 + 1);
+      watch.probed(facts?.probeId ?? 0, 0);
       return facts?.holders?.filledBy;
     });
   } finally {

@@ -1,4 +1,5 @@
 /** The main thread's part in measuring the thread pool: it orders one probe at a time, and names what holds the pool. */
+import { systemTimers, type Timers } from '@muster/base';
 import { isEnabled } from '../hooks/disabled.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { otherThreadsCpuMs } from '../vitals/usage.js';
@@ -27,6 +28,8 @@ interface Probe {
 
 /** After a shorter wait the pool is not full, so nothing fills it. */
 const WAITED_MS = 50;
+/** A quick job may run beside the probe by chance, so only a job that outlasts it by this much holds a thread. */
+const OUTLAST_MS = 20;
 /** Of one core. The collector's threads use a little at any time. */
 const COMPUTING_SHARE = 0.15;
 /** A lookup that is answered at once may outlast one probe by chance. */
@@ -42,6 +45,8 @@ export class PoolWatch {
   /** The oldest lookup, and how many probes it has outlasted as the oldest. */
   private oldestLookup: { readonly request: object | undefined; readonly probes: number } | null = null;
 
+  constructor(private readonly timers: Pick<Timers, 'immediately' | 'wakeAfter'> = systemTimers) {}
+
   /** Call it for each heartbeat. */
   take(isSuffering: boolean, nowMs: number): PoolFacts | undefined {
     if (!isSuffering || !this.isEnabled) {
@@ -56,7 +61,19 @@ export class PoolWatch {
     return { size, probeId: this.probeId, holders: this.holders };
   }
 
-  probed(probeId: number, waitMs: number, nowMs: number): void {
+  /** It looks at the jobs a little later, and only after those that have ended by then have called back. */
+  probed(probeId: number, waitMs: number): void {
+    const judge = (): void => safely(() => this.judge(probeId, waitMs, performance.now()));
+    this.timers.wakeAfter(OUTLAST_MS, () => this.timers.immediately(judge), { holdsProcess: false });
+  }
+
+  close(): void {
+    this.episode?.undo?.();
+    this.episode = this.probe = this.oldestLookup = null;
+    this.holders = undefined;
+  }
+
+  private judge(probeId: number, waitMs: number, nowMs: number): void {
     const { probe, episode } = this;
     if (probe === null || episode === null || probeId !== this.probeId) return;
     this.probe = null;
@@ -64,12 +81,6 @@ export class PoolWatch {
     if (this.areLookupsUnanswered(probe.jobs, jobs, episode.size)) this.holders = { filledBy: 'lookups' };
     else if (waitMs < WAITED_MS) this.holders = undefined;
     else this.holders = findHoldersAfterWait(evidenceOf(probe, jobs, episode.size, nowMs));
-  }
-
-  close(): void {
-    this.episode?.undo?.();
-    this.episode = this.probe = this.oldestLookup = null;
-    this.holders = undefined;
   }
 
   /** Whether lookups hold all the threads that they may take. The oldest lookup runs, once a later probe has ended. */

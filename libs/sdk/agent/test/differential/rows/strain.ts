@@ -87,7 +87,7 @@ export const longStrain: Row[] = [
     title: 'a thread pool that password hashes fill, with files in its queue',
     env: { UV_THREADPOOL_SIZE: '2' },
     source: `${LOAD} const { pbkdf2 } = require('node:crypto');
-      act(() => load(10), (_, response) => require('node:fs').stat('.', () => pbkdf2('a', 'b', 150_000, 64, 'sha512', () => response.end())));`,
+      act(() => load(32), (_, response) => require('node:fs').stat('.', () => pbkdf2('a', 'b', 150_000, 64, 'sha512', () => response.end())));`,
     steps: [{ beat: isFilledBy('crypto', 'pbkdf2') }],
     bare: {},
   },
@@ -96,7 +96,7 @@ export const longStrain: Row[] = [
     env: { UV_THREADPOOL_SIZE: '2' },
     source: `${LOAD} const zlib = require('node:zlib'), text = Array.from({ length: 12_000 }, (_, n) => 'item ' + (n % 977)).join();
       act(async () => {
-        await load(8);
+        await load(40);
         await new Promise((end) => zlib.gunzip('no gzip', (error) => end(sayError(error))));
       }, (_, response) => zlib.brotliCompress(text, (error, bytes) => response.end(bytes)));`,
     steps: [{ beat: isFilledBy('compression', 'brotliCompress') }],
