@@ -169,6 +169,20 @@ describe.each([1, 2, 3, 4, 5])('with the seed %i, nothing is sent for', (seed) =
   });
 });
 
+test('a failing write is not called lost if the requests that make it fail too', () => {
+  const world = new AnsweringWorld({ stock: { 'GET /': { 200: 60 }, 'POST /items': { 200: 6 } } });
+  let errors: object[] = [];
+  world.moreResults = (second) => {
+    const counts = [{ of: 'UPDATE products', to: DB, n: 10, errors }];
+    return second % 5 === 0 ? { errors: { upMs: 1000 * second, spanMs: 5000, counts } } : {};
+  };
+  world.run(60);
+  errors = [{ ...CONSTRAINT, n: 10 }];
+  world.change('stock', { 'POST /items': { 200: 12, 500: 4, failure: { class: 'other', error: 'Error: no' } } });
+  world.run(28);
+  expect(world.open).toMatchObject([{ severity: 'warning', impact: 'Some work of stock fails.' }]);
+});
+
 describe('a message about refusals', () => {
   function refuse(errorsPerReport: number): string | undefined {
     const world = new AnsweringWorld({ shop: { 'GET /orders': { 200: 5 } } });

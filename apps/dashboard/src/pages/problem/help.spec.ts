@@ -7,6 +7,7 @@ test.each([
   ['service/web', 'down', 'service', 'bug', 'a-route-or-job-fails'],
   ['service/web', 'down', 'service', 'pod-evicted', 'members-are-lost'],
   ['service/web', 'failing', 'version', 'bug', 'a-rollout-went-wrong'],
+  ['service/web', 'failing', 'service', 'thread-pool', 'the-caller-is-at-fault'],
   ['service/web', 'failing', 'service', 'of-a-later-release', 'messages'],
 ] as const)('%s, %s by a %s with the fault %s, leads to %s', (key, kind, cause, fault, section) =>
   expect(helpSectionOf({ key, kind, cause: { kind: cause, name: '' }, fault, title: '' })).toBe(section),

@@ -7,6 +7,7 @@ export const SECTIONS = [
   [/^(cluster|kafka) /, 'muster-itself-is-unwell'],
   [/^group|unconsumed| evicted/, 'messages-pile-up'],
   [/caught-errors|writes-lost|dry-topic/, 'work-ends-well-and-goes-wrong'],
+  [/thread|time-limit|call-surge/, 'the-caller-is-at-fault'],
   [/version|address/, 'a-rollout-went-wrong'],
   [/pool/, 'a-pool-is-exhausted'],
   [/rejected|no-traffic/, 'requests-are-refused-or-missing'],
@@ -24,11 +25,12 @@ export function helpSectionOf({
   kind,
   cause,
   fault,
+  faultKind,
   title,
-}: Pick<Problem, 'key' | 'kind' | 'cause' | 'fault' | 'title'>): string {
+}: Pick<Problem, 'key' | 'kind' | 'cause' | 'fault' | 'faultKind' | 'title'>): string {
   // A lock has the fault of any server that does not answer, so that finding it sends no second message.
-  const facts = [key.split('/')[0], kind, cause?.kind, / hangs on |for a lock/.test(title) ? 'locked' : fault].join(
-    ' ',
-  );
+  const isLocked = / hangs on |for a lock/.test(title);
+  const ofCaller = faultKind === 'time-limit' || faultKind === 'call-surge' ? faultKind : undefined;
+  const facts = [key.split('/')[0], kind, cause?.kind, isLocked ? 'locked' : (ofCaller ?? fault)].join(' ');
   return SECTIONS.find(([pattern]) => pattern.test(facts))?.[1] ?? 'messages';
 }

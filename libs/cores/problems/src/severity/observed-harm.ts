@@ -53,7 +53,7 @@ const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
 /** Returns the worst harm that the symptoms show. All symptoms must have the given key. */
 export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context): Harm {
   const failedShare = measureFailedShare(key, symptoms, context);
-  const harms = symptoms.map((symptom): Harm => ({
+  const harms = omitNoticedWrites(symptoms).map((symptom): Harm => ({
     key,
     kind: assessSymptom(symptom, context.facts),
     ...(symptom.kind === 'rejected' && { route: symptom.route }),
@@ -63,6 +63,17 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
   for (const calls of filterByKind('calls', symptoms)) harms.push(...assessUnfailedWork(calls, context.facts));
   if ((failedShare ?? 0) >= ORDINARY_SHARE) harms.push({ key, kind: 'requests-fail' });
   return { ...findWorstHarm(harms, key), ...(failedShare && { failedShare }) };
+}
+
+/**
+ * Leaves out a failing write if work of the same service fails or is refused in this incident. The write is then not
+ * lost unnoticed, and that work shows the harm. A route that is seen to swallow the error keeps its symptom.
+ */
+function omitNoticedWrites(symptoms: readonly Symptom[]): readonly Symptom[] {
+  const isNoticed = symptoms.some(({ kind, isMaterial }) => isMaterial && (kind === 'work' || kind === 'rejected'));
+  return isNoticed
+    ? symptoms.filter((symptom) => symptom.kind !== 'caught' || symptom.caught.to === undefined)
+    : symptoms;
 }
 
 function measureFailedShare(key: string, symptoms: readonly Symptom[], context: Context): number | undefined {

@@ -60,7 +60,7 @@ function formatSwallowing(group: ErrorGroup): string {
   const { of, to } = selectShown(group)[0].caught;
   if (to !== undefined) return 'No request, message or job is seen to fail for it.';
   if (isRequest(of)) return 'The requests are still answered as successful.';
-  return `The ${chooseWorkNoun(of)}s still count as done, so nothing retries them.`;
+  return `The ${chooseWorkNoun(of)}s still count as done, so only your own code can retry them.`;
 }
 
 function adviseOnError([{ service, caught }]: ErrorGroup): string {
