@@ -32,7 +32,7 @@ describe('the thread pool', () => {
     expect(world.told).toMatchObject([
       {
         title: 'shop is blocked: its thread pool is full of file system calls',
-        reason: expect.stringContaining('They are busy with file system calls, mostly open.'),
+        reason: expect.stringContaining('It is busy with file system calls, mostly open.'),
         fault: 'thread-pool',
         severity: 'critical',
       },
@@ -105,7 +105,7 @@ describe('the caller', () => {
     world.run(40);
     expect(world.told).toMatchObject([
       {
-        title: 'The time limit of shop for HTTP server at prices.internal:80 is too short on the new version 1.1.0',
+        title: 'shop has too short a time limit for HTTP server at prices.internal:80 on the new version 1.1.0',
         reason: expect.stringMatching(/^It gives up after about 11 ms, and these calls usually take 30 ms\./),
         advice: expect.stringMatching(/^Roll shop back to 1\.0\.0\. Raise the timeout/),
         cause: { kind: 'version', name: 'version 1.1.0 of shop' },
@@ -121,7 +121,7 @@ describe('the caller', () => {
     world.change('shop', { calls: () => [timedOut(200, { to: STOCK })] });
     world.change('stock', { ownFailure: () => ({ class: 'timeout', code: 'abandoned', via: '' }) });
     world.run(30);
-    expect(world.open).toMatchObject([{ title: 'The time limit of shop for stock is too short' }]);
+    expect(world.open).toMatchObject([{ title: 'shop has too short a time limit for stock' }]);
   });
 
   test('a caller that multiplies its queries is blamed while the server answers more than usual', () => {

@@ -33,7 +33,7 @@ export const wordThreadPool: Wording<'thread-pool'> = ({ key, service, members, 
     title: `${who} is blocked: ${label}`,
     reason: joinSentences(
       evidence,
-      targets.length > 0 && `Its calls to ${formatNames(targets)} wait for those threads too.`,
+      targets.length > 0 && `Its calls to ${formatNames(targets)} wait for that pool too.`,
       formatFailingRoutes(key, context),
     ),
     advice,
@@ -66,7 +66,7 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
     case 'time-limit': {
       const limit = mistake.limitMs === undefined ? 'sooner' : `after about ${formatMs(mistake.limitMs)}`;
       return {
-        title: `The time limit of ${name} for ${target.name} is too short`,
+        title: `${name} has too short a time limit for ${target.name}`,
         reason: `It gives up ${limit}, and these ${nouns} usually take ${formatMs(mistake.usualMs)}.`,
         advice: `Raise the timeout that ${name} sets for its ${nouns} to ${target.name}.`,
       };

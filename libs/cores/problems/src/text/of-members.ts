@@ -23,7 +23,7 @@ import { findLatestCrash } from '../verdict/of-targets.js';
 import { formatBusiestCode } from './operations.js';
 import { attributeSentence, chooseVerb, formatMembersTitle, joinSentences, type Verbs } from './phrases.js';
 import { adviseOnRelease, formatOnRelease, formatRollbackTarget, mentionRollout } from './rollouts.js';
-import { formatHotFunction } from './strain.js';
+import { adviseOnFunction, findDominantFunction, formatHotFunction } from './strain.js';
 import type { Wording, Words } from './words.js';
 
 const FIX_THE_CAUSE = 'Fix that cause, or it will happen again.';
@@ -106,13 +106,16 @@ export const wordDamped: Wording<'damped'> = (cause, { facts }) => {
 
 export const wordStalls: Wording<'stalls'> = (cause, { facts }) => {
   const { members } = findConcerned(cause, facts);
+  const place = findDominantFunction(members, facts);
   return {
     title: formatMembersTitle(cause.service, members, ['stalls again and again', 'stall again and again']),
     reason: joinSentences(
       formatBusiestCode(members, facts),
       'A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.',
     ),
-    advice: 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
+    advice: place
+      ? `${adviseOnFunction(place)} Then look for a CPU limit or a busy host.`
+      : 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
   };
 };
 

@@ -1,12 +1,12 @@
 /** Says why a service itself is slow: because of how it calls a target, or because of its process. */
-import { formatMean, formatMs, plain } from '@muster/explain';
+import { formatMean, formatMs } from '@muster/explain';
 import { chooseCallNouns } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { computeGrowth, divideOrZero, computeWorkRate, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { chooseWorkNoun, joinSentences } from './phrases.js';
 import { formatAddedShare, formatComparison, formatPart, formatWait } from './slow-figures.js';
-import { findHotFunction, wordFullPool } from './strain.js';
+import { adviseOnFunction, findDominantFunction, wordFullPool } from './strain.js';
 import type { Reason } from './words.js';
 
 /** A verdict outlasts the measurement that it rests on, so the text must do without figures for a while. */
@@ -59,14 +59,11 @@ export function wordSlowProcess(breakdown: Breakdown, facts: Facts): Reason {
   switch (fault) {
     case 'cpu': {
       const cpu = formatComparison(breakdown, load, ({ cpuMs, n }) => formatMs(divideOrZero(cpuMs, n)), ' of CPU');
-      const hot = findHotFunction(breakdown.members, facts);
-      const place = hot && hot.share > 1 / 2 ? plain(hot.at) : undefined;
+      const place = findDominantFunction(breakdown.members, facts);
       return {
         label: `${place ?? 'its own code'} keeps the CPU busy`,
         evidence: `For each ${chooseNoun(breakdown)} the event loop uses ${cpu}.`,
-        advice: place
-          ? `Look at ${place}, and at the data that it is given.`
-          : `Take a CPU profile of ${service}, for example with node --cpu-prof.`,
+        advice: place ? adviseOnFunction(place) : `Take a CPU profile of ${service}, for example with node --cpu-prof.`,
       };
     }
     case 'threads':

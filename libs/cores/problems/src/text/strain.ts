@@ -35,22 +35,30 @@ export function wordFullPool(members: readonly Watched[], facts: Facts): Reason 
   if (pool === undefined) return undefined;
   const jobs = POOL_JOBS.get(pool.filledBy ?? '');
   const operation = pool.operation === undefined ? '' : `, mostly ${plain(pool.operation)}`;
-  const content = jobs ? `They are busy with ${jobs.name}${operation}.` : 'The agent cannot see what keeps them busy.';
+  const content = jobs ? `It is busy with ${jobs.name}${operation}.` : 'The agent cannot see what keeps it busy.';
   return {
     label: `its thread pool is full${jobs ? ` of ${jobs.name}` : ''}`,
-    evidence: `A job waits ${formatMs(pool.waitMs)} for one of the ${formatCount(pool.size, 'thread')} that Node uses for files, crypto, compression and name lookups. ${content}`,
+    evidence: `A job waits ${formatMs(pool.waitMs)} for Node's pool of ${formatCount(pool.size, 'thread')}, which serves files, crypto, compression and name lookups. ${content}`,
     advice: `${jobs?.advice ?? UNSEEN_JOBS_ADVICE}, raise UV_THREADPOOL_SIZE or add members.`,
   };
 }
 
 /** Returns the function that most of the members have found to be their hottest, if it takes a clear share. */
-export function findHotFunction(members: readonly Watched[], { reports }: Facts): HotFunction | undefined {
+function findHotFunction(members: readonly Watched[], { reports }: Facts): HotFunction | undefined {
   const samples = members.flatMap((member) => reports?.findReport(member)?.hotFunction ?? []);
   return findLargestGroup(
     samples.filter(({ share }) => share >= CLEAR_SHARE),
     ({ at }) => at,
   )[0];
 }
+
+/** Returns the place of the hottest function if that function takes most of the event loop's busy time. */
+export function findDominantFunction(members: readonly Watched[], facts: Facts): string | undefined {
+  const hot = findHotFunction(members, facts);
+  return hot !== undefined && hot.share > 1 / 2 ? plain(hot.at) : undefined;
+}
+
+export const adviseOnFunction = (place: string): string => `Look at ${place}, and at the data that it is given.`;
 
 const nameLibrary = (library: string): string => (library === 'RegExp' ? 'a regular expression' : plain(library));
 
