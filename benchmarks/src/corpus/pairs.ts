@@ -2,6 +2,7 @@
 import { ARCHIVE } from './applications/archive.js';
 import { DIRECTUS } from './applications/directus.js';
 import { FLEET } from './applications/fleet.js';
+import { GHOST } from './applications/ghost.js';
 import { MARKET, MARKET_ON_NODE_22 } from './applications/market.js';
 import { NEST } from './applications/nest.js';
 import { NEXT } from './applications/next.js';
@@ -14,6 +15,7 @@ import { VENDURE } from './applications/vendure.js';
 import type { Application } from './deploy/application.js';
 import { HARMLESS_EVENTS } from './faults/harmless.js';
 import { FLEET_FAULTS } from './faults/of-fleet.js';
+import { GHOST_FAULTS } from './faults/of-ghost.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { PARSE_FAULTS } from './faults/of-parse.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
@@ -37,6 +39,7 @@ export const APPLICATIONS = [
   DIRECTUS,
   STRAPI,
   PARSE,
+  GHOST,
   NEXT,
   ...NEST,
   SAGA,
@@ -71,6 +74,7 @@ export const PAIRS: readonly Pair[] = [
   ...GENERAL,
   ...pairsOf(STRAPI, STRAPI_FAULTS),
   ...pairsOf(PARSE, PARSE_FAULTS),
+  ...pairsOf(GHOST, GHOST_FAULTS),
   ...pairsOf(SAGA, SAGA_FAULTS),
   ...pairsOf(FLEET, FLEET_FAULTS),
 ];

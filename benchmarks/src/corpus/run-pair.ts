@@ -136,7 +136,7 @@ export async function awaitClosings({ watch }: Testbed): Promise<void> {
 
 function keysOf({ application, deployment }: Testbed): Truth['keys'] {
   const keys: Record<string, string[]> = { host: ['host/localhost', `host/${hostname()}`] };
-  for (const name of ['database', 'broker', 'provider', 'statistics'] as const) {
+  for (const name of ['database', 'broker', 'provider', 'bucket', 'statistics'] as const) {
     const part = deployment.parts[name];
     if (part) keys[name] = [`dependency/localhost:${new URL(part.url).port}`];
   }

@@ -26,6 +26,8 @@ export interface Request {
   readonly method?: string;
   /** Any other object than a form is sent as JSON. */
   readonly body?: object | string;
+  /** Beside those that all requests have. */
+  readonly headers?: Env;
   /** What a good answer contains, where failures come with the status 200. */
   readonly answer?: string;
   /** Any answer will do, such as for a customer's mistake. */
@@ -60,6 +62,10 @@ export interface Application {
   readonly broker?: BrokerKind;
   /** A third party that it calls. */
   readonly provider?: 'api' | 'mail';
+  /** It stores files in an S3 bucket at `BUCKET_URL`. */
+  readonly hasBucket?: boolean;
+  /** `web` answers 503 while it starts, so a new instance gets no requests while an older one is ready. */
+  readonly listensEarly?: boolean;
   /** `web` stores uploads in `DATA_FOLDER`. */
   readonly hasUploads?: boolean;
   /** With `METRICS`, its programs serve the durations of their requests to Prometheus. */

@@ -9,7 +9,7 @@ import { type Deployment, type Env, releaseWith, type Repair } from './deploymen
 import { ENTRY_URL, Fleet, type FleetPart } from './fleet/fleet.js';
 import { runnerIn } from './install.js';
 import { Instance, PRELOAD } from './instance.js';
-import { type Provider, startApi, startMail } from './providers.js';
+import { type Provider, startApi, startBucket, startMail } from './providers.js';
 import { type Server, startServer } from './servers.js';
 
 const DISK_BYTES = 16_000_000;
@@ -44,6 +44,7 @@ interface Parts {
   database: Server;
   broker?: Server;
   provider?: Provider;
+  bucket?: Provider;
   statistics?: Provider;
   proxy?: Cable;
   fleet?: Fleet;
@@ -78,18 +79,21 @@ export class LocalDeployment implements Deployment {
     if (options.fleet) parts.fleet = await Fleet.prepare(options.fleet, parts.database);
     if (broker) parts.broker = await startServer(broker, cleanup);
     if (provider) parts.provider = await (provider === 'api' ? startApi : startMail)(cleanup, options.folder);
+    if (application.hasBucket) parts.bucket = await startBucket(cleanup);
     if (options.statistics) parts.statistics = Object.assign(await startApi(cleanup), { refusal: 503 });
     const { proxy, delayMs = 0 } = options;
     const server = proxy && parts[proxy];
     if (server) {
       parts.proxy = cleanup.adopt(new Cable(new URL(server.url)), (one) => one.cut());
-      parts.proxy.delayMs = delayMs;
+      parts.proxy.delayMs = 0;
       await parts.proxy.mend();
       Object.assign(server, { url: withPort(server.url, parts.proxy.port) });
     } else if (parts.provider) parts.provider.delayMs = delayMs;
     const deployment = cleanup.adopt(new LocalDeployment(application, options, parts), (one) => one.stop());
     deployment.switchBug('');
     if (setup) await runnerIn(options.folder)(process.execPath, setup, deployment.env());
+    // The delay begins after the set-up, which may take thousands of queries.
+    if (parts.proxy) parts.proxy.delayMs = delayMs;
     return deployment;
   }
 
@@ -135,9 +139,10 @@ export class LocalDeployment implements Deployment {
 
   webUrls(): string[] {
     if (this.parts.fleet) return [ENTRY_URL];
-    return this.of(this.application.web)
-      .filter((one, at) => !one.isStopped && (at === 0 || !this.options.isPinned))
-      .map(({ url }) => url);
+    const { web, listensEarly } = this.application;
+    const running = this.of(web).filter((one, at) => !one.isStopped && (at === 0 || !this.options.isPinned));
+    const ready = running.filter(({ isStarting }) => !isStarting);
+    return (listensEarly && ready.length > 0 ? ready : running).map(({ url }) => url);
   }
 
   query(sql: string): Promise<number> {
@@ -199,6 +204,10 @@ export class LocalDeployment implements Deployment {
     return first;
   }
 
+  get dataFolder(): string {
+    return join(this.home, 'data');
+  }
+
   /** The members leave gracefully, because the cluster may outlive them. */
   private async stop(): Promise<void> {
     await Promise.all(this.instances.map((one) => one.stop()));
@@ -209,13 +218,9 @@ export class LocalDeployment implements Deployment {
     return this.options.host ?? '127.0.0.1';
   }
 
-  private get dataFolder(): string {
-    return join(this.home, 'data');
-  }
-
   private env(): Env {
     const { application, host } = this;
-    const { database, broker, provider, statistics } = this.parts;
+    const { database, broker, provider, bucket, statistics } = this.parts;
     const urls = application.programs.map(
       ({ name }) =>
         [
@@ -232,6 +237,7 @@ export class LocalDeployment implements Deployment {
       ...(broker && { BROKER_URL: broker.url }),
       ...(broker && application.broker === 'kafka' && { KAFKA_BROKERS: new URL(broker.url).host }),
       ...(provider && { [application.provider === 'api' ? 'API_URL' : 'MAIL_URL']: provider.url }),
+      ...(bucket && { BUCKET_URL: bucket.url }),
       ...(statistics && { STATISTICS_URL: statistics.url }),
       DATABASE_URL: database.url,
       DATA_FOLDER: this.dataFolder,

@@ -1,4 +1,4 @@
-/** The third party that an application calls: an HTTP API or a mail server. */
+/** The third party that an application calls: an HTTP API, a bucket or a mail server. */
 import type { EventEmitter } from 'node:events';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -28,6 +28,20 @@ export async function startApi(cleanup: AsyncDisposableStack): Promise<Provider>
     setTimeout(() => response.end('{}'), api.delayMs);
   };
   return api;
+}
+
+/** A stand-in for S3 that accepts every object and keeps none. Its refusal is that of an unknown key. */
+export async function startBucket(cleanup: AsyncDisposableStack): Promise<Provider> {
+  const inbox = cleanup.adopt(await Inbox.open(), (opened) => opened.close());
+  const bucket: Provider = { url: new URL(inbox.url).origin, acceptedCount: 0, refusal: null };
+  inbox.answer = (response) => {
+    const isStored = bucket.refusal === null && response.req.method === 'PUT';
+    if (isStored) bucket.acceptedCount += 1;
+    const code = bucket.refusal === null ? 'NoSuchKey' : 'InvalidAccessKeyId';
+    response.writeHead(isStored ? 200 : (bucket.refusal ?? 404), { 'content-type': 'application/xml' });
+    response.end(isStored ? '' : `<Error><Code>${code}</Code></Error>`);
+  };
+  return bucket;
 }
 
 /** The package `smtp-server` is installed with the application, in `folder`. */

@@ -7,6 +7,7 @@ import { TestAuthority } from '@muster/testing';
 import { FEED, installation, nearShops, post } from '../applications/parse.js';
 import type { Request } from '../deploy/application.js';
 import { runnerIn } from '../deploy/install.js';
+import { rollOut } from '../deploy/roll-out.js';
 import type { Fault, Testbed } from '../play/fault.js';
 import { MEMORY, NO_DETAIL, tableNamed } from '../score/enough.js';
 
@@ -39,18 +40,9 @@ const untrustedBalancer: Fault['inject'] = async ({ deployment }) => {
   const { port } = deployment.part('proxy');
   deployment.part('proxy').cut();
   await once(balancer.listen(port, '127.0.0.1'), 'listening');
-  await rollOut(deployment, { SERVER_URL: `https://127.0.0.1:${port}/parse` });
-  return () => rollOut(deployment, {}).finally(() => balancer.close());
+  await rollOut(deployment, 'parse', { SERVER_URL: `https://127.0.0.1:${port}/parse` });
+  return () => rollOut(deployment, 'parse', {}).finally(() => balancer.close());
 };
-
-/** The new instance serves before the old one stops. */
-async function rollOut(deployment: Testbed['deployment'], env: Record<string, string>): Promise<void> {
-  const old = deployment.of('parse');
-  const next = await deployment.add('parse');
-  next.start(env);
-  await next.ready();
-  await Promise.all(old.map((one) => one.stop()));
-}
 
 export const PARSE_FAULTS: Readonly<Record<string, Fault>> = {
   // 2537: each new installation is looked up among all others, without an index.

@@ -28,7 +28,7 @@ export function senderTo(deployment: Pick<Deployment, 'webUrls'>): Send {
     const isJson = body !== undefined && !(body instanceof FormData);
     const options = {
       method,
-      headers: { ...more, ...(isJson && { 'content-type': 'application/json' }) },
+      headers: { ...more, ...request.headers, ...(isJson && { 'content-type': 'application/json' }) },
       body: typeof body === 'string' || body instanceof FormData ? body : JSON.stringify(body),
       signal: AbortSignal.timeout(timeoutMs),
     };

@@ -3,7 +3,7 @@ import type { Detail } from './enough.js';
 import { type Notified, statementOf } from './messages.js';
 
 export interface Cause {
-  /** Whom a message may blame: `database`, `broker`, `provider`, `host`, or the name of a program. */
+  /** Whom a message may blame: `database`, `broker`, `provider`, `bucket`, `host`, or the name of a program. */
   readonly parties: readonly string[];
   /** What it must also say in its title or reason. */
   readonly says?: RegExp;

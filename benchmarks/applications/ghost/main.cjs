@@ -1,0 +1,3 @@
+// Starts Ghost, which is installed in `current`.
+require('./configure.cjs');
+require('./current/index.js');
