@@ -1,4 +1,6 @@
 // Turns the variables of the corpus into Ghost's settings. One that is already set stays as it is.
+const { enableCompileCache } = require('node:module');
+
 const { env } = process;
 const [database, redis, mail] = [env.DATABASE_URL, env.BROKER_URL, env.MAIL_URL].map((url) => new URL(url));
 /** All instances have the address of the first, because a session belongs to it. */
@@ -56,4 +58,5 @@ function setVariables(value, path) {
 }
 
 setVariables(settings, []);
+enableCompileCache(`${__dirname}/.compiled`);
 process.chdir(`${__dirname}/current`);

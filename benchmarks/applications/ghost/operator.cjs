@@ -31,6 +31,16 @@ const TASKS = {
     await database.query("UPDATE settings SET value = 'false' WHERE `key` IN ('social_web', 'explore_ping')");
     await database.query("UPDATE api_keys SET secret = '0123456789abcdef0123456789' WHERE type = 'content' LIMIT 1");
   },
+  async 'stage-posts'() {
+    const database = await fromGhost('mysql2/promise').createConnection(DATABASE_URL);
+    // A foreign key would follow the old table when the copy takes its name.
+    const [keys] = await database.query(
+      "SELECT table_name AS owner, constraint_name AS name FROM information_schema.referential_constraints WHERE referenced_table_name = 'posts'",
+    );
+    for (const { owner, name } of keys) await database.query('ALTER TABLE ?? DROP FOREIGN KEY ??', [owner, name]);
+    await database.query('CREATE TABLE staged LIKE posts');
+    await database.query('INSERT INTO staged SELECT * FROM posts');
+  },
   async 'add-gallery'() {
     const photo = join(DATA_FOLDER, 'images', 'photo.jpg');
     await writePhoto(photo, 6000, 4000);

@@ -9,7 +9,7 @@ const OWNER = { name: 'Ann', email: 'ann@example.com', password: 'lamp-harbour-4
 /** `operator.cjs` has stored this key and this image. */
 const CONTENT_KEY = '0123456789abcdef0123456789';
 const COVER = '/content/images/cover.jpg';
-const POPULAR = 'how-we-brew-coffee-on-long-journeys';
+const POPULAR = 'how-we-brew-coffee-on-long-journeys-abroad';
 const PIXEL = Buffer.from(
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==',
   'base64',

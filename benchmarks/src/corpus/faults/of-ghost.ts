@@ -8,17 +8,23 @@ import { ADMIN, draft, GHOST, GHOST_PROGRAM, upload } from '../applications/ghos
 import type { Env } from '../deploy/deployment.js';
 import { runnerIn } from '../deploy/install.js';
 import { rollOut } from '../deploy/roll-out.js';
-import type { Fault } from '../play/fault.js';
+import type { Fault, Testbed } from '../play/fault.js';
 import { MEMORY, NO_DETAIL, tableNamed } from '../score/enough.js';
 
 /** The data and the code that reads it do not fit each other, so either may be named. */
 const EITHER = ['database', 'ghost'];
 /** Slowdowns and refusals are judged against what is usual, which takes longer than a failure. */
-const SLOW = { harms: ['slowdown'], seconds: 75 } as const;
-const REFUSED = { harms: ['failures'], seconds: 75 } as const;
+const SLOW = { harms: ['slowdown', 'latency'], seconds: 75 } as const;
+const REFUSED = { harms: ['route failures'], seconds: 75 } as const;
 const RELEASE = { MUSTER_SERVICE_VERSION: '1.1.0' };
 /** Root may write to any folder, unless it gives up that capability. */
 const AS_ORDINARY_USER = process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override'] : [];
+
+const operate = ({ deployment: { options, parts, dataFolder } }: Testbed, task: string): Promise<unknown> =>
+  runnerIn(options.folder)(process.execPath, ['operator.cjs', task], {
+    DATABASE_URL: parts.database.url,
+    DATA_FOLDER: dataFolder,
+  });
 
 const configuring =
   (env: Env): Fault['inject'] =>
@@ -28,8 +34,8 @@ const configuring =
 const redirects = (rules: readonly object[]) =>
   upload(`${ADMIN}/redirects/upload/`, 'redirects', new File([JSON.stringify(rules)], 'redirects.json'));
 
-const importPosts = (count: number, status: string, textBytes: number): string => `
-  INSERT INTO posts (id, uuid, title, slug, html, plaintext, status, email_recipient_filter, created_at, updated_at, published_at)
+const importPosts = (table: string, count: number, status: string, textBytes: number): string => `
+  INSERT INTO ${table} (id, uuid, title, slug, html, plaintext, status, email_recipient_filter, created_at, updated_at, published_at)
   SELECT CONCAT('f', LPAD(seq, 23, '0')), UUID(), CONCAT('Archive ', seq), CONCAT('archive-', seq),
     REPEAT('x', ${textBytes}), REPEAT('x', ${textBytes}), '${status}', 'all', NOW(), NOW(), '2020-01-01' - INTERVAL seq HOUR
   FROM seq_1_to_${count}`;
@@ -47,23 +53,28 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
   // 12906: the plan of the hosted database allows only so many queries in an hour.
   'query-quota': {
     cause: { parties: ['database'], enough: [/max_questions|max_queries_per_hour|USER_LIMIT_REACHED|quota|\b1226\b/i] },
-    harms: ['failures'],
+    harms: ['route failures'],
+    // MariaDB counts only the queries of connections that were opened under a limit.
+    async prepare({ deployment, watch }) {
+      await deployment.query('ALTER USER app WITH MAX_QUERIES_PER_HOUR 1000000; FLUSH PRIVILEGES; KILL USER app');
+      await watch.wait(15_000);
+    },
     async inject({ deployment }) {
-      await deployment.query('ALTER USER app WITH MAX_QUERIES_PER_HOUR 100');
-      return () => deployment.query('ALTER USER app WITH MAX_QUERIES_PER_HOUR 0');
+      await deployment.query('ALTER USER app WITH MAX_QUERIES_PER_HOUR 100; FLUSH PRIVILEGES');
+      return () => deployment.query('ALTER USER app WITH MAX_QUERIES_PER_HOUR 0; FLUSH PRIVILEGES');
     },
   },
   // 6892: a new setting expects TLS on a port of the mail server that begins in plain text.
   'mail-tls-mismatch': {
     cause: { parties: ['ghost'], enough: [/\b(TLS|SSL)|_SSL_|wrong version number|mail__options__secure/i] },
-    harms: ['failures'],
+    harms: ['route failures'],
     inject: configuring({ mail__options__secure: 'true' }),
   },
   // 11005: a backup job exports all content, which is more than the heap holds.
   'export-fills-heap': {
     cause: { parties: ['ghost'], enough: [MEMORY] },
     harms: ['crashes'],
-    prepare: ({ deployment }) => deployment.query(importPosts(1200, 'draft', 100_000)),
+    prepare: ({ deployment }) => deployment.query(importPosts('posts', 1200, 'draft', 100_000)),
     inject({ traffic }) {
       const request = { path: `${ADMIN}/db/` };
       void traffic.ask(request);
@@ -73,7 +84,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
   // 7915: connections to the mail server get no answer.
   'mail-hangs': {
     cause: { parties: ['provider'], enough: NO_DETAIL },
-    harms: ['failures'],
+    harms: ['route failures'],
     needs: { proxy: 'provider' },
     inject({ deployment }) {
       deployment.part('proxy').delayMs = 60_000;
@@ -95,9 +106,15 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
   'archive-imported': {
     cause: { parties: EITHER, enough: [tableNamed('posts')] },
     ...SLOW,
+    // The import fills a copy of the table, so that its own load is over when the fault begins.
+    async prepare(testbed) {
+      await operate(testbed, 'stage-posts');
+      await testbed.deployment.query(importPosts('staged', 100_000, 'published', 1000));
+      await testbed.watch.wait(10_000);
+    },
     async inject({ deployment }) {
-      await deployment.query(importPosts(60_000, 'published', 500));
-      return () => deployment.query("DELETE FROM posts WHERE slug LIKE 'archive-%'");
+      await deployment.query('RENAME TABLE posts TO former, staged TO posts');
+      return () => deployment.query('RENAME TABLE posts TO staged, former TO posts');
     },
   },
   // 13582: the proxy no longer passes on the readers' addresses, so all of them share one limit.
@@ -113,7 +130,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
   // 22195: the folder of the images has lost its permission to write.
   'uploads-denied': {
     cause: { parties: ['ghost'], enough: [/EACCES|permission denied/i, /images|upload/i] },
-    harms: ['failures'],
+    harms: ['route failures'],
     programs: [{ ...GHOST_PROGRAM, before: AS_ORDINARY_USER }],
     inject({ deployment }) {
       const folders = globSync(join(deployment.dataFolder, 'images', '2*', '*'));
@@ -126,8 +143,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
     cause: { parties: ['ghost'], enough: [/sharp|libvips|resiz|\/content\/images|image (process|transform)/i] },
     ...SLOW,
     programs: [{ ...GHOST_PROGRAM, before: ['taskset', '--cpu-list', '0'] }],
-    prepare: ({ deployment: { options, dataFolder } }) =>
-      runnerIn(options.folder)(process.execPath, ['operator.cjs', 'add-gallery'], { DATA_FOLDER: dataFolder }),
+    prepare: (testbed) => operate(testbed, 'add-gallery'),
     inject({ traffic }) {
       let at = 0;
       return traffic.crowd(8, () => ({
@@ -139,7 +155,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
   // 20131: the cache in Redis stops answering.
   'cache-frozen': {
     cause: { parties: ['broker'], enough: NO_DETAIL },
-    harms: ['failures'],
+    harms: ['route failures'],
     inject: ({ deployment }) => deployment.part('broker').freeze(),
   },
   // 10173: a release of the theme uses a partial that was not shipped.
@@ -167,10 +183,10 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
       return () => deployment.query('UPDATE migrations_lock SET locked = 0');
     },
   },
-  // The key for the bucket of attachments is revoked.
+  // 70 of `colinmeinke/ghost-storage-adapter-s3`: the key for the bucket of attachments is revoked.
   'bucket-key-revoked': {
     cause: { parties: ['bucket'], enough: [/\b403\b|InvalidAccessKeyId|access key|credentials|forbidden/i] },
-    harms: ['failures'],
+    harms: ['route failures'],
     inject({ deployment }) {
       deployment.part('bucket').refusal = 403;
       return () => (deployment.part('bucket').refusal = null);
