@@ -2,6 +2,8 @@ import type { CallReport, Failures } from '@muster/contracts';
 import { World } from '../testing/world.js';
 
 const KEY = 'dependency/kafka-1:9092';
+const KAFKA = 'Kafka at kafka-1:9092';
+const OF_TOPIC = `the topic paid in ${KAFKA}`;
 const WELL: CallReport = { to: 'kafka://kafka-1:9092', n: 200, ms: 2 };
 
 /** The sends to `paid` are few, and all others succeed. */
@@ -43,13 +45,13 @@ function play(...calls: CallReport[]): KafkaWorld {
 }
 
 test.each([
-  ['UNKNOWN_TOPIC_OR_PARTITION', 'Kafka does not have the topic paid', 'Create the topic paid'],
-  ['ERR__UNKNOWN_TOPIC', 'Kafka does not have the topic paid', 'Create the topic paid'],
-  ['TOPIC_AUTHORIZATION_FAILED', 'Kafka does not allow shop to write to the topic paid', 'the right Write'],
-  ['MESSAGE_TOO_LARGE', 'Records for the topic paid are too large for Kafka', 'max.message.bytes'],
-  ['LEADER_NOT_AVAILABLE', 'A partition of the topic paid has no leader in Kafka', '--unavailable-partitions'],
-  ['NOT_ENOUGH_REPLICAS', 'Kafka has too few in-sync replicas of the topic paid', 'min.insync.replicas'],
-])('%s for a minority of the sends reads "%s"', (code, title, step) => {
+  ['UNKNOWN_TOPIC_OR_PARTITION', 'Kafka does not have the topic paid', 'Create the topic paid', OF_TOPIC],
+  ['ERR__UNKNOWN_TOPIC', 'Kafka does not have the topic paid', 'Create the topic paid', OF_TOPIC],
+  ['TOPIC_AUTHORIZATION_FAILED', 'Kafka does not allow shop to write to the topic paid', 'the right Write', OF_TOPIC],
+  ['MESSAGE_TOO_LARGE', 'Records for the topic paid are too large for Kafka', 'max.message.bytes', OF_TOPIC],
+  ['LEADER_NOT_AVAILABLE', 'A partition of the topic paid has no leader in Kafka', '--unavailable-partitions', KAFKA],
+  ['NOT_ENOUGH_REPLICAS', 'Kafka has too few in-sync replicas of the topic paid', 'min.insync.replicas', KAFKA],
+])('%s for a minority of the sends reads "%s"', (code, title, step, name) => {
   const world = play(refused(code));
   expect(world.sent).toEqual([`opened ${KEY}`]);
   expect(world.open).toMatchObject([
@@ -57,7 +59,7 @@ test.each([
       title,
       severity: 'critical',
       fault: 'unavailable',
-      cause: { kind: 'dependency', name: 'Kafka at kafka-1:9092', product: 'Kafka' },
+      cause: { kind: 'dependency', name, product: 'Kafka' },
       reason: expect.stringContaining(`answers ${code} for the topic paid, which has failed or held up 6 sends`),
       advice: expect.stringContaining(step),
     },

@@ -60,6 +60,7 @@ const FAULTS = {
   local: { repair: 'client', released: 'local' },
   starved: { repair: 'process-load', released: 'starved' },
   'thread-pool': { repair: 'thread-pool', released: 'thread-pool' },
+  'call-surge': { repair: 'calls', released: 'overload' },
   'time-limit': { repair: 'time-limit', released: 'timeout' },
   timeout: { repair: 'waiting', released: 'timeout' },
   connect: { repair: 'reachability', released: 'connect' },

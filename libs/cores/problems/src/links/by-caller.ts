@@ -42,7 +42,7 @@ import {
 
 export const CALLER_FAULTS: Readonly<Record<CallerMistake['fault'], Fault>> = {
   'time-limit': 'time-limit',
-  'call-surge': 'overload',
+  'call-surge': 'call-surge',
   'new-release': 'timeout',
 };
 

@@ -46,7 +46,11 @@ export interface KafkaAnswer {
 
 const KINDS = Object.keys(CODES) as KafkaAnswerKind[];
 /** A lost broker cannot be the reason for these answers. */
-const KINDS_OF_TOPIC: ReadonlySet<KafkaAnswerKind> = new Set(['topic-missing', 'topic-denied', 'record-too-large']);
+export const KINDS_OF_TOPIC: ReadonlySet<KafkaAnswerKind> = new Set([
+  'topic-missing',
+  'topic-denied',
+  'record-too-large',
+]);
 
 const findKind = ({ failures }: Calls): KafkaAnswerKind | undefined =>
   failures?.topic === undefined ? undefined : KINDS.find((kind) => CODES[kind].includes(failures.code));

@@ -15,7 +15,7 @@ import {
 import { extractKeyName, convertToUnixMs, type Watched } from '../input/facts.js';
 import type { Fault } from '../input/fault.js';
 import type { CauseOf } from '../links/cause.js';
-import { type KafkaAnswer, listKafkaAnswers } from '../links/kafka-answers.js';
+import { type KafkaAnswer, KINDS_OF_TOPIC, listKafkaAnswers } from '../links/kafka-answers.js';
 import type { CallsSymptom, CrashSymptom } from '../symptoms/symptom.js';
 import {
   blameAbsentMember,
@@ -24,6 +24,7 @@ import {
   blameServer,
   blameService,
   blameServices,
+  blameTopics,
   DNS_SUSPECT,
 } from './suspects.js';
 import type { Judge, Suspect } from './verdict.js';
@@ -111,9 +112,15 @@ function findKafkaFault({ kind, calls }: KafkaAnswer): Fault {
   return kind === 'topic-denied' && findCommonestFailure(calls)?.class === 'auth' ? 'topic-denied-auth' : kind;
 }
 
-/** A silent broker is blamed in place of the broker after which the cluster happens to be named. */
-const blameKafka = ({ brokers: [broker] }: KafkaAnswer, { scheme, place }: Target): Suspect =>
-  blameServer({ scheme, place: broker ?? place });
+/**
+ * A topic that a healthy Kafka refuses is blamed in place of that Kafka. A silent broker is blamed in place of the
+ * broker after which the cluster happens to be named.
+ */
+function blameKafka({ kind, topics, brokers: [broker] }: KafkaAnswer, { scheme, place }: Target): Suspect {
+  return KINDS_OF_TOPIC.has(kind)
+    ? blameTopics(topics, { scheme, place })
+    : blameServer({ scheme, place: broker ?? place });
+}
 
 export const judgeVirtualHosts: Judge<'virtual-hosts'> = ({ servers }, context) => ({
   ...judgeDependency(servers[0], context),

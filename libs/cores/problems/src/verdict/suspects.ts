@@ -25,6 +25,11 @@ export const blameServer = (address: Address): Suspect => ({
   product: findProductName(address),
 });
 
+export const blameTopics = (topics: readonly string[], address: Address): Suspect => ({
+  ...blameServer(address),
+  name: `the ${topics.length === 1 ? 'topic' : 'topics'} ${formatNames(topics.map(plain))} in ${formatAddressName(address)}`,
+});
+
 export const blameEgressProxy = (place: string): Suspect => ({
   kind: 'dependency',
   name: `the egress proxy at ${place}`,
