@@ -109,7 +109,7 @@ export const GHOST_FAULTS: Readonly<Record<string, Fault>> = {
     // The import fills a copy of the table, so that its own load is over when the fault begins.
     async prepare(testbed) {
       await operate(testbed, 'stage-posts');
-      await testbed.deployment.query(importPosts('staged', 250_000, 'published', 100));
+      await testbed.deployment.query(importPosts('staged', 900_000, 'published', 100));
       await testbed.watch.wait(10_000);
     },
     async inject({ deployment }) {
