@@ -150,6 +150,19 @@ describe('the caller', () => {
     expect(world.told[0]?.reason.includes('Muster cannot tell whether')).toBe(!keepsOld);
   });
 
+  test.each([
+    [0, 'shop fails the TLS handshake with HTTP server at prices.internal:80 since its restart'],
+    [15, 'HTTP server at prices.internal:80 fails the TLS handshake'],
+  ])('a TLS handshake that begins to fail %i s after a restart gives the title "%s"', (seconds, title) => {
+    world.deploy('shop', '1.0.0');
+    world.run(seconds);
+    world.change('shop', {
+      calls: () => [{ to: API, ms: 5, step: 'tls', failure: { class: 'connect', code: 'EPROTO' } }],
+    });
+    world.run(30);
+    expect(world.told).toMatchObject([{ title, advice: expect.stringContaining('TLS') }]);
+  });
+
   test('a server that freezes after a release has worked with it is blamed', () => {
     world.deploy('shop', '1.1.0');
     world.run(15);
@@ -196,6 +209,15 @@ test.each([
   expect(world.open).toMatchObject([problem]);
 });
 
+test("MySQL's code for a user's limits is not taken for a limit of connections alone", () => {
+  const failure = { class: 'overload', code: 'ER_USER_LIMIT_REACHED' };
+  world.change('shop', { calls: () => [{ to: 'mysql://db:3306', ms: 1, failure }] });
+  world.run(15);
+  expect(world.open).toMatchObject([
+    { title: 'MySQL at db:3306 refuses a user who is at the limit of connections or queries' },
+  ]);
+});
+
 describe('the impact', () => {
   const expired = { to: API, ms: 5, failure: { class: 'connect', code: 'CERT_HAS_EXPIRED' } };
 
@@ -213,6 +235,18 @@ describe('the impact', () => {
     world.run(15);
     expect(world.told).toMatchObject([
       { severity: 'critical', impact: `Requests to ${ROUTE} of shop that used to succeed no longer do.` },
+    ]);
+  });
+
+  test('a service whose members all stall pages, and is not called down', () => {
+    world.set(['shop-1', 'shop-2'], 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
+    world.run(15);
+    expect(world.told).toMatchObject([
+      {
+        title: '2 members of shop stall again and again',
+        severity: 'critical',
+        impact: 'Requests to shop wait while it stalls, and gateways have no other member to use.',
+      },
     ]);
   });
 

@@ -22,6 +22,8 @@ export interface Start {
   environment: Environment | undefined;
   /** The calls are undefined while it is unknown what the process calls, and empty if the process calls nothing. */
   calls: readonly CallReport[] | undefined;
+  /** Calls to these URLs have succeeded in the first minutes of the process. */
+  readonly answeredUrls: string[];
   /** If a failed call has crashed the process, this is the URL of that call. */
   crashedOn: string | undefined;
 }
@@ -146,9 +148,12 @@ export class Starts {
   }
 
   private takeCalls(start: Start, calls: readonly CallReport[], nowMs: number): void {
+    const isYoung = nowMs - start.startedMs <= SINCE_START_MS;
     for (const { to, n, failures } of calls) {
       const mayChangeNewAddresses = this.newAddressByPlace.size > 0 || !start.calls?.some((call) => call.to === to);
       const isAnswered = n > (failures?.failed ?? 0);
+      const isFirstAnswer = isYoung && isAnswered && !start.answeredUrls.includes(to);
+      if (isFirstAnswer && start.answeredUrls.length < PLACES_MAX) start.answeredUrls.push(to);
       if (mayChangeNewAddresses) this.noteCall(start, to, isAnswered, nowMs);
     }
     start.calls = calls;
@@ -232,5 +237,6 @@ const createStart = (nodeId: string, tags: Beat['tags'], startedMs: number): Sta
   role: 'crashed',
   environment: undefined,
   calls: undefined,
+  answeredUrls: [],
   crashedOn: undefined,
 });

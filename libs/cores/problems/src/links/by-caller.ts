@@ -1,6 +1,7 @@
 /**
  * Rules out the caller before its timeouts are blamed on a server or the network. The caller is blamed if it gives up
  * sooner than its calls usually take, if it has multiplied its calls, or if only its new release has such timeouts.
+ * A TLS handshake that fails says as little about which side is wrong, so it is examined here too.
  * None of these applies while the called side shows trouble by itself.
  */
 import {
@@ -15,6 +16,7 @@ import {
   isOfRollout,
   JUMP,
   type Rollout,
+  SINCE_START_MS,
   SLOW_INTERVALS,
   sumBy,
   SURGE_TIMES,
@@ -44,6 +46,7 @@ export const CALLER_FAULTS: Readonly<Record<CallerMistake['fault'], Fault>> = {
   'time-limit': 'time-limit',
   'call-surge': 'call-surge',
   'new-release': 'timeout',
+  'tls-setting': 'connect',
 };
 
 export function explainByCaller(graph: Graph, context: Context): void {
@@ -51,8 +54,7 @@ export function explainByCaller(graph: Graph, context: Context): void {
     const { key, service, target } = calls;
     if (!mayBeCallersFault(calls, graph)) continue;
     const rollout = findRolloutThatBroughtTrouble(calls, context.facts);
-    const mistake =
-      findShortTimeLimit(calls, context) ?? findCallSurge(calls, context) ?? (rollout && { fault: 'new-release' });
+    const mistake = findMistake(calls, rollout, context);
     if (mistake === undefined) continue;
     // The called service sees the same timeouts as requests that their caller has abandoned.
     const abandoned = graph.listSymptomsAt(target.key).filter(isAbandoned).filter(graph.isUnlinked);
@@ -64,11 +66,30 @@ export function explainByCaller(graph: Graph, context: Context): void {
 }
 
 function mayBeCallersFault(symptom: CallsSymptom, graph: Graph): boolean {
-  const { target, calls } = symptom;
-  const hasReachedServer = findFailingStep(calls) === '';
-  const namesServerError = findServerError(findCommonestFailure(calls)) !== undefined;
-  if (target.isExternal || !calls.every(isOnlyWaiting) || !hasReachedServer || namesServerError) return false;
+  const namesServerError = findServerError(findCommonestFailure(symptom.calls)) !== undefined;
+  if (symptom.target.isExternal || namesServerError) return false;
   return isFailure([symptom], graph) && !isTargetTroubled(symptom, graph);
+}
+
+function findMistake(symptom: CallsSymptom, rollout: Rollout | undefined, context: Context): CallerMistake | undefined {
+  const { calls } = symptom;
+  const step = findFailingStep(calls);
+  if (step === 'tls' && !calls.some(isOnlyWaiting))
+    return didBeginWithRestart(symptom, context.facts) ? { fault: 'tls-setting' } : undefined;
+  if (step !== '' || !calls.every(isOnlyWaiting)) return undefined;
+  return (
+    findShortTimeLimit(symptom, context) ?? findCallSurge(symptom, context) ?? (rollout && { fault: 'new-release' })
+  );
+}
+
+/** True if the calls have failed from the start of each of these processes, and worked in the process before it. */
+function didBeginWithRestart({ calls }: CallsSymptom, facts: Facts): boolean {
+  return calls.every((report) => {
+    const start = facts.reports?.findLatestStart(report.from);
+    if (facts.reports === undefined || start === undefined || start.answeredUrls.includes(report.to)) return false;
+    const beganMs = facts.reports.nowMs - (report.failures?.streakMs ?? 0);
+    return beganMs - start.startedMs <= SINCE_START_MS && didWorkBefore(report, facts);
+  });
 }
 
 /** True if the open problem of the calling service already blames it for this fault. */

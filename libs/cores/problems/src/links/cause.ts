@@ -102,14 +102,16 @@ export interface ThreadPoolCause extends ServiceCause<'thread-pool'> {
   readonly members: readonly Watched[];
 }
 
-/** Says why a caller is at fault for the timeouts of its own calls. */
+/** Says why a caller is at fault for the failures of its own calls. */
 export type CallerMistake =
   /** It gives up sooner than the calls usually take. The limit is unknown while no call is made. */
   | { readonly fault: 'time-limit'; readonly limitMs?: number; readonly usualMs: number }
   /** It makes several times as many calls for each request, message or job as usual. */
   | { readonly fault: 'call-surge'; readonly perWork: Readonly<Record<'now' | 'usual', number>> }
   /** The calls worked on its previous release, and have never worked on its new release. */
-  | { readonly fault: 'new-release' };
+  | { readonly fault: 'new-release' }
+  /** Its TLS handshakes have failed since its restart, and worked before. */
+  | { readonly fault: 'tls-setting' };
 
 export interface CallerCause extends ServiceCause<'caller', CallsSymptom> {
   readonly calls: CallsSymptom;

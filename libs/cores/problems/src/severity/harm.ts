@@ -14,6 +14,8 @@ export const HARMS = [
   'connections-reset',
   'no-traffic',
   'work-hangs',
+  /** The only members left keep freezing. Gateways avoid them, but they may still answer other callers late. */
+  'only-stalling',
   'too-slow',
   'messages-lost',
   /** Work ends well without writing to its database, so nobody repeats that work. */

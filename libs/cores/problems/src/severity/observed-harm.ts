@@ -195,7 +195,8 @@ export function assessLoss({ name, expected, needed }: Service, lostMember?: Wat
 
 function assessMember({ condition, service, member }: MemberSymptom): HarmKind {
   const mayServe = condition === 'back' || condition === 'suspect';
-  return (mayServe ? undefined : assessLoss(service, member)) ?? 'reserve-lost';
+  const loss = mayServe ? undefined : assessLoss(service, member);
+  return condition === 'stalls' && loss === 'no-member' ? 'only-stalling' : (loss ?? 'reserve-lost');
 }
 
 /**

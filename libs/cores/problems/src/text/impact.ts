@@ -15,6 +15,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> 
   'connections-reset': (name) => `New connections to ${name} are reset. Muster cannot count those requests.`,
   'no-traffic': (name) => `The users of ${name} do not reach it.`,
   'work-hangs': (name) => `Work of ${name} hangs.`,
+  'only-stalling': (name) => `Requests to ${name} wait while it stalls, and gateways have no other member to use.`,
   'too-slow': (name) => `Much work of ${name} takes over ${formatSeconds(USELESS_MS)}.`,
   'messages-lost': (name) => `Messages of ${name} do not arrive.`,
   'writes-lost': (name) => `Database writes of ${name} are lost, although its work is reported as done.`,

@@ -80,6 +80,12 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
         ),
         advice: `Look for ${nouns} in a loop in ${name}, for retries, for a new batch, and for a cache that misses.`,
       };
+    case 'tls-setting':
+      return {
+        title: `${name} fails the TLS handshake with ${target.name} since its restart`,
+        reason: `These ${nouns} worked until that restart, and have never worked since.`,
+        advice: `Check the TLS settings of ${name} for ${target.place}: whether that port expects TLS from the first byte, and the versions and client certificates that it accepts.`,
+      };
     case 'new-release':
       return wordNewRelease(cause);
   }

@@ -32,7 +32,7 @@ import { isBadGateway } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
-import { countAnswered } from '../links/waits.js';
+import { countAnswered, isOnlyWaiting } from '../links/waits.js';
 import { listRecentRollouts } from '../topology/rollouts.js';
 import { findOutbound } from '../topology/upstreams.js';
 import { findLatestCrash, listFailingCallers } from '../verdict/of-targets.js';
@@ -151,6 +151,8 @@ function adviseOnStep({ place, failing }: Target, facts: Facts): string | undefi
     return `DNS works: it answers for ${resolvedName}. Check that the container or service named ${stripPort(place)} runs.`;
   if (step === 'lookup')
     return `Check that the name ${stripPort(place)} still exists, and that its name servers answer.`;
+  if (step === 'tls' && !failing.every(isOnlyWaiting))
+    return `Check that ${place} and its callers agree on TLS: whether that port expects it, and which versions both allow.`;
   const [proxy] = step === 'proxy' ? failing.flatMap((calls) => findOutbound(calls, facts)?.proxy ?? []) : [];
   return proxy && `Look in the log of the proxy at ${proxy}: it may forbid ${place}, or fail to reach it.`;
 }

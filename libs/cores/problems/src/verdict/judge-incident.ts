@@ -90,8 +90,10 @@ export function countMembers(
 export const isOutageKind = (kind: ProblemKind): boolean =>
   kind !== 'back' && kind !== 'too-few' && kind !== 'degraded';
 
-function isServiceDown({ faultyService, kind }: CauseVerdict, facts: Facts): boolean {
+function isServiceDown({ faultyService, kind, fault }: CauseVerdict, facts: Facts): boolean {
   if (faultyService === undefined || faultyService.servingCount > 0 || !isOutageKind(kind)) return false;
+  // A member that stalls does not count as serving, but it still answers between its stalls.
+  if (fault === 'stalls') return false;
   // A member whose consumer is stuck does not count as serving, but the rest of its work may go on.
   const hasStuckConsumer = faultyService.expected.some(({ failing }) => failing?.cause === 'stuck');
   return !hasStuckConsumer && !isStillAnswering(faultyService, facts);

@@ -33,6 +33,7 @@ const PHRASES_BY_CODE: readonly (readonly [RegExp, string])[] = [
   [/^40[13] /, 'refuses the credentials'],
   [/^throttled /, 'throttles its callers'],
   [/^429 /, 'refuses calls beyond its rate limit'],
+  [/^ER_USER_LIMIT_REACHED /, 'refuses a user who is at the limit of connections or queries'],
   [/^nacked /, 'rejects messages'],
   [/^blocked /, 'blocks its publishers'],
   [/^5\d\d /, 'answers with errors'],
@@ -126,7 +127,8 @@ function findStepPhrase(failing: readonly Calls[], error: Failures | undefined):
   const step = findFailingStep(failing);
   if (step === 'proxy') return 'cannot be reached through the proxy';
   const hasWaited = error === undefined || classifyFailure(error) === 'timeout';
-  return hasWaited ? PHRASES_BY_STEP.get(step) : undefined;
+  if (hasWaited) return PHRASES_BY_STEP.get(step);
+  return step === 'tls' && findKnownError(error) === undefined ? 'fails the TLS handshake' : undefined;
 }
 
 function findErrorPhrase(error: Failures): string | undefined {
