@@ -231,7 +231,7 @@ describe('the impact', () => {
       refused: { n: 9, status: 400 },
     };
     const errors = { upMs: 1, spanMs: 5000, counts: [{ of: ROUTE, n: 0, errors: [error] }] };
-    world.change('shop', { status: 400, calls: () => [expired], beat: () => ({ results: { errors } }) as object });
+    world.change('shop', { status: 400, calls: () => [expired], beat: () => ({ results: { errors } }) });
     world.run(15);
     expect(world.told).toMatchObject([
       { severity: 'critical', impact: `Requests to ${ROUTE} of shop that used to succeed no longer do.` },

@@ -171,7 +171,7 @@ describe.each([1, 2, 3, 4, 5])('with the seed %i, nothing is sent for', (seed) =
 
 test('a failing write is not called lost if the requests that make it fail too', () => {
   const world = new AnsweringWorld({ stock: { 'GET /': { 200: 60 }, 'POST /items': { 200: 6 } } });
-  let errors: object[] = [];
+  let errors: (typeof CONSTRAINT & { n: number })[] = [];
   world.moreResults = (second) => {
     const counts = [{ of: 'UPDATE products', to: DB, n: 10, errors }];
     return second % 5 === 0 ? { errors: { upMs: 1000 * second, spanMs: 5000, counts } } : {};

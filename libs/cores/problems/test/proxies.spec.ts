@@ -1,13 +1,11 @@
 /** Tests that a proxy or a second address in front of a known cause opens no further problem. */
-import type { Beat } from '@muster/contracts';
 import { CallingWorld, type Outcome } from '../testing/calling-world.js';
 import { CRASH } from '../testing/world.js';
 
 const [PROXY, DB] = ['http://localhost:8000', 'postgres://db:5432'];
 const TOO_MANY = { class: 'overload', code: '53300' };
 
-const withPeers = (peers: object) => () =>
-  ({ results: { peers: { outbound: [], inbound: [], ...peers } } }) as Partial<Beat>;
+const withPeers = (peers: object) => () => ({ results: { peers: { outbound: [], inbound: [], ...peers } } });
 const calling = withPeers({ outbound: [{ to: PROXY, ips: ['127.0.0.1'], host: 'local' }] });
 const calledAs = (host: string) => withPeers({ inbound: [{ host, ips: ['127.0.0.1'], n: 9 }] });
 

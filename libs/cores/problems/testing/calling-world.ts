@@ -20,7 +20,7 @@ export interface Behaviour {
   /** The status with which a request ends if its call fails. It is 500 by default. */
   readonly status?: number;
   /** Returns further fields of the member's heartbeat. */
-  readonly beat?: (member: Watched) => Partial<Beat>;
+  readonly beat?: (member: Watched) => Partial<Omit<Beat, 'results'>> & { results?: Partial<Results> };
   /** Returns further fields of the report on one target. */
   readonly details?: (to: string) => Partial<CallReport>;
 }
