@@ -1,0 +1,15 @@
+/** Advice is one line of text, in which each command stands between backticks. */
+
+export type AdvicePart = { readonly text: string } | { readonly command: string };
+
+/** Marks a command inside advice, so that messages and the page can show it ready to be copied. */
+export const asCommand = (command: string): string => `\`${command}\``;
+
+/** Splits advice into prose and commands, in their order. A backtick without a partner stays prose. */
+export function splitAdvice(advice: string): AdvicePart[] {
+  return advice.split(/`([^`]+)`/).flatMap((piece, index): AdvicePart | [] => {
+    if (index % 2 === 1) return { command: piece };
+    const text = piece.trim();
+    return text === '' ? [] : { text };
+  });
+}
