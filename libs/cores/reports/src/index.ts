@@ -41,6 +41,13 @@ export {
   findRollbackVersion,
   describeTargetDifferences,
 } from './text/differences.js';
+export {
+  formatDescribeTopicCommand,
+  formatDnsPodsCommand,
+  formatLeaderlessCommand,
+  formatLookupCommand,
+  formatTopicAclsCommand,
+} from './text/commands.js';
 export { findDatabaseAdvice } from './text/database-advice.js';
 export { findKnownError } from './text/known-errors.js';
 export { formatNearLimit, formatPod } from './text/endings.js';
