@@ -25,7 +25,9 @@ afterAll(() => services.forEach((service) => service.kill('SIGKILL')));
 test('stuck-consumer.sh lets a handler hang, and the cluster says who is stuck and why', () => {
   expect(cluster.script('stuck-consumer.sh')).toEqual({
     code: 0,
-    out: expect.stringMatching(/It is alive, and stuck: it holds partition 0 of "muster.drill".*its handler hangs/),
+    out: expect.stringMatching(
+      /It is running, but its consumer is stuck: it has made no progress on partition 0 of "muster.drill".*its handler hangs/,
+    ),
   });
   expect(cluster.muster('events', '--service', 'drill').out).toContain('a consumer is stuck');
 }, 300_000);

@@ -9,7 +9,7 @@ const heading = (page: Page, name: string): Promise<void> => page.getByRole('hea
 describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, () => {
   test.each(['light', 'dark'] as const)('have no serious finding of axe, %s', async (colorScheme) => {
     const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`, { colorScheme });
-    await heading(page, 'ledger-2 is suspected. Its process exists and does not respond.');
+    await heading(page, 'ledger-2 is suspected. Its process exists but is not responding.');
     await heading(page, 'How we know');
     await heading(page, 'Health score 41 of 100');
     await page.getByText('Details').click();

@@ -87,7 +87,7 @@ describeInBrowser('silences', { count: 21, scene: 'oncall' }, () => {
         await click('Save the maintenance');
         await page.getByRole('form').waitFor({ state: 'detached' });
       }
-      await page.getByText(/Another silence holds.* service\/orders is covered until .*\d \(.+\)\./).waitFor();
+      await page.getByText(/Another silence applies.* service\/orders is covered until .*\d \(.+\)\./).waitFor();
       expect(await silences()).toHaveLength(2);
     });
   });

@@ -53,10 +53,10 @@ test('a kill, a freeze, a lost zone and a lost quorum are each shown with their 
   console.log(`kill -9 until the page says why: ${Math.round(performance.now() - killedMs)} ms`);
 
   frozen.pause();
-  await row(page, /orders-2.*Its process exists and does not respond/);
+  await row(page, /orders-2.*Its process exists but is not responding/);
   await page.goto(`${gateway.url}/ui/members/orders-2`);
   await heading(page, 'How we know');
-  await page.getByText('Connections are accepted, and nobody answers').first().waitFor();
+  await page.getByText('It accepted connections, but did not answer').first().waitFor();
   frozen.resume();
   await heading(page, 'orders-2 is healthy.');
 

@@ -52,7 +52,7 @@ describeInBrowser('trends', { count: 120, scene: 'failures' }, () => {
   test('a member that has left claims no recent sign of life', async () => {
     standIn.change('catalog-3', { status: 'LEFT', reason: 'left' });
     const { page } = await open(browser, `${gateway.url}/ui/members/catalog-3`);
-    await page.getByText('Declared left').waitFor();
-    expect(await page.locator('main').textContent()).not.toMatch(/Last heartbeat|Silent for/);
+    await page.getByText('Marked left').waitFor();
+    expect(await page.locator('main').textContent()).not.toMatch(/Last heartbeat|No heartbeat for|Silent for/);
   });
 });

@@ -86,7 +86,7 @@ describe.each(MEMBER_STATUSES)('%s', (status) => {
 });
 
 const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
-  { name: 'a brake', of: suspect, says: /^ {2}brake {6}not declared DOWN for silence alone: zone a: 4 of 6/m },
+  { name: 'a brake', of: suspect, says: /^ {2}brake {6}not marked DOWN for missing heartbeats alone: zone a: 4 of 6/m },
   {
     name: 'why there is no decision yet',
     of: suspect,
@@ -116,14 +116,14 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
   {
     name: 'how an order is given here',
     of: why({ marks: ['draining'] }),
-    says: /^ {2}to do {6}To send it requests again: `muster uncordon producer-1`\.$/m,
+    says: /^ {2}to do {6}To send it requests again:\n {15}muster uncordon producer-1$/m,
   },
   {
     name: 'a view that is not trusted',
     of: why({ doubt: 'its loop ran late' }),
-    says: /does not trust its own view now: its loop ran late; its own heartbeat came back through partition 3 0\.4 s ago/,
+    says: /view may be incomplete: its loop ran late; its own heartbeat came back through partition 3 0\.4 s ago/,
   },
-  { name: 'a member that is not seen', of: why({ now: null }), says: /this coordinator does not watch it/ },
+  { name: 'a member that is not seen', of: why({ now: null }), says: /this coordinator is not monitoring it/ },
   {
     name: 'of one that was evicted, the order and not an older verdict',
     of: why({
@@ -144,7 +144,7 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
   {
     name: 'an agreed verdict once',
     of: suspect,
-    says: /^ {2}verdict {4}unreachable after 0\.4 s of silence, phi 0\.2, seen by coordinator-1$/m,
+    says: /^ {2}verdict {4}unreachable after 0\.4 s without a heartbeat, phi 0\.2, seen by coordinator-1$/m,
   },
   {
     name: 'who set a mark, when, and why',
@@ -164,22 +164,22 @@ const sentences: ReadonlyArray<{ name: string; of: Why; says: RegExp }> = [
     of: why({ now: evidence({ mainLagMs: 800 }) }),
     says: /^ {2}event loop blocked for 0\.8 s$/m,
   },
-  { name: 'an event loop that runs', of: why(), says: /^ {2}event loop runs$/m },
+  { name: 'an event loop that runs', of: why(), says: /^ {2}event loop running$/m },
   {
     name: 'an event loop of which nothing is heard',
     of: suspect,
-    says: /^ {2}event loop ran when it was last heard from$/m,
+    says: /^ {2}event loop was running at its last heartbeat$/m,
   },
   {
     name: 'a lane that broke',
     of: suspect,
-    says: /^ {2}lane {7}its direct connection to this coordinator was closed$/m,
+    says: /^ {2}connection its direct connection to this coordinator was closed$/m,
   },
   { name: 'the rhythm', of: why(), says: /^ {2}rhythm {5}a heartbeat every 1\.00 s ± 0\.02 s$/m },
   {
     name: 'a penalty',
     of: why({ damping: { penalty: 1, suppressAt: 1.5, reuseBelow: 0.75, untilUnixMs: null } }),
-    says: /penalty 1\.00 for recent failures; held back above 1\.50, trusted again below 0\.75/,
+    says: /penalty 1\.00 for recent failures; damped above 1\.50, back in service below 0\.75/,
   },
 ];
 test.each(sentences)('$name is told', ({ of, says }) => expect(text(of)).toMatch(says));
@@ -204,7 +204,7 @@ test('a rhythm that is not known yet is not told', () =>
 test('of one that is out neither rhythm nor deadlines are told', () => {
   for (const seen of ['late', 'unreachable'] as const) {
     const lines = text(why({ status: 'DOWN', now: evidence({ class: seen, silenceMs: 3000 }) }));
-    expect(lines).toMatch(/^ {2}seen now {3}last sign of life 3\.0 s ago$/m);
+    expect(lines).toMatch(/^ {2}seen now {3}last heard from 3\.0 s ago$/m);
     expect(lines).not.toMatch(/deadlines|rhythm|event loop|overdue/);
   }
 });
@@ -220,7 +220,11 @@ test('two processes under one node id are named with both addresses, and when th
   const process = { incarnation: 1, httpUrl: null, probeUrl: null };
   const detail = 'two processes beat under this node id, at http://a:1 and http://b:1: give each its own node.id';
   const doubled = { older: process, newer: process, seenUnixMs: NOW - 60_000, isLive: true, detail };
-  expect(text(why({ doubled }))).toContain(`  node id    ${detail}`);
-  expect(text(why({ doubled: { ...doubled, isLive: false } }))).toContain(`  node id    until 60 s ago ${detail}`);
+  expect(text(why({ doubled }))).toContain(
+    '  node id    two processes use this node id, at http://a:1 and http://b:1: give each its own node.id',
+  );
+  expect(text(why({ doubled: { ...doubled, isLive: false } }))).toContain(
+    '  node id    until 60 s ago two processes use this node id, at http://a:1',
+  );
   expect(text(why())).not.toContain('node id');
 });

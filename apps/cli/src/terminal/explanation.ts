@@ -14,6 +14,8 @@ import {
   formatObserver,
   formatRhythm,
   formatUnreached,
+  rewordStored,
+  splitAdvice,
   verdictSentence,
   whatToDo,
   whatWouldChange,
@@ -56,7 +58,7 @@ export function explain(why: Why, options: ExplainOptions): string[] {
   const reader: Reader = {
     nowUnixMs,
     clock: formatClock,
-    formatAction: (action, nodeId) => `\`${options.command(`${action} ${nodeId}`)}\``,
+    formatAction: (action, nodeId) => options.command(`${action} ${nodeId}`),
   };
   return [
     `${bold(why.nodeId)}  ${paintMember(colours, why)}${marks}${why.isUnknown ? '' : `  ${since}`}`,
@@ -66,7 +68,7 @@ export function explain(why: Why, options: ExplainOptions): string[] {
     ...factsOf(why, nowUnixMs).flatMap((fact) => laidOut(fact, options)),
     ...laidOut(['leases', ...leaseLines(why, options)], options),
     ...laidOut(['next', ...whatWouldChange(why, reader)], options),
-    ...laidOut(['to do', ...whatToDo(why, reader)], options),
+    ...adviceLines(whatToDo(why, reader), options),
   ];
 }
 
@@ -76,7 +78,7 @@ const causeOf = (reason: string): string => /^(?:cordoned|drained)( by .*)$/s.ex
 function factsOf(why: Why, nowUnixMs: number): Fact[] {
   const { lastVerdict, marked = [], doubled = null } = why;
   return [
-    ['agreed', `${why.status}: ${why.reason} (last change at index ${why.index}, term ${why.term})`],
+    ['agreed', `${why.status}: ${rewordStored(why.reason)} (last change at index ${why.index}, term ${why.term})`],
     ...(marked.length === 0
       ? []
       : [
@@ -88,7 +90,9 @@ function factsOf(why: Why, nowUnixMs: number): Fact[] {
     ...(doubled === null ? [] : [['node id', formatDoubled(doubled, nowUnixMs)] as const]),
     ...seenFacts(why),
     ['observer', formatObserver(why)],
-    ...(why.brake === '' ? [] : [['brake', `not declared DOWN for silence alone: ${why.brake}`] as const]),
+    ...(why.brake === ''
+      ? []
+      : [['brake', `not marked DOWN for missing heartbeats alone: ${rewordStored(why.brake)}`] as const]),
     ['damping', formatDamping(why.damping)],
     ...(lastVerdict === null ? [] : [verdictFact(lastVerdict, isVerdictAgreed(why), nowUnixMs)]),
   ];
@@ -108,7 +112,7 @@ function seenFacts({ now, checks, status, failing }: Why): Fact[] {
   if (checks !== undefined) return [['checks', ...checks.map(formatCheck)]];
   // Nobody measures the silence of a member that has left.
   if (status === 'LEFT') return [];
-  if (now === null) return [['seen now', 'nothing: this coordinator does not watch it']];
+  if (now === null) return [['seen now', 'nothing: this coordinator is not monitoring it']];
   return status === 'DOWN' ? goneFacts(now) : evidenceFacts(now, failing !== undefined);
 }
 
@@ -119,7 +123,7 @@ function goneFacts({ class: evidence, silenceMs, probes }: Evidence): Fact[] {
   return [
     [
       'seen now',
-      `${isExpected ? '' : `${evidence}: ${EVIDENCE_LABELS[evidence]}; `}last sign of life ${formatDuration(silenceMs)} ago`,
+      `${isExpected ? '' : `${evidence}: ${EVIDENCE_LABELS[evidence]}; `}last heard from ${formatDuration(silenceMs)} ago`,
     ],
     ...(probes.length === 0 ? [] : [['probes', ...probeLines(probes)] as const]),
   ];
@@ -133,12 +137,12 @@ function evidenceFacts(now: Evidence, isFailing: boolean): Fact[] {
   const rhythm = formatRhythm(now);
   const unreached = formatUnreached(now);
   return [
-    ['seen now', `${seen}; last sign of life ${formatDuration(silenceMs)} ago, phi ${phi.toFixed(1)}`],
+    ['seen now', `${seen}; last heard from ${formatDuration(silenceMs)} ago, phi ${phi.toFixed(1)}`],
     ['deadlines', formatDeadlines(now)],
     ...(rhythm === '' ? [] : [['rhythm', rhythm] as const]),
     ...(now.phiTrace.length > 1 ? [['phi', ...phiLines(now)] as const] : []),
     ...(now.isLoopUnmeasured === true ? [] : [['event loop', formatLoop(now)] as const]),
-    ['lane', formatLane(now)],
+    ['connection', formatLane(now)],
     ...(unreached.length === 0 ? [] : [['requests', ...unreached] as const]),
     [
       'probes',
@@ -208,9 +212,9 @@ function verdictFact(
     ...(isAgreed
       ? []
       : [
-          `${status} at ${formatClock(atUnixMs)}, ${formatDuration(nowUnixMs - atUnixMs)} ago (index ${index}): ${reason}`,
+          `${status} at ${formatClock(atUnixMs)}, ${formatDuration(nowUnixMs - atUnixMs)} ago (index ${index}): ${rewordStored(reason)}`,
         ]),
-    `${evidence.class} after ${formatDuration(evidence.silenceMs)} of silence, phi ${evidence.phi.toFixed(1)}${seenBy}`,
+    `${evidence.class} after ${formatDuration(evidence.silenceMs)} without a heartbeat, phi ${evidence.phi.toFixed(1)}${seenBy}`,
     ...(probes === '' ? [] : [`probes then: ${probes}`]),
   ];
 }
@@ -222,6 +226,16 @@ function laidOut([label, ...texts]: Fact, { colours, columns }: ExplainOptions):
   return lines.map((line, at) =>
     `${' '.repeat(INDENT)}${colours.dim(padRight(at === 0 ? label : '', LABEL_WIDTH))}${line}`.trimEnd(),
   );
+}
+
+/** Each command gets a line of its own and is never wrapped, so that it can be copied. */
+function adviceLines(advice: readonly string[], options: ExplainOptions): string[] {
+  return advice.flatMap(splitAdvice).flatMap((part, at) => {
+    const label = at === 0 ? 'to do' : '';
+    return 'command' in part
+      ? laidOut([label, `  ${part.command}`], { ...options, columns: null })
+      : laidOut([label, part.text], options);
+  });
 }
 
 function indented(text: string, columns: number | null): string[] {

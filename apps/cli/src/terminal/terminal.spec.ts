@@ -73,8 +73,8 @@ describe('the timeline', () => {
     timeline.change({ kind: 'brake', atUnixMs: AT, zone: null, step: 'released', reason: 'beats return' });
     expect(out.text.trimEnd().split('\n')).toEqual([
       '  23:05:09  producer-1     draining            drained by ada',
-      '  23:05:09  zone-a         brake grown         More members of zone-a fell silent: 4 of 6.',
-      '  23:05:09  the cluster    brake released      Members of the cluster are judged one by one again: beats return.',
+      '  23:05:09  zone-a         brake grown         More members of zone-a stopped sending heartbeats: 4 of 6.',
+      '  23:05:09  the cluster    brake released      Members of the cluster can be marked down again: beats return.',
     ]);
   });
 

@@ -1,6 +1,6 @@
 /** How a change of membership reads on a terminal: time, node, from → to, reason; one line where it fits. */
 import type { BrakeStep, MemberStatus, ServiceChange, ServiceState } from '@muster/contracts';
-import { brakeHappened, happened } from '@muster/explain';
+import { brakeHappened, happened, rewordStored } from '@muster/explain';
 import { padRight, formatClock, wrap } from './layout.js';
 import type { Colours, Terminal } from './terminal.js';
 
@@ -71,7 +71,7 @@ export function paintServiceState({ bold, green, red, yellow }: Colours, state: 
 const REASON_AND_MARKS = /^([^]*?)((?: · (?:cordoned|damped|draining|failing))*)$/;
 
 function formatTransition({ from, to, reason }: Extract<MembershipChange, { kind: 'status' }>): string {
-  if (to === 'REMOVED') return reason;
+  if (to === 'REMOVED') return rewordStored(reason);
   const [, own = reason, marks = ''] = REASON_AND_MARKS.exec(reason) ?? [];
   return `${happened({ from, to, reason: own })}${marks}`;
 }
@@ -97,7 +97,7 @@ export class Timeline {
         break;
       }
       case 'update':
-        this.line(change.atUnixMs, change.nodeId, colours.yellow(change.what), change.reason);
+        this.line(change.atUnixMs, change.nodeId, colours.yellow(change.what), rewordStored(change.reason));
         break;
       case 'brake':
         this.line(
@@ -111,7 +111,7 @@ export class Timeline {
   }
 
   service(atUnixMs: number, { name, to, reason }: ServiceChange): void {
-    this.line(atUnixMs, name, `service ${paintServiceState(this.terminal.colours, to)}`, reason);
+    this.line(atUnixMs, name, `service ${paintServiceState(this.terminal.colours, to)}`, rewordStored(reason));
   }
 
   /** Something that happened to a process or to the watching itself, in the columns of a change. */

@@ -34,12 +34,12 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
       reason: score,
       vitals: vitals({ checks: [{ name: 'database', ok: false, detail: 'timeout' }] }),
     },
-    'It runs badly: the check "database" fails: timeout. It gets fewer requests.',
+    'The check "database" fails: timeout. It gets fewer requests.',
   ],
   [
     'degraded by a busy CPU',
     { status: 'DEGRADED', reason: score, vitals: vitals({ cpuHost: 0.97 }), healthTerms: [term('cpu', 0.04)] },
-    'It runs badly: the CPU of its host is 97% busy. It gets fewer requests.',
+    'The CPU of its host is 97% busy. It gets fewer requests.',
   ],
   [
     'degraded by its event loop',
@@ -49,12 +49,12 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
       vitals: vitals({ eventLoopDelayMs: 310 }),
       healthTerms: [term('eventLoop', 0.4)],
     },
-    'It runs badly: its event loop is late by 310 ms. It gets fewer requests.',
+    'Its event loop lags by 310 ms. It gets fewer requests.',
   ],
   [
     'degraded by memory',
     { status: 'DEGRADED', reason: score, vitals: vitals({ memory: 0.98 }), healthTerms: [term('memory', 0.1)] },
-    'It runs badly: it uses 98% of its memory. It gets fewer requests.',
+    'It uses 98% of its memory. It gets fewer requests.',
   ],
   [
     'degraded by errors, which weigh more than load',
@@ -64,22 +64,22 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
       vitals: vitals({ errorRate: 0.12 }),
       healthTerms: [term('cpu', 0.2), term('errors', 0.4)],
     },
-    'It runs badly: 12% of its operations fail. It gets fewer requests.',
+    '12% of its operations fail. It gets fewer requests.',
   ],
   [
     'degraded, where only terms are known',
     { status: 'DEGRADED', reason: score, healthTerms: [term('heartbeat', 0.2)] },
-    'It runs badly: its heartbeats are irregular. It gets fewer requests.',
+    'Its heartbeats are irregular. It gets fewer requests.',
   ],
   [
     'degraded, where only the score is known',
     { status: 'DEGRADED', reason: score },
-    'It runs badly: its health score is 55 of 100. It gets fewer requests.',
+    'Its health score is 55 of 100. It gets fewer requests.',
   ],
   [
     'degraded, with what was agreed on',
     { status: 'DEGRADED', reason: 'health score 55: the check "disk" fails: full!' },
-    'It runs badly: the check "disk" fails: full! It gets fewer requests.',
+    'The check "disk" fails: full! It gets fewer requests.',
   ],
   [
     'degraded, where a slim stream names the check and the reason what it says',
@@ -88,7 +88,7 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
       reason: 'health score 55: the check "disk" fails: full',
       worst: { term: 'checks', check: 'disk' },
     },
-    'It runs badly: the check "disk" fails: full. It gets fewer requests.',
+    'The check "disk" fails: full. It gets fewer requests.',
   ],
   [
     'degraded, where another check fails by now',
@@ -97,42 +97,42 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
       reason: 'health score 55: the check "disk" fails: full',
       worst: { term: 'checks', check: 'data\nbase' },
     },
-    'It runs badly: the check "data base" fails. It gets fewer requests.',
+    'The check "data base" fails. It gets fewer requests.',
   ],
   [
     'degraded, where a slim stream names the reading',
     { status: 'DEGRADED', reason: score, worst: { term: 'eventLoop' } },
-    'It runs badly: its event loop is late. It gets fewer requests.',
+    'Its event loop is lagging. It gets fewer requests.',
   ],
   [
     'degraded, not reached by requests',
     { status: 'DEGRADED', reason: 'gateway-1 cannot connect to http://10.0.0.7:80: nobody listens there' },
-    'Requests do not reach it: gateway-1 cannot connect to http://10.0.0.7:80: nobody listens there.',
+    'Requests do not reach it: gateway-1 cannot connect to http://10.0.0.7:80: connection refused.',
   ],
   [
     'suspected, stopped',
     { status: 'SUSPECT', reason: stopped, next: { status: 'DOWN', atUnixMs: NOW + 8000 } },
-    'Its process exists and does not respond. It counts as down in 8 s unless it responds.',
+    'Its process exists but is not responding. It will be marked down in 8 s unless it responds.',
   ],
   [
     'suspected, with a blocked event loop',
     { status: 'SUSPECT', reason: 'its main loop has not moved for 0.8 s' },
-    'Its process exists and does not respond.',
+    'Its process exists but is not responding.',
   ],
   [
     'suspected, silent',
     { status: 'SUSPECT', reason: silent },
-    'Nothing was heard from it for 5 s; others are looking for it.',
+    'It has sent no heartbeat for 5 s, and is being probed.',
   ],
   [
     'suspected, with lossy ways',
     { status: 'SUSPECT', reason: 'its beats are lost again and again, and 1 of 9 probes were answered' },
-    'It responds, but most of its heartbeats are lost on the way.',
+    'It responds, but most of its heartbeats are being lost.',
   ],
   ['down, ended', { status: 'DOWN', reason: gone }, 'Its process has ended: its host is up and refuses connections.'],
-  ['down, frozen', { status: 'DOWN', reason: stopped }, 'Its process did not respond for too long.'],
-  ['down, silent', { status: 'DOWN', reason: silent }, 'Nobody can reach it.'],
-  ['down without coordinators', { status: 'DOWN', reason: 'no beat for 30.0 s' }, 'Nobody can reach it.'],
+  ['down, frozen', { status: 'DOWN', reason: stopped }, 'Its process was unresponsive for too long.'],
+  ['down, silent', { status: 'DOWN', reason: silent }, 'It is unreachable.'],
+  ['down without coordinators', { status: 'DOWN', reason: 'no beat for 30.0 s' }, 'It is unreachable.'],
   ['evicted', { status: 'DOWN', reason: 'evicted by ada: sick' }, 'Evicted by ada: sick.'],
   ['down for a reason that is new to us', { status: 'DOWN', reason: 'a new rule' }, 'A new rule.'],
   [
@@ -143,14 +143,14 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
   [
     'joining again',
     { status: 'JOINING', reason: 'back after DOWN' },
-    'It was started again. It gets few requests until its heartbeats have been steady for a while.',
+    'It has restarted. It gets few requests until its heartbeats have been steady for a while.',
   ],
   [
     'leaving',
     { status: 'LEAVING', reason: 'announced that it leaves' },
     'It is shutting down: it finishes its work and gets no new requests.',
   ],
-  ['left', { status: 'LEFT', reason: 'left' }, 'It shut down by itself.'],
+  ['left', { status: 'LEFT', reason: 'left' }, 'It shut down cleanly.'],
   [
     'drained, with who did it',
     { marks: ['draining'], marked: [{ mark: 'draining', reason: 'drained by ada: new kernel' }] },
@@ -164,7 +164,7 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
   [
     'damped',
     { status: 'JOINING', marks: ['damped'] },
-    'It failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
+    'It is flapping: it failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
 ];
 test.each(cases)('%s', (_, more, sentence) => expect(briefly(member(more), NOW)).toBe(sentence));

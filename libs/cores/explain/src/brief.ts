@@ -4,6 +4,7 @@ import { type Cause, causeOf, KILLED_AFTER_STOP } from './cause.js';
 import { lastWordsIn } from './last-words.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, formatSeconds, withStop } from './format.js';
+import { rewordStored } from './stored-text.js';
 import { isConsumerCheck, type Readings, formatSymptom, STUCK, type Symptom, worstSymptom } from './symptom.js';
 
 /** What a list knows of a member. What older coordinators and slim streams leave out may be missing. */
@@ -76,7 +77,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
     case 'degraded':
       return degraded(member);
     case 'not known':
-      return 'The coordinator has no recent sign of life, and is too far behind to judge that. Routing is unchanged.';
+      return 'The coordinator has no recent heartbeat from it, and is lagging too much to tell whether it is down. Routing is unchanged.';
     case 'suspected':
       return suspected(causeOf(member.reason), member, nowUnixMs);
     case 'down':
@@ -87,7 +88,7 @@ export function briefly(member: Listed, nowUnixMs: number): string {
       return 'It is shutting down: it finishes its work and gets no new requests.';
     case 'left':
       if (KILLED_AFTER_STOP.test(member.reason)) return 'It ignored a request to stop, and was killed.';
-      return member.checked === undefined ? 'It shut down by itself.' : 'It was deregistered.';
+      return member.checked === undefined ? 'It shut down cleanly.' : 'It was deregistered.';
     case 'held back':
       return heldBack(member);
   }
@@ -104,11 +105,16 @@ function presentMark(failing: Failing, { vitals }: Listed): Failing {
 /** What is wrong with a member that has the mark `failing`. */
 function failingSentence({ cause, detail }: Failing): string {
   const text = plain(detail);
-  if (cause === 'unreached') return `Requests do not reach it: ${withStop(text)}`;
-  return text.startsWith(STUCK) ? stuckSentence(text) : asSentence(text);
+  if (cause === 'unreached') return `Requests do not reach it: ${withStop(rewordStored(text))}`;
+  if (text.startsWith(STUCK)) return stuckSentence(text);
+  // The figures are stored when the mark is set and never renewed, so the sentence says when they were measured.
+  return cause === 'errors' || cause === 'slow'
+    ? `When it began to fail, ${withStop(rewordStored(text))}`
+    : asSentence(rewordStored(text));
 }
 
-const stuckSentence = (text: string): string => withStop(`It is alive, and stuck${text.slice(STUCK.length)}`);
+const stuckSentence = (text: string): string =>
+  withStop(`It is running, but its consumer is stuck${rewordStored(text).slice(STUCK.length)}`);
 
 /** The effect on the member's requests, with a leading space; empty if there is none, or it takes no requests. */
 function routingOf({ failing, httpUrl }: Listed): string {
@@ -129,7 +135,7 @@ export function symptomOf(member: Listed): Symptom | null {
 
 function degraded(member: Listed): string {
   const cause = causeOf(member.reason);
-  if (cause.kind === 'unserved') return `Requests do not reach it: ${withStop(cause.text)}`;
+  if (cause.kind === 'unserved') return `Requests do not reach it: ${withStop(rewordStored(cause.text))}`;
   const symptom = worstSymptom(member);
   const agreed =
     cause.kind === 'score' ? cause.symptom || `its health score is ${cause.score} of 100` : plain(member.reason);
@@ -138,34 +144,33 @@ function degraded(member: Listed): string {
   const isInReason = symptom === null || (symptom.kind === 'check' && agreed.startsWith(measured));
   const text = isInReason ? agreed : measured;
   if (text.startsWith(STUCK)) return stuckSentence(text);
-  return `It runs badly: ${withStop(text)}${routingOf(member)}`;
+  return `${asSentence(rewordStored(text))}${routingOf(member)}`;
 }
 
 function suspected(cause: Cause, { next, changedAtUnixMs }: Listed, nowUnixMs: number): string {
   const leftMs = next?.status === 'DOWN' ? next.atUnixMs - nowUnixMs : 0;
-  const ends = (unless: string): string =>
-    leftMs > 0 ? ` It counts as down in ${formatSeconds(leftMs)} unless ${unless}.` : '';
+  const ends = leftMs > 0 ? ` It will be marked down in ${formatSeconds(leftMs)} unless it responds.` : '';
   switch (cause.kind) {
     case 'frozen':
-      return `Its process exists and does not respond.${ends('it responds')}`;
+      return `Its process exists but is not responding.${ends}`;
     case 'silent': {
       const silentMs = cause.forMs + Math.max(0, nowUnixMs - changedAtUnixMs);
-      return `Nothing was heard from it for ${formatSeconds(silentMs)}; others are looking for it.${ends('it is found')}`;
+      return `It has sent no heartbeat for ${formatSeconds(silentMs)}, and is being probed.${ends}`;
     }
     case 'lossy':
-      return 'It responds, but most of its heartbeats are lost on the way.';
+      return 'It responds, but most of its heartbeats are being lost.';
     case 'ended':
-      return `Connections to it are refused.${ends('it responds')}`;
+      return `Connections to it are refused.${ends}`;
     case 'unserved':
     case 'score':
     case 'ordered':
     case 'other':
-      return `${asSentence(cause.text)}${ends('it responds')}`;
+      return `${asSentence(rewordStored(cause.text))}${ends}`;
   }
 }
 
 function down(reason: string): string {
-  const [cause, text] = [causeOf(reason), asSentence(lastWordsIn(reason))];
+  const [cause, text] = [causeOf(reason), asSentence(rewordStored(lastWordsIn(reason)))];
   if (text === '') return verdictOf(cause);
   return cause.kind === 'ended' ? text : `${verdictOf(cause)} ${text}`;
 }
@@ -175,22 +180,22 @@ function verdictOf(cause: Cause): string {
     case 'ended':
       return 'Its process has ended: its host is up and refuses connections.';
     case 'frozen':
-      return 'Its process did not respond for too long.';
+      return 'Its process was unresponsive for too long.';
     case 'silent':
     case 'lossy':
-      return 'Nobody can reach it.';
+      return 'It is unreachable.';
     case 'unserved':
     case 'score':
     case 'ordered':
     case 'other':
-      return asSentence(cause.text);
+      return asSentence(rewordStored(cause.text));
   }
 }
 
 function arrival(reason: string): string {
   if (reason === 'first beat' || reason.startsWith('registered')) return 'It is new.';
-  if (reason.startsWith('beats again')) return 'It was taken for dead, and sends heartbeats again.';
-  return /^(back|restarted)/.test(reason) ? 'It was started again.' : 'It has just joined.';
+  if (reason.startsWith('beats again')) return 'It was marked down, and is sending heartbeats again.';
+  return /^(back|restarted)/.test(reason) ? 'It has restarted.' : 'It has just joined.';
 }
 
 function admission({ next, checked }: Listed, nowUnixMs: number): string {
@@ -198,7 +203,7 @@ function admission({ next, checked }: Listed, nowUnixMs: number): string {
   const [stays, hasStayed] =
     checked === undefined
       ? ['its heartbeats stay steady', 'its heartbeats have been steady']
-      : ['its checks go on passing', 'its checks have passed'];
+      : ['its checks keep passing', 'its checks have passed'];
   return leftMs > 0
     ? `It gets its full share of requests in ${formatSeconds(leftMs)} if ${stays}.`
     : `It gets few requests until ${hasStayed} for a while.`;

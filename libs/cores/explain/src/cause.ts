@@ -5,6 +5,7 @@
 import type { EvidenceClass } from '@muster/contracts';
 import { hasReportedExit, withoutLastWords } from './last-words.js';
 import { plain, formatDuration } from './format.js';
+import { rewordStored } from './stored-text.js';
 
 export type Cause =
   /** Its process is gone from a host that is up, or has reported its exit. */
@@ -66,27 +67,23 @@ export const KILLED_AFTER_STOP = /^killed after it ignored a request to stop$/;
 export const EVIDENCE_LABELS: Readonly<Record<EvidenceClass, string>> = {
   alive: 'heartbeats arrive on time',
   late: 'the next heartbeat is overdue',
-  left: 'it shut down by itself',
+  left: 'it shut down cleanly',
   replaced: 'it was restarted',
   crashed: 'its process has ended, its host is up',
-  stalled: 'its process exists and does not respond',
-  hung: 'its process has not responded for too long',
-  unreachable: 'nobody can reach it',
-  overloaded: 'heartbeats arrive on time, and it runs badly',
+  stalled: 'its process exists but is not responding',
+  hung: 'its process has been unresponsive for too long',
+  unreachable: 'it is unreachable',
+  overloaded: 'heartbeats arrive on time, but it is degraded',
   evicted: 'an operator removed it',
 };
 
-/** Maps reasons to the phrases that follow the member's name in a line of history. */
+/** The reasons for which a line of history has a shorter phrase than `rewordStored`. */
 const HAPPENED: ReadonlyArray<readonly [RegExp, string]> = [
   [/^first beat$/, 'a new member'],
   [/^back after LEFT$/, 'started again'],
   [/^back after DOWN$/, 'started again after it was down'],
-  [/^restarted$/, 'restarted'],
-  [/^restarted without a word/, 'restarted without shutting down'],
-  [/^beats again after it was taken for dead$/, 'was taken for dead, and sends heartbeats again'],
-  [/^beats again$/, 'sends heartbeats again'],
+  [/^restarted without a word/, 'restarted without leaving'],
   [/^answers probes$/, 'responds again'],
-  [/^announced that it leaves$/, 'is shutting down'],
   [/^(left|leaving, then (gone|silent.*))$/, 'shut down'],
   [KILLED_AFTER_STOP, 'ignored a request to stop, and was killed'],
 ];
@@ -99,20 +96,21 @@ export function formatReason(reason: string): string {
       return 'its process has ended';
     case 'frozen':
       return cause.forMs === null
-        ? 'its process does not respond'
+        ? 'its process is not responding'
         : `its event loop has been blocked for ${formatDuration(cause.forMs)}`;
     case 'silent':
       return `no heartbeat for ${formatDuration(cause.forMs)}`;
     case 'lossy':
-      return 'most of its heartbeats are lost on the way';
+      return 'most of its heartbeats are being lost';
     case 'score':
-      return cause.symptom === '' ? `health score ${cause.score}` : cause.symptom;
+      return cause.symptom === '' ? `health score ${cause.score}` : rewordStored(cause.symptom);
     case 'ordered':
-    case 'unserved':
       return cause.text;
+    case 'unserved':
+      return rewordStored(cause.text);
     case 'other': {
       const steady = /^(stable for .*|\d+ beats in a row)$/.test(cause.text) ? 'its heartbeats are steady' : undefined;
-      return HAPPENED.find(([pattern]) => pattern.test(cause.text))?.[1] ?? steady ?? cause.text;
+      return HAPPENED.find(([pattern]) => pattern.test(cause.text))?.[1] ?? steady ?? rewordStored(cause.text);
     }
   }
 }

@@ -36,11 +36,11 @@ export function checkedLines({ status, checks = [] }: Why, isEvicted: boolean, r
           : `It becomes HEALTHY at ${readyAt} if its checks pass.`,
       ];
     case 'SUSPECT':
-      return ['One answer to a check clears it at once.'];
+      return ['One answered check clears the suspicion.'];
     case 'DOWN':
       return [
         isEvicted
-          ? 'It joins again only when it is registered anew.'
+          ? 'It joins again only when it is registered again.'
           : 'It is still checked, and joins again when it answers.',
       ];
     case 'LEAVING':

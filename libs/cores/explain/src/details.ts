@@ -1,12 +1,13 @@
 /** Formats individual facts of the evidence as sentence fragments, for detailed views. */
 import type { Evidence, Why } from '@muster/contracts';
 import { formatDuration } from './format.js';
+import { rewordStored } from './stored-text.js';
 
 /** `1.00 s`: rhythms differ in the second digit. */
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
 export const formatDeadlines = ({ suspectAfterMs, givenUpAfterMs }: Evidence): string =>
-  `SUSPECT after ${formatDuration(suspectAfterMs)} of silence; DOWN after ${formatDuration(givenUpAfterMs)} even if no other member can probe it`;
+  `SUSPECT after ${formatDuration(suspectAfterMs)} without a heartbeat; DOWN after ${formatDuration(givenUpAfterMs)} even if no other member can probe it`;
 
 /** Empty while too few heartbeats came. */
 export const formatRhythm = ({ gapMeanMs, gapDeviationMs }: Evidence): string =>
@@ -14,7 +15,7 @@ export const formatRhythm = ({ gapMeanMs, gapDeviationMs }: Evidence): string =>
 
 export function formatLoop({ mainLagMs, silenceMs, suspectAfterMs }: Evidence): string {
   if (mainLagMs > 0) return `blocked for ${formatDuration(mainLagMs)}`;
-  return silenceMs < suspectAfterMs ? 'runs' : 'ran when it was last heard from';
+  return silenceMs < suspectAfterMs ? 'running' : 'was running at its last heartbeat';
 }
 
 const LANES: Readonly<Record<Evidence['lane'], string>> = {
@@ -25,10 +26,10 @@ const LANES: Readonly<Record<Evidence['lane'], string>> = {
 export const formatLane = ({ lane }: Evidence): string => LANES[lane];
 
 const UNREACHED: Readonly<Record<NonNullable<Evidence['unreachedBy']>[number]['why'], string>> = {
-  'no-name': 'its name leads to no address',
+  'no-name': 'its name does not resolve',
   refused: 'connection refused',
-  timeout: 'no answer in time',
-  unreachable: 'no way there',
+  timeout: 'timed out',
+  unreachable: 'host unreachable',
 };
 
 /** The gateways that cannot connect to the member, and why. */
@@ -38,7 +39,9 @@ export const formatUnreached = ({ unreachedBy = [] }: Evidence): string[] =>
 /** Whether the coordinator that answers can judge the member. */
 export function formatObserver({ doubt, canary }: Why): string {
   const trust =
-    doubt === '' ? 'this coordinator sees well' : `this coordinator does not trust its own view now: ${doubt}`;
+    doubt === ''
+      ? 'this coordinator is receiving heartbeats normally'
+      : `this coordinator's view may be incomplete: ${rewordStored(doubt)}`;
   return canary === null
     ? trust
     : `${trust}; its own heartbeat came back through partition ${canary.partition} ${formatDuration(canary.ageMs)} ago`;
@@ -46,8 +49,8 @@ export function formatObserver({ doubt, canary }: Why): string {
 
 export function formatDamping({ penalty, suppressAt, reuseBelow }: Why['damping']): string {
   if (penalty < 0.005) return 'none: it did not fail recently';
-  return `penalty ${penalty.toFixed(2)} for recent failures; held back above ${suppressAt.toFixed(2)}, trusted again below ${reuseBelow.toFixed(2)}`;
+  return `penalty ${penalty.toFixed(2)} for recent failures; damped above ${suppressAt.toFixed(2)}, back in service below ${reuseBelow.toFixed(2)}`;
 }
 
 export const formatDoubled = ({ detail, isLive, seenUnixMs }: NonNullable<Why['doubled']>, nowUnixMs: number): string =>
-  `${isLive ? '' : `until ${formatDuration(nowUnixMs - seenUnixMs)} ago `}${detail}`;
+  `${isLive ? '' : `until ${formatDuration(nowUnixMs - seenUnixMs)} ago `}${rewordStored(detail)}`;

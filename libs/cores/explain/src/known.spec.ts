@@ -69,10 +69,10 @@ test.each<[string, Why, string[]]>([
     stopped,
     [
       '-7.5 Last heartbeat',
-      '-5.9 Connections are accepted, and nobody answers (a, b)',
-      '-5 Declared suspected: its process does not respond',
-      '-0.7 It did not answer (a)',
-      '0 Silent for 7.5 s',
+      '-5.9 It accepted connections, but did not answer (a, b)',
+      '-5 Marked suspected: its process is not responding',
+      '-0.7 It did not answer a probe (a)',
+      '0 No heartbeat for 7.5 s',
     ],
   ],
   [
@@ -80,24 +80,24 @@ test.each<[string, Why, string[]]>([
     { ...stopped, now: evidence({ silenceMs: 7500, probes: [probe('b', 'accepted', 300)] }) },
     [
       '-7.5 Last heartbeat',
-      '-5.9 Connections are accepted, and nobody answers (a, b)',
-      '-5 Declared suspected: its process does not respond',
-      '0 Silent for 7.5 s; others still find the same',
+      '-5.9 It accepted connections, but did not answer (a, b)',
+      '-5 Marked suspected: its process is not responding',
+      '0 No heartbeat for 7.5 s; probes still give the same result',
     ],
   ],
   [
     'of one that is well and drained: the decision, the order, and its last heartbeat',
     why({ marked: [{ mark: 'draining', reason: 'drained by ada: disk', atUnixMs: NOW - 9000 }], now: evidence() }),
-    ['-60 Declared healthy: its heartbeats are steady', '-9 Drained by ada: disk', '0 Last heartbeat 0.4 s ago'],
+    ['-60 Marked healthy: its heartbeats are steady', '-9 Drained by ada: disk', '0 Last heartbeat 0.4 s ago'],
   ],
   [
     'of one that nobody watches: what was agreed',
     why({ status: 'DOWN', reason: 'evicted by ada' }),
-    ['-60 Declared down: evicted by ada'],
+    ['-60 Marked down: evicted by ada'],
   ],
   [
     'of a blocked event loop, for how long',
     why({ now: evidence({ mainLagMs: 800 }) }),
-    ['-60 Declared healthy: its heartbeats are steady', '0 Its event loop is blocked for 0.8 s'],
+    ['-60 Marked healthy: its heartbeats are steady', '0 Its event loop has been blocked for 0.8 s'],
   ],
 ])('tells %s', (_, of, steps) => expect(reported(of)).toEqual(steps));

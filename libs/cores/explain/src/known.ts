@@ -17,10 +17,10 @@ export interface Step {
 }
 
 const FOUND: Readonly<Record<ProbeResult, string>> = {
-  answered: 'It answered',
-  accepted: 'Connections are accepted, and nobody answers',
-  refused: 'Connections are refused',
-  silent: 'It did not answer',
+  answered: 'It answered a probe',
+  accepted: 'It accepted connections, but did not answer',
+  refused: 'Connections were refused',
+  silent: 'It did not answer a probe',
 };
 
 /** The steps, oldest first. Ends with current observations if the member is watched. */
@@ -30,7 +30,7 @@ export function howWeKnow(why: Why, nowUnixMs: number): Step[] {
   const before = isOurs ? evidenceSteps(lastVerdict.evidence, lastVerdict.atUnixMs) : [];
   const decision: Step = {
     atUnixMs: isOurs ? lastVerdict.atUnixMs : changedAtUnixMs,
-    text: `Declared ${stateOf({ status, marks: [] })}: ${happened({ from: null, to: status, reason })}`,
+    text: `Marked ${stateOf({ status, marks: [] })}: ${happened({ from: null, to: status, reason })}`,
     by: [],
     kind: 'decision',
   };
@@ -86,9 +86,9 @@ function nowSteps(now: Evidence, nowUnixMs: number, known: readonly Step[], sinc
   );
   const newSteps = later.filter((step) => !known.some(({ text }) => text === step.text));
   const text = isSilent
-    ? `Silent for ${formatDuration(silenceMs)}${newSteps.length < later.length ? '; others still find the same' : ''}`
+    ? `No heartbeat for ${formatDuration(silenceMs)}${newSteps.length < later.length ? '; probes still give the same result' : ''}`
     : mainLagMs > 0
-      ? `Its event loop is blocked for ${formatDuration(mainLagMs)}`
+      ? `Its event loop has been blocked for ${formatDuration(mainLagMs)}`
       : `Last heartbeat ${formatDuration(silenceMs)} ago`;
   return [...(isSilent ? newSteps : []), { atUnixMs: nowUnixMs, text, by: [], kind: 'now' }];
 }

@@ -38,12 +38,12 @@ const groups: ReadonlyArray<readonly [string, ListedMember[], string[]]> = [
   [
     'six late event loops as one',
     search(6, () => late(310)),
-    ['degraded | 6 × search | They run badly: their event loops are late by 310 ms. They get fewer requests.'],
+    ['degraded | 6 × search | Their event loops lag by 310 ms. They get fewer requests.'],
   ],
   [
     'the worst of different readings',
     search(3, (at) => late(200 + at)),
-    ['degraded | 3 × search | They run badly: their event loops are late by up to 202 ms. They get fewer requests.'],
+    ['degraded | 3 × search | Their event loops lag by up to 202 ms. They get fewer requests.'],
   ],
   [
     'members whose processes ended together',
@@ -53,17 +53,17 @@ const groups: ReadonlyArray<readonly [string, ListedMember[], string[]]> = [
   [
     'members that stand still',
     search(2, () => ({ status: 'SUSPECT', reason: stopped })),
-    ['suspected | 2 × search | Their processes exist and do not respond.'],
+    ['suspected | 2 × search | Their processes exist but are not responding.'],
   ],
   [
     'members that are silent',
     search(2, () => ({ status: 'SUSPECT', reason: silent })),
-    ['suspected | 2 × search | Nothing was heard from them for up to 8 s; others are looking for them.'],
+    ['suspected | 2 × search | They have sent no heartbeat for up to 8 s, and are being probed.'],
   ],
   [
     'members that nobody reaches',
     search(2, () => ({ status: 'DOWN', reason: silent })),
-    ['down | 2 × search | Nobody can reach them.'],
+    ['down | 2 × search | They are unreachable.'],
   ],
   [
     'different symptoms apart, the worst first and then the newest',
@@ -74,21 +74,19 @@ const groups: ReadonlyArray<readonly [string, ListedMember[], string[]]> = [
     ],
     [
       'down | a-3 | Its process has ended: its host is up and refuses connections.',
-      'down | a-2 | Nobody can reach it.',
-      'suspected | a-1 | Its process exists and does not respond.',
+      'down | a-2 | It is unreachable.',
+      'suspected | a-1 | Its process exists but is not responding.',
     ],
   ],
   [
     'a lost zone as one',
     [...['a-1', 'b-1', 'c-1'].map((id) => member(id, { zone: 'eu-1', status: 'DOWN', reason: silent })), member('a-2')],
-    [
-      'down | eu-1 | All 3 members of zone eu-1 are down: look for what they share, such as a network, power or a host.',
-    ],
+    ['down | eu-1 | All 3 members of zone eu-1 are down: check what they share, such as a network, power or a host.'],
   ],
   [
     'no lost zone where there is only one',
     search(3, () => ({ status: 'DOWN', reason: silent })),
-    ['down | 3 × search | Nobody can reach them.'],
+    ['down | 3 × search | They are unreachable.'],
   ],
 ];
 test.each(groups)('tells %s', (_, members, lines) => expect(rows(members)).toEqual(lines));
@@ -104,21 +102,21 @@ const brake: Brake = {
 test('those that a brake protects are one line, and not told again', () => {
   const members = ['a-1', 'a-2', 'a-3'].map((id) => member(id, { zone: 'zone-b', status: 'SUSPECT', reason: silent }));
   expect(rows([...members, member('b-1')], [brake])).toEqual([
-    'suspected | zone-b | 35 of 40 members of zone-b fell silent at once. That looks like a fault between them and the coordinators, so none of them is declared down for silence alone.',
-    'suspected | a-3 | Nothing was heard from it for 8 s; others are looking for it.',
+    'suspected | zone-b | 35 of 40 members of zone-b stopped sending heartbeats at once. That looks like a network fault between them and the coordinators, so none of them is marked down for missing heartbeats alone.',
+    'suspected | a-3 | It has sent no heartbeat for 8 s, and is being probed.',
   ]);
 });
 
-test('a brake says what it protects, until when, and where to look', () => {
+test('a brake says what it protects, until when, and what to check', () => {
   const reader = { nowUnixMs: NOW, clock: () => '03:22:02' };
   expect(brakeSentences(brake, reader)).toEqual([
-    '35 of 40 members of zone-b fell silent at once.',
-    'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone.',
-    'This lasts until they are back, or until 03:22:02; then those that are still silent are removed one by one.',
-    'Look for what they share: a network, a rack, power, or a Kafka broker.',
+    '35 of 40 members of zone-b stopped sending heartbeats at once.',
+    'That looks like a network fault between them and the coordinators, so none of them is marked down for missing heartbeats alone.',
+    'This lasts until they are back, or until 03:22:02; then those that still send no heartbeats are marked down one by one.',
+    'Check what they share: a network, a rack, power, or a Kafka broker.',
   ]);
-  expect(brakeSentences({ ...brake, holdsUntilUnixMs: NOW }, reader)[2]).toMatch(/are now removed one by one\.$/);
+  expect(brakeSentences({ ...brake, holdsUntilUnixMs: NOW }, reader)[2]).toMatch(/are now marked down one by one\.$/);
   expect(brakeSentences({ ...brake, zone: null, reason: 'x' }, reader)[0]).toBe(
-    '2 members of the cluster fell silent at once.',
+    '2 members of the cluster stopped sending heartbeats at once.',
   );
 });

@@ -5,7 +5,7 @@
 import type { Brake, MemberStatusView } from '@muster/contracts';
 import { briefly, type Listed, type State, stateOf, STATES, symptomOf } from './brief.js';
 import { causeOf } from './cause.js';
-import { formatCount, formatNumber, formatSeconds, formatZone } from './format.js';
+import { asSentence, formatCount, formatNumber, formatSeconds, formatZone } from './format.js';
 import { formatSymptoms } from './symptom.js';
 
 export type ListedMember = Listed & Pick<MemberStatusView, 'nodeId' | 'service' | 'zone'>;
@@ -95,8 +95,8 @@ export function together(members: readonly ListedMember[], nowUnixMs: number): s
     if (cause.kind === 'unserved') return 'Requests do not reach them: gateways cannot connect.';
     const symptoms = members.map(symptomOf).filter((symptom) => symptom !== null);
     return symptoms.length === 0
-      ? 'They run badly and get fewer requests.'
-      : `They run badly: ${formatSymptoms(symptoms)}. They get fewer requests.`;
+      ? 'They are degraded and get fewer requests.'
+      : `${asSentence(formatSymptoms(symptoms))} They get fewer requests.`;
   }
   switch (cause.kind) {
     case 'ended':
@@ -104,12 +104,14 @@ export function together(members: readonly ListedMember[], nowUnixMs: number): s
         ? 'Their processes have ended: their hosts are up and refuse connections.'
         : 'Connections to them are refused.';
     case 'frozen':
-      return isDown ? 'Their processes did not respond for too long.' : 'Their processes exist and do not respond.';
+      return isDown
+        ? 'Their processes were unresponsive for too long.'
+        : 'Their processes exist but are not responding.';
     case 'silent':
     case 'lossy':
       return isDown
-        ? 'Nobody can reach them.'
-        : `Nothing was heard from them for up to ${formatSeconds(cause.kind === 'silent' ? cause.forMs + nowUnixMs - sinceOf(members) : nowUnixMs - sinceOf(members))}; others are looking for them.`;
+        ? 'They are unreachable.'
+        : `They have sent no heartbeat for up to ${formatSeconds(cause.kind === 'silent' ? cause.forMs + nowUnixMs - sinceOf(members) : nowUnixMs - sinceOf(members))}, and are being probed.`;
     case 'unserved':
     case 'score':
     case 'ordered':
@@ -146,7 +148,7 @@ const isLost = ({ status }: ListedMember): boolean => status === 'DOWN' || statu
 
 /** A zone of which nobody responds. */
 const zoneLost = (zone: string, count: number, isDown: boolean): string =>
-  `All ${formatCount(count, 'member')} of ${formatZone(zone)} ${isDown ? 'are down' : 'have fallen silent'}: look for what they share, such as a network, power or a host.`;
+  `All ${formatCount(count, 'member')} of ${formatZone(zone)} ${isDown ? 'are down' : 'have stopped sending heartbeats'}: check what they share, such as a network, power or a host.`;
 
 function brakeRow(brake: Brake, members: readonly ListedMember[]): IncidentRow {
   return {
@@ -160,7 +162,7 @@ function brakeRow(brake: Brake, members: readonly ListedMember[]): IncidentRow {
   };
 }
 
-/** `35 of 40 members of zone-b fell silent at once.` */
+/** `35 of 40 members of zone-b stopped sending heartbeats at once.` */
 export function brakeTitle({ zone, reason, nodeIds }: Pick<Brake, 'zone' | 'reason' | 'nodeIds'>): string {
   const counts = /^(\d+) of (\d+) members/.exec(reason);
   const who =
@@ -169,11 +171,11 @@ export function brakeTitle({ zone, reason, nodeIds }: Pick<Brake, 'zone' | 'reas
         ? 'Many members'
         : formatCount(nodeIds.length, 'member')
       : `${formatNumber(Number(counts[1]))} of ${formatCount(Number(counts[2]), 'member')}`;
-  return `${who} of ${formatZone(zone)} fell silent at once.`;
+  return `${who} of ${formatZone(zone)} stopped sending heartbeats at once.`;
 }
 
 const BRAKE_MEANING =
-  'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone.';
+  'That looks like a network fault between them and the coordinators, so none of them is marked down for missing heartbeats alone.';
 
 /** Explains a brake: what it protects, until when, and what to check. `clock` formats a time of day. */
 export function brakeSentences(
@@ -185,8 +187,8 @@ export function brakeSentences(
     brakeTitle(brake),
     BRAKE_MEANING,
     isHolding
-      ? `This lasts until they are back, or until ${clock(brake.holdsUntilUnixMs)}; then those that are still silent are removed one by one.`
-      : 'Those that are still silent are now removed one by one.',
-    'Look for what they share: a network, a rack, power, or a Kafka broker.',
+      ? `This lasts until they are back, or until ${clock(brake.holdsUntilUnixMs)}; then those that still send no heartbeats are marked down one by one.`
+      : 'Those that still send no heartbeats are now marked down one by one.',
+    'Check what they share: a network, a rack, power, or a Kafka broker.',
   ];
 }

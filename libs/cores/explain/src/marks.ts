@@ -5,7 +5,7 @@ import { plain, withStop } from './format.js';
 const MARK_LABELS: Readonly<Record<MemberMark, string>> = {
   draining: 'drained',
   cordoned: 'cordoned',
-  damped: 'not trusted yet',
+  damped: 'damped',
 };
 
 const EFFECTS: Readonly<Record<MemberMark, string>> = {
@@ -23,7 +23,7 @@ export function markSentence(mark: MemberMark, marked: Marked = []): string {
 
 /** The first half of `markSentence`: what was done, by whom, and why. */
 function markCause(mark: MemberMark, marked: Marked = []): string {
-  if (mark === 'damped') return 'It failed several times in a short while.';
+  if (mark === 'damped') return 'It is flapping: it failed several times in a short while.';
   const reason = plain(marked.find((one) => one.mark === mark)?.reason ?? '');
   const done = MARK_LABELS[mark];
   // The reason of an action already begins with the verb; any other reason is appended.

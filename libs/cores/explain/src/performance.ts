@@ -67,8 +67,8 @@ export function rolloutSentencesOf({ version, previous, comparedCount, worse }: 
     ];
   const details = worse.map(({ name, before, after, isSlower, failsMore }) => {
     const changes = [
-      failsMore && `fails ${formatFailedShare(after)}, before ${formatFailedShare(before)}`,
-      isSlower && `takes ${formatMs(after.p50Ms ?? 0)} in the median, before ${formatMs(before.p50Ms ?? 0)}`,
+      failsMore && `fails ${formatFailedShare(after)}, up from ${formatFailedShare(before)}`,
+      isSlower && `takes ${formatMs(after.p50Ms ?? 0)} (median), up from ${formatMs(before.p50Ms ?? 0)}`,
     ];
     return `${name} ${changes.filter(Boolean).join(', and ')}.`;
   });

@@ -4,7 +4,7 @@ import { describeAcknowledgement, describeOverlap, describeSentAlerts } from './
 test.each([
   [[], [/^No receiver/]],
   [['slack', 'pagerduty/email'], [/^Its receivers .* no more reminders/]],
-  [['payments/alertmanager-2'], [/^Alertmanager .* goes on repeating .* repeat_interval/]],
+  [['payments/alertmanager-2'], [/^Alertmanager .* keeps repeating .* repeat_interval/]],
   [
     ['pagerduty', 'slack'],
     [/^PagerDuty stops escalating.* neither your name nor your note/, /^Its other receivers/],
@@ -15,7 +15,7 @@ test.each([
 
 test('a silence warns only of receivers that repeat an alert by themselves', () => {
   expect(describeSentAlerts(['slack'])).toEqual([]);
-  expect(describeSentAlerts(['pagerduty', 'alertmanager']).join(' ')).toMatch(/goes on escalating.*goes on repeating/);
+  expect(describeSentAlerts(['pagerduty', 'alertmanager']).join(' ')).toMatch(/keeps escalating.*keeps repeating/);
 });
 
 test('an overlap names the other silence and the common end', () => {
@@ -28,6 +28,6 @@ test('an overlap names the other silence and the common end', () => {
     createdAtUnixMs: 0,
   };
   expect(describeOverlap({ silence, keys: [], overlapping: [silence], coveredUntilUnixMs: 7 }, String)).toEqual([
-    'Another silence holds: a1 by ada (move). So service/web is covered until 7.',
+    'Another silence applies: a1 by ada (move). So service/web is covered until 7.',
   ]);
 });

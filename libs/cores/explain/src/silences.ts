@@ -4,7 +4,7 @@ import type { ClusterProblems, Silence, SilenceResult } from '@muster/contracts'
 const isAlertmanager = (receiver: string): boolean => /(?:^|\/)alertmanager(?:-\d+)?$/.test(receiver);
 const isPagerDuty = (receiver: string): boolean => /(?:^|\/)pagerduty$/.test(receiver);
 
-const ALERTMANAGER_REPEATS = 'goes on repeating the alert by its own repeat_interval: silence it there to stop that.';
+const ALERTMANAGER_REPEATS = 'keeps repeating the alert by its own repeat_interval: silence it there to stop that.';
 
 /** The names of the configured receivers, without the check that is only told that Muster is alive. */
 export const listReceiverNames = ({ receivers }: Pick<ClusterProblems, 'receivers'>): string[] =>
@@ -22,7 +22,8 @@ export function describeAcknowledgement(receivers: readonly string[]): string[] 
     );
   if (receivers.some(isAlertmanager))
     sentences.push(`Alertmanager gets your name and note in the description, but ${ALERTMANAGER_REPEATS}`);
-  if (receivers.some(isReminded)) sentences.push(`${subject} learn that you have it, and get no more reminders.`);
+  if (receivers.some(isReminded))
+    sentences.push(`${subject} are told that you have acknowledged it, and get no more reminders.`);
   return sentences;
 }
 
@@ -30,8 +31,8 @@ export function describeAcknowledgement(receivers: readonly string[]): string[] 
 export function describeSentAlerts(receivers: readonly string[] = []): string[] {
   const sentences = [];
   if (receivers.some(isPagerDuty))
-    sentences.push('PagerDuty has got it already, and goes on escalating unless it is acknowledged.');
-  if (receivers.some(isAlertmanager)) sentences.push(`Alertmanager has got it already, and ${ALERTMANAGER_REPEATS}`);
+    sentences.push('PagerDuty already has it, and keeps escalating unless it is acknowledged.');
+  if (receivers.some(isAlertmanager)) sentences.push(`Alertmanager already has it, and ${ALERTMANAGER_REPEATS}`);
   return sentences;
 }
 
@@ -46,9 +47,9 @@ export function describeOverlap(
   const rest = overlapping.length > 3 ? [`${overlapping.length - 3} more`] : [];
   const others =
     more.length === 0
-      ? `Another silence holds: ${first}`
-      : `Other silences hold: ${[first, ...more, ...rest].join(', ')}`;
+      ? `Another silence applies: ${first}`
+      : `Other silences apply: ${[first, ...more, ...rest].join(', ')}`;
   const subject = silence.hosts ?? silence.symptom?.title ?? silence.key;
-  const end = coveredUntilUnixMs === undefined ? 'it grows' : formatTime(coveredUntilUnixMs);
+  const end = coveredUntilUnixMs === undefined ? 'it gets worse' : formatTime(coveredUntilUnixMs);
   return [`${others}. So ${silence.symptom ? `'${subject}'` : subject} is covered until ${end}.`];
 }

@@ -10,5 +10,7 @@ test('a member with a stuck consumer is alive and stuck, also where only the nam
     reason: `health score 42: a consumer is stuck: ${detail}`,
   };
   for (const worst of [null, { term: 'checks', check: 'consumes:billing' }])
-    expect(briefly({ ...member, status: 'DEGRADED', worst }, 0)).toBe(`It is alive, and stuck: ${detail}.`);
+    expect(briefly({ ...member, status: 'DEGRADED', worst }, 0)).toBe(
+      'It is running, but its consumer is stuck: it has made no progress on partition 3 of "orders" in group "billing" for 12 s.',
+    );
 });

@@ -1,4 +1,4 @@
-/** What is wrong with a member that runs badly: the worst of its readings, as a part of a sentence. */
+/** What is wrong with a degraded member: the worst of its readings, as a part of a sentence. */
 import type { HealthGate, MemberStatusView, WorstTerm } from '@muster/contracts';
 import { plain, formatShare, formatShort } from './format.js';
 
@@ -118,13 +118,13 @@ const MANY: typeof ONE = {
   speed: ['', 'they answer much slower than the others'],
   memory: ['they use # of their memory', 'their memory is nearly full'],
   errors: ['# of their operations fail', 'many of their operations fail'],
-  eventLoop: ['their event loops are late by #', 'their event loops are late'],
+  eventLoop: ['their event loops lag by #', 'their event loops are lagging'],
   moving: ['', 'their event loops are blocked'],
   heartbeat: ['', 'their heartbeats are irregular'],
   served: ['', 'gateways cannot connect to them'],
 };
 
-/** `its event loop is late by 310 ms`. */
+/** `its event loop is late by 310 ms`. This text is stored in reasons, so display it through `rewordStored`. */
 export const formatSymptom = (symptom: Symptom): string => formatted(symptom, ONE, '');
 
 /** The same symptom of several members; the worst reading stands for all. */

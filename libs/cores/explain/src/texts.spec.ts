@@ -36,10 +36,10 @@ test('counts, names and zones read like prose', () => {
 
 test.each([
   ['process is gone: connection refused, as a saw', 'its process has ended'],
-  ['process does not run: connection accepted and not answered', 'its process does not respond'],
+  ['process does not run: connection accepted and not answered', 'its process is not responding'],
   ['its main loop has not moved for 0.8 s', 'its event loop has been blocked for 0.8 s'],
   ['no heartbeat for 2.5 s (phi 8.0)', 'no heartbeat for 2.5 s'],
-  ['its beats are lost again and again, and 1 of 9 probes were answered', 'most of its heartbeats are lost on the way'],
+  ['its beats are lost again and again, and 1 of 9 probes were answered', 'most of its heartbeats are being lost'],
   ['health score 55', 'health score 55'],
   ['health score 55: its CPU is 97% busy', 'its CPU is 97% busy'],
   ['evicted by ada: no heartbeat for 3 s', 'evicted by ada: no heartbeat for 3 s'],
@@ -47,8 +47,8 @@ test.each([
   ['back after LEFT', 'started again'],
   ['back after DOWN', 'started again after it was down'],
   ['restarted', 'restarted'],
-  ['restarted without a word while HEALTHY', 'restarted without shutting down'],
-  ['beats again after it was taken for dead', 'was taken for dead, and sends heartbeats again'],
+  ['restarted without a word while HEALTHY', 'restarted without leaving'],
+  ['beats again after it was taken for dead', 'was marked down, and sends heartbeats again'],
   ['beats again', 'sends heartbeats again'],
   ['answers probes', 'responds again'],
   ['stable for 30.0 s', 'its heartbeats are steady'],
@@ -63,10 +63,10 @@ test.each([
   expect(formatReason(reason)).toBe(text);
 });
 
-test('history says what an order was, what a state rests on, and when one runs well again', () => {
+test('history says what an order was, what a state rests on, and when one recovered', () => {
   const action = 'drained by ada: new kernel';
   expect(happened({ from: 'HEALTHY', to: 'HEALTHY', reason: '3 beats in a row', update: action })).toBe(action);
-  expect(happened({ from: 'DEGRADED', to: 'HEALTHY', reason: 'health score 82' })).toBe('runs well again');
+  expect(happened({ from: 'DEGRADED', to: 'HEALTHY', reason: 'health score 82' })).toBe('recovered');
   expect(happened({ from: 'HEALTHY', to: 'SUSPECT', reason: 'no heartbeat for 2.5 s (phi 8.0)' })).toBe(
     'no heartbeat for 2.5 s',
   );
@@ -75,15 +75,15 @@ test('history says what an order was, what a state rests on, and when one runs w
 test.each([
   ['first beat', 'new members'],
   ['process is gone: x', 'their processes have ended'],
-  ['process does not run: x', 'their processes do not respond'],
+  ['process does not run: x', 'their processes are not responding'],
   ['its main loop has not moved for 0.8 s', 'their event loops have been blocked for 0.8 s'],
-  ['its beats are lost again and again', 'most of their heartbeats are lost on the way'],
+  ['its beats are lost again and again', 'most of their heartbeats are being lost'],
   ['3 beats in a row', 'their heartbeats are steady'],
   ['health score 5: its CPU is 97% busy', 'their CPUs are 97% busy'],
   ['health score 5: it uses 98% of its memory', 'they use 98% of their memory'],
   ['health score 5: 12% of its operations fail', '12% of their operations fail'],
   ['back after DOWN', 'started again after they were down'],
-  ['beats again after it was taken for dead', 'were taken for dead, and send heartbeats again'],
+  ['beats again after it was taken for dead', 'were marked down, and send heartbeats again'],
   ['answers probes', 'respond again'],
   ['announced that it leaves', 'are shutting down'],
   ['no heartbeat for 2.5 s', 'no heartbeat for 2.5 s'],
@@ -95,10 +95,12 @@ test.each([
 test('history says what happened to a brake', () => {
   const brake = { zone: 'zone-b', reason: '35 of 40 members of zone-b are silent at once', nodeIds: [] };
   expect(brakeHappened('engaged', brake, '')).toBe(
-    '35 of 40 members of zone-b fell silent at once. None of them is declared down for silence alone.',
+    '35 of 40 members of zone-b stopped sending heartbeats at once. None of them is marked down for missing heartbeats alone.',
   );
-  expect(brakeHappened('grown', brake, '38 of 40')).toBe('More members of zone-b fell silent: 38 of 40.');
+  expect(brakeHappened('grown', brake, '38 of 40')).toBe(
+    'More members of zone-b stopped sending heartbeats: 38 of 40.',
+  );
   expect(brakeHappened('released', brake, 'most are back')).toBe(
-    'Members of zone-b are judged one by one again: most are back.',
+    'Members of zone-b can be marked down again: most are back.',
   );
 });

@@ -54,54 +54,54 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
   [
     'degraded',
     why({ status: 'DEGRADED', reason: 'health score 55: its CPU is 97% busy' }),
-    'It runs badly: its CPU is 97% busy. It gets fewer requests.',
+    'Its CPU is 97% busy. It gets fewer requests.',
   ],
   [
     'degraded and cordoned',
     why({ status: 'DEGRADED', reason: 'health score 55', marks: ['cordoned'] }),
-    'It runs badly: its health score is 55 of 100. An operator cordoned it. It gets no requests while others can take them, also after a restart.',
+    'Its health score is 55 of 100. An operator cordoned it. It gets no requests while others can take them, also after a restart.',
   ],
   [
     'joining',
     why({ status: 'JOINING', reason: 'first beat', admission: { beats: 3, notBeforeUnixMs: NOW + 20_000 } }),
     'It is new. It gets its full share of requests in 20 s if its heartbeats stay steady.',
   ],
-  ['stalled', seen('SUSPECT', { class: 'stalled' }), `Its process exists and does not respond.${NO_NEW}`],
+  ['stalled', seen('SUSPECT', { class: 'stalled' }), `Its process exists but is not responding.${NO_NEW}`],
   [
     'blocked',
     seen('SUSPECT', { class: 'stalled', mainLagMs: 6200 }),
-    `Its process exists and does not respond: its event loop has been blocked for 6.2 s.${NO_NEW}`,
+    `Its process exists but is not responding: its event loop has been blocked for 6.2 s.${NO_NEW}`,
   ],
   [
     'unreachable',
     seen('SUSPECT', { class: 'unreachable', silenceMs: 3000 }),
-    `Nothing was heard from it for 3.0 s, and no probe reached it.${NO_NEW}`,
+    `It has sent no heartbeat for 3.0 s, and no probe reached it.${NO_NEW}`,
   ],
   [
     'lossy',
     seen('SUSPECT', { class: 'unreachable' }, { reason: 'its beats are lost again and again, and 1 of 9' }),
-    `It responds, but most of its heartbeats are lost on the way.${NO_NEW}`,
+    `It responds, but most of its heartbeats are being lost.${NO_NEW}`,
   ],
   [
     'late',
     seen('SUSPECT', { class: 'late', silenceMs: 3000 }),
-    `Nothing was heard from it for 3.0 s; others are looking for it.${NO_NEW}`,
+    `It has sent no heartbeat for 3.0 s, and is being probed.${NO_NEW}`,
   ],
-  ['suspected, and back', seen('SUSPECT', {}), `It was suspected, and responds again.${NO_NEW}`],
+  ['suspected, and back', seen('SUSPECT', {}), `It was suspected, and is responding again.${NO_NEW}`],
   [
     'suspected, and not watched',
     why({ status: 'SUSPECT', now: null }),
-    `It is suspected. The coordinator that answers does not watch it.${NO_NEW}`,
+    `It is suspected. This coordinator is not monitoring it.${NO_NEW}`,
   ],
   [
     'ended',
     why({ status: 'DOWN', reason: gone }),
-    'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal.',
+    'Its process has ended: its host is up and refuses connections. It reported no exit reason, which is typical of a kill by a signal such as SIGKILL.',
   ],
   [
     'ended, and damped',
     why({ status: 'DOWN', reason: gone, marks: ['damped'] }),
-    'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal. It failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
+    'Its process has ended: its host is up and refuses connections. It reported no exit reason, which is typical of a kill by a signal such as SIGKILL. It is flapping: it failed several times in a short while. Until it has been steady for some time, it gets requests only if no other member can take them.',
   ],
   [
     'evicted after an older verdict',
@@ -119,7 +119,7 @@ const verdicts: ReadonlyArray<readonly [string, Why, string]> = [
     }),
     'Evicted by ada: sick.',
   ],
-  ['left', why({ status: 'LEFT', reason: 'left' }), 'It shut down by itself.'],
+  ['left', why({ status: 'LEFT', reason: 'left' }), 'It shut down cleanly.'],
 ];
 test.each(verdicts)('%s', (_, of, sentence) => expect(verdictSentence(of, NOW)).toBe(sentence));
 
@@ -145,8 +145,8 @@ const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
     'unreachable, with a verdict that waits',
     seen('SUSPECT', { class: 'unreachable', silenceMs: 3000 }, { withheld: 'unconfirmed: a probe is under way' }),
     [
-      'One heartbeat or one answer from it clears it at once.',
-      'It becomes DOWN when others do not find it either, in 9 s at the latest.',
+      'One heartbeat or one answered probe clears the suspicion.',
+      'It becomes DOWN when other members cannot reach it either, in 9 s at the latest.',
       'No decision yet: a probe is under way.',
     ],
   ],
@@ -154,8 +154,8 @@ const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
     'stalled, with a cause that is new to us',
     seen('SUSPECT', { class: 'stalled' }, { withheld: 'new: patience' }),
     [
-      'One heartbeat or one answer from it clears it at once.',
-      'It becomes DOWN if it does not respond for too long.',
+      'One heartbeat or one answered probe clears the suspicion.',
+      'It becomes DOWN if it stays unresponsive for too long.',
       'No decision yet: new: patience.',
     ],
   ],
@@ -165,8 +165,8 @@ const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
     'silent and damped',
     seen('DOWN', {}, { marks: ['damped'], damping }),
     [
-      'It joins again as soon as it is restarted; the same process comes back once it is trusted again.',
-      'It is trusted again at about T+75 if its heartbeats are steady and no failure follows.',
+      'It joins again as soon as it is restarted; the same process comes back once it is no longer damped.',
+      'It is back in service at about T+75 if its heartbeats are steady and no failure follows.',
     ],
   ],
   [
@@ -190,15 +190,15 @@ const changes: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
 test.each(changes)('%s: what would change it', (_, of, lines) => expect(whatWouldChange(of, reader)).toEqual(lines));
 
 const twins = { incarnation: 1, httpUrl: null, probeUrl: null };
-const forget = 'To drop it from the list now: muster forget a-1.';
+const forget = 'To remove it from the list now: `muster forget a-1`';
 const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   ['healthy', why(), []],
-  ['drained', why({ marks: ['draining'] }), ['To send it requests again: muster uncordon a-1.']],
+  ['drained', why({ marks: ['draining'] }), ['To send it requests again: `muster uncordon a-1`']],
   [
     'ended',
     why({ status: 'DOWN', reason: gone }),
     [
-      'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl. Start it if nothing restarts it.',
+      "Restart it if that does not happen automatically. Check why it exited, in the pod's events, the container's exit code or the system journal.",
       forget,
     ],
   ],
@@ -207,23 +207,23 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
     why({ status: 'DOWN', reason: 'evicted by ada', marks: ['draining'] }),
     ['Restart it when it should join again.', forget],
   ],
-  ['silent', seen('SUSPECT', { class: 'unreachable' }), ['Check whether its host runs, and the network to it.']],
+  ['silent', seen('SUSPECT', { class: 'unreachable' }), ['Check that its host is up, and reachable over the network.']],
   [
     'silent with many others',
     seen('SUSPECT', { class: 'unreachable' }, { brake: '4 of 6 are silent' }),
-    ['Many members fell silent together: look for what they share, such as a network, a host or power.'],
+    ['Many members stopped sending heartbeats together: check what they share, such as a network, a host or power.'],
   ],
   [
     'stalled',
     seen('SUSPECT', { class: 'stalled' }),
     [
-      'Look for what blocks it: a long computation, a synchronous call, a paused process or host. Restart it if it does not recover.',
+      'Check what is blocking it: a long computation, a synchronous call, or a paused process or host. Restart it if it does not recover.',
     ],
   ],
   [
     'a failing check',
     why({ status: 'DEGRADED', reason: 'health score 55: the check "database" fails' }),
-    ['Look at what the failing check depends on.'],
+    ['Check the dependency that the failing health check tests.'],
   ],
   [
     'not reached by a gateway',
@@ -232,7 +232,7 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
       reason: 'gateway-1 cannot connect to http://a: nobody listens there',
       now: evidence({ unreachedBy: [{ by: 'gateway-1', why: 'refused' }] }),
     }),
-    ['Nothing listens at its address: start its server, or correct its httpUrl.'],
+    ['Nothing is listening at its address: start its server, or correct its httpUrl.'],
   ],
   [
     'two under one name',
@@ -242,7 +242,7 @@ const todo: ReadonlyArray<readonly [string, Why, readonly string[]]> = [
   [
     'damped',
     why({ marks: ['damped'] }),
-    ['Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl.'],
+    ["Check why it exited, in the pod's events, the container's exit code or the system journal."],
   ],
 ];
 test.each(todo)('%s: what to do', (_, of, lines) => expect(whatToDo(of, reader)).toEqual(lines));
@@ -262,7 +262,7 @@ test('every state has a title, a verdict and what would change it', () => {
     expect(whatWouldChange(why({ status }), reader)).not.toEqual([]);
   }
   expect(doubtSentence(why({ doubt: 'its loop ran late' }))).toBe(
-    'This coordinator does not trust its own view now: its loop ran late.',
+    "This coordinator's view may be incomplete: its loop ran late.",
   );
 });
 
@@ -282,10 +282,13 @@ describe('a member with the mark failing', () => {
       'It fails the check db: refused. It gets no requests while others can take them.',
     ],
     [failing('check', 'it fails the check db', true, { httpUrl: null }), 'It fails the check db.'],
-    [failing('errors', ERRORS, false), `I${ERRORS.slice(1)}. It gets fewer requests.`],
+    [
+      failing('errors', ERRORS, false),
+      'When it began to fail, it returned 500 for 31% of 2,400 requests within 30 s; the other three 0%. It gets fewer requests.',
+    ],
     [
       failing('stuck', 'a consumer is stuck: no progress for 61 s', false),
-      'It is alive, and stuck: no progress for 61 s.',
+      'It is running, but its consumer is stuck: no progress for 61 s.',
     ],
   ])('is told its cause, its way back and a remedy (%#)', (of, sentence) => {
     expect(verdictSentence(of, NOW)).toBe(sentence);
@@ -298,7 +301,7 @@ test('without a leader, the first words say so, and then what is seen', () => {
   const withheld = 'leaderless: this coordinator has no contact with a majority';
   const of = seen('HEALTHY', { class: 'crashed' }, { withheld });
   expect(verdictSentence(of, NOW)).toBe(
-    'Nothing can be decided, because no coordinator leads. Its process has ended: its host is up and refuses connections.',
+    'Its state cannot change, because the coordinators have no leader. Its process has ended: its host is up and refuses connections.',
   );
   expect(whatToDo(of, reader)).toEqual(['Start the missing coordinators.']);
 });

@@ -3,12 +3,14 @@
  * for the command line, which lay them out.
  */
 import type { Evidence, OperatorAction, Why } from '@muster/contracts';
+import { asCommand } from './advice.js';
 import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_LABELS } from './cause.js';
 import { checkedLines } from './checked.js';
 import { lastWordsIn, NO_LAST_WORDS, withoutLastWords } from './last-words.js';
 import { markSentence } from './marks.js';
 import { formatCount, formatDuration, formatNames, formatSeconds, withStop } from './format.js';
+import { rewordStored } from './stored-text.js';
 import { STUCK, WELL_FROM } from './symptom.js';
 
 /** Formatting supplied by the web page or the command line. */
@@ -16,7 +18,7 @@ export interface Reader {
   readonly nowUnixMs: number;
   /** A time of day: `12:03:59`. */
   readonly clock: (unixMs: number) => string;
-  /** Formats an action: `` `muster uncordon orders-1` ``. Omit it where buttons replace these hints. */
+  /** The command for an action: `muster uncordon orders-1`. Omit it where buttons replace these hints. */
   readonly formatAction?: (action: OperatorAction, nodeId: string) => string;
 }
 
@@ -26,7 +28,7 @@ export function verdictSentence(why: Why, nowUnixMs: number): string {
   const { now, status } = why;
   const isNoteworthy = now !== null && !SEEN_WELL.has(now.class) && status !== 'DOWN' && status !== 'LEFT';
   const seen = isNoteworthy ? suspicion(now, causeOf(why.reason)) : agreedSentence(why, nowUnixMs);
-  return `Nothing can be decided, because no coordinator leads. ${seen}`;
+  return `Its state cannot change, because the coordinators have no leader. ${seen}`;
 }
 
 const LEADERLESS = 'leaderless:';
@@ -47,9 +49,7 @@ function agreedSentence(given: Why, nowUnixMs: number): string {
     case 'DOWN':
       return down(why);
     case 'JOINING':
-      return held === ''
-        ? briefly({ ...why, next: admittedAt(why) }, nowUnixMs)
-        : and('It was started a short while ago.');
+      return held === '' ? briefly({ ...why, next: admittedAt(why) }, nowUnixMs) : and('It started a short while ago.');
     case 'LEAVING':
     case 'LEFT':
       return briefly(why, nowUnixMs);
@@ -60,24 +60,24 @@ const admittedAt = ({ admission }: Why): { status: 'HEALTHY'; atUnixMs: number }
   admission === null || admission === undefined ? null : { status: 'HEALTHY', atUnixMs: admission.notBeforeUnixMs };
 
 function suspicion(now: Evidence | null, cause: Cause): string {
-  if (now === null) return 'It is suspected. The coordinator that answers does not watch it.';
+  if (now === null) return 'It is suspected. This coordinator is not monitoring it.';
   switch (now.class) {
     case 'stalled':
     case 'hung':
       return now.mainLagMs > 0
-        ? `Its process exists and does not respond: its event loop has been blocked for ${formatDuration(now.mainLagMs)}.`
-        : 'Its process exists and does not respond.';
+        ? `Its process exists but is not responding: its event loop has been blocked for ${formatDuration(now.mainLagMs)}.`
+        : 'Its process exists but is not responding.';
     case 'crashed':
       return 'Its process has ended: its host is up and refuses connections.';
     case 'unreachable':
       return cause.kind === 'lossy'
-        ? 'It responds, but most of its heartbeats are lost on the way.'
-        : `Nothing was heard from it for ${formatDuration(now.silenceMs)}, and no probe reached it.`;
+        ? 'It responds, but most of its heartbeats are being lost.'
+        : `It has sent no heartbeat for ${formatDuration(now.silenceMs)}, and no probe reached it.`;
     case 'late':
-      return `Nothing was heard from it for ${formatDuration(now.silenceMs)}; others are looking for it.`;
+      return `It has sent no heartbeat for ${formatDuration(now.silenceMs)}, and is being probed.`;
     case 'alive':
     case 'overloaded':
-      return 'It was suspected, and responds again.';
+      return 'It was suspected, and is responding again.';
     case 'left':
     case 'replaced':
     case 'evicted':
@@ -110,9 +110,9 @@ function down(why: Why): string {
 export function whatWouldChange(why: Why, reader: Reader): string[] {
   const { marks } = why;
   if (why.withheld.startsWith(LEADERLESS))
-    return ['Its state can change again once a majority of the coordinators runs.'];
+    return ['Its state can change again once a majority of the coordinators is running.'];
   if (why.isUnknown)
-    return ['It is judged at its next sign of life, or once the coordinator has observed enough of its silence.'];
+    return ['Its state is known again with its next heartbeat, or once the coordinator has caught up.'];
   const lines = [...recoveryLines(why), ...statusLines(why, reader)];
   if (why.withheld !== '') lines.push(withheldLine(why.withheld));
   if (marks.includes('damped')) {
@@ -120,7 +120,7 @@ export function whatWouldChange(why: Why, reader: Reader): string[] {
     const when =
       untilUnixMs === null || untilUnixMs <= reader.nowUnixMs ? 'when' : `at about ${reader.clock(untilUnixMs)} if`;
     const steady = why.checks === undefined ? 'its heartbeats are steady' : 'its checks pass';
-    lines.push(`It is trusted again ${when} ${steady} and no failure follows.`);
+    lines.push(`It is back in service ${when} ${steady} and no failure follows.`);
   }
   if (why.forgetting !== undefined && why.forgetting !== null) lines.push(forgettingLine(why.forgetting, reader));
   return lines;
@@ -134,11 +134,11 @@ function trustedAt({ damping: { untilUnixMs }, admission }: Why): number | null 
 }
 
 const RECOVERIES: Readonly<Record<string, string>> = {
-  check: 'It is back in service by itself as soon as the check passes.',
-  unreached: 'It is back in service by itself as soon as a gateway can connect to it.',
+  check: 'It is back in service as soon as the check passes.',
+  unreached: 'It is back in service as soon as a gateway can connect to it.',
   stuck: 'It recovers as soon as its consumer makes progress.',
-  errors: 'It recovers by itself once its work succeeds again.',
-  slow: 'It recovers by itself once it answers as fast as the others.',
+  errors: 'It recovers as soon as its work succeeds again.',
+  slow: 'It recovers as soon as it responds as fast as the others.',
 };
 
 function recoveryLines({ status, failing, checks }: Why): string[] {
@@ -168,14 +168,14 @@ function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
         admissionLine(admission ? { ...admission, notBeforeUnixMs: trustedAt(why) ?? 0 } : null, { nowUnixMs, clock }),
       ];
     case 'SUSPECT':
-      return ['One heartbeat or one answer from it clears it at once.', endOf(now)];
+      return ['One heartbeat or one answered probe clears the suspicion.', endOf(now)];
     case 'DOWN':
       if (now?.class === 'evicted' || causeOf(reason).kind === 'ordered')
         return ['It joins again only after a restart.'];
       return causeOf(reason).kind === 'ended'
         ? ['It joins again as soon as it is started.']
         : [
-            `It joins again as soon as it is restarted; the same process comes back ${marks.includes('damped') ? 'once it is trusted again' : 'with its next heartbeat'}.`,
+            `It joins again as soon as it is restarted; the same process comes back ${marks.includes('damped') ? 'once it is no longer damped' : 'with its next heartbeat'}.`,
           ];
     case 'LEAVING':
       return ['It is LEFT when it has finished its work.'];
@@ -186,9 +186,10 @@ function statusLines(why: Why, { nowUnixMs, clock }: Reader): string[] {
 
 /** Says when a suspect will be declared DOWN. */
 function endOf(now: Evidence | null): string {
-  if (now?.class === 'stalled' || now?.class === 'hung') return 'It becomes DOWN if it does not respond for too long.';
+  if (now?.class === 'stalled' || now?.class === 'hung')
+    return 'It becomes DOWN if it stays unresponsive for too long.';
   const leftMs = now === null ? 0 : now.givenUpAfterMs - now.silenceMs;
-  return `It becomes DOWN when others do not find it either${leftMs > 0 ? `, in ${formatSeconds(leftMs)} at the latest` : ''}.`;
+  return `It becomes DOWN when other members cannot reach it either${leftMs > 0 ? `, in ${formatSeconds(leftMs)} at the latest` : ''}.`;
 }
 
 function admissionLine(
@@ -202,11 +203,11 @@ function admissionLine(
 }
 
 const WITHHELD: Readonly<Record<string, string>> = {
-  blind: 'this coordinator does not hear that part of the cluster',
-  brake: 'many members fell silent at once',
+  blind: 'this coordinator gets no heartbeats from that part of the cluster',
+  brake: 'many members stopped sending heartbeats at once',
   damped: 'it failed too often recently',
-  follower: 'another coordinator leads',
-  refused: 'the group refused it',
+  follower: 'another coordinator is the leader',
+  refused: 'the coordinators rejected the change',
 };
 
 /** `withheld` begins with one word for its cause. */
@@ -214,8 +215,8 @@ function withheldLine(withheld: string): string {
   const [, cause = '', detail = withheld] = /^(\w+): ([^]*)$/.exec(withheld) ?? [];
   const meaning = WITHHELD[cause];
   return meaning === undefined
-    ? `No decision yet: ${withStop(cause === 'unconfirmed' ? detail : withheld)}`
-    : `No decision yet, because ${meaning}: ${withStop(detail)}`;
+    ? `No decision yet: ${withStop(cause === 'unconfirmed' ? rewordStored(detail) : withheld)}`
+    : `No decision yet, because ${meaning}: ${withStop(rewordStored(detail))}`;
 }
 
 /** When a DOWN or LEFT member is dropped from the list. */
@@ -228,7 +229,7 @@ function forgettingLine({ atUnixMs, others }: NonNullable<Why['forgetting']>, { 
     : `${when}, or sooner when its service has ${formatCount(needed, 'HEALTHY member')} again (now ${healthy}).`;
 }
 
-/** Suggested actions, most useful first; empty for a healthy member. */
+/** Suggested actions, most useful first; empty for a healthy member. `splitAdvice` finds the commands in them. */
 export function whatToDo(why: Why, reader: Reader): string[] {
   const { nodeId, marks, status } = why;
   const lines = why.withheld.startsWith(LEADERLESS) ? ['Start the missing coordinators.'] : remedies(why);
@@ -237,8 +238,8 @@ export function whatToDo(why: Why, reader: Reader): string[] {
   // Draining ends with the process; a cordon is for the next one as well.
   const isGone = status === 'DOWN' || status === 'LEFT';
   if (marks.includes('cordoned') || (marks.includes('draining') && !isGone))
-    lines.push(`To send it requests again: ${reader.formatAction('uncordon', nodeId)}.`);
-  if (isGone) lines.push(`To drop it from the list now: ${reader.formatAction('forget', nodeId)}.`);
+    lines.push(`To send it requests again: ${asCommand(reader.formatAction('uncordon', nodeId))}`);
+  if (isGone) lines.push(`To remove it from the list now: ${asCommand(reader.formatAction('forget', nodeId))}`);
   return lines;
 }
 
@@ -249,32 +250,37 @@ type Advised = Pick<Why, 'status' | 'reason' | 'marks' | 'failing'> & Partial<Pi
 export function remedies(why: Advised): string[] {
   const { status, now, reason, marks, brake = '' } = why;
   const cause = causeOf(reason);
-  const isStill = now?.class === 'stalled' || now?.class === 'hung' || cause.kind === 'frozen';
+  const isBlocked = now?.class === 'stalled' || now?.class === 'hung' || cause.kind === 'frozen';
   if (status === 'DEGRADED' || (why.failing !== undefined && status !== 'SUSPECT')) return degradedRemedies(why, cause);
   if (status !== 'SUSPECT' && status !== 'DOWN') return marks.includes('damped') ? [ASK_SUPERVISOR] : [];
   if (brake !== '')
-    return ['Many members fell silent together: look for what they share, such as a network, a host or power.'];
-  if (isStill)
     return [
-      'Look for what blocks it: a long computation, a synchronous call, a paused process or host. Restart it if it does not recover.',
+      'Many members stopped sending heartbeats together: check what they share, such as a network, a host or power.',
+    ];
+  if (isBlocked)
+    return [
+      'Check what is blocking it: a long computation, a synchronous call, or a paused process or host. Restart it if it does not recover.',
     ];
   if (cause.kind === 'ended' && lastWordsIn(reason).startsWith('it probably ran out of heap'))
-    return ['Look for what fills its memory, or raise --max-old-space-size. Start it if nothing restarts it.'];
-  if (cause.kind === 'ended' && lastWordsIn(reason) !== '')
-    return ['Fix that cause, and start it if nothing restarts it.'];
-  if (cause.kind === 'ended') return [`${ASK_SUPERVISOR} Start it if nothing restarts it.`];
+    return [`Check for a memory leak, or raise --max-old-space-size. ${RESTART}`];
+  if (cause.kind === 'ended' && lastWordsIn(reason) !== '') return [`Fix the cause of the crash. ${RESTART}`];
+  if (cause.kind === 'ended') return [`${RESTART} ${ASK_SUPERVISOR}`];
   if (cause.kind === 'ordered') return ['Restart it when it should join again.'];
-  return ['Check whether its host runs, and the network to it.'];
+  return ['Check that its host is up, and reachable over the network.'];
 }
 
-export const ASK_SUPERVISOR = 'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl.';
+const RESTART = 'Restart it if that does not happen automatically.';
+
+/** Names no command, because each would need the name of a pod, container or unit, which is not known here. */
+export const ASK_SUPERVISOR =
+  "Check why it exited, in the pod's events, the container's exit code or the system journal.";
 
 function degradedRemedies({ now, failing }: Advised, cause: Cause): string[] {
   const by = now?.unreachedBy ?? [];
   if (failing === undefined ? cause.kind === 'unserved' || by.length > 0 : failing.cause === 'unreached')
     return [
       by.some(({ why }) => why === 'refused')
-        ? 'Nothing listens at its address: start its server, or correct its httpUrl.'
+        ? 'Nothing is listening at its address: start its server, or correct its httpUrl.'
         : `Check that its address can be reached from ${by.length === 0 ? 'the gateways' : formatNames(by.map((one) => one.by))}.`,
     ];
   const symptom = failing?.detail ?? (cause.kind === 'score' ? cause.symptom : '');
@@ -284,29 +290,35 @@ function degradedRemedies({ now, failing }: Advised, cause: Cause): string[] {
 const remedyFor = (symptom: string): string[] =>
   REMEDIES.flatMap(([pattern, remedy]) => (pattern.test(symptom) ? [remedy] : [])).slice(0, 1);
 
-/** `reason`: why a consumer stands still. */
+/** `reason`: why a consumer is stuck. */
 export const stuckRemedy = (reason: string): string => remedyFor(`${STUCK}: ${reason}`).join('');
 
 const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
-  [/^a consumer is stuck.*; offset \d+ has failed/, 'Fix the handler or skip that record: a restart meets it again.'],
-  [/^a consumer is stuck.*; its handler hangs/, 'Look for a call without a timeout in its handler, then restart it.'],
+  [
+    /^a consumer is stuck.*; offset \d+ has failed/,
+    'Fix the handler or skip that record. A restart will fail on it again.',
+  ],
+  [/^a consumer is stuck.*; its handler hangs/, 'Check its handler for a call without a timeout, then restart it.'],
   [
     /^a consumer is stuck.*; its handler outlasts/,
     'Call heartbeat() in its handler, raise sessionTimeout, or shorten the work.',
   ],
   [
     /^a consumer is stuck.*: its client has no codec/,
-    'Register that codec in CompressionCodecs of kafkajs: a restart meets the same records again.',
+    'Register that codec in CompressionCodecs of kafkajs. A restart will fail on the same records.',
   ],
-  [/^a consumer is stuck/, 'Look for an error of its Kafka client in its output, then restart it.'],
-  [/^(it fails )?the check /, 'Look at what the failing check depends on.'],
-  [/^it (answered|failed) /, 'Look at what it calls. If the other members fail too, look at what they share.'],
-  [/^it needs /, 'Look at what it waits for, and at how it differs from the other members.'],
-  [/CPU of its host/, 'Look for what else keeps its host busy, or move it to another host.'],
-  [/CPU/, 'Add members to this service, or look for what keeps the CPU busy.'],
-  [/memory/, 'Raise its memory limit, or look for what fills it.'],
-  [/event loop/, 'Look for long synchronous work in this service.'],
-  [/operations fail/, 'Look at what its operations depend on.'],
+  [/^a consumer is stuck/, 'Check its logs for an error of its Kafka client, then restart it.'],
+  [/^(it fails )?the check /, 'Check the dependency that the failing health check tests.'],
+  [
+    /^it (answered|failed) /,
+    'Check its logs and the services that it calls. If the other members are failing too, check what they share.',
+  ],
+  [/^it needs /, 'Check what it is waiting for, and how it differs from the other members.'],
+  [/CPU of its host/, 'Check what else is using the CPU of its host, or move it to another host.'],
+  [/CPU/, 'Scale this service out, or check what is using the CPU.'],
+  [/memory/, 'Raise its memory limit, or check for a memory leak.'],
+  [/event loop/, 'Check this service for long synchronous work.'],
+  [/operations fail/, 'Check its logs and its dependencies.'],
 ];
 
 /** The state in a heading: `ledger-2 is suspected`. */
@@ -316,7 +328,7 @@ export function titleOf(why: Pick<Why, 'nodeId' | 'status' | 'marks' | 'isUnknow
 }
 
 export const doubtSentence = (why: Pick<Why, 'doubt'>): string =>
-  why.doubt === '' ? '' : `This coordinator does not trust its own view now: ${withStop(why.doubt)}`;
+  why.doubt === '' ? '' : `This coordinator's view may be incomplete: ${withStop(rewordStored(why.doubt))}`;
 
 /** A consumer's verdict travels as the text of a check. Its second clause is fixed, and no error can take its place. */
 export const stuckHandlerIn = (verdict: string): 'hangs' | 'outlasts' | undefined =>

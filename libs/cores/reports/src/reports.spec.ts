@@ -31,7 +31,7 @@ test.each<[object, Ending | null, string]>([
   [
     {},
     { cause: 'exception', error: 'TypeError: no\u001B rate', frames: 'tax.ts:41' },
-    'it ended on an uncaught TypeError: no rate, at tax.ts:41',
+    'it crashed with an uncaught TypeError: no rate, at tax.ts:41',
   ],
   [{}, { cause: 'exit', code: 2, stderr: 'no disk' }, 'it exited with code 2, after writing: no disk'],
   [

@@ -1,5 +1,6 @@
 /** The operator commands drain, cordon, uncordon and evict. `forget` shares `sendAction`. */
 import type { OperatorAction, OperatorRequest, OperatorResult } from '@muster/contracts';
+import { rewordStored } from '@muster/explain';
 import { postAction } from '../../cluster-client/post-action.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -80,7 +81,7 @@ function sentence(
     case 'evict':
       return changed
         ? `${node} is evicted: it is DOWN, and must restart to join again.`
-        : `${node} was gone already (${member.status}: ${member.reason}).`;
+        : `${node} was gone already (${member.status}: ${rewordStored(member.reason)}).`;
   }
 }
 

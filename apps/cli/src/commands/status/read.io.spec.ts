@@ -125,7 +125,9 @@ test('marks have a column where there are any, and brakes a line of the status',
     'b     node     zone-a  HEALTHY                        97  ',
   ]);
   const { out } = await muster('status', '--url', url);
-  expect(out).toMatch(/^ {2}brake {4}4 members of zone-a fell silent at once\. Since \d\d:\d\d:\d\d none of them is/m);
+  expect(out).toMatch(
+    /^ {2}brake {4}4 members of zone-a stopped sending heartbeats at once\. Since \d\d:\d\d:\d\d none of them is/m,
+  );
   expect(out).toMatch(/^ {2}a {2}HEALTHY cordoned draining {2}An operator drained it\./m);
 });
 

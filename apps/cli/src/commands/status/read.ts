@@ -45,7 +45,7 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
     );
   for (const brake of status.brakes ?? []) {
     terminal.print(
-      `  ${dim('brake'.padEnd(9))}${yellow(brakeTitle(brake))} Since ${formatClock(brake.sinceUnixMs)} none of them is declared down for silence alone.`,
+      `  ${dim('brake'.padEnd(9))}${yellow(brakeTitle(brake))} Since ${formatClock(brake.sinceUnixMs)} none of them is marked down for missing heartbeats alone.`,
     );
   }
   // A cordon outlasts the process, so such a member keeps its own line.

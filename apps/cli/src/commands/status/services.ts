@@ -1,6 +1,6 @@
 /** `muster services`: whether each service is serving, impaired or down, and why. */
 import type { ClusterServices } from '@muster/contracts';
-import { type ShownService, withProblems } from '@muster/explain';
+import { type ShownService, withProblems, rewordStored } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
@@ -43,7 +43,9 @@ function print(terminal: Terminal, hasQuorum: boolean, services: readonly ShownS
         ? colours.dim(service.state)
         : paintServiceState(colours, service.state),
     `${service.servingCount} of ${service.expectedCount}`,
-    service.faultyCount === 0 && service.trouble === undefined ? colours.dim(service.reason) : service.reason,
+    service.faultyCount === 0 && service.trouble === undefined
+      ? colours.dim(service.reason)
+      : rewordStored(service.reason),
   ];
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'SERVING', align: 'right' }, { title: 'REASON' }],

@@ -129,7 +129,7 @@ test.each<[string, Partial<Situation>, string]>([
   [
     'a brake, whose members still get requests',
     { members: someMembers(3, { status: 'SUSPECT' }), brakes: [brake] },
-    '3 of 4 members of zone-b fell silent at once. Every service still answers.|One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
+    '3 of 4 members of zone-b stopped sending heartbeats at once. Every service still answers.|One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
   ],
   [
     'a lost gateway, whatever was known before',

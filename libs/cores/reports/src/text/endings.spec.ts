@@ -14,7 +14,9 @@ test.each<Ending>([
 ])('a silent member that has reported %j counts as crashed, and the advice does not mention the network', (ending) => {
   const reason = withLastWords(SILENT, formatEnding(ending));
   expect(causeOf(reason).kind).toBe('ended');
-  expect(remedies({ status: 'DOWN', reason, marks: [] })).toEqual([expect.stringContaining('Fix that cause')]);
+  expect(remedies({ status: 'DOWN', reason, marks: [] })).toEqual([
+    expect.stringContaining('Fix the cause of the crash'),
+  ]);
 });
 
 test('last words that are only inferred from a heartbeat do not make a silent member count as crashed', () => {
