@@ -13,3 +13,16 @@ export function splitAdvice(advice: string): AdvicePart[] {
     return text === '' ? [] : { text };
   });
 }
+
+/**
+ * Shortens advice to `lengthMax` characters, with an ellipsis. A command that does not fit is left out with all that
+ * follows, because a part of a command may do something else than the whole.
+ */
+export function shortenAdvice(advice: string, lengthMax: number): string {
+  if (advice.length <= lengthMax) return advice;
+  const limit = lengthMax - 1;
+  const cutCommand = [...advice.matchAll(/`[^`]+`/g)].find(
+    ({ index, 0: command }) => index < limit && index + command.length > limit,
+  );
+  return `${advice.slice(0, cutCommand?.index ?? limit)}…`.toWellFormed();
+}

@@ -3,7 +3,7 @@ import { failures, NetworkedWorld } from '../testing/networked-world.js';
 
 test.each([
   ['postgres://a:5432', '25006', 'PostgreSQL at a:5432 is read-only', 'pg_is_in_recovery()'],
-  ['postgres://a:5432', '55P03', 'PostgreSQL at a:5432 keeps queries waiting for a lock', 'pg_blocking_pids'],
+  ['postgres://a:5432', '55P03', 'PostgreSQL at a:5432 has queries waiting for a lock', 'pg_blocking_pids'],
   ['redis://a:6379', 'OOM', 'Redis at a:6379 is out of memory', 'INFO memory'],
   ['https://a:443', 'CERT_HAS_EXPIRED', 'HTTP server at a:443 has an expired certificate', 's_client -connect a:443'],
 ])('the advice for %s fits the error %s', (to, code, title, advice) => {

@@ -32,7 +32,7 @@ describe('queries that wait', () => {
       key: 'dependency/db:5432',
       title: `SELECT remarks hangs on ${NAME}`,
       reason: expect.stringMatching(/remarks or a joined table may be locked.*GET \/talk of site/),
-      advice: expect.stringMatching(/^Look for a lock.*pg_blocking_pids/),
+      advice: expect.stringMatching(/^Check for a lock.*pg_blocking_pids/),
     }));
 
   test.each([

@@ -42,11 +42,16 @@ export {
   describeTargetDifferences,
 } from './text/differences.js';
 export {
+  type CommandName,
+  COMMANDS,
   formatDescribeTopicCommand,
   formatDnsPodsCommand,
   formatLeaderlessCommand,
   formatLookupCommand,
+  formatRemovePeerCommand,
   formatTopicAclsCommand,
+  formatWhyCommand,
+  keepKnownCommands,
 } from './text/commands.js';
 export { findDatabaseAdvice } from './text/database-advice.js';
 export { findKnownError } from './text/known-errors.js';

@@ -1,21 +1,46 @@
 /**
  * This file lists every command that advice may contain. Each one is run on a real server by a test, and none changes
- * anything until the reader has filled in a placeholder such as `PID`.
+ * anything as it stands.
  */
 import { asCommand } from '@muster/explain';
 
-/** A name in braces stands for one shell word that comes from a member. */
+const SHOW_CERTIFICATE = 'openssl x509 -noout -dates -issuer -ext subjectAltName';
+
+/**
+ * A name in braces stands for one shell word. No command contains `@`, `&`, `<`, `>`, `*` or a backslash, because some
+ * chats escape or swallow these.
+ */
 export const COMMANDS = {
+  // The state of another role's session is NULL for an ordinary login, so `state != 'idle'` would drop the holder.
+  'postgres-sessions':
+    "SELECT pid, pg_blocking_pids(pid) AS blocked_by, usename, application_name, state, now() - xact_start AS age, left(query, 80) AS query FROM pg_stat_activity WHERE state IS DISTINCT FROM 'idle' AND datname IS NOT NULL ORDER BY xact_start;",
+  'postgres-read-only': "SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only');",
+  'mysql-sessions':
+    'SELECT id, user, time, state, trx_started, left(info, 80) AS query FROM information_schema.processlist LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = id ORDER BY trx_started IS NULL, trx_started, time DESC;',
+  'mysql-read-only': "SHOW GLOBAL VARIABLES LIKE '%read_only';",
+  'mongodb-operations': 'db.currentOp({ active: true, secs_running: { $gt: 3 } })',
+  'redis-slow-log': 'SLOWLOG GET',
+  'redis-replication': 'INFO replication',
+  'redis-memory': 'INFO memory',
+  'redis-persistence': 'INFO persistence',
+  'redis-big-keys': 'redis-cli -h {host} -p {port} --bigkeys',
+  certificate: `echo | openssl s_client -connect {place} | ${SHOW_CERTIFICATE}`,
+  'certificate-starttls': `echo | openssl s_client -connect {place} -starttls {protocol} | ${SHOW_CERTIFICATE}`,
   'kafka-topic': 'kafka-topics.sh --bootstrap-server {place} --describe --topic {topic}',
   'kafka-leaderless': 'kafka-topics.sh --bootstrap-server {place} --describe --topic {topic} --unavailable-partitions',
   'kafka-acls': 'kafka-acls.sh --bootstrap-server {place} --list --topic {topic} --resource-pattern-type match',
   'dns-pods': 'kubectl -n kube-system get pods -l k8s-app=kube-dns',
   'dns-lookup': 'getent hosts -- {host}',
+  'muster-why': 'muster why {nodeId}',
+  'muster-remove-peer': 'muster raft peers remove NAME',
 } as const;
 
 export type CommandName = keyof typeof COMMANDS;
 
-type WordsOf<Template> = Template extends `${string}{${infer Word}}${infer Rest}` ? Word | WordsOf<Rest> : never;
+/** Lists the names in braces. The braces of MongoDB's objects are followed by a space. */
+type WordsOf<Template> = Template extends `${string}{${infer Word}}${infer Rest}`
+  ? Exclude<Word, ` ${string}`> | WordsOf<Rest>
+  : never;
 
 export interface TopicAtBroker {
   /** The place is the `HOST:PORT` of a broker. */
@@ -27,11 +52,15 @@ const HOLE = /\{(\w+)\}/g;
 const BARE_WORD = /^[\w.:,/-]+$/;
 /** No host, address or topic contains such a character. */
 const FOREIGN_CHARACTER = /[^\w.:,/[\]-]/gu;
+const QUOTED_WORD_SOURCE = String.raw`(?:[\w.:,/-]+|'[\w.:,/[\]?-]*')`;
+const COMMAND_OR_BACKTICK = new RegExp(`\`(?:${Object.values(COMMANDS).map(buildPatternSource).join('|')})\`|\``, 'g');
 
 /** Returns a command with its words filled in, marked for use in advice. */
 export function formatCommand<Name extends CommandName>(
   name: Name,
-  words?: Readonly<Record<WordsOf<(typeof COMMANDS)[Name]>, string>>,
+  ...[words]: [WordsOf<(typeof COMMANDS)[Name]>] extends [never]
+    ? []
+    : [Readonly<Record<WordsOf<(typeof COMMANDS)[Name]>, string>>]
 ): string {
   const values: Readonly<Record<string, string | undefined>> = words ?? {};
   return asCommand(COMMANDS[name].replace(HOLE, (_, word: string) => quoteWord(values[word] ?? '')));
@@ -51,6 +80,25 @@ export const formatDnsPodsCommand = (): string => formatCommand('dns-pods');
 
 /** The command looks a host up as Node does, by way of the C library. */
 export const formatLookupCommand = (host: string): string => formatCommand('dns-lookup', { host });
+
+export const formatWhyCommand = (nodeId: string): string => formatCommand('muster-why', { nodeId });
+
+export const formatRemovePeerCommand = (): string => formatCommand('muster-remove-peer');
+
+/**
+ * Turns every backtick into an apostrophe, unless it encloses a command of this file. Advice quotes versions, routes
+ * and other texts of members, whose backticks would otherwise make a command that readers are invited to run.
+ */
+export const keepKnownCommands = (advice: string): string =>
+  advice.replace(COMMAND_OR_BACKTICK, (match) => (match === '`' ? "'" : match));
+
+/** Returns the source of a regular expression that matches a command with any words filled in. */
+function buildPatternSource(template: string): string {
+  const pieces = template.split(HOLE);
+  return pieces
+    .map((piece, index) => (index % 2 === 1 ? QUOTED_WORD_SOURCE : piece.replace(/[^\w ]/g, String.raw`\$&`)))
+    .join('');
+}
 
 /** Makes one shell word of a member's text. Foreign characters become `?`, so that no text can end the command. */
 const quoteWord = (text: string): string => (BARE_WORD.test(text) ? text : `'${text.replace(FOREIGN_CHARACTER, '?')}'`);

@@ -1,71 +1,88 @@
 /** This file holds the wording and the advice for each error whose code says exactly what is wrong with a server. */
 import type { Failures } from '@muster/contracts';
-import { stripPort } from '../addresses.js';
+import { type Address, findProductName } from '../addresses.js';
 import { findServerError, type ServerError } from '../server-errors.js';
-import { type DatabaseAdvice, MYSQL, POSTGRES } from './database-advice.js';
+import { formatCommand } from './commands.js';
+import { adviseOnBigKeys, type DatabaseAdvice, MYSQL, POSTGRES } from './database-advice.js';
 
 export interface KnownError {
   /** This phrase follows the name of the server in the title of a problem, such as "is read-only". */
   readonly state: string;
-  readonly advice: (place: string) => string;
+  /** Without the scheme of the server's URL, the port decides what kind of server it is. */
+  readonly advice: (place: string, scheme?: string) => string;
 }
 
-const describeReadOnly = (command: string): KnownError => ({
+const NEEDS_INFO = '(needs the ACL permission +info)';
+/** These servers begin a connection in plain text, so openssl must be told how to switch to TLS. */
+const STARTTLS_PROTOCOLS = new Map([
+  ['PostgreSQL', 'postgres'],
+  ['MySQL', 'mysql'],
+  ['Mail server', 'smtp'],
+]);
+/** Mail servers speak TLS from the first byte on these ports. Amazon SES offers the second one. */
+const IMPLICIT_TLS_PORT = /:2?465$/;
+
+const describeReadOnly = (command: string, check = 'Check it'): KnownError => ({
   state: 'is read-only',
   advice: (place) =>
-    `After a failover, or by a wrong setting, ${place} may lead to a replica. Check with ${command}, then let the callers connect to the primary.`,
+    `${place} may point to a replica, after a failover or through a wrong setting. ${check}: ${command} If it is a replica, connect the callers to the primary. Otherwise make it writable again.`,
 });
 
 const describeLock = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
-  state: 'keeps queries waiting for a lock',
+  state: 'has queries waiting for a lock',
   advice: () => ifWaiting,
 });
 
 const describeBadCertificate = (state: string, step: string): KnownError => ({
   state,
-  advice: (place) =>
-    `${step} To see it (a database or mail server may need -starttls): echo | openssl s_client -connect ${place} -servername ${stripPort(place)} | openssl x509 -noout -dates -issuer -ext subjectAltName`,
+  advice: (place, scheme = '') => `${step} To see the certificate: ${formatCertificateCommand({ scheme, place })}`,
 });
 
+function formatCertificateCommand(server: Address): string {
+  const { place } = server;
+  const protocol = IMPLICIT_TLS_PORT.test(place) ? undefined : STARTTLS_PROTOCOLS.get(findProductName(server));
+  return protocol === undefined
+    ? formatCommand('certificate', { place })
+    : formatCommand('certificate-starttls', { place, protocol });
+}
+
 const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
-  'postgres-read-only': describeReadOnly(
-    "SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only')",
-  ),
-  'mysql-read-only': describeReadOnly('SELECT @@read_only, @@innodb_read_only'),
-  'redis-read-only': describeReadOnly('INFO replication'),
-  'mysql-option': { ...describeReadOnly('SELECT @@read_only'), state: 'may be read-only' },
+  'postgres-read-only': describeReadOnly(formatCommand('postgres-read-only')),
+  'mysql-read-only': describeReadOnly(formatCommand('mysql-read-only')),
+  'redis-read-only': describeReadOnly(formatCommand('redis-replication'), `Check its role ${NEEDS_INFO}`),
+  'mysql-option': { ...describeReadOnly(formatCommand('mysql-read-only')), state: 'may be read-only' },
   'postgres-lock': describeLock(POSTGRES),
   'mysql-lock': describeLock(MYSQL),
   'disk-full': {
     state: 'is out of disk space',
-    advice: (place) => `Free some space on the server at ${place}, or enlarge its volume.`,
+    advice: (place) => `Free up disk space on the server at ${place}, or expand its volume.`,
   },
   'postgres-protocol': {
-    state: 'fails its queries',
+    state: 'returns protocol errors',
     advice: (place) =>
       `If ${place} is a pooler such as PgBouncer, check the server behind it, then the pooler's log and limits.`,
   },
   'redis-memory': {
     state: 'is out of memory',
-    advice: () =>
-      'Find what fills it with INFO memory and redis-cli --bigkeys, or raise maxmemory. Only a pure cache may evict keys instead.',
+    advice: (place) =>
+      `Delete keys or raise maxmemory. Enable eviction only if it is purely a cache. Check its memory use ${NEEDS_INFO}: ${formatCommand('redis-memory')} ${adviseOnBigKeys(place)}`,
   },
   'redis-cannot-save': {
-    state: 'cannot save to its disk',
+    state: 'cannot save to disk',
     advice: () =>
-      'It refuses writes until it can. Look at INFO persistence, its log, and the free space of its volume.',
+      `Check the free space on its volume, and its log. It rejects writes until a save succeeds. To see the status of the last save ${NEEDS_INFO}: ${formatCommand('redis-persistence')}`,
   },
   'certificate-expired': describeBadCertificate(
     'has an expired certificate',
     'Renew the certificate, and reload the server.',
   ),
   'certificate-name': describeBadCertificate(
-    'has a certificate for another name',
-    'Call it by a name in its certificate, or add this one.',
+    'has a certificate for another host name',
+    'Connect with a host name that the certificate lists, or reissue it with this one.',
   ),
   'certificate-untrusted': describeBadCertificate(
-    'has a certificate that its callers do not trust',
-    'Let the server send its whole chain, or give the callers its CA in NODE_EXTRA_CA_CERTS.',
+    'has an untrusted certificate',
+    "Configure the server to send its full certificate chain, or add its CA to the callers' NODE_EXTRA_CA_CERTS.",
   ),
 };
 
