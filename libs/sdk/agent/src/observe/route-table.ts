@@ -42,7 +42,7 @@ const FAILED_RUNS = { count: 3, lastingMs: 20_000 };
 const QUIET_QUEUE_MS = 7_200_000;
 
 interface Route {
-  readonly durations: Histogram;
+  durations: Histogram;
   readonly errors: ErrorTally;
   /** When the newest work began that has succeeded. */
   newestMs: number;
@@ -88,6 +88,11 @@ export class RouteTable {
 
   /** The name that a route has in its histogram, and in the counts of errors and flows. */
   readonly show = (name: string): string => this.histogramNames.of(this.shown(name));
+
+  /** From now on, each route is counted under the name that `shown` gives it at present. */
+  renameHistograms(): void {
+    for (const [name, route] of this.routes) route.durations = this.durations.of(this.show(name));
+  }
 
   has(name: string): boolean {
     return this.routes.has(name);

@@ -9,12 +9,14 @@ import { Requests } from './requests.js';
 import { guessedPattern } from './route-names.js';
 
 let nowMs = 0;
+let source: string;
 let requests: Requests;
 let server: ReturnType<typeof createServer>;
 beforeEach(async () => {
+  source = "if (url === '/pay' || url.startsWith('/api/users/'))";
   requests = new Requests(new Operations(), true, () => nowMs, {
     *next() {
-      yield "if (url === '/pay' || url.startsWith('/api/users/'))";
+      yield source;
     },
   });
   requests.count((server = createServer()));
@@ -97,6 +99,28 @@ test('unnamed paths are counted apart, and reported once', async () => {
   for (const path of ['/ada', '/ada', '/bob']) await ask(path, 0, (response) => response.writeHead(500).end());
   await ask('/eve', 0, answer);
   expect(requests.take()).toMatchObject([{ route: 'GET /*', n: 2, total: 3, failures: { streak: 2 } }]);
+});
+
+const histogramNames = (): string[] =>
+  [0, 5000].flatMap((atMs) => requests.routes.durations.take(nowMs + atMs) ?? []).map(({ of }) => of);
+
+test('a route without a pattern has the same name in its durations as in its failures', async () => {
+  await ask('/pay', 0, answer);
+  for (const path of ['/pay', '/jane-roe']) await ask(path, 0, (response) => response.writeHead(500).end());
+  const failing = requests.take().map(({ route }) => route);
+  expect([failing, histogramNames()].map((names) => names.toSorted())).toEqual([
+    ['GET /*', 'GET /pay'],
+    ['GET /*', 'GET /pay'],
+  ]);
+});
+
+test('durations follow a name for which the evidence is found later', async () => {
+  await ask('/export', 0, (response) => response.writeHead(500).end());
+  source = "case '/export':";
+  expect(failures()).toEqual(['GET /export 500 1']);
+  requests.take();
+  await ask('/export', 0, answer);
+  expect(histogramNames()).toContain('GET /export');
 });
 
 test('redirects and refusals are counted for their route, and a path that does not exist for none', async () => {

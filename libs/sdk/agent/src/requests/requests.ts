@@ -45,6 +45,8 @@ export class Requests {
   private readonly statuses = new Statuses();
   private unmatched = 0;
   private hasReadSources = false;
+  /** How many constant segments were known when the histograms were last named. */
+  private segmentCount = 0;
   private servers: WeakSet<RequestSource> | null = null;
   /** When a request has last failed before it reached a route. */
   private unroutedAtMs = -Infinity;
@@ -56,7 +58,7 @@ export class Requests {
     private readonly nowMs: () => number,
     private readonly sources: Pick<OwnSources, 'next'> = new OwnSources(),
   ) {
-    this.routes = new RouteTable(hasMessages, (route) => declaredSegments.shown(route));
+    this.routes = new RouteTable(hasMessages, (route) => this.shown([route])[0] ?? '');
     this.tasks = new Tasks(this.routes, nowMs);
   }
 
@@ -115,6 +117,7 @@ export class Requests {
       this.failed(exchange, nowMs, { class: 'timeout', code: 'hung' });
     }
     this.tasks.review(nowMs);
+    this.renameOnNewEvidence();
     // A pipelined request whose connection closes before its turn gets no event.
     for (const exchange of this.uncounted.filter(
       ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
@@ -162,6 +165,14 @@ export class Requests {
   nameOf(work: Pick<Work, 'name'>): string | undefined {
     const open = work.name === undefined ? this.uncounted.find((one) => one.work === work) : undefined;
     return this.shown([work.name ?? (open && routeOf(open)) ?? []].flat()).map(shownWork)[0];
+  }
+
+  /** Evidence for a name may come after a route's first request, from a large program or a module that is loaded late. */
+  private renameOnNewEvidence(): void {
+    const segmentCount = declaredSegments.count + this.sourceSegments.count;
+    if (segmentCount === this.segmentCount) return;
+    this.segmentCount = segmentCount;
+    this.routes.renameHistograms();
   }
 
   /** The names under which routes may leave the process. While one lacks evidence, each heartbeat reads source files once. */

@@ -24,6 +24,11 @@ export function guessedPattern(url: string): string {
 export class ConstantSegments {
   private readonly known = new Set(['api', 'graphql']);
 
+  /** It only grows. */
+  get count(): number {
+    return this.known.size;
+  }
+
   /** From a path that the program has given to its router. */
   addDeclared(path: string): void {
     for (const segment of path.split('/')) if (/^[\w.~-]+$/.test(segment)) this.add(segment);
