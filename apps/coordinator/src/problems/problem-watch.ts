@@ -17,6 +17,7 @@ import {
   type Sender,
   StepState,
   takeFindings,
+  withMeasuringTimes,
   withSilences,
 } from '@muster/problems';
 import type { Registry } from 'prom-client';
@@ -133,7 +134,10 @@ export class ProblemWatch {
     const alone = withoutMajority(this.options, this.startedUnixMs, nowUnixMs);
     return {
       hasQuorum: alone === null,
-      problems: [...(alone === null ? [] : [alone]), ...problems],
+      problems: [
+        ...(alone === null ? [] : [{ ...alone, measuredAtUnixMs: Math.round(nowUnixMs) }]),
+        ...withMeasuringTimes(problems, this.options.inputs.state),
+      ],
       omittedCount: this.agreed.omittedCount,
       closed: [...listed(this.alone.state, nowUnixMs).closed, ...closed].sort(
         (a, b) => (b.closedAtUnixMs ?? 0) - (a.closedAtUnixMs ?? 0),

@@ -40,8 +40,11 @@ export const servicesFrom = ({ hasQuorum, membership }: ClusterStatus): ClusterS
 /** `seenBy`: the name of this gateway; null in a cluster without coordinators. */
 export function problemsFrom(status: ClusterStatus, seenBy: string | null): ClusterProblems {
   const groups = new MemberReports(Object.values(status.membership)).merged([]);
-  const answer = problemsOfView({ status, groups, nowUnixMs: Date.now(), seenBy });
-  return { ...answer, problems: answer.problems.map((problem) => redacted(problem, redactStored)) };
+  const nowUnixMs = Date.now();
+  const answer = problemsOfView({ status, groups, nowUnixMs, seenBy });
+  const measuredAtUnixMs = Math.max(0, Math.round(nowUnixMs - status.ageMs));
+  const problems = answer.problems.map((problem) => ({ ...redacted(problem, redactStored), measuredAtUnixMs }));
+  return { ...answer, problems };
 }
 
 /** Answers the queries that gateways without coordinators support; null for others. `path` includes the query. */

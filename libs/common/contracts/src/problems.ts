@@ -173,6 +173,11 @@ export const problemSchema = z.object({
   downCount: z.int().min(0).optional(),
   /** The highest share of failing requests among its services, in the last 10 s. 0..1. Absent: none is known to fail. */
   failedShare: z.number().min(0).max(1).optional(),
+  /**
+   * The time for which its texts and figures hold; usually within the last second. Only in the open problems of
+   * `GET /cluster/problems`. Absent: they may be as old as the problem, as in an answer from a follower.
+   */
+  measuredAtUnixMs: z.int().min(0).optional(),
   /** How often the trouble came back after it seemed over, and its longest pause. Absent: never. */
   returns: z.object({ count: z.int().min(1), pauseMs: z.int().min(0) }).optional(),
   /** Oldest first, 20 at most. */

@@ -29,7 +29,7 @@ export { activeNotifications, dueNotifications, isOmittedDue } from './notify/no
 export { NO_BACKOFF, type Backoff, backoffAfter, isDelivered, type Reply } from './notify/backoff.js';
 export { type Attempt, ReceiverLog } from './notify/receiver-log.js';
 export { Recipients } from './notify/recipients.js';
-export { type Input, step, StepState, takeFindings, type Tick } from './step/step.js';
+export { type Input, step, StepState, takeFindings, type Tick, withMeasuringTimes } from './step/step.js';
 export { MemoryLeader, type Message } from './step/memory-leader.js';
 export { type Header, type Line, RECORDING_FORMAT } from './recording/lines.js';
 export { Recorder } from './recording/recorder.js';

@@ -47,6 +47,11 @@ export class StepState {
    * was at its worst.
    */
   present: readonly TrackedProblem[] = [];
+  /**
+   * Maps the key of each present problem to the time at which an evaluation last found it. A problem that stays open
+   * for lack of facts keeps its earlier time.
+   */
+  foundAtUnixMs: ReadonlyMap<string, number> = new Map();
   /** Holds the open problems for which the replicated state has no room. */
   omitted: readonly Problem[] = [];
 
@@ -82,6 +87,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
     case 'election':
       state.carried = NOTHING_CARRIED;
       state.present = [];
+      state.foundAtUnixMs = new Map();
       state.omitted = [];
   }
   return NO_EDITS;
@@ -117,5 +123,16 @@ export function takeFindings(
   const { edits, present, omitted } = review(context.stored, { ...findings, found }, state.present, context);
   state.present = present;
   state.omitted = omitted;
+  state.foundAtUnixMs = new Map([
+    ...[...state.foundAtUnixMs].filter(([key]) => findings.unknown.has(key)),
+    ...found.map(({ key }) => [key, context.nowUnixMs] as const),
+  ]);
   return edits;
 }
+
+/** Adds to each open problem the time of its figures, if this coordinator has computed them. */
+export const withMeasuringTimes = (problems: readonly Problem[], { foundAtUnixMs }: StepState): Problem[] =>
+  problems.map((problem) => {
+    const atUnixMs = foundAtUnixMs.get(problem.key);
+    return atUnixMs === undefined ? problem : { ...problem, measuredAtUnixMs: Math.round(atUnixMs) };
+  });
