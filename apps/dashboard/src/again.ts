@@ -31,7 +31,7 @@
       else
         addEventListener('load', () => {
           document.body.textContent =
-            'A part of this page could not be loaded. Its gateways may be in the middle of an update: load it again in a minute.';
+            'A part of this page could not be loaded. Its gateways may be in the middle of an update: reload it in a minute.';
         });
     },
     true,

@@ -16,11 +16,11 @@ import { OverviewPage } from './pages/overview/page.js';
 import { ProblemPage } from './pages/problem/page.js';
 import { ProblemsPage } from './pages/problems/page.js';
 import { ServicePage } from './pages/service/page.js';
-import { TopologyPage } from './pages/topology/page.js';
 import { WithStorage } from './parts/storage.js';
 import { PAGE } from './paths.js';
 
-// Only some clusters use these, and they show nothing without the gateway.
+// These pages are opened less often, and show nothing without the gateway.
+const TopologyPage = onDemand('Topology', async () => (await import('./pages/topology/page.js')).TopologyPage);
 const LeasesPage = onDemand('Leases', async () => (await import('./pages/leases/page.js')).LeasesPage);
 const LogsPage = onDemand('Logs', async () => (await import('./pages/logs/page.js')).LogsPage);
 const HistoryPage = onDemand('History', async () => (await import('./pages/history/page.js')).HistoryPage);

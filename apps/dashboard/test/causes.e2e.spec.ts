@@ -1,5 +1,6 @@
 /** A cause and those affected, as people see them: a real gateway, a real browser, made-up problems. */
 import { open, seriousFindings } from '../testing/browser.ts';
+import { COMMANDS } from '../testing/causes.ts';
 import { browser, describeInBrowser, gateway, standIn } from '../testing/in-browser.ts';
 
 const TITLE = 'PostgreSQL at db:5432 refuses connections';
@@ -51,6 +52,40 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     },
   );
 
+  test.each([
+    ['light', 1280, 800],
+    ['dark', 390, 844],
+  ] as const)(
+    'the first screen of a problem says what is broken, who is affected and what to do: %s, %i x %i',
+    async (colorScheme, width, height) => {
+      const { page, complaints } = await open(browser, `${gateway.url}/ui/problem?key=dependency/db:5432`, {
+        colorScheme,
+        viewport: { width, height },
+        permissions: ['clipboard-read'],
+      });
+      // The callers are the last part to load.
+      await page.getByRole('heading', { name: 'Callers now' }).waitFor();
+      const buttons = await page.getByRole('button', { name: 'Copy', exact: true }).elementHandles();
+      const answers = [TITLE, '62% of the requests of', 'web-storefront, orders and billing', 'Then end the oldest.'];
+      for (const part of [...answers.map((text) => page.getByText(text).first()), ...buttons]) {
+        const box = await part.boundingBox();
+        expect(box && box.y + box.height).toBeLessThanOrEqual(height);
+        expect(box && box.x + box.width).toBeLessThanOrEqual(width);
+      }
+      expect(await seriousFindings(page)).toEqual([]);
+
+      // A page on plain HTTP has no Clipboard API.
+      await page.evaluate('globalThis.kept = navigator.clipboard; delete Navigator.prototype.clipboard');
+      const copied = [];
+      for (const button of buttons) {
+        await button.click();
+        await button.waitForSelector('text=Copied');
+        copied.push(await page.evaluate('kept.readText()'));
+      }
+      expect([copied, complaints]).toEqual([COMMANDS, []]);
+    },
+  );
+
   test('a closed problem whose key is open again is read, and copied without the Clipboard API', async () => {
     const { page } = await open(browser, gateway.url, { permissions: ['clipboard-read'] });
     await page.getByRole('link', { name: 'over after 4 min' }).first().click();
@@ -63,7 +98,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     expect(await page.evaluate('kept.readText()')).toMatch(/^# PostgreSQL[^]*after 4 min[^]*shop-39/);
   });
 
-  test('the overview and a problem state the impact, and a problem lists several symptoms', async () => {
+  test('the overview and a problem state the impact, and a problem dates old figures and lists several symptoms', async () => {
     const { page } = await open(browser, gateway.url);
     await page.getByRole('link', { name: 'Impact: Some work of ledger fails.' }).click();
     const symptoms = page.locator('section', { has: page.getByRole('heading', { name: 'Symptoms' }) });
@@ -72,7 +107,9 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
       'ledger answers slowly',
       'ledger fails GET /statements/:id',
     ]);
-    expect(await page.locator('main header').innerText()).toContain('Impact: Some work of ledger fails.');
+    expect(await page.locator('main').innerText()).toMatch(
+      /Figures as of \d+ \w+, \d\d:\d\d:\d\d\.\s+Impact\s+Some work of ledger fails/,
+    );
   });
 
   test('the external hosts of a service are one calm box, which leads to each of them', async () => {

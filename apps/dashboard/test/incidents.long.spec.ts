@@ -141,7 +141,7 @@ test('a record that always fails: the message leads to its topic, partition, off
   await heading(page, `${GROUP} is stuck.`);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: `The partitions of ${GROUP}` }));
-  const stuck = page.locator('section', { has: page.getByRole('heading', { name: 'billing-1 stands still' }) });
+  const stuck = page.locator('section', { has: page.getByRole('heading', { name: 'billing-1 is stuck' }) });
   await stuck.getByText('Error', { exact: true }).waitFor();
   expect(await stuck.locator('dd').allInnerTexts()).toEqual([TOPIC, '1', offset, expect.stringContaining(error)]);
   await click(stuck.getByRole('link', { name: 'Its logs' }));
@@ -191,7 +191,6 @@ test('the return of the zone is told once, its link still works, and nothing was
     ['closed zone/zone-b'],
   ]);
   const { page } = await open(browser, messages()[2]?.problems[0]?.link ?? 'about:blank');
-  await heading(page, 'This problem is over.');
-  await page.getByText(/At the time: .All 4 members of zone-b/).waitFor();
+  await heading(page, /^Resolved after .*All 4 members of .*zone-b/);
   expect(await seriousFindings(page)).toEqual([]);
 }, 180_000);

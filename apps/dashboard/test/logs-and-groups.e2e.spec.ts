@@ -107,8 +107,8 @@ describeInBrowser('logs and groups', { count: 24, scene: 'well', hasQuietLogs: t
   test('the old address of the groups leads on to the record that fails, and to the logs of its consumer', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/consumers`, PHONE);
     await page.getByRole('link', { name: 'billing', exact: true }).click();
-    await heading(page, 'Group billing is stuck. A record fails again and again.');
-    const stuck = page.locator('section', { hasText: 'billing-1 stands still' });
+    await heading(page, 'Group billing is stuck. A record keeps failing.');
+    const stuck = page.locator('section', { hasText: 'billing-1 is stuck' });
     expect(await stuck.locator('dd').allInnerTexts()).toEqual(['orders', '0', '731', 'cannot parse order 7']);
     expect([await isTooWide(page), await seriousFindings(page)]).toEqual([false, []]);
     await stuck.getByRole('link', { name: /Its logs/ }).click();

@@ -58,7 +58,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     const front = await runGateway([own.url], await freePort());
     try {
       const { page } = await open(browser, `${front.url}/ui/`);
-      await page.getByRole('heading', { name: 'All 8 members are well.' }).waitFor();
+      await page.getByRole('heading', { name: 'All 8 members are healthy.' }).waitFor();
       const detail = 'it fails the check database: connection refused';
       const failing = { cause: 'check', detail, isTotal: true, isOut: true, sinceUnixMs: Date.now() };
       own.change('billing-1', { status: 'DEGRADED', reason: detail, failing });

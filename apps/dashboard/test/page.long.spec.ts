@@ -93,7 +93,7 @@ test('an answer that takes longer than the pause between two requests is shown',
   const { page } = await open(browser, `${gateway.url}/ui/members`);
   await page.route('**/cluster/coordinators', (route) => setTimeout(() => void route.continue().catch(() => {}), 2500));
   await page.getByRole('link', { name: 'Coordinators' }).click();
-  expect(await page.getByRole('heading', { name: 'leads' }).innerText()).toContain('coordinator-2');
+  expect(await page.getByRole('heading', { name: 'is the leader' }).innerText()).toContain('coordinator-2');
 });
 
 test('by keys alone: sign in, find the member that is down, read why, cordon it, take that back, sign out', async () => {
@@ -166,7 +166,7 @@ test('eight tabs share one stream by an address that is not loopback, share a si
     tabs.push(page);
     if (at === 7) await signIn(page, 'ada');
   }
-  for (const tab of tabs) await heading(tab, 'All 12 members are well.');
+  for (const tab of tabs) await heading(tab, 'All 12 members are healthy.');
   const watchers = async (): Promise<string> =>
     /^gateway_watchers(?:\{[^}]*\})? (\d+)$/m.exec(await (await fetch(`${gateway.url}/metrics`)).text())?.[1] ?? '';
   await eventually('one stream', watchers, (count) => count === '1');
@@ -214,9 +214,9 @@ test('the row under the pointer and the scroll position stay through 100 changes
 test('a gateway that stands still is told with the age of what is shown, and all that was missed is there afterwards', async () => {
   const { standIn, gateway } = await cluster(12, 'well');
   const { page } = await open(browser, gateway.url);
-  await heading(page, 'All 12 members are well.');
+  await heading(page, 'All 12 members are healthy.');
   gateway.process.kill('SIGSTOP');
-  await heading(page, 'This page has lost its gateway.');
+  await heading(page, 'This page has lost its connection to the gateway.');
   await page
     .getByRole('status')
     .filter({ hasText: /\d+ s old/ })
@@ -233,12 +233,12 @@ test('after a stream broke in the middle of a message nothing is missed, with on
   const wire = await Wire.to(gateway.url);
   opened.push(() => wire.close());
   const { page } = await open(browser, wire.url);
-  await heading(page, 'All 12 members are well.');
+  await heading(page, 'All 12 members are healthy.');
   expect(wire.count('snapshot')).toBe(1);
   wire.cutBefore('connection refused');
   for (const nodeId of ['orders-1', 'orders-2'])
     standIn.change(nodeId, { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
-  await heading(page, 'This page has lost its gateway.');
+  await heading(page, 'This page has lost its connection to the gateway.');
   wire.mend();
   await page.locator('main header').getByText('2 members are down.').waitFor();
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
@@ -255,14 +255,14 @@ test('an open page goes on when a load balancer moves it to a gateway of the fir
     () => wire.close(),
   );
   const { page, complaints } = await open(browser, wire.url);
-  await heading(page, 'All 12 members are well.');
+  await heading(page, 'All 12 members are healthy.');
   wire.cut();
   wire.mend(old.url);
   standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
   await page.getByRole('link', { name: /orders-2.*Its process has ended/ }).click();
   await heading(page, 'How we know');
   await page.getByRole('link', { name: 'Coordinators' }).click();
-  await page.getByRole('alert').getByText('The coordinators could not be asked').waitFor();
+  await page.getByRole('alert').getByText('The coordinators could not be reached').waitFor();
   expect(complaints.filter((line) => !line.startsWith('Failed to load resource'))).toEqual([]);
 }, 600_000);
 

@@ -53,6 +53,10 @@ afterAll(async () => {
     expect(await page.locator('body').textContent()).not.toMatch(/no route to it|No caller|consumer group/);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
     expect(await seriousFindings(page)).toEqual([]);
+    // The server is a minute old, and its charts still cover the 15 minutes of their heading, in steps of 15 s.
+    const chart = page.locator('section', { hasText: 'The last 15 min' }).getByRole('slider').first();
+    expect(await chart.getAttribute('aria-valuemin')).toBe('0');
+    expect(Number(await chart.getAttribute('aria-valuemax'))).toBeGreaterThanOrEqual(59);
     await page.getByRole('link', { name: 'GET /orders/:id', exact: true }).click();
     await page.getByText('on average 0%').waitFor();
     await page.getByRole('link', { name: /^HTTP server at/ }).click();

@@ -62,13 +62,13 @@ test('a kill, a freeze, a lost zone and a lost quorum are each shown with their 
 
   await page.getByRole('link', { name: 'Overview' }).click();
   for (const member of zone) member.pause();
-  await heading(page, /zone-b.* at once\. Every service still answers/);
+  await heading(page, /zone-b.* at once\. All services are still available/);
   for (const member of zone) member.resume();
   await page.locator('main header').getByText('1 member is down.').waitFor({ timeout: 60_000 });
 
   for (const seat of group.seats) if (seat !== leader) seat.kill();
   await row(page, /coordinator-\d.*It does not answer/);
-  await heading(page, 'No coordinator can decide. Requests go on.');
+  await heading(page, 'The coordinators have no quorum. Requests are still routed.');
   expect(await seriousFindings(page)).toEqual([]);
   await page.goto(`${gateway.url}/ui/members/orders-2`);
   await heading(page, 'How we know');
@@ -92,9 +92,9 @@ else
     await heading(page, 'No service has joined yet.');
     expect(await page.locator('pre').innerText()).toContain(`'${gateway.url}'`);
     cable.cut();
-    await heading(page, 'The shared backend does not work. Requests go on.');
+    await heading(page, 'The shared backend is failing. Requests are still routed.');
     await page.goto(`${gateway.url}/ui/members/gateway-1`);
     await heading(page, 'How we know');
     await page.getByRole('link', { name: 'Gateways', exact: true }).click();
-    await heading(page, 'in a critical state. The Redis server does not answer.');
+    await heading(page, 'in a critical state. The Redis server is not responding.');
   }, 120_000);

@@ -11,7 +11,7 @@ describeInBrowser('trends', { count: 120, scene: 'failures' }, () => {
     const { page, complaints } = await open(browser, 'about:blank', { timezoneId: 'UTC' });
     await page.route('**/cluster/trends?*', (route) => route.fulfill({ json: trendsOf(Date.UTC(2026, 0, 1, 9)) }));
     await page.goto(`${gateway.url}/ui/members/catalog-2`);
-    await page.getByRole('heading', { name: 'The trouble over time' }).waitFor();
+    await page.getByRole('heading', { name: 'The problem over time' }).waitFor();
     const lead = page.getByRole('slider').first();
     const reads = (text: string): Promise<unknown> =>
       until(text, async () => (await lead.getAttribute('aria-valuetext')) === text);
@@ -27,7 +27,7 @@ describeInBrowser('trends', { count: 120, scene: 'failures' }, () => {
     );
     await lead.hover({ position: { x: (width * 331) / 360, y: height / 2 } });
     await lead.getByText('catalog-2 degraded: it says <b>500</b>').waitFor();
-    expect(await page.getByRole('heading', { name: 'Suspicion grows with silence' }).count()).toBe(0);
+    expect(await page.getByRole('heading', { name: 'Time without a heartbeat' }).count()).toBe(0);
     const linkOf = (name: string): Promise<string | null> =>
       page.getByRole('link', { name, exact: true }).getAttribute('href');
     expect(await Promise.all(['catalog', 'billing', 'Its log records'].map(linkOf))).toEqual([
@@ -44,7 +44,7 @@ describeInBrowser('trends', { count: 120, scene: 'failures' }, () => {
     const { page } = await open(browser, `${gateway.url}/ui/members/ledger-2`);
     await page.getByRole('slider', { name: 'Health score' }).waitFor();
     await page.getByRole('heading', { name: 'How we know' }).waitFor();
-    expect(await page.locator('main h2').first().textContent()).toBe('Suspicion grows with silence');
+    expect(await page.locator('main h2').first().textContent()).toBe('Time without a heartbeat');
     const href = await page.getByRole('link', { name: 'Logs around' }).first().getAttribute('href');
     expect(href).toMatch(/^\/ui\/logs\?member=ledger-2&around=\d{4}-/);
   });

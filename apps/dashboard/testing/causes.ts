@@ -2,6 +2,10 @@
 import type { Affected, CallerFigures, CallTarget, ClusterDependencies, Problem } from '@muster/contracts';
 
 const [KEY, NAME] = ['dependency/db:5432', 'PostgreSQL at db:5432'];
+export const COMMANDS = [
+  'pg_isready --host db --port 5432',
+  "SELECT pid, usename, application_name, state, now() - xact_start AS open_for, pg_blocking_pids(pid) AS blocked_by, left(query, 80) AS query FROM pg_stat_activity WHERE state IS DISTINCT FROM 'idle' AND query <> '<b>' AND datname IS NOT NULL ORDER BY xact_start;",
+];
 const HOUR_MS = 3_600_000;
 const BEGAN_UNIX_MS = Date.now() - 95_000;
 
@@ -20,7 +24,7 @@ const outage = (atUnixMs: number): Problem => ({
   severity: 'critical',
   title: `${NAME} refuses connections`,
   reason: 'All members that use it fail to connect: ECONNREFUSED.',
-  advice: 'Check that it runs, and that it listens at db:5432.',
+  advice: `Check that it runs: \`${COMMANDS[0]}\` If it does, list its sessions: \`${COMMANDS[1]}\` Then end the oldest.`,
   impact: '62% of the requests of web-storefront fail.',
   symptoms: [{ id: 'server', title: `${NAME} refuses connections` }],
   nodeIds: ['orders-1', 'orders-2'],
@@ -67,6 +71,7 @@ const unknown: Problem = {
   openedAtUnixMs: BEGAN_UNIX_MS,
   cause: { kind: 'unknown', name: 'ledger' },
   affected: [hit('billing', 'service/ledger', 'its calls take 2.1 s')],
+  measuredAtUnixMs: BEGAN_UNIX_MS + 30_000,
   returns: { count: 2, pauseMs: 42_000 },
 };
 

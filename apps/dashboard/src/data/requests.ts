@@ -46,7 +46,7 @@ async function askOnce<T>(path: string, init: Init): Promise<Answer<T>> {
     if (response.ok) return { kind: 'ok', value: (text === '' ? null : JSON.parse(text)) as T };
     return { kind: 'fault', ...refusalIn(text, response.status) };
   } catch {
-    return { kind: 'fault', statusCode: 0, code: '', message: 'the gateway does not answer' };
+    return { kind: 'fault', statusCode: 0, code: '', message: 'the gateway is not responding' };
   } finally {
     clearTimeout(timer);
   }
@@ -60,7 +60,7 @@ export function refusalIn(text: string, statusCode: number): ErrorBody {
   } catch {
     // Not a Muster error body.
   }
-  return { statusCode, code: '', message: `the answer was ${statusCode}` };
+  return { statusCode, code: '', message: `the gateway returned ${statusCode}` };
 }
 
 export const post = <T>(path: string, body: object, csrfToken = ''): Promise<Answer<T>> =>

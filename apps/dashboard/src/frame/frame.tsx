@@ -39,11 +39,11 @@ export function Frame({ children }: { readonly children: ReactNode }): ReactNode
   return (
     <>
       <a className={styles.skip} href="#main">
-        To the page
+        Skip to the content
       </a>
       {here === '/' ? (
         <a className={styles.skip} href="#map">
-          To the map
+          Skip to the map
         </a>
       ) : null}
       <header className={styles.frame}>

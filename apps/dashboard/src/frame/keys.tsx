@@ -11,7 +11,7 @@ const LIST: readonly (readonly [string, string])[] = [
   ['/', 'find a member or a service'],
   ...TABS.map(({ key, name }) => [`g, then ${key}`, name.toLowerCase()] as const),
   ['j and k', 'next and previous row'],
-  ['arrows', 'walk the map; Enter opens'],
+  ['arrows', 'move within the map; Enter opens'],
   ['Esc', 'clear the filter'],
   ['?', 'this list'],
 ];

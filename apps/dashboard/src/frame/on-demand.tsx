@@ -8,7 +8,7 @@ export function onDemand(title: string, load: () => Promise<ComponentType>): () 
     <Page
       title={title}
       headline="This page could not be loaded."
-      lead="The gateway does not answer, or it has been upgraded."
+      lead="The gateway is not responding, or it has been upgraded."
       below={<Button onClick={() => location.reload()}>Reload</Button>}
     />
   );

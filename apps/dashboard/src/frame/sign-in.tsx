@@ -35,7 +35,7 @@ function SignIn({ isRequired, hasEnded }: { readonly isRequired: boolean; readon
     >
       <h1 id="sign-in">Sign in</h1>
       <form className={styles.form} onSubmit={(event) => void submit(event)}>
-        {hasEnded ? <p>Your session has ended. Sign in again to go on.</p> : null}
+        {hasEnded ? <p>Your session has ended. Sign in again to continue.</p> : null}
         {fault === '' ? null : (
           <p className={styles.fault} role="alert">
             {fault}

@@ -24,7 +24,7 @@ export function Who(): ReactNode {
       </button>
       {isOpen ? (
         <span className={styles.menu}>
-          <span>{session.role === 'operator' ? 'Operator' : 'Viewer: reads only'}</span>
+          <span>{session.role === 'operator' ? 'Operator' : 'Viewer: read-only'}</span>
           <Button onClick={() => void signOut().then(() => setIsOpen(false))}>Sign out</Button>
         </span>
       ) : null}

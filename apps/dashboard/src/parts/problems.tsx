@@ -109,7 +109,7 @@ function BeganAs({ problem }: { readonly problem: Problem }): ReactNode {
   return (
     change && (
       <span className={`${styles.reason} ${styles.quiet}`}>
-        It began at {formatMinute(problem.openedAtUnixMs)} as “{change.firstTitle}”, and changed at{' '}
+        It started at {formatMinute(problem.openedAtUnixMs)} as “{change.firstTitle}”, and changed at{' '}
         {formatMinute(change.atUnixMs)}.
       </span>
     )

@@ -18,7 +18,7 @@ export const WithStorage = ({ title, children }: { readonly title: string; reado
       headline={`This cluster stores no ${title.toLowerCase()}.`}
       lead={
         <>
-          That takes Muster’s service “consumer” and a database. Recent changes are in the{' '}
+          That requires Muster’s service “consumer” and a database. Recent changes are in the{' '}
           <Link href="/events">events</Link>.
         </>
       }

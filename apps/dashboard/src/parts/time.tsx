@@ -14,6 +14,7 @@ export const formatClock = (unixMs: number): string => CLOCK.format(unixMs);
 export const formatMinute = (unixMs: number): string => MINUTES.format(unixMs);
 export const formatDay = (unixMs: number): string => DAY.format(unixMs);
 export const formatDayAndMinute = (unixMs: number): string => `${DAY.format(unixMs)}, ${formatMinute(unixMs)}`;
+export const formatDayAndClock = (unixMs: number): string => `${DAY.format(unixMs)}, ${formatClock(unixMs)}`;
 /** `1 Mar, 02:30 (Europe/Berlin)`, for times that somebody has set, who may be in another zone than the reader. */
 export const formatZonedMinute = (unixMs: number): string =>
   `${formatDayAndMinute(unixMs)} (${MINUTES.resolvedOptions().timeZone})`;

@@ -1,9 +1,11 @@
 /** One plot over time, with marks for events. Pointer, touch and arrow keys choose a step. */
 import { STATES } from '@muster/explain';
 import type { DOMAttributes, PointerEvent, ReactNode } from 'react';
+import { TimeAxis, ValueAxis } from './plot-axes.js';
 import { Shape } from './shape.js';
+import { valueTicksOf } from './ticks.js';
 import { formatClock } from './time.js';
-import { heightOf, type Mark, outlineOf, type Plot, roundTop, type Values } from './trend-plots.js';
+import { heightOf, type Mark, outlineOf, type Plot, type Values } from './trend-plots.js';
 import styles from './trends.module.css';
 
 export interface TrendPlotProps {
@@ -19,8 +21,6 @@ export interface TrendPlotProps {
   /** It shows what is wrong, and is drawn larger. */
   readonly isLead: boolean;
   readonly formatTime?: (unixMs: number) => string;
-  /** The label of the right edge. */
-  readonly end?: string;
   /** So many of the last steps may not have their reading yet. */
   readonly lateSteps?: number;
 }
@@ -39,10 +39,11 @@ const LISTED_MAX = 4;
 
 export function TrendPlot(props: TrendPlotProps): ReactNode {
   const { plot, marks, first, last, timeOf, cursor, onCursor, isLead, formatTime = formatClock } = props;
-  const { title, level, format, formatTop = format } = plot;
+  const { title, level, isLog = false } = plot;
   const count = last - first + 1;
   const values = Array.from({ length: count }, (_, at) => plot.values[first + at] ?? null);
-  const top = roundTop(Math.max(plot.topMin, level?.value ?? 0, ...values.map(Number)));
+  const ticks = valueTicksOf(Math.max(plot.topMin, level?.value ?? 0, ...values.map(Number)), isLog);
+  const top = ticks.at(-1) ?? 1;
   const step = cursor ?? Math.max(last - (props.lateSteps ?? 1), first + values.findLastIndex((one) => one !== null));
   const value = values[step - first] ?? null;
   const reading = readingOf(plot, step);
@@ -57,18 +58,11 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
   return (
     <figure className={isLead ? styles.lead : styles.plot}>
       <figcaption>
+        <span>{title}</span>
         <span>
-          {title}
-          {level && <small> · {level.text}</small>}
+          <b>{reading}</b> {cursor === null && value === null ? '' : `at ${formatTime(timeOf(step))}`}
         </span>
-        <span>
-          {cursor === null && value === null
-            ? ''
-            : cursor === null && step >= last - 1
-              ? 'latest'
-              : formatTime(timeOf(step))}{' '}
-          <b>{reading}</b>
-        </span>
+        <small>{[level?.text, summary, isLog && 'log scale'].filter(Boolean).join(' · ')}</small>
       </figcaption>
       <div
         className={styles.chart}
@@ -81,10 +75,8 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
         aria-valuetext={[`${formatTime(timeOf(step))}: ${reading}`, ...near.map(({ text }) => text)].join('. ')}
         {...handlersOf(first, last, step, onCursor)}
       >
+        <ValueAxis plot={plot} ticks={ticks} />
         <Drawing {...{ plot, marks, first, count, top }} />
-        <small>{formatTop(top)}</small>
-        <small>{plot.isLog ? formatTop(1) : 0}</small>
-        {plot.isLog && <small className={styles.scale}>log</small>}
         <Marks columns={columns} leftOf={leftOf} />
         {cursor === null ? null : <span className={styles.cursor} style={{ left: leftOf(step) }} />}
         {value === null ? null : (
@@ -95,11 +87,7 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
         )}
         <Listed marks={near} />
       </div>
-      <p className={styles.axis}>
-        <span>{formatTime(timeOf(first))}</span>
-        <span>{summary}</span>
-        <span>{props.end ?? 'now'}</span>
-      </p>
+      <TimeAxis fromUnixMs={timeOf(first)} untilUnixMs={timeOf(last + 1)} />
       <Legend plot={plot} step={step} />
     </figure>
   );
@@ -196,7 +184,7 @@ function handlersOf(
 /** Names the worst of the values and its latest time. Empty for a flat line. */
 function summaryOf({ kind, format }: Plot, values: Values, timeAt: (at: number) => string): string {
   const known = values.filter((value) => value !== null);
-  if (known.length === 0) return 'no readings';
+  if (known.length === 0) return 'no data';
   const [lowest, highest] = [Math.min(...known), Math.max(...known)];
   if (format(lowest) === format(highest)) return '';
   const [label, worst] = kind === 'score' ? ['lowest', lowest] : ['highest', highest];
@@ -205,7 +193,7 @@ function summaryOf({ kind, format }: Plot, values: Values, timeAt: (at: number) 
 
 function readingOf({ values, format, detail, kind, emptyText }: Plot, step: number): string {
   const value = values[step] ?? null;
-  if (value === null) return emptyText ?? (kind === 'failed' ? 'no requests' : 'no reading');
+  if (value === null) return emptyText ?? (kind === 'failed' ? 'no requests' : 'no data');
   const more = detail?.(step);
   return more ? `${format(value)} (${more})` : format(value);
 }

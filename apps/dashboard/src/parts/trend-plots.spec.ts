@@ -1,5 +1,5 @@
 import type { Trends } from '@muster/contracts';
-import { firstStepOf, marksOf, outlineOf, plotsOf, roundTop } from './trend-plots.js';
+import { firstStepOf, marksOf, outlineOf, plotsOf } from './trend-plots.js';
 
 const EMPTY: Trends = { fromUnixMs: 0, stepMs: 10_000, steps: 3, isOverLimit: false, groups: [], events: [] };
 
@@ -9,9 +9,6 @@ test('a gap interrupts the line, a zero does not, and a single reading has a wid
     area: 'M0 0L0.5 0L1.5 100H2V100H0ZM3 50L3.5 50H4V100H3Z',
   });
 });
-
-test('scales end at round numbers', () =>
-  expect([0.1, 0.62, 1, 100, 101, 4211].map(roundTop)).toEqual([0.1, 1, 1, 100, 200, 5000]));
 
 test('a step without requests has no share of failures, and a rare failure does not read as none', () => {
   const [plot] = plotsOf({ ...EMPTY, requests: [10_000, null, 4], failedRequests: [1, null, 4] }, 'member');

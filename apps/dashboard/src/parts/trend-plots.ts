@@ -29,7 +29,7 @@ export interface Plot {
   /** The scale is logarithmic, and begins at 1. */
   readonly isLog?: boolean;
   /** A dashed line to compare with. */
-  readonly level?: { readonly value: number; readonly text: string };
+  readonly level?: { readonly value: number; readonly text: string } | undefined;
   /** Parts that add up to the values, the lowest first. */
   readonly layers?: readonly { readonly name: string; readonly values: Values }[];
   /** For a step without a value. */
@@ -133,12 +133,6 @@ const SHOWN_STEPS_MIN = 12;
 export function firstStepOf(plots: readonly Plot[], marks: readonly Mark[], steps: number): number {
   const firsts = plots.map(({ values }) => values.findIndex((value) => value !== null));
   return Math.min(steps - SHOWN_STEPS_MIN, marks[0]?.step ?? steps, ...firsts);
-}
-
-/** The least of 1, 2 or 5 times a power of ten that is not below the value. */
-export function roundTop(value: number): number {
-  const power = 10 ** Math.floor(Math.log10(value));
-  return power * ([1, 2, 5].find((factor) => factor * power >= value) ?? 10);
 }
 
 /** From 0 at the bottom to 1 at the top. */

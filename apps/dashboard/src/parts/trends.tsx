@@ -49,7 +49,7 @@ export interface TrendSectionProps {
 
 export function TrendSection(props: TrendSectionProps): ReactNode {
   const { answer, plots = [], title = 'Trends', isLead = false } = props;
-  const { empty = 'This gateway has no readings from the last hour.' } = props;
+  const { empty = 'This gateway has no data from the last hour.' } = props;
   // A time and not a step, because the steps move on with each answer.
   const [cursorUnixMs, setCursorUnixMs] = useState<number | null>(null);
   const [isClose, setIsClose] = useState(false);

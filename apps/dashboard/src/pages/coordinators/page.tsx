@@ -16,7 +16,7 @@ export function CoordinatorsPage(): ReactNode {
   const says = value === undefined ? { headline: 'Coordinators' } : answerOf(value);
   return (
     <Page title="Coordinators" {...says}>
-      <FaultLine fault={fault} what="The coordinators could not be asked" />
+      <FaultLine fault={fault} what="The coordinators could not be reached" />
       {value === undefined || value.coordinators.length === 0 ? null : (
         <Columns aside={<HowTheyDecide term={value.term} />}>
           <Group coordinators={value.coordinators} />
@@ -69,16 +69,17 @@ const Group = ({ coordinators }: Pick<CoordinatorsView, 'coordinators'>): ReactN
 );
 
 const HowTheyDecide = ({ term }: Pick<CoordinatorsView, 'term'>): ReactNode => (
-  <Section title="How they decide">
+  <Section title="How coordinators work">
     <div className={styles.how}>
       <p>
-        Every member sends its heartbeats to all coordinators. One of them leads and proposes what follows from that.
+        Every member sends its heartbeats to all coordinators. One of them is the leader, and proposes changes to the
+        state of members.
       </p>
-      <p>A change holds once more than half of the coordinators have written it to disk.</p>
-      <p>When the leader fails, another one leads within about a second. Requests go on meanwhile.</p>
+      <p>A change takes effect once more than half of the coordinators have written it to disk.</p>
+      <p>When the leader fails, another is elected within about a second. Requests are still routed meanwhile.</p>
       <p>
-        This is term {term}. Each election begins a new one: a number that often grows means that they lose touch with
-        each other.
+        This is term {term}. Each election starts a new term, so a number that keeps growing means that the coordinators
+        keep losing contact.
       </p>
     </div>
   </Section>

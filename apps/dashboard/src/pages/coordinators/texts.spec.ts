@@ -26,36 +26,36 @@ test.each<[string, CoordinatorsView, string]>([
   [
     'all are there',
     group({}),
-    'c2 leads. The cluster can lose 1 coordinator. 2 of 3 coordinators must agree before a member changes its state.',
+    'c2 is the leader. The cluster can lose 1 coordinator. 2 of 3 coordinators must agree before a member changes its state.',
   ],
   [
     'one is away',
     group({ mayFail: 0, coordinators: [one('c1'), one('c2'), gone] }),
-    'c2 leads. One more failure would stop all decisions. 2 of 3 coordinators must agree before a member changes its state. Bring back c3.',
+    'c2 is the leader. One more failure would lose the quorum. 2 of 3 coordinators must agree before a member changes its state. Restore c3.',
   ],
   [
     'too few are left',
     group({ hasQuorum: false, leaderId: null, coordinators: [one('c1'), { ...gone, nodeId: 'c2' }, gone] }),
-    'No coordinator can decide. Requests go on. Members are shown, and requests are sent, as was agreed last. 2 of 3 must be in touch. Bring back c2 and c3.',
+    'The coordinators have no quorum. Requests are still routed. The page and routing use the last agreed state. 2 of 3 must be reachable. Restore c2 and c3.',
   ],
   [
     'there is one',
     group({ mayFail: 0, coordinators: [one('c2')] }),
-    'c2 leads. It is the only one. When it is away, nobody notices members that fail. Three coordinators survive the loss of one.',
+    'c2 is the leader. It is the only one. While it is down, failing members are not detected. Three coordinators survive the loss of one.',
   ],
   [
     'there are none',
     group({ leaderId: null, servedBy: null, coordinators: [] }),
-    'There are no coordinators. Gateways keep the members themselves. They share a backend, and each sees what the others wrote there. The Gateways page says how well that works.',
+    'There are no coordinators. The gateways track the members themselves. They share a backend, and each sees what the others wrote there. The Gateways page says how well that works.',
   ],
 ])('the page answers when %s', (_, view, text) => expect(Object.values(answerOf(view)).join(' ')).toBe(text));
 
 test('each state has a word, and trouble a remedy', () => {
   expect(coordinatorStatusOf(gone)).toEqual({
     shape: 'down',
-    label: 'no answer',
-    hint: 'Silent for 2.2 s. Start it again, or look at the network to it.',
+    label: 'unreachable',
+    hint: 'No contact for 2.2 s. Restart it, or check the network.',
   });
-  expect(coordinatorStatusOf(one('c', { behind: 5000 })).label).toBe('catches up');
-  expect(coordinatorStatusOf(one('c', { voter: false })).label).toBe('follows without a vote');
+  expect(coordinatorStatusOf(one('c', { behind: 5000 })).label).toBe('catching up');
+  expect(coordinatorStatusOf(one('c', { voter: false })).label).toBe('non-voting follower');
 });

@@ -12,30 +12,30 @@ export function answerOf({ leaderId, hasQuorum, mayFail, coordinators }: Coordin
   const voters = coordinators.filter(({ voter }) => voter);
   const needed = Math.floor(voters.length / 2) + 1;
   const away = voters.filter(({ state }) => state === 'silent' || state === 'shutdown').map(({ nodeId }) => nodeId);
-  const bring = away.length === 0 ? '' : ` Bring back ${formatNames(away)}.`;
+  const bring = away.length === 0 ? '' : ` Restore ${formatNames(away)}.`;
   if (coordinators.length === 0)
     return {
       headline: 'There are no coordinators.',
-      rest: 'Gateways keep the members themselves.',
+      rest: 'The gateways track the members themselves.',
       lead: 'They share a backend, and each sees what the others wrote there. The Gateways page says how well that works.',
     };
   if (!hasQuorum || leaderId === null)
     return {
-      headline: hasQuorum ? 'The coordinators choose a leader.' : 'No coordinator can decide.',
-      rest: 'Requests go on.',
-      lead: `Members are shown, and requests are sent, as was agreed last. ${needed} of ${voters.length} must be in touch.${bring}`,
+      headline: hasQuorum ? 'The coordinators are electing a leader.' : 'The coordinators have no quorum.',
+      rest: 'Requests are still routed.',
+      lead: `The page and routing use the last agreed state. ${needed} of ${voters.length} must be reachable.${bring}`,
     };
   return {
-    headline: `${leaderId} leads.`,
+    headline: `${leaderId} is the leader.`,
     rest:
       mayFail === 0
         ? voters.length === 1
           ? 'It is the only one.'
-          : 'One more failure would stop all decisions.'
+          : 'One more failure would lose the quorum.'
         : `The cluster can lose ${formatCount(mayFail, 'coordinator')}.`,
     lead:
       voters.length === 1
-        ? 'When it is away, nobody notices members that fail. Three coordinators survive the loss of one.'
+        ? 'While it is down, failing members are not detected. Three coordinators survive the loss of one.'
         : `${needed} of ${formatCount(voters.length, 'coordinator')} must agree before a member changes its state.${bring}`,
   };
 }
@@ -53,30 +53,30 @@ export interface CoordinatorStatus {
 export function coordinatorStatusOf({ state, behind, silentMs, voter }: CoordinatorView): CoordinatorStatus {
   switch (state) {
     case 'leader':
-      return { shape: 'healthy', label: 'leads', hint: '' };
+      return { shape: 'healthy', label: 'leader', hint: '' };
     case 'follower':
       if (behind !== null && behind > BEHIND_MAX)
-        return { shape: 'degraded', label: 'catches up', hint: 'Its disk or its network may be slow.' };
-      return { shape: 'healthy', label: voter ? 'follows' : 'follows without a vote', hint: '' };
+        return { shape: 'degraded', label: 'catching up', hint: 'Its disk or its network may be slow.' };
+      return { shape: 'healthy', label: voter ? 'follower' : 'non-voting follower', hint: '' };
     case 'candidate':
-      return { shape: 'suspected', label: 'wants to lead', hint: 'It does not hear enough of the others.' };
+      return { shape: 'suspected', label: 'candidate', hint: 'It cannot reach enough of the others.' };
     case 'forming':
     case 'joining':
-      return { shape: 'joining', label: 'joins the group', hint: '' };
+      return { shape: 'joining', label: 'joining the group', hint: '' };
     case 'removed':
-      return { shape: 'left', label: 'was removed', hint: 'It has no part in the group any more: stop it.' };
+      return { shape: 'left', label: 'was removed', hint: 'It is no longer in the group. Stop it.' };
     case 'unknown':
       return {
         shape: 'joining',
-        label: 'not known',
-        hint: 'Only the leader hears all coordinators, and it was not reached.',
+        label: 'unknown',
+        hint: 'Only the leader knows the state of all coordinators, and it is unreachable.',
       };
     case 'silent':
     case 'shutdown':
       return {
         shape: 'down',
-        label: 'no answer',
-        hint: `${silentMs === null ? '' : `Silent for ${formatDuration(silentMs)}. `}Start it again, or look at the network to it.`,
+        label: 'unreachable',
+        hint: `${silentMs === null ? '' : `No contact for ${formatDuration(silentMs)}. `}Restart it, or check the network.`,
       };
   }
 }

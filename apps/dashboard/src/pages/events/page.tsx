@@ -61,7 +61,7 @@ export function EventsPage(): ReactNode {
         ) : missing !== '' ? (
           asSentence(missing)
         ) : isDone && rows.length > 0 ? (
-          'Nothing older is known.'
+          'There are no older events.'
         ) : null}
       </div>
     </Page>
@@ -79,8 +79,7 @@ function Headline({
 }): ReactNode {
   const atUnixMs = newest?.atUnixMs ?? 0;
   const age = useEachSecond((now) => formatAge(now - atUnixMs));
-  if (newest === undefined)
-    return isEmpty ? (isFiltered ? 'Nothing of that kind happened.' : 'Nothing has happened yet.') : 'Events';
+  if (newest === undefined) return isEmpty ? (isFiltered ? 'No events match.' : 'There are no events yet.') : 'Events';
   return `The last change was ${age} ago.`;
 }
 

@@ -78,12 +78,12 @@ test('a group is never taken from another Kafka than the one asked for', () => {
 });
 
 test('the headline gives state, reason and lag', () => {
-  expect(headingOf(stuck(`${HOLDS}; offset 7 has failed 6 times`)).rest).toBe('A record fails again and again.');
+  expect(headingOf(stuck(`${HOLDS}; offset 7 has failed 6 times`)).rest).toBe('A record keeps failing.');
   expect(
     headingOf({ ...GROUP, state: 'unknown', detail: 'the group is rebalancing', lagRecords: 1200, lagSeconds: 4 }),
   ).toEqual({
     headline: 'The state of group billing is not known.',
     rest: '',
-    lead: 'The group is rebalancing. 1,200 records wait, the oldest for 4 s.',
+    lead: 'The group is rebalancing. 1,200 records are waiting, the oldest for 4 s.',
   });
 });

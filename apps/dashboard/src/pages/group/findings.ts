@@ -1,6 +1,6 @@
 /** What the page of a consumer group says, and the order of its partitions. Pure. */
 import type { ConsumerGroup, GroupPartition } from '@muster/contracts';
-import { asSentence, plain, formatCount, formatSeconds } from '@muster/explain';
+import { asSentence, plain, formatCount, formatSeconds, rewordStored } from '@muster/explain';
 import { GROUP_STATUSES } from '../consumers/texts.js';
 
 /** A consumer that stands still. Each part that its reason does not name is undefined. */
@@ -23,7 +23,7 @@ export function standstillsOf({ reasons = [], partitions = [] }: ConsumerGroup):
     const committed = partitions.find((one) => isAt(one, topic, partition))?.offset?.toString();
     return {
       nodeId,
-      reason: asSentence(plain(facts)),
+      reason: asSentence(rewordStored(plain(facts))),
       topic,
       partition,
       offset: /offset (\d+)/.exec(facts)?.[1] ?? committed,
@@ -70,15 +70,13 @@ export function headingOf(one: ConsumerGroup): { headline: string; rest: string;
   const lag =
     lagRecords === null
       ? ''
-      : `${lagRecords === 0 ? 'No record waits' : formatCount(lagRecords, 'record waits', 'records wait')}${age}.`;
+      : `${lagRecords === 0 ? 'No records are waiting' : formatCount(lagRecords, 'record is waiting', 'records are waiting')}${age}.`;
   return {
     headline:
       state === 'unknown'
         ? `The state of group ${name} is not known.`
         : `Group ${name} is ${(GROUP_STATUSES[state] ?? GROUP_STATUSES.unknown)[1]}.`,
-    rest: standstills.some(({ reason }) => /has failed \d+ times/.test(reason))
-      ? 'A record fails again and again.'
-      : '',
-    lead: `${standstills.length > 0 ? '' : asSentence(plain(detail))} ${lag}`.trim(),
+    rest: standstills.some(({ reason }) => /has failed \d+ times/.test(reason)) ? 'A record keeps failing.' : '',
+    lead: `${standstills.length > 0 ? '' : asSentence(rewordStored(plain(detail)))} ${lag}`.trim(),
   };
 }

@@ -1,6 +1,6 @@
-/** One consumer group: why it stands still, and its partitions. */
+/** One consumer group: why it is stuck, and its partitions. */
 import type { ConsumerGroup, ConsumerGroups, GroupPartition } from '@muster/contracts';
-import { kafkaProblems, plain, formatNumber } from '@muster/explain';
+import { kafkaProblems, plain, formatNumber, rewordStored } from '@muster/explain';
 import { type ReactNode, useMemo, useState } from 'react';
 import { Link, Redirect, useSearchParams } from 'wouter';
 import { nowUnixMs } from '../../data/clock.js';
@@ -64,8 +64,7 @@ function Stuck({ nodeId, reason, topic, partition, offset, error, stillMs }: Sta
     <section className={styles.stuck}>
       <h2>
         <Shape state="down" />{' '}
-        {nodeId === null ? 'A consumer that is no member' : <Link href={memberLink(nodeId)}>{nodeId}</Link>} stands
-        still
+        {nodeId === null ? 'A consumer that is not a member' : <Link href={memberLink(nodeId)}>{nodeId}</Link>} is stuck
       </h2>
       <dl>
         {facts.map(([name, fact]) =>
@@ -97,7 +96,7 @@ function Partitions({ group }: { readonly group: ConsumerGroup }): ReactNode {
         <p>
           {group.kafka === null
             ? 'Only its members report this group. For its partitions, set groups.kafka at the coordinators to the Kafka that it reads.'
-            : 'The brokers name no partition of this group.'}
+            : 'The brokers report no partitions for this group.'}
         </p>
         <p className={table.members}>
           {group.members.length === 0 ? null : 'Members: '}
@@ -145,7 +144,7 @@ function Row(one: GroupPartition): ReactNode {
       </th>
       <td className={table.state}>
         {label}
-        <small>{plain(detail)}</small>
+        <small>{rewordStored(plain(detail))}</small>
       </td>
       <LagCells {...one} />
       <td className={table.number} data-name="Offset">

@@ -39,11 +39,11 @@ test.each<[Partial<Checked>, string]>([
   [{}, 'The gateways are healthy. The cluster can lose 2 of 3 gateways.'],
   [
     { overall: 'degraded', failover: failover(1) },
-    'The gateways are degraded. One gateway is well: nobody takes over when it fails.',
+    'The gateways are degraded. Only one gateway is healthy, so there is no failover.',
   ],
   [
     { overall: 'degraded', nodes: [node('a')], failover: failover(1) },
-    'The gateway is well. It is the only one: nobody takes over when it fails.',
+    'The gateway is healthy. It is the only one, so there is no failover.',
   ],
   [
     {
@@ -52,26 +52,26 @@ test.each<[Partial<Checked>, string]>([
     },
     'The gateways are degraded. No majority of the coordinators is heard.',
   ],
-  [{ overall: 'critical', failover: failover(0) }, 'The gateways are in a critical state. No gateway is well.'],
-  [{ overall: 'critical', backend: lost }, 'The gateways are in a critical state. The Redis server does not answer.'],
+  [{ overall: 'critical', failover: failover(0) }, 'The gateways are in a critical state. No gateway is healthy.'],
+  [{ overall: 'critical', backend: lost }, 'The gateways are in a critical state. The Redis server is not responding.'],
   [
     { overall: 'critical', backend: { ...lost, type: 'coordinators' } },
-    'The gateways are in a critical state. The coordinators do not answer.',
+    'The gateways are in a critical state. The coordinators are not responding.',
   ],
 ])('%j is answered with: %s', (more, text) => expect(Object.values(answerOf(found(more))).join(' ')).toBe(text));
 
 test('each part of the check has its finding, with the cause where it is bad', () => {
   expect(findingsOf(found({})).map(({ state, text, more }) => `${state}: ${text} ${more}`.trim())).toEqual([
-    'healthy: The Redis server at 10.0.0.9:6379 answers in 5 ms.',
+    'healthy: The Redis server at 10.0.0.9:6379 responds in 5 ms.',
     'healthy: What this gateway writes, the others read. All nodes share data. 15 people are signed in.',
-    'healthy: Ready: requests go on after the loss of 2 gateways.',
+    'healthy: Ready: requests are still served after the loss of 2 gateways.',
   ]);
   expect(
     findingsOf(found({ backend: lost, failover: failover(1) })).map(({ state, text, more }) =>
       `${state}: ${text} ${more}`.trim(),
     ),
   ).toEqual([
-    'down: The Redis server at r:6379 does not answer. Refused.',
+    'down: The Redis server at r:6379 is not responding. Refused.',
     expect.anything(),
     'degraded: Not ready: start a second gateway.',
   ]);

@@ -12,19 +12,19 @@ const OVERALL = { healthy: 'healthy', degraded: 'degraded', critical: 'in a crit
 export function answerOf({ overall, backend, nodes, failover }: Checked): { headline: string; rest: string } {
   const spare = Math.max(0, failover.healthy_nodes - 1);
   const rest = !backend.connected
-    ? `${says({ ...backend, host: '' }, 'does', 'do')} not answer.`
+    ? `${says({ ...backend, host: '' }, 'is', 'are')} not responding.`
     : backend.error !== null
       ? asSentence(backend.error)
       : failover.healthy_nodes === 0
-        ? 'No gateway is well.'
+        ? 'No gateway is healthy.'
         : spare === 0
           ? nodes.length === 1
-            ? 'It is the only one: nobody takes over when it fails.'
-            : 'One gateway is well: nobody takes over when it fails.'
+            ? 'It is the only one, so there is no failover.'
+            : 'Only one gateway is healthy, so there is no failover.'
           : `The cluster can lose ${spare} of ${formatCount(nodes.length, 'gateway')}.`;
   // The API calls every single gateway degraded, but one may be all that is wanted.
   if (nodes.length === 1 && overall === 'degraded' && backend.error === null)
-    return { headline: 'The gateway is well.', rest };
+    return { headline: 'The gateway is healthy.', rest };
   return { headline: `The ${nodes.length === 1 ? 'gateway is' : 'gateways are'} ${OVERALL[overall]}.`, rest };
 }
 
@@ -36,7 +36,7 @@ const BACKENDS: Readonly<Record<string, readonly [string, isMany?: true]>> = {
   coordinators: ['coordinators', true],
 };
 
-/** `The Redis server at 10.0.0.9:6379 answers`. */
+/** `The Redis server at 10.0.0.9:6379 responds`. */
 function says({ type, host }: Checked['backend'], one: string, many: string): string {
   const [name, isMany] = BACKENDS[type] ?? [type];
   return `The ${name}${host === '' ? '' : ` at ${host}`} ${isMany === true ? many : one}`;
@@ -55,8 +55,8 @@ export function findingsOf({ backend, nodes, sync, failover }: Checked): Finding
       name: 'Backend',
       state: backend.connected ? (backend.error === null ? 'healthy' : 'degraded') : 'down',
       text: backend.connected
-        ? `${says(backend, 'answers', 'answer')}${backend.latency_ms === null ? '' : ` in ${backend.latency_ms === 0 ? 'less than 1' : backend.latency_ms} ms`}.`
-        : `${says(backend, 'does', 'do')} not answer.`,
+        ? `${says(backend, 'responds', 'respond')}${backend.latency_ms === null ? '' : ` in ${backend.latency_ms === 0 ? 'less than 1' : backend.latency_ms} ms`}.`
+        : `${says(backend, 'is', 'are')} not responding.`,
       more: backend.error === null ? '' : asSentence(backend.error),
     },
     {
@@ -73,7 +73,7 @@ export function findingsOf({ backend, nodes, sync, failover }: Checked): Finding
       name: 'Failover',
       state: failover.ready ? 'healthy' : 'degraded',
       text: failover.ready
-        ? `Ready: requests go on after the loss of ${formatCount(failover.healthy_nodes - 1, 'gateway')}.`
+        ? `Ready: requests are still served after the loss of ${formatCount(failover.healthy_nodes - 1, 'gateway')}.`
         : 'Not ready: start a second gateway.',
       more: '',
     },

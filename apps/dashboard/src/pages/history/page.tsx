@@ -68,7 +68,7 @@ function usePeriod(
 function headingOf(answer: Answer, isFitted: boolean): { headline: string; lead: string } {
   return {
     headline: 'services' in answer ? servicesSentence(answer) : availabilitySentence(answer),
-    lead: `From ${formatDate(answer.fromUnixMs)} to ${formatDate(answer.toUnixMs)}.${isFitted ? ' The last 24 hours hold nothing earlier.' : ''}`,
+    lead: `From ${formatDate(answer.fromUnixMs)} to ${formatDate(answer.toUnixMs)}.${isFitted ? ' Nothing earlier is recorded in the last 24 hours.' : ''}`,
   };
 }
 

@@ -106,7 +106,7 @@ test('records are far from a moment if none is within five minutes', () => {
 test.each([
   [401, 'UNAUTHENTICATED', 'Sign in'],
   [403, 'FORBIDDEN', 'lack the right to read logs: why'],
-  [503, 'NO_MEMBER', 'none of its members answers'],
+  [503, 'NO_MEMBER', 'none of its members is responding'],
   [503, 'QUERY_TIMEOUT', 'took too long'],
   [400, 'QUERY_INVALID', 'refused: why'],
   [503, 'DATABASE_DOWN', 'Why.'],

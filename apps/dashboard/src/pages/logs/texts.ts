@@ -25,7 +25,7 @@ export function formatFault({ statusCode, code, message }: Fault): string {
   if (statusCode === 401) return 'Sign in to read logs.';
   if (statusCode === 403) return `You lack the right to read logs: ${message}.`;
   if (code === 'NO_MEMBER')
-    return 'Logs are stored by Muster’s service “consumer”, and none of its members answers. Start one, or try again.';
+    return 'Logs are stored by Muster’s service “consumer”, and none of its members is responding. Start one, or try again.';
   if (code === 'QUERY_TIMEOUT' || statusCode === 504)
     return 'The search took too long. Narrow it by a service, a source or a level.';
   return asSentence(statusCode === 400 ? `The search was refused: ${message}` : message);

@@ -23,22 +23,21 @@ export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
   cordon: {
     action: 'cordon',
     button: 'Cordon',
-    means: 'It gets no new requests, also after a restart, until you take this back.',
+    means: 'It gets no new requests, also after a restart, until you undo this.',
     done: 'is cordoned',
     undo: 'uncordon',
   },
   uncordon: {
     action: 'uncordon',
     button: 'Send requests again',
-    means: 'It gets requests as soon as it is well.',
+    means: 'It gets requests as soon as it is healthy.',
     done: 'gets requests again',
     undo: null,
   },
   evict: {
     action: 'evict',
     button: 'Evict',
-    means:
-      'It counts as down at once, whatever it does. This cannot be taken back: it joins again only after a restart.',
+    means: 'It is marked down immediately. This cannot be undone: it rejoins only after a restart.',
     done: 'is evicted',
     undo: null,
   },

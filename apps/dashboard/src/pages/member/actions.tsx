@@ -56,7 +56,7 @@ export function useActions(member: Member): { readonly buttons: ReactNode; reado
   const below = (
     <div className={styles.below}>
       {hasQuorum ? null : (
-        <p className={styles.off}>The cluster cannot agree on changes now, so no order can be given.</p>
+        <p className={styles.off}>The cluster cannot agree on changes now, so actions are disabled.</p>
       )}
       {pending === null ? null : (
         <Form
@@ -137,7 +137,7 @@ function Form({ texts, nodeId, isBusy, onCancel, onGive }: FormProps): ReactNode
       </p>
       <div className={styles.fields}>
         <Field
-          label="Reason, for the others"
+          label="Reason (shown to others)"
           value={reason}
           maxLength={256}
           autoFocus

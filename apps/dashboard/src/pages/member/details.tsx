@@ -8,6 +8,7 @@ import {
   formatObserver,
   formatRhythm,
   formatUnreached,
+  rewordStored,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
 import { nowUnixMs } from '../../data/clock.js';
@@ -17,18 +18,18 @@ import styles from './details.module.css';
 export function Details({ why, path }: { readonly why: Why; readonly path: string }): ReactNode {
   const { now, doubled = null, brake, status, reason, index, term, damping } = why;
   const facts: readonly (readonly [string, string])[] = [
-    ['Agreed', `${status}: ${reason} (entry ${index}, term ${term})`],
+    ['Agreed', `${status}: ${rewordStored(reason)} (entry ${index}, term ${term})`],
     ...(doubled === null ? [] : [['Node id', formatDoubled(doubled, nowUnixMs())] as const]),
     ...(now === null
       ? []
       : ([
           ['Deadlines', formatDeadlines(now)],
-          ['Rhythm', formatRhythm(now)],
+          ['Heartbeats', formatRhythm(now)],
           ['Connection', formatLane(now)],
           ['Requests', formatUnreached(now).join('; ')],
         ] as const)),
     ['Observer', formatObserver(why)],
-    ['Brake', brake === '' ? '' : `not declared DOWN for silence alone: ${brake}`],
+    ['Brake', brake === '' ? '' : `not marked down for missing heartbeats alone: ${rewordStored(brake)}`],
     ['Failures', formatDamping(damping)],
   ];
   return (

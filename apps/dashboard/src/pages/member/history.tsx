@@ -21,7 +21,7 @@ export function History({ member }: { readonly member: Member }): ReactNode {
   if (rows.length === 0) return null;
   return (
     <Section
-      title="What happened to it"
+      title="Its events"
       more={
         <span>
           <Link href={`/history?member=${encodeURIComponent(nodeId)}`}>Its history</Link> ·{' '}

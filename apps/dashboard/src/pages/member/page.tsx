@@ -33,7 +33,7 @@ export function MemberPage({ nodeId }: { readonly nodeId: string }): ReactNode {
     <Page
       title={nodeId}
       headline={`No member is named ${nodeId}.`}
-      lead="It may have been forgotten after it went away, or its name is spelled otherwise."
+      lead="It may have been removed after it shut down, or the name may be misspelled."
     >
       <p className={styles.back}>
         <Link href="/members">All members</Link> ·{' '}
@@ -74,12 +74,12 @@ function Found({ member }: { readonly member: Member }): ReactNode {
       >
         {lead === 'silence' ? silence : null}
         {lead === 'silence' || lead === null ? null : (
-          <TrendSection title="The trouble over time" answer={trends} plots={[lead]} isLead />
+          <TrendSection title="The problem over time" answer={trends} plots={[lead]} isLead />
         )}
         <FaultLine fault={fault} what="The evidence could not be read" />
         {why === undefined ? (
           fault === null ? (
-            <p className={styles.late}>Asking for the evidence…</p>
+            <p className={styles.late}>Loading the evidence…</p>
           ) : null
         ) : (
           <>

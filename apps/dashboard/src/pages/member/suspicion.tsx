@@ -21,9 +21,9 @@ export function Suspicion({ why }: { readonly why: Why }): ReactNode {
   const isLate = silenceMs >= suspectAfterMs;
   const marks = [0, curve.suspectX, ...(isThere ? [] : [curve.givenUpX])];
   const hasRoom = marks.every((x) => Math.abs(curve.now.x - x) > LABEL_WIDTH);
-  const label = `Silent for ${formatDuration(silenceMs)}. Suspected after ${formatDuration(suspectAfterMs)}${isThere ? '' : `, down after ${formatDuration(givenUpAfterMs)}`}.`;
+  const label = `No heartbeat for ${formatDuration(silenceMs)}. Suspected after ${formatDuration(suspectAfterMs)}${isThere ? '' : `, down after ${formatDuration(givenUpAfterMs)}`}.`;
   return (
-    <Section title="Suspicion grows with silence">
+    <Section title="Time without a heartbeat">
       <div className={styles.chart} role="img" aria-label={label}>
         <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
           <path className={styles.limit} d={`M${curve.suspectX} 0V100${isThere ? '' : `M${curve.givenUpX} 0V100`}`} />

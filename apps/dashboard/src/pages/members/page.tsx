@@ -50,7 +50,7 @@ export function MembersPage(): ReactNode {
       </div>
       <Rows params={params} />
       {isKnown && found.length === 0 ? (
-        <p className={styles.none}>Nobody matches. The search looks at names, services and zones.</p>
+        <p className={styles.none}>No member matches. The search covers names, services and zones.</p>
       ) : null}
     </Page>
   );

@@ -71,7 +71,7 @@ export function Picked({ nodeIds, onClear }: PickedProps): ReactNode {
         Clear
       </Button>
       {hasQuorum ? null : (
-        <span className={styles.note}>The cluster cannot agree on changes now, so no order can be given.</span>
+        <span className={styles.note}>The cluster cannot agree on changes now, so actions are disabled.</span>
       )}
       {done === null ? null : (
         <Outcome done={done} isBusy={isBusy} onUndo={(undo) => void give(undo, done.nodeIds, '')} />
@@ -100,7 +100,7 @@ function Reason({ button, isBusy, onGive, onCancel }: ReasonProps): ReactNode {
       onKeyDown={({ key }) => (key === 'Escape' ? onCancel() : undefined)}
     >
       <Field
-        label="Reason, for the others"
+        label="Reason (shown to others)"
         value={reason}
         maxLength={256}
         autoFocus

@@ -33,14 +33,14 @@ export const Coordinators = memo(function Coordinators({ of: value }: Coordinato
       </ul>
       <p className={styles.note}>{reserveOf(value)}</p>
       {isExposed ? (
-        <p className={styles.note}>Access is open: whoever reaches one of them can change members.</p>
+        <p className={styles.note}>Access is open: anyone who can reach one of them can change members.</p>
       ) : null}
     </Section>
   );
 });
 
 function reserveOf({ hasQuorum, mayFail }: CoordinatorsView): string {
-  if (!hasQuorum) return 'Too few of them are in touch to decide.';
-  if (mayFail === 0) return 'One failure would stop all decisions.';
+  if (!hasQuorum) return 'Too few of them are reachable for a quorum.';
+  if (mayFail === 0) return 'One failure would lose the quorum.';
   return `The cluster can lose ${mayFail === 1 ? 'one' : mayFail} of them.`;
 }

@@ -27,7 +27,7 @@ process.once('SIGTERM', async () => {
   await agent.leave();
   process.exit(0);
 });`}</pre>
-        <p>It shows up here within a second or two. Nothing needs to be loaded again.</p>
+        <p>It shows up here within a second or two. There is no need to reload.</p>
       </Section>
     </div>
   );

@@ -24,11 +24,11 @@ const kafka = { title: 'Kafka fails', severity: 'warning' } as Problem;
 const db = { title: 'db fails', severity: 'critical', affected: [{ name: 'a' }] } as Problem;
 
 test.each<[string, Partial<Situation>, string]>([
-  ['all well', {}, 'All 3 members are well.|All take requests. Nothing has changed for 2 h.'],
+  ['all well', {}, 'All 3 members are healthy.|All take requests. Nothing has changed for 2 h.'],
   [
     'members that cannot be judged',
     { members: someMembers(2, { isUnknown: true }) },
-    'The state of 2 members is not known. Requests go on.|The coordinator is behind with their heartbeats.',
+    'The state of 2 members is not known. Requests are still routed.|The coordinator is lagging behind their heartbeats.',
   ],
   [
     'a silenced problem beside another',
@@ -48,48 +48,52 @@ test.each<[string, Partial<Situation>, string]>([
   [
     'members that are down by a cause',
     { members: someMembers(2, { status: 'DOWN' }), problems: [{ ...kafka, severity: 'critical' }, db] },
-    'db fails. a is affected.|Nobody answers for a. 2 members are down. 0 of 2 members take requests. 1 other problem is open.',
+    'db fails. a is affected.|No member is available for a. 2 members are down. 0 of 2 members take requests. 1 other problem is open.',
   ],
   [
     'an outage that is newer than a warning',
     { members: someMembers(2, { status: 'DOWN' }), problems: [kafka] },
-    'Nobody answers for a.|2 members are down. 0 of 2 members take requests.',
+    'No member is available for a.|2 members are down. 0 of 2 members take requests.',
   ],
   [
     'a cause that is over',
     { problems: [{ ...db, kind: 'back', title: 'db is back' }] },
     'db is back. a is recovering.|',
   ],
-  ['nobody there', { members: [] }, 'No service has joined yet.|The cluster runs and waits for the first one.'],
+  [
+    'nobody there',
+    { members: [] },
+    'No service has joined yet.|The cluster is running, and is waiting for the first one.',
+  ],
   [
     'coordinators alone',
     { members: someMembers(3, { service: 'coordinator' }) },
-    'No service has joined yet.|The cluster runs and waits for the first one.',
+    'No service has joined yet.|The cluster is running, and is waiting for the first one.',
   ],
   [
     'gateways without their backend',
     { hasQuorum: false, hasCoordinators: false, ageMs: 9000 },
-    'The shared backend does not work. Requests go on.|The page Gateways says why. Members are shown, and get requests, as they were 9 s ago.',
+    'The shared backend is failing. Requests are still routed.|The Gateways page says why. The page and routing use the state from 9 s ago.',
   ],
   [
     'gossip among few',
     { hasQuorum: false, source: 'gossip', gossipNodes: 1, ageMs: 9000 },
-    'No coordinator can decide. Gossip covers only 1 of 3 members.|The others are shown, and get requests, as they were 9 s ago. Start the missing coordinators, or repair the network to them.',
+    'The coordinators have no quorum. Gossip covers only 1 of 3 members.|For the others, the page and routing use the state from 9 s ago. Start the missing coordinators, or repair the network to them.',
   ],
   [
     'gossip among all',
     { hasQuorum: false, source: 'gossip', gossipNodes: 3, ageMs: 9000 },
-    'No coordinator can decide. Gossip keeps the members up to date.|Requests go to the members that others can reach. Health scores are 9 s old. Start the missing coordinators, or repair the network to them.',
+    'The coordinators have no quorum. Gossip keeps the members up to date.|Requests go to the members that others can reach. Health scores are 9 s old. Start the missing coordinators, or repair the network to them.',
   ],
   [
     'one of three down',
     { members: [{ ...first, status: 'DOWN' }, second, third] as Situation['members'] },
-    '1 member is down. Every service still answers.|2 of 3 members take requests.',
+    '1 member is down. All services are still available.|2 of 3 members take requests.',
   ],
   [
     'one suspected',
     { members: [{ ...first, status: 'SUSPECT' }, second, third] as Situation['members'] },
-    '1 member may be down. Every service still answers.|2 of 3 members take requests.',
+    '1 member may be down. All services are still available.|2 of 3 members take requests.',
   ],
   [
     'two degraded',
@@ -99,17 +103,17 @@ test.each<[string, Partial<Situation>, string]>([
         status: at === 0 ? 'HEALTHY' : 'DEGRADED',
       })) as Situation['members'],
     },
-    '2 members run badly. Every service still answers.|3 of 3 members take requests.',
+    '2 members are degraded. All services are still available.|3 of 3 members take requests.',
   ],
   [
     'a whole service down, without a quorum: what users suffer from comes first',
     { members: someMembers(2, { status: 'DOWN' }), hasQuorum: false },
-    'Nobody answers for a. No coordinator can decide.|2 members are down. 0 of 2 members take requests.',
+    'No member is available for a. The coordinators have no quorum.|2 members are down. 0 of 2 members take requests.',
   ],
   [
     'all members of a service drained',
     { members: someMembers(2, { marks: ['draining'] }) },
-    'Nobody answers for a.|0 of 2 members take requests.',
+    'No member is available for a.|0 of 2 members take requests.',
   ],
   [
     'a service that shut down by itself',
@@ -119,27 +123,27 @@ test.each<[string, Partial<Situation>, string]>([
         { ...someMembers(1, { status: 'LEFT' })[0], nodeId: 'b-1', service: 'b', changedAtUnixMs: NOW },
       ] as Situation['members'],
     },
-    'The only member is well.|All take requests. Nothing has changed for 5 h.',
+    'The only member is healthy.|All take requests. Nothing has changed for 5 h.',
   ],
   [
     'no quorum',
     { hasQuorum: false, ageMs: 48_000 },
-    'No coordinator can decide. Requests go on.|Too few coordinators are in touch with each other. Members are shown, and get requests, as they were 48 s ago.',
+    'The coordinators have no quorum. Requests are still routed.|Too few coordinators can reach each other. The page and routing use the state from 48 s ago.',
   ],
   [
     'a brake, whose members still get requests',
     { members: someMembers(3, { status: 'SUSPECT' }), brakes: [brake] },
-    '3 of 4 members of zone-b stopped sending heartbeats at once. Every service still answers.|One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
+    '3 of 4 members of zone-b stopped sending heartbeats at once. All services are still available.|A shared cause is more likely than separate failures, so none is marked down yet. Check what they share: a host, a network, power, a Kafka broker.',
   ],
   [
     'a lost gateway, whatever was known before',
     { link: { state: 'lost', sinceUnixMs: NOW, why: null }, ageMs: 24_000, hasQuorum: false },
-    'This page has lost its gateway.|The gateway does not answer. What you see is 24 s old; the page tries again by itself.',
+    'This page has lost its connection to the gateway.|The gateway is not responding. What you see is 24 s old; the page keeps retrying.',
   ],
   [
     'a gateway that refuses',
     { link: { state: 'lost', sinceUnixMs: NOW, why: '1000 streams are open' }, ageMs: 5000 },
-    'This page has lost its gateway.|1000 streams are open. What you see is 5 s old; the page tries again by itself.',
+    'This page has lost its connection to the gateway.|1000 streams are open. What you see is 5 s old; the page keeps retrying.',
   ],
 ])('the first line with %s', (_, change, words) => {
   const { headline, rest, lead } = headlineOf({ ...calm, ...change });

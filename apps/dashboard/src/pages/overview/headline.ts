@@ -9,6 +9,7 @@ import {
   formatNames,
   formatNumber,
   formatSeconds,
+  rewordStored,
   stateOf,
 } from '@muster/explain';
 import { servicesOf } from '@muster/membership';
@@ -40,10 +41,10 @@ export interface Headline {
 }
 
 const NO_MAJORITY = {
-  headline: 'No coordinator can decide.',
-  cause: 'Too few coordinators are in touch with each other.',
+  headline: 'The coordinators have no quorum.',
+  cause: 'Too few coordinators can reach each other.',
 };
-const NO_BACKEND = { headline: 'The shared backend does not work.', cause: 'The page Gateways says why.' };
+const NO_BACKEND = { headline: 'The shared backend is failing.', cause: 'The Gateways page says why.' };
 
 /** Coordinators and gateways are members too, so a new cluster is never empty. */
 export const hasNoService = (members: readonly Member[]): boolean =>
@@ -55,20 +56,20 @@ export function headlineOf(situation: Situation): Headline {
   const share = shareOf(present);
   if (link.state === 'lost')
     return {
-      headline: 'This page has lost its gateway.',
+      headline: 'This page has lost its connection to the gateway.',
       rest: '',
-      lead: `${link.why === null ? 'The gateway does not answer.' : asSentence(link.why)} What you see is ${formatSeconds(ageMs)} old; the page tries again by itself.`,
+      lead: `${link.why === null ? 'The gateway is not responding.' : asSentence(link.why)} What you see is ${formatSeconds(ageMs)} old; the page keeps retrying.`,
     };
   if (!hasQuorum && situation.source === 'gossip') return byGossip(present, situation);
   const undecided = hasCoordinators ? NO_MAJORITY : NO_BACKEND;
   const failed = hasQuorum ? failedServices(present) : [];
   const silent = unanswered(present, brakes).filter((name) => !failed.some((service) => service.name === name));
-  const tail = silent.length === 0 ? 'Every service still answers.' : '';
+  const tail = silent.length === 0 ? 'All services are still available.' : '';
   const problem = hasQuorum ? leadingProblem(situation, silent.length + failed.length > 0) : undefined;
   if (problem !== undefined) return ofProblem(problem, present, situation);
   if (silent.length > 0)
     return {
-      headline: `Nobody answers for ${formatNames(silent)}.`,
+      headline: `No member is available for ${formatNames(silent)}.`,
       rest: hasQuorum ? '' : undecided.headline,
       lead: [incidentOf(present), share].join(' ').trim(),
     };
@@ -77,13 +78,13 @@ export function headlineOf(situation: Situation): Headline {
     return {
       headline: `${formatNames(failed.map(({ name }) => name))} ${failed.length === 1 ? 'is' : 'are'} down.`,
       rest: '',
-      lead: asSentence(`In ${worst.name}, ${worst.reason}`),
+      lead: asSentence(`In ${worst.name}, ${rewordStored(worst.reason)}`),
     };
   if (!hasQuorum)
     return {
       headline: undecided.headline,
-      rest: 'Requests go on.',
-      lead: `${undecided.cause} Members are shown, and get requests, as they were ${formatSeconds(ageMs)} ago.`,
+      rest: 'Requests are still routed.',
+      lead: `${undecided.cause} The page and routing use the state from ${formatSeconds(ageMs)} ago.`,
     };
   const [brake] = brakes;
   if (brake !== undefined)
@@ -92,7 +93,7 @@ export function headlineOf(situation: Situation): Headline {
         brake.zone === 'default' && present.every(({ zone }) => zone === 'default') ? { ...brake, zone: null } : brake,
       ),
       rest: tail,
-      lead: 'One common fault is more likely than one in each of them, so none is declared down for now. Look for what they share: a host, a network, power, a Kafka broker.',
+      lead: 'A shared cause is more likely than separate failures, so none is marked down yet. Check what they share: a host, a network, power, a Kafka broker.',
     };
   const incident = incidentOf(present);
   if (incident !== '') return { headline: incident, rest: tail, lead: share };
@@ -100,13 +101,17 @@ export function headlineOf(situation: Situation): Headline {
   if (unknown > 0)
     return {
       headline: `The state of ${formatCount(unknown, 'member')} is not known.`,
-      rest: 'Requests go on.',
-      lead: 'The coordinator is behind with their heartbeats.',
+      rest: 'Requests are still routed.',
+      lead: 'The coordinator is lagging behind their heartbeats.',
     };
   const recovering = situation.problems?.find(({ affected }) => affected !== undefined);
   if (recovering !== undefined) return ofProblem(recovering, present, situation);
   if (hasNoService(present))
-    return { headline: 'No service has joined yet.', rest: '', lead: 'The cluster runs and waits for the first one.' };
+    return {
+      headline: 'No service has joined yet.',
+      rest: '',
+      lead: 'The cluster is running, and is waiting for the first one.',
+    };
   return wellOf(present, share, nowUnixMs);
 }
 
@@ -128,15 +133,14 @@ function leadingProblem({ problems = [], brakes }: Situation, hasOutage: boolean
 }
 
 function ofProblem(problem: Problem, present: readonly Member[], { problems = [], brakes }: Situation): Headline {
-  const { title, kind, severity, cause, affected = [] } = problem;
+  const { title, kind, severity, affected = [] } = problem;
   const [incident, silent] = [incidentOf(present), unanswered(present, brakes)];
   const are = affected.length === 1 ? 'is' : 'are';
   const who = `${formatNames(affected.map(affectedName), 4)} ${are} ${kind === 'back' ? 'recovering' : 'affected'}.`;
-  const calm = severity === 'warning' && incident !== '' ? 'Every service still answers.' : '';
+  const calm = severity === 'warning' && incident !== '' ? 'All services are still available.' : '';
   const lead = [
     ...[problem.acknowledged, problem.silenced].map((note) => note && `${noteOf(note)}.`),
-    cause?.kind === 'unknown' && 'The cause is unknown.',
-    silent.length > 0 && `Nobody answers for ${formatNames(silent)}.`,
+    silent.length > 0 && `No member is available for ${formatNames(silent)}.`,
     incident,
     // Omit the share if all members take requests: they may still be failing them.
     !present.every(isServing) && shareOf(present),
@@ -154,7 +158,7 @@ function byGossip(present: readonly Member[], { gossipNodes, ageMs }: Situation)
       : `${formatNumber(gossipNodes)} of ${formatCount(liveCount, 'member')}`;
   const effect = isAll
     ? `Requests go to the members that others can reach. Health scores are ${formatSeconds(ageMs)} old.`
-    : `The others are shown, and get requests, as they were ${formatSeconds(ageMs)} ago.`;
+    : `For the others, the page and routing use the state from ${formatSeconds(ageMs)} ago.`;
   return {
     headline: NO_MAJORITY.headline,
     rest: isAll ? 'Gossip keeps the members up to date.' : `Gossip covers only ${covered}.`,
@@ -169,7 +173,7 @@ function incidentOf(members: readonly Member[]): string {
   const be = (many: number): string => (many === 1 ? 'is' : 'are');
   if (down > 0) return `${formatCount(down, 'member')} ${be(down)} down.`;
   if (suspected > 0) return `${formatCount(suspected, 'member')} may be down.`;
-  return degraded > 0 ? `${formatCount(degraded, 'member')} ${degraded === 1 ? 'runs' : 'run'} badly.` : '';
+  return degraded > 0 ? `${formatCount(degraded, 'member')} ${be(degraded)} degraded.` : '';
 }
 
 function wellOf(present: readonly Member[], share: string, nowUnixMs: number): Headline {
@@ -177,7 +181,7 @@ function wellOf(present: readonly Member[], share: string, nowUnixMs: number): H
   const serving = present.filter(isServing).length;
   return {
     headline:
-      present.length === 1 ? 'The only member is well.' : `All ${formatNumber(present.length)} members are well.`,
+      present.length === 1 ? 'The only member is healthy.' : `All ${formatNumber(present.length)} members are healthy.`,
     rest: '',
     lead:
       serving < present.length

@@ -42,14 +42,14 @@ function Unwell({ coordinators, problems }: IncidentsProps & { readonly problems
   if (rows.length + away.length === 0) return null;
   const hidden = rows.slice(ROWS_MAX);
   return (
-    <Section title={problems.length === 0 ? 'Look at these first' : 'Also unwell'}>
+    <Section title={problems.length === 0 ? 'Check these first' : 'Also unhealthy'}>
       <ul className={styles.rows}>
         {away.map((one) => (
           <li key={`coordinator ${one.nodeId}`}>
             <Link href="/coordinators">
-              <Shape state="down" label="no answer" />
+              <Shape state="down" label="unreachable" />
               <b>{one.nodeId}</b>
-              <span className={styles.why}>It does not answer. Start it again, or look at the network to it.</span>
+              <span className={styles.why}>It is unreachable. Restart it, or check the network.</span>
               <span className={styles.age}>{one.silentMs === null ? '' : formatAge(one.silentMs)}</span>
             </Link>
           </li>

@@ -26,7 +26,7 @@ export const LastHour = memo(function LastHour(): ReactNode {
       <div
         className={styles.strip}
         role="img"
-        aria-label={`Members that were not well in the last hour: ${worst} at most, ${latest} now`}
+        aria-label={`Unhealthy members in the last hour: ${worst} at most, ${latest} now`}
       >
         {notWell.map((count, at) => {
           const minute = fromUnixMs + at * stepMs;
@@ -35,7 +35,7 @@ export const LastHour = memo(function LastHour(): ReactNode {
           const label =
             count === null
               ? 'unknown'
-              : `${formatCount(count, 'member')} not well${ofThem > 0 ? `, ${ofThem} down` : ''}`;
+              : `${formatCount(count, 'member')} unhealthy${ofThem > 0 ? `, ${ofThem} down` : ''}`;
           return (
             <span key={minute} title={`${formatMinute(minute)}: ${label}`}>
               <i className={kind} style={{ height: heightOf(count ?? 0) }} />
@@ -45,7 +45,7 @@ export const LastHour = memo(function LastHour(): ReactNode {
       </div>
       <div className={styles.axis}>
         <span>{formatMinute(fromUnixMs)}</span>
-        <span>{worst === 0 ? 'all members well, last hour' : 'members not well, last hour'}</span>
+        <span>{worst === 0 ? 'all members healthy, last hour' : 'unhealthy members, last hour'}</span>
         <span>now</span>
       </div>
     </div>

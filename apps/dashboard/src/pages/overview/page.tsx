@@ -38,11 +38,7 @@ const Waiting = (): ReactNode => {
     <Page
       title=""
       headline="Overview"
-      lead={
-        <span className={styles.late}>
-          {link.state === 'lost' && link.why !== null ? link.why : 'Asking the gateway…'}
-        </span>
-      }
+      lead={<span className={styles.late}>{link.state === 'lost' && link.why !== null ? link.why : 'Loading…'}</span>}
     />
   );
 };
@@ -70,7 +66,7 @@ function Known(): ReactNode {
       <Columns
         aside={
           <>
-            <ClosedProblems title="Closed problems" of={answer?.closed ?? []} />
+            <ClosedProblems title="Past problems" of={answer?.closed ?? []} />
             <WhatHappened />
             <Coordinators of={coordinators} />
           </>

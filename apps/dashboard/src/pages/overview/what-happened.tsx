@@ -20,7 +20,7 @@ export const WhatHappened = memo(function WhatHappened(): ReactNode {
   const rows = useMemo(() => eventRowsOf(live, events, hasMore).slice(0, ROWS), [live, events, hasMore]);
   if (rows.length === 0) return null;
   return (
-    <Section title="What happened to members" more={<Link href="/events">All events</Link>}>
+    <Section title="Member events" more={<Link href="/events">All events</Link>}>
       <ol className={styles.rows}>
         {rows.map(({ key, atUnixMs, state, name, nodeId, text }) => (
           <li key={key}>

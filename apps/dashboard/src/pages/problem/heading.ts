@@ -1,34 +1,33 @@
 /** The first lines of a problem's page. Pure. */
 import type { Problem } from '@muster/contracts';
-import { formatSeconds, impactSentence, isAccepted } from '@muster/explain';
+import { formatSeconds, isAccepted } from '@muster/explain';
 
-export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'rest' | 'lead', string>>;
+export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'lead', string>>;
 
-/** Titles are in the present tense, so that of a closed problem is only quoted. */
-export function headingOf({
-  title,
-  earlier,
-  reason,
-  impact,
-  openedAtUnixMs,
-  closedAtUnixMs,
-  partOf,
-  timeline,
-}: Problem): HeadingTexts {
-  const details = `${reason} ${impactSentence({ impact })}`.trim();
-  if (closedAtUnixMs === undefined) {
-    const before = earlier === undefined ? '' : `Before that: ${earlier}. `;
-    return { title, headline: `${title}.`, rest: '', lead: before + details };
-  }
-  const lead = `At the time: “${`${title}. ${details}`.trim()}”`;
-  if (partOf !== undefined) return { title, headline: 'This problem became a part of a larger one.', rest: '', lead };
-  const rest = `It lasted ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}.`;
+/** The leader computes figures each second, and the page fetches them every two. */
+const CURRENT_MS = 8000;
+
+/** Titles are in the present tense, so the headline of a closed problem says first how it ended. */
+export function headingOf({ title, openedAtUnixMs, closedAtUnixMs, partOf, timeline }: Problem): HeadingTexts {
+  if (closedAtUnixMs === undefined) return { title, headline: `${title}.`, lead: '' };
+  const lead = 'The figures below show the problem at its worst.';
+  if (partOf !== undefined) return { title, headline: `Merged into a larger problem: ${title}.`, lead };
   if (isAccepted({ timeline }))
     return {
       title: `Accepted: ${title}`,
-      headline: 'This level was accepted as the new usual.',
-      rest: 'It had not recovered.',
-      lead,
+      headline: `Accepted as the new baseline: ${title}.`,
+      lead: `It had not recovered. ${lead}`,
     };
-  return { title: `Over: ${title}`, headline: 'This problem is over.', rest, lead };
+  const headline = `Resolved after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}: ${title}.`;
+  return { title: `Resolved: ${title}`, headline, lead };
+}
+
+/** Says as of when the figures of an open problem hold. Empty while they are current. */
+export function describeFigureAge(
+  { measuredAtUnixMs }: Pick<Problem, 'measuredAtUnixMs'>,
+  nowUnixMs: number,
+  formatTime: (unixMs: number) => string,
+): string {
+  if (measuredAtUnixMs === undefined) return 'The figures may be out of date.';
+  return nowUnixMs - measuredAtUnixMs < CURRENT_MS ? '' : `Figures as of ${formatTime(measuredAtUnixMs)}.`;
 }

@@ -1,4 +1,4 @@
-/** The page of one problem, where the link in a message leads: the reason, what to do, and where to look next. */
+/** The page of one problem, where the link in a message leads: what is broken, who is affected, and what to do. */
 import type { ClusterProblems, Problem } from '@muster/contracts';
 import {
   affectedIn,
@@ -9,7 +9,6 @@ import {
   formatReturns,
   stateOf,
   stateWord,
-  symptomTitles,
   hasKey,
 } from '@muster/explain';
 import type { ReactNode } from 'react';
@@ -25,20 +24,21 @@ import { ProblemCharts, useProblemPerformance } from '../../parts/performance/ch
 import { ClosedProblems } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
-import { Ago, Moment, formatDayAndMinute } from '../../parts/time.js';
+import { Ago, formatDayAndClock, Moment } from '../../parts/time.js';
 import { GroupTrends, ServiceTrends } from '../../parts/trends.js';
 import { PAGE } from '../../paths.js';
 import { Callers } from '../service/observed.js';
-import { splitAdvice } from './advice.js';
+import { hasOldFigures } from '../service/status.js';
 import { Muting } from './muting.js';
 import styles from './page.module.css';
 import { Path } from './path.js';
 import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
-import { headingOf } from './heading.js';
+import { describeFigureAge, headingOf } from './heading.js';
 import { helpSectionOf } from './help.js';
 import { scopeOf } from './receiver-scope.js';
 import { ProblemActions, ProblemSilences } from './silencing.js';
+import { Summary } from './summary.js';
 
 export function ProblemPage(): ReactNode {
   const [params] = useSearchParams();
@@ -57,9 +57,9 @@ export function ProblemPage(): ReactNode {
       <Page
         title="Problem"
         headline="This problem is not open."
-        lead="If there was one, it has closed and is no longer kept."
+        lead="If there was one, it has been resolved and is no longer kept."
       >
-        <Section title="Where to look">
+        <Section title="Related pages">
           <Places
             of={[
               ...(findProblem(value, key) === undefined
@@ -95,52 +95,23 @@ interface FoundProps {
 }
 
 function Found({ problem, all, requestedKey, onChange, children }: FoundProps): ReactNode {
-  const { key, advice, closedAtUnixMs, partOf, service, group, kafka } = problem;
-  const isOpen = closedAtUnixMs === undefined;
-  const [adviceText, sql] = splitAdvice(advice);
+  const { key, closedAtUnixMs, service, group, kafka } = problem;
   const isDependency = key.startsWith('dependency/');
-  const [first = null, second = null] = logsOf(problem);
-  const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
   const performance = useProblemPerformance(problem);
   const isMuted = all.mutes.some((one) => hasKey(problem, one.key));
+  const { lead, ...heading } = headingOf(problem);
   return (
-    <Page
-      {...headingOf(problem)}
-      below={
-        <>
-          {isOpen && <StatusLine problem={problem} isMuted={isMuted} />}
-          <ProblemActions problem={problem} all={all} onChange={onChange} />
-        </>
-      }
-    >
+    <Page {...heading} lead={closedAtUnixMs === undefined ? <StatusLine problem={problem} isMuted={isMuted} /> : lead}>
       <Columns aside={<Aside problem={problem} all={all} onChange={onChange} />}>
-        {children}
-        <ProblemSilences problem={problem} all={all} onChange={onChange} />
-        <Symptoms problem={problem} />
-        {performance && <ProblemCharts of={performance} problem={problem} />}
-        <div className={styles.pair}>
-          {isOpen ? (
-            <Section title="What to do">
-              <p className={styles.text}>
-                {adviceText} {sql && <code className={styles.sql}>{sql}</code>}
-              </p>
-            </Section>
-          ) : null}
-          <Section title="Where to look">
-            <Places
-              of={[
-                ...(partOf === undefined
-                  ? []
-                  : [[problemLink(partOf, largerOf(problem, all)?.openedAtUnixMs), 'The larger problem'] as const]),
-                ...placesOf(problem, hasFirst ? first : hasSecond ? second : null),
-              ]}
-            >
-              <li>
-                <a href={`${PAGE}/help#${helpSectionOf(problem)}`}>Help with this message</a>
-              </li>
-            </Places>
-          </Section>
+        <div className={styles.first}>
+          {children}
+          <Summary problem={problem} />
+          <div>
+            <ProblemActions problem={problem} all={all} onChange={onChange} />
+          </div>
         </div>
+        <ProblemSilences problem={problem} all={all} onChange={onChange} />
+        {performance && <ProblemCharts of={performance} problem={problem} />}
         <Path problem={problem} open={all.problems} requestedKey={requestedKey} />
         <Timeline problem={problem} />
         {isDependency ? <Callers targetKey={key} /> : <Members problem={problem} />}
@@ -153,7 +124,29 @@ function Found({ problem, all, requestedKey, onChange, children }: FoundProps): 
   );
 }
 
-/** Says why the address led here, and what else is open for its key: "over" must not read as an all-clear. */
+function Links({ problem, all }: Pick<FoundProps, 'problem' | 'all'>): ReactNode {
+  const { partOf } = problem;
+  const [first = null, second = null] = logsOf(problem);
+  const [hasFirst, hasSecond] = [useHasLogs(first), useHasLogs(second)];
+  return (
+    <Section title="Related pages">
+      <Places
+        of={[
+          ...(partOf === undefined
+            ? []
+            : [[problemLink(partOf, largerOf(problem, all)?.openedAtUnixMs), 'The larger problem'] as const]),
+          ...placesOf(problem, hasFirst ? first : hasSecond ? second : null),
+        ]}
+      >
+        <li>
+          <a href={`${PAGE}/help#${helpSectionOf(problem)}`}>Help with this message</a>
+        </li>
+      </Places>
+    </Section>
+  );
+}
+
+/** Says why the address led here, and what else is open for its key: "resolved" must not read as an all-clear. */
 function Related({ problem, all, requestedKey }: Omit<FoundProps, 'children' | 'onChange'>): ReactNode {
   const isOpen = problem.closedAtUnixMs === undefined;
   const others = all.problems.filter(
@@ -184,33 +177,37 @@ const largerOf = (
 ): Problem | undefined =>
   closed.findLast(({ key, closedAtUnixMs = 0 }) => key === partOf && closedAtUnixMs >= mergedAtUnixMs);
 
-const StatusLine = ({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode => (
-  <p className={styles.status}>
-    <Shape state={shapeOf(problem)} />
-    <span>
-      <b>{problem.severity === 'critical' ? 'Critical' : 'Warning'}</b>, open for{' '}
-      <Ago unixMs={problem.openedAtUnixMs} />
-      {isMuted ? ', muted' : ''}
-      {problem.acknowledged && `, acknowledged by ${problem.acknowledged.by}`}
-      {problem.silenced && ', silenced'}
+function StatusLine({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode {
+  const figureAge = useEachSecond((nowUnixMs) => describeFigureAge(problem, nowUnixMs, formatDayAndClock));
+  return (
+    <span className={styles.status}>
+      <Shape state={shapeOf(problem)} />
+      <span>
+        <b>{problem.severity === 'critical' ? 'Critical' : 'Warning'}</b>, open for{' '}
+        <Ago unixMs={problem.openedAtUnixMs} />
+        {isMuted ? ', muted' : ''}
+        {problem.acknowledged && `, acknowledged by ${problem.acknowledged.by}`}
+        {problem.silenced && ', silenced'}. {figureAge}
+      </span>
     </span>
-  </p>
-);
+  );
+}
 
 function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'requestedKey'>): ReactNode {
   const { key, openedAtUnixMs, closedAtUnixMs, partOf, returns } = problem;
   const receivers = all.receivers?.filter(({ name }) => name !== 'alive');
   return (
     <>
+      <Links problem={problem} all={all} />
       <Section title="This problem">
         <Facts
           of={[
-            ['Began', <Moment key="began" unixMs={openedAtUnixMs} />],
+            ['Started', <Moment key="began" unixMs={openedAtUnixMs} />],
             [
-              partOf === undefined ? 'Ended' : 'Merged',
+              partOf === undefined ? 'Closed' : 'Merged',
               closedAtUnixMs === undefined ? 'not yet' : <Moment key="ended" unixMs={closedAtUnixMs} />,
             ],
-            ...(returns === undefined ? [] : [['Came back', formatReturns(returns)] as const]),
+            ...(returns === undefined ? [] : [['Recurred', formatReturns(returns)] as const]),
             ['Key', key],
           ]}
         />
@@ -220,35 +217,22 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'reques
         <Section title="Notifications">
           {receivers.length === 0 ? (
             <p className={styles.quiet}>
-              Nobody is told. Set a receiver, such as notify.slackUrl or notify.emailTo, at the coordinators.
+              No notifications are sent. Configure a receiver on the coordinators, such as notify.slackUrl or
+              notify.emailTo.
             </p>
           ) : (
             <Facts
               of={receivers.map(({ name, fault, route }) => [
                 name,
-                fault === '' ? [...scopeOf(route, receivers), 'no attempt has failed'].join('; ') : asSentence(fault),
+                fault === '' ? [...scopeOf(route, receivers), 'no delivery has failed'].join('; ') : asSentence(fault),
               ])}
             />
           )}
           <Muting problemKey={key} mute={all.mutes.find((one) => hasKey(problem, one.key))} onChange={onChange} />
         </Section>
       )}
-      <ClosedProblems title="At other times" of={all.closed.filter((one) => one.key === key && one !== problem)} />
+      <ClosedProblems title="Other occurrences" of={all.closed.filter((one) => one.key === key && one !== problem)} />
     </>
-  );
-}
-
-function Symptoms({ problem }: { readonly problem: Problem }): ReactNode {
-  const titles = symptomTitles(problem);
-  if (titles.length === 0) return null;
-  return (
-    <Section title="Symptoms">
-      <ul className={styles.places}>
-        {titles.map((title) => (
-          <li key={title}>{title}</li>
-        ))}
-      </ul>
-    </Section>
   );
 }
 
@@ -268,7 +252,7 @@ function Members({ problem }: { readonly problem: Problem }): ReactNode {
   const isExplained = closedAtUnixMs === undefined && memberCount === 1 && (kind === 'stuck' || kind === 'failing');
   if (nodeIds.length === 0) return null;
   return (
-    <Section title="Its members, as they are now">
+    <Section title="Members now">
       <ul className={rows.rows}>
         {nodeIds.toSorted().map((nodeId) => (
           <MemberRow key={nodeId} nodeId={nodeId} isExplained={isExplained} />
@@ -281,20 +265,21 @@ function Members({ problem }: { readonly problem: Problem }): ReactNode {
   );
 }
 
-/** `isExplained`: the lead says why it fails, with newer numbers than the verdict on the member has. */
+/** `isExplained`: the details above already say why it fails. */
 function MemberRow({ nodeId, isExplained }: { readonly nodeId: string; readonly isExplained: boolean }): ReactNode {
   const member = useMember(nodeId);
   const sentence = useEachSecond((now) => (member === undefined ? 'It is no longer listed.' : briefly(member, now)));
   const state = member === undefined ? 'left' : stateOf(member);
   const failing = state === 'degraded' ? member?.failing : undefined;
-  const found = failing === undefined ? '' : `Found on ${formatDayAndMinute(failing.sinceUnixMs)}: `;
+  // The problem has the current figures, and those of the mark would contradict them.
+  const isBrief = failing !== undefined && (isExplained || hasOldFigures({ failing }));
   return (
     <li>
       <Link href={memberLink(nodeId)}>
         <Shape state={state} />
         <b>{nodeId}</b>
         <span className={rows.quiet}>{member === undefined ? '' : stateWord(member)}</span>
-        {isExplained && failing !== undefined ? null : <span className={rows.reason}>{found + sentence}</span>}
+        <span className={rows.reason}>{isBrief ? `Since ${formatDayAndClock(failing.sinceUnixMs)}.` : sentence}</span>
       </Link>
     </li>
   );

@@ -19,23 +19,20 @@ export function logsOf({ key, nodeIds: [nodeId], service, openedAtUnixMs: around
 export function placesOf({ key, kafka }: Problem, logs: LogsPlace | null): Place[] {
   const places = placesOfKey(key, kafka);
   if (logs === null) return places;
-  const log: Place = [logsLink(logs), `The log of ${logs.nodeId ?? logs.service} when it began`];
+  const log: Place = [logsLink(logs), `The log of ${logs.nodeId ?? logs.service} when it started`];
   // The cause of the trouble of a service or a job is most often in the log of its member.
   return key.startsWith('group/') ? [...places, log] : [log, ...places];
 }
 
 export function placesOfKey(key: string, kafka?: string): Place[] {
   const [, kind, name = ''] = /^(\w+)\/(.+)$/s.exec(key) ?? [];
-  const events = (of: Parameters<typeof queryFor>[0]): Place => [`/events${queryFor(of)}`, 'What happened before'];
+  const events = (of: Parameters<typeof queryFor>[0]): Place => [`/events${queryFor(of)}`, 'Recent events'];
   if (kind === 'service') return [[serviceLink(name), `The service ${name}`], events({ service: name })];
   if (kind === 'dependency') return [['/topology', 'The topology']];
   if (kind === 'group') return [[groupLink(name, kafka), `The partitions of ${name}`]];
   if (kind === 'job' || kind === 'script') return [['/leases', 'The leases']];
   if (kind === 'check' || kind === 'host' || key === 'zone/default')
-    return [
-      [`/members${queryFor({ states: ['down', 'suspected', 'degraded'] })}`, 'The members that are unwell'],
-      events({}),
-    ];
+    return [[`/members${queryFor({ states: ['down', 'suspected', 'degraded'] })}`, 'Unhealthy members'], events({})];
   if (kind === 'zone')
     return [[`/members${queryFor({ zone: name })}`, `The members of ${name}`], events({ zone: name })];
   if (kind === 'kafka' || key === 'cluster/bus') return [['/groups', 'The consumer groups']];

@@ -3,6 +3,7 @@ import type { Problem } from '@muster/contracts';
 import { problemMarkdown } from '@muster/explain';
 import { type ReactNode, useState } from 'react';
 import { Button } from '../../parts/button.js';
+import { copyText } from '../../parts/copy.js';
 import { Section } from '../../parts/page.js';
 import { formatClock, formatDay } from '../../parts/time.js';
 import styles from './page.module.css';
@@ -28,31 +29,11 @@ export function Timeline({ problem: { timeline = [] } }: { readonly problem: Pro
   );
 }
 
-/** Uses the copy command, since pages over plain HTTP have no `navigator.clipboard`. */
-function copy(text: string): boolean {
-  let isCopied = false;
-  const fill = (event: ClipboardEvent): void => {
-    event.preventDefault();
-    event.clipboardData?.setData('text/plain', text);
-    isCopied = event.clipboardData !== null;
-  };
-  document.addEventListener('copy', fill);
-  document.execCommand('copy');
-  document.removeEventListener('copy', fill);
-  return isCopied;
-}
-
 export function CopyMarkdown({ problem }: { readonly problem: Problem }): ReactNode {
   const [last, setLast] = useState<{ text: string; isCopied: boolean } | null>(null);
   async function onClick(): Promise<void> {
     const text = `${problemMarkdown(problem, isoOf)}\n`;
-    const isCopied =
-      copy(text) ||
-      (await navigator.clipboard?.writeText(text).then(
-        () => true,
-        () => false,
-      ));
-    setLast({ text, isCopied });
+    setLast({ text, isCopied: await copyText(text) });
   }
   return (
     <div className={styles.copy}>

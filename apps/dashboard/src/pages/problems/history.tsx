@@ -40,7 +40,7 @@ export function PastProblems({
           <Row key={`${past.key} ${past.openedAtUnixMs}`} past={past} kept={kept} />
         ))}
       </ul>
-      {value?.problems.length === 0 && <p className={rows.quiet}>No problem has closed in this time.</p>}
+      {value?.problems.length === 0 && <p className={rows.quiet}>No problem has closed in this period.</p>}
       {shownCount < problems.length ? (
         <p className={rows.note}>
           <Button kind="plain" onClick={() => setShownCount(shownCount + ROWS.more)}>

@@ -39,9 +39,7 @@ export function ProblemsPage(): ReactNode {
       title="Problems"
       {...headlineOf(value)}
       lead={
-        hasQuorum
-          ? ''
-          : 'The coordinators have no majority, so this list may be incomplete, and silences cannot change.'
+        hasQuorum ? '' : 'The coordinators have no quorum, so this list may be incomplete, and silences cannot change.'
       }
       below={<SilenceActions of={ACTIONS} all={value} onChange={again} />}
     >

@@ -77,7 +77,7 @@ export function Callers({ targetKey }: { readonly targetKey: string }): ReactNod
   const { value } = useAnswer<ClusterDependencies>('/cluster/dependencies', EVERY_MS);
   const target = value?.dependencies.find(({ key }) => key === targetKey);
   return target === undefined ? null : (
-    <Section title="Its callers, as they are now">
+    <Section title="Callers now">
       <ul className={styles.ties}>
         {callerRows(target)}
         {target.aliases && (

@@ -32,7 +32,7 @@ import { ServiceTrends } from '../../parts/trends.js';
 import rows from '../overview/services.module.css';
 import { calledByRows, callsRows } from './observed.js';
 import styles from './page.module.css';
-import { serviceStatusOf } from './status.js';
+import { leadOf, serviceStatusOf } from './status.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from './ties.js';
 
 /** Members beyond these are listed only if they are not healthy, and at most `UNWELL_MAX` of those. */
@@ -55,9 +55,7 @@ export function ServicePage({ name }: Named): ReactNode {
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
   );
   if (!isKnown) return <Page title={name} headline={name} />;
-  const reason = service?.reason ?? 'No member of the cluster has this service name.';
-  // A reason may begin with a node id, which keeps its case.
-  const lead = /^(?:its?|all|both) /.test(reason) ? asSentence(reason) : reason.replace(/\.?$/, '.');
+  const lead = leadOf(service, members, open);
   return (
     <Page
       title={name}

@@ -56,7 +56,7 @@ function Known({ topology, children }: { readonly topology: Topology; readonly c
     <Page
       title="Topology"
       headline={`${formatCount(services.length, 'service')}.`}
-      rest={troubled === 0 ? '' : `${formatCount(troubled, 'is', 'are')} in trouble.`}
+      rest={troubled === 0 ? '' : `${formatCount(troubled, 'has', 'have')} problems.`}
       lead={`Who calls whom and who reads which topic, as far as Muster sees it.${doubt}`}
       actions={
         folded.length === 0 ? undefined : (

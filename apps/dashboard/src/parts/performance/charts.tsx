@@ -17,14 +17,16 @@ interface ChartsProps {
   readonly of: Performance;
   readonly plots: readonly Plot[];
   readonly problems: readonly Problem[];
+  /** The first step to show. */
+  readonly first?: number;
   readonly isLead?: boolean;
 }
 
-export function Charts({ of, plots, problems, isLead = false }: ChartsProps): ReactNode {
+export function Charts({ of, plots, problems, first = 0, isLead = false }: ChartsProps): ReactNode {
   const [cursorUnixMs, setCursorUnixMs] = useState<number | null>(null);
-  const { fromUnixMs, untilUnixMs, stepMs, lines } = of;
+  const { fromUnixMs, stepMs, lines } = of;
   const marks = performanceMarksOf(of, problems);
-  const [first, last] = [firstStepOf(plots, marks, lines.p50Ms.length), lines.p50Ms.length - 1];
+  const last = lines.p50Ms.length - 1;
   const timeOf = (step: number): number => fromUnixMs + step * stepMs;
   const cursor =
     cursorUnixMs === null ? null : Math.max(first, Math.min(last, Math.round((cursorUnixMs - fromUnixMs) / stepMs)));
@@ -37,7 +39,6 @@ export function Charts({ of, plots, problems, isLead = false }: ChartsProps): Re
         <TrendPlot
           key={plot.kind}
           {...{ plot, marks, first, last, timeOf, cursor, isLead, formatTime }}
-          end={formatMinute(untilUnixMs)}
           lateSteps={1 + Math.ceil(45_000 / stepMs)}
           onCursor={(step) => setCursorUnixMs(step === null ? null : timeOf(step))}
         />
@@ -60,12 +61,16 @@ export function ProblemCharts({ of, problem }: { readonly of: Performance; reado
     problem.closedAtUnixMs === undefined
       ? ''
       : `?minutes=${Math.min(1440, Math.ceil((untilUnixMs - fromUnixMs) / 60_000))}&until=${untilUnixMs}`;
+  const plots = leadPlotsOf(of, problem);
+  const first = Math.max(0, firstStepOf(plots, performanceMarksOf(of, [problem]), of.lines.p50Ms.length));
+  const subject = total.name === name ? name : `${name}: ${total.name}`;
+  const start = formatDayAndMinute(fromUnixMs + first * of.stepMs);
   return (
     <Section
-      title={total.name === name ? name : `${name}: ${total.name}`}
-      more={<Link href={subjectLink(key, range)}>All its figures</Link>}
+      title={`${subject}, ${range === '' ? `since ${start}` : `${start} to ${formatMinute(untilUnixMs)}`}`}
+      more={<Link href={subjectLink(key, range)}>All charts</Link>}
     >
-      <Charts of={of} plots={leadPlotsOf(of, problem)} problems={[problem]} isLead />
+      <Charts of={of} plots={plots} problems={[problem]} first={first} isLead />
     </Section>
   );
 }

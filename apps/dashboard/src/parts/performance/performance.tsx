@@ -19,7 +19,7 @@ import { formatDayAndMinute, Moment } from '../time.js';
 import { Charts } from './charts.js';
 import { Operations } from './operations.js';
 import styles from './performance.module.css';
-import { hasFigures, performancePlotsOf } from './plots.js';
+import { coveredMinutesOf, hasFigures, performancePlotsOf } from './plots.js';
 import { Rows } from './rows.js';
 
 const RANGES = [
@@ -68,7 +68,8 @@ export function PerformanceSections({
   if (value === undefined) return faultLine;
   const [row, minutes, isPast] = [params.get('row'), minutesIn(params), params.has('until')];
   const withRow = (name: string): string => `${path}?${withParam(params, 'row', name)}`;
-  const span = RANGES.find(([one]) => one === minutes)?.[1] ?? formatSeconds(60_000 * minutes);
+  const covered = coveredMinutesOf(value, minutes);
+  const span = RANGES.find(([one]) => one === covered)?.[1] ?? formatSeconds(60_000 * covered);
   const ranges = (
     <nav className={styles.ranges} aria-label="Time range">
       {RANGES.map(([one, name]) => (
@@ -95,7 +96,8 @@ export function PerformanceSections({
             Only <b>{row}</b>. <Link href={withRow('')}>Show all</Link>
           </p>
         )}
-        {!hasFigures(value) ? <p className={styles.quiet}>No work was reported in this time.</p> : null}
+        {covered < minutes && covered >= 60 && <p className={styles.chosen}>Nothing older is recorded.</p>}
+        {!hasFigures(value) ? <p className={styles.quiet}>No traffic was reported in this period.</p> : null}
         <Charts of={value} plots={performancePlotsOf(value)} problems={problems} />
       </Section>
       <Tables of={value} problems={problems} withRow={withRow} />
@@ -180,7 +182,7 @@ export function PerformanceNotes({
 }
 
 const Errors = ({ of }: { readonly of: Performance['errors'] }): ReactNode => (
-  <Section title="Latest kinds of error">
+  <Section title="Recent errors">
     <ul className={styles.list}>
       {Array.from(
         Map.groupBy(of, ({ text }) => text),

@@ -1,6 +1,6 @@
 import type { Performance, Problem } from '@muster/contracts';
 import { heightOf } from '../trend-plots.js';
-import { leadPlotsOf, performanceMarksOf, performancePlotsOf } from './plots.js';
+import { coveredMinutesOf, leadPlotsOf, performanceMarksOf, performancePlotsOf } from './plots.js';
 
 test.each([
   [
@@ -50,3 +50,11 @@ test.each([
   const answer = { key, fromUnixMs: 0, stepMs: 15_000, lines, total } as unknown as Performance;
   expect(leadPlotsOf(answer, { fault, openedAtUnixMs: 50_000 }).map(({ kind }) => kind)).toEqual(kinds);
 });
+
+test.each([
+  ['begins at a whole step', 15, 910_000, 15],
+  ['has only the last hour of a day', 1440, 3_610_000, 60],
+  ['is still that of the range before', 2, 910_000, 15],
+])('the heading names the period of an answer that %s', (_, requested, untilUnixMs, minutes) =>
+  expect(coveredMinutesOf({ fromUnixMs: 0, untilUnixMs, stepMs: 15_000 } as Performance, requested)).toBe(minutes),
+);

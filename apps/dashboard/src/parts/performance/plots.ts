@@ -63,7 +63,7 @@ export function performancePlotsOf(answer: Performance): Plot[] {
     ...statusPlotsOf(answer),
     {
       kind: 'parts',
-      title: 'Where the mean time goes',
+      title: 'Mean response time, by part',
       values: total.parts.length > 0 ? lines.meanMs : [],
       ...time,
       layers,
@@ -90,7 +90,7 @@ function statusPlotsOf({ lines }: Performance): Plot[] {
     { name: 'redirected (3xx)', values: redirectedShare },
     { name: 'refused (4xx)', values: refusedShare },
   ];
-  return [{ kind: 'statuses', title: 'Refusals and redirects', values, format: formatPercent, topMin: 0.05, layers }];
+  return [{ kind: 'statuses', title: '4xx and 3xx responses', values, format: formatPercent, topMin: 0.05, layers }];
 }
 
 /** Up to two plots that show the problem. A line that looks healthy would contradict it, so most must have risen. */
@@ -98,7 +98,10 @@ export function leadPlotsOf(
   answer: Performance,
   { fault = '', openedAtUnixMs }: Pick<Problem, 'fault' | 'openedAtUnixMs'>,
 ): Plot[] {
-  const plots = performancePlotsOf(answer);
+  // An average over the time before and during the problem would be a second, lower figure for the same failure.
+  const plots = performancePlotsOf(answer).map((plot) =>
+    plot.kind === 'failed' ? { ...plot, level: undefined } : plot,
+  );
   // A problem opens some seconds after its first signs.
   const step = Math.max(0, Math.floor((openedAtUnixMs - answer.fromUnixMs) / answer.stepMs) - 1);
   const all = (...kinds: PlotKind[]): Plot[] => kinds.flatMap((kind) => plots.filter((one) => one.kind === kind));
@@ -126,6 +129,15 @@ function hasRisen({ kind, values, topMin }: Plot, step: number): boolean {
     .sort((a, b) => a - b);
   const noise = kind === 'waiting' ? 0 : kind === 'mean' || kind === 'parts' ? NOISE_MS : topMin;
   return values.slice(step).some((one) => (one ?? 0) > noise + 2 * (before[Math.floor((before.length - 1) / 2)] ?? 0));
+}
+
+/**
+ * The minutes that an answer covers. It begins at a whole step, and so may cover a little more than was requested. It
+ * covers less if nothing that old is recorded.
+ */
+export function coveredMinutesOf({ fromUnixMs, untilUnixMs, stepMs }: Performance, requested: number): number {
+  const coveredMs = untilUnixMs - fromUnixMs;
+  return Math.abs(coveredMs - 60_000 * requested) <= stepMs ? requested : Math.floor(coveredMs / 60_000);
 }
 
 export function performanceMarksOf(

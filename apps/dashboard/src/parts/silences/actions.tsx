@@ -13,7 +13,7 @@ import { describeConsequences } from './texts.js';
 
 const MissingForm = (): ReactNode => (
   <p className={styles.form} role="alert">
-    The form could not be loaded: the gateway does not answer, or it has been upgraded. Reload the page.
+    The form could not be loaded: the gateway is not responding, or it has been upgraded. Reload the page.
   </p>
 );
 const Form = lazy<ComponentType<FormProps>>(async () => ({

@@ -21,9 +21,9 @@ export interface Action {
 
 const TEXTS: Readonly<Record<Action['kind'], readonly [effect: string, submit: string]>> = {
   acknowledged: ['An acknowledgement ends when the problem closes or worsens.', 'Acknowledge'],
-  expected: ['No message is sent about this until it grows. Any other trouble is sent as before.', 'Mark as expected'],
+  expected: ['No message is sent about this until it grows. Other problems are sent as before.', 'Mark as expected'],
   maintenance: [
-    'During maintenance, no message is sent about the service or dependency, or the trouble that it causes. What is still broken afterwards is sent.',
+    'During maintenance, no message is sent about the service or dependency, or the problems that it causes. What is still broken afterwards is sent.',
     'Save the maintenance',
   ],
 };

@@ -36,7 +36,7 @@ export function periodOf(
   }
   const minutes = Math.ceil((window.untilUnixMs - window.fromUnixMs) / 60_000);
   const length = minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
-  const now = window.fromUnixMs <= nowUnixMs ? `Under way until ${formatTime(window.untilUnixMs)}.` : undefined;
+  const now = window.fromUnixMs <= nowUnixMs ? `In progress until ${formatTime(window.untilUnixMs)}.` : undefined;
   if (schedule === undefined) return now ?? `On ${formatTime(window.fromUnixMs)}, for ${length}.`;
   const days = schedule.days?.map((day) => day.charAt(0).toUpperCase() + day.slice(1)).join(', ') ?? 'day';
   return `Every ${days} at ${schedule.time} (${schedule.timeZone}), for ${length}. ${now ?? `Next on ${formatTime(window.fromUnixMs)}.`}`;
