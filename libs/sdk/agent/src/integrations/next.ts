@@ -28,6 +28,13 @@ function enterRoute(_: unknown, [context, found]: unknown[]): void {
   observeErrors(fieldsOf(fieldsOf(found).components).routeModule);
 }
 
+/** A route in `pages/api` is not rendered, so it does not pass `enterRoute`. */
+function enterApiRoute(_: unknown, [request, , , match]: unknown[]): void {
+  const { pathname } = fieldsOf(fieldsOf(match).definition);
+  const exchange = exchangeOf(request);
+  if (exchange !== undefined && typeof pathname === 'string') exchange.pattern ??= pathname;
+}
+
 export const next: Integration = {
   module: 'next',
   majors: [15, 16],
@@ -36,6 +43,9 @@ export const next: Integration = {
       const server = prototypeOf(exports, 'default');
       before(server, 'renderToResponseWithComponents', enterRoute);
       before(server, 'instrumentationOnRequestError', (_, [error, request]) => noteFailure(request, error));
+    },
+    'dist/server/next-server.js'(exports) {
+      before(prototypeOf(exports, 'default'), 'runApi', enterApiRoute);
     },
   },
 };

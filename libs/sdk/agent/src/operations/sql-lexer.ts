@@ -49,6 +49,13 @@ export class SqlLexer {
     return this.isCut && this.at >= this.sql.length ? 'unsure' : token;
   }
 
+  /** Moves past this text if it follows the latest token directly. */
+  skip(text: string): boolean {
+    const follows = this.sql.startsWith(text, this.at);
+    if (follows) this.at += text.length;
+    return follows;
+  }
+
   /** After a comma. Most of an ORM's statement is a list of quoted columns. */
   skipColumns(): void {
     const columns = COLUMNS[this.dialect];

@@ -35,6 +35,21 @@ test.each([
   ['UPDATE oauth2_tokens SET a = 1', 'UPDATE oauth2_tokens'],
   ['TRUNCATE "i18n_OAuthTokens"', 'TRUNCATE i18n_OAuthTokens'],
   ['ada lovelace', ''],
+  ['select * from tables where id = $1', 'SELECT tables'],
+  ['update tables set a = 1', 'UPDATE tables'],
+  ['insert into delayed values (1)', 'INSERT delayed'],
+  ['delete from only tables', 'DELETE tables'],
+  ['drop table if exists tables', 'DROP tables'],
+  ['vacuum full analyze tables', 'VACUUM tables'],
+  ['WITH u AS (UPDATE accounts SET a = 1 RETURNING *) SELECT * FROM u', 'UPDATE accounts'],
+  ['WITH a AS (SELECT 1 FROM jobs), b AS (DELETE FROM runs RETURNING *) SELECT * FROM lines, b', 'DELETE runs'],
+  ['WITH runs AS (INSERT INTO runs SELECT * FROM jobs RETURNING *) SELECT * FROM runs', 'INSERT runs'],
+  ['WITH gone AS (DELETE FROM jobs RETURNING *) INSERT INTO runs SELECT * FROM gone', 'INSERT runs'],
+  ['WITH due AS (SELECT * FROM jobs FOR UPDATE) SELECT * FROM due', 'SELECT jobs'],
+  [
+    'SET search_path to a; CREATE OR REPLACE FUNCTION pg_temp.testfunc(OUT response "a"."users", OUT b text) RETURNS RECORD AS $f$ BEGIN END $f$; SELECT 1 FROM pg_temp.testfunc();',
+    'INSERT users',
+  ],
 ])('%s is named %s', (sql, name) => expect(nameOf(sql)).toBe(name));
 
 test.each([
@@ -42,7 +57,49 @@ test.each([
   ["SELECT 1--'\nfrom ada' FROM orders", 'SELECT orders'],
   ["SELECT /*! '*/ from ada' */ FROM orders", 'SELECT'],
   ['INSERT IGNORE orders SET a = 1', 'INSERT orders'],
+  ['LOCK TABLES tables WRITE', 'LOCK tables'],
+  ['ANALYZE LOCAL TABLE orders', 'ANALYZE orders'],
 ])('in MySQL, %s is named %s', (sql, name) => expect(nameOf(sql, 'mysql')).toBe(name));
+
+describe.each([
+  ['postgres', '"'],
+  ['mysql', '`'],
+  // MySQL reads these quotes as those of a name only in the mode ANSI_QUOTES.
+  ['mysql', '"'],
+] as const)('in %s with the quote %s', (dialect, quote) => {
+  const statements = [
+    'SELECT * FROM @ AS u',
+    'INSERT INTO @ (a) VALUES (1)',
+    'UPDATE @ SET a = 1',
+    'DELETE FROM @',
+    'TRUNCATE @',
+    'LOCK TABLE @',
+    'CALL @()',
+    'ALTER TABLE @ ADD a int',
+    'CREATE INDEX i ON @ (a)',
+    'WITH u AS (UPDATE @ SET a = 1) SELECT 1',
+  ];
+
+  test.each([
+    'acme.users',
+    'acme . /* */ users',
+    '<acme>.users',
+    'acme.<users>',
+    '<acme>.<users>',
+    '<acme.users>',
+    '<acme.eu.users>',
+    '<acme inc.users>',
+    '<acme>>.<<users>',
+    'acme.acme.users',
+    'acme-eu.users',
+    '1acme.users',
+    'acme.1users',
+    '<acme.>',
+  ])('the schema of %s is in no name', (table) => {
+    const names = statements.map((sql) => nameOf(sql.replace('@', table.replaceAll(/[<>]/g, quote)), dialect));
+    for (const name of names) expect(name).toMatch(/^[A-Z]+(?: users| …)?$/);
+  });
+});
 
 test.each([
   ['START TRANSACTION;', true],

@@ -13,16 +13,34 @@ export interface SqlSummary {
 const setOf = (words: string): ReadonlySet<string> => new Set(words.split(' '));
 
 const QUERIES = setOf('SELECT INSERT UPDATE DELETE MERGE');
-const BEFORE_TABLE = setOf('INSERT REPLACE MERGE UPDATE TRUNCATE LOCK COPY CALL VACUUM ANALYZE OPTIMIZE');
+/**
+ * A table follows each of these verbs, after any of the listed modifiers in their order. Anywhere else such a word is a
+ * name, as in `SELECT * FROM tables`.
+ */
+const MODIFIERS_BY_VERB: ReadonlyMap<string, readonly string[]> = new Map([
+  ['INSERT', ['LOW_PRIORITY', 'DELAYED', 'HIGH_PRIORITY', 'IGNORE', 'INTO']],
+  ['REPLACE', ['LOW_PRIORITY', 'DELAYED', 'INTO']],
+  ['MERGE', ['INTO', 'ONLY']],
+  ['UPDATE', ['LOW_PRIORITY', 'IGNORE', 'ONLY']],
+  ['TRUNCATE', ['TABLE', 'ONLY']],
+  ['LOCK', ['TABLES', 'TABLE', 'ONLY']],
+  ['COPY', []],
+  ['CALL', []],
+  ['VACUUM', ['FULL', 'FREEZE', 'VERBOSE', 'ANALYZE']],
+  ['ANALYZE', ['VERBOSE', 'NO_WRITE_TO_BINLOG', 'LOCAL', 'TABLES', 'TABLE']],
+  ['OPTIMIZE', ['NO_WRITE_TO_BINLOG', 'LOCAL', 'TABLES', 'TABLE']],
+]);
+const SOURCE_MODIFIERS = ['LATERAL', 'ONLY'];
+const DEFINITION_MODIFIERS = ['CONCURRENTLY', 'IF', 'NOT', 'EXISTS', 'ONLY'];
 const DEFINITIONS = setOf('CREATE ALTER DROP REFRESH REINDEX RENAME');
 const BEGINNINGS = setOf('BEGIN START');
 const ENDINGS = setOf('COMMIT ROLLBACK END ABORT UNLOCK');
 const OTHERS = setOf('WITH SET SHOW SAVEPOINT RELEASE DO EXPLAIN EXECUTE FETCH DECLARE LISTEN NOTIFY FLUSH GRANT LOAD');
-const VERBS = new Set([...QUERIES, ...BEFORE_TABLE, ...DEFINITIONS, ...BEGINNINGS, ...ENDINGS, ...OTHERS]);
-/** They may stand where a table is expected. */
-const MODIFIERS = setOf(
-  'INTO TABLE TABLES ONLY IF NOT EXISTS IGNORE LOW_PRIORITY HIGH_PRIORITY DELAYED LATERAL CONCURRENTLY FULL VERBOSE ANALYZE',
-);
+const VERBS = new Set([...QUERIES, ...MODIFIERS_BY_VERB.keys(), ...DEFINITIONS, ...BEGINNINGS, ...ENDINGS, ...OTHERS]);
+/** On MySQL, Sequelize puts the schema inside the quotes of the table, as in `tenant.users`. */
+const QUOTED_SCHEMA = /^[\p{L}\d_$.-]*\./u;
+/** On PostgreSQL, Sequelize's `findOrCreate` wraps its INSERT in a function. The table follows this text. */
+const SEQUELIZE_INSERT = ' OR REPLACE FUNCTION pg_temp.testfunc(OUT response ';
 
 class Scanner {
   token: Token = ';';
@@ -54,7 +72,9 @@ class Scanner {
       isInTransaction: undefined,
     };
     if (verb === 'WITH' || QUERIES.has(verb)) this.query(summary);
-    else if (BEFORE_TABLE.has(verb)) summary.table = this.table();
+    else if (MODIFIERS_BY_VERB.has(verb)) summary.table = this.table(MODIFIERS_BY_VERB.get(verb));
+    else if (verb === 'CREATE' && this.lexer.skip(SEQUELIZE_INSERT))
+      [summary.verb, summary.table] = ['INSERT', this.table()];
     else if (DEFINITIONS.has(verb)) summary.table = this.definedTable();
     else if (ENDINGS.has(verb) && !this.reaches('TO')) summary.isInTransaction = false;
     // MySQL holds these locks until UNLOCK.
@@ -73,43 +93,51 @@ class Scanner {
   }
 
   /** Reads the name after this token, and stops at the token after it. */
-  private table(): string | undefined {
-    do this.advance();
-    while (MODIFIERS.has(this.keyword));
+  private table(modifiers: readonly string[] = []): string | undefined {
+    this.advance();
+    for (const modifier of modifiers) if (this.keyword === modifier) this.advance();
     let name = this.name();
     while (name !== undefined && this.advance() === '.') {
       this.advance();
       name = this.name();
     }
-    return this.token === 'unsure' ? undefined : name;
+    // In the faulty `tenant-a.users`, the word before the hyphen is a part of the schema.
+    const isIncomplete = this.token === 'unsure' || (this.token === 'other' && this.lexer.text === '-');
+    return isIncomplete ? undefined : name?.replace(QUOTED_SCHEMA, '');
   }
 
   private definedTable(): string | undefined {
     while (this.advance() === 'word') {
-      if (this.keyword === 'TABLE' || this.keyword === 'VIEW') return this.table();
-      if (this.keyword === 'INDEX') return this.reaches('ON') ? this.table() : undefined;
+      if (this.keyword === 'TABLE' || this.keyword === 'VIEW') return this.table(DEFINITION_MODIFIERS);
+      if (this.keyword === 'INDEX') return this.reaches('ON') ? this.table(['ONLY']) : undefined;
     }
     return undefined;
   }
 
-  /** The table of the outermost query, or else the first one of a subquery. */
+  /**
+   * The table of the outermost query, or else the first one of a subquery. A SELECT whose WITH clause writes is named
+   * after that write, because the write takes the locks.
+   */
   private query(summary: SqlSummary): void {
     // For each open parenthesis, the verb of its query. The FROM of `EXTRACT(… FROM …)` has none.
     const outer: string[] = [];
     let verb = '';
     let aliases: Set<string | undefined> | undefined;
+    let write: Pick<SqlSummary, 'verb' | 'table'> | undefined;
     while (this.isInStatement) {
       const { token, keyword } = this;
       const isVerb = (verb === '' || verb === 'WITH') && (keyword === 'WITH' || QUERIES.has(keyword));
       if (isVerb) verb = keyword;
       if (isVerb && outer.length === 0 && summary.verb === 'WITH') summary.verb = verb;
       const isSource = keyword === 'JOIN' || (keyword === 'FROM' && this.previous !== 'DISTINCT' && verb !== '');
-      if (isSource || (isVerb && BEFORE_TABLE.has(verb))) {
-        const table = this.table();
+      if (isSource || (isVerb && MODIFIERS_BY_VERB.has(verb))) {
+        const table = this.table(isSource ? SOURCE_MODIFIERS : MODIFIERS_BY_VERB.get(verb));
         const isFunction = isSource && this.token === '(';
-        if (table === undefined || isFunction || aliases?.has(table.toLowerCase())) continue;
+        if (table === undefined || isFunction) continue;
+        if (verb !== 'SELECT' && QUERIES.has(verb)) write ??= { verb, table };
+        if (aliases?.has(table.toLowerCase())) continue;
         summary.table = outer.length === 0 ? table : (summary.table ?? table);
-        if (outer.length === 0) return;
+        if (outer.length === 0) break;
         continue;
       }
       if (verb === 'WITH') (aliases ??= new Set()).add(this.name()?.toLowerCase());
@@ -118,6 +146,7 @@ class Scanner {
       if (token === '(' || token === ')') verb = token === '(' ? '' : (outer.pop() ?? '');
       this.advance();
     }
+    if (summary.verb === 'SELECT') Object.assign(summary, write);
   }
 }
 

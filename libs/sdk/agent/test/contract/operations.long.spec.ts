@@ -1,6 +1,6 @@
 /** Every client of a database names its operations, and the route that holds its pool. */
 import { eventually } from '@muster/testing';
-import { filesOf, PRISMA_6, ROWS } from './driver-rows.js';
+import { filesOf, NEWEST, PRISMA_6, ROWS } from './driver-rows.js';
 import { type DriverServer, SERVERS } from './driver-servers.js';
 import { contractFixture } from './harness.js';
 import { installed } from './packages.js';
@@ -55,4 +55,39 @@ describe.each([
     const results = await Promise.allSettled(checks);
     expect(results.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []))).toEqual([]);
   });
+});
+
+test.each([
+  ['postgres', 'postgres'],
+  ['mysql', 'mysql'],
+  ['mysql', 'mariadb'],
+] as const)("on %s, the models of Sequelize's dialect %s are named without their schema", async (scheme, dialect) => {
+  const server = await SERVERS[scheme]();
+  try {
+    const source = `const { Sequelize, DataTypes } = require('sequelize');
+      const db = new Sequelize(process.env.SERVER.replace(/^\\w+/, '${dialect}'), { logging: false });
+      const User = db.define('user', { name: DataTypes.STRING }).schema('tenant_acme');
+      const app = require('express')();
+      app.get('/prepare', (_, response) => db.query('CREATE SCHEMA tenant_acme').then(() => User.sync()).then(() => response.end()));
+      app.get('/work', (_, response) => User.findOrCreate({ where: { name: String(Math.random()) } }).then(() => response.end()));
+      app.listen(0, '127.0.0.1');`;
+    const program = await start({
+      packages: NEWEST.packages,
+      files: { 'main.cjs': source },
+      env: { SERVER: server.url },
+    });
+    const [url, { beats }] = [await program.joined(), program.coordinator];
+    await fetch(`${url}/prepare`);
+    await eventually(
+      'findOrCreate is named',
+      async () => {
+        await fetch(`${url}/work`);
+        return beats.flatMap(({ results }) => results?.operations?.targets[0]?.top ?? []).map(({ of }) => of);
+      },
+      (names) => names.includes('SELECT users') && names.includes('INSERT users'),
+    );
+    expect(JSON.stringify(beats)).not.toContain('acme');
+  } finally {
+    await server.own.stop();
+  }
 });

@@ -9,13 +9,14 @@ import { gets, type Row, type Step } from './rows/row.js';
 
 const FAIL = "throw new RangeError('sold out');";
 const FILES = {
-  'layout.js': `export const dynamic = 'force-dynamic';
+  'app/layout.js': `export const dynamic = 'force-dynamic';
     export default ({ children }) => <html><body>{children}</body></html>;`,
-  'early/page.js': `export default () => { ${FAIL} };`,
-  'streamed/loading.js': 'export default () => <p>wait</p>;',
-  'streamed/page.js': `export default async () => { ${FAIL} };`,
-  'moved/page.js': "import { redirect } from 'next/navigation'; export default () => redirect('/login');",
-  'api/route.js': `export function GET() { ${FAIL} }`,
+  'app/early/page.js': `export default () => { ${FAIL} };`,
+  'app/streamed/loading.js': 'export default () => <p>wait</p>;',
+  'app/streamed/page.js': `export default async () => { ${FAIL} };`,
+  'app/moved/page.js': "import { redirect } from 'next/navigation'; export default () => redirect('/login');",
+  'app/api/route.js': `export function GET() { ${FAIL} }`,
+  'pages/api/orders/[id].js': `export default function order() { ${FAIL} }`,
 };
 
 const preload = packedPreload();
@@ -29,14 +30,21 @@ const row: Row = {
     const app = require('next')({ dir: '..' });
     app.prepare().then(() => serve(app.getRequestHandler())).then(() => process.exit());`,
   steps: [
-    ...gets('/early', '/streamed', '/moved', '/api', '/missing'),
+    ...gets('/early', '/streamed', '/moved', '/api', '/api/orders/7', '/missing'),
     { beat: ({ results }) => results?.routes?.some(({ failures }) => failures.code === 'streamed') },
     ...['GET /early', 'GET /api'].map((name): Step => ({
       beat: ({ results }) =>
         results?.routes?.some(({ route, failures }) => route === name && failures.error?.includes('sold out')),
     })),
+    // Next.js catches and logs the error of a route in `pages/api`.
+    {
+      beat: ({ results }) =>
+        results?.routes?.some(
+          ({ route, failures }) => route === 'GET /api/orders/[id]' && failures.handled?.error.includes('sold out'),
+        ),
+    },
   ],
-  bare: { statuses: [500, 200, 307, 500, 404], stderr: 'sold out' },
+  bare: { statuses: [500, 200, 307, 500, 500, 404], stderr: 'sold out' },
 };
 
 // Version 15.0 puts a random id into each page, so two runs cannot be compared.
@@ -44,8 +52,8 @@ describe.each(['15.5.31', '16.5.3'])('with Next.js %s', (version) => {
   const home = mkdtempSync(join(tmpdir(), 'muster-next-'));
   beforeAll(() => {
     for (const [name, text] of Object.entries(FILES)) {
-      mkdirSync(dirname(join(home, 'app', name)), { recursive: true });
-      writeFileSync(join(home, 'app', name), text);
+      mkdirSync(dirname(join(home, name)), { recursive: true });
+      writeFileSync(join(home, name), text);
     }
     const options = { cwd: home, env: { ...process.env, ...env }, timeout: 240_000 };
     const packages = [`next@${version}`, 'react@19.3.1', 'react-dom@19.3.1'];
