@@ -6,10 +6,10 @@
 #
 #   BASE_URL           the gateway (http://127.0.0.1:8080)
 #   KAFKA_BROKERS      beside `npm start`: the brokers in the coordinators' groups.kafka
-#   HAND_OVER_MS_MAX   promised time from the kill until the partitions are read again (6000)
+#   HAND_OVER_MS_MAX   time limit from the kill until the partitions are read again (6000)
 #
 # The compose stack needs no settings. Elsewhere the coordinators need groups.kafka and groups.removeCrashed.
-# Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
+# Exit codes: 0 all checks passed, 1 one failed, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
@@ -32,4 +32,4 @@ fi
 
 cd "$root"
 node_inside --input-type=module - "$gateway" "$brokers" "${HAND_OVER_MS_MAX:-6000}" <"$here/lib/hand-over.mjs" | print_findings
-title 'Every promise was kept.'
+title 'All checks passed.'

@@ -17,7 +17,7 @@
 #
 # The shop gets a PostgreSQL and a Kafka of its own. That needs Linux, npm, PostgreSQL's programs, Java 17 and Maven.
 # Finds out by itself whether the cluster was started by `npm start` or by docker compose.
-# Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or the shop cannot start.
+# Exit codes: 0 all checks passed, 1 one failed, 2 wrong usage, 3 no cluster answers or the shop cannot start.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 

@@ -4,20 +4,20 @@
 #
 #   integration-tests/load-test.sh [--duration SECONDS] [--rate N] [--no-kill]
 #
-#   --duration SECONDS   how long to make load (60)
+#   --duration SECONDS   how long to generate load (60)
 #   --rate N             requests per second, half of them writes (20, which leaves two cores room for the restart)
 #   --no-kill            do not kill a node meanwhile
 #   BASE_URL             the gateway (http://127.0.0.1:8080)
 #   MUSTER_CWD           the folder where `npm start` or `muster up` was called (this repository)
-#   DOWN_MS_MAX          promised time from the kill to DOWN (15000)
-#   AVAILABILITY_MIN     promised share of requests that succeed, in percent (99)
+#   DOWN_MS_MAX          time limit from the kill to DOWN (15000)
+#   AVAILABILITY_MIN     lowest share of requests that must succeed, in percent (99)
 #   MUSTER_STABILISATION_PERIOD_MS   what the cluster was started with (30000)
 #
 # Kills one of the producers, whose siblings must take over, starts it again, and ends only when it is back in service.
 # `npm start` and docker compose both run two producers; members that are still joining are waited for. With a single producer
 # it kills a bare node instead, or nobody, because the loss of the only producer would just stop all writes.
-# If a promise is broken while the machine has no CPU to spare, the last line says so.
-# Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
+# If a check fails while the machine has no CPU to spare, the last line says so.
+# Exit codes: 0 all checks passed, 1 one failed, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
@@ -69,7 +69,7 @@ if $with_kill; then await_victim; fi
 [ -z "$victim" ] || require_control
 
 title "Load: $rate requests/s for $duration_s s"
-if $with_kill && [ -z "$victim" ]; then note 'nobody is killed: that takes two running producers (see --help)'; fi
+if $with_kill && [ -z "$victim" ]; then note 'no member is killed: that needs two running producers (see --help)'; fi
 work=$(mktemp -d)
 load_pid=''
 stopped=''
@@ -99,13 +99,13 @@ while kill -0 "$load_pid" 2>/dev/null; do
       (killed && killed.status !== 'HEALTHY' ? '; the killed one is ' + killed.status : '');
   })()" || echo 'the gateway did not answer')"
 done
-wait "$load_pid" || broken 'the load could not be made'
+wait "$load_pid" || broken 'the load generator failed'
 load_pid=''
 
 printf '{"load":%s,"detection":%s,"stopped":"%s","downMsMax":%s,"availabilityMin":%s}' "$(cat "$work/load.json")" "$detection" "$stopped" "$down_ms_max" "$availability_min" | "$NODE" "$here/lib/load-report.mjs" || exit "$EXIT_BROKEN"
 if [ -n "$victim" ]; then
   await_return
-  title 'Every promise was kept.'
+  title 'All checks passed.'
 else
-  title 'Every promise was kept. Nobody was killed, so detection was not measured.'
+  title 'All checks passed. No member was killed, so detection was not measured.'
 fi

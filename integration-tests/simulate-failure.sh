@@ -7,16 +7,16 @@
 #   --service NAME   kill members of this service (producer)
 #   --node ID        kill this member
 #   --runs N         repeat (1); with several candidates each run takes the one that was killed least
-#   --json           print the measurements as JSON to stdout, the story to stderr
+#   --json           print the measurements as JSON to stdout, the progress to stderr
 #   BASE_URL         the gateway (http://127.0.0.1:8080)
 #   MUSTER_CWD       the folder where `npm start` or `muster up` was called (this repository)
-#   DOWN_MS_MAX      promised time from the kill to DOWN (15000)
+#   DOWN_MS_MAX      time limit from the kill to DOWN (15000)
 #   MUSTER_STABILISATION_PERIOD_MS   what the cluster was started with (30000)
 #
 # A node that keeps failing is watched longer each time (30 s, 60 s, …), so HEALTHY is awaited once, after the last run.
 # Waits up to 30 s for a quorum before it begins; a rejoin may take 60 s.
 # Finds out by itself whether the cluster was started by `npm start` or by docker compose.
-# Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
+# Exit codes: 0 all checks passed, 1 one failed, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
@@ -94,16 +94,16 @@ for ((run = 1; run <= runs; run++)); do
     broken "$victim is $(printf '%s' "$seen" | json 'd.status') $(seconds $((down_ms_max + 5000))) after it was killed, not DOWN"
   down_ms=$(printf '%s' "$seen" | json 'd.seen.at(-1).atMs')
   suspect_ms=$(printf '%s' "$seen" | json "(d.seen.find((s) => s.status === 'SUSPECT') ?? {}).atMs ?? null")
-  [ "$down_ms" -le "$down_ms_max" ] || broken "DOWN after $(seconds "$down_ms"), promised within $(seconds "$down_ms_max")"
+  [ "$down_ms" -le "$down_ms_max" ] || broken "DOWN after $(seconds "$down_ms"), over the limit of $(seconds "$down_ms_max")"
   if [ "$suspect_ms" = null ]; then kept "SUSPECT was not seen: it went straight to DOWN"; else kept "SUSPECT after $(seconds "$suspect_ms")"; fi
-  kept "DOWN after $(seconds "$down_ms") (promised within $(seconds "$down_ms_max"))"
+  kept "DOWN after $(seconds "$down_ms") (limit: $(seconds "$down_ms_max"))"
 
   live=$(status | json "Object.values(d.membership).filter((m) => !['DOWN', 'LEFT'].includes(m.status)).map((m) => m.nodeId).join(' ')")
   # One change of the cluster does both. The time of this check says nothing about the cluster.
   evicted_ms=$down_ms
   case " $live " in *" $victim "*) broken "$victim is still in the live set" ;; esac
   [ "$(status | json "d.healthyNodes === Object.values(d.membership).filter((m) => m.status === 'HEALTHY').length")" = true ] || broken 'healthyNodes does not agree with the membership'
-  kept "out of the live set after $(seconds "$evicted_ms"); $(wc -w <<<"$live") members go on"
+  kept "out of the live set after $(seconds "$evicted_ms"); $(wc -w <<<"$live") members remain"
 
   since_start=$(now_ms)
   # Followed from the first moment: a start that is slow to return would hide a short JOINING.
@@ -123,7 +123,7 @@ done
 title 'Stabilisation'
 stabilised=()
 for victim in "${!rejoined_at[@]}"; do
-  note "$victim: HEALTHY is expected after $(seconds "$stabilisation_ms"), later when it failed before"
+  note "$victim: HEALTHY is expected after $(seconds "$stabilisation_ms"), or later if it has failed before"
   seen=$(probe follow "$BASE_URL" "$victim" --until HEALTHY --within "$ADMISSION_MS_MAX" --since "${rejoined_at[$victim]}") ||
     broken "$victim is $(printf '%s' "$seen" | json 'd.status') and not HEALTHY, $(seconds "$ADMISSION_MS_MAX") later"
   took_ms=$(printf '%s' "$seen" | json "d.seen.at(-1).changedAtUnixMs - ${rejoined_at[$victim]}")
@@ -146,4 +146,4 @@ printf '%s' "$summary" | json "(() => {
     line('start to JOINING', d.runs.map((r) => r.rejoinMs)), line('JOINING to HEALTHY', d.stabilised.map((r) => r.stabilisedMs))].join('\n');
 })()"
 printf '%s\n' "$summary" >&3
-title "Every promise was kept in $runs of $runs runs."
+title "All checks passed in $runs of $runs runs."

@@ -7,10 +7,10 @@
 #   --hold SECONDS   keep it stuck for this long, to look at `muster groups` and the page (0)
 #   BASE_URL         the gateway (http://127.0.0.1:8080)
 #   MUSTER_CWD       the folder where `npm start` or `muster up` was called (this repository)
-#   STUCK_MS_MAX     promised time from the hang to DEGRADED (10000)
+#   STUCK_MS_MAX     time limit from the hang to DEGRADED (10000)
 #
 # Finds out by itself whether the cluster was started by `npm start` or by docker compose.
-# Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
+# Exit codes: 0 all checks passed, 1 one failed, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
@@ -37,4 +37,4 @@ esac
 
 cd "$root"
 node_inside --input-type=module - "$gateway" "$bus" "${STUCK_MS_MAX:-10000}" "$hold" <"$here/lib/stuck-consumer.mjs" | print_findings
-title 'Every promise was kept.'
+title 'All checks passed.'

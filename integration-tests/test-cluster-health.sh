@@ -10,7 +10,7 @@
 #   MUSTER_CWD       the folder where `npm start` or `muster up` was called (this repository)
 #
 # Finds out by itself whether the cluster was started by `npm start` or by docker compose.
-# Exit codes: 0 healthy, 1 a promise was broken, 2 wrong usage, 3 no cluster answers.
+# Exit codes: 0 healthy, 1 a check failed, 2 wrong usage, 3 no cluster answers.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 
@@ -28,8 +28,8 @@ done
 require_cluster
 
 title 'Status'
-status | "$NODE" "$here/lib/check-status.mjs" || broken '/cluster/status is not what was promised (A5)'
-kept '/cluster/status has the promised keys and types'
+status | "$NODE" "$here/lib/check-status.mjs" || broken '/cluster/status does not have the documented form'
+kept '/cluster/status has the documented keys and types'
 
 title "Members (waiting at most $wait_s s for all to be HEALTHY, longer for those that failed before)"
 sick=''

@@ -8,13 +8,13 @@
 #   --report FILE    where the written report goes (integration-tests/reports/ha-cluster.md)
 #   BASE_URL         the gateway (http://127.0.0.1:8080)
 #   MUSTER_CWD       the folder where `npm start` or `muster up` was called (this repository)
-#   LEADER_MS_MAX    promised time from the harm to another leader, and to the next acknowledged change (5000)
-#   REJOIN_MS_MAX    promised time from the start of a coordinator until it votes and has caught up (30000)
-#   DOWN_MS_MAX      promised time from the kill of a member to DOWN (15000)
+#   LEADER_MS_MAX    time limit from the harm to another leader, and to the next acknowledged change (5000)
+#   REJOIN_MS_MAX    time limit from the start of a coordinator until it votes and has caught up (30000)
+#   DOWN_MS_MAX      time limit from the kill of a member to DOWN (15000)
 #
 # In turn: the leader is killed with -9, stopped in order, and frozen for five seconds; a member is killed under a new leader; all but one
 # coordinator are killed and come back. Members that are DOWN at the beginning are not watched. Ends at the first broken promise. Needs three coordinators or more, by `npm start` or docker compose.
-# Exit codes: 0 every promise was kept, 1 one was broken, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
+# Exit codes: 0 all checks passed, 1 one failed, 2 wrong usage, 3 no cluster answers or it cannot be controlled.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 . "$here/lib/coordinators.sh"
@@ -83,8 +83,8 @@ last_broken() { grep '"kind":"broken"' "$facts" | tail -n 1 | json 'd.promise' |
 measured() {
   printf '{"name":"%s","ms":%s,"limitMs":%s}\n' "$1" "$2" "${3:-null}" >>"$work/measured"
   if [ -z "${3:-}" ]; then kept "$1: $(seconds "$2")"; return; fi
-  [ "$2" -le "$3" ] || broken "$1 took $(seconds "$2"), promised within $(seconds "$3")"
-  kept "$1: $(seconds "$2") (promised within $(seconds "$3"))"
+  [ "$2" -le "$3" ] || broken "$1 took $(seconds "$2"), over the limit of $(seconds "$3")"
+  kept "$1: $(seconds "$2") (limit: $(seconds "$3"))"
 }
 
 # question QUESTION WITHIN_MS OPTION...: the answer of lib/ha-probe.mjs, asked of all coordinators that are not away.
@@ -235,4 +235,4 @@ kept "all $(grep -c '"kind":"acknowledged"' "$facts") acknowledged changes were 
 
 outcome=kept
 note "report: $report"
-title 'Every promise was kept.'
+title 'All checks passed.'

@@ -10,6 +10,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { ask, hangUp, readStatus } from './http.mjs';
 
+// A checkout that only runs docker compose has no build, and then shows the reasons as they are stored.
+const { rewordStored } = await import(new URL('../../libs/cores/explain/dist/index.js', import.meta.url).href).catch(
+  () => ({
+    rewordStored: (text) => text,
+  }),
+);
+
 const LOOK_EVERY_MS = 100;
 /**
  * Added to the moment that the cluster names for a member: its next beats have to arrive, on a machine that is busy.
@@ -49,7 +56,9 @@ async function follow() {
         totalNodes,
         changedAtUnixMs: member?.changedAtUnixMs ?? null,
       });
-      process.stderr.write(`    ${(atMs / 1000).toFixed(2).padStart(7)} s  ${now.padEnd(9)} ${member?.reason ?? ''}\n`);
+      process.stderr.write(
+        `    ${(atMs / 1000).toFixed(2).padStart(7)} s  ${now.padEnd(9)} ${rewordStored(member?.reason ?? '')}\n`,
+      );
       last = now;
     }
     const isReached = until.includes(last);
@@ -98,7 +107,7 @@ async function healthy() {
 }
 
 const inWords = ({ nodeId, status, reason }) =>
-  `${nodeId} is ${status} (${reason})${status === 'DOWN' ? `; if it will not come back: muster forget ${nodeId}` : ''}`;
+  `${nodeId} is ${status} (${rewordStored(reason)})${status === 'DOWN' ? `; if it will not come back: muster forget ${nodeId}` : ''}`;
 
 /** Asks until when the cluster itself holds a member back, and keeps its first word about each kind of it. */
 async function noteTrial(nodeId, trials) {
@@ -116,9 +125,7 @@ async function noteTrial(nodeId, trials) {
     known.kinds.add(kind);
     known.untilUnixMs = Math.max(known.untilUnixMs, atUnixMs + AFTER_TRIAL_MS);
     const cause =
-      kind === 'trial'
-        ? 'it failed before, and is HEALTHY again'
-        : 'it failed too often of late, and is believed again';
+      kind === 'trial' ? 'it failed before, and is HEALTHY again' : 'it is flapping, and is back in service';
     process.stderr.write(
       `    ${nodeId} is ${why.status}: ${cause} in ${Math.ceil((atUnixMs - Date.now()) / 1000)} s at the earliest\n`,
     );
@@ -141,13 +148,14 @@ async function steady() {
     for (const id of names) {
       const member = status.membership[id];
       if (member === undefined) problems.push(`${id} disappeared`);
-      else if (member.status !== 'HEALTHY') problems.push(`${id} became ${member.status}: ${member.reason}`);
+      else if (member.status !== 'HEALTHY')
+        problems.push(`${id} became ${member.status}: ${rewordStored(member.reason)}`);
       else beats.get(id).add(member.lastHeartbeatTime);
     }
     await pause(1000);
   }
   for (const [id, times] of beats)
-    if (looks > 3 && times.size < looks / 3) problems.push(`${id} was heard of only ${times.size} times in ${looks} s`);
+    if (looks > 3 && times.size < looks / 3) problems.push(`${id} sent only ${times.size} heartbeats in ${looks} s`);
   console.log(JSON.stringify({ members: names.length, looks, problems }));
   return problems.length === 0 ? 0 : 1;
 }

@@ -1,7 +1,7 @@
 # Shared by the scripts of this folder: where the cluster is, how it was started, how a node of it is killed and started
 # again. Sourced, never run.
 #
-# Exit codes of all scripts: 0 every promise was kept, 1 a promise was broken, 2 wrong usage, 3 no cluster answers or it
+# Exit codes of all scripts: 0 all checks passed, 1 a check failed, 2 wrong usage, 3 no cluster answers or it
 # cannot be controlled from here.
 
 readonly EXIT_BROKEN=1 EXIT_USAGE=2 EXIT_NO_CLUSTER=3
@@ -34,9 +34,9 @@ fi
 title() { printf '\n%s%s%s\n' "$BOLD" "$*" "$PLAIN"; }
 note() { printf '    %s\n' "$*"; }
 kept() { printf '  %s✓%s %s\n' "$GREEN" "$PLAIN" "$*"; }
-# The first broken promise ends the script.
+# The first failed check ends the script.
 broken() { printf '  %s✗ %s%s\n' "$RED" "$*" "$PLAIN" >&2; exit "$EXIT_BROKEN"; }
-usage_error() { echo "$*; --help tells what there is." >&2; exit "$EXIT_USAGE"; }
+usage_error() { echo "$*; see --help." >&2; exit "$EXIT_USAGE"; }
 is_count() { [[ $1 =~ ^[0-9]+$ ]]; }
 
 # The comment at the top of a script is its help.

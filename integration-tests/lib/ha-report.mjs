@@ -34,8 +34,8 @@ print();
 const broken = of('broken');
 print(
   options.outcome === 'kept'
-    ? '**Every promise was kept.**'
-    : `**A promise was broken.** ${broken.map(({ promise }) => promise).join('; ') || 'The last lines of the script say which.'}`,
+    ? '**All checks passed.**'
+    : `**A check failed.** ${broken.map(({ promise }) => promise).join('; ') || 'The last lines of the script say which.'}`,
 );
 print();
 table(
@@ -55,7 +55,7 @@ table(
 print('## Measured');
 print();
 table(
-  ['', 'measured', 'promised'],
+  ['', 'measured', 'required'],
   lines(options.measured).map(({ name, ms, limitMs }) => [
     name,
     seconds(ms),

@@ -110,7 +110,7 @@ async function drill() {
   console.log('title A consumer with an agent is killed');
   const withMs = await standstillMs(watched);
   if (withMs > Number(handOverMsMax))
-    throw new Error(`its partition was read again after ${seconds(withMs)}; promised are ${seconds(handOverMsMax)}`);
+    throw new Error(`its partition was read again after ${seconds(withMs)}; the limit is ${seconds(handOverMsMax)}`);
   console.log(`kept after ${seconds(withMs)} its partition was read again`);
   console.log(`note \`muster events --node ${nodeId}\` shows the verdict and the removal`);
 

@@ -1,6 +1,6 @@
 /**
  * Prints the table of the load test from {load, detection, stopped, downMsMax, availabilityMin} on stdin; exit code 1
- * when a promise was broken. It says when the machine had no CPU to spare.
+ * when a check failed. It says when the machine had no CPU to spare.
  */
 import { readFileSync } from 'node:fs';
 
@@ -13,9 +13,9 @@ const SATURATED = 0.95;
 const broken = [];
 const row = (name, value, promise = '', holds = true) => {
   console.log(
-    `    ${name.padEnd(NAME_WIDTH)}${String(value).padEnd(VALUE_WIDTH)}${promise}${holds ? '' : '  <- broken'}`,
+    `    ${name.padEnd(NAME_WIDTH)}${String(value).padEnd(VALUE_WIDTH)}${promise}${holds ? '' : '  <- failed'}`,
   );
-  if (!holds) broken.push(`${name}: ${value}, promised ${promise}`);
+  if (!holds) broken.push(`${name}: ${value}, required: ${promise}`);
 };
 const ms = (value) => (value === null ? '–' : `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`);
 const share = ({ ok, sent }) => (sent === 0 ? 100 : (100 * ok) / sent);
@@ -24,7 +24,7 @@ const mean = (samples, name) => samples.reduce((sum, sample) => sum + sample[nam
 const percent = (part) => `${Math.round(100 * part)} %`;
 
 console.log('');
-row('', 'measured', 'promised');
+row('', 'measured', 'required');
 for (const [name, part] of [
   ['POST /api/logs', load.post],
   ['GET /api/logs', load.get],
@@ -51,7 +51,7 @@ const isComplete =
 row(
   'records stored',
   load.stored ?? 'cannot be counted',
-  load.post.failed === 0 ? 'as many, exactly' : `as many, and at most ${load.post.failed} more`,
+  load.post.failed === 0 ? 'exactly as many' : `as many, and at most ${load.post.failed} more`,
   isComplete,
 );
 if (detection !== null) {

@@ -67,7 +67,7 @@ async function drill() {
   const why = await read(`members/${nodeId}/why?consistency=leader`);
   console.log(`kept after ${seconds(noticedAtMs - hungAtMs)} its agent noticed`);
   if (tookMs > Number(stuckMsMax))
-    throw new Error(`DEGRADED after ${seconds(tookMs)}; promised are ${seconds(stuckMsMax)}`);
+    throw new Error(`DEGRADED after ${seconds(tookMs)}; the limit is ${seconds(stuckMsMax)}`);
   console.log(
     `kept after ${seconds(tookMs)} ${(await read('status')).leaderId} had made it ${why.status}, and the gateway knew`,
   );

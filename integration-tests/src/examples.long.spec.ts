@@ -84,7 +84,7 @@ test(
       for (let count = 0; count < 20; count++) statuses.add((await atGateway('/svc/shop/orders/7')).status);
     };
     await fetch(`http://127.0.0.1:${first}/toggle`, { method: 'POST' });
-    const isNamed = () => /with 500/.test(cluster.muster('why', `billing-${first}`).out);
+    const isNamed = () => /returned 500 for/.test(cluster.muster('why', `billing-${first}`).out);
     await until('the cluster to name it', WAIT_MS, () => order().then(() => isNamed() || undefined));
     await doomed.stop('SIGKILL');
     await order();

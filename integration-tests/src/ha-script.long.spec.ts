@@ -11,8 +11,8 @@ const cluster = new StartedCluster();
 test('E9: test-ha-cluster.sh harms the coordinators, every promise is kept, and the report says how', () => {
   const report = join(cluster.cwd, 'report.md');
   const { code, out } = cluster.script('test-ha-cluster.sh', '--report', report);
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('Every promise was kept.') });
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('All checks passed.') });
   expect(readFileSync(report, 'utf8')).toMatch(
-    /\*\*Every promise was kept\.\*\*[^]*\| leader killed: longest time without an acknowledged change \| \d/,
+    /\*\*All checks passed\.\*\*[^]*\| leader killed: longest time without an acknowledged change \| \d/,
   );
 }, 300_000);

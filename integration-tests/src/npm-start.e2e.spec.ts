@@ -89,7 +89,7 @@ test('A9: every member knows every other one by gossip', async () => {
 
 test('simulate-failure.sh kills a producer, every promise is kept, and `up` tells the story', async () => {
   const { code, out } = cluster.script('simulate-failure.sh');
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('Every promise was kept in 1 of 1 runs.') });
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('All checks passed in 1 of 1 runs.') });
   await cluster.eventually(
     '`up` shows the way down and back',
     () => /(HEALTHY|DEGRADED|SUSPECT) → DOWN[^]*DOWN → JOINING[^]*JOINING → (HEALTHY|DEGRADED)/.test(cluster.printed),

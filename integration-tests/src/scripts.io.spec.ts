@@ -41,7 +41,7 @@ describe.each(SCRIPTS)('%s', (script) => {
   test('an option that does not exist ends it with 2', () => {
     expect(run(script, ['--explode'])).toMatchObject({
       code: 2,
-      err: 'There is no option --explode; --help tells what there is.\n',
+      err: 'There is no option --explode; see --help.\n',
     });
   });
 

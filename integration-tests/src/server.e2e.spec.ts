@@ -94,7 +94,7 @@ test(
   'a part that dies ends the whole',
   async () => {
     server.muster(['kill', 'gateway-1']);
-    expect(await exitOf(running)).toMatch(/code 1: .*gateway-1 was ended by SIGKILL/);
+    expect(await exitOf(running)).toMatch(/code 1: .*gateway-1 was killed by SIGKILL/);
     await expect(fetch(`http://127.0.0.1:${server.port + 1}`)).rejects.toThrow('fetch failed');
   },
   WAIT_MS,

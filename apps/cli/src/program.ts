@@ -57,7 +57,7 @@ export function createProgram(context: CliContext): (args: readonly string[]) =>
 /** All commands with their options. */
 export function declare(context: CliContext, done: (code: ExitCode) => void): Command {
   const program = new Command('muster')
-    .description('Watches your services, and names the cause when one fails or slows down.')
+    .description('Tracks which of your services are healthy, and names the cause when one fails or slows down.')
     .version(ownVersion())
     .exitOverride()
     .configureOutput({

@@ -22,7 +22,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => s
 const onMessage = ({ text, atUnixMs }: Message): void =>
   console.log(`${new Date(atUnixMs).toTimeString().slice(0, 8)} ${text}`.replaceAll(/^/gm, '    '), '\n');
 
-/** Resolves with whether every promise was kept. */
+/** Resolves with whether all checks passed. */
 async function playAll(testbed: Testbed<Deployment>): Promise<boolean> {
   const broken: string[] = [];
   for (const failure of ids.length === 0 ? FAILURES : failuresNamed(ids)) {
@@ -35,7 +35,7 @@ async function playAll(testbed: Testbed<Deployment>): Promise<boolean> {
     if (faults.length > 0) broken.push(failure.id);
     else console.log(`  ${styleText('green', '✓')} one problem; its first message names the cause after ${seconds} s`);
   }
-  const summary = broken.length === 0 ? 'Every promise was kept.' : `A promise was broken in: ${broken.join(' ')}`;
+  const summary = broken.length === 0 ? 'All checks passed.' : `A check failed in: ${broken.join(' ')}`;
   console.log(styleText('bold', `\n${summary}`));
   return broken.length === 0;
 }

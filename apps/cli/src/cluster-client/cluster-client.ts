@@ -89,7 +89,10 @@ export async function askFirst(
       'Name one: --url http://HOST:8081',
     );
   if (isAnswered)
-    throw new CliError(EXIT.failed, ['nobody could do that now.', ...refusals.map((line) => `  ${line}`)].join('\n'));
+    throw new CliError(
+      EXIT.failed,
+      ['no coordinator or gateway could do that right now.', ...refusals.map((line) => `  ${line}`)].join('\n'),
+    );
   throw nobodyAnswers(refusals);
 }
 

@@ -17,7 +17,7 @@ export async function readProblems(
   });
   const { problems, closed, mutes } = (answer ?? {}) as Partial<ClusterProblems>;
   if ([problems, closed, mutes].every((list) => Array.isArray(list))) return answer as ClusterProblems;
-  throw new CliError(EXIT.failed, 'the answer is no list of problems: check --url');
+  throw new CliError(EXIT.failed, 'the response is not a list of problems: check --url');
 }
 
 /** Refuses an older leader, whose 404 for the newer routes would look like a wrong address. */
@@ -39,5 +39,5 @@ export async function readProblemHistory(
   const answer = await askFirst(urls, (url, given) => getJson(url + path, ANSWER_MS_MAX, { token: given }), { token });
   const { problems, noisiest } = (answer ?? {}) as Partial<ProblemHistory>;
   if (Array.isArray(problems) && Array.isArray(noisiest)) return answer as ProblemHistory;
-  throw new CliError(EXIT.failed, 'the answer is no history of problems: check --url');
+  throw new CliError(EXIT.failed, 'the response is not a history of problems: check --url');
 }

@@ -25,7 +25,7 @@ const refusal = (statusCode: number, code: string): object => ({ statusCode, cod
 test.each([
   [
     'drain',
-    /^a is draining: it finishes what it has and gets nothing new\. `muster uncordon a --url \S+` takes that back\./,
+    /^a is draining: it finishes its current work and gets no new work\. `muster uncordon a --url \S+` undoes that\./,
   ],
   ['cordon', /^a gets no new work, even after a restart\./],
   ['uncordon', /^a is uncordoned: it gets work again/],
@@ -42,10 +42,10 @@ test.each([
 });
 
 test.each([
-  ['drain', /was draining already/],
-  ['cordon', /was cordoned already/],
+  ['drain', /was already draining/],
+  ['cordon', /was already cordoned/],
   ['uncordon', /was neither cordoned nor draining/],
-  ['evict', /was gone already/],
+  ['evict', /was already gone/],
 ])('%s of a member that is like that already is done, and says so', async (order, says) => {
   const { url } = await coordinator(result(false));
   expect(await muster(order, 'a', '--yes', '--url', url)).toMatchObject({
@@ -64,7 +64,7 @@ test('evict asks first, does nothing without a yes, and goes ahead with one', as
   for (const no of ['', 'n', 'yesterday'])
     expect(await visit.muster(['evict', 'a', '--url', url], answering(no))).toMatchObject({
       code: EXIT.failed,
-      err: 'muster: a was left as it is\n',
+      err: 'muster: a was not changed\n',
     });
   expect(await muster('evict', 'a', '--url', url)).toMatchObject({
     code: EXIT.usage,
@@ -113,7 +113,7 @@ test.each([
     for (const asked of ['drain', 'why'])
       expect(await muster(asked, 'nobody', ...flags(url))).toMatchObject({
         code: EXIT.usage,
-        err: `muster: no member is named "nobody"; \`${command(url)}\` lists those there are\n`,
+        err: `muster: no member is named "nobody"; \`${command(url)}\` lists the known ones\n`,
       });
   },
 );
@@ -126,7 +126,7 @@ test('of those who could do it and cannot now each has a line, and a gateway, wh
     expect({ code, lines: err.trimEnd().split('\n') }).toEqual({
       code: EXIT.failed,
       lines: [
-        'muster: nobody could do that now.',
+        'muster: no coordinator or gateway could do that right now.',
         `  ${alone.url}: answered 503 (NO_QUORUM it is)`,
         expect.stringMatching(/^ {2}http:\/\/127\.0\.0\.1:9: connect ECONNREFUSED/),
       ],
@@ -276,6 +276,6 @@ test('what answers, and is no coordinator, is said', async () => {
   for (const command of ['why', 'drain'])
     expect(await muster(command, 'a', '--url', url)).toMatchObject({
       code: EXIT.failed,
-      err: expect.stringContaining('is not what a coordinator says'),
+      err: expect.stringContaining('is not from a coordinator'),
     });
 });

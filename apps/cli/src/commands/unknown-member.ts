@@ -13,7 +13,7 @@ export async function unknownMember(context: CliContext, name: string, options: 
     .filter(({ service }) => service === name)
     .map(({ nodeId }) => nodeId);
   if (ids.length === 0)
-    return `no member is named "${name}"; \`${sameCluster(context.terminal.command, 'members', options)}\` lists those there are`;
+    return `no member is named "${name}"; \`${sameCluster(context.terminal.command, 'members', options)}\` lists the known ones`;
   const more = ids.length > NAMED_MAX ? ` and ${ids.length - NAMED_MAX} more` : '';
   return `"${name}" is a service; name one of its members: ${ids.toSorted().slice(0, NAMED_MAX).join(', ')}${more}`;
 }

@@ -70,7 +70,7 @@ describe('a local cluster', () => {
       .start()
       .catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(StartFailed);
-    expect((failure as StartFailed).message).toBe('broken ended with exit code 7 while it was starting');
+    expect((failure as StartFailed).message).toBe('broken exited with code 7 while it was starting');
     expect((failure as StartFailed).lastLines).toEqual(['starting', 'cannot go on: no disk']);
   });
 

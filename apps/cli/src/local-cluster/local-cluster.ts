@@ -51,8 +51,8 @@ export type NameProblem =
   | { readonly kind: 'running'; readonly pid: number };
 
 export function formatExit(exit: Exit): string {
-  if (exit.signal !== null) return `was ended by ${exit.signal}`;
-  return exit.code === null ? 'could not be started' : `ended with exit code ${exit.code}`;
+  if (exit.signal !== null) return `was killed by ${exit.signal}`;
+  return exit.code === null ? 'could not be started' : `exited with code ${exit.code}`;
 }
 
 export class LocalCluster {

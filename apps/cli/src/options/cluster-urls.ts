@@ -29,7 +29,7 @@ export function urlsFor(context: CliContext, options: ClusterOptions): readonly 
   if (state !== null) return state.urls;
   // `--data` names one cluster, so do not fall back to another that happens to run here.
   if (options.data !== undefined)
-    throw new CliError(EXIT.noCluster, `no local cluster runs there (there is no ${stateFileOf(home)})`);
+    throw new CliError(EXIT.noCluster, `no local cluster is running there (there is no ${stateFileOf(home)})`);
   const coordinators = urlsIn(context, 'MUSTER_CLUSTER_COORDINATORS');
   return coordinators.length > 0 ? coordinators : [gatewayUrlAt(0), ...coordinatorUrlsAt(0, COORDINATOR_COUNT)];
 }

@@ -25,7 +25,7 @@ export function coordinatorsOf({ env, cwd }: CliContext, { coordinator, data }: 
   const home = findHome(cwd, data);
   const state = readState(home);
   if (state === null && data !== undefined)
-    throw new CliError(EXIT.noCluster, `no local cluster runs there (there is no ${stateFileOf(home)})`);
+    throw new CliError(EXIT.noCluster, `no local cluster is running there (there is no ${stateFileOf(home)})`);
   const local = state?.processes.flatMap(({ role, httpUrl }) => (role === 'coordinator' ? (httpUrl ?? []) : [])) ?? [];
   return local.length > 0 ? local : coordinatorUrlsAt(0, COORDINATOR_COUNT);
 }

@@ -59,7 +59,7 @@ export async function confirm(
 ): Promise<void> {
   if (yes) return;
   if (ask === null)
-    throw new CliError(EXIT.usage, `this cannot be undone, and there is no terminal to ask in: confirm with --yes`);
+    throw new CliError(EXIT.usage, `this cannot be undone, and there is no terminal to prompt in: confirm with --yes`);
   if (!/^y(es)?$/i.test((await ask(`${question} [y/N] `)).trim())) throw new CliError(EXIT.failed, otherwise);
 }
 

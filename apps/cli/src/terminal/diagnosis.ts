@@ -27,7 +27,7 @@ export function diagnose(
 ): Finding[] {
   return [
     ...(raft === null && hasNoCoordinators(status)
-      ? ok('coordinators', 'none are needed: gateways keep the members')
+      ? ok('coordinators', 'none are needed: gateways track the members')
       : ofCoordinators(raft, status)),
     ...ofReleases(reports),
     ...ofMembers(status, nowUnixMs),
@@ -47,7 +47,7 @@ export function diagnose(
   ];
 }
 
-/** True for a cluster whose gateways keep the membership in a shared backend instead. */
+/** True for a cluster whose gateways track the membership in a shared backend instead. */
 export const hasNoCoordinators = ({ hasQuorum, leaderId, membership }: ClusterStatus): boolean =>
   hasQuorum && leaderId === null && !Object.values(membership).some(({ service }) => service === 'coordinator');
 
@@ -113,7 +113,7 @@ function ofServices(reports: readonly SelfReport[]): Finding[] {
   const found = answering.flatMap(({ member, failing }) =>
     (failing ?? []).map((text) => wrong('services', `${member.nodeId} is not ready: ${text}`, null)),
   );
-  const all = answering.length === 0 ? [] : ok('services', `${answering.length} say that they are ready`);
+  const all = answering.length === 0 ? [] : ok('services', `${answering.length} are ready`);
   return [
     ...(found.length === 0 ? all : found),
     ...(silent.length === 0
@@ -126,12 +126,12 @@ function ofClocks(reports: readonly SelfReport[]): Finding[] {
   const known = reports.filter((one): one is SelfReport & { aheadMs: number } => one.aheadMs !== null);
   const off = known.filter(({ aheadMs }) => Math.abs(aheadMs) > CLOCK_MS_MAX);
   if (known.length === 0) return [];
-  if (off.length === 0) return ok('clocks', 'agree with the one here, to some seconds');
+  if (off.length === 0) return ok('clocks', 'match this machine to within a few seconds');
   return off.map(({ member, aheadMs }) =>
     wrong(
       'clocks',
       `${member.nodeId} is ${formatDuration(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock here`,
-      'let both hosts follow a time server (NTP)',
+      'synchronise both hosts with NTP',
     ),
   );
 }
@@ -248,9 +248,9 @@ function ofLag(reports: readonly SelfReport[]): Finding[] {
   const consumers = reports.filter((one): one is SelfReport & { lag: number } => one.lag !== null);
   const behind = consumers.filter(({ lag }) => lag > LAG_MAX);
   if (consumers.length === 0) return [];
-  if (behind.length === 0) return ok('records', 'are stored as they come');
+  if (behind.length === 0) return ok('records', 'are stored without delay');
   return behind.map(({ member, lag }) =>
-    wrong('records', `${member.nodeId} has ${lag} still to store`, 'start more consumers, or look at the database'),
+    wrong('records', `${member.nodeId} has ${lag} still to store`, 'start more consumers, or check the database'),
   );
 }
 
@@ -279,7 +279,7 @@ function ofAccess({ isExposed, isLoopbackOnly }: ClusterStatus): Finding[] {
   if (isExposed !== true) return ok('access', 'other machines cannot perform operator actions without credentials');
   if (isLoopbackOnly !== true)
     return [
-      wrong('access', 'whoever reaches the cluster can change members', 'set tokens: docs/operating/security.md'),
+      wrong('access', 'anyone who can reach the cluster can change members', 'set tokens: docs/operating/security.md'),
     ];
   const text = 'open to the host and its containers only: the ports of coordinators are published on loopback';
   return [

@@ -1,4 +1,4 @@
-/** A problem as lines of a terminal: the reason, the tree from its cause to those affected, and its timeline. */
+/** A problem as lines of a terminal: its impact, who is affected, what to do, the details, and its timeline. */
 import type { Mute, Problem } from '@muster/contracts';
 import {
   affectedName,
@@ -7,7 +7,7 @@ import {
   hasKey,
   impactSentence,
   plain,
-  rootOf,
+  splitAdvice,
   symptomTitles,
   formatEnd,
   formatReturns,
@@ -19,6 +19,7 @@ import { noteSentences } from './silence-view.js';
 import type { Terminal } from './terminal.js';
 
 const INDENT = '  ';
+const MUSTER = 'muster ';
 /** Deep in a tree, text overflows rather than shrinks to a word a line. */
 const TEXT_COLUMNS_MIN = 24;
 
@@ -32,37 +33,61 @@ export const hanging = ({ columns }: Screen, text: string, first: string, others
 export const formatMute = ({ untilUnixMs, reason }: Mute): string =>
   `${reason}, until ${formatZonedMoment(untilUnixMs)}`;
 
-export function problemLines(screen: Screen, problem: Problem, mutes: readonly Mute[], nowUnixMs: number): string[] {
+/** What a problem is shown with. */
+export interface ProblemSetting {
+  readonly mutes: readonly Mute[];
+  readonly nowUnixMs: number;
+  /** Builds the full command line for this cluster from arguments such as `why a`. */
+  readonly command: (args: string) => string;
+}
+
+/** The impact and the next step come before the details, in the order of a message. */
+export function problemLines(screen: Screen, problem: Problem, setting: ProblemSetting): string[] {
   const { red, yellow, dim, bold } = screen.colours;
-  const { severity, title, earlier, reason, advice, key, openedAtUnixMs, returns } = problem;
+  const { severity, title, earlier, reason, advice } = problem;
   const isOpen = problem.closedAtUnixMs === undefined;
   const indented = (text: string): string[] => (text === '' ? [] : hanging(screen, text, INDENT));
-  const facts = isOpen
-    ? [
-        key,
-        `for ${formatSeconds(nowUnixMs - openedAtUnixMs)}`,
-        ...mutes.filter((one) => hasKey(problem, one.key)).map(formatMute),
-      ]
-    : [key, severity, `opened ${formatMoment(openedAtUnixMs)}`];
   const [label, paint] = isOpen
     ? [severity, severity === 'critical' ? red : yellow]
     : [plain(formatEnd(problem)), bold];
-  const [root, tree] = [rootOf(problem), affectedTree(problem)];
   return [
     ...hanging(screen, `${label}: ${title}`, '').map((line, at) => (at === 0 ? line.replace(label, paint) : line)),
     ...noteSentences(problem).flatMap(indented),
-    ...indented(earlier === undefined ? '' : `Before that: ${earlier}.`),
-    ...indented(reason),
     ...indented(impactSentence(problem)),
+    ...affectedLines(screen, problem),
+    ...(isOpen ? adviceLines(screen, advice, setting) : []),
+    ...indented(reason && `Details: ${reason}`),
     ...symptomLines(screen, problem),
-    // The title names a known cause already, so it is repeated only as the root of a tree.
-    ...indented(root === null || (root.isKnown && tree.length === 0) ? '' : `${root.label}: ${root.name}`),
-    ...treeLines(screen, tree, INDENT),
-    ...indented(isOpen ? `What to do: ${advice}` : ''),
-    ...indented([...facts, ...(returns === undefined ? [] : [`came back ${formatReturns(returns)}`])].join(', ')).map(
-      (line) => dim(line),
-    ),
+    ...indented(earlier === undefined ? '' : `Earlier: ${earlier}.`),
+    ...indented(formatFooter(problem, setting)).map((line) => dim(line)),
   ];
+}
+
+function formatFooter(problem: Problem, { mutes, nowUnixMs }: ProblemSetting): string {
+  const { key, severity, openedAtUnixMs, returns } = problem;
+  const facts =
+    problem.closedAtUnixMs === undefined
+      ? [
+          `open for ${formatSeconds(nowUnixMs - openedAtUnixMs)}`,
+          ...mutes.filter((one) => hasKey(problem, one.key)).map(formatMute),
+        ]
+      : [severity, `opened ${formatMoment(openedAtUnixMs)}`];
+  return [`Key: ${key}`, ...facts, ...(returns === undefined ? [] : [`came back ${formatReturns(returns)}`])].join(
+    ', ',
+  );
+}
+
+/** Each command gets a line of its own and is never wrapped, so that it can be copied. */
+const adviceLines = (screen: Screen, advice: string, { command }: ProblemSetting): string[] =>
+  splitAdvice(`What to do: ${advice}`).flatMap((part) => {
+    if ('text' in part) return hanging(screen, part.text, INDENT);
+    const line = plain(part.command);
+    return INDENT + INDENT + screen.colours.bold(line.startsWith(MUSTER) ? command(line.slice(MUSTER.length)) : line);
+  });
+
+function affectedLines(screen: Screen, problem: Problem): string[] {
+  const lines = treeLines(screen, affectedTree(problem), INDENT);
+  return lines.length === 0 ? [] : [`${INDENT}Affected:`, ...lines];
 }
 
 function symptomLines(screen: Screen, problem: Problem): string[] {

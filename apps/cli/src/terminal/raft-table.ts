@@ -21,7 +21,7 @@ export function problems({ answers, leader, best, members }: RaftView): string[]
   return [
     ...(groups.length > 1
       ? [
-          `there are ${groups.length} groups: ${groups.join(', and ')}: each decides for itself. Compare cluster.coordinators and raft.expect of all of them; those that founded one by mistake begin anew with an empty data folder`,
+          `there are ${groups.length} groups: ${groups.join(', and ')}: each decides for itself. Compare cluster.coordinators and raft.expect of all of them; those that founded one by mistake must start over with an empty data folder`,
         ]
       : []),
     ...(leader === null ? [`nobody leads: ${answering} of ${voters.length} voters answer, ${needed} are needed`] : []),
@@ -30,7 +30,7 @@ export function problems({ answers, leader, best, members }: RaftView): string[]
       const why = whyAway(status);
       if (why === null) return [];
       const isLast = leader !== null && answering === needed && peer.voter;
-      return [`${peer.nodeId} ${why}${isLast ? ': no other may fail now' : ''}`];
+      return [`${peer.nodeId} ${why}${isLast ? ': one more failure loses the quorum' : ''}`];
     }),
     ...members.flatMap(({ peer, status }) =>
       peer.voter || status === null ? [] : [`${peer.nodeId} has no vote yet: it is catching up`],
@@ -50,7 +50,7 @@ function whyAway(status: RaftStatus | null): string | null {
   if (status === null) return 'does not answer';
   const { state, detail } = status;
   const isAway = state === 'forming' || state === 'joining' || state === 'removed' || state === 'shutdown';
-  return isAway ? `takes no part (${detail === '' ? state : detail})` : null;
+  return isAway ? `is not participating (${detail === '' ? state : detail})` : null;
 }
 
 /** Describes which coordinators are in which group. */
@@ -76,11 +76,7 @@ export function describeRaft(
   const versions = stateVersionsOf(view);
   const advice = upgradeAdvice(versions);
   const verdict =
-    wrong.length === 0
-      ? green('healthy')
-      : leader === null
-        ? red('cannot agree on anything')
-        : yellow('needs attention');
+    wrong.length === 0 ? green('healthy') : leader === null ? red('has no quorum') : yellow('needs attention');
   const fact = (name: string, value: string): string => `  ${dim(name.padEnd(9))}${value}`;
   const voters = members.filter(({ peer }) => peer.voter).length;
   const rows = members.map(({ peer, status }) => [

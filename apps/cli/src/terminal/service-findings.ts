@@ -45,7 +45,7 @@ export function ofService(facts: ServiceFacts): Finding[] {
     'process',
     'unknown',
     processes === null ? 'processes can be asked only on Linux' : `no Node process of ${service} was found here`,
-    `look for a line with "muster:" in its standard error; if there is none, ${PRELOAD}`,
+    `check its standard error for a line with "muster:"; if there is none, ${PRELOAD}`,
   );
   return [
     inCluster,

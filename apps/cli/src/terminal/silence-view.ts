@@ -23,7 +23,7 @@ export function noteSentences({ acknowledged, silenced }: Problem): string[] {
 
 function whySilenced(note: SilenceNote): string {
   if (note.kind === 'recurring')
-    return `Not sent again: the same warning was sent at ${formatMoment(note.createdAtUnixMs)}. It is sent if it grows or lasts clearly longer`;
+    return `Not sent again: the same warning was sent at ${formatMoment(note.createdAtUnixMs)}. It is sent if it gets worse or lasts much longer`;
   return `Silenced ${note.kind === 'maintenance' ? 'for' : 'as'} ${note.kind} ${formatAuthor(note)}`;
 }
 
@@ -33,9 +33,9 @@ export const formatSubject = ({ key = '', hosts, symptom }: Silence): string =>
 /** When it applies. Each time states its zone. */
 export function formatTerm(silence: Silence, nowUnixMs: number, zone = findMachineZone(nowUnixMs)): string {
   const { kind, schedule, window, untilUnixMs } = silence;
-  if (kind === 'acknowledged') return 'until it closes or worsens';
+  if (kind === 'acknowledged') return 'until it is resolved or gets worse';
   if (window === undefined)
-    return `until it grows${untilUnixMs ? `, or until ${formatZonedMoment(untilUnixMs, zone)}` : ''}`;
+    return `until it gets worse${untilUnixMs ? `, or until ${formatZonedMoment(untilUnixMs, zone)}` : ''}`;
   const delay = window.fromUnixMs > nowUnixMs ? formatSeconds(window.fromUnixMs - nowUnixMs) : undefined;
   if (schedule === undefined) {
     const isOneOffset = zone.formatName(window.fromUnixMs) === zone.formatName(window.untilUnixMs);

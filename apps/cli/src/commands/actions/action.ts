@@ -44,7 +44,7 @@ export async function sendAction(
   if (!looksLikeResult(answer))
     throw new CliError(
       EXIT.failed,
-      `the answer to ${action} ${node} is not what a coordinator says: ${JSON.stringify(answer).slice(0, 200)}`,
+      `the answer to ${action} ${node} is not from a coordinator: ${JSON.stringify(answer).slice(0, 200)}`,
     );
   return answer;
 }
@@ -53,10 +53,10 @@ async function confirm({ ask }: CliContext, node: string): Promise<void> {
   if (ask === null)
     throw new CliError(
       EXIT.usage,
-      `evicting ${node} cannot be undone, and there is no terminal to ask in: confirm with --yes`,
+      `evicting ${node} cannot be undone, and there is no terminal to prompt in: confirm with --yes`,
     );
   const answer = await ask(`Evict ${node}? It is DOWN at once, and must restart to join again. [y/N] `);
-  if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(EXIT.failed, `${node} was left as it is`);
+  if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(EXIT.failed, `${node} was not changed`);
 }
 
 function sentence(
@@ -65,10 +65,10 @@ function sentence(
   { changed, member }: OperatorResult,
   uncordon: string,
 ): string {
-  const back = `\`${uncordon}\` takes that back.`;
+  const back = `\`${uncordon}\` undoes that.`;
   switch (action) {
     case 'cordon':
-      return changed ? `${node} gets no new work, even after a restart. ${back}` : `${node} was cordoned already.`;
+      return changed ? `${node} gets no new work, even after a restart. ${back}` : `${node} was already cordoned.`;
     case 'uncordon':
       if (!changed) return `${node} was neither cordoned nor draining.`;
       return member.marks.length > 0
@@ -76,12 +76,12 @@ function sentence(
         : `${node} is uncordoned: it gets work again if its status allows (it is ${member.status}).`;
     case 'drain':
       return changed
-        ? `${node} is draining: it finishes what it has and gets nothing new. ${back}`
-        : `${node} was draining already.`;
+        ? `${node} is draining: it finishes its current work and gets no new work. ${back}`
+        : `${node} was already draining.`;
     case 'evict':
       return changed
         ? `${node} is evicted: it is DOWN, and must restart to join again.`
-        : `${node} was gone already (${member.status}: ${rewordStored(member.reason)}).`;
+        : `${node} was already gone (${member.status}: ${rewordStored(member.reason)}).`;
   }
 }
 

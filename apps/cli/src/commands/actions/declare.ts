@@ -32,7 +32,7 @@ export function declareActions(program: Command, context: CliContext, done: (cod
         }),
       );
     });
-  command('drain', 'give a member no new work and let it finish what it has');
+  command('drain', 'give a member no new work and let it finish its current work');
   command('cordon', 'give a node no new work, even after restarts');
   command('uncordon', 'undo cordon and drain').alias('undrain');
   command('evict', 'declare a member DOWN; it must restart to join again');

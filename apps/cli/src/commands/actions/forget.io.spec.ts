@@ -41,7 +41,7 @@ test('forgets those that are named, with reason and name, and goes on behind one
   expect(ran.code).toBe(EXIT.failed);
   expect(ran.out.trimEnd().split('\n')).toEqual([
     'pod-1 is forgotten. A process with that name joins as a new member.',
-    expect.stringMatching(/^coordinator-3 is forgotten.*`muster raft peers remove coordinator-3` takes that back\.$/),
+    expect.stringMatching(/^coordinator-3 is forgotten.*`muster raft peers remove coordinator-3` undoes that\.$/),
   ]);
   expect(ran.err).toBe(`muster: pod-2 was not forgotten: ${ALIVE}\n`);
   expect(actions[0]).toEqual({

@@ -62,7 +62,7 @@ function sentence(node: string, { member }: OperatorResult, command: string): st
   const marks = member.marks.includes('cordoned') ? ' Its cordon is forgotten too.' : '';
   const vote =
     member.service === 'coordinator'
-      ? ` If it has a vote among the coordinators, \`${command} raft peers remove ${node}\` takes that back.`
+      ? ` If it has a vote among the coordinators, \`${command} raft peers remove ${node}\` undoes that.`
       : '';
   return `${node} is forgotten. A process with that name joins as a new member.${marks}${vote}`;
 }

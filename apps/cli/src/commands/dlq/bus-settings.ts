@@ -19,7 +19,7 @@ export function busSettingsFor({ env, cwd }: CliContext, data: string | undefine
       env: { MUSTER_BUS_URL: `embedded:${join(dirname(local.controlSocket), 'bus.sock')}` },
     });
   if (data !== undefined)
-    throw new CliError(EXIT.noCluster, `no local cluster runs there (there is no ${stateFileOf(home)})`);
+    throw new CliError(EXIT.noCluster, `no local cluster is running there (there is no ${stateFileOf(home)})`);
   if (!['MUSTER_BUS_URL', 'KAFKA_BROKERS', 'MUSTER_CONFIG'].some(isSet))
     throw new CliError(
       EXIT.noCluster,

@@ -69,7 +69,7 @@ export const withValue = (letter: Letter, value: Uint8Array): Letter => ({
 
 /** Null if it may be retried. An invalid record would only come back as one more dead letter. */
 export function whyNoRetry({ source, isValueDropped, record: { value } }: Letter): string | null {
-  if (source === 'heartbeats') return 'an old heartbeat says nothing about the present';
+  if (source === 'heartbeats') return 'old heartbeats are not replayed';
   if (isValueDropped) return 'its value was too large to be kept';
   if (value === null) return 'it has no value';
   const decoded = source === 'logs' ? decodeLog(value) : decodeClusterEvent(value);

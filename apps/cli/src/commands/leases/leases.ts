@@ -37,7 +37,7 @@ export async function runLeases(
     },
   );
   if (!Array.isArray((read as Partial<ClusterLeases> | null)?.leases))
-    throw new CliError(EXIT.failed, 'the answer is no list of leases: check --url');
+    throw new CliError(EXIT.failed, 'the response is not a list of leases: check --url');
   const { leases, hindrance, hasQuorum } = read as ClusterLeases;
   if (options.json) {
     terminal.print(JSON.stringify(read, null, 2));

@@ -93,10 +93,10 @@ test('kill and start work by name, and ps tells the truth between them', async (
   expect((await muster('kill', 'a')).err).toMatch(/a is not running; `muster start a` starts it/);
   const named = await muster('kill', 'a', '--data', join(visit.cwd, '.muster'));
   expect(named.err).toContain(`\`muster start a --data ${join(visit.cwd, '.muster')}\` starts it`);
-  expect((await muster('start', 'a')).out).toMatch(/a runs again, as pid \d+/);
+  expect((await muster('start', 'a')).out).toMatch(/a is running again, as pid \d+/);
   expect(await muster('start', 'a')).toMatchObject({
     code: EXIT.failed,
-    err: expect.stringMatching(/running already, as pid/),
+    err: expect.stringMatching(/already running, as pid/),
   });
 });
 
@@ -126,7 +126,7 @@ test('a second `up` in the same folder is refused with the pid of the first', as
   await runningCluster();
   expect(await muster('up')).toMatchObject({
     code: EXIT.alreadyRunning,
-    err: expect.stringContaining(`runs here already (pid ${process.pid})`),
+    err: expect.stringContaining(`is already running here (pid ${process.pid})`),
   });
 });
 
@@ -146,7 +146,7 @@ test('fewer coordinators than the cluster has are refused, for the others would 
   expect(await muster('up', '--coordinators', '1')).toMatchObject({
     code: EXIT.usage,
     err: expect.stringMatching(
-      /has 3 coordinators, and not all of them would be started\.\n.*--coordinators 3, or begin anew with --fresh --coordinators 1/,
+      /has 3 coordinators, and not all of them would be started\.\n.*--coordinators 3, or start over with --fresh --coordinators 1/,
     ),
   });
 });
@@ -156,7 +156,7 @@ test.each([['ps'], ['kill', 'a'], ['stop', 'a'], ['start', 'a'], ['down']])(
   async (...args) => {
     expect(await muster(...args)).toMatchObject({
       code: EXIT.noCluster,
-      err: expect.stringMatching(/no local cluster runs here .* Start one with `muster up`/),
+      err: expect.stringMatching(/no local cluster is running here .* Start one with `muster up`/),
     });
   },
 );

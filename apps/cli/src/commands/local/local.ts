@@ -100,7 +100,7 @@ export async function runStart(
     context,
     options,
     { name: options.name, pid: response.pid },
-    `${options.name} runs again, as pid ${response.pid}.${isMember ? ` \`${hint(context, options, 'watch')}\` shows it join.` : ''}`,
+    `${options.name} is running again, as pid ${response.pid}.${isMember ? ` \`${hint(context, options, 'watch')}\` shows it join.` : ''}`,
   );
   return EXIT.ok;
 }
@@ -161,7 +161,7 @@ function stateOrRefuse(home: string): ClusterState {
   if (state === null)
     throw new CliError(
       EXIT.noCluster,
-      `no local cluster runs here (there is no ${stateFileOf(home)}). Start one with \`npm start\`.`,
+      `no local cluster is running here (there is no ${stateFileOf(home)}). Start one with \`npm start\`.`,
     );
   return state;
 }

@@ -53,6 +53,6 @@ function refusal(name: string, problem: NameProblem): ControlResponse {
         message: `${name} is not running`,
       };
     case 'running':
-      return { ok: false, reason: 'running', message: `${name} is running already, as pid ${problem.pid}` };
+      return { ok: false, reason: 'running', message: `${name} is already running, as pid ${problem.pid}` };
   }
 }

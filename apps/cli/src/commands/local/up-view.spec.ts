@@ -55,7 +55,7 @@ test.each([
   expect(text.match(/muster start producer-1.*?(?=  |\n|$)/gm)).toEqual(
     Array(2).fill(`muster start producer-1${where}`),
   );
-  expect(text).toContain(`\`${again}\` goes on from here, \`${anew}\` begins anew.`);
+  expect(text).toContain(`\`${again}\` resumes with this data, and \`${anew}\` starts with none.`);
   expect(text).toContain(where === '' ? 'why NODE | ps\n' : `why NODE | ps, each with${where}\n`);
 });
 

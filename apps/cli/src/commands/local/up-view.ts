@@ -125,14 +125,14 @@ export class UpView {
 
   stopped(row: ProcessRow, isGraceful: boolean): void {
     if (isGraceful) this.note(row.name, 'stopped', '');
-    else this.note(row.name, this.colours.yellow('killed'), 'it did not stop by itself');
+    else this.note(row.name, this.colours.yellow('killed'), 'it did not stop in time');
   }
 
   /** Reports one stopped process while the cluster keeps running. */
   stoppedOne(row: ProcessRow, isGraceful: boolean): void {
     this.note(
       row.name,
-      this.colours.yellow(isGraceful ? 'stopped' : 'killed: it did not stop by itself'),
+      this.colours.yellow(isGraceful ? 'stopped' : 'killed: it did not stop in time'),
       this.startCommand(row),
     );
   }
@@ -141,7 +141,7 @@ export class UpView {
     const again = this.where === '' ? 'npm start' : `npm start --${this.where}`;
     const anew = `npm start --${this.where} --fresh`;
     this.terminal.print();
-    const line = `Everything is stopped. \`${again}\` goes on from here, \`${anew}\` begins anew.`;
+    const line = `Everything is stopped. \`${again}\` resumes with this data, and \`${anew}\` starts with none.`;
     this.terminal.print(`  ${this.colours.dim(asCalledHere(line, this.terminal.command))}`);
   }
 
@@ -165,11 +165,11 @@ export class UpView {
         this.note(
           '',
           this.colours.red('no quorum'),
-          'nothing is decided until most of the coordinators are back; the last view stays',
+          'membership cannot change until a majority of the coordinators is back',
         );
         break;
       case 'quorum-back':
-        this.note('', this.colours.green('quorum again'), 'decisions go on');
+        this.note('', this.colours.green('quorum again'), 'membership changes resume');
         break;
     }
   }
@@ -181,7 +181,7 @@ export class UpView {
   private quote(name: string, lines: readonly string[]): void {
     const file = relative(this.context.cwd, `${this.options.home}/logs/${name}.log`);
     this.terminal.complain(
-      `    ${this.colours.dim(lines.length === 0 ? `It left nothing in ${file}` : `Its last lines, from ${file}:`)}`,
+      `    ${this.colours.dim(lines.length === 0 ? `It wrote nothing to ${file}` : `Its last lines, from ${file}:`)}`,
     );
     for (const line of lines) this.terminal.complain(`    ${this.colours.dim('│')} ${line}`);
   }
@@ -240,12 +240,12 @@ export class UpView {
     print(`  Open    ${cyan(this.options.gatewayUrl)}`);
     if (victim !== undefined) {
       print(
-        `  Try     ${bold(`kill -9 ${victim.pid}`)}  ${dim(`and watch ${victim.name} go; then, in another terminal,`)}`,
+        `  Try     ${bold(`kill -9 ${victim.pid}`)}  ${dim(`and watch ${victim.name} go DOWN; then, in another terminal,`)}`,
       );
       print(`          ${bold(this.startCommand(victim))}  ${dim('brings it back')}`);
     }
     if (leader !== undefined)
-      print(`          ${bold(`kill -9 ${leader.pid}`)}  ${dim('and watch another coordinator lead')}`);
+      print(`          ${bold(`kill -9 ${leader.pid}`)}  ${dim('and watch another coordinator take over')}`);
     print(
       `  Look    ${bold(this.terminal.command)} ${dim(`status | members | watch | why NODE | ps${this.where === '' ? '' : `, each with${this.where}`}`)}`,
     );

@@ -221,14 +221,14 @@ async function refuseSecondCluster(context: CliContext, home: string): Promise<v
   terminal.print(`  An earlier cluster here lost its \`muster up\` (pid ${state.up.pid}).`);
   if (count > 0) terminal.print(`  Waiting for its last ${count === 1 ? 'process' : `${count} processes`} to stop …`);
   const killedCount = await untilGone(state);
-  if (killedCount > 0) terminal.print(`  ${killedCount} did not stop by themselves and were killed.`);
+  if (killedCount > 0) terminal.print(`  ${killedCount} did not stop in time and were killed.`);
   removeSockets(state.controlSocket);
   removeState(home);
 }
 
 function alreadyRunning(state: ClusterState, command: string): string {
   return [
-    `a cluster runs here already (pid ${state.up.pid}): ${state.urls[0] ?? ''}`,
+    `a cluster is already running here (pid ${state.up.pid}): ${state.urls[0] ?? ''}`,
     `  ${command} ps      shows its processes`,
     `  ${command} down    stops it`,
     'A second one needs its own ports and folder: npm start -- --port-offset 1000 --data .muster-2',
@@ -241,7 +241,7 @@ function refuseMinority(home: string, coordinators: number): void {
   if (coordinators >= known) return;
   throw new CliError(
     EXIT.usage,
-    `the cluster in ${home} has ${known} coordinators, and not all of them would be started.\nStart it with --coordinators ${known}, or begin anew with --fresh --coordinators ${coordinators}.`,
+    `the cluster in ${home} has ${known} coordinators, and not all of them would be started.\nStart it with --coordinators ${known}, or start over with --fresh --coordinators ${coordinators}.`,
   );
 }
 

@@ -79,7 +79,7 @@ async function restoreState(
       'This brings back the saved members, cordons and rules. Type the name of the cluster to confirm: ',
     ));
   if (confirm === undefined)
-    throw new CliError(EXIT.usage, 'there is no terminal to ask in: pass --confirm with the name of the cluster');
+    throw new CliError(EXIT.usage, 'there is no terminal to prompt in: pass --confirm with the name of the cluster');
   const current = await fetchSnapshot(context, { ...options, stale: false }, secretFor(context, options));
   return restoreSnapshot(context, { ...options, confirm: confirm.trim() }, mergedState(saved, current));
 }

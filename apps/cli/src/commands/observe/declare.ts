@@ -62,7 +62,7 @@ export function declareObserving(program: Command, context: CliContext, done: (c
       .command('wait')
       .description('wait until the cluster is healthy; exit code 4 on timeout')
       .addOption(new Option('--for <what>', 'what to wait for').choices(['healthy']).default('healthy'))
-      .option('--service <service...>', 'look at members of these services only')
+      .option('--service <service...>', 'check members of these services only')
       .option('--count <count>', 'this many HEALTHY members (of each --service) are enough (default: all)', atLeast(1))
       .option('--within <time>', 'how long to wait, such as 90s or 5m', duration, 120_000),
   ).action(async ({ service = [], count, within, ...flags }: WaitFlags) => {

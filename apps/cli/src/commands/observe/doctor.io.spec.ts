@@ -181,7 +181,7 @@ test('a service of yours without /health/ready is named, and no fault', async ()
   });
 });
 
-test('where gateways keep the members, nobody asks for coordinators', async () => {
+test('where gateways track the members, nobody asks for coordinators', async () => {
   const url = await visit.serve(({ path }) =>
     path === '/cluster/status'
       ? [200, { totalNodes: 0, healthyNodes: 0, hasQuorum: true, leaderId: null, membership: {} }]

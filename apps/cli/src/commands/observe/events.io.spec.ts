@@ -75,7 +75,7 @@ test.each([
   expect(ids).toEqual(indexes.map((index) => `muster/1/${index}`));
 });
 
-test('a state that does not exist is a mistake of usage that lists those there are', async () => {
+test('a state that does not exist is a mistake of usage that lists the known ones', async () => {
   expect(await muster('events', '--state', 'DEAD')).toMatchObject({
     code: EXIT.usage,
     err: expect.stringMatching(/There are JOINING, HEALTHY/),

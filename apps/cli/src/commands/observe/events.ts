@@ -95,7 +95,7 @@ async function follow(
       since = more.since;
       show(more.events);
     } catch (error) {
-      if (!isLost) terminal.complain(`muster: lost sight of the cluster: ${messageOf(error)}; trying again …`);
+      if (!isLost) terminal.complain(`muster: lost the connection to the cluster: ${messageOf(error)}; trying again …`);
       isLost = true;
     }
     await pause(FOLLOW_EVERY_MS, undefined, { signal }).catch(() => undefined);

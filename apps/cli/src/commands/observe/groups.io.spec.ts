@@ -56,7 +56,7 @@ const NO_QUORUM = {
 test('without a leader, the groups are shown as one coordinator knows them, with a warning', async () => {
   const url = await visit.serve(({ path }) => (path.endsWith('&consistency=stale') ? [200, body] : [503, NO_QUORUM]));
   const { code, out, err } = await visit.muster(['groups', 'billing', '--url', url]);
-  expect([code, err]).toEqual([EXIT.ok, expect.stringContaining('no leader answers')]);
+  expect([code, err]).toEqual([EXIT.ok, expect.stringContaining('there is no leader')]);
   expect(out).toContain('billing-2');
 });
 

@@ -42,12 +42,10 @@ export async function runGroups(
     const stale = await ask(`${path}${group === undefined ? '?' : '&'}consistency=stale`).catch(() => {
       throw error;
     });
-    terminal.complain(
-      'muster: no leader answers, so this is what one coordinator knows; `muster raft status` says more',
-    );
+    terminal.complain('muster: there is no leader, so this is the view of one coordinator; check `muster raft status`');
     return stale;
   });
-  if (!isGroups(answer)) throw new CliError(EXIT.failed, 'the answer is no list of consumer groups: check --url');
+  if (!isGroups(answer)) throw new CliError(EXIT.failed, 'the response is not a list of consumer groups: check --url');
   const problems = kafkaProblems(answer).map((problem) => plain(problem));
   if (group !== undefined && answer.groups.length === 0) {
     const unknown = `no group is called '${group}': \`${sameCluster(terminal.command, 'groups', options)}\` lists them`;

@@ -87,7 +87,7 @@ async function ask<T>(
     const { code, message = `answered ${status}` } = (body ?? {}) as Partial<ErrorBody>;
     if (code === 'HISTORY_UNKNOWN') throw new NoHistory(EXIT.failed, plain(message));
     if (code === 'QUERY_INVALID') throw new CliError(EXIT.usage, withOptionNames(plain(message)));
-    faults.push(`  ${url}: ${status === 404 ? 'it is no gateway, or an older one' : plain(message)}`);
+    faults.push(`  ${url}: ${status === 404 ? 'it is not a gateway, or an older one' : plain(message)}`);
   }
   throw new CliError(EXIT.noCluster, ['the history cannot be read.', ...faults].join('\n'));
 }

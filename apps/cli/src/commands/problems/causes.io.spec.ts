@@ -43,14 +43,12 @@ const answer: ClusterProblems = {
 const membership = { 'web-1': { nodeId: 'web-1', service: 'web', status: 'HEALTHY', marks: [] } };
 const TREE = `
   Impact: Work of web hangs.
-  Symptoms:
-  - db fails
-  - db is slow
-  Cause: db
+  Affected:
   ├─ orders (4 of 5 queries fail): 2 members crashed
   │  └─ web (3 of 3 calls fail)
   └─ group mail: it is stuck
 `;
+const SYMPTOMS = '\n  Symptoms:\n  - db fails\n  - db is slow\n';
 
 async function muster(...args: string[]): ReturnType<Visit['muster']> {
   const url = await visit.serve(({ path }) => {
@@ -64,7 +62,9 @@ async function muster(...args: string[]): ReturnType<Visit['muster']> {
 test.each(['problems', 'problems web', 'problems db:5432', 'why web'])(
   '`%s` shows impact, symptoms and tree',
   async (words) => {
-    expect((await muster(...words.split(' '))).out).toContain(TREE);
+    const { out } = await muster(...words.split(' '));
+    expect(out).toContain(`${TREE}  What to do: `);
+    expect(out).toContain(SYMPTOMS);
   },
 );
 

@@ -21,14 +21,14 @@ export function declareSilences(program: Command, context: CliContext, done: (co
     'acknowledged',
     program
       .command('ack')
-      .description('acknowledge a problem: tell the receivers that you have it, and stop the reminders of Muster')
+      .description('acknowledge a problem: tell the receivers that you are working on it, and stop reminders')
       .argument('<key>', KEY),
   );
   beginning(
     'expected',
     program
       .command('expect')
-      .description('send nothing about one symptom, or about a pattern of hosts, until it grows')
+      .description('silence one symptom, or a pattern of hosts, until it gets worse')
       .argument('[key]', KEY)
       .option('--symptom <text>', 'if the problem has several: a part of its title, or its id')
       .option('--hosts <pattern>', "instead of a key: such as '*.example.com'")

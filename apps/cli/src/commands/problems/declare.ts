@@ -32,11 +32,9 @@ export function declareProblems(program: Command, context: CliContext, done: (co
   withClusterOptions(
     program
       .command('problems')
-      .description(
-        'what needs a person, why, and what to do; exit code 4 if a problem is open and no operator has silenced it',
-      )
-      .argument('[key]', `show one problem, open or closed, with its timeline: ${KEY}`)
-      .option('--closed', 'also list those that have closed lately; with a key, show its latest closed one')
+      .description('list open problems with their impact and what to do; exit code 4 if one is open and not silenced')
+      .argument('[key]', `show one problem, open or resolved, with its timeline: ${KEY}`)
+      .option('--closed', 'also list recently resolved problems; with a key, show its latest resolved one')
       .addOption(
         new Option('--history', 'list those of the last 30 days, and their noisiest sources').conflicts([
           'closed',
@@ -78,7 +76,7 @@ export function declareProblems(program: Command, context: CliContext, done: (co
     .command('replay')
     .description('the problems and messages that a recording gives; needs no cluster')
     .argument('<file>', 'from `problems KEY --record FILE`')
-    .option('--explain', 'after each message, print what each stage of the diagnosis had made')
+    .option('--explain', 'after each message, print the result of each stage of the diagnosis')
     .option('--json', 'print JSON')
     .action(async (file: string, flags: ReplayFlags) =>
       done(await (await import('./replay.js')).runReplay(context, file, flags)),
@@ -122,7 +120,7 @@ function declareActions(program: Command, context: CliContext, done: (code: Exit
       .command('notify')
       .description('notifications about problems')
       .command('test')
-      .description('let the leader send a trial message to every receiver, and show the answers')
+      .description('send a test message to every receiver, and show the responses')
       .argument('[receiver]', 'only this one, such as slack, payments or payments/email'),
   ).action(async (receiver: string | undefined, flags: ClusterFlags) =>
     done(

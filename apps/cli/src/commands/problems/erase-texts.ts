@@ -18,7 +18,7 @@ export async function runEraseTexts(
   const answer = await postAction(urls, '/cluster/problems/erase-texts', { key, by: userOf(context) }, { token });
   const { erasedCount, remains } = (answer ?? {}) as Partial<EraseTextsResult>;
   if (erasedCount === undefined || !Array.isArray(remains))
-    throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
+    throw new CliError(EXIT.failed, 'unexpected response, not from a coordinator: check --url');
   if (key !== null && erasedCount === 0)
     throw new CliError(
       EXIT.failed,

@@ -54,7 +54,7 @@ test.each([
 });
 
 test.each<[TimeFlags, string]>([
-  [{ at: '12:00', timeZone }, 'was 5 min ago (Europe/London, UTC+01:00), so this maintenance would be over already'],
+  [{ at: '12:00', timeZone }, 'was 5 min ago (Europe/London, UTC+01:00), so this maintenance would have ended already'],
   [{ at: '02:30 BST' }, 'Europe/London'],
   [{ at: '02:30', timeZone: 'EST' }, 'America/New_York'],
   [{ at: '02:30Z', timeZone }, 'give only one'],

@@ -45,7 +45,7 @@ export function readStart(
   if (fromUnixMs + forMs > nowUnixMs) return { fromUnixMs };
   throw usage(
     `--at '${at}' was ${formatSeconds(nowUnixMs - fromUnixMs)} ago (${zone.formatName(fromUnixMs)}), so this maintenance ` +
-      'would be over already: leave out --at to begin now, or give a later day, as in "tomorrow 02:30"',
+      'would have ended already: leave out --at to begin now, or give a later day, as in "tomorrow 02:30"',
   );
 }
 

@@ -44,7 +44,7 @@ function keyOf(given: string, answer: ClusterProblems): string {
   if (given !== '' && !given.includes('/')) return `service/${given}`;
   throw new CliError(
     EXIT.usage,
-    `'${plain(given)}' is no key: one begins with ${KINDS.map((kind) => `${kind}/`).join(', ')}`,
+    `'${plain(given)}' is not a key: a key begins with ${KINDS.map((kind) => `${kind}/`).join(', ')}`,
   );
 }
 

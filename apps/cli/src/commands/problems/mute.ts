@@ -35,7 +35,7 @@ export async function runMute(context: CliContext, options: MuteOptions): Promis
     { token },
   );
   const { mute, isOpen, notifiedReceivers, wasMutedForLonger } = (answer ?? {}) as Partial<MuteResult>;
-  if (mute === undefined) throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
+  if (mute === undefined) throw new CliError(EXIT.failed, 'unexpected response, not from a coordinator: check --url');
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   else if (mute === null) terminal.print(`${plain(key)} is not muted any more.`);
   else {

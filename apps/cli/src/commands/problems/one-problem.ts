@@ -21,16 +21,17 @@ interface ProblemOptions extends ClusterOptions {
 export async function runProblem(context: CliContext, options: ProblemOptions): Promise<ExitCode> {
   const { terminal } = context;
   const { openedAtUnixMs } = options;
+  const command = (args: string): string => sameCluster(terminal.command, args, options);
   const answer = await readProblems(urlsFor(context, options), tokenFor(context, options));
   const among = options.closed ? { ...answer, problems: [] } : answer;
   const key = keyToShow(options.key.trim(), among);
   const problem = findProblem(among, key, openedAtUnixMs);
   if (problem === undefined) {
     const when = openedAtUnixMs === undefined ? '' : ` that opened at ${formatMoment(openedAtUnixMs)}`;
-    const list = sameCluster(terminal.command, 'problems --closed', options);
+    const list = command('problems --closed');
     throw new CliError(
       EXIT.usage,
-      `no ${options.closed ? 'closed ' : ''}problem of ${plain(key)}${when} is known; \`${list}\` lists those there are`,
+      `no ${options.closed ? 'closed ' : ''}problem of ${plain(key)}${when} is known; \`${list}\` lists the known ones`,
     );
   }
   if (options.record !== undefined)
@@ -43,7 +44,7 @@ export async function runProblem(context: CliContext, options: ProblemOptions): 
   else
     terminal.print(
       ...(hasKey(problem, key) ? [] : [`${plain(key)} ${isOpen ? 'is' : 'was'} affected by this problem:`, '']),
-      ...problemLines(terminal, problem, answer.mutes, context.nowUnixMs()),
+      ...problemLines(terminal, problem, { mutes: answer.mutes, nowUnixMs: context.nowUnixMs(), command }),
       ...timelineLines(terminal, problem),
       ...(others.length === 0 ? [] : ['', `Other problems of ${plain(key)}`]),
       ...others.map((one) => `  --opened '${formatMoment(one.openedAtUnixMs)}'  ${plain(formatEnd(one))}`),

@@ -34,14 +34,14 @@ export async function runProblemHistory(
 
 function linesOf({ sinceUnixMs, problems, omittedCount, noisiest }: ProblemHistory, key: string): string[] {
   const since = formatMoment(sinceUnixMs);
-  if (problems.length === 0) return [`No problem${key && ` of ${plain(key)}`} has ended since ${since}.`];
+  if (problems.length === 0) return [`No problem${key && ` of ${plain(key)}`} was resolved since ${since}.`];
   const sources = noisiest.map((one) => [
     plain(one.key),
     ...[one.count, one.sentCount, one.criticalCount].map(String),
     formatSeconds(one.openMs),
   ]);
   return [
-    `${formatCount(problems.length + omittedCount, 'problem')} ended since ${since}. The noisiest sources:`,
+    `${formatCount(problems.length + omittedCount, 'problem')} resolved since ${since}. The noisiest sources:`,
     '',
     ...layOutTable(SOURCES, sources),
     '',

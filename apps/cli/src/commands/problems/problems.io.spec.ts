@@ -29,12 +29,26 @@ const mute = { key: 'service/web', untilUnixMs: Date.now() + 60_000, reason: 'mu
 test('a problem is shown with reason, advice and key as plain text, and makes the exit code 4', async () => {
   const { out, code } = await visit.muster(['problems', '--closed', '--url', await visit.serve(() => [200, answer])]);
   expect(out).toMatch(
-    /^warning: web-2 has crashed\n {2}It \[2Jended\.\n {2}What to do: Start it again\.\n {2}service\/web, for /,
+    /^warning: web-2 has crashed\n {2}What to do: Start it again\.\n {2}Details: It \[2Jended\.\n {2}Key: service\/web, open for /,
   );
   expect(out).toContain('web-1 hangs (over after 40 s)');
-  expect(out).toContain('The receiver slack fails: it answered 404 (no_team).');
+  expect(out).toContain('The receiver slack is failing: it answered 404 (no_team).');
   expect(code).toBe(EXIT.unhealthy);
   expect(ofReceivers(answer)[0]).toMatchObject({ state: 'wrong', text: 'slack: it answered 404 (no_team)' });
+});
+
+test('each advised command stands unwrapped on its own line, and one of muster names this cluster', async () => {
+  const query = `SELECT ${'a_long_column_name, '.repeat(9)}pid FROM pg_stat_activity;`;
+  const advice = `Find the lock: \`${query}\` If it is gone for good: \`muster forget web-2\``;
+  const url = await visit.serve(() => [200, { ...answer, problems: [{ ...problem, advice, impact: 'Some fail.' }] }]);
+  const { out } = await visit.muster(['problems', '--url', url]);
+  expect(out.split('\n').slice(1, 6)).toEqual([
+    '  Impact: Some fail.',
+    '  What to do: Find the lock:',
+    `    ${query}`,
+    '  If it is gone for good:',
+    `    muster forget web-2 --url ${url}`,
+  ]);
 });
 
 test('a muted problem is listed, and is no reason to fail', async () => {
@@ -74,7 +88,7 @@ test('a member stands for its problem, and a typo ends no mute', () => {
     'group/a/b',
     'zone/x',
   ]);
-  expect(() => keyToMute('servce/web', known)).toThrow('is no key');
+  expect(() => keyToMute('servce/web', known)).toThrow('is not a key');
   for (const given of ['Web', 'service/Web', 'job/Web/a', 'script/Web/a'])
     expect(() => keyToMute(given, known)).toThrow(/^no service can be called 'Web': .* Did you mean web\?$/);
   expect(keyToMute('job/web/Any name/at all', known)).toBe('job/web/Any name/at all');

@@ -17,16 +17,15 @@ export async function runProblems(
   const { terminal } = context;
   const answer = await readProblems(urlsFor(context, options), tokenFor(context, options));
   const { problems, mutes } = answer;
+  const command = (args: string): string => sameCluster(terminal.command, args, options);
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   else {
     const blocks = [
       ...(problems.length === 0
         ? [['No problem is open.']]
-        : problems.map((one) => problemLines(terminal, one, mutes, context.nowUnixMs()))),
+        : problems.map((one) => problemLines(terminal, one, { mutes, nowUnixMs: context.nowUnixMs(), command }))),
       options.closed ? closedLines(context, answer.closed) : [],
-      notesOf(answer, sameCluster(terminal.command, 'silences', options)).flatMap((note) =>
-        wrap(plain(note), terminal.columns ?? Infinity),
-      ),
+      notesOf(answer, command('silences')).flatMap((note) => wrap(plain(note), terminal.columns ?? Infinity)),
     ].filter((lines) => lines.length > 0);
     terminal.print(...blocks.flatMap((lines, at) => (at === 0 ? lines : ['', ...lines])));
   }
@@ -34,7 +33,7 @@ export async function runProblems(
 }
 
 function closedLines({ terminal }: CliContext, closed: readonly Problem[]): string[] {
-  if (closed.length === 0) return ['None has closed lately.'];
+  if (closed.length === 0) return ['No problem was resolved recently.'];
   const { dim } = terminal.colours;
   return closed.map(
     (one) =>
@@ -48,9 +47,11 @@ function notesOf({ problems, omittedCount, mutes, silences = [], receivers }: Cl
     ...(omittedCount === 0 ? [] : [`And ${formatCount(omittedCount, 'more problem')}.`]),
     ...ahead.map((mute) => `${mute.key} is ${formatMute(mute)}`),
     ...(silences.some(({ kind }) => kind !== 'recurring') ? [`\`${list}\` lists what is silenced.`] : []),
-    ...(receivers ?? []).flatMap(({ name, fault }) => (fault === '' ? [] : [`The receiver ${name} fails: ${fault}.`])),
+    ...(receivers ?? []).flatMap(({ name, fault }) =>
+      fault === '' ? [] : [`The receiver ${name} is failing: ${fault}.`],
+    ),
     ...(receivers?.length === 0 && problems.length > 0
-      ? ['Nobody is told of problems. Set a receiver, such as notify.slackUrl or notify.emailTo, at the coordinators.']
+      ? ['Notifications are off. Set a receiver, such as notify.slackUrl or notify.emailTo, on the coordinators.']
       : []),
   ];
 }

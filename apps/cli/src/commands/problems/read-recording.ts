@@ -41,7 +41,7 @@ export async function replayRecording(
 
 function headerIn(line: Line, refusal: (why: string) => CliError): Header {
   if (line.kind !== 'muster-recording')
-    throw refusal('is no recording: `muster problems KEY --record FILE` makes one, and a zip file must be unpacked');
+    throw refusal('is not a recording: `muster problems KEY --record FILE` makes one, and a zip file must be unpacked');
   if (line.format !== RECORDING_FORMAT)
     throw refusal(`has the format ${Number(line.format)}, and this version reads ${RECORDING_FORMAT}: upgrade muster`);
   if (!recordingPageSchema.shape.settings.safeParse(line.settings).success) throw refusal('is damaged at line 1');

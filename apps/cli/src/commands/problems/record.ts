@@ -39,7 +39,7 @@ export async function runRecord(
   const { file, hasTexts } = options;
   // It would otherwise take `--no-texts` for the name, and save the texts.
   if (file.startsWith('-')) throw new CliError(EXIT.usage, `--record needs the name of a file, not ${plain(file)}`);
-  if (key === MAJORITY_KEY) throw new CliError(EXIT.usage, `${key} is not recorded, because no coordinator led then`);
+  if (key === MAJORITY_KEY) throw new CliError(EXIT.usage, `${key} is not recorded, because there was no leader`);
   const { format, settings, chunks } = await download(context, problem, options);
   const header: Header = { kind: 'muster-recording', format, key, openedAtUnixMs, hasTexts, settings };
   const bytes = await buffer(pipeline(textOf(header, chunks), createGzip(), () => undefined));
@@ -71,7 +71,7 @@ async function download(context: CliContext, problem: Problem | null, options: C
       }),
     );
     if (data?.format === RECORDING_FORMAT) return data;
-    throw new CliError(EXIT.failed, 'the answer is no recording that this version reads: use that of the cluster');
+    throw new CliError(EXIT.failed, 'this version cannot read the recording: use the same version as the cluster');
   };
   const whole = await pageAt('');
   for (let count = 1; whole.next !== null; count++) {

@@ -62,7 +62,7 @@ test('--explain prints no control character of a route', async () => {
 
 test.each([
   ['is empty', ''],
-  ['is no recording', '{"problems":[]}'],
+  ['is not a recording', '{"problems":[]}'],
   ['has the format 2', TEXT.replace('"format":1', '"format":2')],
   ['is cut off after line', TEXT.replace('{"kind":"end"}', '')],
   ['beat.seq', TEXT.replace('"seq":', '"seq":-')],

@@ -108,7 +108,7 @@ function effectOf({ silence: { kind, key }, keys }: SilenceResult, { problems }:
   if (kind === 'maintenance') return 'What it causes is sent only if it is still broken afterwards.';
   if (keys.length > 0)
     return key
-      ? `This silences ${key}. It is sent again if it has another symptom, or grows.`
+      ? `This silences ${key}. It is sent again if it has another symptom, or gets worse.`
       : `This silences ${formatNames(keys)}.`;
   if (key === undefined) return 'No open warning matches it now. Critical problems of these hosts are still sent.';
   return problems.some((one) => one.key === key)
@@ -143,7 +143,7 @@ async function post(context: CliContext, options: ClusterOptions, route: string,
   const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
   const answer = await postAction(urls, `/cluster/problems/${route}`, { ...body, by: userOf(context) }, { token });
   if ((answer as Partial<SilenceResult> | null)?.silence !== undefined) return answer as SilenceResult;
-  throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
+  throw new CliError(EXIT.failed, 'unexpected response, not from a coordinator: check --url');
 }
 
 function print({ terminal }: CliContext, { json }: ClusterOptions, result: unknown, lines: string[]): ExitCode {

@@ -23,17 +23,17 @@ export async function runTestNotification(
   );
   const { receivers, sentBy = '' } = (answer ?? {}) as Partial<TestNotificationResult>;
   if (!Array.isArray(receivers))
-    throw new CliError(EXIT.failed, 'the answer is not what a coordinator says: check --url');
+    throw new CliError(EXIT.failed, 'unexpected response, not from a coordinator: check --url');
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   if (receivers.length === 0)
     throw new CliError(
       EXIT.failed,
-      `${plain(sentBy)} leads, and has no receiver: start all coordinators with MUSTER_NOTIFY_WEBHOOK_URL, MUSTER_NOTIFY_SLACK_URL, MUSTER_NOTIFY_EMAIL_TO or another receiver`,
+      `${plain(sentBy)} is the leader, and has no receiver: start all coordinators with MUSTER_NOTIFY_WEBHOOK_URL, MUSTER_NOTIFY_SLACK_URL, MUSTER_NOTIFY_EMAIL_TO or another receiver`,
     );
   const width = Math.max(...receivers.map(({ name }) => name.length));
   if (!options.json)
     terminal.print(
-      `${plain(sentBy)} has sent a trial message:`,
+      `${plain(sentBy)} sent a test message:`,
       ...receivers.map(({ name, fault, tookMs }) => {
         const outcome = fault === '' ? `delivered in ${formatShort(tookMs)}` : plain(fault);
         return `  ${fault === '' ? green('✓') : red('✗')} ${padRight(plain(name), width)}  ${outcome}`;

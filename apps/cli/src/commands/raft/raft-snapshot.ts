@@ -110,7 +110,7 @@ async function confirmation({ ask }: CliContext, given: string | undefined, snap
   if (ask === null)
     throw new CliError(
       EXIT.usage,
-      `restoring replaces what all coordinators agree on, and there is no terminal to ask in: pass --confirm with the name of the cluster`,
+      `restoring replaces what all coordinators agree on, and there is no terminal to prompt in: pass --confirm with the name of the cluster`,
     );
   return (
     await ask(

@@ -29,7 +29,7 @@ export async function runUpgrade(
   await confirm(
     context,
     options,
-    `Raise the agreed state from version ${stateVersion} to ${newest}? Releases that do not read version ${newest} can take no part in the group from then on: to go back, you will need a state that was saved before.`,
+    `Raise the agreed state from version ${stateVersion} to ${newest}? Releases that do not read version ${newest} cannot join the group from then on: to go back, you will need a state that was saved before.`,
     `the agreed state stays at version ${stateVersion}`,
   );
   const answer = (await send(context, options, 'POST', '/raft/upgrade', { to: newest })) as RaftUpgradeAnswer;

@@ -48,7 +48,9 @@ describe('status', () => {
     const { code, out } = await muster('status');
     expect([code, out]).toEqual([
       EXIT.unhealthy,
-      expect.stringMatching(/needs attention[^]*!\s+c3 does not answer: no other may fail now[^]*c3\s+no answer/),
+      expect.stringMatching(
+        /needs attention[^]*!\s+c3 does not answer: one more failure loses the quorum[^]*c3\s+no answer/,
+      ),
     ]);
   });
 
@@ -57,7 +59,7 @@ describe('status', () => {
     const { code, out } = await muster('status');
     expect([code, out]).toEqual([
       EXIT.unhealthy,
-      expect.stringMatching(/!\s+c3 takes no part \(the group refuses that\): no other may fail now/),
+      expect.stringMatching(/!\s+c3 is not participating \(the group refuses that\): one more failure loses the quorum/),
     ]);
   });
 
@@ -67,9 +69,7 @@ describe('status', () => {
     const { code, out } = await muster('status');
     expect([code, out]).toEqual([
       EXIT.unhealthy,
-      expect.stringMatching(
-        /cannot agree on anything\n\s+leader\s+none[^]*nobody leads: 2 of 3 voters answer, 2 are needed/,
-      ),
+      expect.stringMatching(/has no quorum\n\s+leader\s+none[^]*nobody leads: 2 of 3 voters answer, 2 are needed/),
     ]);
   });
 
@@ -214,7 +214,7 @@ test('an address at which no coordinator answers is not added', async () => {
   await raft.end('c3');
   expect(await muster('peers', 'add', gone)).toMatchObject({
     code: EXIT.noCluster,
-    err: expect.stringMatching(/does not say who it is: connect ECONNREFUSED.*start it first/),
+    err: expect.stringMatching(/did not identify itself: connect ECONNREFUSED.*start it first/),
   });
   expect(raft.changes).toEqual([]);
 });
@@ -226,12 +226,12 @@ test.each([
   const given = args.map((arg) => (arg === 'http://127.0.0.1:1' ? (raft.urls[0] ?? '') : arg));
   expect(await muster('peers', ...given)).toMatchObject({
     code: EXIT.usage,
-    err: expect.stringMatching(/no terminal to ask in: confirm with --yes/),
+    err: expect.stringMatching(/no terminal to prompt in: confirm with --yes/),
   });
   const questions: string[] = [];
   const ask = (question: string): Promise<string> => Promise.resolve(questions.push(question) === 1 ? 'n' : 'y');
   const asked = () => runMuster({ cwd, ask }, 'raft', 'peers', ...given, '--url', raft.urls[1] ?? '');
-  expect(await asked()).toMatchObject({ code: EXIT.failed, err: 'muster: c3 was left as it is\n' });
+  expect(await asked()).toMatchObject({ code: EXIT.failed, err: 'muster: c3 was not changed\n' });
   expect([raft.changes, questions]).toEqual([[], [expect.stringContaining('can never be used')]]);
   expect(await asked()).toMatchObject({ code: EXIT.ok });
 });

@@ -75,7 +75,7 @@ export async function runPeersRemove(
     context,
     options,
     `Remove ${node} from the group? Its data folder can never be used in it again.`,
-    `${node} was left as it is`,
+    `${node} was not changed`,
   );
   return change(context, options, {
     method: 'DELETE',
@@ -95,7 +95,7 @@ export async function runPeersReplace(
     context,
     options,
     `Replace ${node} by ${peer.nodeId} (${peer.httpUrl})? The data folder of ${node} can never be used in the group again.`,
-    `${node} was left as it is`,
+    `${node} was not changed`,
   );
   return change(context, options, {
     method: 'POST',
@@ -121,7 +121,9 @@ export async function runTransfer(
   if (options.json) context.terminal.print(JSON.stringify(answer, null, 2));
   else
     context.terminal.print(
-      leaderId === from ? `${leaderId} leads already.` : `${leaderId} leads; ${from} handed over in ${tookMs} ms.`,
+      leaderId === from
+        ? `${leaderId} is already the leader.`
+        : `${leaderId} leads; ${from} handed over in ${tookMs} ms.`,
     );
   return EXIT.ok;
 }
@@ -177,7 +179,7 @@ async function introductionOf(given: string): Promise<Newcomer> {
   const remedy =
     'Give the address at which the new coordinator answers HTTP, such as http://HOST:8081, and start it first';
   const answer = await getJson(`${url}/raft/introduction?nonce=${randomUUID()}`, ASK_MS_MAX).catch((error: unknown) => {
-    throw new CliError(EXIT.noCluster, `${url} does not say who it is: ${messageOf(error)}. ${remedy}`);
+    throw new CliError(EXIT.noCluster, `${url} did not identify itself: ${messageOf(error)}. ${remedy}`);
   });
   const { cluster, nodeId, storeId, httpUrl, raftUrl } = (answer.body ?? {}) as Partial<Newcomer>;
   if (

@@ -57,7 +57,7 @@ test('where one of two does not run, the other is alone, and how to start the fi
   expect(await rollout(['gateway'])).toMatchObject({
     code: EXIT.usage,
     err: expect.stringMatching(
-      /muster-gateway-2: .*\n +muster-gateway-1 does not run; `docker start muster-gateway-1` starts it/,
+      /muster-gateway-2: .*\n +muster-gateway-1 is not running; `docker start muster-gateway-1` starts it/,
     ),
   });
   expect(compose.ended).toEqual([]);

@@ -97,7 +97,7 @@ function requireSense(
 const howToStart = ({ command }: CliContext['terminal'], { name }: Process, options: RolloutCommandOptions): string => {
   const start =
     options.compose || options.recreate ? `docker start ${name}` : sameCluster(command, `start ${name}`, options);
-  return `${name} does not run; \`${start}\` starts it`;
+  return `${name} is not running; \`${start}\` starts it`;
 };
 
 async function confirmPauses(

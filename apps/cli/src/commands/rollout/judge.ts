@@ -41,12 +41,12 @@ export function whyNobodyTakesOver({ membership }: Observation, own: string): st
   const others = Object.values(membership).filter((one) => one.service === service && one.nodeId !== own);
   if (others.some(isServing)) return null;
   const states = others.map(({ nodeId, status, marks }) => `${nodeId} is ${[status, ...marks].join(', ')}`);
-  return `nobody could take over from ${own}: ${states.join(', ')}`;
+  return `no member could take over from ${own}: ${states.join(', ')}`;
 }
 
 /** Why stopping this coordinator would lose the majority, according to the leader; null if it would not. */
 export function whyNoMajority(leader: RaftStatus | null, own: string): string | null {
-  if (leader === null) return 'no coordinator leads now';
+  if (leader === null) return 'the coordinators have no leader';
   const voters = leader.peers.filter(({ voter }) => voter);
   if (voters.length === 1) return null;
   const needed = Math.floor(voters.length / 2) + 1;
@@ -54,7 +54,7 @@ export function whyNoMajority(leader: RaftStatus | null, own: string): string | 
   if (voters.length - 1 - away.length >= needed) return null;
   return away.length === 0
     ? `the coordinators have no majority without ${own}: there are only ${voters.length}`
-    : `the coordinators would have no majority without ${own}: ${away.join(' and ')} does not take part`;
+    : `the coordinators would have no majority without ${own}: ${away.join(' and ')} is not participating`;
 }
 
 /** Whether the coordinator is in touch with the leader, and has nearly all of its log. */
@@ -71,7 +71,7 @@ export function verdictOnReturn(member: MemberStatusView | undefined, incarnatio
   if (member === undefined || member.incarnation <= incarnation) return { kind: 'wait', why: 'has not come back' };
   const { status, marks, reason } = member;
   if (marks.includes('damped'))
-    return { kind: 'stop', why: 'came and went too often: it gets no work until it has been quiet for a while' };
+    return { kind: 'stop', why: 'is flapping: it gets no work until it has been stable for a while' };
   if (status === 'HEALTHY') return { kind: 'done' };
   if (status === 'DOWN') return { kind: 'stop', why: `is DOWN again: ${reason}` };
   return { kind: 'wait', why: `is ${status}${reason === '' ? '' : `: ${reason}`}` };

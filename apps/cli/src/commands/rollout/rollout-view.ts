@@ -94,7 +94,7 @@ export class RolloutView implements Listener {
     fact('done', done.length === 0 ? 'none' : done.map(({ name }) => name).join(', '));
     fact(
       'left',
-      `${left.map(({ name }) => name).join(', ')}${isRestarted ? dim(`  (${process.name} was restarted, and is not well yet)`) : ''}`,
+      `${left.map(({ name }) => name).join(', ')}${isRestarted ? dim(`  (${process.name} was restarted, and is not healthy yet)`) : ''}`,
     );
     if (requests.failed > 0) fact('requests', `${requests.failed} of ${requests.total} failed`);
     if (stillDrained === null) fact('drained', 'none');
@@ -117,7 +117,8 @@ export class RolloutView implements Listener {
   }
 
   private printIdle(): void {
-    for (const { name } of this.plan.idle) this.print(`  ${this.colours.dim(`${name} does not run, and is left out`)}`);
+    for (const { name } of this.plan.idle)
+      this.print(`  ${this.colours.dim(`${name} is not running, and is skipped`)}`);
   }
 
   private get colours() {

@@ -61,7 +61,7 @@ test.each([
   [
     'it is damped',
     (fleet: FakeFleet) => (fleet.onRestart = () => fleet.change('producer-1', { marks: ['damped'] })),
-    { at: 'producer-1', why: /came and went too often/, isRestarted: true },
+    { at: 'producer-1', why: /is flapping/, isRestarted: true },
   ],
   [
     'another member goes DOWN',
@@ -86,14 +86,14 @@ test.each([
     (fleet: FakeFleet) => fleet.change('producer-2', { marks: ['cordoned'] }),
     {
       at: 'producer-1',
-      why: /nobody could take over from producer-1: producer-2 is HEALTHY, cordoned/,
+      why: /no member could take over from producer-1: producer-2 is HEALTHY, cordoned/,
       isRestarted: false,
     },
   ],
   [
     'a gateway goes on sending requests to it',
     (fleet: FakeFleet) => (fleet.areGatewaysBlind = true),
-    { at: 'producer-1', why: /^a gateway goes on sending it requests/, isRestarted: false },
+    { at: 'producer-1', why: /^a gateway keeps sending it requests/, isRestarted: false },
   ],
   [
     'the coordinators have no majority',
@@ -119,7 +119,7 @@ test('no coordinator is restarted while another one is missed', async () => {
   const fleet = new FakeFleet(...COORDINATORS);
   fleet.change('coordinator-3', { status: 'DOWN' });
   const { halt, done } = await fleet.run('coordinator-1', 'coordinator-2');
-  expect(halt?.why).toMatch(/would have no majority without coordinator-2: coordinator-3 does not take part/);
+  expect(halt?.why).toMatch(/would have no majority without coordinator-2: coordinator-3 is not participating/);
   expect(done).toEqual([]);
 });
 

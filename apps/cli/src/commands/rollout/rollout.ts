@@ -240,7 +240,8 @@ export class Rollout {
       );
       await clock.pause(POLL_EVERY_MS);
     }
-    if (work === null) throw new Halt('a gateway goes on sending it requests: does that one still see the cluster?');
+    if (work === null)
+      throw new Halt("a gateway keeps sending it requests: check that gateway's connection to the cluster");
     return isIdle(work) ? [] : [`${formatWork(work)} did not end in time`];
   }
 

@@ -52,7 +52,7 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
     flags.host ?? variableOf(env, 'MUSTER_NODE_ADVERTISE_HOST') ?? (await hostTowards(coordinators)),
   );
   const at = `${urlHost(host)}:${port}`;
-  if (!isHost(host)) throw usage(`--host ${host} is no host name or IP address: leave out scheme and port`);
+  if (!isHost(host)) throw usage(`--host ${host} is not a host name or IP address: leave out scheme and port`);
   const address = port === undefined ? null : `${scheme}://${at}`;
   const urls = (flags.check ?? (address === null ? [] : [`tcp://${at}`])).map((given) => checkUrlOf(given, address));
   return {

@@ -97,10 +97,10 @@ async function wrap(
   // Either a server has ended and left a helper behind, or a launcher has left the server.
   if (program.isRunning && !isStopRequested() && (await member.hasStoppedListening())) await stop('SIGTERM');
   const wasLaunched = program.isRunning && !isStopRequested();
-  if (wasLaunched) say(`${command[0]} has ended; the program goes on as ${program.names}`);
+  if (wasLaunched) say(`${command[0]} has exited; the program keeps running as ${program.names}`);
   await program.ended;
   if (wasLaunched && isServer && !isStopRequested()) {
-    say(`what ${command[0]} had started has ended unasked, with an unknown exit code: that counts as a failure`);
+    say(`what ${command[0]} had started exited unexpectedly, with an unknown exit code: that counts as a failure`);
     return fail();
   }
   await Promise.all([member.leave(), tail?.text()]);

@@ -17,7 +17,10 @@ export async function takeFolder({ home, number }: ServerSettings): Promise<File
     mkdirSync(home, { recursive: true });
     const before = readState(home);
     if (!lock.take() || (before !== null && isSameProcess(before.up)))
-      throw new CliError(EXIT.alreadyRunning, `Muster runs on ${home} already. Stop it, or choose another --data.`);
+      throw new CliError(
+        EXIT.alreadyRunning,
+        `Muster is already running on ${home}. Stop it, or choose another --data.`,
+      );
     const other = readdirSync(home).find((name) => /^coordinator-\d$/.test(name) && !name.endsWith(`-${number}`));
     if (other !== undefined)
       throw new CliError(EXIT.usage, `${home} holds the data of ${other}: start it with --number ${other.slice(-1)}`);

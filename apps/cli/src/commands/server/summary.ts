@@ -7,7 +7,7 @@ export function summaryOf({ config, host, port, home, kafka }: ServerSettings, u
   const isLocal = isLoopback(host);
   const isGuarded = access.rolesFile !== undefined || tls.clientCerts === 'require';
   const fromOutside = isLocal ? url : `${new URL(url).protocol}//THIS-HOST:${port}`;
-  const open = `whoever reaches port ${port + 1} can change members: keep others away, or set access.rolesFile`;
+  const open = `anyone who can reach port ${port + 1} can change members: keep others away, or set access.rolesFile`;
   return [
     'Muster is ready.',
     `  page      ${url}`,

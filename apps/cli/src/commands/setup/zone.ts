@@ -36,7 +36,7 @@ async function zoneOfNode(context: CliContext, flags: ZoneFlags): Promise<string
   const { env, cwd, terminal } = context;
   const node = flags.node ?? variableOf(env, 'NODE_NAME') ?? '';
   if (!NODE_NAME.test(node))
-    throw new CliError(EXIT.usage, `'${node}' is no name of a node: set NODE_NAME from spec.nodeName, or give --node`);
+    throw new CliError(EXIT.usage, `'${node}' is not a node name: set NODE_NAME from spec.nodeName, or give --node`);
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = env;
   if (!host) throw new CliError(EXIT.usage, 'KUBERNETES_SERVICE_HOST is not set: run this command in a pod');
   const server = `https://${urlHost(host)}:${port}`;
@@ -61,6 +61,6 @@ async function labelsOf(url: string, account: string): Promise<ReadonlyMap<strin
   if (status === 403) throw new Error('status 403: let the service account of this pod get nodes');
   if (status !== 200) throw new Error(`status ${status}`);
   const node = nodeSchema.safeParse(JSON.parse(text));
-  if (!node.success) throw new Error('the answer is no node');
+  if (!node.success) throw new Error('the response is not a node');
   return new Map(Object.entries(node.data.metadata.labels));
 }

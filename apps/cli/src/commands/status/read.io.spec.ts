@@ -173,7 +173,7 @@ test('a folder without a cluster is not answered with another cluster', async ()
   for (const command of ['status', 'members', 'watch'])
     expect(await muster(command, '--data', 'nowhere')).toMatchObject({
       code: EXIT.noCluster,
-      err: expect.stringMatching(/no local cluster runs there/),
+      err: expect.stringMatching(/no local cluster is running there/),
     });
 });
 

@@ -33,15 +33,18 @@ export async function runStatus(context: CliContext, options: ClusterOptions): P
       'members',
       `${status.healthyNodes - unknownCount} of ${members.filter((member) => member.status !== 'LEFT').length} HEALTHY`,
     ],
-    ['quorum', status.hasQuorum ? 'yes' : red(`no: what is shown is the last that was agreed on${byGossip}`)],
-    ['leader', status.leaderId ?? (hasNoCoordinators(status) ? 'none needed: gateways keep the members' : red('none'))],
+    ['quorum', status.hasQuorum ? 'yes' : red(`no: this is the last agreed state${byGossip}`)],
+    [
+      'leader',
+      status.leaderId ?? (hasNoCoordinators(status) ? 'none needed: gateways track the members' : red('none')),
+    ],
     ['log', `index ${status.index ?? '–'}, term ${status.term ?? '–'}`],
     ['asked', `${url}, ${status.ageMs === undefined ? '' : `${formatDuration(status.ageMs)} old`}`],
   ];
   for (const [name, value] of facts) terminal.print(`  ${dim(name.padEnd(9))}${value}`);
   if (status.isExposed === true)
     terminal.print(
-      `  ${dim('access'.padEnd(9))}${yellow('open: whoever reaches the cluster can change members')}  ${dim('docs/operating/security.md says how to close it')}`,
+      `  ${dim('access'.padEnd(9))}${yellow('open: anyone who can reach the cluster can change members')}  ${dim('docs/operating/security.md says how to close it')}`,
     );
   for (const brake of status.brakes ?? []) {
     terminal.print(

@@ -34,5 +34,5 @@ test('a coordinator has none, and is passed over for a gateway', async () => {
   const gateway = await visit.serve(() => [200, body]);
   expect((await visit.muster(['routes', '--url', coordinator, gateway])).code).toBe(EXIT.ok);
   const { code, err } = await visit.muster(['routes', '--url', coordinator]);
-  expect([code, err]).toEqual([EXIT.noCluster, expect.stringContaining('it is no gateway')]);
+  expect([code, err]).toEqual([EXIT.noCluster, expect.stringContaining('it is not a gateway')]);
 });

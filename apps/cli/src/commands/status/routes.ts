@@ -111,7 +111,7 @@ async function readRoutes(context: CliContext, options: ClusterOptions): Promise
     try {
       const { status, body } = await getJson(`${url}/cluster/routes`, ANSWER_MS_MAX, { token });
       if (status === 200 && isRoutes(body)) return body;
-      refusals.push(`${url}: answered ${status}${status === 404 ? ', it is no gateway, or an older one' : ''}`);
+      refusals.push(`${url}: answered ${status}${status === 404 ? ', it is not a gateway, or an older one' : ''}`);
     } catch (error) {
       refusals.push(`${url}: ${messageOf(error)}`);
     }

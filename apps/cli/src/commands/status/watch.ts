@@ -35,7 +35,8 @@ export async function runWatch(context: CliContext, options: ClusterOptions): Pr
         }
       },
       onConnected() {},
-      onLost: (url, why) => terminal.complain(`muster: lost sight of the cluster: ${url}: ${why}; trying again …`),
+      onLost: (url, why) =>
+        terminal.complain(`muster: lost the connection to the cluster: ${url}: ${why}; trying again …`),
     },
     context.stopRequested,
     tokenFor(context, options),

@@ -40,6 +40,8 @@ export async function explainService(context: CliContext, name: string, options:
   }
   const [service] = withProblems(services, problems);
   const wrapped = (text: string): string[] => wrap(plain(text), terminal.columns ?? Infinity);
+  const command = (args: string): string => sameCluster(terminal.command, args, options);
+  const setting = { mutes: answer?.mutes ?? [], nowUnixMs: context.nowUnixMs(), command };
   const example = service?.faultyNodeIds[0] ?? ids[0];
   terminal.print(
     ...wrapped(
@@ -48,16 +50,12 @@ export async function explainService(context: CliContext, name: string, options:
         : `${name} is ${service.trouble ?? service.state}: ${rewordStored(service.reason)}`,
     ),
     ...(status.hasQuorum ? [] : ['No quorum: this may be out of date.']),
-    ...problems.flatMap((one) => ['', ...problemLines(terminal, one, answer?.mutes ?? [], context.nowUnixMs())]),
-    ...(problems.length > 0 ? [] : [answer === null ? 'The problems could not be read.' : 'No open problem names it.']),
+    ...problems.flatMap((one) => ['', ...problemLines(terminal, one, setting)]),
+    ...(problems.length > 0 ? [] : [answer === null ? 'The problems could not be read.' : 'It has no open problem.']),
     ...(performance === null ? [] : performanceLines(terminal, performance, minutes)),
     ...(example === undefined
       ? []
-      : [
-          '',
-          `Its members: ${someOf(ids)}`,
-          `\`${sameCluster(terminal.command, `why ${example}`, options)}\` explains one.`,
-        ]),
+      : ['', `Its members: ${someOf(ids)}`, `\`${command(`why ${example}`)}\` explains one.`]),
   );
   return true;
 }

@@ -43,7 +43,7 @@ export async function runWhy(
   if (!looksLikeWhy(answer))
     throw new CliError(
       EXIT.failed,
-      `the answer to why ${options.node} is not what a coordinator says: ${JSON.stringify(answer).slice(0, 200)}`,
+      `the answer to why ${options.node} is not from a coordinator: ${JSON.stringify(answer).slice(0, 200)}`,
     );
   if (options.json) terminal.print(JSON.stringify(answer, null, 2));
   else
