@@ -10,15 +10,7 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          # Tests build earlier releases from the history.
-          fetch-depth: 0
-          persist-credentials: false
-      - run: .ci/run
+    uses: ./.github/workflows/ci.yml
 
   # Each platform builds on its own kind of machine, so npm installs the right native modules and they can be tried.
   image:
