@@ -76,7 +76,7 @@ test('a member that is not well and not on trial is named when the wait is over'
   const { code, out } = await waitHealthy(await gateway(() => ({ status: 'DEGRADED', trialMs: null })), 0);
   expect({ code, ...(JSON.parse(out) as object) }).toMatchObject({
     code: 1,
-    sick: ['a is DEGRADED (back after DOWN)'],
+    sick: ['a is DEGRADED (started again after it was DOWN)'],
   });
 });
 
@@ -93,7 +93,7 @@ test('a gateway that does not answer is named', async () => {
 
 test('a member that is DOWN is named with the way to drop it', async () => {
   const { out } = await waitHealthy(await gateway(() => ({ status: 'DOWN', trialMs: null })), 0);
-  expect(out).toContain('a is DOWN (back after DOWN); if it will not come back: muster forget a');
+  expect(out).toContain('a is DOWN (started again after it was DOWN); if it will not come back: muster forget a');
 });
 
 test('a change from before the first look is dated by the cluster, not by when the script came to look', async () => {

@@ -45,7 +45,7 @@ const PLURAL: ReadonlyArray<readonly [RegExp, string]> = [
   [/^it was killed/, 'they were killed'],
   [/^it passes its/, 'they pass their'],
   [/^answers its/, 'answer their'],
-  [/^it does its job/, 'they do their job'],
+  [/^it has recovered/, 'they have recovered'],
   [/^the CPU of its host is/, 'the CPUs of their hosts are'],
   [/^its /, 'their '],
   [/^(\S+|most|many) of its /, '$1 of their '],

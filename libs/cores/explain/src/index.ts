@@ -61,7 +61,7 @@ export {
   formatTotal,
   unknownSentence,
 } from './history.js';
-export { rewordStored } from './stored-text.js';
+export { formatServiceReason, rewordStored } from './stored-text.js';
 export { kafkaProblems, reasonsOf } from './consumer-groups.js';
 export { formatCheck } from './checked.js';
 export { formatLeaseEnding, formatLeaseHolder, STALE_LEASES } from './leases.js';

@@ -1,5 +1,5 @@
 import { briefly } from './brief.js';
-import { rewordStored } from './stored-text.js';
+import { formatServiceReason, rewordStored } from './stored-text.js';
 
 const HOLDS = 'it holds partition 3 of "orders" for group "billing"';
 const NO_PROGRESS = 'it has made no progress on partition 3 of "orders" in group "billing" for 12 s';
@@ -25,6 +25,7 @@ test.each([
     'orders-1: it answered 31% of 2,400 requests with 500 in the last 30 s; the other three 0%',
     'orders-1: it returned 500 for 31% of 2,400 requests within 30 s; the other three 0%',
   ],
+  ['back after DOWN', 'started again after it was DOWN'],
   ['it failed 50% of 20 operations in the last 5 s', '50% of its 20 operations failed within 5 s'],
   ['it needs 400 ms for an answer; the other three 5 ms', 'it took 400 ms to respond; the other three 5 ms'],
   ['a, b cannot connect to http://x:1: nobody listens there', 'a, b cannot connect to http://x:1: connection refused'],
@@ -44,6 +45,11 @@ test.each([
   'cordoned by ada: its event loop is late',
   'the check "db" fails: it ended on an uncaught error',
 ])('what a user wrote in "%s" stays as it is', (text) => expect(rewordStored(text)).toBe(text));
+
+test("the figures in a service's reason are not presented as current", () =>
+  expect(
+    formatServiceReason('a is DOWN; b and c answer slowly (b: it needs 400 ms for an answer; the other two 5 ms)'),
+  ).toBe('a is DOWN; b and c answer slowly (b: when it began to fail, it took 400 ms to respond; the other two 5 ms)'));
 
 test('the figures of the mark failing are not presented as current', () => {
   const detail = 'it answered 89% of 45 requests with 500 in the last 2 s';

@@ -59,7 +59,9 @@ describe('status', () => {
     const { code, out } = await muster('status');
     expect([code, out]).toEqual([
       EXIT.unhealthy,
-      expect.stringMatching(/!\s+c3 is not participating \(the group refuses that\): one more failure loses the quorum/),
+      expect.stringMatching(
+        /!\s+c3 is not participating \(the group refuses that\): one more failure loses the quorum/,
+      ),
     ]);
   });
 

@@ -1,6 +1,6 @@
 /** `muster services`: whether each service is serving, impaired or down, and why. */
 import type { ClusterServices } from '@muster/contracts';
-import { type ShownService, withProblems, rewordStored } from '@muster/explain';
+import { type ShownService, withProblems, formatServiceReason } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
@@ -45,7 +45,7 @@ function print(terminal: Terminal, hasQuorum: boolean, services: readonly ShownS
     `${service.servingCount} of ${service.expectedCount}`,
     service.faultyCount === 0 && service.trouble === undefined
       ? colours.dim(service.reason)
-      : rewordStored(service.reason),
+      : formatServiceReason(service.reason),
   ];
   const [titles = '', ...lines] = layOutTable(
     [{ title: 'SERVICE' }, { title: 'STATE' }, { title: 'SERVING', align: 'right' }, { title: 'REASON' }],
