@@ -30,7 +30,7 @@ export function problems({ answers, leader, best, members }: RaftView): string[]
       const why = whyAway(status);
       if (why === null) return [];
       const isLast = leader !== null && answering === needed && peer.voter;
-      return [`${peer.nodeId} ${why}${isLast ? ': one more failure loses the quorum' : ''}`];
+      return [`${peer.nodeId} ${why}${isLast ? ': the quorum is at risk' : ''}`];
     }),
     ...members.flatMap(({ peer, status }) =>
       peer.voter || status === null ? [] : [`${peer.nodeId} has no vote yet: it is catching up`],

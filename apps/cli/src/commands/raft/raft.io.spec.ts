@@ -48,9 +48,7 @@ describe('status', () => {
     const { code, out } = await muster('status');
     expect([code, out]).toEqual([
       EXIT.unhealthy,
-      expect.stringMatching(
-        /needs attention[^]*!\s+c3 does not answer: one more failure loses the quorum[^]*c3\s+no answer/,
-      ),
+      expect.stringMatching(/needs attention[^]*!\s+c3 does not answer: the quorum is at risk[^]*c3\s+no answer/),
     ]);
   });
 
@@ -59,9 +57,7 @@ describe('status', () => {
     const { code, out } = await muster('status');
     expect([code, out]).toEqual([
       EXIT.unhealthy,
-      expect.stringMatching(
-        /!\s+c3 is not participating \(the group refuses that\): one more failure loses the quorum/,
-      ),
+      expect.stringMatching(/!\s+c3 is not participating \(the group refuses that\): the quorum is at risk/),
     ]);
   });
 
