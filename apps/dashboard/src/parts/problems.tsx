@@ -58,16 +58,16 @@ export function ProblemList({
                 <Shape state={shapeOf(problem)} label={problem.severity} />
                 <b>{problem.title}</b>
                 <Ago unixMs={changeOf(problem)?.atUnixMs ?? problem.openedAtUnixMs} className={styles.quiet} />
+                {problem.impact === undefined ? null : <span className={styles.reason}>{impactSentence(problem)}</span>}
+                {problem.affected === undefined ? null : (
+                  <span className={styles.reason}>{affectedSentence(problem)}</span>
+                )}
                 <span className={styles.reason}>
                   {problem.reason}
                   {mute === undefined ? null : (
                     <span className={styles.quiet}> Muted until {formatDayAndMinute(mute.untilUnixMs)}.</span>
                   )}
                 </span>
-                {problem.affected === undefined ? null : (
-                  <span className={styles.reason}>{affectedSentence(problem)}</span>
-                )}
-                {problem.impact === undefined ? null : <span className={styles.reason}>{impactSentence(problem)}</span>}
                 <BeganAs problem={problem} />
                 <Notes problem={problem} />
               </Link>

@@ -7,6 +7,7 @@ test.each([
   [101, false, [0, 100, 200]],
   [520, true, [1, 10, 100, 1000]],
   [9500, true, [1, 100, 10_000]],
+  [19_000, true, [10, 1000, 100_000]],
 ])('a scale for %d (logarithmic: %s) has round labels', (highest, isLog, ticks) =>
   expect(valueTicksOf(highest, isLog)).toEqual(ticks),
 );

@@ -1,7 +1,7 @@
 /** Chooses the labelled positions on the axes of a plot. Pure. */
 
 const MINUTE_MS = 60_000;
-const INTERVALS_MS = [0.5, 1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440].map((minutes) => minutes * MINUTE_MS);
+const INTERVALS_MS = [0.5, 1, 2, 3, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440].map((minutes) => minutes * MINUTE_MS);
 /** More labels would touch each other on a phone. */
 const TIME_TICKS_MAX = 4;
 const DECADES_MAX = 3;
@@ -20,7 +20,8 @@ export function valueTicksOf(highest: number, isLog: boolean): number[] {
   if (isLog) {
     const decades = Math.max(1, Math.ceil(Math.log10(highest)));
     const stride = Math.ceil(decades / DECADES_MAX);
-    return Array.from({ length: Math.ceil(decades / stride) + 1 }, (_, at) => 10 ** (at * stride));
+    const length = Math.floor(decades / stride) + 1;
+    return Array.from({ length }, (_, at) => 10 ** ((decades % stride) + at * stride));
   }
   const power = 10 ** Math.floor(Math.log10(highest));
   // The half of each of these tops is a round number too.

@@ -20,6 +20,8 @@ export interface TrendPlotProps {
   readonly onCursor: (step: number | null) => void;
   /** It shows what is wrong, and is drawn larger. */
   readonly isLead: boolean;
+  /** The page states the current figure elsewhere, so the caption gives one only for a step that was chosen. */
+  readonly hidesFigures?: boolean;
   readonly formatTime?: (unixMs: number) => string;
   /** So many of the last steps may not have their reading yet. */
   readonly lateSteps?: number;
@@ -57,13 +59,7 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
   const near = cursor === null ? [] : (columns.get(columnOf(cursor)) ?? []);
   return (
     <figure className={isLead ? styles.lead : styles.plot}>
-      <figcaption>
-        <span>{title}</span>
-        <span>
-          <b>{reading}</b> {cursor === null && value === null ? '' : `at ${formatTime(timeOf(step))}`}
-        </span>
-        <small>{[level?.text, summary, isLog && 'log scale'].filter(Boolean).join(' · ')}</small>
-      </figcaption>
+      <Caption {...props} step={step} summary={summary} />
       <div
         className={styles.chart}
         role="slider"
@@ -90,6 +86,24 @@ export function TrendPlot(props: TrendPlotProps): ReactNode {
       <TimeAxis fromUnixMs={timeOf(first)} untilUnixMs={timeOf(last + 1)} />
       <Legend plot={plot} step={step} />
     </figure>
+  );
+}
+
+function Caption(props: TrendPlotProps & { readonly step: number; readonly summary: string }): ReactNode {
+  const { plot, step, summary, cursor, timeOf, hidesFigures = false, formatTime = formatClock } = props;
+  const hasTime = cursor !== null || (plot.values[step] ?? null) !== null;
+  return (
+    <figcaption>
+      <span>{plot.title}</span>
+      {hidesFigures && cursor === null ? null : (
+        <span>
+          <b>{readingOf(plot, step)}</b> {hasTime && `at ${formatTime(timeOf(step))}`}
+        </span>
+      )}
+      <small>
+        {[plot.level?.text, !hidesFigures && summary, plot.isLog && 'log scale'].filter(Boolean).join(' · ')}
+      </small>
+    </figcaption>
   );
 }
 

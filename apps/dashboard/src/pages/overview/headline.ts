@@ -9,13 +9,12 @@ import {
   formatNames,
   formatNumber,
   formatSeconds,
-  rewordStored,
   stateOf,
 } from '@muster/explain';
-import { servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 import type { Link } from '../../live/link.js';
 import { noteOf } from '../../parts/silences/texts.js';
+import { shownServicesOf } from '../service/status.js';
 
 export interface Situation {
   readonly members: readonly Member[];
@@ -78,7 +77,7 @@ export function headlineOf(situation: Situation): Headline {
     return {
       headline: `${formatNames(failed.map(({ name }) => name))} ${failed.length === 1 ? 'is' : 'are'} down.`,
       rest: '',
-      lead: asSentence(`In ${worst.name}, ${rewordStored(worst.reason)}`),
+      lead: asSentence(`In ${worst.name}, ${worst.reason}`),
     };
   if (!hasQuorum)
     return {
@@ -210,7 +209,7 @@ function unanswered(present: readonly Member[], brakes: readonly Brake[]): strin
 function failedServices(present: readonly Member[]): ServiceStatus[] {
   const failing = present.filter((one) => one.failing?.isTotal === true && one.status !== 'SUSPECT');
   const names = new Set(failing.map(({ service }) => service));
-  return servicesOf(present.filter(({ service }) => names.has(service))).filter(
+  return shownServicesOf(present.filter(({ service }) => names.has(service))).filter(
     ({ state, faultyCount }) => state === 'down' && faultyCount > 0,
   );
 }

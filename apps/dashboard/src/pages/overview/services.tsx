@@ -1,14 +1,13 @@
 /** One row for each service, worst first. Muster's own share one line while they are well. */
 import type { Problem } from '@muster/contracts';
-import { capital, formatNames, withProblems } from '@muster/explain';
-import { servicesOf } from '@muster/membership';
+import { capital, formatNames } from '@muster/explain';
 import { memo, type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
 import { useHasQuorum, useMembers } from '../../data/hooks.js';
 import { serviceLink } from '../../data/links.js';
 import { Section } from '../../parts/page.js';
 import { Shape } from '../../parts/shape.js';
-import { serviceStatusOf } from '../service/status.js';
+import { serviceStatusOf, shownServicesOf } from '../service/status.js';
 import styles from './services.module.css';
 
 interface ServicesProps {
@@ -22,7 +21,7 @@ interface ServicesProps {
 export const Services = memo(function Services({ problems, folded, isUnfolded, onUnfold }: ServicesProps): ReactNode {
   const members = useMembers();
   const title = useHasQuorum() ? 'Services' : 'Services, as last known';
-  const services = useMemo(() => withProblems(servicesOf(members), problems ?? []), [members, problems]);
+  const services = useMemo(() => shownServicesOf(members, problems), [members, problems]);
   const rowsOf = (isFolded: boolean): ReactNode =>
     services
       .filter(({ name }) => folded.includes(name) === isFolded)
@@ -56,7 +55,7 @@ export const Services = memo(function Services({ problems, folded, isUnfolded, o
               <Shape state="healthy" />
               <span>Muster’s own</span>
               <span className={styles.why}>
-                {formatNames(folded, 4)} {folded.length === 1 ? 'is' : 'are'} well
+                {formatNames(folded, 4)} {folded.length === 1 ? 'is' : 'are'} healthy
               </span>
               <u className={styles.count}>{isUnfolded ? 'Hide' : 'Show'}</u>
             </button>

@@ -11,7 +11,7 @@ test('a closed problem says first that it is resolved, and from when its figures
   expect(words({ closedAtUnixMs: 180_000 })).toEqual({
     title: 'Resolved: shop-2 is blocked',
     headline: 'Resolved after 3 min: shop-2 is blocked.',
-    lead: 'The figures below show the problem at its worst.',
+    lead: 'Impact and details describe the problem at its worst.',
   });
 });
 

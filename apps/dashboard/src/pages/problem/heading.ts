@@ -10,7 +10,7 @@ const CURRENT_MS = 8000;
 /** Titles are in the present tense, so the headline of a closed problem says first how it ended. */
 export function headingOf({ title, openedAtUnixMs, closedAtUnixMs, partOf, timeline }: Problem): HeadingTexts {
   if (closedAtUnixMs === undefined) return { title, headline: `${title}.`, lead: '' };
-  const lead = 'The figures below show the problem at its worst.';
+  const lead = 'Impact and details describe the problem at its worst.';
   if (partOf !== undefined) return { title, headline: `Merged into a larger problem: ${title}.`, lead };
   if (isAccepted({ timeline }))
     return {

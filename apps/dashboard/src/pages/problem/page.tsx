@@ -231,7 +231,7 @@ function Aside({ problem, all, onChange }: Omit<FoundProps, 'children' | 'reques
           <Muting problemKey={key} mute={all.mutes.find((one) => hasKey(problem, one.key))} onChange={onChange} />
         </Section>
       )}
-      <ClosedProblems title="Other occurrences" of={all.closed.filter((one) => one.key === key && one !== problem)} />
+      <ClosedProblems title="Past problems" of={all.closed.filter((one) => one.key === key && one !== problem)} />
     </>
   );
 }

@@ -32,10 +32,10 @@ export function Path({ problem, open, requestedKey }: PathProps): ReactNode {
   const members = useMembers();
   const services = useMemo(() => withProblems(servicesOf(members), open), [members, open]);
   const [root, tree] = [rootOf(problem), affectedTree(problem)];
-  if (root === null || (root.isKnown && tree.length === 0)) return null;
+  if (root === null || tree.length === 0) return null;
   const isOpen = problem.closedAtUnixMs === undefined;
   const measure = root.isKnown ? (isOpen && problem.kind !== 'back' ? styles[problem.severity] : '') : styles.unknown;
-  const title = tree.length === 0 ? 'Cause' : `Cause and ${problem.affected?.length} affected`;
+  const title = `Cause and ${problem.affected?.length} affected`;
   return (
     <Section title={isOpen ? title : `${title}, at the time`}>
       <div className={styles.path}>

@@ -10,9 +10,7 @@ import {
   stateWord,
   STATES,
   unknownSentence,
-  withProblems,
 } from '@muster/explain';
-import { servicesOf } from '@muster/membership';
 import { type ReactNode, useMemo } from 'react';
 import { Link } from 'wouter';
 import { queryFor } from '../../data/filter.js';
@@ -32,7 +30,7 @@ import { ServiceTrends } from '../../parts/trends.js';
 import rows from '../overview/services.module.css';
 import { calledByRows, callsRows } from './observed.js';
 import styles from './page.module.css';
-import { leadOf, serviceStatusOf } from './status.js';
+import { leadOf, serviceStatusOf, shownServicesOf } from './status.js';
 import { CallRow, CallsNote, ReadRow, ReadsNote, TOPOLOGY } from './ties.js';
 
 /** Members beyond these are listed only if they are not healthy, and at most `UNWELL_MAX` of those. */
@@ -48,14 +46,14 @@ export function ServicePage({ name }: Named): ReactNode {
   const [all, isKnown, hasQuorum] = [useMembers(), useIsKnown(), useHasQuorum()];
   const members = useMemo(() => all.filter(({ service }) => service === name), [all, name]);
   const answer = useProblems().value;
-  const [service] = useMemo(() => withProblems(servicesOf(members), answer?.problems ?? []), [members, answer]);
+  const [service] = useMemo(() => shownServicesOf(members, answer?.problems), [members, answer]);
   const hasStorage = useHasStorage() && all.length > 0;
   const performance = usePerformance(`service/${name}`);
   const [open = [], closed = []] = [answer?.problems, answer?.closed].map((some) =>
     some?.filter((one) => concerns(one, name) && one.partOf === undefined),
   );
   if (!isKnown) return <Page title={name} headline={name} />;
-  const lead = leadOf(service, members, open);
+  const lead = leadOf(service, open);
   return (
     <Page
       title={name}

@@ -1,16 +1,27 @@
 import type { Problem } from '@muster/contracts';
 import type { ShownService } from '@muster/explain';
 import type { Member } from '../../live/brief-message.js';
-import { leadOf } from './status.js';
+import { leadOf, shownServicesOf } from './status.js';
 
 const detail = 'it answered 89% of 9 requests with 500 in the last 2 s';
-const service = { reason: `reports-1: ${detail}` } as ShownService;
-const members = [{ failing: { cause: 'errors', detail } }] as Member[];
+const failing = (nodeId: string): Member =>
+  ({
+    nodeId,
+    service: 'reports',
+    status: 'DEGRADED',
+    marks: [],
+    failing: { cause: 'errors', detail, isTotal: true, isOut: false, sinceUnixMs: 0 },
+  }) as unknown as Member;
 
-test('the old figures of a mark give way to the open problem', () =>
-  expect(leadOf(service, members, [{ title: 'reports is down' } as Problem])).toBe('reports is down.'));
+test.each([
+  [['reports-1'], 'reports-1: its requests are failing'],
+  [['reports-1', 'reports-2'], 'both members fail requests'],
+])('the reason of a service lacks the old figures of the marks of %j', (nodeIds, reason) =>
+  expect(shownServicesOf(nodeIds.map(failing))).toMatchObject([{ reason }]),
+);
 
-test('without a problem, old figures say from when they are', () =>
-  expect(leadOf(service, members, [])).toBe(
-    'When it began to fail: reports-1: it returned 500 for 89% of 9 requests within 2 s.',
-  ));
+test('the lead does not repeat the title of a problem', () => {
+  const service = { reason: 'reports is slow' } as ShownService;
+  const problem = { title: 'reports is slow' } as Problem;
+  expect([leadOf(service, []), leadOf(service, [problem])]).toEqual(['reports is slow.', '']);
+});

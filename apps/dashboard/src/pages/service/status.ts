@@ -9,7 +9,7 @@ import {
   type State,
   stateOf,
 } from '@muster/explain';
-import { isStopped } from '@muster/membership';
+import { isStopped, servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
 
 export const isOwn = isOwnService;
@@ -25,22 +25,36 @@ export function serviceStatusOf(service: ShownService | undefined): readonly [sh
   return service.state === 'down' ? ['down', 'down'] : ['degraded', 'impaired'];
 }
 
-/** The figures in such a mark are those of the moment at which it was set. */
-export const hasOldFigures = ({ failing }: Pick<Member, 'failing'>): boolean =>
-  failing?.cause === 'errors' || failing?.cause === 'slow';
+/** The figures in these marks are those of the moment at which they were set, so a text without any replaces them. */
+const WITHOUT_FIGURES = new Map([
+  ['errors', 'its requests are failing'],
+  ['slow', 'it is much slower than the other members'],
+]);
+/** The reason of several members quotes one of them, which adds nothing without its figures. */
+const EXAMPLE = new RegExp(String.raw` \(\S+: (?:${[...WITHOUT_FIGURES.values()].join('|')})\)`, 'g');
 
-/** Says why a service is in its state. Its open problem has current figures, so old ones are not shown beside it. */
-export function leadOf(
-  service: ShownService | undefined,
-  members: readonly Member[],
-  [problem]: readonly Problem[],
-): string {
+export const hasOldFigures = ({ failing }: Pick<Member, 'failing'>): boolean =>
+  WITHOUT_FIGURES.has(failing?.cause ?? '');
+
+/** The services of these members, with reasons that hold no figure that has aged. */
+export function shownServicesOf(members: readonly Member[], problems: readonly Problem[] = []): ShownService[] {
+  const current = members.map((member) => {
+    const { failing } = member;
+    const detail = WITHOUT_FIGURES.get(failing?.cause ?? '');
+    return failing === undefined || detail === undefined ? member : { ...member, failing: { ...failing, detail } };
+  });
+  const services = servicesOf(current).map((service) => ({
+    ...service,
+    reason: rewordStored(service.reason.replace(EXAMPLE, '')),
+  }));
+  return withProblems(services, problems);
+}
+
+/** Says why a service is in its state. Empty if that would only repeat the title of a problem, which follows. */
+export function leadOf(service: ShownService | undefined, problems: readonly Problem[]): string {
   if (service === undefined) return 'No member of the cluster has this service name.';
-  const isOld = members.some(
-    (member) => hasOldFigures(member) && service.reason.includes(member.failing?.detail ?? ''),
-  );
-  if (isOld && problem !== undefined) return `${problem.title}.`;
-  const reason = `${isOld ? 'When it began to fail: ' : ''}${rewordStored(service.reason)}`;
+  const { reason } = service;
+  if (problems.some(({ title }) => title === reason)) return '';
   // A reason may begin with a node id, which keeps its case.
   return /^(?:its?|all|both) /.test(reason) ? asSentence(reason) : reason.replace(/\.?$/, '.');
 }

@@ -20,9 +20,17 @@ interface ChartsProps {
   /** The first step to show. */
   readonly first?: number;
   readonly isLead?: boolean;
+  readonly hidesFigures?: boolean;
 }
 
-export function Charts({ of, plots, problems, first = 0, isLead = false }: ChartsProps): ReactNode {
+export function Charts({
+  of,
+  plots,
+  problems,
+  first = 0,
+  isLead = false,
+  hidesFigures = false,
+}: ChartsProps): ReactNode {
   const [cursorUnixMs, setCursorUnixMs] = useState<number | null>(null);
   const { fromUnixMs, stepMs, lines } = of;
   const marks = performanceMarksOf(of, problems);
@@ -38,7 +46,7 @@ export function Charts({ of, plots, problems, first = 0, isLead = false }: Chart
       {plots.map((plot) => (
         <TrendPlot
           key={plot.kind}
-          {...{ plot, marks, first, last, timeOf, cursor, isLead, formatTime }}
+          {...{ plot, marks, first, last, timeOf, cursor, isLead, hidesFigures, formatTime }}
           lateSteps={1 + Math.ceil(45_000 / stepMs)}
           onCursor={(step) => setCursorUnixMs(step === null ? null : timeOf(step))}
         />
@@ -57,20 +65,20 @@ export function useProblemPerformance({ key, openedAtUnixMs }: Problem): Perform
 
 export function ProblemCharts({ of, problem }: { readonly of: Performance; readonly problem: Problem }): ReactNode {
   const { key, name, total, fromUnixMs, untilUnixMs } = of;
-  const range =
-    problem.closedAtUnixMs === undefined
-      ? ''
-      : `?minutes=${Math.min(1440, Math.ceil((untilUnixMs - fromUnixMs) / 60_000))}&until=${untilUnixMs}`;
+  const isOpen = problem.closedAtUnixMs === undefined;
+  const range = isOpen
+    ? ''
+    : `?minutes=${Math.min(1440, Math.ceil((untilUnixMs - fromUnixMs) / 60_000))}&until=${untilUnixMs}`;
   const plots = leadPlotsOf(of, problem);
   const first = Math.max(0, firstStepOf(plots, performanceMarksOf(of, [problem]), of.lines.p50Ms.length));
   const subject = total.name === name ? name : `${name}: ${total.name}`;
   const start = formatDayAndMinute(fromUnixMs + first * of.stepMs);
   return (
     <Section
-      title={`${subject}, ${range === '' ? `since ${start}` : `${start} to ${formatMinute(untilUnixMs)}`}`}
+      title={`${subject}, ${isOpen ? `since ${start}` : `${start} to ${formatMinute(untilUnixMs)}`}`}
       more={<Link href={subjectLink(key, range)}>All charts</Link>}
     >
-      <Charts of={of} plots={plots} problems={[problem]} first={first} isLead />
+      <Charts of={of} plots={plots} problems={[problem]} first={first} isLead hidesFigures={isOpen} />
     </Section>
   );
 }
