@@ -78,7 +78,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
 
   test("the overview folds Muster's own services away until they are asked for, or unwell", async () => {
     const { page } = await open(browser, `${gateway.url}/ui/`);
-    await page.getByRole('button', { name: /consumer and gateway are well/ }).waitFor();
+    await page.getByRole('button', { name: /consumer and gateway are healthy/ }).waitFor();
     const shown = page.locator('a[data-node="consumer-1"], a[href="/ui/services/consumer"]');
     expect(await shown.count()).toBe(0);
     await page.getByRole('button', { name: /Muster’s own/ }).click();
@@ -86,7 +86,7 @@ describeInBrowser('the page', { count: 120, scene: 'failures' }, () => {
     await page.getByRole('button', { name: /Muster’s own/ }).click();
     standIn.change('consumer-2', { status: 'DOWN', reason: CRASHED });
     await page.getByRole('link', { name: /^consumer Impaired: consumer-2/ }).waitFor();
-    await page.getByRole('button', { name: /Muster’s own gateway is well/ }).waitFor();
+    await page.getByRole('button', { name: /Muster’s own gateway is healthy/ }).waitFor();
     standIn.change('consumer-2', { status: 'HEALTHY', reason: 'stable for 30.0 s' });
   });
 

@@ -4,7 +4,8 @@ import { affectedSentence, concerns, formatCount, formatEnd, hasKey, impactSente
 import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { changeOf } from '../data/changed-problem.js';
-import { useMembers } from '../data/hooks.js';
+import { describeFigureAge } from '../data/figure-age.js';
+import { useEachSecond, useMembers } from '../data/hooks.js';
 import { problemLink } from '../data/links.js';
 import { isAbout } from '../data/about.js';
 import { shapeOf } from '../data/problems.js';
@@ -13,7 +14,7 @@ import { Section } from './page.js';
 import styles from './problems.module.css';
 import { Shape } from './shape.js';
 import { noteOf } from './silences/texts.js';
-import { Ago, formatDayAndMinute, formatMinute } from './time.js';
+import { Ago, formatDayAndClock, formatDayAndMinute, formatMinute } from './time.js';
 
 const ROWS_MAX = 6;
 const CLOSED_ROWS_MAX = 3;
@@ -63,7 +64,10 @@ export function ProblemList({
                   <span className={styles.reason}>{affectedSentence(problem)}</span>
                 )}
                 <span className={styles.reason}>
-                  {problem.reason}
+                  {problem.reason}{' '}
+                  <span className={styles.quiet}>
+                    <FigureAge problem={problem} />
+                  </span>
                   {mute === undefined ? null : (
                     <span className={styles.quiet}> Muted until {formatDayAndMinute(mute.untilUnixMs)}.</span>
                   )}
@@ -93,6 +97,9 @@ export function ProblemList({
     </Section>
   );
 }
+
+export const FigureAge = ({ problem }: { readonly problem: Problem }): ReactNode =>
+  useEachSecond((nowUnixMs) => describeFigureAge(problem, nowUnixMs, formatDayAndClock));
 
 const Notes = ({ problem }: { readonly problem: Problem }): ReactNode =>
   [problem.acknowledged, problem.silenced].map(

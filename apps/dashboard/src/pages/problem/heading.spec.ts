@@ -1,5 +1,5 @@
 import type { Problem } from '@muster/contracts';
-import { describeFigureAge, type HeadingTexts, headingOf } from './heading.js';
+import { type HeadingTexts, headingOf } from './heading.js';
 
 const words = (given: Partial<Problem>): HeadingTexts =>
   headingOf({ title: 'shop-2 is blocked', openedAtUnixMs: 0, ...given } as Problem);
@@ -20,12 +20,4 @@ test.each<[string, Partial<Problem>]>([
   ['a slowdown that has become the baseline', { timeline: [{ atUnixMs: 1, kind: 'accepted', text: '' }] }],
 ])('%s is not called resolved', (_, given) =>
   expect(JSON.stringify(words({ closedAtUnixMs: 1, ...given }))).not.toMatch(/resolved/i),
-);
-
-test.each([
-  [57_000, ''],
-  [20_000, 'Figures as of 20000.'],
-  [undefined, 'The figures may be out of date.'],
-])('after a minute, figures from %s are labelled %j', (measuredAtUnixMs, label) =>
-  expect(describeFigureAge({ measuredAtUnixMs }, 60_000, String)).toBe(label),
 );

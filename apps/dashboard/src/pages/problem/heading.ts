@@ -4,9 +4,6 @@ import { formatSeconds, isAccepted } from '@muster/explain';
 
 export type HeadingTexts = Readonly<Record<'title' | 'headline' | 'lead', string>>;
 
-/** The leader computes figures each second, and the page fetches them every two. */
-const CURRENT_MS = 8000;
-
 /** Titles are in the present tense, so the headline of a closed problem says first how it ended. */
 export function headingOf({ title, openedAtUnixMs, closedAtUnixMs, partOf, timeline }: Problem): HeadingTexts {
   if (closedAtUnixMs === undefined) return { title, headline: `${title}.`, lead: '' };
@@ -20,14 +17,4 @@ export function headingOf({ title, openedAtUnixMs, closedAtUnixMs, partOf, timel
     };
   const headline = `Resolved after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}: ${title}.`;
   return { title: `Resolved: ${title}`, headline, lead };
-}
-
-/** Says as of when the figures of an open problem hold. Empty while they are current. */
-export function describeFigureAge(
-  { measuredAtUnixMs }: Pick<Problem, 'measuredAtUnixMs'>,
-  nowUnixMs: number,
-  formatTime: (unixMs: number) => string,
-): string {
-  if (measuredAtUnixMs === undefined) return 'The figures may be out of date.';
-  return nowUnixMs - measuredAtUnixMs < CURRENT_MS ? '' : `Figures as of ${formatTime(measuredAtUnixMs)}.`;
 }

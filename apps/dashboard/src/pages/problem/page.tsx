@@ -21,7 +21,7 @@ import { FaultLine } from '../../parts/fault.js';
 import { useHasLogs } from '../../parts/logs-link.js';
 import { Columns, Page, Section } from '../../parts/page.js';
 import { ProblemCharts, useProblemPerformance } from '../../parts/performance/charts.js';
-import { ClosedProblems } from '../../parts/problems.js';
+import { ClosedProblems, FigureAge } from '../../parts/problems.js';
 import rows from '../../parts/problems.module.css';
 import { Shape } from '../../parts/shape.js';
 import { Ago, formatDayAndClock, Moment } from '../../parts/time.js';
@@ -34,7 +34,7 @@ import styles from './page.module.css';
 import { Path } from './path.js';
 import { logsOf, placesOf, placesOfKey, type Place } from './places.js';
 import { CopyMarkdown, Timeline } from './post-mortem.js';
-import { describeFigureAge, headingOf } from './heading.js';
+import { headingOf } from './heading.js';
 import { helpSectionOf } from './help.js';
 import { scopeOf } from './receiver-scope.js';
 import { ProblemActions, ProblemSilences } from './silencing.js';
@@ -178,7 +178,6 @@ const largerOf = (
   closed.findLast(({ key, closedAtUnixMs = 0 }) => key === partOf && closedAtUnixMs >= mergedAtUnixMs);
 
 function StatusLine({ problem, isMuted }: { readonly problem: Problem; readonly isMuted: boolean }): ReactNode {
-  const figureAge = useEachSecond((nowUnixMs) => describeFigureAge(problem, nowUnixMs, formatDayAndClock));
   return (
     <span className={styles.status}>
       <Shape state={shapeOf(problem)} />
@@ -187,7 +186,7 @@ function StatusLine({ problem, isMuted }: { readonly problem: Problem; readonly 
         <Ago unixMs={problem.openedAtUnixMs} />
         {isMuted ? ', muted' : ''}
         {problem.acknowledged && `, acknowledged by ${problem.acknowledged.by}`}
-        {problem.silenced && ', silenced'}. {figureAge}
+        {problem.silenced && ', silenced'}. <FigureAge problem={problem} />
       </span>
     </span>
   );

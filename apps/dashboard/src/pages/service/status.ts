@@ -8,6 +8,7 @@ import {
   type ShownService,
   type State,
   stateOf,
+  withProblems,
 } from '@muster/explain';
 import { isStopped, servicesOf } from '@muster/membership';
 import type { Member } from '../../live/brief-message.js';
