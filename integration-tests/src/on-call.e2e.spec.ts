@@ -36,9 +36,9 @@ test(
     await web.kill();
     await sent(/service\/web/);
     await muster('ack web --reason looking');
-    await sent(/Acknowledged by ada.*service\/web.*\nNote: looking/);
+    await sent(/Acknowledged by ada: .*\nNote: looking\n.*service\/web/);
     await muster('forget web');
-    await sent(/Over after .*service\/web/);
+    await sent(/Resolved after .*\nKey: service\/web/);
 
     await first.kill();
     await server.start(env);

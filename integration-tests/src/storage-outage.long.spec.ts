@@ -22,7 +22,7 @@ test.each([
     mend: (cable: Cable) => cable.mend(),
   },
   {
-    what: 'does not answer in time',
+    what: 'is timing out',
     harm: (cable: Cable) => {
       cable.hush();
       cable.delayMs = 10_000;

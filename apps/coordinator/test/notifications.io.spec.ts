@@ -69,7 +69,7 @@ test('a problem reaches a webhook, signed with each secret, while Slack hangs; i
       data: {
         problems: [
           {
-            title: 'web is down: web-1 fails a critical check',
+            title: 'web is down: web-1 is failing a critical health check',
             reason: 'It fails the check db: <!channel> refusé.',
             link: 'https://muster.example/ui/problem?key=service%2Fweb',
           },
@@ -269,7 +269,7 @@ test('a new leader repeats nothing and tells the closing; a coordinator that is 
     for (const other of trio.others(leader)) await trio.end(other);
     await until('the loss is told', () => changesIn(inbox.received).includes('opened cluster/majority'));
     expect((await problemsAt(leader.url)).problems[0]?.title).toBe(
-      `${leader.nodeId} has lost the majority of the coordinators`,
+      `Muster has lost quorum: ${leader.nodeId} cannot reach a majority of the coordinators`,
     );
   } finally {
     await trio.close();

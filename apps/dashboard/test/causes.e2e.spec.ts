@@ -88,7 +88,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('a closed problem whose key is open again is read, and copied without the Clipboard API', async () => {
     const { page } = await open(browser, gateway.url, { permissions: ['clipboard-read'] });
-    await page.getByRole('link', { name: 'over after 4 min' }).first().click();
+    await page.getByRole('link', { name: 'resolved after 4 min' }).first().click();
     await page.getByText(`Open now: ${TITLE}`).waitFor();
     await page.getByRole('button', { name: 'Show 26 more' }).click();
     await page.getByRole('link', { name: 'shop-29' }).waitFor();
@@ -125,7 +125,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
   test('a coordinator without silences gets its problems listed, and only the mute offered', async () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/problems`);
     await page.getByRole('heading', { name: '2 problems are open.' }).waitFor();
-    expect(await page.getByRole('link', { name: 'over after 4 min' }).count()).toBe(2);
+    expect(await page.getByRole('link', { name: 'resolved after 4 min' }).count()).toBe(2);
     await page.getByRole('link', { name: 'ledger answers slowly' }).click();
     await page.getByRole('button', { name: 'Mute for 1 hour' }).waitFor();
     expect([await page.getByRole('button', { name: '…' }).count(), complaints]).toEqual([0, []]);
@@ -133,7 +133,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('an unknown cause says so, and only a log with records is offered', async () => {
     const { page } = await open(browser, `${gateway.url}/ui/problem?key=service/ledger`);
-    await page.getByText('Cause unknown').waitFor();
+    await page.getByText('Traced to').waitFor();
     await page.getByRole('link', { name: 'The log of ledger when' }).waitFor();
     expect(await page.getByRole('link', { name: 'The log of' }).count()).toBe(1);
   });

@@ -118,8 +118,10 @@ test('an instance that answers 500: the message leads to the log line with the e
     () => troubled.shop.signal('SIGUSR2'),
     'opened service/shop',
   );
-  expect(text).toMatch(/Warning \(service\/shop\): shop-2 fails GET \S+\n.+\nImpact: .+\nWhat to do: .+\nhttp/);
-  await heading(page, /^shop-2 fails GET /);
+  expect(text).toMatch(
+    /Warning: shop-2: GET \S+ returns 500\nImpact: .+\nWhat to do: .+\nDetails: .+\n.+ Key: service\/shop\nhttp/,
+  );
+  await heading(page, /^shop-2: GET /);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: 'The log of shop-2' }));
   await page.getByText('password authentication failed for user "shop"').first().waitFor();
@@ -132,7 +134,7 @@ test('a record that always fails: the message leads to its topic, partition, off
   const [, offset = 'none'] = /bad offset (\d+)\./.exec(billing.output) ?? [];
   const error = 'no exchange rate for XXX';
   for (const part of [
-    `Critical (group/${GROUP}): The consumer group ${GROUP} is stuck`,
+    `Critical: Consumer group ${GROUP} is stuck`,
     `partition 1 of "${TOPIC}"`,
     `offset ${offset}`,
     error,
@@ -152,9 +154,7 @@ test('a record that always fails: the message leads to its topic, partition, off
 
 test('a lost zone: one message leads to the zone and its members', async () => {
   const { text, page, complaints, click } = await visitAfter(() => troubled.zone.pause(), 'opened zone/zone-b');
-  expect(text).toMatch(
-    /Critical since .* \(zone\/zone-b\): All 4 members of .*zone-b.*\n.*They belong to mail and search\./,
-  );
+  expect(text).toMatch(/Critical: All 4 members of .*zone-b[^]*\nDetails: .*They belong to mail and search\./);
   await heading(page, /All 4 members of .*zone-b/);
   expect(await seriousFindings(page)).toEqual([]);
   await click(page.getByRole('link', { name: 'The members of zone-b' }));

@@ -90,7 +90,7 @@ try {
     .getByRole('link', { name: /^orders-2/ })
     .first()
     .waitFor();
-  await page.getByText('billing-4 has crashed').waitFor();
+  await page.getByText('billing-4 crashed').waitFor();
   await page.screenshot({ path: file });
   await browser.close();
 } finally {

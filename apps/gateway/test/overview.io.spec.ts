@@ -182,7 +182,7 @@ test('problems come from the view where coordinators are too old to know them, o
   const running = await all.gateway([fake.url]);
   await until('ready', isReady(running));
   const problems = async () => clusterProblemsSchema.parse(await get(running, '/cluster/problems'));
-  expect(await problems()).toMatchObject({ problems: [{ title: 'a has crashed' }], receivers: null });
+  expect(await problems()).toMatchObject({ problems: [{ title: 'a crashed' }], receivers: null });
   await fake.close();
   const alone = await until('the loss is a problem', async () =>
     (await problems()).problems.find(({ kind }) => kind === 'majority'),

@@ -26,7 +26,7 @@ export const FAILURES: readonly Failure[] = [
   {
     name: 'PostgreSQL is frozen',
     id: 'postgres-frozen',
-    title: /^PostgreSQL at (localhost|db):\d+ does not answer/,
+    title: /^PostgreSQL at (localhost|db):\d+ is not responding/,
     details: [],
     alert: /^PostgresqlDown|^InstanceDown postgres/,
     fault: 'database-frozen',
@@ -42,21 +42,21 @@ export const FAILURES: readonly Failure[] = [
   {
     name: 'a table is locked',
     id: 'table-locked',
-    title: /^The queries of orders to PostgreSQL at (localhost|db):\d+ hang/,
+    title: /^Queries from orders to PostgreSQL at (localhost|db):\d+ are blocked/,
     details: [/pool/, /(GET|POST) \/orders/],
     alert: /^PostgresqlLongTransaction/,
   },
   {
     name: 'a new version crashes at start',
     id: 'crash-at-start',
-    title: /^orders-\S+ crashes at start/,
+    title: /^orders-\S+ crashes on startup/,
     details: [/version 1\.1\.0/, /PAYMENT_URL is not set/],
     alert: /^InstanceDown orders/,
   },
   {
     name: 'a new version fails one route',
     id: 'route-fails',
-    title: /orders.* fails POST \/orders/,
+    title: /orders.*: POST \/orders (returns 500|is failing)/,
     details: [/[Vv]ersion 1\.1\.0/, /TypeError: Cannot read properties of undefined \(reading 'rate'\)/],
     alert: /^HighErrorRate orders POST \/orders 1\.1\.0/,
   },
@@ -85,7 +85,7 @@ export const FAILURES: readonly Failure[] = [
   {
     name: 'PostgreSQL stops',
     id: 'postgres-stops',
-    title: /^PostgreSQL at (localhost|db):\d+ (refuses connections|has dropped its connections)/,
+    title: /^PostgreSQL at (localhost|db):\d+ (refuses connections|dropped its connections)/,
     details: [/(orders|catalog|mailer).*crashed/],
     alert: /^PostgresqlDown/,
     fault: 'database-stopped',

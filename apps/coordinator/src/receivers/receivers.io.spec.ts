@@ -85,7 +85,7 @@ test.each<[string, MailServerOptions, boolean]>([
   const { settings, mails } = await smtp(url, options);
   expect((await send(settings)).fault).toBe('');
   expect(mails).toMatchObject([
-    { isSecure, subject: '🟠 Warning (service/web): web fails', recipients: ['a@example.com', 'b@example.com'] },
+    { isSecure, subject: '🟠 Warning: web fails', recipients: ['a@example.com', 'b@example.com'] },
   ]);
 });
 
@@ -233,7 +233,7 @@ test('text of members stays text; a retry keeps the id, and a closing joins the 
   for (const change of ['opened', 'opened', 'closed'] as const)
     await send(settings, [{ ...OPENED, change, problem: { ...problem, title, reason } }]);
   const [first, retry, closing] = mails;
-  expect(first?.subject).toBe('🟠 Warning (service/web): GET /=?utf-8?q?x?= Bcc: eve@example.com');
+  expect(first?.subject).toBe('🟠 Warning: GET /=?utf-8?q?x?= Bcc: eve@example.com');
   expect(first?.text).toContain(reason);
   expect([first?.html, first?.bcc, first?.recipients.length]).toEqual([undefined, undefined, 2]);
   expect(retry?.messageId).toBe(first?.messageId);

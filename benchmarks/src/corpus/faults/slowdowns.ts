@@ -11,9 +11,9 @@ import { heldBy, NO_DETAIL, tableNamed } from '../score/enough.js';
 const TIMES = { seconds: 75, hasPeer: true };
 /** A database on another machine. On the loopback, many queries would mainly cost CPU. */
 const REMOTE = { proxy: 'database', delayMs: 5 } as const;
-const UNPLACED = { says: /cannot be placed/, isUnknown: true };
+const UNPLACED = { says: /cause is unknown/, isUnknown: true };
 const IS_SLOW = /^.* is slow$/m;
-const WAY = { parties: ['database'], says: /^The queries of .* are slow/, isOfOneMember: true, enough: NO_DETAIL };
+const WAY = { parties: ['database'], says: /^Queries from .* are slow/, isOfOneMember: true, enough: NO_DETAIL };
 const STARVED = { says: /starved of CPU/, enough: NO_DETAIL };
 /** At this wait, starved processes get as much CPU as they usually use. */
 const STARVED_MS = 3000;

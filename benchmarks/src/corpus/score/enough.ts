@@ -11,8 +11,12 @@ interface LabelledDetail {
 /** For a server or a process that is stopped, frozen or slow as a whole. The verdict already asks for its name. */
 export const NO_DETAIL: readonly Detail[] = [];
 
-/** The advice for any database that hangs speaks of locks, so it does not count. */
-export const LOCK: Detail = { label: 'a lock', pattern: /^(?!What to do).*\block(s|ed)?\b/im };
+/** The advice for any database that hangs speaks of locks, so it does not count. It ends where the details begin. */
+const OUTSIDE_ADVICE = String.raw`(?<!^What to do(?:(?!^Details)[^])*)`;
+export const LOCK: Detail = {
+  label: 'a lock',
+  pattern: new RegExp(String.raw`${OUTSIDE_ADVICE}\block(s|ed)?\b`, 'im'),
+};
 export const MEMORY = /heap|out of memory/i;
 
 const BEFORE_TABLE = String.raw`(select|insert|update|delete|lock|find\w*|aggregate|table|relation|collection)`;

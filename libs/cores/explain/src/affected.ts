@@ -5,14 +5,17 @@ import { plain, formatNames } from './format.js';
 const FORMATTED_MAX = 5;
 const NAMED_MAX = 30;
 
-/** `Affected: orders directly (2 members crashed); web through orders (62% of its requests fail).` Empty if nobody is. */
+/**
+ * Returns a sentence such as `Affected: orders (2 members crashed); web via orders (62% of requests failing).`, or an
+ * empty string if nobody is affected.
+ */
 export function affectedSentence({ affected = [] }: Pick<Problem, 'affected'>): string {
   if (affected.length === 0) return '';
-  const pathOf = ({ through }: Affected): string => {
+  const formatPath = ({ through }: Affected): string => {
     const step = affected.find(({ key }) => key === through);
-    return step === undefined ? 'directly' : `through ${step.name}`;
+    return step === undefined ? '' : ` via ${step.name}`;
   };
-  const alike = [...Map.groupBy(affected, (one) => pathOf(one) + (one.effect && ` (${one.effect})`))];
+  const alike = [...Map.groupBy(affected, (party) => formatPath(party) + (party.effect && ` (${party.effect})`))];
   const namesOf = (some: readonly Affected[]): string =>
     formatNames(
       some.map(({ name }) => name),
@@ -20,7 +23,7 @@ export function affectedSentence({ affected = [] }: Pick<Problem, 'affected'>): 
     );
   const formatted = alike
     .slice(0, FORMATTED_MAX)
-    .map(([text, some]) => `${namesOf(some)} ${some.length > 1 ? text.replace(' (', ' (each: ') : text}`);
+    .map(([text, some]) => namesOf(some) + (some.length > 1 ? text.replace(' (', ' (each: ') : text));
   const rest = alike.slice(FORMATTED_MAX).flatMap(([, some]) => some);
   return plain(`Affected: ${[...formatted, ...(rest.length === 0 ? [] : [`also ${namesOf(rest)}`])].join('; ')}.`);
 }

@@ -5,9 +5,9 @@ import { formatSeconds } from './format.js';
 /** A slowdown that lasts closes without having ended. */
 export const isAccepted = ({ timeline }: Pick<Problem, 'timeline'>): boolean => timeline?.at(-1)?.kind === 'accepted';
 
-/** `over after 3 min`. */
+/** `resolved after 3 min`. */
 export function formatEnd(problem: Problem): string {
   const { openedAtUnixMs, closedAtUnixMs = 0, partOf } = problem;
-  if (partOf !== undefined) return `became a part of ${partOf}`;
-  return `${isAccepted(problem) ? 'accepted as the new usual' : 'over'} after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}`;
+  if (partOf !== undefined) return `merged into ${partOf}`;
+  return `${isAccepted(problem) ? 'accepted as the new normal' : 'resolved'} after ${formatSeconds(closedAtUnixMs - openedAtUnixMs)}`;
 }

@@ -1,5 +1,6 @@
 /** A problem as Markdown, for a post-mortem. */
 import type { Problem } from '@muster/contracts';
+import { splitAdvice } from './advice.js';
 import { symptomTitles } from './affected.js';
 import { affectedName, affectedTree, type Branch, rootOf } from './problem-tree.js';
 import { plain, formatCount, formatSeconds } from './format.js';
@@ -25,6 +26,10 @@ function branchLines(branch: Branch): string[] {
   ];
 }
 
+/** A command becomes a code block. It cannot end that block, because a command contains no backtick. */
+const adviceLines = (advice: string): string[] =>
+  splitAdvice(advice).flatMap((part) => ('command' in part ? ['```', plain(part.command), '```'] : escaped(part.text)));
+
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.join('') === '' ? [] : ['', `## ${title}`, '', ...lines];
 
@@ -44,11 +49,11 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
   const more = memberCount > nodeIds.length ? ` and ${formatCount(memberCount - nodeIds.length, 'other')}` : '';
   const facts = [
     [root?.label, root?.name],
-    ['Before that', problem.earlier],
+    ['Earlier', problem.earlier],
     ['Severity', problem.severity],
     ['Impact', problem.impact],
-    ['Began', moment(openedAtUnixMs)],
-    partOf === undefined ? ['Ended', end] : ['Merged', `into ${partOf} at ${end}`],
+    ['Started', moment(openedAtUnixMs)],
+    partOf === undefined ? ['Resolved', end] : ['Merged', `into ${partOf} at ${end}`],
     ['Came back', returns && formatReturns(returns)],
     ['Members', nodeIds.length === 0 ? '' : nodeIds.join(', ') + more],
     ['Key', problem.key],
@@ -57,7 +62,8 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
     `# ${escaped(problem.title)}`,
     '',
     ...facts.flatMap(([name, fact]) => (fact ? `- **${name}:** ${escaped(fact)}` : [])),
-    ...section('Evidence', [escaped(problem.reason)]),
+    ...section('What to do', adviceLines(problem.advice)),
+    ...section('Details', [escaped(problem.reason)]),
     ...section(
       'Symptoms',
       symptomTitles(problem).map((title) => `- ${escaped(title)}`),
@@ -67,6 +73,5 @@ export function problemMarkdown(problem: Problem, isoOf: (unixMs: number) => str
       'Timeline',
       timeline.map(({ atUnixMs, text }) => `- ${moment(atUnixMs)}: ${escaped(text)}`),
     ),
-    ...section('Advice', [escaped(problem.advice)]),
   ].join('\n');
 }

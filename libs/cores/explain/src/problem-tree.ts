@@ -26,8 +26,8 @@ export function rootOf({
 }: Problem): { label: string; name: string; isKnown: boolean } | null {
   if (cause === undefined && affected.length === 0) return null;
   if (cause === undefined || cause.kind === 'unknown')
-    return { label: 'Cause unknown', name: `the evidence ends at ${cause?.name || key}`, isKnown: false };
-  return { label: kind === 'back' ? 'Cause, now over' : 'Cause', name: cause.name, isKnown: true };
+    return { label: 'Traced to', name: cause?.name || key, isKnown: false };
+  return { label: kind === 'back' ? 'Cause, now resolved' : 'Cause', name: cause.name, isKnown: true };
 }
 
 /** A consumer group often has the name of its service. */

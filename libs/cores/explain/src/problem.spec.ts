@@ -35,8 +35,8 @@ test('entries that name each other are all in the tree, once', () => {
 
 test('an unknown cause is not named as one', () => {
   expect(rootOf({ ...problem, cause: { kind: 'unknown', name: 'web' } })).toEqual({
-    label: 'Cause unknown',
-    name: 'the evidence ends at web',
+    label: 'Traced to',
+    name: 'web',
     isKnown: false,
   });
 });
@@ -69,10 +69,10 @@ test.each([
 
 test('Markdown has the end, the tree and the timeline, and no empty section', () => {
   const text = markdown({ closedAtUnixMs: 50_000, timeline: [{ atUnixMs: 9000, kind: 'opened', text: 'db fails' }] });
-  expect(text).toContain('- **Ended:** 1970-01-01 00:00:50 UTC, after 41 s');
+  expect(text).toContain('- **Resolved:** 1970-01-01 00:00:50 UTC, after 41 s');
   expect(text).toContain('- **orders**: 3 of 4 calls fail\n  - **web**: 3 of 4 calls fail');
   expect(text).toMatch(/## Timeline\n\n- 1970-01-01 00:00:09 UTC: db fails$/);
-  expect(markdown({ closedAtUnixMs: 50_000, partOf: 'zone/b' })).not.toContain('Ended');
+  expect(markdown({ closedAtUnixMs: 50_000, partOf: 'zone/b' })).not.toContain('Resolved');
 });
 
 test('Markdown has the impact, and the symptoms if there are several', () => {

@@ -106,7 +106,7 @@ describe('two names of a database', () => {
   test('two names of one database are one problem, to which both keys lead, and both stay listed', () => {
     stop();
     expect(world.chains).toEqual(['dependency/db:5432 > web > stock']);
-    expect(world.open[0]?.reason).toContain('It is also called as pg.corp.example:5432.');
+    expect(world.open[0]?.reason).toContain('It is also reached as pg.corp.example:5432.');
     expect(findProblem({ problems: [...world.open], closed: [] }, 'dependency/pg.corp.example:5432')).toBeDefined();
     expect(listed()).toEqual({
       'dependency/db:5432': ['dependency/pg.corp.example:5432'],
@@ -252,13 +252,13 @@ describe('a server without an agent', () => {
   ])('a server without an agent is tied to the bug of a service, or not: %s', (_, source, more, chains) => {
     fail(source, '500', () => world.change('stock-1', { failure: { ...BUG, ...more } }));
     expect(world.chains).toEqual(chains);
-    expect(world.open[0]?.reason.includes('Inferred')).toBe(chains === ONE);
+    expect(world.open[0]?.reason.includes('are counted as part of this problem')).toBe(chains === ONE);
   });
 
   test('a server without an agent is mentioned by the known cause, which comes first', () => {
     fail('10.1.0.1', '500', () => world.change('stock-1', { failure: BUG }));
     expect(world.sent).toEqual(['opened service/stock, opened dependency/edge:80']);
-    expect(world.open[0]?.reason).toContain('Calls to edge:80 fail too');
+    expect(world.open[0]?.reason).toContain('Calls to edge:80 are failing too');
   });
 
   test.each(['DOWN', 'LEFT'] as const)(
@@ -310,23 +310,23 @@ describe('the step at which calls fail', () => {
   const [PAY, BOTH] = [['pay.example'], ['pay.example', 'tax.example']];
 
   test.each([
-    ['lookup', 'timeout', BOTH, ['DNS does not answer']],
-    [undefined, 'EAI_AGAIN', BOTH, ['DNS lookups fail']],
-    ['lookup', 'EAI_AGAIN', ['search'], ['DNS lookups fail']],
-    ['lookup', 'timeout', PAY, ['HTTP server at pay.example:443 cannot be looked up in DNS']],
+    ['lookup', 'timeout', BOTH, ['DNS is not responding']],
+    [undefined, 'EAI_AGAIN', BOTH, ['DNS lookups are failing']],
+    ['lookup', 'EAI_AGAIN', ['search'], ['DNS lookups are failing']],
+    ['lookup', 'timeout', PAY, ['HTTP server at pay.example:443 cannot be resolved: DNS is timing out']],
     ['lookup', 'ENOTFOUND', BOTH, BOTH.map((host) => `HTTP server at ${host}:443 is not found in DNS`)],
-    ['proxy', 'ECONNREFUSED', PAY, ['The egress proxy at squid:3128 cannot be reached']],
-    ['proxy', '503', BOTH, ['The egress proxy at squid:3128 does not pass calls on']],
-    ['proxy', '503', PAY, ['HTTP server at pay.example:443 cannot be reached through the proxy']],
+    ['proxy', 'ECONNREFUSED', PAY, ['The egress proxy at squid:3128 is unreachable']],
+    ['proxy', '503', BOTH, ['The egress proxy at squid:3128 is not forwarding calls']],
+    ['proxy', '503', PAY, ['HTTP server at pay.example:443 is unreachable through the proxy']],
     [
       'proxy',
       '503',
       ['a.pay.example', 'b.pay.example'],
-      ['a', 'b'].map((host) => `HTTP server at ${host}.pay.example:443 cannot be reached through the proxy`),
+      ['a', 'b'].map((host) => `HTTP server at ${host}.pay.example:443 is unreachable through the proxy`),
     ],
-    ['connect', 'timeout', PAY, ['HTTP server at pay.example:443 does not accept connections in time']],
-    ['tls', 'timeout', PAY, ['HTTP server at pay.example:443 does not finish the TLS handshake']],
-    [undefined, 'throttled', PAY, ['HTTP server at pay.example:443 throttles its callers']],
+    ['connect', 'timeout', PAY, ['HTTP server at pay.example:443 is timing out on new connections']],
+    ['tls', 'timeout', PAY, ['HTTP server at pay.example:443 is timing out in the TLS handshake']],
+    [undefined, 'throttled', PAY, ['HTTP server at pay.example:443 is throttling its callers']],
   ])('calls that fail at the step %s with %s for %s name that step', (step, code, hosts, titles) => {
     const calls = hosts.map((host) => ({ to: `https://${host}:443`, proxy: 'squid:3128' }));
     world.change('web-1', { calls: calls.map((call) => ({ ...call, step, failures: failures(code) })) });

@@ -15,7 +15,7 @@ test.each<[string, Partial<GroupBacklog>, string, string]>([
   [
     'a growing backlog',
     { growth: { forMs: 180_000, records: 900, handled: 1800 } },
-    'In 3 min it got 2,700 records, and handled 1,800',
+    'In 3 min it received 2,700 records, and processed 1,800',
     'add consumers',
   ],
 ])('the message about %s names the group, the topic and the wait', (_, more, evidence, advice) => {
@@ -28,7 +28,7 @@ test.each<[string, Partial<GroupBacklog>, string, string]>([
   world.facts = { ...world.facts, groups: [group] };
   world.run(10);
   const [problem] = world.open;
-  expect(problem?.title).toBe(`orders falls behind${more.hot ? ': partition 2 of placed is hot' : ''}`);
+  expect(problem?.title).toBe(`orders is falling behind${more.hot ? ': partition 2 of placed is hot' : ''}`);
   expect(problem?.reason).toContain(WAIT);
   expect(problem?.reason).toContain(evidence);
   expect(problem?.advice).toContain(advice);
@@ -43,5 +43,5 @@ test('the lag of a service that times no work, as with a port, is reported witho
   const group = groupIn('falling-behind', { kafka: null, group: 'billing', members: ['orders-1'], backlog });
   world.facts = { ...world.facts, groups: [group] };
   world.run(10);
-  expect(world.open).toMatchObject([{ severity: 'warning', reason: `${WAIT} The cause is not known.` }]);
+  expect(world.open).toMatchObject([{ severity: 'warning', reason: `${WAIT} The cause is unknown.` }]);
 });

@@ -46,7 +46,7 @@ describe('the thread pool', () => {
     ['an older agent does not measure the pool', undefined],
   ])('DNS is blamed if %s', (_, pool) => {
     hangInLookups(pool);
-    expect(world.open).toMatchObject([{ title: 'DNS does not answer' }]);
+    expect(world.open).toMatchObject([{ title: 'DNS is not responding' }]);
     expect(world.open[0]?.advice?.includes('thread pool')).toBe(pool === undefined);
   });
 
@@ -105,7 +105,7 @@ describe('the caller', () => {
     world.run(40);
     expect(world.told).toMatchObject([
       {
-        title: 'shop has too short a time limit for HTTP server at prices.internal:80 on the new version 1.1.0',
+        title: 'shop uses too short a timeout for HTTP server at prices.internal:80 on the new version 1.1.0',
         reason: expect.stringMatching(/^It gives up after about 11 ms, and these calls usually take 30 ms\./),
         advice: expect.stringMatching(/^Roll shop back to 1\.0\.0\. Raise the timeout/),
         cause: { kind: 'version', name: 'version 1.1.0 of shop' },
@@ -121,7 +121,7 @@ describe('the caller', () => {
     world.change('shop', { calls: () => [timedOut(200, { to: STOCK })] });
     world.change('stock', { ownFailure: () => ({ class: 'timeout', code: 'abandoned', via: '' }) });
     world.run(30);
-    expect(world.open).toMatchObject([{ title: 'shop has too short a time limit for stock' }]);
+    expect(world.open).toMatchObject([{ title: 'shop uses too short a timeout for stock' }]);
   });
 
   test('a caller that multiplies its queries is blamed while the server answers more than usual', () => {
@@ -129,19 +129,19 @@ describe('the caller', () => {
     world.change('shop', { calls: () => Array.from({ length: 20 }, query) });
     world.run(200);
     expect(new Set(world.told.map(({ title }) => title))).toEqual(
-      new Set(['shop floods PostgreSQL at db.internal:5432 with queries']),
+      new Set(['shop is flooding PostgreSQL at db.internal:5432 with queries']),
     );
   });
 
   test('retries do not turn a frozen server into a fault of its caller', () => {
     world.change('shop', { calls: () => Array.from({ length: 20 }, () => timedOut(1000)) });
     world.run(40);
-    expect(world.told).toMatchObject([{ title: 'HTTP server at prices.internal:80 does not answer in time' }]);
+    expect(world.told).toMatchObject([{ title: 'HTTP server at prices.internal:80 is timing out' }]);
   });
 
   test.each([
-    [true, 'Version 1.1.0 of shop times out on its calls to HTTP server at prices.internal:80', 'version'],
-    [false, 'The calls of shop to HTTP server at prices.internal:80 time out on the new version 1.1.0', 'unknown'],
+    [true, 'shop: version 1.1.0 is timing out on its calls to HTTP server at prices.internal:80', 'version'],
+    [false, 'shop: calls to HTTP server at prices.internal:80 are timing out on the new version 1.1.0', 'unknown'],
   ])('timeouts that came with a release blame it only beside old members that work: %s', (keepsOld, title, kind) => {
     world.deploy('shop', '1.1.0', { keepsOld });
     world.change('shop', { calls: ({ tags }) => [tags['version'] === '1.1.0' ? timedOut(2000) : answered()] });
@@ -178,7 +178,7 @@ test('a server that answers most calls is said to fail only some, and their rout
   world.run(30);
   expect(world.open).toMatchObject([
     {
-      title: 'HTTP server at prices.internal:80 does not answer some calls in time',
+      title: 'HTTP server at prices.internal:80 is timing out on some calls',
       reason: expect.stringContaining(`Those that time out come from ${ROUTE}.`),
     },
   ]);
@@ -196,11 +196,11 @@ test.each([
   });
   world.run(20);
   expect(world.open.map(({ key }) => key).sort()).toEqual(keys);
-  expect(world.open[0]?.advice?.startsWith(`DNS works: it answers for ${name}.`)).toBe(keys.length === 2);
+  expect(world.open[0]?.advice?.includes(`DNS itself works: it resolves ${name}.`)).toBe(keys.length === 2);
 });
 
 test.each([
-  ['500', { key: 'service/billing', title: 'billing answers with 500', cause: { kind: 'service', name: 'billing' } }],
+  ['500', { key: 'service/billing', title: 'billing returns 500', cause: { kind: 'service', name: 'billing' } }],
   ['502', { key: 'service/shop', cause: { kind: 'unknown' } }],
 ])('the status %s of a member without an agent is its own problem unless a proxy sends it', (code, problem) => {
   world.add('billing', 1, { httpUrl: 'http://billing:80' });
@@ -214,7 +214,7 @@ test("MySQL's code for a user's limits is not taken for a limit of connections a
   world.change('shop', { calls: () => [{ to: 'mysql://db:3306', ms: 1, failure }] });
   world.run(15);
   expect(world.open).toMatchObject([
-    { title: 'MySQL at db:3306 refuses a user who is at the limit of connections or queries' },
+    { title: 'MySQL at db:3306 rejects a user who is at the limit of connections or queries' },
   ]);
 });
 
@@ -234,7 +234,10 @@ describe('the impact', () => {
     world.change('shop', { status: 400, calls: () => [expired], beat: () => ({ results: { errors } }) });
     world.run(15);
     expect(world.told).toMatchObject([
-      { severity: 'critical', impact: `Requests to ${ROUTE} of shop that used to succeed no longer do.` },
+      {
+        severity: 'critical',
+        impact: `Requests to ${ROUTE} in shop that used to succeed are being rejected or redirected.`,
+      },
     ]);
   });
 
@@ -243,9 +246,9 @@ describe('the impact', () => {
     world.run(15);
     expect(world.told).toMatchObject([
       {
-        title: '2 members of shop stall again and again',
+        title: '2 members of shop keep freezing',
         severity: 'critical',
-        impact: 'Requests to shop wait while it stalls, and gateways have no other member to use.',
+        impact: 'Requests to shop wait during each freeze, and no other member can take them.',
       },
     ]);
   });
@@ -253,12 +256,16 @@ describe('the impact', () => {
   test('4xx beside failing calls are mentioned even if the agent does not link them', () => {
     world.change('shop', { status: 400, calls: () => [expired] });
     world.run(15);
-    expect(world.told).toMatchObject([{ impact: 'Some requests of shop end in 4xx while its calls fail.' }]);
+    expect(world.told).toMatchObject([{ impact: 'Some requests to shop return 4xx while its calls fail.' }]);
   });
 
   test.each([
-    [1024, 'critical', 'New connections to shop are reset. Muster cannot count those requests.'],
-    [900, 'warning', 'shop still serves, with less reserve. Muster cannot see requests that reach no working member.'],
+    [1024, 'critical', 'New connections to shop are being reset. Muster cannot count those requests.'],
+    [
+      900,
+      'warning',
+      'shop is still serving, with less spare capacity. Muster cannot count requests that reach no working member.',
+    ],
   ])('%i of 1024 descriptors in use are a %s', (used, severity, impact) => {
     world.change('shop', { beat: () => ({ nearLimits: [{ resource: 'files', used, limit: 1024 }] }) });
     world.run(15);

@@ -30,7 +30,7 @@ test('a write that now always fails pages although the handler goes on, until it
   world.change('stock', 'UPDATE products', { errors: [{ ...CONSTRAINT, share: 1 }] });
   world.run(30);
   expect(world.sent).toEqual(['opened service/stock']);
-  expect(titles(world)).toEqual(['critical: stock loses database writes: UPDATE products fails']);
+  expect(titles(world)).toEqual(['critical: stock is losing database writes: UPDATE products is failing']);
   expect(world.open[0]).toMatchObject({
     fault: 'writes-lost',
     reason: expect.stringContaining('"stock_limit" (23514)'),
@@ -47,14 +47,14 @@ test('a failing write is found although only a tenth of the work makes it', () =
   world.change('stock', HANDLER, { errors: [{ ...CONSTRAINT, share: 0.1 }] });
   world.change('stock', 'UPDATE products', { errors: [{ ...CONSTRAINT, share: 1 }] });
   world.run(35);
-  expect(titles(world)).toEqual(['critical: stock loses database writes: UPDATE products fails']);
+  expect(titles(world)).toEqual(['critical: stock is losing database writes: UPDATE products is failing']);
 });
 
 test('an error page with the status 200 is a warning that names route and error', () => {
   const world = calm({ 'GET /receipt': { rate: 2 }, 'GET /': { rate: 20 } });
   world.change('stock', 'GET /receipt', { errors: [{ ...TEMPLATE, share: 1 }] });
   world.run(30);
-  expect(titles(world)).toEqual(['warning: stock catches a new error in GET /receipt']);
+  expect(titles(world)).toEqual(['warning: stock is catching a new error in GET /receipt']);
   expect(world.open[0]?.reason).toContain('Failed to lookup view, at show (pages.js:9).');
 });
 
@@ -84,7 +84,9 @@ test('an error that comes with a release names it, and stays one problem through
   world.deploy('stock', '1.1.0');
   world.change('stock', HANDLER, { errors: [{ ...LINE, share: 1 }] });
   world.run(35);
-  expect(titles(world)).toEqual([`warning: stock logs a new error in the ${HANDLER} on the new version 1.1.0`]);
+  expect(titles(world)).toEqual([
+    `warning: stock is logging a new error in the handler for topic deductions on the new version 1.1.0`,
+  ]);
   world.deploy('stock', '1.1.1');
   world.run(120);
   expect(world.sent).toEqual(['opened service/stock']);
@@ -180,7 +182,7 @@ test('a failing write is not called lost if the requests that make it fail too',
   errors = [{ ...CONSTRAINT, n: 10 }];
   world.change('stock', { 'POST /items': { 200: 12, 500: 4, failure: { class: 'other', error: 'Error: no' } } });
   world.run(28);
-  expect(world.open).toMatchObject([{ severity: 'warning', impact: 'Some work of stock fails.' }]);
+  expect(world.open).toMatchObject([{ severity: 'warning', impact: '5% of requests to stock are failing.' }]);
 });
 
 describe('a message about refusals', () => {
@@ -201,10 +203,10 @@ describe('a message about refusals', () => {
   }
 
   test('names the error behind them', () => {
-    expect(refuse(25)).toContain('The error behind them: TokenExpiredError: jwt expired.');
+    expect(refuse(25)).toContain('Error: TokenExpiredError: jwt expired.');
   });
 
   test('names no error that explains only a few of them', () => {
-    expect(refuse(1)).toMatch(/were refused\.(?!.*error)/);
+    expect(refuse(1)).toMatch(/were rejected\.(?!.*error)/i);
   });
 });

@@ -97,11 +97,12 @@ describe('one cause', () => {
     world.run(70);
     expect(world.sent).toEqual(['opened dependency/db:5432', 'closed dependency/db:5432']);
     expect(webhookBody(world.messages[0]!.notifications, sender).data.text.split('\n')).toEqual([
-      '🔴 Critical since 22:13:36 UTC (dependency/db:5432): PostgreSQL at db:5432 refuses connections',
-      '80 queries have failed, in billing and orders (4 of 4 calling members). The error: connect ECONNREFUSED 10.0.0.5:5432.',
-      'Affected: orders and billing directly (each: some of its requests fail); web through orders (some of its requests fail).',
-      'Impact: GET /a of orders mostly fails.',
-      'What to do: Check the server at db:5432, and the network to it.',
+      '🔴 Critical: PostgreSQL at db:5432 refuses connections',
+      'Impact: Most requests are failing for GET /a in orders.',
+      'Affected: orders and billing (each: some requests failing); web via orders (some requests failing).',
+      'What to do: Check that the server at db:5432 is running and reachable.',
+      'Details: 80 queries failed in billing and orders (4 of 4 calling members). Error: connect ECONNREFUSED 10.0.0.5:5432.',
+      'Started at 22:13:36 UTC. Key: dependency/db:5432',
     ]);
     expect(world.state.closed[0]?.timeline?.map(({ kind }) => kind)).toEqual(['opened', 'affected', 'over']);
   });
@@ -110,7 +111,7 @@ describe('one cause', () => {
     const all = of('orders', 'billing');
     crash(all, 'error: terminating connection due to administrator command');
     world.run(6);
-    expect(titles()).toEqual(['PostgreSQL at db:5432 has dropped its connections']);
+    expect(titles()).toEqual(['PostgreSQL at db:5432 dropped its connections']);
     world.set(all, 'JOINING', 'back after DOWN', { incarnation: 9, failedAtUnixMs: world.nowUnixMs - 6000 });
     world.run(30);
     expect(titles()).toEqual(['orders and billing are recovering from the failure of PostgreSQL at db:5432']);
@@ -136,7 +137,7 @@ describe('one cause', () => {
     expect(world.sent).toEqual(['opened dependency/db:5432']);
     allWell();
     world.run(25);
-    expect(titles()).toEqual(['billing is down: 2 members of billing have crashed']);
+    expect(titles()).toEqual(['billing is down: 2 members crashed']);
   });
 
   test('crashes are one problem though a survivor has recent answers, and some report no calls', () => {
@@ -147,14 +148,14 @@ describe('one cause', () => {
     }
     expect([world.sent, titles()]).toEqual([
       ['opened dependency/db:5432'],
-      ['PostgreSQL at db:5432 has dropped its connections'],
+      ['PostgreSQL at db:5432 dropped its connections'],
     ]);
   });
 
   test('one lost connection does not blame a database that works', () => {
     crash(['orders-1'], 'Error: Connection terminated unexpectedly, at pg/client.js:1');
     world.run(10);
-    expect(titles()).toEqual(['orders-1 has crashed']);
+    expect(titles()).toEqual(['orders-1 crashed']);
   });
 
   test('a service that is killed is the cause, and its caller is affected', () => {
@@ -186,8 +187,8 @@ describe('one cause', () => {
       {
         cause: { kind: 'connection' },
         affected: [
-          { effect: 'POST /orders waits' },
-          { name: 'web', through: 'service/orders', effect: expect.stringMatching(/requests hang$/) },
+          { effect: 'POST /orders blocked' },
+          { name: 'web', through: 'service/orders', effect: expect.stringMatching(/requests hanging$/) },
         ],
       },
     ]);
@@ -247,7 +248,7 @@ describe('one cause', () => {
     const calls = ['http://orders:80', 'http://billing:80'].map(hanging);
     world.report(of('web'), { results: { count: 0, failed: 0, calls, waiting: [{ route: 'GET /bills' }] } });
     world.run(10);
-    expect(world.open[0]?.affected?.at(-1)).toMatchObject({ name: 'web', effect: 'some of its requests wait' });
+    expect(world.open[0]?.affected?.at(-1)).toMatchObject({ name: 'web', effect: 'some requests blocked' });
   });
 
   test('no message names the zone of members that have none', () => {
@@ -286,7 +287,7 @@ describe('one cause', () => {
     report(of('orders'), [{ ...call(DB), n: 0 }]);
     crash(of('billing'), REFUSED.error);
     world.run(120);
-    expect(titles()).toContain('billing is down: 2 members of billing have crashed');
+    expect(titles()).toContain('billing is down: 2 members crashed');
   });
 
   test('services that fail in a cycle are one problem without a cause', () => {
@@ -294,7 +295,7 @@ describe('one cause', () => {
     report(of('orders'), [call('http://web:80', {})], [route('GET /a', { code: '502' })]);
     world.run(30);
     expect(world.open).toMatchObject([
-      { title: 'orders and web fail, and call each other', reason: expect.stringContaining('The cause is not known.') },
+      { title: 'orders and web are failing on calls to each other', cause: { kind: 'unknown' } },
     ]);
   });
 });
@@ -347,8 +348,8 @@ describe('two causes', () => {
     world.run(1);
     expect(titles()).toEqual([
       'PostgreSQL at db:5432 refuses connections',
-      'billing fails POST /pay',
-      'web-1 has crashed',
+      'billing: POST /pay returns 500',
+      'web-1 crashed',
     ]);
   });
 
@@ -358,7 +359,7 @@ describe('two causes', () => {
     crash(['web-1'], BUG.error);
     failCheck(['web-2'], 'search: socket hang up');
     world.run(1);
-    expect(titles()).toContainEqual(expect.stringContaining('web-1 has crashed'));
+    expect(titles()).toContainEqual(expect.stringContaining('web-1 crashed'));
     expect(world.open.filter((problem) => 'error' in problem)).toEqual([]);
   });
 
@@ -384,7 +385,7 @@ describe('two causes', () => {
     world.run(30);
     expect(titles().filter((title) => !title.includes('liar'))).toEqual([
       'PostgreSQL at db:5432 refuses connections',
-      'web fails POST /pay',
+      'web: POST /pay returns 500',
     ]);
   });
 });
@@ -466,8 +467,8 @@ describe('messages', () => {
       world.report(fresh, { seq, nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
       world.run(1);
     }
-    expect(titles()).toEqual(['billing-3 is running out of heap on the new version 2']);
-    expect(world.open[0]?.advice).toMatch(/^If this came with 2, roll back to 1\. Restart/);
+    expect(titles()).toEqual(['billing-3 is running out of heap memory on the new version 2']);
+    expect(world.open[0]?.advice).toMatch(/^If this started with 2, roll back to 1\. Restart/);
   });
 
   test('a version that fails 2 % of its requests is blamed, until it is rolled back', () => {
@@ -480,9 +481,9 @@ describe('messages', () => {
     }
     expect(world.open).toMatchObject([
       {
-        title: 'Version 2 of billing fails POST /pay',
+        title: 'billing: POST /pay is failing more often on the new version 2',
         reason: expect.stringMatching(
-          /^TypeError: no rate, at tax.ts:41. Since its rollout 69 s ago, \d+ of [\d,]+ requests failed there on its 2 members; none of [\d,]+ on 1\.$/,
+          /^TypeError: no rate, at tax.ts:41. Since its rollout 69 s ago, \d+ of [\d,]+ requests failed there on its 2 members, against none of [\d,]+ on 1\.$/,
         ),
         timeline: [{ text: 'Version 2 of billing began to replace 1' }, { kind: 'opened' }],
       },

@@ -15,7 +15,7 @@ function crash(...nodeIds: string[]) {
 }
 
 test('the environment is not named if there is only one', () => {
-  expect(crash('api-1')).toMatchObject([{ title: 'api-1 has crashed' }]);
+  expect(crash('api-1')).toMatchObject([{ title: 'api-1 crashed' }]);
 });
 
 test.each([
@@ -23,7 +23,7 @@ test.each([
   ['api-3', 'staging'],
 ])('with several environments, the title says that %s is in %s', (nodeId, name) => {
   world.add('api', 1, { tags: STAGING });
-  expect(crash(nodeId)).toMatchObject([{ title: `${nodeId} has crashed (in ${name})` }]);
+  expect(crash(nodeId)).toMatchObject([{ title: `${nodeId} crashed (in ${name})` }]);
 });
 
 test('if members of both environments fail, the reason says which member is in which', () => {
@@ -45,7 +45,7 @@ test('a process that crashes before it is a member is said to be in its environm
     world.reports.takeExit({ ...report, incarnation }, world.nowUnixMs);
     world.run(10);
   }
-  expect(world.open).toMatchObject([{ title: 'new crashes at start (in staging)' }]);
+  expect(world.open).toMatchObject([{ title: 'new crashes on startup (in staging)' }]);
 });
 
 test('a failure that spreads from staging to production is sent again', () => {

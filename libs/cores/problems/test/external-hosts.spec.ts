@@ -29,7 +29,9 @@ test('a jump in the failing share of external hosts is one warning, which names 
   const world = hooks();
   world.change('hooks', customers(20));
   world.run(150, 5);
-  expect(world.open).toMatchObject([{ severity: 'warning', title: 'Many more calls of hooks to external hosts fail' }]);
+  expect(world.open).toMatchObject([
+    { severity: 'warning', title: 'hooks: many more calls to external hosts are failing' },
+  ]);
   expect(JSON.stringify(world.open)).not.toContain('.example');
   world.change('hooks', customers(4));
   world.run(150, 5);

@@ -25,8 +25,10 @@ test('a stuck group names its member and its record, and closes when it moves', 
   expect(world.open).toMatchObject([
     {
       key: 'group/orders',
-      reason: expect.stringMatching(/^billing-2: It holds partition 3 .* offset 41 has failed 9 times: bad\.$/),
-      advice: 'Fix the handler or skip that record: a restart meets it again.',
+      reason: expect.stringMatching(
+        /^billing-2: It has made no progress on partition 3 .* offset 41 has failed 9 times: bad\.$/,
+      ),
+      advice: 'Fix the handler or skip that record. A restart will fail on it again.',
       nodeIds: ['billing-2'],
     },
   ]);

@@ -28,7 +28,7 @@ test.each<[Partial<Job>, string, string]>([
     {
       key: 'job/billing/invoices',
       severity,
-      title: "The job 'invoices' of billing keeps failing",
+      title: "billing: the job 'invoices' keeps failing",
       reason: `3 runs in a row have failed on billing-1, with "disk full". ${outlook}`,
       nodeIds: ['billing-1'],
     },

@@ -47,7 +47,12 @@ function play(...calls: CallReport[]): KafkaWorld {
 test.each([
   ['UNKNOWN_TOPIC_OR_PARTITION', 'Kafka does not have the topic paid', 'Create the topic paid', OF_TOPIC],
   ['ERR__UNKNOWN_TOPIC', 'Kafka does not have the topic paid', 'Create the topic paid', OF_TOPIC],
-  ['TOPIC_AUTHORIZATION_FAILED', 'Kafka does not allow shop to write to the topic paid', 'the right Write', OF_TOPIC],
+  [
+    'TOPIC_AUTHORIZATION_FAILED',
+    'Kafka does not allow shop to write to the topic paid',
+    'the Write permission',
+    OF_TOPIC,
+  ],
   ['MESSAGE_TOO_LARGE', 'Records for the topic paid are too large for Kafka', 'max.message.bytes', OF_TOPIC],
   ['LEADER_NOT_AVAILABLE', 'A partition of the topic paid has no leader in Kafka', '--unavailable-partitions', KAFKA],
   ['NOT_ENOUGH_REPLICAS', 'Kafka has too few in-sync replicas of the topic paid', 'min.insync.replicas', KAFKA],
@@ -60,11 +65,11 @@ test.each([
       severity: 'critical',
       fault: 'unavailable',
       cause: { kind: 'dependency', name, product: 'Kafka' },
-      reason: expect.stringContaining(`answers ${code} for the topic paid, which has failed or held up 6 sends`),
+      reason: expect.stringContaining(`returns ${code} for the topic paid, which has failed or blocked 6 sends`),
       advice: expect.stringContaining(step),
     },
   ]);
-  expect(JSON.stringify(world.messages)).not.toMatch(/does not answer|every broker/);
+  expect(JSON.stringify(world.messages)).not.toMatch(/not responding|every broker/);
 });
 
 test("a missing right keeps the fault `auth` where Confluent's client reports it", () => {
@@ -75,18 +80,18 @@ test("a missing right keeps the fault `auth` where Confluent's client reports it
 test('one silent broker is blamed, and not the broker after which the cluster is named', () => {
   const [problem] = play(SILENT).open;
   expect(problem).toMatchObject({
-    title: 'The Kafka broker at kafka-3:9092 does not answer',
+    title: 'The Kafka broker at kafka-3:9092 is not responding',
     cause: { name: 'Kafka at kafka-3:9092' },
     fault: 'unavailable',
   });
   expect(`${problem?.reason} ${problem?.advice}`).not.toMatch(/kafka-1|every broker/);
 });
 
-test('overtaken sends name their topic, and say that the cause is not known', () => {
+test('overtaken sends name their topic, and say that Muster cannot say what is wrong', () => {
   expect(play(refused('overtaken', { class: 'timeout' })).open).toMatchObject([
     {
-      title: 'Sends to the topic paid hang, while Kafka takes other sends',
-      reason: expect.stringContaining('the cause is not known'),
+      title: 'Sends to the topic paid are blocked, while Kafka accepts other sends',
+      reason: expect.stringContaining('Muster cannot say what is wrong'),
     },
   ]);
 });

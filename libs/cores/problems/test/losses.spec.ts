@@ -85,11 +85,11 @@ test('the next crash does not inherit the OOM kill', () => {
   answer({ reason: 'OOMKilled' });
   world.set('shop-1', 'DOWN', CRASH);
   answer({ reason: 'OOMKilled' });
-  expect(world.open[0]?.reason).toMatch(/not known.*Kubernetes reports: node n1/);
+  expect(world.open[0]?.reason).toMatch(/no exit reason.*Kubernetes reports: node n1/);
 });
 
 test.each([
-  ['', 137, 'It was ended by SIGKILL. Kubernetes reports: exit code 137,'],
+  ['', 137, 'It was killed by SIGKILL. Kubernetes reports: exit code 137,'],
   ['; last words: it threw', 1, 'It threw. Kubernetes reports: exit code 1,'],
 ])('an exit code is shown only if there are no last words (%#)', (words, exitCode, text) => {
   world.set('shop-1', 'DOWN', CRASH + words);

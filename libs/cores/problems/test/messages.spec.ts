@@ -44,18 +44,18 @@ beforeEach(() => {
 });
 
 test.each<[string, Partial<Results>]>([
-  [`stock does not answer in ${HANDLER} > api`, { waiting: [{ route: HANDLER, via: '' }] }],
+  [`stock: ${HANDLER} is not responding > api`, { waiting: [{ route: HANDLER, via: '' }] }],
   [
-    `stock fails ${HANDLER} > api`,
+    `stock: ${HANDLER} is failing > api`,
     { routes: [{ route: HANDLER, n: 4, failures: failures({ failed: 4, streak: 4, class: 'bug', via: '' }) }] },
   ],
-  ['MongoDB at db:27017 does not answer > stock > api', { waiting: [{ route: HANDLER, via: DB }], calls: [HANGS] }],
-  ['MongoDB at db:27017 does not answer > stock > api', { waiting: [{ route: HANDLER }], calls: [HANGS] }],
+  ['MongoDB at db:27017 is not responding > stock > api', { waiting: [{ route: HANDLER, via: DB }], calls: [HANGS] }],
+  ['MongoDB at db:27017 is not responding > stock > api', { waiting: [{ route: HANDLER }], calls: [HANGS] }],
   [
-    'The messages of api to stock get no answer > api',
+    'Messages from api to stock get no reply > api',
     { waiting: [{ route: 'handler of queue videos', via: DB }], calls: [HANGS] },
   ],
-  ['The messages of api to stock get no answer > api', {}],
+  ['Messages from api to stock get no reply > api', {}],
 ])('a sender that gets no reply is traced to its cause: %s', (expected, results) => {
   apiFails();
   stock(results);
@@ -65,7 +65,7 @@ test.each<[string, Partial<Results>]>([
 test('of two services with the same pattern, the service whose handler waits is blamed', () => {
   stock({ waiting: [{ route: HANDLER, via: '' }] }, world.add('users', 1)[0]);
   apiFails();
-  expect(after(6)).toEqual([`users does not answer in ${HANDLER} > api`]);
+  expect(after(6)).toEqual([`users: ${HANDLER} is not responding > api`]);
 });
 
 test('a handler that takes long is no problem while nobody waits for it', () => {
@@ -74,8 +74,8 @@ test('a handler that takes long is no problem while nobody waits for it', () => 
 });
 
 test.each([
-  [DB, 'MongoDB at db:27017 does not answer'],
-  ['', 'The consumer group orders is stuck'],
+  [DB, 'MongoDB at db:27017 is not responding'],
+  ['', 'Consumer group orders is stuck'],
 ])('a stuck consumer that waits for "%s" is traced to its cause: %s', (via, title) => {
   world.facts = { ...world.facts, groups: [STUCK] };
   stock({ waiting: [{ route: HANDLER, via }], calls: [HANGS] });
@@ -89,7 +89,7 @@ test('one job that stands still is a problem for as long as it does', () => {
     routes: [{ route: 'handler of queue mails', n: 0, isStuck: true, failures: hung }],
     calls: [{ to: 'tcp://nats:4222', n: 0, ms: 0 }],
   });
-  expect(after(6)).toEqual(['stock stands still in the handler of queue mails']);
+  expect(after(6)).toEqual(['stock: the handler for queue mails is blocked']);
   expect(world.open[0]?.cause?.kind).toBe('service');
   stock();
   expect(after(1)).toEqual([]);
@@ -118,7 +118,7 @@ test('a job that keeps failing hides no later fault of its service', () => {
   stock({ routes: [job] });
   world.run(100);
   stock({ routes: [job, { route: 'handler of queue mails', n: 0, isStuck: true, failures: lost }] });
-  expect(after(6)).toEqual(['stock stands still in the handler of queue mails']);
+  expect(after(6)).toEqual(['stock: the handler for queue mails is blocked']);
   expect(world.sent).toEqual(['opened service/stock', 'worsened service/stock']);
 });
 
@@ -140,7 +140,7 @@ describe('the last consumer leaves', () => {
   test('a queue whose last consumer has left is a problem after a minute of messages, although other workers stay', () => {
     stock({ subscriptions: 'yyyyyy' }, world.add('stock', 1)[0]);
     expect(after(55)).toEqual([]);
-    expect(after(10)).toEqual([expect.stringContaining('stock has no consumer left')]);
+    expect(after(10)).toEqual([expect.stringContaining('stock has no consumers left')]);
   });
 
   test.each<[string, () => unknown]>([
@@ -163,12 +163,12 @@ test('a check belongs to the call on which it fails, whatever it is called', () 
   } as const;
   world.set('stock-1', 'DEGRADED', '', { failing });
   stock({ failedChecks: [{ name: 'ready', via: DB }], calls: [{ to: DB, n: 20, ms: 1, failures: failures() }] });
-  expect(after(6)).toEqual(['MongoDB at db:27017 does not answer in time > stock']);
+  expect(after(6)).toEqual(['MongoDB at db:27017 is timing out > stock']);
 });
 
 test('a caller that is starved of CPU is blamed instead of its server', () => {
   stock({ calls: [{ to: DB, n: 0, ms: 0, local: { failures: failures({ class: 'starved' }) } }] });
-  expect(after(6)).toEqual(['stock is too busy to read the answers of MongoDB at db:27017']);
+  expect(after(6)).toEqual(['stock is too busy to read responses from MongoDB at db:27017']);
 });
 
 test.each([

@@ -38,7 +38,7 @@ test('a new bug beside an old one is sent with its route and error, is sent agai
   expect(world.sent).toEqual(['opened service/shop', 'worsened service/shop', 'worsened service/shop']);
   expect(world.messages[1]?.notifications[0]?.problem).toMatchObject({
     reason: expect.stringMatching(/GET \/checkout failed 6 of its last 20 .* cart\.ts:9/),
-    symptoms: [{ title: 'shop fails GET /export' }, { title: 'shop fails GET /checkout' }],
+    symptoms: [{ title: 'shop: GET /export returns 500' }, { title: 'shop: GET /checkout returns 500' }],
   });
 });
 
@@ -57,7 +57,7 @@ test('failures that are too few for one window are a problem once they have last
   report([route('GET /checkout', 6, 20, bug('cart.ts:9'))], 19);
   expect(world.open).toEqual([]);
   world.run(3);
-  expect(world.open).toMatchObject([{ title: 'shop fails GET /checkout' }]);
+  expect(world.open).toMatchObject([{ title: 'shop: GET /checkout returns 500' }]);
 });
 
 test('a heap that fills beside a failing route causes another message', () => {
@@ -68,7 +68,7 @@ test('a heap that fills beside a failing route causes another message', () => {
   });
   world.run(10);
   expect(world.messages[1]?.notifications[0]?.problem.title).toBe(
-    'shop fails GET /export, and shop-1 is running out of heap',
+    'shop: GET /export returns 500, and shop-1 is running out of heap memory',
   );
 });
 

@@ -53,22 +53,22 @@ test('requests that fail at a circuit breaker make no call, and still belong to 
 
 test.each<[RegExp, CallReport, Partial<Failures>?]>([
   [
-    /^PostgreSQL at db:5432 refuses the login.*credentials/,
+    /^PostgreSQL at db:5432 rejects the login.*credentials/,
     call(DB, { failures: failures({ class: 'auth', code: '28P01' }) }),
   ],
   [
-    /^HTTP server at api:443 .*rate limit.*Raise/,
+    /^HTTP server at api:443 .*rate limit.*raise the limit/,
     call(API, { failures: failures({ class: 'overload', code: '429' }) }),
   ],
-  [/^orders fails GET \/a.*migration/, call(DB), { class: 'schema', via: DB }],
-  [/^orders fails GET \/a.*disk of orders is full/, call(DB), { class: 'disk', via: '' }],
+  [/^orders: GET \/a returns 500 \(missing table or column\).*migration/, call(DB), { class: 'schema', via: DB }],
+  [/^orders: GET \/a returns 500 \(disk full\).*Free disk space/, call(DB), { class: 'disk', via: '' }],
   [
-    /^orders has exhausted its pool .* db:5432.*never releases/,
+    /^orders has exhausted its connection pool .* db:5432.*never released/,
     call(DB, { n: 0, local: { overdue: 9 } }),
     { class: 'pool', via: DB },
   ],
   [
-    /^orders cannot use its client of PostgreSQL.*closed/,
+    /^orders cannot use its client for PostgreSQL.*closed/,
     call(DB, { n: 0, local: { failures: failures({ class: 'local' }) } }),
   ],
 ])('the title and the advice follow from the class of the failure: %s', (...[expected, calls, ofRoute]) => {
@@ -197,7 +197,7 @@ test('failures that a server explains do not hide that one member alone fails an
     world.run(1);
   }
   expect(world.open.find(({ key }) => key === 'service/orders')).toMatchObject({
-    title: 'orders-1 fails GET /b',
+    title: 'orders-1: GET /b returns 500',
     failedShare: 0.17,
     cause: { kind: 'service' },
   });

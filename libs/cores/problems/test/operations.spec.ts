@@ -30,17 +30,17 @@ describe('queries that wait', () => {
   test('waiting queries name their table and route if later ones were answered, with the query that finds a lock', () =>
     expect(hang(waits('SELECT remarks', 9))).toMatchObject({
       key: 'dependency/db:5432',
-      title: `SELECT remarks hangs on ${NAME}`,
-      reason: expect.stringMatching(/remarks or a joined table may be locked.*GET \/talk of site/),
+      title: `SELECT remarks is blocked on ${NAME}`,
+      reason: expect.stringMatching(/remarks or a joined table may be locked.*GET \/talk in site/),
       advice: expect.stringMatching(/^Check for a lock.*pg_blocking_pids/),
     }));
 
   test.each([
     ['none was overtaken', [waits('SELECT remarks', 0)], ''],
-    ['they are on any table', [waits('SELECT remarks', 9), waits('SELECT orders', 9)], ' some queries'],
+    ['they are on any table', [waits('SELECT remarks', 9), waits('SELECT orders', 9)], ' to some queries'],
   ])('waiting queries blame the server if %s', (_, troubled, which) =>
     expect(hang(...troubled)).toMatchObject({
-      title: `${NAME} does not answer${which}`,
+      title: `${NAME} is not responding${which}`,
       advice: expect.stringMatching(/^Check the server/),
     }),
   );
@@ -52,7 +52,7 @@ describe('queries that wait', () => {
     ['has used another table', { operations: ['UPDATE orders'] }, false],
   ])('waiting queries are judged together with a transaction that %s', (_, more, isSuspect) => {
     calls('jobs', { transactions: [{ route: 'job tidy', ms: 12_000, operations: ['UPDATE remarks'], ...more }] });
-    expect(hang(waits('SELECT remarks', 9)).reason.includes('Suspect: a transaction in the job tidy of jobs-1')).toBe(
+    expect(hang(waits('SELECT remarks', 9)).reason.includes('Suspect: a transaction from the job tidy in jobs-1')).toBe(
       isSuspect,
     );
   });
@@ -128,7 +128,7 @@ describe('a slowdown', () => {
   test('a slowdown of one operation among quick ones names it, with its route', () =>
     expect(play(queries(4, 300), of(each('SELECT orders', 1200), each('SELECT users', 2)))).toMatchObject({
       title: `SELECT orders is slow on ${NAME}`,
-      reason: expect.stringContaining('takes 1.2 s, usually 2 ms, such as in GET /a of site'),
+      reason: expect.stringContaining('takes 1.2 s, usually 2 ms, for example from GET /a in site'),
       advice: expect.stringContaining('EXPLAIN'),
     }));
 
@@ -156,7 +156,7 @@ describe('a slowdown', () => {
 
   test('a slowdown by more queries says which', () =>
     expect(play(queries(400, 2), of(each('SELECT orders', 2), each('SELECT lines', 2, { n: 2970 }))).reason).toContain(
-      'Its commonest query is SELECT lines: 99%',
+      'Its most frequent query is SELECT lines: 99%',
     ));
 });
 

@@ -25,7 +25,7 @@ describe('successes that vanish', () => {
       world.change('shop', { 'GET /a': { 200: 0.1, [status]: 5 } });
       world.run(25);
       expect(world.sent).toEqual(['opened service/shop']);
-      expect(titles(world)).toEqual([`critical: shop answers its requests with ${status}`]);
+      expect(titles(world)).toEqual([`critical: shop returns ${status} for most requests`]);
       world.change('shop', { 'GET /a': { 200: 5 } });
       world.run(70);
       expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
@@ -33,15 +33,15 @@ describe('successes that vanish', () => {
   );
 
   test.each<[string, Rates, Record<string, Rates>, string]>([
-    ['is removed', { 200: 3 }, { 'POST /b': {}, [NO_ROUTE]: { 404: 3 } }, 'critical: shop answers POST /b with 404'],
+    ['is removed', { 200: 3 }, { 'POST /b': {}, [NO_ROUTE]: { 404: 3 } }, 'critical: shop: POST /b returns 404'],
     [
       'is refused by a middleware',
       { 200: 3 },
       { 'POST /b': {}, 'POST /*': { 401: 3 } },
-      'critical: shop answers POST /b with 401',
+      'critical: shop: POST /b returns 401',
     ],
-    ['used to redirect', { 303: 3 }, { 'POST /b': { 401: 3 } }, 'critical: shop answers POST /b with 401'],
-    ['has moved for good', { 200: 3 }, { 'POST /b': { 308: 3 } }, 'warning: shop answers POST /b with 308'],
+    ['used to redirect', { 303: 3 }, { 'POST /b': { 401: 3 } }, 'critical: shop: POST /b returns 401'],
+    ['has moved for good', { 200: 3 }, { 'POST /b': { 308: 3 } }, 'warning: shop: POST /b returns 308'],
   ])('missing successes are found on one route that %s', (_, before, after, title) => {
     const world = shop({ 'GET /a': { 200: 20 }, 'POST /b': before });
     world.change('shop', after);
@@ -86,7 +86,7 @@ describe('successes that vanish', () => {
     world.run(900, 30);
     world.change('shop', { 'POST /b': {}, [NO_ROUTE]: { 404: 2 } });
     world.run(60, 5);
-    expect(titles(world)).toEqual(['critical: shop answers POST /b with 404']);
+    expect(titles(world)).toEqual(['critical: shop: POST /b returns 404']);
   });
 
   test('missing successes are one problem with the callers that pass the status on', () => {
@@ -108,7 +108,7 @@ describe('successes that vanish', () => {
     for (const stored of before.reports.baselines.stored(before.nowUnixMs))
       world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored: JSON.parse(JSON.stringify(stored)) });
     world.run(25);
-    expect(titles(world)).toEqual(['critical: shop answers its requests with 403']);
+    expect(titles(world)).toEqual(['critical: shop returns 403 for all requests']);
   });
 
   test.each([403, 500])('answers with status %i in place of successes never become the usual level', (status) => {
@@ -131,7 +131,7 @@ describe('the share of failures', () => {
     const world = shop({ 'GET /a': failing(0) }, 600);
     world.change('shop', { 'GET /a': failing(0.05) });
     world.run(360, 5);
-    expect(titles(world)).toEqual(['warning: shop fails GET /a more often than usual']);
+    expect(titles(world)).toEqual(['warning: shop: GET /a is failing more often than usual']);
     world.run(1.2 * HOUR, 30);
     expect(world.sent).toEqual(['opened service/shop', 'closed service/shop']);
     expect(world.state.closed[0]?.timeline?.at(-1)?.kind).toBe('accepted');
@@ -160,7 +160,7 @@ describe('the share of failures', () => {
     world.run(300, 10);
     Object.assign(world.rates, { web: web(0.05), orders: orders(0.05) });
     world.run(600, 10);
-    expect(titles(world)).toEqual(['warning: More queries to PostgreSQL at db:5432 fail than usual']);
+    expect(titles(world)).toEqual(['warning: More queries to PostgreSQL at db:5432 are failing than usual']);
     Object.assign(world.rates, { web: web(0), orders: orders(0) });
     world.run(180, 10);
     expect(world.sent).toEqual(['opened dependency/db:5432', 'closed dependency/db:5432']);
@@ -268,8 +268,8 @@ describe('the share of failures', () => {
     world.change('shop', { 'GET /a': failing(0.12, 10) });
     world.run(600, 5);
     expect(world.open[0]?.timeline?.map(({ text }) => text)).toEqual([
-      'shop fails GET /a more often than usual',
-      'shop fails GET /a',
+      'shop: GET /a is failing more often than usual',
+      'shop: GET /a returns 500',
     ]);
     expect(world.sent).toEqual(['opened service/shop']);
   });
@@ -298,7 +298,7 @@ describe('the share of failures', () => {
       world.run(20, 20);
     }
     expect(world.open).toEqual([]);
-    expect(world.state.closed).toMatchObject([{ title: 'Version 2 of shop fails more requests' }]);
+    expect(world.state.closed).toMatchObject([{ title: 'shop: more requests are failing on the new version 2' }]);
     expect(world.state.closed[0]?.timeline?.at(-1)?.kind).toBe('accepted');
   });
 
@@ -314,7 +314,7 @@ describe('the share of failures', () => {
 
   test('a share of failures is compared with nothing if it has been high from the start', () => {
     const world = shop({ 'handler of queue mails': failing(0.17, 10) }, 400);
-    expect(titles(world)).toEqual(['warning: shop fails the handler of queue mails often']);
+    expect(titles(world)).toEqual(['warning: shop: the handler for queue mails is failing often']);
     expect(world.open[0]?.reason).toContain('as since it was first seen');
   });
 
@@ -322,10 +322,10 @@ describe('the share of failures', () => {
     const world = shop({ 'GET /a': { 200: 20 }, 'GET /old': { 200: 0.05 } }, HOUR);
     world.change('shop', { 'GET /old': { 200: 0.05, 500: 1, failure: bug('old') } });
     world.run(60);
-    expect(titles(world)).toEqual(['warning: shop fails GET /old']);
+    expect(titles(world)).toEqual(['warning: shop: GET /old returns 500']);
     world.change('shop', { 'GET /old': { 500: 1, failure: bug('old') } });
     world.run(240, 5);
-    expect(titles(world)).toEqual(['critical: shop fails GET /old']);
+    expect(titles(world)).toEqual(['critical: shop: GET /old returns 500']);
   });
 
   test('a share of failures is not taken for a lasting one while one client retries on a quiet route every half hour', () => {

@@ -130,7 +130,7 @@ test('the oldest figures are dropped when the history exceeds its size', () => {
 
 test.each([
   [2, /^2 is not clearly slower than 1, and does not fail more, on 1 route.$/],
-  [20, /^2 did worse than 1. GET \/a takes \d\d ms in the median, before \d+ ms.$/],
+  [20, /^2 did worse than 1. GET \/a takes \d\d ms \(median\), up from \d+ ms.$/],
 ])('a canary whose queries take %d ms is compared by its own requests', (ms, words) => {
   run(60);
   world.start('orders', 1, { tags: { version: '2' } });

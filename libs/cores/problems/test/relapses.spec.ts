@@ -38,7 +38,7 @@ const senderAt = (nowUnixMs: number): Sender => ({
 
 const listHeadings = () =>
   world.messages.map(
-    ({ notifications, atUnixMs }) => /\] \S+ (.*?) \(/.exec(textOf(notifications, senderAt(atUnixMs)))?.[1],
+    ({ notifications, atUnixMs }) => /\] \S+ (.*?): /.exec(textOf(notifications, senderAt(atUnixMs)))?.[1],
   );
 
 /** Lists the PagerDuty events, with one line for each message. Alerts are numbered in the order of their first event. */
@@ -93,7 +93,7 @@ describe('an outage that returns after a partial repair', () => {
   });
 
   test('an outage that returns after a partial repair is sent as an improvement, and then as critical again', () => {
-    expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical', 'Critical again']);
+    expect(listHeadings()).toEqual(['Critical', 'Warning (no longer critical)', 'Critical (again)']);
   });
 
   test('an outage that returns after a partial repair uses only released changes at a webhook, and gives each message an id of its own', () => {
@@ -137,7 +137,7 @@ test('a new leader pages for a relapse', () => {
   world.elect();
   world.run(30);
   crashBoth(10);
-  expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical', 'Critical again']);
+  expect(listHeadings()).toEqual(['Critical', 'Warning (no longer critical)', 'Critical (again)']);
 });
 
 test('a relapse ends the acknowledgement of the first outage', () => {
@@ -145,7 +145,7 @@ test('a relapse ends the acknowledgement of the first outage', () => {
   world.silence({ kind: 'acknowledged', key: 'service/shop', by: 'ada' }, world.nowUnixMs);
   restartOne(120);
   crashBoth(10);
-  expect(listHeadings().at(-1)).toBe('Critical again');
+  expect(listHeadings().at(-1)).toBe('Critical (again)');
   expect(listPagerDutyEvents().at(-1)).not.toContain('acknowledge');
 });
 
@@ -170,7 +170,7 @@ describe('an acknowledged outage that has returned once before', () => {
       repair(nodeIds, 60);
       expect(listHeadings().at(-1)).toBe('Acknowledged by ada');
       crashBoth(10);
-      expect(listHeadings().slice(-2)).toEqual(['Acknowledged by ada', 'Critical again']);
+      expect(listHeadings().slice(-2)).toEqual(['Acknowledged by ada', 'Critical (again)']);
       expect(listPagerDutyEvents().at(-1)).toMatch(/^trigger \d, resolve \d$/);
     },
   );
@@ -221,7 +221,7 @@ describe('a bug on a route', () => {
   test('a bug on a route is not called repaired when another one takes its place', () => {
     report([failing('GET /a', 'a (a.js:1)'), failing('GET /b', 'b (b.js:1)')], 70);
     report([failing('GET /a', 'b (b.js:1)'), failing('GET /b', 'b (b.js:1)')], 70);
-    expect(listHeadings()).toEqual(['Critical', 'Critical, updated']);
+    expect(listHeadings()).toEqual(['Critical', 'Critical (updated)']);
   });
 
   test('a bug on a route is named in the page, although the title names an older one', () => {
@@ -231,9 +231,9 @@ describe('a bug on a route', () => {
       notifications: [page],
       atUnixMs,
     } = world.messages.at(-1)!;
-    expect(listHeadings().at(-1)).toBe('Critical, another fault');
+    expect(listHeadings().at(-1)).toBe('Critical (new cause)');
     expect(pagerDutyEvents(page!, senderAt(atUnixMs))[0]?.payload).toMatchObject({
-      summary: 'shop fails GET /a. New: shop fails GET /b.',
+      summary: 'shop: GET /a returns 500. New: shop: GET /b returns 500.',
     });
   });
 });
@@ -337,6 +337,6 @@ describe('a problem that release 1.3 has sent', () => {
     restartOne(5);
     storeAsRelease13();
     world.run(120);
-    expect(listHeadings()).toEqual(['Critical', 'Warning, no longer critical']);
+    expect(listHeadings()).toEqual(['Critical', 'Warning (no longer critical)']);
   });
 });

@@ -54,7 +54,7 @@ test.each([
   rollOut(old, next, 0.03);
   expect(world.open).toMatchObject([
     {
-      title: `Release ${NEW} of shop fails more requests`,
+      title: `shop: more requests are failing on the new release ${NEW}`,
       advice: `Roll shop back to ${OLD}.`,
       cause: { kind: 'version', name: `release ${NEW} of shop` },
     },
@@ -70,7 +70,7 @@ test('a good release is a rollout, and sends nothing', () => {
 test('a new version is named as a version', () => {
   rollOut(tagsOf('shop', OLD), tagsOf('shop', NEW, { version: '0.0.2' }), 0.03);
   expect(world.open).toMatchObject([
-    { title: 'Version 0.0.2 of shop fails more requests', advice: 'Roll shop back to 0.0.1.' },
+    { title: 'shop: more requests are failing on the new version 0.0.2', advice: 'Roll shop back to 0.0.1.' },
   ]);
 });
 
@@ -111,7 +111,7 @@ test('a route that fails names the new release', () => {
 });
 
 test.each([
-  ['shop', ` on the new release ${NEW}`, `roll shop back to ${OLD}`],
+  ['shop', ` on the new release ${NEW}`, `Roll shop back to ${OLD}`],
   ['shop-admin', '', 'the last change'],
 ])('a crash at start in the Deployment %s is compared with its own pods', (workload, words, advice) => {
   start(tagsOf('shop', OLD));
@@ -123,7 +123,7 @@ test.each([
     run(10);
   }
   expect(world.open).toMatchObject([
-    { title: `new crashes at start${words}`, advice: expect.stringContaining(advice) },
+    { title: `new crashes on startup${words}`, advice: expect.stringContaining(advice) },
   ]);
 });
 

@@ -41,7 +41,7 @@ test('a database that all callers fail to reach is one problem, which outlasts t
   world.report(all, calling(DB, { failures: streak(20, 5000) }));
   expect(titles()).toEqual(['critical: PostgreSQL at db:5432 refuses connections']);
   expect(world.open[0]?.reason).toBe(
-    '80 queries have failed, in billing and orders (4 of 4 calling members). The error: ECONNREFUSED.',
+    '80 queries failed in billing and orders (4 of 4 calling members). Error: ECONNREFUSED.',
   );
   world.set(all, 'DOWN', CRASH);
   expect(titles()).toContain('critical: PostgreSQL at db:5432 refuses connections');
@@ -52,10 +52,10 @@ test('a database that all callers fail to reach is one problem, which outlasts t
 
 test('queries of one service that hang do not blame the database', () => {
   world.report(['orders-1', 'orders-2'], calling(DB, { n: 0, overdue: 15, queued: 5 }));
-  expect(titles()).toEqual(['critical: The queries of orders to PostgreSQL at db:5432 hang']);
-  expect(world.open[0]?.reason).toMatch(/pool is exhausted: 10 queries .* queries of billing succeed/);
+  expect(titles()).toEqual(['critical: Queries from orders to PostgreSQL at db:5432 are blocked']);
+  expect(world.open[0]?.reason).toMatch(/pool is exhausted: 10 queries .* Queries from billing succeed/);
   world.report(['billing-1', 'billing-2'], calling(DB, { old: true }));
-  expect(titles()).toEqual(['critical: PostgreSQL at db:5432 does not answer']);
+  expect(titles()).toEqual(['critical: PostgreSQL at db:5432 is not responding']);
 });
 
 test("a consumer's failed connections are not counted as sends", () => {
@@ -63,7 +63,7 @@ test("a consumer's failed connections are not counted as sends", () => {
   world.report('billing-1', calling('kafka://k:9092', { failures: streak(7, 5000) }));
   world.run(1);
   expect(world.open[0]?.reason).toMatch(
-    /^20 sends to the topic paid have failed, in orders, and the connections of billing fail too \((\d) of \1 calling/,
+    /^20 sends to the topic paid failed in orders, and the connections of billing fail too \((\d) of \1 calling/,
   );
 });
 
@@ -81,8 +81,8 @@ test.each<[string, Partial<Beat>]>([
 test.each([
   ['tcp://db:3306', 'critical: MySQL at db:3306 refuses connections'],
   ['https://billing.example.com:443', 'warning: HTTP server at billing.example.com:443 refuses connections'],
-  ['http://billing.shop.svc.cluster.local:80', 'warning: The calls of orders to billing fail'],
-  ['http://billing-host-1:3000', 'warning: The calls of orders to billing fail'],
+  ['http://billing.shop.svc.cluster.local:80', 'warning: Calls from orders to billing are failing'],
+  ['http://billing-host-1:3000', 'warning: Calls from orders to billing are failing'],
 ])('calls to %s are named', (to, title) => {
   world.report('orders-1', calling(to, { failures: streak(20, 5000) }));
   world.run(3);
@@ -95,7 +95,7 @@ test('a service that has left is a problem only if it has no member left and is 
   world.report('orders-1', failing);
   expect(titles()).toEqual([]);
   world.set('billing-2', 'LEFT');
-  expect(titles()).toEqual(['critical: billing is down: no member serves, and it is still called']);
+  expect(titles()).toEqual(['critical: billing is down: it has no working member, and is still being called']);
   world.report('orders-1', calling(DB));
   expect(titles()).toEqual([]);
 });
@@ -104,7 +104,7 @@ test('a quiet service that fails its three requests of a minute is reported with
   world.report('orders-1', routing(1, streak(2, 60_000, { failed: 1 })));
   expect(titles()).toEqual([]);
   world.report('orders-2', routing(0, streak(1, 30_000, { failed: 0, lastMs: 30_000 })));
-  expect(titles()).toEqual(['warning: orders fails POST /pay']);
+  expect(titles()).toEqual(['warning: orders: POST /pay returns 500']);
   expect(world.open[0]?.reason).toContain(
     '3 of its last 3 requests on orders-1 and orders-2: TypeError: no rate (status 500).',
   );
@@ -120,8 +120,8 @@ test("crashes at start are one problem through Kubernetes' back-off, also of a s
   }
   expect(world.open).toMatchObject([
     {
-      title: 'new is down: new-1 crashes at start',
-      reason: 'It ended on an uncaught Error: no URL. 7 crashes in 15 min.',
+      title: 'new is down: new-1 crashes on startup',
+      reason: 'It crashed with an uncaught Error: no URL. 7 crashes in 15 min.',
     },
   ]);
   world.report(world.add('new', 1), {});
@@ -133,7 +133,7 @@ test("crashes at start are one problem through Kubernetes' back-off, also of a s
 
 test('a heap near its limit is a warning once it has lasted, and the crash after it is sent too', () => {
   world.report('orders-1', { nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
-  expect([titles(), titles(), titles()]).toEqual([[], [], ['warning: orders-1 is running out of heap']]);
+  expect([titles(), titles(), titles()]).toEqual([[], [], ['warning: orders-1 is running out of heap memory']]);
   world.run(10);
   world.set('orders-1', 'SUSPECT');
   world.run(3);
@@ -145,11 +145,11 @@ test('a heap near its limit is a warning once it has lasted, and the crash after
 
 test('repeated stalls are not reported as a crash, and do not hide the full heap that causes them', () => {
   world.set('orders-1', 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] });
-  expect(titles()).toEqual(['warning: orders-1 stalls again and again']);
+  expect(titles()).toEqual(['warning: orders-1 keeps freezing']);
   expect(world.open[0]?.advice).toContain('CPU limit');
   world.report('orders-1', { nearLimits: [{ resource: 'heap', used: 90, limit: 100 }] });
   world.run(3);
-  expect(titles()).toEqual(['warning: orders-1 is running out of heap']);
+  expect(titles()).toEqual(['warning: orders-1 is running out of heap memory']);
 });
 
 test('a problem says that its member is ejected', () => {
@@ -164,7 +164,7 @@ test('sends that are not overdue yet are named when a consumer notices the outag
   world.report('orders-1', calling('kafka://k:9092', { slow: 4, failures: streak(0, 0, { topic: 'paid' }) }));
   world.report('billing-1', calling('kafka://k:9092', { failures: streak(7, 5000) }));
   expect(titles()).toEqual(['critical: Kafka at k:9092 refuses connections']);
-  expect(world.open[0]?.reason).toMatch(/^4 sends to the topic paid have waited .*, in orders/);
+  expect(world.open[0]?.reason).toMatch(/^4 sends to the topic paid waited .* in orders/);
 });
 
 test('the advice for a Kafka does not single out the broker that it is named after', () => {

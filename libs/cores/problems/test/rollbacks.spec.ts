@@ -28,7 +28,7 @@ test.each([
   expect(describeOpen()).toContain(`roll back to ${good}`);
   release(good, 100);
   fail(10, 'RangeError');
-  expect(describeOpen()).toBe('shop fails GET /a. Fix that error in shop, where it is thrown.');
+  expect(describeOpen()).toBe('shop: GET /a returns 500. Fix the error that shop throws at RangeError (cart.js:1).');
   expect(world.open[0]?.timeline?.map(({ text }) => text)).toContain(
     `The rollback of shop from ${broken} to ${good} began`,
   );
@@ -45,7 +45,7 @@ test('a version that fails from the moment of a rollback is named, without advic
 test('a release that is deployed again after its rollback is new again', () => {
   for (const version of ['aa', 'bb', 'aa']) release(version, 50);
   release('bb', 15, 'TypeError');
-  expect(describeOpen()).toContain('on the new version bb. If this came with bb, roll back to aa.');
+  expect(describeOpen()).toContain('on the new version bb. If this started with bb, roll back to aa.');
 });
 
 test('a failed fix is rolled back to the last good release, and not to the one that it was to fix', () => {
@@ -59,7 +59,7 @@ test('a release is not mentioned for an error that the previous release had too'
   release('1.0.0', 200);
   fail(15, 'TypeError');
   release('1.1.0', 15, 'TypeError');
-  expect(describeOpen()).toBe('shop fails GET /a. Fix that error in shop, where it is thrown.');
+  expect(describeOpen()).toBe('shop: GET /a returns 500. Fix the error that shop throws at TypeError (cart.js:1).');
 });
 
 test('a release is not mentioned for a route that has worked on it for minutes', () => {
@@ -70,8 +70,8 @@ test('a release is not mentioned for a route that has worked on it for minutes',
 });
 
 test.each([
-  ['1.2.0', 'on the new version 1.2.0. Fix that error, or roll shop back to 1.1.0.'],
-  ['1.0.0', 'since the rollback to version 1.0.0. 1.0.0 may not fit what 1.1.0 has left behind.'],
+  ['1.2.0', 'on the new version 1.2.0. Roll shop back to 1.1.0, or fix the error in the details.'],
+  ['1.0.0', 'since the rollback to version 1.0.0. 1.0.0 may not fit what 1.1.0 left behind.'],
 ])(
   'if %s crashes at its start while no member serves, the release that ran last is the previous one',
   (version, text) => {

@@ -21,26 +21,27 @@ test('a crash is sent once within 10 s, with its reason and advice, and closes w
       kind: 'lost',
       severity: 'warning',
       service: 'web',
-      title: 'web-2 has crashed',
+      title: 'web-2 crashed',
       reason:
-        'Its process has ended: its host is up and refuses connections. The reason is not known: there were no last words, as after a kill by a signal. 2 of 3 members of web serve.',
+        'Its process has ended: its host is up and refuses connections. It reported no exit reason, which is typical of a kill by a signal such as SIGKILL. 2 of 3 members of web are getting traffic.',
       advice:
-        'Ask whatever runs it why it ended: kubectl describe pod, docker inspect or journalctl. Start it if nothing restarts it. If it is gone for good: muster forget web-2',
+        "Restart it if that does not happen automatically. Check why it exited, in the pod's events, the container's exit code or the system journal. If it was removed on purpose: `muster forget web-2`",
       nodeIds: ['web-2'],
       memberCount: 1,
       downCount: 1,
       fault: 'down',
       faultKind: 'down',
-      impact: 'web still serves, with less reserve. Muster cannot see requests that reach no working member.',
-      symptoms: [{ id: expect.any(String), title: 'web-2 has crashed' }],
+      impact:
+        'web is still serving, with less spare capacity. Muster cannot count requests that reach no working member.',
+      symptoms: [{ id: expect.any(String), title: 'web-2 crashed' }],
       cause: { kind: 'service', name: 'web' },
-      timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 has crashed' }],
+      timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 crashed' }],
       openedAtUnixMs: T0,
     },
   ]);
   world.set('web-2', 'JOINING', 'back after DOWN');
   world.run(40);
-  expect(world.open).toMatchObject([{ kind: 'back', earlier: 'web-2 has crashed', openedAtUnixMs: T0 }]);
+  expect(world.open).toMatchObject([{ kind: 'back', earlier: 'web-2 crashed', openedAtUnixMs: T0 }]);
   world.set('web-2', 'HEALTHY');
   world.run(1);
   expect(world.open).toEqual([]);
@@ -74,14 +75,14 @@ test('a crash loop is one problem, and is sent again only when "is back" is no l
     world.set('web-1', 'JOINING', 'back after DOWN');
     world.run(10);
   }
-  expect(world.open[0]?.title).toBe('web-1 fails again and again');
+  expect(world.open[0]?.title).toBe('web-1 keeps going down');
   world.set(['web-2', 'web-3'], 'DOWN', CRASH);
   world.run(100);
   expect(world.open).toMatchObject([{ kind: 'down', severity: 'critical' }]);
   expect(world.messages.map(({ notifications }) => notifications[0]?.problem.title)).toEqual([
-    'web-1 has failed, and is back',
-    'web-1 has crashed',
-    'web is down: web-1 fails again and again, and 2 members of web have crashed',
+    'web-1 went down and is back',
+    'web-1 crashed',
+    'web is down: web-1 keeps going down, and 2 members crashed',
   ]);
 });
 
@@ -122,11 +123,11 @@ test('a service that is scaled below its minimum is sent after the grace period,
   expect(world.open).toEqual([]);
   world.run(1);
   expect(world.open).toMatchObject([
-    { severity: 'critical', title: 'web has 1 member in service, and its minimum is 2' },
+    { severity: 'critical', title: 'web has only 1 working member, and its minimum is 2' },
   ]);
   world.facts = { ...world.facts, minMembers: { web: 0, mail: 1 } };
   world.run(1);
-  expect(world.open.map(({ title }) => title)).toEqual(['mail has no member that serves, and its minimum is 1']);
+  expect(world.open.map(({ title }) => title)).toEqual(['mail has no working member, and its minimum is 1']);
 });
 
 test('the newest process sets the minimum, a tag that is no number sets none, and cordoned members count', () => {
@@ -155,16 +156,16 @@ test('failing requests are a problem at once, but slowness, an endless start and
   world.run(1);
   expect(world.open).toMatchObject([
     {
-      title: 'web-1 fails its requests',
-      reason: 'It answered 40 of 40 requests with 500. 2 of 3 members of web serve.',
+      title: 'web-1 is failing requests',
+      reason: 'It answered 40 of 40 requests with 500. 2 of 3 members of web are getting traffic.',
     },
   ]);
   world.run(60);
   expect(world.open.map(({ title }) => title).sort()).toEqual([
-    'All members of busy run badly',
-    'new-1 does not become ready',
-    'slow-1 answers slowly',
-    'web-1 fails its requests',
+    'All members of busy are degraded',
+    'new-1 is not becoming ready',
+    'slow-1 is responding slowly',
+    'web-1 is failing requests',
   ]);
 });
 
@@ -184,17 +185,19 @@ test('a lost coordinator is sent with the margin that is left, and its closing r
   world.set('coordinator-1', 'DOWN', CRASH);
   world.run(10);
   expect(world.open[0]).toMatchObject({
-    reason: expect.stringMatching(/The other coordinators go on, but one more loss would end their majority\.$/),
-    advice: expect.stringMatching(/muster raft peers remove coordinator-1$/),
+    reason: expect.stringMatching(
+      /The other coordinators are still working, but one more failure would cost them their majority\.$/,
+    ),
+    advice: expect.stringMatching(/muster raft peers remove coordinator-1`$/),
   });
   world.set('coordinator-1', 'HEALTHY');
   world.set('coordinator-2', 'DOWN', CRASH);
   world.run(10);
-  expect(world.open[0]?.title).toBe('coordinator-2 has crashed');
+  expect(world.open[0]?.title).toBe('coordinator-2 crashed');
   world.set('coordinator-2', 'HEALTHY');
   world.run(40);
   expect(world.messages.map(({ notifications }) => notifications[0]?.problem.title)).toEqual(
-    Array(2).fill('coordinator-1 has crashed'),
+    Array(2).fill('coordinator-1 crashed'),
   );
 });
 

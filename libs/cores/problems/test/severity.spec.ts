@@ -44,58 +44,58 @@ function serve(members: Record<string, Partial<Results> & { rate: number }>): st
 }
 
 test.each([
-  ['two in five requests fail', 10, route(40, 100), 'critical: 40% of the requests of shop fail.'],
-  ['a small route fails a third of its requests', 100, route(20, 60), 'warning: Some work of shop fails.'],
-  ['a small route mostly fails', 100, route(20, 30), 'critical: GET /a of shop mostly fails.'],
+  ['two in five requests fail', 10, route(40, 100), 'critical: 40% of requests to shop are failing.'],
+  ['a small route fails a third of its requests', 100, route(20, 60), 'warning: 2% of requests to shop are failing.'],
+  ['a small route mostly fails', 100, route(20, 30), 'critical: Most requests are failing for GET /a in shop.'],
 ])('the severity follows from the harm: %s', (_, rate, failing, expected) => {
   world.add('shop', 1);
   expect(serve({ 'shop-1': { rate, routes: [failing] } })).toEqual([expected]);
 });
 
 test.each([
-  [0, 'critical: 100% of the requests of shop fail.'],
-  [200, 'warning: Some work of shop fails.'],
+  [0, 'critical: 100% of requests to shop are failing.'],
+  [200, 'warning: 5% of requests to shop are failing.'],
 ])(
   'the severity follows the share of all requests when one member fails and the other gets %d a second',
   (rate, expected) => {
     world.add('shop', 2);
     const failing = route(100, 100, { class: 'other', via: '', streak: 100, streakMs: 10_000 });
     expect(serve({ 'shop-1': { rate: 10, routes: [failing] }, 'shop-2': { rate } })).toEqual([expected]);
-    expect(world.open[0]?.advice.includes('The other members answer')).toBe(rate > 0);
+    expect(world.open[0]?.advice.includes('The other members are working')).toBe(rate > 0);
   },
 );
 
 test.each<[string, Partial<Results> & { rate: number }, string]>([
-  ['whose callers stay well', { rate: 10, calls: [refused(CACHE)] }, 'warning: No request is seen to fail.'],
+  ['whose callers stay well', { rate: 10, calls: [refused(CACHE)] }, 'warning: Muster sees no failing requests.'],
   [
     'whose callers show no work',
     { rate: 0, calls: [refused(CACHE)] },
-    'critical: Not known, because no work of shop is observed.',
+    'critical: Unknown, because Muster sees none of the work of shop.',
   ],
   [
     'on which requests fail',
     { rate: 10, calls: [refused(CACHE)], routes: [route(50, 100, { class: 'connect', via: CACHE })] },
-    'critical: 50% of the requests of shop fail.',
+    'critical: 50% of requests to shop are failing.',
   ],
   [
     'for which requests wait',
     { rate: 10, calls: [{ to: CACHE, n: 0, ms: 0, slow: 9, overdue: 9 }], waiting: [{ route: 'GET /a', via: CACHE }] },
-    'critical: Work of shop hangs.',
+    'critical: Requests or jobs in shop are hanging.',
   ],
   [
     'that takes no messages',
     { rate: 10, calls: [refused(KAFKA, { topic: 'paid' })] },
-    'critical: Messages of shop do not arrive.',
+    'critical: Messages from shop are not being delivered.',
   ],
   [
     'that holds the queue of a worker',
     { rate: 10, subscriptions: 'abc123', calls: [refused(CACHE)] },
-    'critical: The messages for shop are not handled.',
+    'critical: Messages for shop are not being processed.',
   ],
   [
     'that is the cache of a consumer',
     { rate: 10, subscriptions: 'abc123', calls: [refused(CACHE), { to: KAFKA, n: 1, ms: 1 }] },
-    'warning: No request is seen to fail.',
+    'warning: Muster sees no failing requests.',
   ],
 ])('the severity follows from the harm when a server %s', (_, results, expected) => {
   world.add('shop', 1);
@@ -109,7 +109,7 @@ test('the share of an affected service covers one window, however the windows of
     world.report('shop-1', { results: { count: 12 * second, failed: 12 * second, calls: [refused(CACHE)], routes } });
     world.run(1);
   }
-  expect(world.open).toMatchObject([{ failedShare: 1, affected: [{ effect: '100% of its requests fail' }] }]);
+  expect(world.open).toMatchObject([{ failedShare: 1, affected: [{ effect: '100% of requests failing' }] }]);
 });
 
 test.each([
@@ -144,14 +144,14 @@ describe('the tag paging', () => {
     world.add('lab', 1, { tags: { paging: 'never' } });
     world.add('shop', 1);
     const failing = { rate: 10, calls: [refused(CACHE)], routes: [route(50, 100, { class: 'connect', via: CACHE })] };
-    expect(serve({ 'lab-1': failing })).toEqual(['warning: 50% of the requests of lab fail.']);
-    expect(serve({ 'lab-1': failing, 'shop-1': failing })).toEqual(['critical: 50% of the requests of shop fail.']);
+    expect(serve({ 'lab-1': failing })).toEqual(['warning: 50% of requests to lab are failing.']);
+    expect(serve({ 'lab-1': failing, 'shop-1': failing })).toEqual(['critical: 50% of requests to shop are failing.']);
   });
 
   test('the tag paging=always also pages for a server that fails without failing any work', () => {
     world.add('shop', 1, { tags: { paging: 'always' } });
     expect(serve({ 'shop-1': { rate: 10, calls: [refused(CACHE)] } })).toEqual([
-      'critical: No request is seen to fail.',
+      'critical: Muster sees no failing requests.',
     ]);
   });
 });

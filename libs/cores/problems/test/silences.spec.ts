@@ -104,7 +104,7 @@ describe('an acknowledgement', () => {
     report([bug('export')], 20);
     expect(changes()).toEqual([OPENED, REMINDER]);
     expect(slackBody(last(), sender)).toMatchObject({
-      text: '👀 Acknowledged by ada (service/shop): shop fails GET /export\nNote: &lt;!channel&gt; on it',
+      text: '👀 Acknowledged by ada: shop: GET /export returns 500\nNote: &lt;!channel&gt; on it\nStarted at 22:13:36 UTC. Key: service/shop',
     });
     expect(pagerActions()).toEqual(['acknowledge']);
     expect(JSON.stringify(alertsBody(last(), [], sender))).toContain('Acknowledged by ada');
@@ -146,7 +146,7 @@ test('an update under the title of an expected symptom says what is new', () => 
   report([bug('export', 900)]);
   silence({ kind: 'expected', key: SHOP });
   report([bug('export', 900), bug('cart', 600)], 120);
-  expect(textOf(last(), sender)).toContain('shop fails GET /export\nNew: shop fails GET /cart.');
+  expect(textOf(last(), sender)).toContain('shop: GET /export returns 500\nNew: shop: GET /cart returns 500.');
 });
 
 describe('an expected symptom', () => {
@@ -283,7 +283,7 @@ describe('maintenance', () => {
     report(routes(), 15, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
     world.set('shop-1', 'DEGRADED', '', { failing: mark });
     report(routes(), 25, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
-    expect(world.open.find(({ key }) => key === SHOP)?.title).toBe('shop fails GET /export');
+    expect(world.open.find(({ key }) => key === SHOP)?.title).toBe('shop: GET /export returns 500');
     world.set('shop-1', 'HEALTHY', '', { failing: undefined });
     report(routes({ failed: 500, streak: 0, streakMs: 0, lastMs: 2000 }), 9, [{ to, n: 900, ms: 1 }]);
     report([bug('export')], 120, [{ to, n: 20, ms: 1 }]);
@@ -305,7 +305,7 @@ describe('maintenance', () => {
     const failing = { cause: 'errors', detail: '', isTotal: true, isOut: true, sinceUnixMs: world.nowUnixMs } as const;
     world.set('shop-1', 'DEGRADED', '', { failing });
     report([chronic, hung], 25, [{ to, n: 0, ms: 0, overdue: 200, slow: 200 }]);
-    expect(impact()).toBe('GET /export of shop mostly fails.');
+    expect(impact()).toBe('Most requests are failing for GET /export in shop.');
   });
 
   test('a maintenance of a service does not cover what that service depends on', () => {

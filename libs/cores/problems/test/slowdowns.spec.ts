@@ -84,7 +84,7 @@ describe.each([true, false])('slowdowns, with calls traced to their work: %s', (
   test.each<[string, Piece, number?]>([
     [SLOW_DB, queries(130)],
     [SLOW_DB, queries(150, 4, 900)],
-    ['orders is slow: more queries to PostgreSQL at db:5432 for each request', queries(3, 200)],
+    ['orders is slow: more queries to PostgreSQL at db:5432 per request', queries(3, 200)],
     ['orders is slow: waiting for the pool of connections to PostgreSQL at db:5432', queries(4, 4, 130)],
     ['orders is slow: its own code keeps the CPU busy', { ...queries(9), cpuMs: 500 }],
     ['orders is slow: garbage collection', { ...queries(), cpuMs: 50, gcMs: 450 }],
@@ -118,13 +118,13 @@ describe.each([true, false])('slowdowns, with calls traced to their work: %s', (
       'web service/orders',
     ]);
     expect(lastText()).toMatch(
-      /Queries to it take \d\d0 ms, usually 2 ms.*GET \/a takes 1.\d s, usually 10 ms; \d+% of the added/s,
+      /GET \/a takes 1.\d s, usually 10 ms; \d+% of the added.*Queries to it take \d\d0 ms, usually 2 ms/s,
     );
   });
 
   test.each([
-    [DB, 'The queries of web to PostgreSQL at db:5432 are slow'],
-    [ORDERS, 'The calls of web to orders are slow'],
+    [DB, 'Queries from web to PostgreSQL at db:5432 are slow'],
+    [ORDERS, 'Calls from web to orders are slow'],
   ])('%s is not blamed for the way to it', (to, title) => {
     begin({ hasContext });
     another('web', { calls: [{ to, n: 1, ms: 12 }] });
@@ -149,8 +149,8 @@ describe.each([true, false])('slowdowns, with calls traced to their work: %s', (
 });
 
 test.each([
-  [undefined, 'answers slowly'],
-  [true, 'does not answer'],
+  [undefined, 'is responding slowly'],
+  [true, 'is not responding'],
 ])('with calls overdue at the pool and old figures %s, a server %s', (old, words) => {
   const plain = new World();
   plain.add('orders', 1);
@@ -162,7 +162,7 @@ test.each([
 
 test.each([
   [30, 4, 'orders is slow: more traffic than usual'],
-  [1.5, 400, 'PostgreSQL at db:5432 answers slowly'],
+  [1.5, 400, 'PostgreSQL at db:5432 is responding slowly'],
 ])('callers give up behind a pool, at %d requests a second and queries of %d ms: %s', (perSecond, ms, title) => {
   world.run(90);
   const program: Program = does(queries(ms, 4, 2000), perSecond);
@@ -174,7 +174,7 @@ test.each([
     calls: [{ to: DB, n: 4 * n, ms, poolMs: 2000, slow: 4 * n }],
   };
   expect(after(90)).toEqual([title]);
-  expect(lastText()).not.toContain('not known');
+  expect(lastText()).not.toContain('unknown');
 });
 
 test('a slowdown that follows an outage has its own cause and start', () => {
@@ -189,7 +189,7 @@ test('a slowdown that follows an outage has its own cause and start', () => {
   const endUnixMs = world.nowUnixMs;
   does({ ...queries(), idleMs: 500 });
   expect(after(120).filter((title) => title !== 'closed')).toEqual([
-    'PostgreSQL at db:5432 does not answer in time',
+    'PostgreSQL at db:5432 is timing out',
     'orders is slow',
   ]);
   expect(world.open[0]?.openedAtUnixMs).toBeGreaterThanOrEqual(endUnixMs - 1000);
@@ -253,7 +253,7 @@ describe('a rollout', () => {
     (piece) => {
       rollOut();
       does(piece);
-      expect(after(60)).toEqual(['Version 2 of orders is slower than 1']);
+      expect(after(60)).toEqual(['orders is slower on version 2 than on 1']);
     },
   );
 
@@ -262,7 +262,7 @@ describe('a rollout', () => {
     does(queries(3, 200));
     world.run(90);
     for (const nodeId of ['orders-3', 'orders-4']) world.stop(nodeId);
-    expect(after(200)).toEqual(['Version 2 of orders is slower than 1']);
+    expect(after(200)).toEqual(['orders is slower on version 2 than on 1']);
     world.start('orders', 2, { tags: { version: '2' } });
     world.run(90);
     expect(world.open).toMatchObject([{ cause: { kind: 'version' }, fault: 'slow-calls' }]);
@@ -361,7 +361,9 @@ test('a level that lasts an hour is accepted in those words, and a further slowd
   world.run(60);
   does(queries(130));
   expect(after(3900)).toEqual([SLOW_DB, 'closed']);
-  expect(lastText()).toBe(`☑️ Accepted as the new usual after 60 min, and still slow (dependency/db:5432): ${SLOW_DB}`);
+  expect(lastText()).toBe(
+    `☑️ Accepted as the new normal after 60 min, and still slow: ${SLOW_DB}\nKey: dependency/db:5432`,
+  );
   does(queries(700));
   expect(after(60)).toHaveLength(3);
   expect(lastText()).toContain('usually 130 ms');
@@ -382,7 +384,7 @@ test.each([
 
 test.each<[string, number, number]>([
   [SLOW_DB, 25, 9],
-  ['orders falls behind: more records than usual', 2, 90],
+  ['orders is falling behind: more records than usual', 2, 90],
 ])('a consumer that keeps falling behind is traced to its cause: %s', (title, ms, perSecond) => {
   const route = 'handler Orders.take';
   const lag = (state: 'falling-behind' | 'catching-up' | 'flowing') =>

@@ -24,7 +24,7 @@ test('a broken ingress is one page for all services behind it, until requests re
   expect(world.open).toMatchObject([
     {
       severity: 'critical',
-      title: 'Requests no longer reach web and api',
+      title: 'Requests have stopped reaching web and api',
       affected: [{ name: 'api' }, { name: 'orders' }],
     },
   ]);

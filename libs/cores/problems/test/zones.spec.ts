@@ -43,9 +43,9 @@ test.each(['zone-b', null])(
     brakeOn(world, braked, lost);
     world.run(60);
     expect(world.open[0]).toMatchObject({
-      title: 'All 101 members of zone-b have fallen silent',
+      title: 'All 101 members of zone-b stopped sending heartbeats',
       reason: expect.stringMatching(
-        /No member is left for coordinator\. The coordinators lack coordinator-1\. .*one common fault/,
+        /No member is left for coordinator\. Muster itself has lost coordinator-1\. .*one shared failure/,
       ),
     });
     for (const nodeId of lost) {
@@ -73,7 +73,7 @@ test('a service that crashes everywhere is no problem of the zones that it fills
     world.add('gateway', 1, { zone });
   }
   world.run(60);
-  expect(world.open.map(({ title }) => title)).toEqual(['web is down: 20 members of web have crashed']);
+  expect(world.open.map(({ title }) => title)).toEqual(['web is down: 20 members crashed']);
 });
 
 test("a problem that was sent is merged into that of its zone without a closing, and is sent again if it outlasts the zone's", () => {

@@ -46,6 +46,7 @@ export {
   COMMANDS,
   formatDescribeTopicCommand,
   formatDnsPodsCommand,
+  formatForgetCommand,
   formatLeaderlessCommand,
   formatLookupCommand,
   formatRemovePeerCommand,
@@ -94,6 +95,7 @@ export {
   findCommonestFailure,
 } from './target-state.js';
 export {
+  formatCallsBetween,
   formatFailure,
   formatWork,
   formatTargetHeadline,

@@ -71,7 +71,7 @@ test.each(['problems', 'problems web', 'problems db:5432', 'why web'])(
 test('an older problem of a key is found by its opening, and has a timeline and no advice', async () => {
   const [, opened = ''] = /--opened '(.+)'/.exec((await muster('problems', KEY)).out) ?? [];
   const { out, code } = await muster('problems', KEY, '--opened', opened);
-  expect(out).toMatch(/^over after 40 s: db hangs\n[^]*Timeline\n.*web is hit/);
+  expect(out).toMatch(/^resolved after 40 s: db hangs\n[^]*Timeline\n.*web is hit/);
   expect(out).not.toContain('Start it');
   expect(code).toBe(EXIT.ok);
   expect((await muster('problems', KEY, '--closed', '--markdown')).out).toMatch(/^# db hangs\n\n- /);

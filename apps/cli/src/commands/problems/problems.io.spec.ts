@@ -31,7 +31,7 @@ test('a problem is shown with reason, advice and key as plain text, and makes th
   expect(out).toMatch(
     /^warning: web-2 has crashed\n {2}What to do: Start it again\.\n {2}Details: It \[2Jended\.\n {2}Key: service\/web, open for /,
   );
-  expect(out).toContain('web-1 hangs (over after 40 s)');
+  expect(out).toContain('web-1 hangs (resolved after 40 s)');
   expect(out).toContain('The receiver slack is failing: it answered 404 (no_team).');
   expect(code).toBe(EXIT.unhealthy);
   expect(ofReceivers(answer)[0]).toMatchObject({ state: 'wrong', text: 'slack: it answered 404 (no_team)' });

@@ -28,7 +28,7 @@ test.each([
   ['from an editor on Windows', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}\r\n`],
 ])('a recording %s gives its messages', async (_, content) => {
   const { out, code } = await replay(content);
-  expect(out).toMatch(/Critical .*Redis at localhost:6379 [^]*Affected: [^]*✅ Over [^]*1 problem and 2 messages/);
+  expect(out).toMatch(/Critical: Redis at localhost:6379 [^]*Affected: [^]*✅ Resolved [^]*1 problem and 2 messages/);
   expect(code).toBe(EXIT.ok);
 });
 
@@ -38,7 +38,7 @@ test('--explain adds the stages to each message, in their order', async () => {
   const { out } = await replay(SAVED, '--explain');
   expect(out.match(/(?<=^ {2}Stage )\w+$/gm)).toEqual([...STAGES, ...STAGES]);
   expect(out).toMatch(
-    /Stage severity\n {4}dependency\/localhost:6379 is critical[^]*✅ Over [^]*Stage text\n {4}nothing/,
+    /Stage severity\n {4}dependency\/localhost:6379 is critical[^]*✅ Resolved [^]*Stage text\n {4}nothing/,
   );
   expect(out.replaceAll(/^ {2}Stage topology\n[^]*?\n\n/gm, '')).toBe((await replay(SAVED)).out);
 });

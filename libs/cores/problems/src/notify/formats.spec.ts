@@ -12,7 +12,7 @@ const problem: Problem = {
   key: 'group/a&b',
   kind: 'stuck',
   severity: 'critical',
-  title: 'The consumer group a&b is stuck',
+  title: 'Consumer group a&b is stuck',
   reason: 'It failed: <!channel> @here <https://example.com|click> ada@example.com.',
   advice: 'Fix it.',
   group: 'a&b',
@@ -35,24 +35,27 @@ const lastSent = {
   severity: 'warning',
   atUnixMs: 2000,
 } as const;
+const FOOTER = 'Started at 00:00:01 UTC. Key: group/a&b';
 const opened: ProblemNotification = { change: 'opened', problem, lastSent: null };
 const closed: ProblemNotification = { change: 'closed', problem: { ...problem, closedAtUnixMs: 41_000 }, lastSent };
 
-test('a message has the reason, what to do and a link', () => {
+test('a message says what to do before its details, and ends with the key and a link', () => {
   expect(notificationSchema.parse(webhookBody([opened, closed], sender)).data.text.split('\n')).toEqual([
-    '[shop] 🔴 Critical (group/a&b): The consumer group a&b is stuck',
-    problem.reason,
+    '[shop] 🔴 Critical: Consumer group a&b is stuck',
     'What to do: Fix it.',
+    `Details: ${problem.reason}`,
+    FOOTER,
     'https://muster.example/ui/problem?key=group%2Fa%26b',
     '',
-    '✅ Over after 40 s (group/a&b). It was: The consumer group a&b is stuck',
+    '✅ Resolved after 40 s: Consumer group a&b is stuck',
+    'Key: group/a&b',
     'https://muster.example/ui/problem?key=group%2Fa%26b',
   ]);
 });
 
 test('a problem that is over before it is sent gives no advice', () => {
   const text = textOf([{ ...closed, change: 'opened', lastSent: null }], sender);
-  expect(text).toMatch(/seems to be over already .* It was: .*\nAt the time: It failed/);
+  expect(text).toMatch(/\(seems resolved already\): .*\nDetails at the time: It failed/);
   expect(text).not.toContain('What to do');
 });
 
@@ -133,14 +136,15 @@ test('a closed alert has ended also for an Alertmanager whose clock is a minute 
 
 const withReason = (reason: string): ProblemNotification[] => [{ ...opened, problem: { ...problem, reason } }];
 const LINK = 'https://muster.example/ui/problem?key=group%2Fa%26b';
-const HEADING = '[shop] 🔴 Critical (group/a&b): The consumer group a&b is stuck';
+const HEADING = '[shop] 🔴 Critical: Consumer group a&b is stuck';
 
 test('text for Discord can mention nobody, and has no Markdown but our link', () => {
   expect(discordBody(withReason('- @everyone <@1> [pay](https://a.example) a_b_c `x` \\*'), sender)).toEqual({
     content: [
       HEADING.replace('[shop]', '\\[shop\\]'),
-      '\\- @everyone \\<@1\\> \\[pay\\](https\\://a.example) a\\_b\\_c \\`x\\` \\\\\\*',
       'What to do: Fix it.',
+      'Details: - @everyone \\<@1\\> \\[pay\\](https\\://a.example) a\\_b\\_c \\`x\\` \\\\\\*',
+      FOOTER.replace(/:(?=\d)/g, '\\:'),
       `<${LINK}>`,
     ].join('\n'),
     allowed_mentions: { parse: [] },
@@ -155,8 +159,9 @@ test('Teams gets an Adaptive Card whose text is in runs, which have no markup', 
   });
   const items = [
     run(HEADING, 'bolder'),
-    run('[pay](https://a.example) {\u200B{DATE(x)}}'),
     run('What to do: Fix it.'),
+    run('Details: [pay](https://a.example) {\u200B{DATE(x)}}'),
+    run(FOOTER),
     { type: 'ActionSet', actions: [{ type: 'Action.OpenUrl', url: LINK }] },
   ];
   expect(teamsBody(withReason('[pay](https://a.example) {{DATE(x)}}'), sender)).toMatchObject({
@@ -168,7 +173,7 @@ test('Teams gets an Adaptive Card whose text is in runs, which have no markup', 
 });
 
 test('Google Chat gets a card with escaped HTML, and no field that it does not know', () => {
-  const text = `<b>${HEADING.replaceAll('&', '&amp;')}</b><br>&lt;users/all&gt; &lt;a href="x"&gt;<br>What to do: Fix it.`;
+  const text = `<b>${HEADING.replaceAll('&', '&amp;')}</b><br>What to do: Fix it.<br>Details: &lt;users/all&gt; &lt;a href="x"&gt;<br>${FOOTER.replace('&', '&amp;')}`;
   const buttons = [{ text: 'Open in Muster', onClick: { openLink: { url: LINK } } }];
   expect(googleChatBody(withReason('<users/all> <a href="x">'), sender)).toEqual({
     fallbackText: HEADING,

@@ -12,6 +12,7 @@ import {
   impactSentence,
   isAccepted,
   plain,
+  splitAdvice,
 } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
 import { type TrackedProblem, removeTrackingFields } from '../state/conditions.js';
@@ -41,6 +42,8 @@ export interface Sender {
 export interface Paragraph {
   /** The lines of the paragraph as unescaped text, which may quote members. The first line is the heading. */
   readonly lines: readonly string[];
+  /** The lines that are commands. A format must leave them as they are, so that they work when they are pasted. */
+  readonly commands?: readonly string[];
   readonly link: string | null;
 }
 
@@ -149,12 +152,12 @@ function formatRemainder(changeCount: number, omittedCount: number): string | nu
 function buildParagraph(notification: ProblemNotification, sender: Sender): Paragraph {
   const { change, problem, decision } = notification;
   const isFinalClosing = change === 'closed' && decision !== 'improvement';
-  if (isFinalClosing && !isAccepted(problem) && problem.partOf !== undefined) {
-    const heading = `✅ Over${formatKey(problem)}, as a part of ${plain(problem.partOf)}. It was: ${problem.title}`;
-    return { lines: [heading], link: null };
-  }
-  const lines = listLines(notification, sender).filter((line) => line !== '');
-  return { lines, link: buildProblemLink(problem, sender) };
+  const partOf = isFinalClosing && !isAccepted(problem) ? problem.partOf : undefined;
+  const content =
+    partOf === undefined ? listLines(notification, sender) : [`✅ Merged into ${plain(partOf)}: ${problem.title}`];
+  const lines = [...content, formatFooter(notification, sender)].filter((line) => line !== '');
+  const commands = splitAdvice(problem.advice).flatMap((part) => ('command' in part ? part.command : []));
+  return { lines, commands, link: partOf === undefined ? buildProblemLink(problem, sender) : null };
 }
 
 function listLines(notification: ProblemNotification, sender: Sender): string[] {
@@ -165,61 +168,77 @@ function listLines(notification: ProblemNotification, sender: Sender): string[] 
 }
 
 /**
- * Formats the problem's key for a heading. Readers need the key to match a closing with its opening, and to set a mute.
+ * Gives the key of the problem, and the start of an open one. Readers need the key to match a closing with its opening,
+ * and to acknowledge or mute the problem. It comes last, so that a phone's notification has room for the title.
  */
-const formatKey = ({ key, zone }: Problem): string => (zone === NO_ZONE ? '' : ` (${plain(key)})`);
+function formatFooter({ change, problem }: ProblemNotification, { formatTime }: Sender): string {
+  const { key, zone, openedAtUnixMs } = problem;
+  const start = change === 'closed' ? '' : `Started at ${formatTime(openedAtUnixMs).slice(11, 19)} UTC. `;
+  return `${start}${zone === NO_ZONE ? '' : `Key: ${plain(key)}`}`.trim();
+}
 
 const formatDuration = ({ openedAtUnixMs, closedAtUnixMs }: Problem, { nowUnixMs }: Sender): string =>
   formatSeconds((closedAtUnixMs ?? nowUnixMs) - openedAtUnixMs);
 
 function describeClosing({ problem, decision }: ProblemNotification, sender: Sender): string[] {
   const { title, kind } = problem;
-  const key = formatKey(problem);
-  if (decision === 'improvement')
-    return [`✅ No longer critical${key}. It goes on as a warning: ${title}`, impactSentence(problem)];
+  if (decision === 'improvement') return [`✅ Downgraded to a warning: ${title}`, impactSentence(problem)];
   const duration = formatDuration(problem, sender);
-  if (!isAccepted(problem)) return [`✅ Over after ${duration}${key}. It was: ${title}`];
+  if (!isAccepted(problem)) return [`✅ Resolved after ${duration}: ${title}`];
   const level = kind === 'degraded' ? 'slow' : 'failing as often';
-  return [`☑️ Accepted as the new usual after ${duration}, and still ${level}${key}: ${title}`];
+  return [`☑️ Accepted as the new normal after ${duration}, and still ${level}: ${title}`];
 }
 
 function describeAcknowledgement({ problem }: ProblemNotification): string[] {
   const { by, reason = '' } = problem.acknowledged ?? {};
-  return [`👀 Acknowledged by ${by}${formatKey(problem)}: ${problem.title}`, reason && `Note: ${reason}`];
+  return [`👀 Acknowledged by ${by}: ${problem.title}`, reason && `Note: ${reason}`];
 }
 
 function describeProblemThatIsOver(notification: ProblemNotification, sender: Sender): string[] {
   const { problem } = notification;
   const { severity, title, reason } = prepareForReceiver(problem, sender);
   return [
-    `${SEVERITY_LABELS[severity]}, and seems to be over already${formatKey(problem)}. It was: ${title}`,
-    formatStandIn(notification),
-    reason && `At the time: ${reason}`,
-    affectedSentence(problem),
+    `${SEVERITY_LABELS[severity]} (seems resolved already): ${title}`,
     impactSentence(problem),
+    formatAffected(problem),
+    formatStandIn(notification),
+    reason && `Details at the time: ${reason}`,
   ];
 }
 
+/** The impact and the next step come before the details, because a reader who is woken may read no further. */
 function describeOpenProblem(notification: ProblemNotification, sender: Sender): string[] {
   const { problem } = notification;
   const { severity, title, earlier, reason, advice } = prepareForReceiver(problem, sender);
+  const note = formatHeadingNote(notification, sender);
   const remarks = [
-    sender.hasReasons && formatNewSymptom(notification),
     formatStandIn(notification),
     formatAcknowledgement(notification),
     formatOutlastedSilence(problem),
-    earlier !== undefined && `Before that: ${earlier}.`,
+    earlier !== undefined && `Earlier: ${earlier}.`,
     formatFlapping(notification),
   ];
   return [
-    `${SEVERITY_LABELS[severity]}${formatHeadingNote(notification, sender)}${formatKey(problem)}: ${title}`,
-    remarks.filter(Boolean).join(' '),
-    reason,
-    affectedSentence(problem),
+    `${SEVERITY_LABELS[severity]}${note && ` (${note})`}: ${title}`,
+    sender.hasReasons ? formatNewSymptom(notification) : '',
     impactSentence(problem),
-    `What to do: ${advice}`,
+    formatAffected(problem),
+    ...listAdviceLines(advice),
+    reason && `Details: ${reason}`,
+    remarks.filter(Boolean).join(' '),
   ];
 }
+
+/** Leaves the list of those affected out if it would only repeat the impact. */
+function formatAffected(problem: Problem): string {
+  const { impact, affected: [first, second] = [] } = problem;
+  const repeatsImpact = first && !second && impact?.replace(` to ${first.name} are`, '') === `${first.effect}.`;
+  return repeatsImpact ? '' : affectedSentence(problem);
+}
+
+/** Puts each command on a line of its own, so that it can be copied without the text around it. */
+const listAdviceLines = (advice: string): string[] =>
+  splitAdvice(`What to do: ${advice}`).map((part) => ('command' in part ? part.command : part.text));
 
 function formatOutlastedSilence({ timeline }: Problem): string {
   const entry = timeline?.findLast(({ text }) => text === AFTER_MAINTENANCE || text === AFTER_EXPECTED);
@@ -232,23 +251,20 @@ function formatOutlastedSilence({ timeline }: Problem): string {
  */
 function formatFlapping({ problem: { returns }, decision }: ProblemNotification): string {
   if (returns === undefined || decision === 'new-fault') return '';
-  return `It comes and goes: it has returned ${formatReturns(returns)}.`;
+  return `It is flapping: it has come back ${formatReturns(returns)}.`;
 }
 
-/** Returns the words that follow the severity in the heading of an open problem. They say why this message is sent. */
+/** Says why a further message about an open problem is sent. Returns '' for the first message. */
 function formatHeadingNote(notification: ProblemNotification, sender: Sender): string {
   const { change, problem, lastSent, decision } = notification;
   const isCritical = isPage(problem.severity);
   const wasSentAsCritical = isPage(lastSent?.severity);
-  if (decision === 'improvement')
-    return isCritical === wasSentAsCritical ? ', partly repaired' : ', no longer critical';
-  if (change === 'reminder') return `, for ${formatDuration(problem, sender)} now`;
+  if (decision === 'improvement') return isCritical === wasSentAsCritical ? 'partly resolved' : 'no longer critical';
+  if (change === 'reminder') return `still open after ${formatDuration(problem, sender)}`;
   const hasBecomeCritical = isCritical && (decision === 'now-critical' || !wasSentAsCritical);
   const wasCriticalBefore = findRelapseTime(problem) !== undefined || wasSentAsCritical;
-  if (hasBecomeCritical && wasCriticalBefore) return ' again';
-  if (change === 'worsened') {
-    if (hasBecomeCritical) return ' now';
-    return decision === 'new-fault' ? ', another fault' : ', updated';
-  }
-  return problem.affected === undefined ? '' : ` since ${sender.formatTime(problem.openedAtUnixMs).slice(11, 19)} UTC`;
+  if (hasBecomeCritical && wasCriticalBefore) return 'again';
+  if (change !== 'worsened') return '';
+  if (hasBecomeCritical) return 'escalated';
+  return decision === 'new-fault' ? 'new cause' : 'updated';
 }

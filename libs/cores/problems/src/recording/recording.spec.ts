@@ -126,7 +126,7 @@ test('in a large fleet, the heartbeats that report trouble are kept first', () =
   world.report('shop-50', FAILING);
   world.run(20);
   expect(world.replayed()).toMatchObject({
-    problems: [{ title: 'shop-50 fails GET /pay' }],
+    problems: [{ title: 'shop-50: GET /pay returns 500' }],
     lacks: [expect.stringContaining("heartbeats beyond the recorder's limit")],
   });
 });
@@ -136,7 +136,7 @@ test('a replay that disagrees with the recording says at which tick', () => {
   world.report('shop-1', FAILING);
   world.run(20);
   expect(world.replayed(world.lines().filter(({ kind }) => kind !== 'beat')).difference).toMatchObject({
-    recorded: ['warning (service/shop): shop-1 fails GET /pay'],
+    recorded: ['warning (service/shop): shop-1: GET /pay returns 500'],
     replayed: [],
   });
 });

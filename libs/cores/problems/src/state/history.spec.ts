@@ -16,7 +16,7 @@ const finding = (title: string, more: Partial<Finding>): Finding => ({
 });
 
 test("a server's fault is kept for the closing and the history, though more members were down before it was known", () => {
-  const dropped = finding('It has dropped its connections', { memberCount: 3, downCount: 3 });
+  const dropped = finding('It dropped its connections', { memberCount: 3, downCount: 3 });
   const stored = recordFinding(dropped, finding('It refuses the login', { fault: 'auth', memberCount: 2 }), 10_000);
   expect(stored).toMatchObject({
     title: 'It refuses the login',

@@ -13,7 +13,7 @@ const problem = (name: string, openedAtUnixMs: number): Problem => ({
   nodeIds: ['web-1'],
   memberCount: 1,
   openedAtUnixMs,
-  timeline: [{ atUnixMs: 1, kind: 'opened', text: 'It fails POST /jane' }],
+  timeline: [{ atUnixMs: 1, kind: 'opened', text: 'It: POST /jane returns 500' }],
   affected: [
     { key: 'service/a', name: 'a', through: '', evidence: '', effect: 'GET /jane, PUT /jane wait', detail: 'jane' },
   ],

@@ -31,8 +31,9 @@ export function formatServerIdentity(target: Target, topology: Topology): string
   const hasSeveralServers = new Set(calls.map(({ server }) => server)).size > 1;
   return joinSentences(
     hasSeveralServers && formatWhichServer(target, leading, topology),
-    otherNames.length > 0 && `It is also called as ${formatNames(otherNames)}.`,
-    otherServers.length > 0 && `${formatNames(otherServers)} ${chooseVerb(otherServers.length, 'fails', 'fail')} too.`,
+    otherNames.length > 0 && `It is also reached as ${formatNames(otherNames)}.`,
+    otherServers.length > 0 &&
+      `${formatNames(otherServers)} ${chooseVerb(otherServers.length, 'is', 'are')} failing too.`,
   );
 }
 
@@ -59,8 +60,8 @@ export function formatPassedOn(incident: Incident, incidents: readonly Incident[
   const unexplained = incident.causes[0]?.isUnknown ? [] : listUnexplainedServersNear(incident, incidents);
   return joinSentences(
     passingOn.length > 0 &&
-      `Inferred, because they fail together: the errors of ${formatPlaces(passingOn)} only pass this on.`,
-    unexplained.length > 0 && `Calls to ${formatPlaces(unexplained)} fail too, which may or may not follow from this.`,
+      `Calls to ${formatPlaces(passingOn)} began to fail at the same time, so they are counted as part of this problem.`,
+    unexplained.length > 0 && `Calls to ${formatPlaces(unexplained)} are failing too, and may be unrelated.`,
   );
 }
 

@@ -40,8 +40,8 @@ export const wordRecovery: Wording<'recovery'> = ({ problem: { cause } }, { inci
   const failure = cause === undefined || cause.kind === 'unknown' ? 'this failure' : `the failure of ${cause.name}`;
   return {
     title: `${formatNames(names)} ${chooseVerb(names.length, 'is', 'are')} recovering from ${failure}`,
-    reason: `${capital(failure)} is no longer seen.`,
-    advice: 'Wait. Whatever does not recover is reported by itself.',
+    reason: `${capital(failure)} has ended.`,
+    advice: 'No action is needed yet. Anything that does not recover gets its own message.',
   };
 };
 
@@ -52,9 +52,9 @@ function formatEvidence(evidence: Evidence): string {
     case 'wait':
       return formatWait(evidence.breakdown, evidence.wait);
     case 'growing-lag':
-      return 'its lag grows';
+      return 'its lag is growing';
     case 'shrinking-lag':
-      return 'its lag shrinks';
+      return 'its lag is shrinking';
     case 'topic':
       return `reads the topic ${evidence.topic}`;
     case 'replies':
@@ -62,16 +62,15 @@ function formatEvidence(evidence: Evidence): string {
     case 'exit':
       return 'it exited when that failed';
     case 'last-words':
-      return 'last words name it';
+      return 'its exit error names it';
     case 'check':
-      return 'a check names it';
+      return 'a failing health check names it';
   }
 }
 
-/** Returns a phrase such as `48 of 50 queries fail`. */
+/** Returns a phrase such as `48 of 50 queries failed`. */
 function formatCalls({ target, calls, count, failed, slow }: CallsSymptom): string {
-  const verb =
-    failed >= slow ? chooseVerb(failed, 'fails', 'fail') : `${chooseVerb(slow, 'is', 'are')} slow or unanswered`;
+  const verb = failed >= slow ? 'failed' : `${chooseVerb(slow, 'is', 'are')} slow or unanswered`;
   const nouns = chooseCallNouns(calls.every(isConnections) ? { scheme: 'tcp' } : target, calls);
   return `${formatNumber(Math.max(failed, slow))} of ${formatCount(count, ...nouns)} ${verb}`;
 }
@@ -91,7 +90,7 @@ function formatHidden({ symptoms }: Victim): string | undefined {
   const lost = caught.find(losesWrites);
   if (lost) return plain(`${lost.caught.of} catches the error, and its writes are lost`);
   const [dry] = filterByKind('dry', symptoms);
-  if (dry) return plain(`it no longer sends to ${dry.dry.topic}`);
+  if (dry) return plain(`stopped sending to ${dry.dry.topic}`);
   return caught[0] && plain(`${caught[0].caught.of} catches errors`);
 }
 
@@ -100,12 +99,12 @@ function formatLostMembers(victim: Victim): string | undefined {
   const ofMembers = filterByKind('member', symptoms);
   const formatMembers = (count: number, singular: string, plural: string): string =>
     `${formatCount(count, 'member')} ${chooseVerb(count, singular, plural)}`;
-  if (hasCrashedOnCause(victim))
-    return `${formatCount(filterByKind('crash', symptoms).length, 'member')} crashed on it`;
+  if (hasCrashedOnCause(victim)) return `${formatCount(filterByKind('crash', symptoms).length, 'member')} crashed`;
   if (ofMembers.some(({ member }) => member.failing?.cause === 'check'))
-    return formatMembers(ofMembers.length, 'fails a check', 'fail a check');
+    return formatMembers(ofMembers.length, 'fails a health check', 'fail a health check');
   const memberCount = listMembersWithSymptoms(ofMembers).length;
-  if (link.to.kind === 'zone' && link.to.isCutOff) return formatMembers(memberCount, 'is silent', 'are silent');
+  if (link.to.kind === 'zone' && link.to.isCutOff)
+    return formatMembers(memberCount, 'sends no heartbeats', 'send no heartbeats');
   if (link.basis === 'shared-place' && memberCount > 0) return formatMembers(memberCount, 'has failed', 'have failed');
   return undefined;
 }
@@ -113,15 +112,15 @@ function formatLostMembers(victim: Victim): string | undefined {
 function formatGroupEffect({ symptoms }: Victim): string | undefined {
   const [symptom] = filterByKind('group', symptoms);
   if (symptom === undefined) return undefined;
-  if (symptom.condition !== 'lags') return symptom.condition === 'unfed' ? 'it misses records' : 'it is stuck';
+  if (symptom.condition !== 'lags') return symptom.condition === 'unfed' ? 'missing records' : 'stuck';
   const { lagRecords, lagSeconds } = symptom.group;
   return `${formatCount(lagRecords ?? 0, 'record')} and ${formatSeconds(1000 * (lagSeconds ?? 0))} behind`;
 }
 
 function formatMissingSuccesses({ symptoms, link }: Victim): string | undefined {
   const [rejected] = filterByKind('rejected', symptoms);
-  if (rejected) return plain(`it answers ${rejected.route || 'its requests'} with ${rejected.status}`);
-  return link.from.kind === 'absent' ? 'its requests have stopped' : undefined;
+  if (rejected) return plain(`${rejected.route} returns ${rejected.status}`);
+  return link.from.kind === 'absent' ? 'gets no requests' : undefined;
 }
 
 function wordFailingWork({ symptoms }: Victim, failedShare: number | undefined): Effect | undefined {
@@ -130,10 +129,10 @@ function wordFailingWork({ symptoms }: Victim, failedShare: number | undefined):
   const failure = findCommonestFailure(worstRoute);
   if (failure === undefined) return undefined;
   const route = worstRoute[0]?.route ?? '';
-  const verb = [...work, ...worstRoute].every(({ failures }) => failures.code === 'hung') ? 'hang' : 'fail';
-  const part = failedShare && isInTotals(route) ? formatShare(failedShare) : 'some';
+  const verb = [...work, ...worstRoute].every(({ failures }) => failures.code === 'hung') ? 'hanging' : 'failing';
+  const part = failedShare && isInTotals(route) ? `${formatShare(failedShare)} of` : 'some';
   return {
-    effect: `${part} of its ${chooseWorkNoun(route)}s ${verb}`,
+    effect: `${part} ${chooseWorkNoun(route)}s ${verb}`,
     ...(route && { detail: truncate(`${route}: ${formatFailure(failure)}`, TITLE_LENGTH_MAX) }),
   };
 }
@@ -158,7 +157,7 @@ function formatWaitingRoutes(symptoms: readonly CallsSymptom[], facts: Facts): s
     .flatMap(({ calls }) => calls)
     .flatMap(({ from, to }) => getFreshReport(from, facts)?.waiting.filter(({ via = to }) => via === to) ?? []);
   if (waiting.length === 0) return '';
-  if (awaited.length > 1 && !waiting.every(({ via }) => via)) return 'some of its requests wait';
+  if (awaited.length > 1 && !waiting.every(({ via }) => via)) return 'some requests blocked';
   const routes = [...new Set(waiting.map(({ route }) => route))].sort();
-  return plain(`${formatNames(routes)} ${chooseVerb(routes.length, 'waits', 'wait')}`);
+  return plain(`${formatNames(routes)} blocked`);
 }

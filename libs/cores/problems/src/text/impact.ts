@@ -1,43 +1,68 @@
 /** Says in one sentence what users suffer, or that Muster sees no harm. */
-import { asSentence, formatSeconds, formatShare, plain } from '@muster/explain';
-import { formatWork, USELESS_MS } from '@muster/reports';
+import { formatSeconds, formatShare, plain } from '@muster/explain';
+import { ALL_ROUTES, formatWork, USELESS_MS } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import type { Harm, HarmKind } from '../severity/harm.js';
+import { filterByKind, type Symptom } from '../symptoms/symptom.js';
+import { nameRollout } from '../verdict/suspects.js';
+import { chooseWorkNoun } from './phrases.js';
+
+const formatUnobserved = (name: string): string => `Unknown, because Muster sees none of the work of ${name}.`;
 
 const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> = {
-  blind: () => 'Muster cannot work as it should, so other harm may go unseen.',
-  'no-member': (name) => `No member of ${name} is left to do this work.`,
-  'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of the requests of ${name} fail.`,
+  blind: () => 'Monitoring is impaired, so other failures may go unnoticed.',
+  'no-member': (name) => `${name} has no working member left to take over.`,
+  'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of requests to ${name} are failing.`,
   'route-fails': (name, { route }) =>
-    route ? asSentence(`${formatWork(route)} of ${name} mostly fails`) : `Most work of ${name} fails.`,
+    route
+      ? `Most ${chooseWorkNoun(route)}s are failing for ${formatWork(route)} in ${name}.`
+      : `Most requests to ${name} are failing.`,
   'requests-rejected': (name, { route }) =>
-    `Requests to ${route ? `${route} of ` : ''}${name} that used to succeed no longer do.`,
-  'connections-reset': (name) => `New connections to ${name} are reset. Muster cannot count those requests.`,
-  'no-traffic': (name) => `The users of ${name} do not reach it.`,
-  'work-hangs': (name) => `Work of ${name} hangs.`,
-  'only-stalling': (name) => `Requests to ${name} wait while it stalls, and gateways have no other member to use.`,
-  'too-slow': (name) => `Much work of ${name} takes over ${formatSeconds(USELESS_MS)}.`,
-  'messages-lost': (name) => `Messages of ${name} do not arrive.`,
-  'writes-lost': (name) => `Database writes of ${name} are lost, although its work is reported as done.`,
-  'consumers-stopped': (name) => `The messages for ${name} are not handled.`,
-  'job-undone': () => 'The job does not get done.',
-  'below-minimum': (name) => `There are fewer members of ${name} than it needs.`,
-  unobserved: (name) => `Not known, because no work of ${name} is observed.`,
-  'some-fail': (name, { key }) => (key.startsWith('service/') ? `Some work of ${name} fails.` : 'Its runs fail.'),
-  'some-refused': (name) => `Some requests of ${name} end in 4xx while its calls fail.`,
-  'errors-caught': (name) => `Work of ${name} is reported as done, but its results may be wrong.`,
-  'output-stopped': (name) => `Unless this is intended, the steps after ${name} do not happen.`,
-  'less-traffic': (name) => `Unless ${name} was retired, its users do not reach it.`,
-  lag: (name) => `The messages for ${name} are handled late.`,
-  slow: (name) => `Work of ${name} is slower than usual, and gets done.`,
+    `Requests to ${route ? `${route} in ` : ''}${name} that used to succeed are being rejected or redirected.`,
+  'connections-reset': (name) => `New connections to ${name} are being reset. Muster cannot count those requests.`,
+  'no-traffic': (name) => `Users cannot reach ${name}.`,
+  'work-hangs': (name) => `Requests or jobs in ${name} are hanging.`,
+  'only-stalling': (name) => `Requests to ${name} wait during each freeze, and no other member can take them.`,
+  'too-slow': (name) => `Many requests or jobs in ${name} take over ${formatSeconds(USELESS_MS)}.`,
+  'messages-lost': (name) => `Messages from ${name} are not being delivered.`,
+  'writes-lost': (name) => `${name} reports success, but its database writes are lost.`,
+  'consumers-stopped': (name) => `Messages for ${name} are not being processed.`,
+  'job-undone': () => 'The job is not getting done.',
+  'below-minimum': (name) => `${name} has fewer members than it needs.`,
+  unobserved: formatUnobserved,
+  'some-fail': (name, { key }) =>
+    key.startsWith('service/') ? `Some requests or jobs in ${name} are failing.` : 'Its runs are failing.',
+  'some-refused': (name) => `Some requests to ${name} return 4xx while its calls fail.`,
+  'errors-caught': (name) => `${name} reports success, but its results may be wrong.`,
+  'output-stopped': (name) => `Consumers of the output of ${name} get nothing. That may be intended.`,
+  'less-traffic': (name) => `Users cannot reach ${name}, unless it was retired on purpose.`,
+  lag: (name) => `Messages for ${name} are being processed late.`,
+  slow: (name) => `${name} is slower than usual, but still completes its work.`,
   'reserve-lost': (name) =>
-    `${name} still serves, with less reserve. Muster cannot see requests that reach no working member.`,
-  'not-known': (name) => `Not known, because no work of ${name} is observed.`,
-  'less-seen': () => 'Muster sees less than usual, so it may miss some harm.',
-  none: () => 'No request is seen to fail.',
+    `${name} is still serving, with less spare capacity. Muster cannot count requests that reach no working member.`,
+  'not-known': formatUnobserved,
+  'less-seen': () => 'Monitoring is degraded, so failures may be reported late or missed.',
+  none: () => 'Muster sees no failing requests.',
 };
 
-export function formatImpact(harm: Harm): string {
+/** Gives the share that fails, for the whole service if that was measured, and otherwise for a new release. */
+function formatFailingShare(
+  name: string,
+  { key, failedShare }: Harm,
+  symptoms: readonly Symptom[],
+): string | undefined {
+  const format = (share: number, what: string): string =>
+    `${share < 0.01 ? 'Under 1%' : formatShare(share)} of ${what} are failing.`;
+  if (failedShare !== undefined) return format(failedShare, `requests to ${name}`);
+  const version = filterByKind('version', symptoms).find((symptom) => symptom.key === key);
+  if (version === undefined) return undefined;
+  const { route, own: onNew } = version.rollout.blame;
+  const where = route === ALL_ROUTES ? `to ${name}` : `for ${route} in ${name}`;
+  return format(onNew.failed / onNew.count, `requests ${where} on ${nameRollout(version.rollout)}`);
+}
+
+export function formatImpact(harm: Harm, symptoms: readonly Symptom[] = []): string {
   const name = harm.key.startsWith('group/') ? `the group ${extractKeyName(harm.key)}` : extractKeyName(harm.key);
-  return plain(IMPACTS[harm.kind](name, harm));
+  const withShare = harm.kind === 'some-fail' ? formatFailingShare(name, harm, symptoms) : undefined;
+  return plain(withShare ?? IMPACTS[harm.kind](name, harm));
 }

@@ -2,7 +2,8 @@
  * Puts the verdict on an incident into words: the texts of its first causes, and the sentences that any problem has.
  */
 import type { TimelineEntry } from '@muster/contracts';
-import { formatCount, formatNames, formatNumber } from '@muster/explain';
+import { formatCount, formatNames, formatNumber, plain, shortenAdvice } from '@muster/explain';
+import { keepKnownCommands } from '@muster/reports';
 import { type Facts, getFreshReport, type Watched } from '../input/facts.js';
 import { truncate, REASON_LENGTH_MAX, TITLE_LENGTH_MAX } from '../input/limits.js';
 import type { RatedIncident } from '../severity/severity.js';
@@ -18,6 +19,7 @@ import { formatRejectionTitle, formatRiseTitle } from './of-outcomes.js';
 import { formatRouteTitle } from './of-work.js';
 import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
 import { wordCause } from './table.js';
+import { formatTitle } from './title.js';
 import type { WordingContext, Words } from './words.js';
 
 export interface IncidentWords extends Required<Words> {
@@ -29,7 +31,7 @@ export interface IncidentWords extends Required<Words> {
 const DEPLOYMENTS_MAX = 5;
 /** A message describes at most this many causes. Further causes appear only in its list of symptoms. */
 const DESCRIBED_CAUSES_MAX = 2;
-const ORIGIN_LENGTH_MAX = { title: 80, reason: 200 };
+const ORIGINS_LENGTH_MAX = 200;
 
 /** `incidents` holds all incidents of this evaluation, because a text may mention others that began with it. */
 export function wordIncident(
@@ -40,11 +42,13 @@ export function wordIncident(
   const { incident, facts } = context;
   const wordsOfCauses = incident.causes.map((cause) => wordCause(cause, context));
   const described = wordsOfCauses.slice(0, DESCRIBED_CAUSES_MAX);
+  const { title, remainder } = formatTitle(verdict, described);
   const evidence = joinSentences(
-    ...described.map(({ reason }) => reason),
+    described[0]?.reason,
+    remainder,
+    described[1]?.reason,
     formatService(verdict, facts),
     formatPassedOn(incident, incidents),
-    isCauseUnknown(verdict, incident) && 'The cause is not known.',
     formatUnrelatedCalls(incident),
   );
   // The closing sentences are shortened separately, and the evidence gets the remaining room, so that long evidence
@@ -58,24 +62,20 @@ export function wordIncident(
       ? (wordsOfCauses[incident.causes.indexOf(subject.cause)]?.title ?? '')
       : formatOtherSubject(subject, verdict.origins);
   return {
-    title: formatTitle(verdict, described),
+    title,
     reason: `${truncate(evidence, REASON_LENGTH_MAX - ending.length - 1)} ${ending}`.trim(),
-    advice: truncate(described.map(({ advice }) => advice).join(' '), REASON_LENGTH_MAX),
-    impact: truncate(formatImpact(incident.harm), TITLE_LENGTH_MAX),
+    advice: finishAdvice(described),
+    impact: truncate(formatImpact(incident.harm, incident.symptoms), TITLE_LENGTH_MAX),
     timeline: [...listRecentDeployments(context), ...described.flatMap(({ timeline }) => timeline ?? [])],
     formatSymptom: (subject) => truncate(formatSubject(subject), TITLE_LENGTH_MAX),
     wordAffected: (party) => wordAffected(party, context),
   };
 }
 
-function formatTitle(
-  { kind, fields, origins: { sharedOrigin } }: IncidentVerdict,
-  described: readonly Words[],
-): string {
-  const causes = described.map(({ title }) => title).join(', and ');
-  const title = kind === 'down' ? `${fields.service} is down: ${causes}` : causes;
-  const origin = sharedOrigin === undefined ? '' : ` (${truncate(sharedOrigin, ORIGIN_LENGTH_MAX.title)})`;
-  return truncate(title, TITLE_LENGTH_MAX - origin.length) + origin;
+/** Only Muster's own commands stay marked, so that no text from a member is offered for copying. */
+function finishAdvice(described: readonly Words[]): string {
+  const advice = plain([...new Set(described.map((words) => words.advice))].join(' '));
+  return shortenAdvice(keepKnownCommands(advice), REASON_LENGTH_MAX);
 }
 
 function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>, origins: Origins): string {
@@ -102,7 +102,7 @@ function formatOrigins({ nodeIdsByOrigin, sharedOrigin }: Origins): string {
     nodeIdsByOrigin,
     ([origin, nodeIds]) => `${formatNames(nodeIds, 2)} ${chooseVerb(nodeIds.length, 'runs', 'run')} ${origin}.`,
   );
-  return truncate(sentences.join(' '), ORIGIN_LENGTH_MAX.reason);
+  return truncate(sentences.join(' '), ORIGINS_LENGTH_MAX);
 }
 
 function listRecentDeployments({ incident, topology, facts }: WordingContext): TimelineEntry[] {
@@ -110,20 +110,11 @@ function listRecentDeployments({ incident, topology, facts }: WordingContext): T
   return services.flatMap((service) => listDeployments(service, facts)).slice(0, DEPLOYMENTS_MAX);
 }
 
-/**
- * Returns true if the text must say that the cause is not known. A recovering problem needs no such sentence, and the
- * text of a slowdown says by itself what is not known.
- */
-function isCauseUnknown({ causes: [lead] }: IncidentVerdict, { causes: [cause] }: RatedIncident): boolean {
-  if (cause?.isUnknown) return true;
-  return lead.suspect?.kind === 'unknown' && lead.kind !== 'back' && cause?.kind !== 'slow';
-}
-
 function formatUnrelatedCalls({ unrelatedCalls }: RatedIncident): string {
   const [first] = unrelatedCalls;
   if (first === undefined) return '';
   const targets = unrelatedCalls.map(({ target }) => target.name);
-  return `The calls of ${first.service.name} to ${formatNames(targets)} fail too.`;
+  return `Calls from ${first.service.name} to ${formatNames(targets)} are failing too.`;
 }
 
 /** Says what sets the failing members of a service apart, and how many of its members still serve. */
@@ -146,12 +137,14 @@ function formatServing({ name, expected, servingCount, needed }: Service): strin
   if (name === COORDINATOR && needed !== null) {
     const spareCount = servingCount - Math.floor(needed / 2) - 1;
     const outlook =
-      spareCount > 0 ? `and ${formatNumber(spareCount)} more may fail` : 'but one more loss would end their majority';
-    return `The other coordinators go on, ${outlook}.`;
+      spareCount > 0
+        ? `and ${formatNumber(spareCount)} more may fail`
+        : 'but one more failure would cost them their majority';
+    return `The other coordinators are still working, ${outlook}.`;
   }
   const part = `${formatNumber(servingCount)} of ${formatCount(expected.length, 'member')} of ${name}`;
   const minimum = needed === null ? '' : `, and its minimum is ${formatNumber(needed)}`;
-  return `${part} ${chooseVerb(servingCount, 'serves', 'serve')}${minimum}.`;
+  return `${part} ${chooseVerb(servingCount, 'is', 'are')} getting traffic${minimum}.`;
 }
 
 function formatEjected(members: readonly Watched[], facts: Facts): string {

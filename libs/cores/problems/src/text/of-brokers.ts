@@ -1,6 +1,13 @@
 /** Words the failures of a Kafka cluster, or of the topic or broker in it that fails. */
 import { formatCount, formatNames, plain } from '@muster/explain';
-import { countFailuresOrStreak, listCallingServices, sumBy } from '@muster/reports';
+import {
+  countFailuresOrStreak,
+  formatDescribeTopicCommand,
+  formatLeaderlessCommand,
+  formatTopicAclsCommand,
+  listCallingServices,
+  sumBy,
+} from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import type { BrokersCause } from '../links/cause.js';
 import { type KafkaAnswer, type KafkaAnswerKind, listKafkaAnswers } from '../links/kafka-answers.js';
@@ -12,7 +19,8 @@ import type { Wording, Words } from './words.js';
 interface Phrases {
   /** Names the topics, as in "the topic orders". */
   readonly topics: string;
-  readonly firstTopic: string;
+  /** Holds the topic that a command asks about. */
+  readonly topic: string;
   readonly services: string;
   readonly brokers: string;
   /** Holds the address of a broker that a command can ask. */
@@ -23,8 +31,7 @@ interface Phrases {
   readonly refusal: string;
 }
 
-const formatDescribe = ({ place, firstTopic }: Phrases): string =>
-  `kafka-topics.sh --bootstrap-server ${place} --describe --topic ${firstTopic}`;
+const WITH_LOGIN = 'add --command-config FILE for SASL or TLS';
 
 const WORDS_BY_KIND: Readonly<Record<KafkaAnswerKind, (phrases: Phrases) => Words>> = {
   'topic-missing': ({ topics, services, refusal }) => ({
@@ -32,10 +39,10 @@ const WORDS_BY_KIND: Readonly<Record<KafkaAnswerKind, (phrases: Phrases) => Word
     reason: `${refusal} No such topic exists, or it lacks the partition.`,
     advice: `Create ${topics}, or correct the name in ${services}. If it was deleted, find out by whom.`,
   }),
-  'topic-denied': ({ topics, firstTopic, services, place, refusal }) => ({
+  'topic-denied': ({ topics, topic, services, place, refusal }) => ({
     title: `Kafka does not allow ${services} to write to ${topics}`,
-    reason: `${refusal} The client is connected, but lacks the right for that topic.`,
-    advice: `Give the Kafka user of ${services} the right Write on ${topics}. To see the present rights: kafka-acls.sh --bootstrap-server ${place} --list --topic ${firstTopic} --resource-pattern-type match`,
+    reason: `${refusal} The client is connected, but has no permission for that topic.`,
+    advice: `Give the Kafka user of ${services} the Write permission on ${topics}. List its ACLs (needs Describe on the cluster; ${WITH_LOGIN}): ${formatTopicAclsCommand({ place, topic })}`,
   }),
   'record-too-large': ({ topics, services, refusal }) => ({
     title: `Records for ${topics} are too large for Kafka`,
@@ -45,22 +52,22 @@ const WORDS_BY_KIND: Readonly<Record<KafkaAnswerKind, (phrases: Phrases) => Word
   'no-leader': (phrases) => ({
     title: `A partition of ${phrases.topics} has no leader in Kafka`,
     reason: `${phrases.refusal} No broker with a current copy of that partition is available.`,
-    advice: `Bring back a broker that holds the partition. This lists it with its replicas: ${formatDescribe(phrases)} --unavailable-partitions`,
+    advice: `Bring back a broker that holds the partition. List it with its replicas (${WITH_LOGIN}): ${formatLeaderlessCommand(phrases)}`,
   }),
   'too-few-replicas': (phrases) => ({
     title: `Kafka has too few in-sync replicas of ${phrases.topics}`,
     reason: `${phrases.refusal} Fewer replicas are in sync than min.insync.replicas demands.`,
-    advice: `Bring back the brokers that are listed under Replicas but not under Isr, and check that min.insync.replicas does not exceed the number of replicas: ${formatDescribe(phrases)}`,
+    advice: `Bring back the brokers that are listed under Replicas but not under Isr, and check that min.insync.replicas does not exceed the number of replicas. List them (${WITH_LOGIN}): ${formatDescribeTopicCommand(phrases)}`,
   }),
   'broker-silent': ({ brokers, topics, sends }) => ({
-    title: `The Kafka broker at ${brokers} does not answer`,
-    reason: `The wait has passed 5 s for ${sends}, such as those to ${topics}. Another broker of this Kafka has answered meanwhile.`,
-    advice: `Check the broker at ${brokers}: its process, its disk, and the network to it. If it is well, check the followers for which it may wait.`,
+    title: `The Kafka broker at ${brokers} is not responding`,
+    reason: `Blocked for over 5 s: ${sends}, such as those to ${topics}. Another broker of this Kafka is responding.`,
+    advice: `Check the broker at ${brokers}: its process, its disk, and the network to it. If it is healthy, check the followers for which it may wait.`,
   }),
   overtaken: (phrases) => ({
-    title: `Sends to ${phrases.topics} hang, while Kafka takes other sends`,
-    reason: `The wait has passed 5 s for ${phrases.sends}, and later sends have succeeded. The client does not show what Kafka has answered, so the cause is not known.`,
-    advice: `Check that the topic exists, and that each of its partitions has a leader that answers and enough in-sync replicas: ${formatDescribe(phrases)}`,
+    title: `Sends to ${phrases.topics} are blocked, while Kafka accepts other sends`,
+    reason: `Blocked for over 5 s: ${phrases.sends}. Later sends have succeeded. The client does not show Kafka's response, so Muster cannot say what is wrong with the topic.`,
+    advice: `Check that the topic exists, and that each of its partitions has a leader that answers and enough in-sync replicas (${WITH_LOGIN}): ${formatDescribeTopicCommand(phrases)}`,
   }),
 };
 
@@ -77,12 +84,12 @@ function wordAnswer({ kind, calls, topics, brokers }: KafkaAnswer, { servers: [f
   const refuser = codes.includes('ERR_MSG_SIZE_TOO_LARGE') ? `Kafka at ${place}, or its client,` : `Kafka at ${place}`;
   return WORDS_BY_KIND[kind]({
     topics: topicsPhrase,
-    firstTopic: names[0] ?? '',
+    topic: topics[0] ?? '',
     services,
     brokers: formatNames(brokers.map(plain)),
     place,
     sends,
-    refusal: `${refuser} answers ${formatNames(codes)} for ${topicsPhrase}, which has failed or held up ${sends}.`,
+    refusal: `${refuser} returns ${formatNames(codes)} for ${topicsPhrase}, which has failed or blocked ${sends}.`,
   });
 }
 
@@ -99,6 +106,6 @@ export const wordBrokers: Wording<'brokers'> = (cause, context) => {
   const ofOthers = others
     .map((broker) => wordServer(broker, context))
     .map(({ title, reason }) => `${title}: ${reason}`);
-  const ofBus = cause.isBus && 'The leading coordinator cannot reach Kafka either.';
+  const ofBus = cause.isBus && "Muster's leading coordinator cannot reach Kafka either.";
   return { ...words, reason: joinSentences(words.reason, ofBus, ...ofOthers) };
 };

@@ -1,11 +1,11 @@
 /** Words the causes in which a service's own process or settings make its calls and its work wait. */
-import { capital, formatMean, formatMs, formatNames } from '@muster/explain';
+import { formatMean, formatMs, formatNames } from '@muster/explain';
 import { chooseCallNouns, formatTargetSummary } from '@muster/reports';
 import type { CallerCause } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { findSharedRollout } from '../topology/rollouts.js';
-import { blameVersion, nameRollout } from '../verdict/suspects.js';
+import { nameRollout } from '../verdict/suspects.js';
 import { formatRoutes } from './of-work.js';
 import { formatCommonestOperation } from './operations.js';
 import { joinSentences, listNodeIds } from './phrases.js';
@@ -66,19 +66,19 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
     case 'time-limit': {
       const limit = mistake.limitMs === undefined ? 'sooner' : `after about ${formatMs(mistake.limitMs)}`;
       return {
-        title: `${name} has too short a time limit for ${target.name}`,
+        title: `${name} uses too short a timeout for ${target.name}`,
         reason: `It gives up ${limit}, and these ${nouns} usually take ${formatMs(mistake.usualMs)}.`,
         advice: `Raise the timeout that ${name} sets for its ${nouns} to ${target.name}.`,
       };
     }
     case 'call-surge':
       return {
-        title: `${name} floods ${target.name} with ${nouns}`,
+        title: `${name} is flooding ${target.name} with ${nouns}`,
         reason: joinSentences(
           `It makes ${formatMean(mistake.perWork.now)} ${nouns} for each request or message, usually ${formatMean(mistake.perWork.usual)}. The server answers more of them than usual.`,
           formatCommonestOperation(name, target, facts),
         ),
-        advice: `Look for ${nouns} in a loop in ${name}, for retries, for a new batch, and for a cache that misses.`,
+        advice: `Check ${name} for ${nouns} in a loop, for retries, for a new batch job, and for cache misses.`,
       };
     case 'tls-setting':
       return {
@@ -97,14 +97,14 @@ function wordNewRelease({ service: { name }, calls: { target }, rollout, isUnkno
   const history = `These ${nouns} worked on ${rollout.previous}, and have never worked on ${rollout.version}. ${formatRolloutAge(rollout)}`;
   if (!isUnknown)
     return {
-      title: `${capital(blameVersion(rollout, name).name)} times out on its ${nouns} to ${target.name}`,
+      title: `${name}: ${nameRollout(rollout)} is timing out on its ${nouns} to ${target.name}`,
       reason: `${history} ${target.name} answers other ${nouns}.`,
-      advice: `${adviseOnRelease(name, rollout)} Then compare the ${nouns} and their time limits.`,
+      advice: `${adviseOnRelease(name, rollout)} Then compare the ${nouns} and their timeouts.`,
     };
   const rollback = formatRollbackTarget(rollout);
   return {
-    title: `The ${nouns} of ${name} to ${target.name} time out ${formatOnRelease(rollout)}`,
+    title: `${name}: ${nouns} to ${target.name} are timing out ${formatOnRelease(rollout)}`,
     reason: `${history} Muster cannot tell whether ${nameRollout(rollout)} or ${target.name} is at fault.`,
-    advice: `Check whether ${target.name} answers from where ${name} runs. If it does, ${rollback ? `roll ${name} ${rollback}` : `compare the ${nouns} and their time limits`}.`,
+    advice: `Check whether ${target.name} responds from where ${name} runs. If it does, ${rollback ? `roll ${name} ${rollback}` : `compare the ${nouns} and their timeouts`}.`,
   };
 }

@@ -1,21 +1,12 @@
 /** Words the causes that lie in consumer groups, in messages without a consumer, and in jobs under a lease. */
 import type { ConsumerGroup, GroupBacklog } from '@muster/contracts';
-import {
-  asSentence,
-  formatCount,
-  formatNames,
-  formatNumber,
-  formatSeconds,
-  plain,
-  reasonsOf,
-  stuckRemedy,
-} from '@muster/explain';
+import { formatCount, formatNames, formatNumber, formatSeconds, plain, reasonsOf, stuckRemedy } from '@muster/explain';
 import { type Facts, listServiceNames, type Watched } from '../input/facts.js';
 import { truncate } from '../input/limits.js';
 import type { Breakdown } from '../links/breakdown.js';
 import { filterByKind, type GroupSymptom, type JobSymptom, type UnconsumedSymptom } from '../symptoms/symptom.js';
 import { isScript } from '../verdict/of-consumers.js';
-import { joinSentences } from './phrases.js';
+import { joinSentences, quoteStored } from './phrases.js';
 import type { Wording, WordingContext, Words } from './words.js';
 
 /** A shorter time of growth says little about the rates. */
@@ -26,30 +17,30 @@ const JOB_ERROR_LENGTH_MAX = 400;
 /** Makes a sentence of the reason. A node id at its start is not capitalised, because that would be another id. */
 function formatGroupReason(reason: string, { members }: ConsumerGroup): string {
   const nodeId = members.find((member) => reason.startsWith(`${member}: `));
-  return nodeId === undefined ? asSentence(reason) : `${nodeId}: ${asSentence(reason.slice(nodeId.length + 2))}`;
+  return nodeId === undefined ? quoteStored(reason) : `${nodeId}: ${quoteStored(reason.slice(nodeId.length + 2))}`;
 }
 
 function wordGroupCondition({ group, condition }: GroupSymptom): Words {
-  const name = `The consumer group ${plain(group.group)}`;
+  const name = `Consumer group ${plain(group.group)}`;
   const reasons = reasonsOf(group);
   const [firstReason = ''] = reasons;
   if (condition === 'overtaken')
     return {
       title: `${name} has lost records`,
       reason: formatGroupReason(firstReason, group),
-      advice: 'Kafka deleted them before they were read. Raise the retention of the topic, or add consumers.',
+      advice: 'Raise the retention of the topic, or add consumers: Kafka deleted these records before they were read.',
     };
   if (condition === 'unowned')
     return {
-      title: `${name} has not moved again`,
-      reason: 'Nobody consumes its records now.',
+      title: `${name} is still not consuming`,
+      reason: 'It has made no progress, and no consumer is reading its records now.',
       advice: 'Start its consumers, or delete the group if it is no longer needed.',
     };
   return {
     title: `${name} is stuck`,
     reason: joinSentences(
       formatGroupReason(firstReason, group),
-      reasons.length > 1 && `${formatCount(reasons.length, 'consumer')} stand still.`,
+      reasons.length > 1 && `${formatCount(reasons.length, 'consumer')} are stuck.`,
     ),
     advice: stuckRemedy(plain(firstReason)),
   };
@@ -79,7 +70,7 @@ export const wordGroup: Wording<'group'> = ({ symptoms }, { facts }) => {
 function formatGrowth({ growth }: GroupBacklog): string {
   if (growth === undefined || growth.forMs < GROWTH_SHOWN_MS) return '';
   const { forMs, records, handled } = growth;
-  return `In ${formatSeconds(forMs)} it got ${formatCount(records + handled, 'record')}, and handled ${formatNumber(handled)}.`;
+  return `In ${formatSeconds(forMs)} it received ${formatCount(records + handled, 'record')}, and processed ${formatNumber(handled)}.`;
 }
 
 function wordHotPartition(name: string, { partition, topic, nodeId, hot }: GroupBacklog): Words {
@@ -87,7 +78,7 @@ function wordHotPartition(name: string, { partition, topic, nodeId, hot }: Group
   const got = `Since it fell behind, that partition got ${formatCount(records, 'record')}`;
   const isShareKnown = others !== undefined;
   return {
-    title: `${name} falls behind: partition ${partition} of ${plain(topic)} is hot`,
+    title: `${name} is falling behind: partition ${partition} of ${plain(topic)} is hot`,
     reason: isShareKnown
       ? `${got}, and all others together got ${formatNumber(others)}.`
       : `${got}. No other member of the group is nearly as far behind.`,
@@ -125,9 +116,9 @@ function formatQueues(member: Watched, { reports }: Facts): string {
 export const wordUnconsumed: Wording<'unconsumed'> = ({ service, symptoms }, { facts }) => {
   const { member, senders } = symptoms[0] as UnconsumedSymptom;
   return {
-    title: `${service.name} has no consumer left, and messages are still sent to it`,
+    title: `${service.name} has no consumers left, but messages are still being sent to it`,
     reason: joinSentences(
-      `${member.nodeId} was the last to leave, in an orderly way.`,
+      `${member.nodeId} was the last to leave, with a clean shutdown.`,
       formatQueues(member, facts),
       `The messages come from ${formatNames(senders)}.`,
     ),
@@ -149,8 +140,8 @@ export const wordJob: Wording<'job'> = ({ symptoms }) => {
   const runs = count === 1 ? 'A run has' : `${formatNumber(count)} runs in a row have`;
   const where = isScript(symptom) && count > 1 ? `, the last one on ${nodeId}` : ` on ${nodeId}`;
   return {
-    title: `The ${isScript(symptom) ? 'script' : 'job'} '${truncate(name, JOB_NAME_LENGTH_MAX)}' of ${service} keeps failing`,
+    title: `${service}: the ${isScript(symptom) ? 'script' : 'job'} '${truncate(name, JOB_NAME_LENGTH_MAX)}' keeps failing`,
     reason: `${runs} failed${where}, with "${truncate(error, JOB_ERROR_LENGTH_MAX)}". ${formatTakeover(symptom)}`,
-    advice: `Read the ${isScript(symptom) ? 'output of the command on' : 'log of'} ${nodeId}. The problem is over when a run succeeds.`,
+    advice: `Check the ${isScript(symptom) ? 'output of the command on' : 'logs of'} ${nodeId} for the error. This is resolved when a run succeeds.`,
   };
 };

@@ -10,7 +10,7 @@ import type { Service } from '../topology/topology.js';
 import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
 import { nameRollout } from '../verdict/suspects.js';
 import { listDeployments } from './changes.js';
-import { chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
+import { adviseOnPlace, chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
 import type { Wording, WordingContext } from './words.js';
 
@@ -31,9 +31,10 @@ export function formatCaughtTitle(group: ErrorGroup): string {
   const [leading] = selectShown(group);
   const { name } = leading.service;
   const { of, counted: error } = leading.caught;
-  if (losesWrites(leading)) return plain(`${name} loses database writes: ${error.operation ?? formatWork(of)} fails`);
+  if (losesWrites(leading))
+    return plain(`${name} is losing database writes: ${error.operation ?? formatWork(of)} is failing`);
   if (error.source === 'file') return plain(`${name} cannot write files in ${formatWork(of)}`);
-  return plain(`${name} ${error.source === 'log' ? 'logs' : 'catches'} a new error in ${formatWork(of)}`);
+  return plain(`${name} ${error.source === 'log' ? 'is logging' : 'is catching'} a new error in ${formatWork(of)}`);
 }
 
 function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
@@ -45,7 +46,7 @@ function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
   const time = formatSeconds(nowUnixMs - findEarliest(ofRoute.map(({ sinceUnixMs }) => sinceUnixMs)));
   const what =
     to === undefined
-      ? `${formatWork(of)} met ${error.operation ? `an error in ${error.operation}` : 'this error'} for ${hitCount} of ${formatCount(count, chooseWorkNoun(of))}`
+      ? `${formatWork(of)} hit ${error.operation ? `an error in ${error.operation}` : 'this error'} for ${hitCount} of ${formatCount(count, chooseWorkNoun(of))}`
       : `${of} failed in ${hitCount} of ${formatCount(count, 'call')}`;
   const withMessage = group.find(({ caught }) => caught.counted.message !== undefined)?.caught.counted ?? error;
   const otherRoutes = [...new Set(shown.map(({ caught }) => caught.of))].slice(1).map(plain);
@@ -58,18 +59,18 @@ function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
 
 function formatSwallowing(group: ErrorGroup): string {
   const { of, to } = selectShown(group)[0].caught;
-  if (to !== undefined) return 'No request, message or job is seen to fail for it.';
-  if (isRequest(of)) return 'The requests are still answered as successful.';
+  if (to !== undefined) return 'Muster sees no request, message or job fail because of it.';
+  if (isRequest(of)) return 'The requests still return success.';
   return `The ${chooseWorkNoun(of)}s still count as done, so only your own code can retry them.`;
 }
 
 function adviseOnError([{ service, caught }]: ErrorGroup): string {
   const error = caught.counted;
   if (error.isWrite)
-    return 'Look for a migration or a change of the data that the write now violates. After the repair, redo the writes that were lost.';
+    return 'Check for a migration or a change of data that now makes the write fail. After the fix, redo the writes that were lost.';
   if (error.source === 'file')
     return `Check the free space and the permissions of the volume on which ${service.name} writes.`;
-  return `Look for that error in the ${error.at === undefined ? 'log' : 'code'} of ${service.name}, and at what has changed in its input.`;
+  return adviseOnPlace(service.name, error.at);
 }
 
 export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { facts, incident }) => {
@@ -131,7 +132,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
       `In the last ${time}, ${service.name} ${formatInput(leading)} without failing, and sent ${sentRecords} to ${topic}. It usually sends about ${formatNumber(Math.round(expected))} for that much.`,
     ),
     advice: plain(
-      `Look at why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
+      `Find out why ${service.name} skips its input: compare a recent ${example} with the fields and conditions that its code expects.`,
     ),
   };
   const words = mentionRollout(ofStep, findRolloutAtOnset(service.name, service.expected, [leading], facts));

@@ -1,7 +1,6 @@
 /** Words the causes in which members of one service are lost, unwell or too few. */
 import {
   ASK_SUPERVISOR,
-  asSentence,
   briefly,
   formatCount,
   formatNames,
@@ -11,7 +10,16 @@ import {
   remedies,
   together,
 } from '@muster/explain';
-import { formatNearLimit, formatPod, formatPodSentence, sumBy, withPodLastWords } from '@muster/reports';
+import {
+  formatForgetCommand,
+  formatNearLimit,
+  formatPod,
+  formatPodSentence,
+  formatRemovePeerCommand,
+  formatWhyCommand,
+  sumBy,
+  withPodLastWords,
+} from '@muster/reports';
 import { type Facts, convertToUnixMs, type Watched } from '../input/facts.js';
 import { readLastWords, readLossKind, wasRestarted } from '../input/prose.js';
 import type { CauseOf, MemberKind } from '../links/cause.js';
@@ -21,12 +29,19 @@ import { COORDINATOR } from '../topology/topology.js';
 import { listConcernedMembers, listMembersNearLimit, listMissingMembers } from '../verdict/of-members.js';
 import { findLatestCrash } from '../verdict/of-targets.js';
 import { formatBusiestCode } from './operations.js';
-import { attributeSentence, chooseVerb, formatMembersTitle, joinSentences, type Verbs } from './phrases.js';
+import {
+  attributeSentence,
+  chooseVerb,
+  formatMembersTitle,
+  joinSentences,
+  quoteStored,
+  type Verbs,
+} from './phrases.js';
 import { adviseOnRelease, formatOnRelease, formatRollbackTarget, mentionRollout } from './rollouts.js';
 import { adviseOnFunction, findDominantFunction, formatHotFunction } from './strain.js';
 import type { Wording, Words } from './words.js';
 
-const FIX_THE_CAUSE = 'Fix that cause, or it will happen again.';
+const FIX_THE_CAUSE = 'Fix the cause of its last exit, which the details give, or it will crash again.';
 
 interface Concerned {
   readonly members: readonly Watched[];
@@ -53,13 +68,14 @@ function wordPod(member: Watched | undefined, facts: Facts): Pick<Words, 'reason
   return { reason, timeline: [{ atUnixMs: convertToUnixMs(pod.agoMs, facts), kind: 'pod', text }] };
 }
 
-const adviseOnMember = (member: Watched): string => remedies(member).join(' ') || `Run: muster why ${member.nodeId}`;
+const adviseOnMember = (member: Watched): string =>
+  remedies(member).join(' ') || `See why with: ${formatWhyCommand(member.nodeId)}`;
 
 const VERBS_BY_LOSS: Readonly<Record<string, Verbs>> = {
-  ended: ['has crashed', 'have crashed'],
-  frozen: ['hangs', 'hang'],
-  silent: ['cannot be reached', 'cannot be reached'],
-  lossy: ['cannot be reached', 'cannot be reached'],
+  ended: ['crashed', 'crashed'],
+  frozen: ['is not responding', 'are not responding'],
+  silent: ['is unreachable', 'are unreachable'],
+  lossy: ['is unreachable', 'are unreachable'],
 };
 
 export const wordLost: Wording<'lost'> = (cause, { facts }) => {
@@ -78,27 +94,35 @@ export const wordLost: Wording<'lost'> = (cause, { facts }) => {
   return {
     ...pod,
     title: formatMembersTitle(cause.service, members, verbs ?? ['is down', 'are down']),
-    reason: joinSentences(loss, lacksLastWords && NO_LAST_WORDS, pod.reason),
-    advice: attributeSentence(example, members, joinSentences(...remedies(example), isDown && adviseToForget(example))),
+    reason: joinSentences(
+      loss,
+      lacksLastWords && (isDescribedTogether ? attributeSentence(example, members, NO_LAST_WORDS) : NO_LAST_WORDS),
+      pod.reason,
+    ),
+    advice: joinSentences(
+      members.length > 1 && `Start with ${example.nodeId}.`,
+      ...remedies(example),
+      isDown && adviseToForget(example),
+    ),
   };
 };
 
 const adviseToForget = ({ service, nodeId }: Watched): string =>
-  `If it is gone for good: muster ${service === COORDINATOR ? 'raft peers remove' : 'forget'} ${nodeId}`;
+  `If it was removed on purpose: ${service === COORDINATOR ? formatRemovePeerCommand(nodeId) : formatForgetCommand(nodeId)}`;
 
 export const wordDamped: Wording<'damped'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   const isDown = example.status === 'DOWN';
   const lastWords = isDown ? readLastWords(example) : (facts.reports?.findEarlierLastWords(example.nodeId) ?? '');
-  const lastEnd = isDown ? briefly(example, facts.nowUnixMs) : asSentence(lastWords);
+  const lastEnd = isDown ? briefly(example, facts.nowUnixMs) : quoteStored(lastWords);
   const pod = wordPod(example, facts);
   return {
     ...pod,
-    title: formatMembersTitle(cause.service, members, ['fails again and again', 'fail again and again']),
+    title: formatMembersTitle(cause.service, members, ['keeps going down', 'keep going down']),
     reason: joinSentences(
       lastEnd && attributeSentence(example, members, lastEnd),
       pod.reason,
-      'A member that fails so often gets no requests until it has been steady for a while.',
+      'A flapping member gets no requests until it has been stable for a while.',
     ),
     advice: lastWords === '' ? ASK_SUPERVISOR : FIX_THE_CAUSE,
   };
@@ -108,14 +132,14 @@ export const wordStalls: Wording<'stalls'> = (cause, { facts }) => {
   const { members } = findConcerned(cause, facts);
   const place = findDominantFunction(members, facts);
   return {
-    title: formatMembersTitle(cause.service, members, ['stalls again and again', 'stall again and again']),
+    title: formatMembersTitle(cause.service, members, ['keeps freezing', 'keep freezing']),
     reason: joinSentences(
       formatBusiestCode(members, facts),
-      'A member whose event loop stands still so often gets no requests from gateways until it has been steady for a while.',
+      'A member whose event loop is blocked this often gets no requests from gateways until it has been stable for a while.',
     ),
     advice: place
-      ? `${adviseOnFunction(place)} Then look for a CPU limit or a busy host.`
-      : 'Look for a CPU limit or a busy host, for long computations, and for garbage collection.',
+      ? `${adviseOnFunction(place)} Then check for a CPU limit or a busy host.`
+      : 'Check for a CPU limit or a busy host, for long computations, and for long garbage collections.',
   };
 };
 
@@ -125,24 +149,24 @@ export const wordBack: Wording<'back'> = (cause, { facts }) => {
   const lastWords = isRestarted ? facts.reports?.findEarlierLastWords(example.nodeId) : undefined;
   const pod = wordPod(isRestarted ? example : undefined, facts);
   const history = joinSentences(
-    isRestarted ? 'It has failed and was started again.' : 'It was taken for dead.',
-    asSentence(lastWords ?? ''),
+    isRestarted ? 'It went down and was restarted.' : 'It was marked as down, but kept running.',
+    quoteStored(lastWords),
     pod.reason,
-    'It gets few requests until it has been steady for a while.',
+    'It gets few requests until it has been stable for a while.',
   );
   const adviceOnRestart = lastWords === undefined ? ASK_SUPERVISOR : FIX_THE_CAUSE;
   return {
     ...pod,
-    title: formatMembersTitle(cause.service, members, ['has failed, and is back', 'have failed, and are back']),
+    title: formatMembersTitle(cause.service, members, ['went down and is back', 'went down and are back']),
     reason: attributeSentence(example, members, history),
-    advice: isRestarted ? adviceOnRestart : 'Look for a pause of its host, or a break in the network to it.',
+    advice: isRestarted ? adviceOnRestart : 'Check whether its host was paused, or the network to it was interrupted.',
   };
 };
 
 const VERBS_BY_MARK: Readonly<Record<string, Verbs>> = {
-  check: ['fails a critical check', 'fail a critical check'],
-  unreached: ['cannot be reached by any gateway', 'cannot be reached by any gateway'],
-  slow: ['answers slowly', 'answer slowly'],
+  check: ['is failing a critical health check', 'are failing a critical health check'],
+  unreached: ['is unreachable from the gateways', 'are unreachable from the gateways'],
+  slow: ['is responding slowly', 'are responding slowly'],
 };
 
 export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
@@ -151,7 +175,7 @@ export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
   const verbs = members.every(({ failing }) => failing?.cause === mark) ? VERBS_BY_MARK[mark] : undefined;
   return {
     title: formatMembersTitle(cause.service, members, verbs ?? ['is failing', 'are failing']),
-    reason: joinSentences(attributeSentence(example, members, asSentence(detail)), formatHotFunction(members, facts)),
+    reason: joinSentences(attributeSentence(example, members, quoteStored(detail)), formatHotFunction(members, facts)),
     advice: adviseOnMember({ ...example, status: 'DEGRADED' }),
   };
 };
@@ -159,8 +183,8 @@ export const wordMarked: Wording<'marked'> = (cause, { facts }) => {
 export const wordNotReady: Wording<'not-ready'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   return {
-    title: formatMembersTitle(cause.service, members, ['does not become ready', 'do not become ready']),
-    reason: attributeSentence(example, members, asSentence(example.failing?.detail ?? '')),
+    title: formatMembersTitle(cause.service, members, ['is not becoming ready', 'are not becoming ready']),
+    reason: attributeSentence(example, members, quoteStored(example.failing?.detail)),
     advice: adviseOnMember(example),
   };
 };
@@ -168,12 +192,12 @@ export const wordNotReady: Wording<'not-ready'> = (cause, { facts }) => {
 export const wordWeak: Wording<'weak'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
   return {
-    title: members.length > 1 ? `All members of ${cause.service.name} run badly` : `${example.nodeId} runs badly`,
+    title: members.length > 1 ? `All members of ${cause.service.name} are degraded` : `${example.nodeId} is degraded`,
     reason: joinSentences(
       attributeSentence(example, members, briefly(example, facts.nowUnixMs)),
       formatHotFunction(members, facts),
     ),
-    advice: remedies(example).join(' ') || 'Its page says what lowers its health score.',
+    advice: adviseOnMember(example),
   };
 };
 
@@ -186,14 +210,16 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
   const rollout = findFailedRollout(latest, service, facts);
   const member = latest.isAtStart ? undefined : service.all.find(({ nodeId }) => nodeId === latest.nodeId);
   const pod = wordPod(member, facts);
-  const when = latest.isAtStart ? 'at start' : 'again and again';
+  const verb = latest.isAtStart
+    ? `${chooseVerb(nodeIds.length, 'crashes', 'crash')} on startup`
+    : `${chooseVerb(nodeIds.length, 'keeps', 'keep')} crashing`;
   const onRollout = rollout ? ` ${formatOnRelease(rollout)}` : '';
   return {
     ...pod,
-    title: `${formatNames(nodeIds)} ${chooseVerb(nodeIds.length, 'crashes', 'crash')} ${when}${onRollout}`,
+    title: `${formatNames(nodeIds)} ${verb}${onRollout}`,
     reason: joinSentences(
       nodeIds.length > 1 && `${latest.nodeId}:`,
-      asSentence(latest.lastWords),
+      quoteStored(latest.lastWords),
       crashCount !== 1 && `${formatCount(crashCount, 'crash', 'crashes')} in ${formatSeconds(spanMs)}.`,
       pod.reason,
     ),
@@ -202,42 +228,43 @@ export const wordCrashes: Wording<'crash'> = ({ service, symptoms }, { facts }) 
 };
 
 function adviseOnCrash(service: string, rollout: Release | undefined): string {
-  if (rollout === undefined) return `Fix that error, or undo the last change to ${service} or its settings.`;
+  if (rollout === undefined)
+    return `Fix the error in the details, or undo the last change to ${service} or its settings.`;
   const target = formatRollbackTarget(rollout);
-  return target ? `Fix that error, or roll ${service} ${target}.` : adviseOnRelease(service, rollout);
+  return target ? `Roll ${service} ${target}, or fix the error in the details.` : adviseOnRelease(service, rollout);
 }
 
 export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
   const { limit, member } = cause.symptoms[0] as LimitSymptom;
   const members = listMembersNearLimit(cause);
   const isHeap = limit.resource === 'heap';
-  const state = `running out of ${isHeap ? 'heap' : 'file descriptors'}`;
+  const state = `running out of ${isHeap ? 'heap memory' : 'file descriptors'}`;
   const use = `It uses ${formatNearLimit(limit)}${isHeap ? ', after a full garbage collection' : ''}.`;
   const words = {
     title: formatMembersTitle(cause.service, members, [`is ${state}`, `are ${state}`]),
     reason: attributeSentence(member, members, use),
     advice: isHeap
-      ? 'Restart it before it crashes. Then look for a leak, or raise --max-old-space-size.'
-      : 'Look for sockets or files that are never closed, or raise ulimit -n.',
+      ? 'Restart it before it crashes. Then check for a memory leak, or raise --max-old-space-size.'
+      : 'Check for sockets or files that are never closed, or raise its limit of open files (ulimit -n).',
   };
   return mentionRollout(words, findSharedRollout(cause.service.name, members, facts));
 };
 
 function formatLastMissing(member: Watched | undefined, facts: Facts): string {
-  if (member === undefined) return 'No other member of it is known.';
+  if (member === undefined) return 'No other member is known.';
   if (member.status !== 'LEFT') return `${member.nodeId}: ${briefly(member, facts.nowUnixMs)}`;
-  return `${member.nodeId} was the last to leave, in an orderly way. ${formatPodSentence(member, facts.reports)}`;
+  return `${member.nodeId} was the last to leave, with a clean shutdown. ${formatPodSentence(member, facts.reports)}`;
 }
 
 export const wordShortage: Wording<'shortage'> = ({ service }, { facts }) => {
   const { name, needed, servingCount } = service;
-  const serving = servingCount === 0 ? 'no member that serves' : `${formatCount(servingCount, 'member')} in service`;
+  const serving = servingCount === 0 ? 'no working member' : `only ${formatCount(servingCount, 'working member')}`;
   return {
     title: `${name} has ${serving}, and its minimum is ${formatNumber(needed ?? 0)}`,
     reason: formatLastMissing(listMissingMembers(service)[0], facts),
     advice:
       name === COORDINATOR
-        ? 'Start the missing coordinator, or take it out of the group: muster raft peers remove NAME'
-        : `Start more members. If ${name} is meant to be smaller, lower its minimum.`,
+        ? `Start the missing coordinator. If it was removed on purpose, fill in its name: ${formatRemovePeerCommand()}`
+        : `Start more members of ${name}. If it was scaled down on purpose, lower its minimum.`,
   };
 };

@@ -20,7 +20,7 @@ import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
 import { formatCountedError } from './of-hidden.js';
 import { formatRoutes } from './of-work.js';
-import { chooseWorkNoun, joinSentences } from './phrases.js';
+import { adviseOnPlace, chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
 import type { Wording } from './words.js';
 
@@ -31,7 +31,7 @@ function formatUsualShare({ usualShare, isFromStart }: Rise): string {
 }
 
 export const formatRiseTitle = ({ service, route, rise: { isFromStart } }: RiseSymptom): string =>
-  `${service.name} fails ${formatWork(route)} ${isFromStart ? 'often' : 'more often than usual'}`;
+  `${service.name}: ${formatWork(route)} is failing ${isFromStart ? 'often' : 'more often than usual'}`;
 
 /** Describes the first rise, and names the other routes of the same service. */
 function formatRises([first, ...others]: readonly RiseSymptom[]): string {
@@ -42,8 +42,8 @@ function formatRises([first, ...others]: readonly RiseSymptom[]): string {
   const otherRoutes = others.filter(({ key }) => key === first.key).map((other) => plain(other.route));
   return joinSentences(
     asSentence(`in ${service.name}, ${formatWork(route)} failed ${counts}: ${shares}`),
-    asSentence(`the commonest error: ${formatFailure(failures)}`),
-    otherRoutes.length > 0 && `Failing too: ${formatNames(otherRoutes)}.`,
+    asSentence(`most frequent error: ${formatFailure(failures)}`),
+    otherRoutes.length > 0 && `Also failing: ${formatNames(otherRoutes)}.`,
   );
 }
 
@@ -53,30 +53,33 @@ export const wordRise: Wording<'rise'> = ({ key, symptoms, target }, { facts }) 
   const { service, failures } = first;
   if (target !== undefined)
     return {
-      title: `More ${chooseCallNouns(target)[1]} to ${target.name} fail than usual`,
+      title: `More ${chooseCallNouns(target)[1]} to ${target.name} are failing than usual`,
       reason: formatRises(rises),
-      advice: `Look at ${target.name}, and at what ${service.name} asks of it.`,
+      advice: `Check ${target.name}, and what ${service.name} sends to it.`,
     };
   const words = {
     title: formatRiseTitle(first),
     reason: formatRises(rises),
-    advice: `Look for that error in the ${failures.at === undefined ? 'log' : 'code'} of ${service.name}, and at what has changed in its input.`,
+    advice: adviseOnPlace(service.name, failures.at),
   };
   return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
 };
 
 const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => string>> = {
   redirected: (name) =>
-    `Look at where ${name} redirects to, at its sessions, and at the headers that its proxy sends, such as X-Forwarded-Proto.`,
+    `Check where ${name} redirects to, its sessions, and the headers that its proxy sends, such as X-Forwarded-Proto.`,
   denied: (name) =>
-    `Look for a key, a token or a permission that has changed or expired, in ${name} or at its callers.`,
-  'not-found': (name) => `Look for a route or data that ${name} has lost, and at the paths that its proxy sends.`,
-  throttled: (name) => `Look at the rate limit of ${name}, and at whether it takes all callers for one.`,
-  invalid: (name) => `Look at what ${name} validates, and at what has changed in the requests of its callers.`,
+    `Check for a key, a token or a permission that has changed or expired, in ${name} or at its callers.`,
+  'not-found': (name) => `Check for a route or data that ${name} has lost, and check the paths that its proxy sends.`,
+  throttled: (name) =>
+    `Check the rate limit of ${name}, and whether it counts all callers as one, as it may behind a proxy.`,
+  invalid: (name) => `Check what ${name} validates, and what has changed in the requests of its callers.`,
 };
 
-export const formatRejectionTitle = ({ service, route, status }: RejectedSymptom): string =>
-  `${service.name} answers ${route === ANY_ROUTE ? 'its requests' : route} with ${status}`;
+export const formatRejectionTitle = ({ service, route, status, rejection }: RejectedSymptom): string =>
+  route === ANY_ROUTE
+    ? `${service.name} returns ${status} for ${rejection.succeeded === 0 ? 'all' : 'most'} requests`
+    : `${service.name}: ${route} returns ${status}`;
 
 export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
   const { service, symptoms } = cause;
@@ -90,12 +93,12 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
     title: formatRejectionTitle(leading),
     reason: joinSentences(
       `In the last ${formatSeconds(sinceMs)}, ${successes} succeeded, where about ${formatNumber(expected)} usually do.`,
-      `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'refused'}${isStray ? ' before they reached a route' : ''}.`,
-      error && asSentence(`the error behind them: ${formatCountedError(error)}`),
+      `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'rejected'}${isStray ? ' before they reached a route' : ''}.`,
+      error && asSentence(`error: ${formatCountedError(error)}`),
       otherRoutes.length > 0 &&
         `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
     ),
-    advice: ADVICE_BY_REJECTION[fault](service.name),
+    advice: joinSentences(error && 'Start from the error in the details.', ADVICE_BY_REJECTION[fault](service.name)),
   };
   return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
 };
@@ -105,9 +108,9 @@ export const wordAbsence: Wording<'absent'> = ({ service, symptoms }, { facts })
   const { sinceMs, count, expected } = (symptoms[0] as AbsentSymptom).absence;
   const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
   const words = {
-    title: `Requests no longer reach ${formatNames(symptoms.map((symptom) => symptom.service.name))}`,
-    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members run, and health probes are not counted.`,
-    advice: 'Try it from outside. Look at the ingress or load balancer, its certificate, and DNS.',
+    title: `Requests have stopped reaching ${formatNames(symptoms.map((symptom) => symptom.service.name))}`,
+    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members are running, and health probes are not counted.`,
+    advice: 'Send a request from outside. Check the ingress or load balancer, its certificate, and DNS.',
   };
   return {
     ...mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts)),
@@ -123,15 +126,15 @@ export const wordExternalHosts: Wording<'external'> = ({ key, service, symptoms 
   const ofService = incident.symptoms.filter((symptom) => symptom.key === key && symptom.isMaterial);
   return {
     title: isMaterial
-      ? `Many more calls of ${service.name} to external hosts fail`
-      : `Work of ${service.name} fails on external hosts`,
+      ? `${service.name}: many more calls to external hosts are failing`
+      : `${service.name} is failing on calls to external hosts`,
     reason: joinSentences(
       rise && isMaterial && `About ${formatShare(rise.latestShare)} of them fail, ${formatUsualShare(rise)}.`,
-      `Calls to ${formatCount(calls.length, 'host')} are seen to fail or wait${commonest}.`,
+      `Calls to ${formatCount(calls.length, 'host')} are failing or blocked${commonest}.`,
       formatRoutes(groupByRoute(filterByKind('work', ofService))) || formatRises(filterByKind('rise', ofService)),
     ),
     advice: isMaterial
-      ? `So many rarely fail together. Look at what ${service.name} sends, and at its way out: DNS, a proxy or a firewall.`
-      : `Some external hosts always fail. Make ${service.name} cope with that, by a time limit or by pausing them.`,
+      ? `Check what ${service.name} sends, and its egress: DNS, a proxy or a firewall. So many hosts rarely fail together.`
+      : `Make ${service.name} tolerate failing external hosts, with a timeout or by pausing them. Some of them always fail.`,
   };
 };

@@ -1,5 +1,5 @@
 /** Words the causes in which members of several services fail together: in a zone, on a host, or in one check. */
-import { asSentence, briefly, formatCount, formatNames, formatNumber } from '@muster/explain';
+import { briefly, formatCount, formatNames, formatNumber } from '@muster/explain';
 import { withPodLastWords } from '@muster/reports';
 import { listServiceNames, type Watched } from '../input/facts.js';
 import { isBack, readLastWords } from '../input/prose.js';
@@ -7,11 +7,11 @@ import { isLostSilently } from '../links/by-place.js';
 import { listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import { COORDINATOR, type Topology } from '../topology/topology.js';
 import { blameZone, nameTrait } from '../verdict/suspects.js';
-import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
+import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds, quoteStored } from './phrases.js';
 import type { Wording } from './words.js';
 
-const BRAKE_HOLDS = 'This looks like one common fault, so no member is declared down for silence alone.';
-const WAIT = 'Wait until they are steady.';
+const BRAKE_HOLDS = 'This looks like one shared failure, so no member is marked as down for missing heartbeats alone.';
+const WAIT = 'No action is needed yet. Wait until they are stable.';
 
 const formatPart = (count: number, total: number): string =>
   count === total && count > 1
@@ -19,27 +19,32 @@ const formatPart = (count: number, total: number): string =>
     : `${formatNumber(count)} of ${formatCount(total, 'member')}`;
 
 export const wordZone: Wording<'zone'> = ({ zone, members, lost, back, isBraked, isCutOff }, { topology }) => {
-  const { name } = blameZone(zone, members);
+  const { kind, name } = blameZone(zone, members);
   const lostPart = formatPart(lost.length, members.length);
   const are = chooseVerb(lost.length, 'is', 'are');
-  const haveFallenSilent = `${chooseVerb(lost.length, 'has', 'have')} fallen silent`;
+  const hasNothingToPointTo = kind === 'unknown' && lost.every((member) => readLastWords(member) === '');
   if (back.length > lost.length)
-    return { title: `The members of ${name} are coming back`, reason: `${lostPart} ${are} still away.`, advice: WAIT };
+    return { title: `The members of ${name} are coming back`, reason: `${lostPart} ${are} still down.`, advice: WAIT };
   if (isCutOff)
     return {
-      title: 'Muster hears none of your services, and may be cut off itself',
+      title: 'Muster gets no heartbeats from any service, and may be cut off itself',
       reason: joinSentences(
-        `${formatCount(lost.length, 'member')} of ${formatNames(listServiceNames(lost), 5)} ${haveFallenSilent}, and may still work.`,
+        `${formatCount(lost.length, 'member')} of ${formatNames(listServiceNames(lost), 5)} stopped sending heartbeats, and may still be working.`,
         isBraked && BRAKE_HOLDS,
       ),
       advice:
-        "Try one of them as a user would. If it works, check Muster's network. If not, look for what they share: a host, a network or power.",
+        "Try one of them as a user would. If it works, check Muster's network. If not, check what they share: a host, a network or power.",
     };
   const hasSuspects = lost.some(({ status }) => status === 'SUSPECT');
   return {
-    title: `${lostPart} of ${name} ${hasSuspects ? haveFallenSilent : `${are} down`}`,
-    reason: joinSentences(formatSharedTrait(lost, members), formatLoss(lost, topology), isBraked && BRAKE_HOLDS),
-    advice: 'Look for what they share: a host, a network, power, or a Kafka broker.',
+    title: `${lostPart} of ${name} ${hasSuspects ? 'stopped sending heartbeats' : `${are} down`}`,
+    reason: joinSentences(
+      formatSharedTrait(lost, members),
+      formatLoss(lost, topology),
+      isBraked && BRAKE_HOLDS,
+      hasNothingToPointTo && 'The cause is unknown.',
+    ),
+    advice: 'Check what they share: a host, a network, power, or a Kafka broker.',
   };
 };
 
@@ -50,12 +55,12 @@ function formatLoss(lost: readonly Watched[], topology: Topology): string {
   const coordinators = listNodeIds(lost.filter(({ service }) => service === COORDINATOR));
   const withLastWords = lost.find((member) => readLastWords(member) !== '');
   return joinSentences(
-    withLastWords && `${withLastWords.nodeId}: ${asSentence(readLastWords(withLastWords))}`,
+    withLastWords && `${withLastWords.nodeId}: ${quoteStored(readLastWords(withLastWords))}`,
     `They belong to ${formatNames(services, 5)}.`,
     unserved.length === 0
-      ? `${services.length === 1 ? 'It' : 'Each of these'} still has a member that serves.`
+      ? `${services.length === 1 ? 'It' : 'Each of these'} still has a working member.`
       : `No member is left for ${formatNames(unserved, 5)}.`,
-    coordinators.length > 0 && `The coordinators lack ${formatNames(coordinators)}.`,
+    coordinators.length > 0 && `Muster itself has lost ${formatNames(coordinators)}.`,
   );
 }
 
@@ -91,8 +96,8 @@ export const wordCheck: Wording<'check'> = ({ check, symptoms }) => {
   const members = listMembersWithSymptoms(symptoms);
   const example = members.find(({ status }) => status !== 'JOINING');
   return {
-    title: `The check ${check} fails in ${formatNames(listServiceNames(members))}`,
-    reason: `${formatCount(members.length, 'member')} fail it. ${example?.nodeId}: ${asSentence(example?.failing?.detail ?? '')}`,
-    advice: `Repair what the check ${check} asks.`,
+    title: `Health check ${check} is failing in ${formatNames(listServiceNames(members))}`,
+    reason: `${formatCount(members.length, 'member')} are failing it. ${example?.nodeId}: ${quoteStored(example?.failing?.detail)}`,
+    advice: `Check the system that the health check ${check} tests: these services share it.`,
   };
 };

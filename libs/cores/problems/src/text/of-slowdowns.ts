@@ -1,6 +1,6 @@
 /** Words a slowdown, according to the source that the verdict has found for it. */
-import { asSentence, capital, formatCount, formatMs, formatNames } from '@muster/explain';
-import { findDatabaseAdvice, chooseCallNouns, type Rollout, sumBy } from '@muster/reports';
+import { asSentence, formatCount, formatMs, formatNames } from '@muster/explain';
+import { findDatabaseAdvice, chooseCallNouns, formatCallsBetween, type Rollout, sumBy } from '@muster/reports';
 import { type Facts, extractKeyName, listServiceNames } from '../input/facts.js';
 import { divideOrZero, type Wait } from '../links/added-time.js';
 import type { Breakdown } from '../links/breakdown.js';
@@ -62,7 +62,7 @@ function wordStarvedHost({ key, breakdown, members }: SlowCause, facts: Facts): 
   return {
     title: `${formatNames(services)} ${chooseVerb(services.length, 'is', 'are')} slow: starved of CPU on ${nameTrait('host', extractKeyName(key))}`,
     reason: `${breakdown.service.name}: ${formatAllSlowWork(breakdown)} ${wordSlowProcess(breakdown, facts).evidence}`,
-    advice: 'Look at what else runs on that host, and at the CPU limits.',
+    advice: 'Check what else is running on that host, and the CPU limits.',
   };
 }
 
@@ -70,12 +70,12 @@ function wordLag(breakdown: Breakdown, facts: Facts): Words {
   const { name } = breakdown.service;
   const isTraffic = breakdown.fault === 'traffic';
   return {
-    title: `${name} falls behind${isTraffic ? ': more records than usual' : ''}`,
+    title: `${name} is falling behind${isTraffic ? ': more records than usual' : ''}`,
     reason: joinSentences(
       breakdown.load.now.n > 0 && formatAllSlowWork(breakdown),
-      isTraffic ? wordSlowProcess(breakdown, facts).evidence : 'The cause is not known.',
+      isTraffic ? wordSlowProcess(breakdown, facts).evidence : 'The cause is unknown.',
     ),
-    advice: `Look at what is sent to ${name}. To handle more, add consumers and partitions.`,
+    advice: `Check what is being sent to ${name}. To process more, add consumers and partitions.`,
   };
 }
 
@@ -110,7 +110,7 @@ function wordOperationOfWait({ slow }: Breakdown, wait: Wait, facts: Facts): Det
 function wordSlowVersion(breakdown: Breakdown, rollout: Rollout, facts: Facts): Words {
   const { name } = breakdown.service;
   return {
-    title: `${capital(nameRollout(rollout))} of ${name} is slower than ${rollout.previous}`,
+    title: `${name} is slower on ${nameRollout(rollout)} than on ${rollout.previous}`,
     reason: `${wordOwnReason(breakdown, facts).evidence} ${formatRolloutAge(rollout)}`,
     advice: adviseOnRelease(name, rollout),
   };
@@ -123,10 +123,7 @@ function wordSlowService(breakdown: Breakdown, facts: Facts): Words {
   return {
     title: `${formatNames(parties)} ${chooseVerb(parties.length, 'is', 'are')} slow${label && `: ${label}`}`,
     reason: evidence,
-    advice: joinSentences(
-      wouldReplacingHelp && `Replace ${formatNames(parties)}, or look at what differs there.`,
-      advice,
-    ),
+    advice: joinSentences(wouldReplacingHelp && `Replace ${formatNames(parties)}, or find what differs there.`, advice),
   };
 }
 
@@ -151,9 +148,9 @@ function wordSlowConnection(cause: SlowCause, wait: Wait): Words {
   const [, calls] = chooseCallNouns(wait.target);
   const contrast = service === null ? formatQuickCallers(cause) : `That time is not spent in ${name}.`;
   return {
-    title: `The ${calls} of ${formatNames(listSlowCallers(cause))} to ${name} are slow`,
+    title: `${formatCallsBetween(listSlowCallers(cause), wait.target)} are slow`,
     reason: `The ${formatWait(breakdown, wait)}. ${contrast} ${formatAllSlowWork(breakdown)}`,
-    advice: `Look at the network and at any proxy or broker between them${service === null ? `, and at the ${calls} themselves` : ''}.`,
+    advice: `Check the network and any proxy or broker between them${service === null ? `, and the ${calls} themselves` : ''}.`,
   };
 }
 
@@ -163,7 +160,7 @@ function formatQuickCallers({ breakdown, others }: SlowCause): string {
   const totalMs = sumBy(quick, ({ n, ms }) => n * ms);
   const count = sumBy(quick, ({ n }) => n);
   const names = quick.map(({ from }) => (from.service === breakdown.service.name ? from.nodeId : from.service));
-  return `Those of ${formatNames([...new Set(names)])} take ${formatMs(divideOrZero(totalMs, count))}.`;
+  return `Those from ${formatNames([...new Set(names)])} take ${formatMs(divideOrZero(totalMs, count))}.`;
 }
 
 function wordSlowTarget(cause: SlowCause, wait: Wait): Words {

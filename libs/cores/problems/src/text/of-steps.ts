@@ -6,7 +6,9 @@ import {
   addressIn,
   type Calls,
   classifyFailure,
+  formatDnsPodsCommand,
   formatFailure,
+  formatLookupCommand,
   stripPort,
   listCallingServices,
   sumBy,
@@ -15,7 +17,7 @@ import {
 import { extractKeyName, getFreshReport } from '../input/facts.js';
 import type { CauseOf } from '../links/cause.js';
 import { listCallsThroughStep } from '../verdict/of-targets.js';
-import { chooseVerb, joinSentences } from './phrases.js';
+import { joinSentences } from './phrases.js';
 import type { Wording } from './words.js';
 
 interface StepEvidence {
@@ -43,8 +45,8 @@ function gatherEvidence(cause: CauseOf<'dns' | 'egress'>): StepEvidence {
 
 const formatEvidence = ({ calls, count, hosts, failure }: StepEvidence, where: string): string =>
   joinSentences(
-    `${formatCount(count, 'call')} of ${formatNames(listCallingServices(calls), 5)} ${chooseVerb(count, 'has', 'have')} failed or waited ${where} ${formatNames(hosts)}.`,
-    failure && asSentence(`the error: ${formatFailure(failure)}`),
+    `${formatCount(count, 'call')} from ${formatNames(listCallingServices(calls), 5)} failed or waited ${where} ${formatNames(hosts)}.`,
+    failure && asSentence(`error: ${formatFailure(failure)}`),
   );
 
 export const wordDns: Wording<'dns'> = (cause, { facts }) => {
@@ -54,14 +56,14 @@ export const wordDns: Wording<'dns'> = (cause, { facts }) => {
   const mayBeThreadPool = isSilent && !isPoolMeasured && listCallingServices(calls).length === 1;
   const isOnKubernetes = calls.some(({ from }) => namespaceIn(from.tags) !== undefined);
   return {
-    title: isSilent ? 'DNS does not answer' : 'DNS lookups fail',
+    title: isSilent ? 'DNS is not responding' : 'DNS lookups are failing',
     reason: formatEvidence(evidence, 'in the lookup of'),
     advice: joinSentences(
       isOnKubernetes
-        ? "Check the cluster's DNS: kubectl -n kube-system get pods -l k8s-app=kube-dns."
+        ? `Check the cluster's DNS pods (needs the right to list pods in kube-system): ${formatDnsPodsCommand()}`
         : 'Check the name servers in /etc/resolv.conf, and the network to them.',
-      `To try a lookup, run getent hosts ${hosts[0]} beside a caller.`,
-      mayBeThreadPool && "If that is quick, other work fills Node's thread pool.",
+      `Try a lookup from where a caller runs: ${formatLookupCommand(hosts[0] ?? '')}`,
+      mayBeThreadPool && "If that is fast, other work is filling Node's thread pool.",
     ),
   };
 };
@@ -78,12 +80,12 @@ export const wordEgressProxy: Wording<'egress'> = (cause) => {
 
 function wordProxyState({ symptoms }: CauseOf<'egress'>, evidence: StepEvidence): Record<'state' | 'advice', string> {
   if (evidence.failure?.code === '407')
-    return { state: 'refuses the login', advice: 'Check the credentials in the proxy setting of these services.' };
+    return { state: 'rejects the login', advice: 'Check the credentials in the proxy setting of these services.' };
   const checkProxy = 'Check that proxy, and the network to it.';
-  if (evidence.isSilent) return { state: 'does not answer', advice: checkProxy };
-  if (symptoms.some(({ isUnconnected }) => isUnconnected)) return { state: 'cannot be reached', advice: checkProxy };
+  if (evidence.isSilent) return { state: 'is not responding', advice: checkProxy };
+  if (symptoms.some(({ isUnconnected }) => isUnconnected)) return { state: 'is unreachable', advice: checkProxy };
   return {
-    state: 'does not pass calls on',
-    advice: "Check that proxy's log, its rules, and its own way to the internet.",
+    state: 'is not forwarding calls',
+    advice: "Check that proxy's logs, its rules, and its own route to the internet.",
   };
 }

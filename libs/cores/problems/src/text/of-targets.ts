@@ -1,5 +1,5 @@
 /** Words the causes that lie in a server or in a called service. */
-import { asSentence, capital, formatCount, formatNames, formatNumber, formatSeconds, plain } from '@muster/explain';
+import { capital, formatCount, formatNames, formatNumber, formatSeconds, plain } from '@muster/explain';
 import {
   chooseCallNouns,
   classifyFailure,
@@ -16,6 +16,7 @@ import {
   stripPort,
   findKnownError,
   formatAddressName,
+  formatCallsBetween,
   formatPodSentence,
   listReplacedAddresses,
   findRollbackVersion,
@@ -28,7 +29,7 @@ import {
   type Target,
   findCommonestFailure,
 } from '@muster/reports';
-import { isBadGateway } from '../input/errors.js';
+import { isBadGateway, isErrorStatus } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { findResolvedName } from '../links/by-step.js';
 import type { DependencyCause } from '../links/cause.js';
@@ -36,10 +37,10 @@ import { countAnswered, isOnlyWaiting } from '../links/waits.js';
 import { listRecentRollouts } from '../topology/rollouts.js';
 import { findOutbound } from '../topology/upstreams.js';
 import { findLatestCrash, listFailingCallers } from '../verdict/of-targets.js';
-import { blameConnection, blameServices } from '../verdict/suspects.js';
+import { blameServices } from '../verdict/suspects.js';
 import { formatServerIdentity } from './addresses.js';
 import { type Detail, NO_DETAIL, wordOverload, wordSlowOperation, wordStall } from './operations.js';
-import { chooseVerb, formatSharedTrait, joinSentences } from './phrases.js';
+import { chooseVerb, formatSharedTrait, joinSentences, quoteStored } from './phrases.js';
 import { formatRollbackTarget } from './rollouts.js';
 import type { Wording } from './words.js';
 
@@ -65,6 +66,7 @@ export const wordDependency: Wording<'dependency'> = (cause, context) => {
       overload.reason,
       formatServerIdentity(target, context.topology),
       formatSharedTrait(listFailingCallers(target), peers),
+      cause.isUnknown === true && 'Muster cannot see whether that server or something behind it is at fault.',
     ),
     advice: joinSentences(overload.advice, adviseOnDependency(cause, detail, context.facts)),
   };
@@ -110,7 +112,7 @@ function wordUnansweredPart(target: Target, facts: Facts): Detail {
   const [, calls] = chooseCallNouns(target);
   const owners = formatNames([...new Set(routes)].map(formatWork).map(plain));
   return {
-    title: `${name} does not answer some ${calls} in time`,
+    title: `${name} is timing out on some ${calls}`,
     reason: `It has answered ${formatNumber(answeredCount)} others.${owners && ` Those that time out come from ${owners}.`}`,
   };
 }
@@ -122,14 +124,16 @@ function adviseOnDependency({ target, isPartial }: DependencyCause, detail: Deta
   const failureClass = findCommonestClass(target);
   if (failureClass === 'auth')
     return `Check the credentials that ${formatNames(services)} ${chooseVerb(services.length, 'uses', 'use')} for ${place}: they may have been changed or revoked, or have expired.`;
-  if (failureClass === 'overload') return `Raise the limit at ${place}, or find out who uses it up.`;
+  if (failureClass === 'overload') return `Find out what is using up the limit at ${place}, or raise the limit.`;
   const specific =
-    findKnownError(findCommonestFailure(failing))?.advice(place) ?? adviseOnStep(target, facts) ?? detail.advice;
+    findKnownError(findCommonestFailure(failing))?.advice(place, target.scheme) ??
+    adviseOnStep(target, facts) ??
+    detail.advice;
   if (specific !== undefined) return specific;
   const databaseAdvice = findDatabaseAdvice(target)?.ifWaiting;
   if (!isPartial) return joinSentences(adviseOnServer(target), isWaitingAt(target) && databaseAdvice);
   if (computeTargetState(target).isWaiting && databaseAdvice) return databaseAdvice;
-  return `Look at what differs for ${formatNames(services)}: its calls, its credentials and its network.`;
+  return `Check what differs for ${formatNames(services)}: the calls, the credentials and the network. Other callers are not failing.`;
 }
 
 function adviseOnServer(target: Target): string {
@@ -139,8 +143,10 @@ function adviseOnServer(target: Target): string {
     return place === extractKeyName(key)
       ? `Check every broker of this Kafka, not only ${place}, and the network to them.`
       : `Check the broker at ${place} first, then the others, and the network to them.`;
-  if (isBadGateway(findCommonestFailure(failing)))
-    return `Check the server at ${place}, and what it passes requests on to.`;
+  const failure = findCommonestFailure(failing);
+  if (isBadGateway(failure)) return `Check the server at ${place}, and the upstream behind it.`;
+  if (isErrorStatus(failure)) return `Check the server at ${place}: its logs, or the status page of its provider.`;
+  if (findCommonestClass(target) === 'connect') return `Check that the server at ${place} is running and reachable.`;
   return `Check the server at ${place}, ${computeTargetState(target).isWaiting ? 'its load, ' : ''}and the network to it.`;
 }
 
@@ -148,13 +154,13 @@ function adviseOnStep({ place, failing }: Target, facts: Facts): string | undefi
   const step = findFailingStep(failing);
   const resolvedName = findResolvedName(failing, facts);
   if (resolvedName !== undefined)
-    return `DNS works: it answers for ${resolvedName}. Check that the container or service named ${stripPort(place)} runs.`;
+    return `Check that the container or service named ${stripPort(place)} is running. DNS itself works: it resolves ${resolvedName}.`;
   if (step === 'lookup')
     return `Check that the name ${stripPort(place)} still exists, and that its name servers answer.`;
   if (step === 'tls' && !failing.every(isOnlyWaiting))
     return `Check that ${place} and its callers agree on TLS: whether that port expects it, and which versions both allow.`;
   const [proxy] = step === 'proxy' ? failing.flatMap((calls) => findOutbound(calls, facts)?.proxy ?? []) : [];
-  return proxy && `Look in the log of the proxy at ${proxy}: it may forbid ${place}, or fail to reach it.`;
+  return proxy && `Check the logs of the proxy at ${proxy}: it may forbid ${place}, or fail to reach it.`;
 }
 
 export const wordVirtualHosts: Wording<'virtual-hosts'> = ({ servers: [first, ...others] }, context) => {
@@ -164,13 +170,13 @@ export const wordVirtualHosts: Wording<'virtual-hosts'> = ({ servers: [first, ..
 };
 
 const REFUSALS = new Map([
-  ['auth', { state: 'refuses the login', advice: 'Check their credentials: they may have been changed or revoked.' }],
-  ['overload', { state: 'is at its limit', advice: 'Raise its limit, or find out who uses it up.' }],
+  ['auth', { state: 'rejects the login', advice: 'Check their credentials: they may have been changed or revoked.' }],
+  ['overload', { state: 'is at its limit', advice: 'Find out what is using up its limit, or raise the limit.' }],
 ]);
 
 function formatLostConnection({ lastWords, isAtStart }: Crashes): string {
   if (lastWords.includes('ECONNREFUSED')) return 'refuses connections';
-  return isAtStart ? 'cannot be reached' : 'has dropped its connections';
+  return isAtStart ? 'is unreachable' : 'dropped its connections';
 }
 
 export const wordDropped: Wording<'dropped'> = ({ address, crashes }) => {
@@ -178,10 +184,10 @@ export const wordDropped: Wording<'dropped'> = ({ address, crashes }) => {
   const refusal = REFUSALS.get(crash.class ?? '');
   return {
     title: `${formatAddressName(address)} ${refusal?.state ?? formatLostConnection(crash)}`,
-    reason: `${formatCount(crashes.length, 'member')} crashed on it. ${crash.nodeId}: ${asSentence(crash.lastWords)}`,
+    reason: `${formatCount(crashes.length, 'member')} crashed because of it. ${crash.nodeId}: ${quoteStored(crash.lastWords)}`,
     advice:
       refusal?.advice ??
-      `Check whether the server at ${address.place} runs, and start these members if nothing restarts them. Later, handle that error, so that a lost connection ends no process.`,
+      `Check that the server at ${address.place} is running, and restart the crashed members if nothing else does. Later, handle the error, so that a lost connection crashes no process.`,
   };
 };
 
@@ -212,24 +218,24 @@ export const wordUnanswered: Wording<'unanswered'> = ({ service, target }, { fac
   const [lastMember] = service.all.toSorted((left, right) => right.changedAtUnixMs - left.changedAtUnixMs);
   const eviction = lastMember?.status === 'LEFT' ? formatPodSentence(lastMember, facts.reports) : '';
   return {
-    title: 'no member serves, and it is still called',
+    title: `${service.name} has no working member, and is still being called`,
     reason: joinSentences(formatTargetSummary(target), eviction && `${lastMember?.nodeId}: ${eviction}`),
     advice: `Start ${service.name}, or stop calling it.`,
   };
 };
 
 export const wordRestart: Wording<'restart'> = ({ service: { name }, target }) => ({
-  title: `Calls went to a member of ${name} while it was away`,
+  title: `${name} dropped calls while a member was restarting`,
   reason: formatTargetSummary(target),
-  advice: `Keep a member of ${name} serving during a restart, and let its callers try another.`,
+  advice: `Keep a member of ${name} serving during a restart, and let its callers retry on another.`,
 });
 
 export const wordMessages: Wording<'messages'> = ({ service: { name }, target, symptoms }) => {
-  const outcome = symptoms.some(({ isWaiting }) => isWaiting) ? 'get no answer' : 'fail';
+  const outcome = symptoms.some(({ isWaiting }) => isWaiting) ? 'get no reply' : 'are failing';
   return {
-    title: `The messages of ${formatNames(listCallingServices(target.failing))} to ${name} ${outcome}`,
+    title: `Messages from ${formatNames(listCallingServices(target.failing))} to ${name} ${outcome}`,
     reason: formatTargetSummary(target),
-    advice: `No handler of ${name} fails or waits. Check that it still listens and keeps up, then its guards and the broker.`,
+    advice: `Check that ${name} is still subscribed and keeping up, then check its guards and the broker. None of its handlers is failing or blocked.`,
   };
 };
 
@@ -240,30 +246,29 @@ export const wordCallers: Wording<'callers'> = ({ service: { name }, target }) =
 });
 
 export const wordErrorAnswers: Wording<'error-answers'> = ({ service: { name }, target }) => ({
-  title: `${name} answers with ${findCommonestFailure(target.failing)?.code ?? 'errors'}`,
+  title: `${name} returns ${findCommonestFailure(target.failing)?.code ?? 'errors'}`,
   reason: `${formatTargetSummary(target)} Muster does not observe the requests of ${name}, so it cannot see the error.`,
-  advice: `Look for the error in the log of ${name}, and at its last change.`,
+  advice: `Check the logs of ${name} for the error, and its last change.`,
 });
 
 export const wordConnection: Wording<'connection'> = ({ service, target }, { facts, topology }) => {
   const calleeMembers = topology.getService(target.name).all;
   const countsRequests = calleeMembers.some((member) => getFreshReport(member, facts)?.requests.count);
-  const connection = blameConnection([service.name], target).name;
   return {
-    title: `${capital(connection)} ${computeTargetState(target).isWaiting ? 'are slow' : 'fail'}`,
+    title: `${formatCallsBetween([service.name], target)} are ${computeTargetState(target).isWaiting ? 'slow' : 'failing'}`,
     reason: joinSentences(
       formatTargetSummary(target),
       `${target.name} reports ${countsRequests ? 'no such failures' : 'no requests, so its side is not known'}.`,
       formatSharedTrait(listFailingCallers(target), service.expected),
     ),
-    advice: `Check the address and the time limit that ${service.name} uses for ${target.name}, and the network between them.`,
+    advice: `Check the address and the timeout that ${service.name} uses for ${target.name}, and the network between them.`,
   };
 };
 
 export const wordCycle: Wording<'cycle'> = ({ symptoms }) => ({
-  title: `${blameServices(symptoms.map(({ service }) => service.name).sort()).name} fail, and call each other`,
+  title: `${blameServices(symptoms.map(({ service }) => service.name).sort()).name} are failing on calls to each other`,
   reason: symptoms
     .map(({ target, calls }) => `To ${target.name}: ${formatTargetSummary({ ...target, failing: [...calls] })}`)
     .join(' '),
-  advice: 'Each of them fails to call the next. Look at which of them failed first, or was changed last.',
+  advice: 'Find out which of them failed first, or was changed last. Each of them fails on its calls to the next.',
 });

@@ -1,21 +1,13 @@
 /** Words the requests, messages and jobs that fail in their own service. */
 import type { FailureClass, Failures } from '@muster/contracts';
-import {
-  asSentence,
-  capital,
-  formatCount,
-  formatNames,
-  formatNumber,
-  formatSeconds,
-  formatShare,
-  plain,
-} from '@muster/explain';
+import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import {
   ALL_ROUTES,
   classifyFailure,
   countFailuresOrStreak,
   formatFailure,
   formatWork,
+  isRequest,
   sumBy,
   formatTargetName,
   findCommonestFailure,
@@ -30,10 +22,9 @@ import { ANY_ROUTE, listMembersWithSymptoms, filterByKind, type WorkSymptom } fr
 import { findSharedRollout, findSuspectedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
-import { blameVersion } from '../verdict/suspects.js';
 import { formatBusiestCode, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
 import { attributeSentence, chooseWorkNoun, formatMembersTitle, joinSentences, listNodeIds } from './phrases.js';
-import { adviseOnRelease, mentionRollout } from './rollouts.js';
+import { adviseOnRelease, formatOnRelease, mentionRollout } from './rollouts.js';
 import { formatHotFunction } from './strain.js';
 import type { Wording } from './words.js';
 
@@ -45,17 +36,24 @@ const DESCRIBED_ROUTES_MAX = 2;
 
 const ADVICE_BY_CLASS: Partial<Record<FailureClass, (name: string) => string>> = {
   schema: (name) =>
-    `The database lacks a table or column that ${name} expects. Run the missing migration, or undo the last one.`,
+    `Run the missing migration, or undo the last one: the database lacks a table or column that ${name} expects.`,
   pool: (name) =>
-    `Look for connections that ${name} never releases, or holds for long. If there are none, enlarge its pool.`,
-  local: (name) => `Look for a client that ${name} has closed or misuses, and at its limit of open files.`,
-  starved: (name) =>
-    `The event loop of ${name} stands still while answers wait. Look for a CPU limit, a busy host or long computations.`,
-  disk: (name) => `The disk of ${name} is full. Free some space, or enlarge the volume.`,
+    `Check ${name} for connections that are never released, or are held for long. If there are none, increase its pool size.`,
+  local: (name) => `Check ${name} for a client that it has closed or misuses, and check its limit of open files.`,
+  starved: (name) => `Find what blocks the event loop of ${name}: a CPU limit, a busy host or a long computation.`,
+  disk: (name) => `Free disk space for ${name}, or enlarge its volume.`,
+};
+
+/** A title ends with one of these labels if the class of the failure says what is wrong. */
+const LABELS_BY_CLASS: Partial<Record<FailureClass, string>> = {
+  schema: 'missing table or column',
+  pool: 'connection pool exhausted',
+  starved: 'event loop blocked',
+  disk: 'disk full',
 };
 
 const adviseOnHang = (name: string): string =>
-  `Look for a lock, a queue or a promise that never settles in ${name}, and for a call that its agent cannot see.`;
+  `Check ${name} for a lock, a queue or a promise that never settles, and for a call that its agent cannot see.`;
 
 type Advise = (name: string, failure: Failures | undefined, nodeIds: string[]) => string;
 
@@ -63,30 +61,40 @@ const ADVICE_BY_BLAME: Readonly<Record<Blame, Advise>> = {
   unsubscribed: (name) =>
     `Restart ${name}. Then make it subscribe again, or exit, when its channel or connection closes.`,
   class: (name, failure) => (failure && ADVICE_BY_CLASS[classifyFailure(failure)]?.(name)) ?? '',
-  call: (name, failure) => `Look at ${formatTargetName(failure?.via ?? '')}, and at what ${name} asks of it.`,
+  call: (name, failure) => `Check ${formatTargetName(failure?.via ?? '')}, and what ${name} sends to it.`,
   error: (name, failure) =>
     failure?.at === undefined || failure.handled
-      ? `Look for that error in the code and the settings of ${name}.`
-      : `Fix that error in ${name}, where it is thrown.`,
+      ? `Find the error from the details in the code and settings of ${name}, and fix it.`
+      : `Fix the error that ${name} throws at ${plain(failure.at)}.`,
   hang: (name) =>
-    `It waits for none of its calls. Look for a lock, a queue or a promise that never settles in ${name}.`,
+    `Check ${name} for a lock, a queue or a promise that never settles. It is not waiting for any of its calls.`,
   silence: adviseOnHang,
   outlier: (_name, _failure, nodeIds) =>
-    `The other members answer. Replace ${formatNames(nodeIds)}, or look at what differs there.`,
+    `Replace ${formatNames(nodeIds)}, or find what differs there. The other members are working.`,
   unknown: (name, failure) =>
-    failure?.handled
-      ? `Begin with that error, which ${name} has caught. Then look at its last change.`
-      : `Look at what ${name} waits for or calls, and at its last change.`,
+    hasError(failure)
+      ? `Start from the error in the details, and search the logs of ${name} for it. Then check its last change.`
+      : `Check the logs of ${name}, what it calls, and its last change.`,
 };
 
-const isStandingStill = (symptoms: RouteSymptoms): boolean =>
+const hasError = (failure: Failures | undefined): boolean => (failure?.error ?? failure?.handled) !== undefined;
+
+const isBlocked = (symptoms: RouteSymptoms): boolean =>
   symptoms[0]?.isStuck === true && ['hung', 'unsubscribed'].includes(findCommonestFailure(symptoms)?.code ?? '');
 
-/** Returns a title such as `shop fails GET /checkout`. */
+/** Returns a title such as `shop: GET /checkout returns 500`. */
 export function formatRouteTitle(who: string, symptoms: RouteSymptoms): string {
   const route = symptoms[0]?.route;
-  if (!route) return `${who} fails its requests`;
-  return `${who} ${isStandingStill(symptoms) ? 'stands still in' : 'fails'} ${formatWork(route)}`;
+  if (!route) return `${who} is failing requests`;
+  const outcome = isBlocked(symptoms) ? 'is blocked' : formatOutcome(route, findCommonestFailure(symptoms));
+  return `${who}: ${formatWork(route)} ${outcome}`;
+}
+
+/** Says how a route fails, as its callers see it. */
+function formatOutcome(route: string, failure: Failures | undefined): string {
+  const code = failure?.code ?? '';
+  if (code === 'abandoned' || code === 'hung') return 'is timing out';
+  return isRequest(route) && /^\d{3}$/.test(code) ? `returns ${code}` : 'is failing';
 }
 
 function formatRoute(symptoms: RouteSymptoms): string {
@@ -95,8 +103,8 @@ function formatRoute(symptoms: RouteSymptoms): string {
   if (first === undefined || failure === undefined) return '';
   const { route } = first;
   if (route === ANY_ROUTE) return formatUnnamedRoutes(first, symptoms, failure);
-  const state = isStandingStill(symptoms)
-    ? 'stands still'
+  const state = isBlocked(symptoms)
+    ? 'is blocked'
     : `failed ${formatNumber(countRouteFailures(symptoms))} of its last ${formatCount(sumBy(symptoms, countRouteRequests), chooseWorkNoun(route))}`;
   const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
   return joinSentences(
@@ -112,7 +120,7 @@ function formatUnnamedRoutes({ member }: WorkSymptom, symptoms: RouteSymptoms, {
   if (failed === 0) {
     // The only figures are those from the moment when the member was marked as failing. They are old, so the text
     // leaves out their time span and their comparison with other members.
-    const figures = member.failing?.detail.replace(/ in the last \d+ s.*/, ' when that began') ?? '';
+    const figures = member.failing?.detail.replace(/ in the last \d+ s.*/, ' when it was flagged') ?? '';
     return attributeSentence(member, members, asSentence(figures));
   }
   const count = sumBy(symptoms, countRouteRequests);
@@ -120,14 +128,14 @@ function formatUnnamedRoutes({ member }: WorkSymptom, symptoms: RouteSymptoms, {
   const outcome =
     code === ''
       ? `failed ${share} of ${formatCount(count, 'operation')}`
-      : `answered ${share} of ${formatCount(count, 'request')} with ${code}`;
+      : `returned ${code} for ${share} of ${formatCount(count, 'request')}`;
   return `${members.length === 1 ? 'It' : 'They'} ${outcome} in the last 10 s.`;
 }
 
 function formatFailedCall({ via, class: failureClass }: Failures): string {
   if (!via) return '';
   const target = plain(formatTargetName(via));
-  if (failureClass === 'pool') return `It waited for its exhausted pool of connections to ${target}.`;
+  if (failureClass === 'pool') return `It waited for a free connection to ${target}, and the pool is exhausted.`;
   return failureClass === 'timeout' ? `It mostly waited for ${target}.` : `It failed on a call to ${target}.`;
 }
 
@@ -139,7 +147,7 @@ export function formatRoutes(routes: readonly RouteSymptoms[]): string {
   );
   const described = Array.from(byError.values(), ([worst = []]) => worst).slice(0, DESCRIBED_ROUTES_MAX);
   const others = named.filter((symptoms) => !described.includes(symptoms)).map(([first]) => plain(first?.route ?? ''));
-  return joinSentences(...described.map(formatRoute), others.length > 0 && `Failing too: ${formatNames(others)}.`);
+  return joinSentences(...described.map(formatRoute), others.length > 0 && `Also failing: ${formatNames(others)}.`);
 }
 
 /** Names the route or operation behind an exhausted pool, a busy event loop or a timeout. */
@@ -172,11 +180,18 @@ export const wordWork: Wording<'work'> = ({ service, routes, blame }, context) =
   const failure = hasRoute ? findCommonestFailure(worstRoute) : undefined;
   const isOneOfSeveral = members.length === 1 && service.expected.length > 1;
   const namesMember = isOneOfSeveral && !isAloneByChance(worstRoute, context.facts);
+  const label = blame === 'class' && failure ? LABELS_BY_CLASS[classifyFailure(failure)] : undefined;
+  const title = hasRoute
+    ? formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute)
+    : formatMembersTitle(service, members, ['is failing requests', 'are failing requests']);
+  const hasNothingToPointTo = blame === 'unknown' && !hasError(failure) && !failure?.via;
   const words = {
-    title: hasRoute
-      ? formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute)
-      : formatMembersTitle(service, members, ['fails its requests', 'fail their requests']),
-    reason: joinSentences(formatRoutes(routes), formatBackground(service, failure ?? {}, context)),
+    title: label === undefined ? title : `${title} (${label})`,
+    reason: joinSentences(
+      formatRoutes(routes),
+      formatBackground(service, failure ?? {}, context),
+      hasNothingToPointTo && 'The cause is unknown: Muster saw no error and no failing call.',
+    ),
     advice: ADVICE_BY_BLAME[blame](service.name, failure, listNodeIds(members)),
   };
   // A failure whose class names an exhausted resource may come long after the release that leaks it.
@@ -194,12 +209,14 @@ export const wordVersion: Wording<'version'> = (cause, { facts }) => {
     (other) => findCommonestFailure(other)?.at !== failure?.at,
   );
   const newFigures = `${formatNumber(onNew.failed)} of ${formatCount(onNew.count, 'request')} failed${route === ALL_ROUTES ? '' : ' there'} on its ${formatCount(members.length, 'member')}`;
+  const outcome = onNew.failed > onNew.count / 2 ? formatOutcome(route, failure) : 'is failing more often';
+  const what = route === ALL_ROUTES ? 'more requests are failing' : `${route} ${outcome}`;
   const oldFigures = `${onOld.failed === 0 ? 'none' : formatNumber(onOld.failed)} of ${formatNumber(onOld.count)} on ${rollout.previous}`;
   return {
-    title: `${capital(blameVersion(rollout, service.name).name)} fails ${route === ALL_ROUTES ? 'more requests' : route}`,
+    title: `${service.name}: ${what} ${formatOnRelease(rollout)}`,
     reason: joinSentences(
       failure && asSentence(formatFailure(failure)),
-      `Since ${rollout.isRollback ? 'the rollback' : 'its rollout'} ${formatSeconds(rollout.agoMs)} ago, ${newFigures}; ${oldFigures}.`,
+      `Since ${rollout.isRollback ? 'the rollback' : 'its rollout'} ${formatSeconds(rollout.agoMs)} ago, ${newFigures}, against ${oldFigures}.`,
       formatRoutes(otherRoutes),
     ),
     advice: adviseOnRelease(service.name, rollout),
@@ -210,19 +227,19 @@ export const wordHandler: Wording<'handler'> = ({ service, symptoms }) => {
   const handler = formatWork(symptoms[0]?.route ?? '');
   const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
   return {
-    title: `${service.name} does not answer in ${handler}`,
-    reason: asSentence(`${handler} has taken messages on ${where}, and their senders got no answer in time`),
+    title: `${service.name}: ${handler} is not responding`,
+    reason: asSentence(`${handler} received messages on ${where}, and their senders timed out waiting for a reply`),
     advice: adviseOnHang(service.name),
   };
 };
 
 const CLIENT_FAULTS = {
   pool: {
-    state: 'has exhausted its pool of connections to',
-    outcome: 'have got no connection in time, though the server is not slow',
+    state: 'has exhausted its connection pool for',
+    outcome: 'timed out waiting for a connection, although the server is not slow',
   },
-  local: { state: 'cannot use its client of', outcome: 'have failed before they were sent' },
-  starved: { state: 'is too busy to read the answers of', outcome: 'have timed out while its event loop stood still' },
+  local: { state: 'cannot use its client for', outcome: 'failed before they were sent' },
+  starved: { state: 'is too busy to read responses from', outcome: 'timed out while its event loop was blocked' },
 } as const;
 
 export const wordClient: Wording<'client'> = (cause, context) => {
@@ -238,7 +255,7 @@ export const wordClient: Wording<'client'> = (cause, context) => {
     reason: joinSentences(
       `${formatCount(count, 'call')} on ${formatNames(listNodeIds(members))} ${CLIENT_FAULTS[fault].outcome}.`,
       formatBackground(service, { class: fault, via }, context),
-      failures && asSentence(`the error: ${formatFailure(failures)}`),
+      failures && asSentence(`error: ${formatFailure(failures)}`),
     ),
     advice: ADVICE_BY_CLASS[fault]?.(service.name) ?? '',
   };

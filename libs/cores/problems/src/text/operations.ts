@@ -38,9 +38,9 @@ export const NO_DETAIL: Detail = { reason: '' };
 
 const formatRouteOrBackground = (route: string): string => (route === '' ? 'background code' : formatWork(route));
 
-/** Returns a phrase such as `GET /talk of site`, which says who runs an operation. */
+/** Returns a phrase such as `GET /talk in site`, which says who runs an operation. */
 const formatOwner = ({ service, route }: Owned): string =>
-  route === undefined ? service : `${formatRouteOrBackground(route)} of ${service}`;
+  route === undefined ? service : `${formatRouteOrBackground(route)} in ${service}`;
 
 const listCallsOfService = (service: string, target: Target | undefined): Calls[] =>
   target?.calls.filter(({ from }) => from.service === service) ?? [];
@@ -57,7 +57,7 @@ function formatTroubledOperations(stall: Stall): string {
   const mayQueueBehindOldest =
     oldest.of !== commonest.of && extractTable(oldest.of) === (extractTable(commonest.of) ?? '');
   return joinSentences(
-    `${waiting.length > 0 ? 'Waiting at the server' : 'Failing'}: ${commonest.of} (such as from ${formatOwner(commonest)})${others && `, and also ${others}`}.`,
+    `${waiting.length > 0 ? 'Blocked at the server' : 'Failing'}: ${commonest.of} (for example from ${formatOwner(commonest)})${others && `, and also ${others}`}.`,
     mayQueueBehindOldest && `The oldest is ${oldest.of}, from ${formatOwner(oldest)}.`,
   );
 }
@@ -66,7 +66,7 @@ function formatBlocker(target: Target, stall: Stall): string {
   const blocker = findBlocker(target, stall);
   if (blocker === undefined) return '';
   const { from, route, ms, operation, running } = blocker;
-  return `Suspect: a transaction in ${formatOwner({ service: from.nodeId, route })} has run ${operation}, and is still open after ${formatSeconds(ms)}${running === undefined ? ', idle' : ''}.`;
+  return `Suspect: a transaction from ${formatOwner({ service: from.nodeId, route })} has run ${operation}, and is still open after ${formatSeconds(ms)}${running === undefined ? ', idle' : ''}.`;
 }
 
 /** Describes the calls that wait or time out at a database, and the transaction that may block them. */
@@ -76,7 +76,7 @@ export function wordStall(target: Target): Detail {
   const troubled = formatTroubledOperations(stall);
   if (table !== undefined)
     return {
-      title: `${operations.find(({ of }) => extractTable(of) === table)?.of} hangs on ${target.name}`,
+      title: `${operations.find(({ of }) => extractTable(of) === table)?.of} is blocked on ${target.name}`,
       reason: joinSentences(
         `The server has answered later queries, so ${table} or a joined table may be locked, or the query is very slow.`,
         troubled,
@@ -91,7 +91,8 @@ export function wordStall(target: Target): Detail {
   return {
     reason: joinSentences(
       troubled,
-      mayBeLocked && 'The server answers others, so a table may be locked, or these connections cut.',
+      mayBeLocked &&
+        'The server responds to other queries, so a table may be locked, or these connections may be cut off.',
       isOnOneTable && formatBlocker(target, stall),
     ),
   };
@@ -108,15 +109,15 @@ export function wordSlowOperation(target: Target, slowFromMs: number, routes: re
     if (areAllSlow) return { reason: `All kinds of ${calls} are slow.` };
     const costliest = findDominantOperation(operations);
     if (costliest === undefined || computeMeanDurationMs(costliest) <= slowFromMs) return NO_DETAIL;
-    return { reason: `Most of the time goes to ${costliest.of}, such as from ${formatOwner(costliest)}.` };
+    return { reason: `Most of the time goes to ${costliest.of}, for example from ${formatOwner(costliest)}.` };
   }
   const { slow, quickMs } = found;
   const usually = slow.usualMs === undefined ? '' : `, usually ${formatMs(slow.usualMs)}`;
   return {
     title: `${slow.of} is slow on ${target.name}`,
     reason: joinSentences(
-      `${slow.of} takes ${formatMs(computeMeanDurationMs(slow))}${usually}, such as in ${formatOwner(slow)}.`,
-      `Most other ${calls} are quick, at ${formatMs(quickMs)}.`,
+      `${slow.of} takes ${formatMs(computeMeanDurationMs(slow))}${usually}, for example from ${formatOwner(slow)}.`,
+      `Most other ${calls} are fast, at ${formatMs(quickMs)}.`,
       formatBlocker(target, { ...analyzeStall(target), table: extractTable(slow.of) }),
     ),
     advice: findDatabaseAdvice(target)?.ifSlow,
@@ -138,7 +139,7 @@ export function wordOverload(target: Target, beganAgoMs: number, { facts, past }
       `Suspect: ${service}, whose ${chooseCallNouns(target)[1]} jumped from ${formatNumber(before)} to ${formatNumber(now)} in 10 s as this began, against ${formatNumber(ofOthers)} of ${otherCallers}.`,
       formatCostliestOperation(service, target, facts),
     ),
-    advice: `Look at what ${service} has begun to do, and pause or throttle it.`,
+    advice: `Find out what ${service} has started doing, and pause or throttle it.`,
   };
 }
 
@@ -159,7 +160,7 @@ export function formatCommonestOperation(service: string, target: Target, facts:
   // operation is named, because the entry may hide the commonest one.
   if (!commonest?.of) return '';
   const count = sumBy(operations, ({ n }) => n);
-  return `Its commonest ${chooseCallNouns(target)[0]} is ${commonest.of}: ${formatShare(divideOrZero(commonest.n, count))} of all that ${service} sends there.`;
+  return `Its most frequent ${chooseCallNouns(target)[0]} is ${commonest.of}: ${formatShare(divideOrZero(commonest.n, count))} of all that ${service} sends there.`;
 }
 
 /** Names the route that holds the connections of an exhausted pool. */

@@ -1,5 +1,5 @@
 /** Builds the phrases that the texts of several causes share. */
-import { formatCount, formatNumber } from '@muster/explain';
+import { asSentence, formatCount, formatNumber, plain, rewordStored } from '@muster/explain';
 import { isHandler, isJob, isOtherRelease } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { type Trait, TRAITS } from '../topology/members.js';
@@ -24,7 +24,16 @@ export function chooseWorkNoun(route: string): string {
   return isJob(route) ? 'run' : 'request';
 }
 
-/** Returns a title such as `web-1 has crashed` or `2 members of web have crashed`. */
+/** Makes a sentence of a stored text, such as an exit reason, in the words in which it is displayed. */
+export const quoteStored = (text: string | undefined): string => asSentence(rewordStored(text ?? ''));
+
+/** Says where to begin with an error. `place` is where it was thrown, if that is known. */
+export const adviseOnPlace = (service: string, place: string | undefined): string =>
+  place === undefined
+    ? `Search the logs of ${service} for the error in the details, and check what has changed in its input.`
+    : `Fix the error in ${service} at ${plain(place)}, and check what has changed in its input.`;
+
+/** Returns a title such as `web-1 crashed` or `2 members of web crashed`. */
 export const formatMembersTitle = (service: Service, members: readonly Watched[], [singular, plural]: Verbs): string =>
   members.length === 1
     ? `${members[0]?.nodeId} ${singular}`

@@ -22,7 +22,7 @@ export function formatRollbackTarget({ isRollback, rollbackTarget, previous }: R
 export function adviseOnRelease(service: string, rollout: Release): string {
   const { version, previous, isRollback } = rollout;
   if (isRollback)
-    return `${version} may not fit what ${previous} has left behind. Check its migrations, its data and its settings.`;
+    return `${version} may not fit what ${previous} left behind. Check the migrations, data and settings that ${previous} changed.`;
   const target = formatRollbackTarget(rollout);
   return target ? `Roll ${service} ${target}.` : `Fix ${version}: no earlier release is known to be better.`;
 }
@@ -34,6 +34,6 @@ export function mentionRollout(words: Words, rollout: Rollout | undefined): Word
   return {
     title: `${words.title} ${formatOnRelease(rollout)}`,
     reason: `${words.reason} ${formatRolloutAge(rollout)}`,
-    advice: target ? `If this came with ${rollout.version}, roll ${target}. ${words.advice}` : words.advice,
+    advice: target ? `If this started with ${rollout.version}, roll ${target}. ${words.advice}` : words.advice,
   };
 }

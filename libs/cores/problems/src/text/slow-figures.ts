@@ -38,7 +38,7 @@ export function formatAllSlowWork(breakdown: Breakdown): string {
   const peers = listNodeIds(breakdown.peers);
   return joinSentences(
     asSentence(formatSlowWork(breakdown)),
-    otherWork.length > 0 && `Slow too: ${formatNames(otherWork)}.`,
+    otherWork.length > 0 && `Also slow: ${formatNames(otherWork)}.`,
     peers.length > 0 && `The same work is not slow on ${formatNames(peers)}.`,
   );
 }

@@ -13,7 +13,7 @@ import type { Reason } from './words.js';
 const FORMERLY_FULL_POOL: Reason = {
   label: 'its thread pool is full',
   evidence: 'Its jobs have waited for a thread of the pool.',
-  advice: 'Look at its file system calls, crypto and compression, or raise UV_THREADPOOL_SIZE.',
+  advice: 'Check its file system calls, crypto and compression, or raise UV_THREADPOOL_SIZE.',
 };
 
 const chooseNoun = ({ slow: [worst] }: Breakdown): string =>
@@ -33,21 +33,21 @@ export function wordSlowCalls(breakdown: Breakdown, wait: Wait): Reason {
       ` ${calls} to ${target}`,
     );
     return {
-      label: `more ${calls} to ${target} for each ${noun}`,
+      label: `more ${calls} to ${target} per ${noun}`,
       evidence: `A ${noun} makes ${counts}. They take ${share}.`,
-      advice: `Look for ${calls} in a loop in ${service}, for retries, and for a cache that misses.`,
+      advice: `Check ${service} for ${calls} in a loop, for retries, and for cache misses.`,
     };
   }
   if (breakdown.fault === 'pool')
     return {
       label: `waiting for the pool of connections to ${target}`,
-      evidence: `The wait for a connection is ${share}. With one, ${formatWait(breakdown, wait)}.`,
-      advice: `Look for what holds connections in ${service}, such as long transactions or a leak, or enlarge its pool.`,
+      evidence: `The wait for a connection is ${share}. Once connected, ${formatWait(breakdown, wait)}.`,
+      advice: `Find what holds connections in ${service}, such as long transactions or a leak, or increase its pool size.`,
     };
   return {
     label: '',
     evidence: `${share} is spent on ${target}: ${formatWait(breakdown, wait)}.`,
-    advice: `Look at what ${service} asks of ${target}.`,
+    advice: `Check what ${service} sends to ${target}.`,
   };
 }
 
@@ -72,13 +72,13 @@ export function wordSlowProcess(breakdown: Breakdown, facts: Facts): Reason {
       return {
         label: 'garbage collection',
         evidence: `The collector pauses the process for ${formatTimeShare('gcMs')}.`,
-        advice: `Look for what fills the heap of ${service}, or raise its --max-old-space-size.`,
+        advice: `Find what fills the heap of ${service}, or raise its --max-old-space-size.`,
       };
     case 'starved':
       return {
         label: 'starved of CPU',
         evidence: `The process waits for a CPU ${formatTimeShare('runQueueMs')}.`,
-        advice: 'Look at its CPU limit, and at what else runs on its host.',
+        advice: 'Check its CPU limit, and what else is running on its host.',
       };
     case 'traffic':
       return wordMoreTraffic(breakdown);
@@ -99,7 +99,7 @@ function wordMoreTraffic(breakdown: Breakdown): Reason {
   const nouns = slow.length === 0 ? 'requests or messages' : `${chooseNoun(breakdown)}s`;
   const unit = ` ${nouns}${route ? ' of that kind' : ''} a second`;
   const remedy = wait
-    ? `look at the capacity of ${wait.target.name}, and at the pool`
+    ? `check the capacity of ${wait.target.name}, and the connection pool`
     : `add members to ${service.name}`;
   return {
     label: 'more traffic than usual',
@@ -107,20 +107,20 @@ function wordMoreTraffic(breakdown: Breakdown): Reason {
       `A member handles ${formatComparison(breakdown, traffic, (perMs) => formatMean(1000 * perMs), unit)}.`,
       wait && `${formatAddedShare(breakdown, wait)} is spent waiting for ${wait.target.name}.`,
     ),
-    advice: `Find out where the traffic comes from. If it is wanted, ${remedy}.`,
+    advice: `Find out where the traffic comes from. If it is legitimate, ${remedy}.`,
   };
 }
 
 function wordUnplacedTime({ isBlocked, service }: Breakdown): Reason {
   if (isBlocked)
     return {
-      label: 'its event loop stands still',
+      label: 'its event loop is blocked',
       evidence: 'It uses little CPU meanwhile.',
-      advice: `Look for synchronous calls in ${service.name}, such as to a disk or a child process.`,
+      advice: `Check ${service.name} for synchronous calls, such as to a disk or a child process.`,
     };
   return {
     label: '',
-    evidence: 'The added time cannot be placed: neither the CPU nor any one observed target takes most of it.',
-    advice: `Look for a lock, a queue, a timer, the thread pool or an unobserved library in ${service.name}.`,
+    evidence: 'The cause is unknown: neither the CPU nor any call that Muster sees takes most of the added time.',
+    advice: `Check ${service.name} for a lock, a queue, a timer, a full thread pool or a library that its agent cannot see.`,
   };
 }

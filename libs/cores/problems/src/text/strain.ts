@@ -11,22 +11,23 @@ const POOL_JOBS = new Map([
     'files',
     {
       name: 'file system calls',
-      advice: 'Look for a disk or mount that hangs or is slow, such as NFS. If it only has much to do',
+      advice: 'Check for a disk or mount that hangs or is slow, such as NFS. If the disk is fine',
     },
   ],
   [
     'crypto',
     {
       name: 'crypto',
-      advice: 'Look at the cost of password hashes, and for a flood of logins. If that work is wanted',
+      advice: 'Check the cost of password hashes, and check for a flood of logins. If that work is intended',
     },
   ],
   [
     'compression',
-    { name: 'compression', advice: 'Look at what is compressed, and at which level. If that work is wanted' },
+    { name: 'compression', advice: 'Check what is being compressed, and at which level. If that work is intended' },
   ],
 ]);
-const UNSEEN_JOBS_ADVICE = 'Look for native addons that use the pool, such as bcrypt or sharp. If their work is wanted';
+const UNSEEN_JOBS_ADVICE =
+  'Check for native addons that use the pool, such as bcrypt or sharp. If their work is intended';
 
 /** Describes the fullest thread pool among the members, or returns undefined if none is full. */
 export function wordFullPool(members: readonly Watched[], facts: Facts): Reason | undefined {
@@ -58,7 +59,7 @@ export function findDominantFunction(members: readonly Watched[], facts: Facts):
   return hot !== undefined && hot.share > 1 / 2 ? plain(hot.at) : undefined;
 }
 
-export const adviseOnFunction = (place: string): string => `Look at ${place}, and at the data that it is given.`;
+export const adviseOnFunction = (place: string): string => `Check ${place}, and the data that it is given.`;
 
 const nameLibrary = (library: string): string => (library === 'RegExp' ? 'a regular expression' : plain(library));
 

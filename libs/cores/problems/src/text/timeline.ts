@@ -4,13 +4,16 @@ import { formatNames } from '@muster/explain';
 
 type Entry = Omit<TimelineEntry, 'atUnixMs'>;
 
-export const OVER: Entry = { kind: 'over', text: 'It is over' };
-export const ACCEPTED: Entry = { kind: 'accepted', text: 'It has lasted, and is accepted as the new usual' };
-export const RETURNED: Entry = { kind: 'returned', text: 'The trouble has returned' };
-export const IMPROVED: Entry = { kind: 'improved', text: 'It is no longer critical' };
-export const RELAPSED: Entry = { kind: 'returned', text: 'It is critical again' };
-export const wordOutlasting = (key: string): Entry => ({ kind: 'outlasting', text: `It lasts beyond ${key}` });
-export const wordMerge = (key: string): Entry => ({ kind: 'merged', text: `It became a part of ${key}` });
+export const OVER: Entry = { kind: 'over', text: 'Resolved' };
+export const ACCEPTED: Entry = { kind: 'accepted', text: 'Accepted as the new normal, because it has lasted' };
+export const RETURNED: Entry = { kind: 'returned', text: 'The problem came back' };
+export const IMPROVED: Entry = { kind: 'improved', text: 'Downgraded to a warning' };
+export const RELAPSED: Entry = { kind: 'returned', text: 'Critical again' };
+export const wordOutlasting = (key: string): Entry => ({
+  kind: 'outlasting',
+  text: `Still open after ${key} was resolved`,
+});
+export const wordMerge = (key: string): Entry => ({ kind: 'merged', text: `Merged into ${key}` });
 
 export function wordAffectedEntries(affected: readonly Affected[], atUnixMs: number): TimelineEntry[] {
   const names = affected.map(({ name }) => name);

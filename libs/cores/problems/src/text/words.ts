@@ -9,11 +9,14 @@ import type { Context } from '../topology/topology.js';
 
 /** Extra spaces in these strings do no harm, because they are removed when the message is put together. */
 export interface Words {
-  /** Says in one line what is wrong. */
+  /**
+   * Says in one line what is wrong. A title about a service begins with the name of that service or of its members, so
+   * that `title.ts` can join it to other text without repeating the name.
+   */
   readonly title: string;
   /** Gives the evidence. */
   readonly reason: string;
-  /** Says what to do. */
+  /** Says what to do, beginning with the first step. Its commands come from `commands.ts` of the reports. */
   readonly advice: string;
   readonly timeline?: readonly TimelineEntry[];
 }

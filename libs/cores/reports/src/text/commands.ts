@@ -32,7 +32,8 @@ export const COMMANDS = {
   'dns-pods': 'kubectl -n kube-system get pods -l k8s-app=kube-dns',
   'dns-lookup': 'getent hosts -- {host}',
   'muster-why': 'muster why {nodeId}',
-  'muster-remove-peer': 'muster raft peers remove NAME',
+  'muster-forget': 'muster forget {nodeId}',
+  'muster-remove-peer': 'muster raft peers remove {nodeId}',
 } as const;
 
 export type CommandName = keyof typeof COMMANDS;
@@ -83,7 +84,9 @@ export const formatLookupCommand = (host: string): string => formatCommand('dns-
 
 export const formatWhyCommand = (nodeId: string): string => formatCommand('muster-why', { nodeId });
 
-export const formatRemovePeerCommand = (): string => formatCommand('muster-remove-peer');
+export const formatForgetCommand = (nodeId: string): string => formatCommand('muster-forget', { nodeId });
+
+export const formatRemovePeerCommand = (nodeId = 'NAME'): string => formatCommand('muster-remove-peer', { nodeId });
 
 /**
  * Turns every backtick into an apostrophe, unless it encloses a command of this file. Advice quotes versions, routes

@@ -64,7 +64,7 @@ function describeCrashes({ nodeId, service, reason, status }: Member, reports: R
   if (crashes?.isAtStart === true) {
     const { count, lastAgoMs, lastWords } = crashes;
     const repetition = count === 1 ? '' : `, the last of ${formatCount(count, 'crash', 'crashes')}`;
-    return [`it crashed at start ${formatSeconds(lastAgoMs)} ago${repetition}: ${lastWords}`];
+    return [`it crashed on startup ${formatSeconds(lastAgoMs)} ago${repetition}: ${lastWords}`];
   }
   const earlierLastWords = reports.findEarlierLastWords(nodeId);
   if (earlierLastWords === undefined) return [];
@@ -74,14 +74,14 @@ function describeCrashes({ nodeId, service, reason, status }: Member, reports: R
 }
 
 function describeTroubles({ blockedAt, nearLimits, routes, calls, isEjected, isStale }: Report): string[] {
-  if (blockedAt !== undefined) return [`it stands at ${blockedAt}`];
+  if (blockedAt !== undefined) return [`it is blocked at ${blockedAt}`];
   if (isStale) return [];
   return [
     ...(isEjected ? ['it is ejected from its Kubernetes Service, and will be tried again after a pause'] : []),
     ...nearLimits.map((limit) => `it uses ${formatNearLimit(limit)}`),
-    ...pickFailing(routes).map(({ route, failures }) => `it fails ${formatWork(route)}: ${formatFailure(failures)}`),
+    ...pickFailing(routes).map(({ route, failures }) => `${formatWork(route)} is failing: ${formatFailure(failures)}`),
     ...pickFailing(calls).map(({ to, failures }) => {
-      const trouble = failures === undefined ? 'hang' : `fail: ${formatFailure(failures)}`;
+      const trouble = failures === undefined ? 'are blocked' : `are failing: ${formatFailure(failures)}`;
       return `its calls to ${formatTargetName(to)} ${trouble}`;
     }),
   ];

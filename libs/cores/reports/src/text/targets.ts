@@ -1,6 +1,15 @@
 /** This file describes what is wrong with the calls to a target, as a headline and as a summary of the figures. */
 import type { FailureClass, Failures } from '@muster/contracts';
-import { asSentence, plain, formatCount, formatNames, formatNumber, formatSeconds, formatShort } from '@muster/explain';
+import {
+  asSentence,
+  capital,
+  plain,
+  formatCount,
+  formatNames,
+  formatNumber,
+  formatSeconds,
+  formatShort,
+} from '@muster/explain';
 import { DESTINATION } from '../addresses.js';
 import { countFailuresOrStreak, sumBy } from '../failing.js';
 import { buildMatchText, classifyFailure } from '../legacy.js';
@@ -26,30 +35,30 @@ type Nouns = readonly [singular: string, plural: string];
 const PHRASES_BY_CODE: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'refuses connections'],
   [/ENOTFOUND|EAI_AGAIN/, 'is not found in DNS'],
-  [/E(?:HOST|NET)UNREACH/, 'cannot be reached'],
-  [/ECONNRESET|EPIPE|UND_ERR_SOCKET/, 'drops connections'],
-  [/^\S*(?:timeout|ETIMEDOUT|DEADLINE_EXCEEDED|57014)/i, 'does not answer in time'],
+  [/E(?:HOST|NET)UNREACH/, 'is unreachable'],
+  [/ECONNRESET|EPIPE|UND_ERR_SOCKET/, 'is dropping connections'],
+  [/^\S*(?:timeout|ETIMEDOUT|DEADLINE_EXCEEDED|57014)/i, 'is timing out'],
   [/^\S*(?:CERT|ERR_TLS|ERR_SSL)/, 'fails the TLS handshake'],
-  [/^40[13] /, 'refuses the credentials'],
-  [/^throttled /, 'throttles its callers'],
-  [/^429 /, 'refuses calls beyond its rate limit'],
-  [/^ER_USER_LIMIT_REACHED /, 'refuses a user who is at the limit of connections or queries'],
+  [/^40[13] /, 'rejects the credentials'],
+  [/^throttled /, 'is throttling its callers'],
+  [/^429 /, 'is rate limiting its callers (429)'],
+  [/^ER_USER_LIMIT_REACHED /, 'rejects a user who is at the limit of connections or queries'],
   [/^nacked /, 'rejects messages'],
-  [/^blocked /, 'blocks its publishers'],
-  [/^5\d\d /, 'answers with errors'],
+  [/^blocked /, 'is blocking its publishers'],
+  [/^5\d\d /, 'returns 5xx errors'],
 ];
 /** A headline uses the phrase for the class of a failure only if there is no phrase for the error code. */
 const PHRASES_BY_CLASS = new Map<FailureClass, string>([
-  ['connect', 'cannot be reached'],
-  ['timeout', 'does not answer in time'],
-  ['auth', 'refuses the login'],
+  ['connect', 'is unreachable'],
+  ['timeout', 'is timing out'],
+  ['auth', 'rejects the login'],
   ['overload', 'is at its limit of connections'],
 ]);
 /** A headline uses one of these phrases if calls wait or time out at a step before the request is even sent. */
 const PHRASES_BY_STEP = new Map([
-  ['lookup', 'cannot be looked up in DNS'],
-  ['connect', 'does not accept connections in time'],
-  ['tls', 'does not finish the TLS handshake'],
+  ['lookup', 'cannot be resolved: DNS is timing out'],
+  ['connect', 'is timing out on new connections'],
+  ['tls', 'is timing out in the TLS handshake'],
 ]);
 const IDLE_MS = 30_000;
 const CALL_NOUNS: Nouns = ['call', 'calls'];
@@ -58,8 +67,8 @@ const NOUNS_BY_SCHEME = new Map<string, Nouns>([
   ['tcp', ['connection', 'connections']],
 ]);
 const MEANINGS = new Map([
-  ['hung', 'the handler does not answer'],
-  ['abandoned', 'the caller gave up waiting for the answer'],
+  ['hung', 'the handler has not returned'],
+  ['abandoned', 'the caller timed out'],
   ['unsubscribed', 'its consumer has lost the subscription, and has not renewed it'],
   ['rejected', 'the handler has rejected the message'],
   ['nacked', 'a queue may be at its maximum length'],
@@ -67,8 +76,8 @@ const MEANINGS = new Map([
   ['streamed', 'after the status 200'],
   ['silent', 'work has timed out while this server sent nothing'],
   ['throttled', 'the server says that its rate limit is exceeded'],
-  ['broken', 'the answer broke off'],
-  ['timeout', 'no answer before the caller gave up'],
+  ['broken', 'the response broke off'],
+  ['timeout', 'timed out without a response'],
 ]);
 
 /** Returns the singular and the plural of the word for one call to the target, such as "query" and "queries". */
@@ -77,8 +86,13 @@ export function chooseCallNouns({ scheme }: Pick<Target, 'scheme'>, calls: reado
   return findSystemByScheme(scheme)?.nouns ?? NOUNS_BY_SCHEME.get(scheme) ?? CALL_NOUNS;
 }
 
-/** Formats the name of a route for use inside a sentence, by putting "the" before the name of a handler or a job. */
-export const formatWork = (route: string): string => route.replace(/^(?=handler of |job )/, 'the ');
+/** Formats the name of a route for use inside a sentence, such as "the handler for queue mails". */
+export const formatWork = (route: string): string =>
+  route.replace(/^handler of /, 'the handler for ').replace(/^job /, 'the job ');
+
+/** Returns the subject of a title, such as "Queries from orders to PostgreSQL at db:5432". */
+export const formatCallsBetween = (callers: readonly string[], target: Target): string =>
+  `${capital(chooseCallNouns(target)[1])} from ${formatNames(callers)} to ${target.name}`;
 
 /** Formats a failure for people, such as `TypeError: x is not a function (status 500)`. */
 export function formatFailure(failures: Failures): string {
@@ -107,25 +121,25 @@ export function formatTargetHeadline(target: Target): string {
   const { isPartial, isWaiting, isSlow } = computeTargetState(target);
   const [, plural] = chooseCallNouns(target);
   if (isPartial) {
-    const subject = `The ${plural} of ${formatNames(listCallingServices(failing))} to ${name}`;
+    const subject = formatCallsBetween(listCallingServices(failing), target);
     if (isSlow) return `${subject} are slow`;
-    return isWaiting ? `${subject} hang` : `${subject} fail`;
+    return isWaiting ? `${subject} are blocked` : `${subject} are failing`;
   }
-  if (isSlow) return `${name} answers slowly`;
+  if (isSlow) return `${name} is responding slowly`;
   const error = findErrorToShow(failing);
   const stepPhrase = findStepPhrase(failing, error);
   if (stepPhrase !== undefined) return `${name} ${stepPhrase}`;
   if (isWaiting) {
     const areMostOvertaken = 2 * countOperations(failing, 'overtaken') > countOperations(failing, 'waiting');
-    return areMostOvertaken ? `${name} does not answer some ${plural}` : `${name} does not answer`;
+    return areMostOvertaken ? `${name} is not responding to some ${plural}` : `${name} is not responding`;
   }
   const errorPhrase = error && findErrorPhrase(error);
-  return errorPhrase === undefined ? `${name} fails its ${plural}` : `${name} ${errorPhrase}`;
+  return errorPhrase === undefined ? `${capital(plural)} to ${name} are failing` : `${name} ${errorPhrase}`;
 }
 
 function findStepPhrase(failing: readonly Calls[], error: Failures | undefined): string | undefined {
   const step = findFailingStep(failing);
-  if (step === 'proxy') return 'cannot be reached through the proxy';
+  if (step === 'proxy') return 'is unreachable through the proxy';
   const hasWaited = error === undefined || classifyFailure(error) === 'timeout';
   if (hasWaited) return PHRASES_BY_STEP.get(step);
   return step === 'tls' && findKnownError(error) === undefined ? 'fails the TLS handshake' : undefined;
@@ -152,10 +166,10 @@ export function formatTargetSummary(target: Target): string {
   const error = findErrorToShow(counted);
   const succeeding = listSucceedingServices(target);
   return [
-    `${describeCounts(counted, nouns)}, ${describeCallers(target, counted, uncounted)}.`,
+    `${describeCounts(counted, nouns)} ${describeCallers(target, counted, uncounted)}.`,
     ...describePool(counted, nouns, error),
-    error && asSentence(`the error: ${formatFailure(error)}`),
-    succeeding.length > 0 && `The ${nouns[1]} of ${formatNames(succeeding)} succeed.`,
+    error && asSentence(`error: ${formatFailure(error)}`),
+    succeeding.length > 0 && `${capital(nouns[1])} from ${formatNames(succeeding)} succeed.`,
     describeLastAttempt(counted),
   ]
     .filter(Boolean)
@@ -169,10 +183,10 @@ function describeCounts(failing: readonly Calls[], nouns: Nouns): string {
   const clauses: string[] = [];
   const addClause = (count: number, outcome: string): void => {
     const topics = clauses.length === 0 ? describeTopics(failing) : '';
-    clauses.push(`${formatCount(count, ...nouns)}${topics} ${count === 1 ? 'has' : 'have'} ${outcome}`);
+    clauses.push(`${formatCount(count, ...nouns)}${topics} ${outcome}`);
   };
   if (failed > 0) addClause(failed, 'failed');
-  if (overdue > 0) addClause(overdue, 'waited for over 5 s');
+  if (overdue > 0) addClause(overdue, 'waited over 5 s');
   else if (slow > 0) addClause(slow, 'waited over five times as long as usual');
   return clauses.join(' and ');
 }
@@ -200,7 +214,7 @@ function describePool(failing: readonly Calls[], nouns: Nouns, error: Failures |
     error === undefined && failing.every(isAnswered) && countOperations(failing, 'overtaken') === 0;
   if (!areAllAnswered) return [exhausted];
   const meanMs = sumBy(failing, ({ ms }) => ms) / failing.length;
-  return [exhausted, `With one, each takes ${formatShort(meanMs)}.`];
+  return [exhausted, `Once connected, each takes ${formatShort(meanMs)}.`];
 }
 
 function describeLastAttempt(failing: readonly Calls[]): string | undefined {

@@ -21,7 +21,7 @@ test.each([2, 6, 9, 268, 351])(
   'the first message of rollout %i names the new members that fail 8 %%, and no other',
   (seed) => {
     expect(firstMessageOfRollout(seed, [0.08, 0.08])).toMatchObject({
-      title: 'billing fails POST /invoices on the new version 2',
+      title: 'billing: POST /invoices returns 500 on the new version 2',
       reason: expect.stringContaining('They share version 2'),
     });
     expect(firstMessageOfRollout(seed, [0.08, 0])?.nodeIds).toEqual(['new-0']);

@@ -44,7 +44,7 @@ describe('earlier trouble', () => {
 
   test('is not blamed on the next version', () => {
     const run = play(253, {}, last(10, REPAIR_DATABASE), last(60, bug(0.07)), last(300, { kind: 'release' }));
-    expect(listTitles(run)).toEqual(['shop fails POST /checkout more often than usual on the new version 1.1']);
+    expect(listTitles(run)).toEqual(['shop: POST /checkout is failing more often than usual on the new version 1.1']);
   });
 });
 
@@ -67,7 +67,10 @@ describe('a steady share of failures', () => {
   test('is not blamed on the member that has had the last few', () => {
     const run = play(64, { usualShare: 0.002 }, last(300, bug(0.07)));
     const laterTitles = listTitles({ ...run, problems: run.problems.slice(30) });
-    expect(laterTitles).toEqual(['shop fails POST /checkout', 'shop fails POST /checkout more often than usual']);
+    expect(laterTitles).toEqual([
+      'shop: POST /checkout returns 500',
+      'shop: POST /checkout is failing more often than usual',
+    ]);
   });
 
   test('is over soon after its repair', () => {
