@@ -35,9 +35,12 @@ export class World extends MemoryLeader {
   readonly reports = this.stepState.reports;
   private readonly beats = new Map<string, Partial<Beat>>();
   private seq = 7200;
+  /** The kind of cause that leads each incident of the last evaluation. */
+  leadingKinds: (string | undefined)[] = [];
 
   constructor() {
     super(SETTINGS);
+    this.stepState.onStages = ({ incidents }) => (this.leadingKinds = incidents.map(({ causes }) => causes[0]?.kind));
   }
 
   /** Adds HEALTHY members to a service, and returns their names. Their numbers continue after the service's existing members. */

@@ -1,0 +1,127 @@
+/** Holds the examples in which members are lost or unwell, and those in which consumers, jobs or Muster itself fail. */
+import type { Facts } from '../../src/index.js';
+import { CRASH, groupIn, SILENCE } from '../world.js';
+import { BUG, DB, type Example, inShop, type Shop, works } from './example.js';
+
+const see = (shop: Shop, facts: Partial<Facts>): void => void (shop.facts = { ...shop.facts, ...facts });
+
+function loseZone(shop: Shop): void {
+  const nodeIds = ['web', 'orders', 'billing'].flatMap((service) => shop.add(service, 1, { zone: 'eu-west-1b' }));
+  shop.run(5);
+  shop.set(nodeIds, 'DOWN', SILENCE);
+}
+
+function stopConsumer(shop: Shop): void {
+  const durations = [{ of: 'handler of queue invoices', from: 0, n: '1', ms: 1 }];
+  shop.show('billing', { subscriptions: 'abc123', durations, calls: [works(DB)] });
+  shop.show('orders', { calls: [works('msg-dest://abc123')] });
+  shop.run(2);
+  shop.set(shop.of('billing'), 'LEFT');
+}
+
+function poisonPartition(shop: Shop): void {
+  const reason = `it holds partition 3 of "order-placed" for group "billing", has not moved for 40 s, and 1,250 records wait; offset 8812 has failed 12 times: ${BUG.error}`;
+  const group = { group: 'billing', members: ['billing-1'], stuckPartitions: 1, detail: `billing-1: ${reason}` };
+  see(shop, { groups: [groupIn('stuck', { ...group, reasons: [{ nodeId: 'billing-1', reason }] })] });
+}
+
+export const OF_MEMBERS: readonly Example[] = [
+  inShop('lost', 'One of two members throws an uncaught error.', (shop) => shop.crash('orders-1', BUG.error, BUG.at)),
+  inShop('lost', 'All members of a service are killed.', (shop) => shop.set(shop.of('billing'), 'DOWN', CRASH)),
+  inShop(
+    'crash',
+    'A new release lacks a setting.',
+    (shop) => {
+      const ending = { error: 'Error: PAYMENT_URL is not set', frames: 'loadConfig (config.ts:23)', isAtStart: true };
+      for (const incarnation of [1, 2, 3]) {
+        shop.exit('orders-1', {
+          ...ending,
+          nodeId: 'orders-3',
+          incarnation,
+          version: '2.5.0',
+          tags: { version: '2.5.0' },
+        });
+        shop.run(5);
+      }
+    },
+    1,
+  ),
+  inShop('damped', 'A member is killed soon after each start.', (shop) =>
+    shop.set('orders-1', 'DOWN', CRASH, { marks: ['damped'] }),
+  ),
+  inShop('stalls', 'Long computations block the event loop of all members.', (shop) =>
+    shop.set(shop.of('billing'), 'SUSPECT', 'its main loop has not moved for 0.7 s', { marks: ['damped'] }),
+  ),
+  inShop('back', 'A member has crashed, and was restarted.', (shop) => {
+    shop.crash('orders-1', BUG.error, BUG.at);
+    shop.run(1);
+    shop.set('orders-1', 'JOINING', 'back after DOWN', { incarnation: 9, failedAtUnixMs: shop.nowUnixMs });
+  }),
+  inShop(
+    'marked',
+    'The health check of one member fails.',
+    (shop) => shop.mark('orders-1', 'DEGRADED', 'search-index: not loaded'),
+    70,
+  ),
+  inShop(
+    'not-ready',
+    'A new member never passes its health check.',
+    (shop) => shop.mark('orders-1', 'JOINING', 'search-index: not loaded'),
+    70,
+  ),
+  inShop(
+    'weak',
+    'All members of a service are short of CPU.',
+    (shop) => shop.set(shop.of('billing'), 'DEGRADED', 'health score 42: its CPU is 97% busy'),
+    70,
+  ),
+  inShop('limit', 'A member leaks memory.', (shop) => {
+    shop.report(shop.add('mailer', 1), {
+      nearLimits: [{ resource: 'heap', used: 460 * 2 ** 20, limit: 512 * 2 ** 20 }],
+    });
+  }),
+  inShop(
+    'shortage',
+    'A service is scaled below its minimum.',
+    (shop) => {
+      see(shop, { minMembers: { billing: 2 } });
+      shop.set('billing-1', 'LEFT');
+    },
+    70,
+  ),
+  inShop('zone', 'A zone has lost its power.', loseZone),
+  inShop('place', 'A host has crashed.', (shop) => shop.set(['web-1', 'orders-1', 'billing-1'], 'DOWN', SILENCE)),
+  inShop(
+    'check',
+    'The same health check fails in two services.',
+    (shop) => {
+      for (const service of ['orders', 'billing']) shop.mark(service, 'DEGRADED', 'vault: timed out');
+    },
+    70,
+  ),
+];
+
+export const OF_CONSUMERS: readonly Example[] = [
+  inShop('group', 'A consumer fails on one record again and again.', poisonPartition),
+  inShop('unconsumed', 'The workers of a queue were stopped.', stopConsumer, 70),
+  inShop('job', 'A job under a lease keeps failing.', (shop) => {
+    const failure = { nodeId: 'billing-1', count: 3, error: 'Error: template invoice.hbs not found' };
+    const job = { service: 'billing', name: 'send-invoices', failure, isWell: false, holder: 'billing-1' };
+    see(shop, { jobs: [{ ...job, hasFitCandidate: false }] });
+  }),
+];
+
+export const OF_MUSTER: readonly Example[] = [
+  inShop('bus', "Muster's own Kafka has stopped.", (shop) =>
+    see(shop, { bus: { detail: 'connection refused', sinceUnixMs: shop.nowUnixMs, wasUp: true, isKafka: true } }),
+  ),
+  inShop(
+    'kafka',
+    'A Kafka whose consumer groups Muster watches has stopped.',
+    (shop) => see(shop, { kafkas: [{ name: 'analytics', detail: 'connection refused', sinceUnixMs: shop.nowUnixMs }] }),
+    70,
+  ),
+  inShop('backlog', 'The leading coordinator is short of CPU.', (shop) =>
+    see(shop, { backlog: { cause: 'stalls', forMs: 30_000 } }),
+  ),
+];
