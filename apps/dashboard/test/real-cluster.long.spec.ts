@@ -67,7 +67,7 @@ test('a kill, a freeze, a lost zone and a lost quorum are each shown with their 
   await page.locator('main header').getByText('1 member is down.').waitFor({ timeout: 60_000 });
 
   for (const seat of group.seats) if (seat !== leader) seat.kill();
-  await row(page, /coordinator-\d.*It does not answer/);
+  await row(page, /coordinator-\d.*It is unreachable/);
   await heading(page, 'The coordinators have no quorum. Requests are still routed.');
   expect(await seriousFindings(page)).toEqual([]);
   await page.goto(`${gateway.url}/ui/members/orders-2`);
