@@ -41,8 +41,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, scope: 'zone:zone-a' }
             exp_annotations:
-              summary: 'Many members fell silent at once (zone:zone-a)'
-              description: 'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone. `muster status` names them. Look for what they share: a network, a rack, power, or a Kafka broker. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+              summary: 'Many members stopped sending heartbeats at once (zone:zone-a)'
+              description: 'That looks like a network fault between them and the coordinators, so none of them is marked down for missing heartbeats alone. `muster status` names them. Check what they share: a network, a rack, power, or a Kafka broker. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#musterbrakeactive
 
   - name: a coordinator that doubts itself for a while, or alone, is no alarm; all of them for a minute are
@@ -59,8 +59,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: 'No coordinator can tell whether members are well'
-              description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
+              summary: 'No coordinator can tell whether members are healthy'
+              description: 'For a minute each of them has been overloaded, cut off from Kafka, or down. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
               runbook: docs/operating/runbooks.md#musternobodyjudges
 
   - name: Kafka that is away for two minutes is one alert, which names it; a coordinator that loses it alone is counted
@@ -82,7 +82,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: 'Coordinators without Kafka: 2'
-              description: &bus-away 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are watched over their direct connections meanwhile; changes, log records and events wait. If all coordinators are counted, look at the brokers, else at the network and the load of those whose coordinator_canary_age_seconds grows.'
+              description: &bus-away 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are monitored over their direct connections meanwhile; changes, log records and events wait. If all coordinators are affected, check the brokers, otherwise the network and the load of those whose coordinator_canary_age_seconds grows.'
               runbook: docs/operating/runbooks.md#musterbusaway
       - { eval_time: 170s, alertname: MusterCanaryLate, exp_alerts: [] }
       - { eval_time: 170s, alertname: MusterNobodyJudges, exp_alerts: [] }
@@ -115,7 +115,7 @@ tests:
           - exp_labels: { severity: warning, partition: '3' }
             exp_annotations:
               summary: 'Heartbeats through partition 3 do not arrive'
-              description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for 1m 1s. That members which use it are silent proves nothing; their heartbeats come over the direct connection. Look at the leader of that partition and at the coordinator's lag."
+              description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for 1m 1s. Members that use it send their heartbeats over the direct connection meanwhile. Check the leader of that partition and the coordinator's lag."
               runbook: docs/operating/runbooks.md#mustercanarylate
 
   - name: verdicts withheld on and on are told with their reason; a short spell, and what a follower withholds, are not
@@ -141,7 +141,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, reason: blind }
             exp_annotations:
-              summary: 'Members look failed, and nothing is decided about them (blind)'
+              summary: 'Members seem to have failed, but are not marked down (blind)'
               description: 'That has lasted for five minutes. `muster why NODE` says for each member what is seen, and why there is no decision yet. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#musterverdictswithheld
 
@@ -156,7 +156,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: '2 members fail again and again and get no requests'
+              summary: '2 members are flapping and get no requests'
               description: 'They get requests again when they have been steady for a while. `muster why NODE` says when that will be; their own logs say what makes them fail. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#musternodesdamped
 
@@ -179,7 +179,7 @@ tests:
           - exp_labels: { severity: warning, instance: c1 }
             exp_annotations:
               summary: '2 members have no direct lane to c1'
-              description: 'If it led, it would notice crashes of these members only by their silence, and not hear them while Kafka is away. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; look for a firewall or proxy between them and the HTTP port of that coordinator.'
+              description: 'As the leader, it would detect their crashes only by missing heartbeats, and get none while Kafka is down. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; check for a firewall or proxy between them and the HTTP port of that coordinator.'
               runbook: docs/operating/runbooks.md#musterlanesmissing
 
   - name: three coordinators, of which one leads, raise nothing
@@ -222,8 +222,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations: &no-leader
-              summary: 'No coordinator leads the cluster'
-              description: 'For 15 seconds nothing could be decided: members that fail stay in the view, operator actions are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; `muster raft status` says whom each of them sees. If most of their disks are lost for good: docs/operating/runbooks.md, "Recover a lost majority". Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+              summary: 'The coordinators have no leader'
+              description: 'For 15 seconds the membership could not change: members that fail stay in the view, operator actions are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; `muster raft status` says whom each of them sees. If most of their disks are lost for good: docs/operating/runbooks.md, "Recover a lost majority". Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#musternoleader
 
   - name: coordinators that are all away do not lead either
@@ -250,7 +250,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: '2 coordinators say that they lead'
+              summary: '2 coordinators claim to be the leader'
               description: 'For 20 seconds, in different terms or in different groups. One of two groups was formed by itself when GET /raft/status shows more than one clusterId: compare cluster.coordinators and raft.expect of all of them, and which started on an empty data folder. With one clusterId, one of them does not notice that it was replaced: restart the one in the lower term.'
               runbook: docs/operating/runbooks.md#mustersplitbrainsuspected
       - { eval_time: 170s, alertname: MusterTwoLeadersInTerm, exp_alerts: [] }
@@ -262,7 +262,7 @@ tests:
           - exp_labels: { severity: critical, term: '4' }
             exp_annotations:
               summary: '2 coordinators lead in term 4'
-              description: 'The promise of the protocol is broken: two histories may grow. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
+              description: 'Raft rules this out, and the two may diverge. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
               runbook: docs/operating/runbooks.md#mustertwoleadersinterm
       - { eval_time: 185s, alertname: MusterSplitBrainSuspected, exp_alerts: [] }
 
@@ -288,8 +288,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: 'Only 2 coordinators are left to decide'
-              description: 'If one more is lost there is no majority, and nothing is decided any more. `muster raft status` names the missing one. Start it; if its disk is lost, give it an empty one. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+              summary: 'Only 2 coordinators are left'
+              description: 'If one more is lost there is no majority, and the membership can no longer change. `muster raft status` names the missing one. Start it; if its disk is lost, give it an empty one. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#musterquorumatrisk
 
   - name: a coordinator alone by intention is at no more risk than it was
@@ -335,7 +335,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: 'Consumers without a database: 2'
-              description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: a server that is away, a full disk, one that only reads.'
+              description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: the server is unreachable, out of disk space or read-only.'
               runbook: docs/operating/runbooks.md#musterdatabaseaway
       - { eval_time: 11m, alertname: MusterConsumerBehind, exp_alerts: [] }
       - { eval_time: 13m, alertname: MusterDatabaseAway, exp_alerts: [] }
@@ -354,5 +354,5 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations:
               summary: 'Consumers are 130k records behind'
-              description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or look for what slows the database: consumer_batch_seconds.'
+              description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or check what slows the database: consumer_batch_seconds.'
               runbook: docs/operating/runbooks.md#musterconsumerbehind

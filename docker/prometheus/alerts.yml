@@ -8,8 +8,8 @@ groups:
         for: 10s
         labels: { severity: critical }
         annotations:
-          summary: 'Many members fell silent at once ({{ $labels.scope }})'
-          description: 'That looks like a fault between them and the coordinators, so none of them is declared down for silence alone. `muster status` names them. Look for what they share: a network, a rack, power, or a Kafka broker. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+          summary: 'Many members stopped sending heartbeats at once ({{ $labels.scope }})'
+          description: 'That looks like a network fault between them and the coordinators, so none of them is marked down for missing heartbeats alone. `muster status` names them. Check what they share: a network, a rack, power, or a Kafka broker. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#musterbrakeactive
 
       - alert: MusterBusAway
@@ -19,7 +19,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Coordinators without Kafka: {{ $value }}'
-          description: 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are watched over their direct connections meanwhile; changes, log records and events wait. If all coordinators are counted, look at the brokers, else at the network and the load of those whose coordinator_canary_age_seconds grows.'
+          description: 'For 40 seconds nothing that they sent has come back through any partition of the heartbeats topic. Members are monitored over their direct connections meanwhile; changes, log records and events wait. If all coordinators are affected, check the brokers, otherwise the network and the load of those whose coordinator_canary_age_seconds grows.'
           runbook: docs/operating/runbooks.md#musterbusaway
 
       - alert: MusterMemberDown
@@ -45,8 +45,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'No coordinator can tell whether members are well'
-          description: 'For a minute each of them has been overloaded, cut off from Kafka, or away. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
+          summary: 'No coordinator can tell whether members are healthy'
+          description: 'For a minute each of them has been overloaded, cut off from Kafka, or down. Members that fail now stay listed as they were. /health/ready and the log of a coordinator say what is wrong with it.'
           runbook: docs/operating/runbooks.md#musternobodyjudges
 
       - alert: MusterCanaryLate
@@ -58,7 +58,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Heartbeats through partition {{ $labels.partition }} do not arrive'
-          description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for {{ $value | humanizeDuration }}. That members which use it are silent proves nothing; their heartbeats come over the direct connection. Look at the leader of that partition and at the coordinator's lag."
+          description: "A coordinator's own heartbeat has not come back through this partition of the heartbeats topic for {{ $value | humanizeDuration }}. Members that use it send their heartbeats over the direct connection meanwhile. Check the leader of that partition and the coordinator's lag."
           runbook: docs/operating/runbooks.md#mustercanarylate
 
       - alert: MusterVerdictsWithheld
@@ -69,7 +69,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'Members look failed, and nothing is decided about them ({{ $labels.reason }})'
+          summary: 'Members seem to have failed, but are not marked down ({{ $labels.reason }})'
           description: 'That has lasted for five minutes. `muster why NODE` says for each member what is seen, and why there is no decision yet. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#musterverdictswithheld
 
@@ -78,7 +78,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} members fail again and again and get no requests'
+          summary: '{{ $value }} members are flapping and get no requests'
           description: 'They get requests again when they have been steady for a while. `muster why NODE` says when that will be; their own logs say what makes them fail. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#musternodesdamped
 
@@ -102,7 +102,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} members have no direct lane to {{ $labels.instance }}'
-          description: 'If it led, it would notice crashes of these members only by their silence, and not hear them while Kafka is away. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; look for a firewall or proxy between them and the HTTP port of that coordinator.'
+          description: 'As the leader, it would detect their crashes only by missing heartbeats, and get none while Kafka is down. cluster_agent_lanes_open is less than cluster_agent_lanes_wanted at each of them; check for a firewall or proxy between them and the HTTP port of that coordinator.'
           runbook: docs/operating/runbooks.md#musterlanesmissing
 
       - alert: MusterCertificateEndsSoon
@@ -111,8 +111,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} ends in {{ $value }} days'
-          description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/tls.md, "Replace certificates".'
+          summary: 'The certificate {{ $labels.file }} of {{ $labels.instance }} expires in {{ $value }} days'
+          description: 'Once it has expired, connections to that service fail. Replace the certificate file: it is used within seconds, without a restart. See docs/operating/tls.md, "Replace certificates".'
           runbook: docs/operating/runbooks.md#mustercertificateendssoon
 
   - name: muster-storage
@@ -123,7 +123,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Consumers without a database: {{ $value }}'
-          description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: a server that is away, a full disk, one that only reads.'
+          description: 'For a minute nothing could be stored there. Records wait on the bus, for as long as it keeps them (three days for logs, as shipped). GET /stats of a consumer says why in database.detail: the server is unreachable, out of disk space or read-only.'
           runbook: docs/operating/runbooks.md#musterdatabaseaway
 
       - alert: MusterConsumerBehind
@@ -136,7 +136,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Consumers are {{ $value | humanize }} records behind'
-          description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or look for what slows the database: consumer_batch_seconds.'
+          description: 'For five minutes more than 100,000 records have waited to be stored. What is not stored before the bus deletes it is lost. Start more consumers, or check what slows the database: consumer_batch_seconds.'
           runbook: docs/operating/runbooks.md#musterconsumerbehind
 
       - alert: MusterRecordsLost
@@ -148,7 +148,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} records of {{ $labels.topic }} were deleted before {{ $labels.group }} read them'
-          description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
+          description: 'The group, or the database that it writes to, was down for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
           runbook: docs/operating/runbooks.md#musterrecordslost
 
       - alert: MusterStorageGrowing
@@ -174,7 +174,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The consumer group {{ $labels.group }} is stuck'
-          description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+          description: 'A consumer holds a partition and makes no progress, although records are waiting. `muster groups` names the member and the cause. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#musterconsumerstuck
 
       - alert: MusterGroupsUnwatched
@@ -184,7 +184,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The Kafka {{ $labels.kafka }} does not tell of its consumer groups'
+          summary: 'The Kafka {{ $labels.kafka }} is not reporting its consumer groups'
           description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#mustergroupsunwatched
 
@@ -196,8 +196,8 @@ groups:
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: 'No coordinator leads the cluster'
-          description: 'For 15 seconds nothing could be decided: members that fail stay in the view, operator actions are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; `muster raft status` says whom each of them sees. If most of their disks are lost for good: docs/operating/runbooks.md, "Recover a lost majority". Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+          summary: 'The coordinators have no leader'
+          description: 'For 15 seconds the membership could not change: members that fail stay in the view, operator actions are refused with NO_QUORUM. Bring back as many coordinators as it takes for a majority; `muster raft status` says whom each of them sees. If most of their disks are lost for good: docs/operating/runbooks.md, "Recover a lost majority". Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#musternoleader
 
       - alert: MusterTwoLeadersInTerm
@@ -207,7 +207,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} coordinators lead in term {{ $labels.term }}'
-          description: 'The promise of the protocol is broken: two histories may grow. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
+          description: 'Raft rules this out, and the two may diverge. A data folder that was copied, or two processes on one, is the likely cause. Stop all coordinators but one of them, keep every data folder, compare GET /raft/status and the logs of both, and report it.'
           runbook: docs/operating/runbooks.md#mustertwoleadersinterm
 
       - alert: MusterSplitBrainSuspected
@@ -218,7 +218,7 @@ groups:
         for: 20s
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value }} coordinators say that they lead'
+          summary: '{{ $value }} coordinators claim to be the leader'
           description: 'For 20 seconds, in different terms or in different groups. One of two groups was formed by itself when GET /raft/status shows more than one clusterId: compare cluster.coordinators and raft.expect of all of them, and which started on an empty data folder. With one clusterId, one of them does not notice that it was replaced: restart the one in the lower term.'
           runbook: docs/operating/runbooks.md#mustersplitbrainsuspected
 
@@ -229,8 +229,8 @@ groups:
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: 'Only {{ $value }} coordinators are left to decide'
-          description: 'If one more is lost there is no majority, and nothing is decided any more. `muster raft status` names the missing one. Start it; if its disk is lost, give it an empty one. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+          summary: 'Only {{ $value }} coordinators are left'
+          description: 'If one more is lost there is no majority, and the membership can no longer change. `muster raft status` names the missing one. Start it; if its disk is lost, give it an empty one. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
           runbook: docs/operating/runbooks.md#musterquorumatrisk
 
       - alert: MusterFollowerLags

@@ -55,7 +55,7 @@ tests:
           - exp_labels: { severity: critical, topic: logs.records, group: muster-consumer }
             exp_annotations:
               summary: '700 records of logs.records were deleted before muster-consumer read them'
-              description: 'The group, or the database that it writes to, was away for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
+              description: 'The group, or the database that it writes to, was down for longer than the bus keeps records, or they were too many for it. They are gone unless their source still has them. Raise the retention of the topic if outages may last that long.'
               runbook: docs/operating/runbooks.md#musterrecordslost
       - { eval_time: 90m, alertname: MusterRecordsLost, exp_alerts: [] }
 
@@ -72,7 +72,7 @@ tests:
           - exp_labels: { severity: critical, kafka: main, group: billing }
             exp_annotations:
               summary: 'The consumer group billing is stuck'
-              description: 'A consumer holds a partition and does not get on with it, although records wait. `muster groups` names the member and the cause. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
+              description: 'A consumer holds a partition and makes no progress, although records are waiting. `muster groups` names the member and the cause. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#musterconsumerstuck
       - { eval_time: 11m, alertname: MusterConsumerStuck, exp_alerts: [] }
       - { eval_time: 13m, alertname: MusterGroupsUnwatched, exp_alerts: [] }
@@ -81,7 +81,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, kafka: main }
             exp_annotations:
-              summary: 'The Kafka main does not tell of its consumer groups'
+              summary: 'The Kafka main is not reporting its consumer groups'
               description: 'Consumers without an agent can be stuck unnoticed. `muster groups` says what the brokers answer: check the addresses and the log-in in groups.kafka. Put `docker compose exec gateway` or `kubectl -n muster exec sts/muster-coordinator --` before `muster`.'
               runbook: docs/operating/runbooks.md#mustergroupsunwatched
 
@@ -99,8 +99,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: c1, file: /tls/c1.pem }
             exp_annotations:
-              summary: 'The certificate /tls/c1.pem of c1 ends in 20.75 days'
-              description: 'From then on others refuse the connections of that service; below 0 they do already. Put a new certificate in the place of the old one: it is used within seconds, without a restart. See docs/operating/tls.md, "Replace certificates".'
+              summary: 'The certificate /tls/c1.pem of c1 expires in 20.75 days'
+              description: 'Once it has expired, connections to that service fail. Replace the certificate file: it is used within seconds, without a restart. See docs/operating/tls.md, "Replace certificates".'
               runbook: docs/operating/runbooks.md#mustercertificateendssoon
       - { eval_time: 70m, alertname: MusterCertificateEndsSoon, exp_alerts: [] }
 
