@@ -66,7 +66,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
       // The callers are the last part to load.
       await page.getByRole('heading', { name: 'Callers now' }).waitFor();
       const buttons = await page.getByRole('button', { name: 'Copy', exact: true }).elementHandles();
-      const answers = [TITLE, '62% of the requests of', 'web-storefront, orders and billing', 'Then end the oldest.'];
+      const answers = [TITLE, '62% of web-storefront’s', 'web-storefront, orders and billing', 'Then end the oldest.'];
       for (const part of [...answers.map((text) => page.getByText(text).first()), ...buttons]) {
         const box = await part.boundingBox();
         expect(box && box.y + box.height).toBeLessThanOrEqual(height);
@@ -100,15 +100,15 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('the overview and a problem state the impact, and a problem dates old figures and lists several symptoms', async () => {
     const { page } = await open(browser, gateway.url);
-    await page.getByRole('link', { name: 'Impact: Some work of ledger fails.' }).click();
+    await page.getByRole('link', { name: 'Impact: 2% of ledger’s requests are failing.' }).click();
     const symptoms = page.locator('section', { has: page.getByRole('heading', { name: 'Symptoms' }) });
     await symptoms.waitFor();
     expect(await symptoms.getByRole('listitem').allInnerTexts()).toEqual([
-      'ledger answers slowly',
-      'ledger fails GET /statements/:id',
+      'ledger is slow',
+      'ledger: GET /statements/:id returns 500',
     ]);
     expect(await page.locator('main').innerText()).toMatch(
-      /Figures as of \d+ \w+, \d\d:\d\d:\d\d\.\s+Impact\s+Some work of ledger fails/,
+      /Figures as of \d+ \w+, \d\d:\d\d:\d\d\.\s+Impact\s+2% of ledger’s requests are failing/,
     );
   });
 
@@ -126,7 +126,7 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     const { page, complaints } = await open(browser, `${gateway.url}/ui/problems`);
     await page.getByRole('heading', { name: '2 problems are open.' }).waitFor();
     expect(await page.getByRole('link', { name: 'resolved after 4 min' }).count()).toBe(2);
-    await page.getByRole('link', { name: 'ledger answers slowly' }).click();
+    await page.getByRole('link', { name: 'ledger is slow' }).click();
     await page.getByRole('button', { name: 'Mute for 1 hour' }).waitFor();
     expect([await page.getByRole('button', { name: '…' }).count(), complaints]).toEqual([0, []]);
   });
