@@ -139,7 +139,7 @@ export const SLOWDOWNS: Faults = {
   })),
   'handler-slow': slowdown({ ...UNPLACED, enough: [RESERVE] }),
   'timer-added': slowdown({ ...UNPLACED, enough: [/GET \/(products|reviews|rates)/] }),
-  'version-slow': slowdown({ says: /1\.1\.0 .* slower/, enough: ['1.1.0'] }, (program) => ({
+  'version-slow': slowdown({ says: /slower on version 1\.1\.0/, enough: ['1.1.0'] }, (program) => ({
     needs: { ...REMOTE, instances: 2 },
     async inject(testbed) {
       await rollOut(testbed, program, releaseWith('more-queries'));
