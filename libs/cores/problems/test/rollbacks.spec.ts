@@ -86,3 +86,15 @@ test.each([
     expect(describeOpen()).toContain(text);
   },
 );
+
+test.each([
+  ['is unknown if there is nothing to point to', false, undefined, true],
+  ['is not called unknown if an error is quoted', false, 'Error: no template', false],
+  ['is not called unknown if it came with a release', true, undefined, false],
+])('the cause of a failing route %s', (_, isReleased, error, isUnknown) => {
+  release('1.0.0', 100);
+  if (isReleased) world.deploy('shop', '1.1.0');
+  world.change('shop', { ownFailure: () => ({ class: 'other', code: '503', via: '', error }) });
+  world.run(15);
+  expect(world.open[0]?.reason.includes('The cause is unknown')).toBe(isUnknown);
+});

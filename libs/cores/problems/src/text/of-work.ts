@@ -184,7 +184,10 @@ export const wordWork: Wording<'work'> = ({ service, routes, blame }, context) =
   const title = hasRoute
     ? formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute)
     : formatMembersTitle(service, members, ['is failing requests', 'are failing requests']);
-  const hasNothingToPointTo = blame === 'unknown' && !hasError(failure) && !failure?.via;
+  // A failure whose class names an exhausted resource may come long after the release that leaks it.
+  const datedRoutes = blame === 'class' && failure?.class !== 'schema' ? [] : worstRoute;
+  const rollout = findSuspectedRollout(service.name, members, datedRoutes, context.facts);
+  const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
   const words = {
     title: label === undefined ? title : `${title} (${label})`,
     reason: joinSentences(
@@ -194,9 +197,7 @@ export const wordWork: Wording<'work'> = ({ service, routes, blame }, context) =
     ),
     advice: ADVICE_BY_BLAME[blame](service.name, failure, listNodeIds(members)),
   };
-  // A failure whose class names an exhausted resource may come long after the release that leaks it.
-  const datedRoutes = blame === 'class' && failure?.class !== 'schema' ? [] : worstRoute;
-  return mentionRollout(words, findSuspectedRollout(service.name, members, datedRoutes, context.facts));
+  return mentionRollout(words, rollout);
 };
 
 export const wordVersion: Wording<'version'> = (cause, { facts }) => {
