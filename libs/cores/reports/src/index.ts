@@ -44,6 +44,7 @@ export {
 export {
   type CommandName,
   COMMANDS,
+  findCommandName,
   formatDescribeTopicCommand,
   formatDnsPodsCommand,
   formatForgetCommand,

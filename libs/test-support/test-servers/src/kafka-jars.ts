@@ -18,11 +18,13 @@ const SCALA_VERSION = '2.13';
 const PLUGIN = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
 const RESOLVE_WITHIN_MS = 240_000;
 
+/** The part `kafka-tools` is the class path of `kafka-topics.sh` and the other scripts. */
 export async function kafkaJars(
   options: SearchOptions,
+  part: 'kafka' | 'kafka-tools' = 'kafka',
 ): Promise<{ readonly folder: string } | { readonly reason: string }> {
   const cache = join(options.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'muster');
-  const folder = join(cache, `kafka-${KAFKA_VERSION}`);
+  const folder = join(cache, `${part}-${KAFKA_VERSION}`);
   if (existsSync(folder)) return { folder };
   const maven = programIn('mvn', options.env);
   if (maven === null)
@@ -33,15 +35,21 @@ export async function kafkaJars(
   await mkdir(cache, { recursive: true });
   const work = await mkdtemp(join(cache, 'fetch-'));
   try {
-    return await resolveInto(work, maven, folder, options);
+    return await resolveInto(
+      { work, maven, folder, artifact: part === 'kafka' ? `kafka_${SCALA_VERSION}` : part },
+      options,
+    );
   } finally {
     await rm(work, { recursive: true, force: true });
   }
 }
 
-async function resolveInto(work: string, maven: string, folder: string, options: SearchOptions) {
+async function resolveInto(
+  { work, maven, folder, artifact }: Record<'work' | 'maven' | 'folder' | 'artifact', string>,
+  options: SearchOptions,
+) {
   const libs = join(work, 'libs');
-  await writeFile(join(work, 'pom.xml'), pom());
+  await writeFile(join(work, 'pom.xml'), pom(artifact));
   const run = new TestProcess(
     maven,
     ['-B', '-q', '-f', join(work, 'pom.xml'), PLUGIN, '-DincludeScope=runtime', `-DoutputDirectory=${libs}`],
@@ -49,8 +57,8 @@ async function resolveInto(work: string, maven: string, folder: string, options:
   );
   if (!(await run.succeeds(RESOLVE_WITHIN_MS)))
     return { reason: `Maven could not resolve Kafka ${KAFKA_VERSION}: ${run.report()}` };
-  if (!(await readdir(libs)).includes(`kafka_${SCALA_VERSION}-${KAFKA_VERSION}.jar`))
-    return { reason: `Maven left no broker jar in ${libs}` };
+  if (!(await readdir(libs)).includes(`${artifact}-${KAFKA_VERSION}.jar`))
+    return { reason: `Maven left no jar of ${artifact} in ${libs}` };
   // Another process may have been first; its folder is as good as ours.
   await rename(libs, folder).catch((error: unknown) => {
     if (!existsSync(folder)) throw error;
@@ -58,14 +66,14 @@ async function resolveInto(work: string, maven: string, folder: string, options:
   return { folder };
 }
 
-function pom(): string {
+function pom(kafkaArtifact: string): string {
   const dependency = (group: string, artifact: string, version: string) =>
     `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`;
   return `<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>muster</groupId><artifactId>test-kafka</artifactId><version>1</version><packaging>pom</packaging>
   <dependencies>
-    ${dependency('org.apache.kafka', `kafka_${SCALA_VERSION}`, KAFKA_VERSION)}
+    ${dependency('org.apache.kafka', kafkaArtifact, KAFKA_VERSION)}
     ${dependency('org.apache.logging.log4j', 'log4j-slf4j-impl', LOG4J_VERSION)}
     ${dependency('org.apache.logging.log4j', 'log4j-core', LOG4J_VERSION)}
   </dependencies>

@@ -1,4 +1,4 @@
-/** A MariaDB, MongoDB, NATS, RabbitMQ or Redis that nobody else uses, so it may be stopped and frozen. */
+/** A MariaDB, MongoDB, MySQL, NATS, RabbitMQ or Redis that nobody else uses, so it may be stopped and frozen. */
 import { rm } from 'node:fs/promises';
 import { freePort, programIn, TestProcess } from '@muster/testing';
 import { becomesTrue } from './deadline.js';
@@ -30,11 +30,13 @@ export class OwnServer {
     private readonly commands: ServerCommands,
   ) {}
 
-  static async start(kind: OwnServerKind): Promise<OwnServer> {
+  /** `options` are added to the command line of the server. */
+  static async start(kind: OwnServerKind, options: readonly string[] = []): Promise<OwnServer> {
     const missing = whyNoOwnServer(kind);
     if (missing !== null) throw new Error(missing);
     const [folder, port] = [await folderOfServer(`muster-${kind}-`, undefined), await freePort()];
-    const commands: ServerCommands = await SERVER_PROGRAMS[kind].commands(folder, port);
+    const usual: ServerCommands = await SERVER_PROGRAMS[kind].commands(folder, port);
+    const commands: ServerCommands = { ...usual, serve: [...usual.serve, ...options] };
     const own = new OwnServer(kind, `${SERVER_PROGRAMS[kind].scheme}://127.0.0.1:${port}`, folder, commands);
     try {
       if (commands.initialise) await own.run(commands.initialise);
@@ -52,7 +54,7 @@ export class OwnServer {
     return this.server.pid;
   }
 
-  /** Runs `mariadb` or `rabbitmqctl` as the administrator, and resolves with its output. */
+  /** Runs `mariadb`, `mysql` or `rabbitmqctl` as the administrator, and resolves with its output. */
   async client(...args: string[]): Promise<string> {
     if (this.commands.client === undefined) throw new Error(`${this.kind} has no client here`);
     return this.run([...this.commands.client, ...args]);

@@ -1,8 +1,8 @@
 /** How to run each kind of `OwnServer`: on loopback, in a folder of its own, and otherwise with its defaults. */
 import { writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
-import { freePort } from '@muster/testing';
+import { dirname, join } from 'node:path';
+import { freePort, programIn } from '@muster/testing';
 
 export type Command = readonly [program: string, ...args: string[]];
 
@@ -53,6 +53,24 @@ export const SERVER_PROGRAMS = {
     commands: (folder, port) => ({
       serve: ['mongod', `--dbpath=${folder}`, '--bind_ip=127.0.0.1', `--port=${port}`, '--nounixsocket'],
     }),
+  },
+  mysql: {
+    // MariaDB also installs programs named `mysqld` and `mysql`, but not this one.
+    program: 'mysql_config_editor',
+    source: 'conda-forge: mysql-server and mysql-client',
+    scheme: 'mysql',
+    ready: 'ready for connections',
+    commands(folder, port) {
+      const programs = dirname(programIn('mysql_config_editor', process.env) ?? '');
+      const server = join(programs, 'mysqld');
+      const data = ['--no-defaults', `--datadir=${folder}/data`, `--user=${userInfo().username}`];
+      const socket = `--socket=${folder}/socket`;
+      return {
+        initialise: [server, ...data, '--initialize-insecure'],
+        serve: [server, ...data, socket, '--bind-address=127.0.0.1', `--port=${port}`, '--mysqlx=OFF'],
+        client: [join(programs, 'mysql'), '--no-defaults', socket, '--user=root', '--batch', '--skip-column-names'],
+      };
+    },
   },
   nats: {
     program: 'nats-server',

@@ -4,11 +4,12 @@
  * message therefore ends the alerts with the old labels, and fires alerts with the new labels.
  */
 import type { Problem, Severity } from '@muster/contracts';
-import { affectedSentence, impactSentence } from '@muster/explain';
+import { affectedSentence, impactSentence, splitAdvice } from '@muster/explain';
 import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
 import { type Extent, isSameProblem, type NotificationLogEntry } from '../state/problem-state.js';
+import { buildCommandFields } from './command-fields.js';
 import { computeExtent, computePageNumber, listAttemptedPages } from './log-entry.js';
 import type { ProblemNotification } from './notification.js';
 import {
@@ -88,11 +89,17 @@ function formatAlert({ notification, labels, endsAtUnixMs }: Alert, sender: Send
     problem.reason,
     affectedSentence(problem),
     impactSentence(problem),
-    `What to do: ${problem.advice}`,
   ];
+  const advice = splitAdvice(`What to do: ${problem.advice}`).map((part) =>
+    'command' in part ? part.command : part.text,
+  );
   return {
     labels: { alertname: 'MusterProblem', cluster: sender.cluster, ...labels },
-    annotations: { summary: problem.title, description: sentences.filter(Boolean).join(' ') },
+    annotations: {
+      summary: problem.title,
+      description: `${sentences.filter(Boolean).join(' ')} ${advice.join('\n')}`.trim(),
+      ...buildCommandFields(problem.advice),
+    },
     startsAt: sender.formatTime(Math.min(problem.openedAtUnixMs, endsAtUnixMs)),
     endsAt: sender.formatTime(endsAtUnixMs),
     generatorURL: buildProblemLink(problem, sender) ?? undefined,

@@ -1,17 +1,10 @@
 /**
  * Formats notifications for Slack, Discord, Teams and Google Chat. A message may quote text from members, so every
- * format escapes that text to prevent it from mentioning people or disguising a link.
+ * format escapes that text to prevent it from mentioning people or disguising a link. Commands go into code blocks,
+ * from which they can be copied unchanged.
  */
 import type { ProblemNotification } from './notification.js';
-import {
-  buildParagraphs,
-  FORMATTED_MAX,
-  joinParagraphs,
-  type Paragraph,
-  type Sender,
-  textOf,
-  truncate,
-} from './text.js';
+import { buildParagraphs, FORMATTED_MAX, joinParagraphs, type Paragraph, type Sender, truncate } from './text.js';
 
 export type ChatFormat = (notifications: readonly ProblemNotification[], sender: Sender) => object;
 
@@ -23,26 +16,29 @@ const DISCORD_MARKDOWN = /[\\*_~`|<>[\]#]|:(?=\S)|^-|(?<=^\d+)\./g;
  */
 const TEAMS_BYTES_MAX = 24_000;
 const GOOGLE_CHAT_BYTES_MAX = 32_000;
-/**
- * Lines are cut to this length if even a single problem does not fit into a message. Five such lines fit into a Discord
- * message, even if every character has to be escaped.
- */
-const SHORT_LINE_LENGTH_MAX = 160;
+/** A longer message goes to Slack without blocks, because Slack refuses blocks that are too large but not such a text. */
+const SLACK_BLOCKS_LENGTH_MAX = 8000;
+/** If even a single problem does not fit into a message, its prose is cut to the first of these lengths that fits. */
+const SHORT_LINE_LENGTHS = [400, 160, 60] as const;
 const LINK_LABEL = 'Open in Muster';
 
 const escapeHtml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
+const isCommand = (line: string, { commands = [] }: Paragraph): boolean => commands.includes(line);
+
 /**
- * Formats a message for Slack. Angle brackets are escaped, because Slack reads mentions and links between
- * them even with formatting off. A zero-width space is put after each `@`, because Slack-compatible servers
- * act on a bare `@channel`.
+ * Formats a message for Slack. A message with a command also has blocks, which Slack shows in place of the text.
+ * Slack-compatible servers such as Mattermost show the text, where commands survive because they contain nothing that
+ * is escaped.
  */
-export const slackBody: ChatFormat = (notifications, sender) => ({
-  text: escapeHtml(textOf(notifications, sender)).replaceAll('@', '@\u200B'),
-  mrkdwn: false,
-  unfurl_links: false,
-});
+export const slackBody: ChatFormat = (notifications, sender) => {
+  const paragraphs = buildParagraphs(notifications, sender);
+  const body = { text: escapeForSlack(joinParagraphs(paragraphs)), mrkdwn: false, unfurl_links: false };
+  const hasCommand = paragraphs.some((paragraph) => paragraph.lines.some((line) => isCommand(line, paragraph)));
+  const blocks = paragraphs.map(renderSlackBlock);
+  return hasCommand && JSON.stringify(blocks).length <= SLACK_BLOCKS_LENGTH_MAX ? { ...body, blocks } : body;
+};
 
 export const discordBody: ChatFormat = fitToLimit(renderDiscord, ({ content }) => content.length <= DISCORD_LENGTH_MAX);
 export const teamsBody: ChatFormat = fitToLimit(renderTeams, (body) => countJsonBytes(body) <= TEAMS_BYTES_MAX);
@@ -52,21 +48,44 @@ export const googleChatBody: ChatFormat = fitToLimit(
 );
 
 /**
- * Renders a message for Discord. Markdown characters are escaped with backslashes,
- * because Discord always reads Markdown.
+ * Angle brackets are escaped, because Slack reads mentions and links between them even with formatting off. Zero-width
+ * spaces break `@channel` and `[text](address)`, because Slack-compatible servers act on both.
+ */
+const escapeForSlack = (text: string): string => escapeHtml(text).replace(/@|\](?=\()/g, '$&\u200B');
+
+/** Renders a paragraph as rich text, in whose elements of the type `text` Slack reads no markup. */
+function renderSlackBlock(paragraph: Paragraph): object {
+  const { lines, link } = paragraph;
+  const elements = lines.map((text, index) => ({
+    type: isCommand(text, paragraph) ? 'rich_text_preformatted' : 'rich_text_section',
+    elements: [{ type: 'text', text, ...(index === 0 && { style: { bold: true } }) }],
+  }));
+  const linkSection = { type: 'rich_text_section', elements: [{ type: 'link', url: link, text: LINK_LABEL }] };
+  return { type: 'rich_text', elements: link === null ? elements : [...elements, linkSection] };
+}
+
+/**
+ * Renders a message for Discord. Markdown characters are escaped with backslashes, because Discord always reads
+ * Markdown. A command needs no escapes inside its code block, which it cannot close because it has no backtick.
  */
 function renderDiscord(paragraphs: readonly Paragraph[]) {
-  const escaped = paragraphs.map(({ lines, link }) => ({
-    lines: lines.map((line) => line.replace(DISCORD_MARKDOWN, '\\$&')),
-    link: link === null ? null : `<${link.replace(/[<>\s]/g, encodeURIComponent)}>`,
+  const escaped = paragraphs.map((paragraph) => ({
+    lines: paragraph.lines.map((line) =>
+      isCommand(line, paragraph) ? ['```', line, '```'].join('\n') : line.replace(DISCORD_MARKDOWN, '\\$&'),
+    ),
+    link: paragraph.link === null ? null : `<${paragraph.link.replace(/[<>\s]/g, encodeURIComponent)}>`,
   }));
   return { content: joinParagraphs(escaped), allowed_mentions: { parse: [] }, flags: DISCORD_SUPPRESS_EMBEDS };
 }
 
 function renderTeams(paragraphs: readonly Paragraph[]): object {
-  const body = paragraphs.map(({ lines, link }, index) => {
+  const body = paragraphs.map((paragraph, index) => {
+    const { lines, link } = paragraph;
     const button = { type: 'ActionSet', actions: [{ type: 'Action.OpenUrl', title: LINK_LABEL, url: link }] };
-    const items = [...lines.map(renderTeamsLine), ...(link === null ? [] : [button])];
+    const items = [
+      ...lines.map((line, at) => renderTeamsLine(line, at, paragraph)),
+      ...(link === null ? [] : [button]),
+    ];
     return { type: 'Container', separator: index > 0, items };
   });
   const content = { type: 'AdaptiveCard', version: '1.4', msteams: { width: 'Full' }, body };
@@ -80,9 +99,10 @@ function renderTeams(paragraphs: readonly Paragraph[]): object {
  * Renders one line for Teams as a `TextRun`, because Teams reads no Markdown in that element. Teams still evaluates
  * `{{DATE(…)}}` there, so a zero-width space is put between double braces.
  */
-function renderTeamsLine(line: string, index: number): object {
+function renderTeamsLine(line: string, index: number, paragraph: Paragraph): object {
   const text = line.replace(/\{(?=\{)/g, '{\u200B');
-  return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, weight: index === 0 ? 'bolder' : 'default' }] };
+  const style = isCommand(line, paragraph) ? { fontType: 'monospace' } : { weight: index === 0 ? 'bolder' : 'default' };
+  return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, ...style }] };
 }
 
 /**
@@ -90,9 +110,13 @@ function renderTeamsLine(line: string, index: number): object {
  * message cannot. The field `fallbackText` is what a phone shows in its notification.
  */
 function renderGoogleChat(paragraphs: readonly Paragraph[]): object {
-  const sections = paragraphs.map(({ lines, link }) => {
+  const sections = paragraphs.map((paragraph) => {
+    const { lines, link } = paragraph;
     const text = lines
-      .map((line, index) => (index === 0 ? `<b>${escapeHtml(line)}</b>` : escapeHtml(line)))
+      .map((line, index) => {
+        if (index === 0) return `<b>${escapeHtml(line)}</b>`;
+        return isCommand(line, paragraph) ? `<pre>${escapeHtml(line)}</pre>` : escapeHtml(line);
+      })
       .join('<br>');
     const buttonList = { buttons: [{ text: LINK_LABEL, onClick: { openLink: { url: link } } }] };
     return { widgets: [{ textParagraph: { text } }, ...(link === null ? [] : [{ buttonList }])] };
@@ -116,14 +140,21 @@ function fitToLimit<Body extends object>(
       const body = render(buildParagraphs(notifications, sender, count));
       if (fits(body)) return body;
     }
-    const shortened = buildParagraphs(notifications, sender, 1).map(({ lines, link }) => ({
-      lines: lines.map((line) => truncate(line, SHORT_LINE_LENGTH_MAX)),
-      link,
-    }));
-    const body = render(shortened);
-    return fits(body) ? body : render(shortened.map(({ lines }) => ({ lines, link: null })));
+    const paragraphs = buildParagraphs(notifications, sender, 1);
+    const shortened = SHORT_LINE_LENGTHS.map((length) => paragraphs.map((paragraph) => shorten(paragraph, length)));
+    const withoutLinks = shortened.map((candidate) => candidate.map((paragraph) => ({ ...paragraph, link: null })));
+    const headings = paragraphs.map(({ lines }) =>
+      shorten({ lines: lines.slice(0, 1), link: null }, SHORT_LINE_LENGTHS[0]),
+    );
+    return [...shortened, ...withoutLinks].map(render).find(fits) ?? render(headings);
   };
 }
+
+/** Cuts the lines of prose. Commands stay whole, because a part of one would not run. */
+const shorten = (paragraph: Paragraph, lengthMax: number): Paragraph => ({
+  ...paragraph,
+  lines: paragraph.lines.map((line) => (isCommand(line, paragraph) ? line : truncate(line, lengthMax))),
+});
 
 /** Counts the bytes that the body takes when it is encoded as JSON in UTF-8. */
 const countJsonBytes = (body: object): number => encodeURIComponent(JSON.stringify(body)).replace(/%../g, '.').length;

@@ -8,6 +8,7 @@ import { affectedSentence } from '@muster/explain';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
 import type { NotificationLogEntry } from '../state/problem-state.js';
+import { buildCommandFields } from './command-fields.js';
 import { computePageNumber, listAttemptedPages } from './log-entry.js';
 import { hasAcknowledgementEnded, isAcknowledgement, type ProblemNotification } from './notification.js';
 import {
@@ -119,6 +120,7 @@ function buildTrigger(
         impact,
         affected: affectedSentence(problem) || undefined,
         advice,
+        ...buildCommandFields(advice),
         routing: formatStandIn(notification) || undefined,
         omitted: sender.omittedCount === 0 ? undefined : formatOmitted(sender.omittedCount),
       },

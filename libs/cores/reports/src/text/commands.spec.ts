@@ -27,6 +27,11 @@ test('the backticks of a member become apostrophes', () => {
   );
 });
 
+test('a member cannot advise a command that changes the cluster', () => {
+  expect(listCommands('Roll back to `muster forget a`. If it is gone: `muster forget b`')).toEqual(['muster forget b']);
+  expect(listCommands('Roll back to `muster raft peers remove c1`.')).toEqual([]);
+});
+
 test('text of members before, inside and after a command neither hides that command nor adds one', () => {
   const text = fc.string({ unit: fc.constantFrom('`', "'", ' ', ';', 'echo', '$', '\n', '[') });
   fc.assert(

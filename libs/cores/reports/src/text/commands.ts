@@ -1,8 +1,6 @@
-/**
- * This file lists every command that advice may contain. Each one is run on a real server by a test, and none changes
- * anything as it stands.
- */
+/** This file lists every command that advice may contain. A test runs each one on a real server. */
 import { asCommand } from '@muster/explain';
+import { stripPort } from '../addresses.js';
 
 const SHOW_CERTIFICATE = 'openssl x509 -noout -dates -issuer -ext subjectAltName';
 
@@ -24,8 +22,9 @@ export const COMMANDS = {
   'redis-memory': 'INFO memory',
   'redis-persistence': 'INFO persistence',
   'redis-big-keys': 'redis-cli -h {host} -p {port} --bigkeys',
-  certificate: `echo | openssl s_client -connect {place} | ${SHOW_CERTIFICATE}`,
-  'certificate-starttls': `echo | openssl s_client -connect {place} -starttls {protocol} | ${SHOW_CERTIFICATE}`,
+  // Without -servername, openssl sends no name for a host without a dot, and may get another certificate.
+  certificate: `echo | openssl s_client -connect {place} -servername {host} | ${SHOW_CERTIFICATE}`,
+  'certificate-starttls': `echo | openssl s_client -connect {place} -servername {host} -starttls {protocol} | ${SHOW_CERTIFICATE}`,
   'kafka-topic': 'kafka-topics.sh --bootstrap-server {place} --describe --topic {topic}',
   'kafka-leaderless': 'kafka-topics.sh --bootstrap-server {place} --describe --topic {topic} --unavailable-partitions',
   'kafka-acls': 'kafka-acls.sh --bootstrap-server {place} --list --topic {topic} --resource-pattern-type match',
@@ -37,6 +36,12 @@ export const COMMANDS = {
 } as const;
 
 export type CommandName = keyof typeof COMMANDS;
+
+/** These commands change the cluster, and all others only read. */
+const CHANGING_COMMANDS: ReadonlySet<CommandName | undefined> = new Set([
+  'muster-forget',
+  'muster-remove-peer',
+] as const);
 
 /** Lists the names in braces. The braces of MongoDB's objects are followed by a space. */
 type WordsOf<Template> = Template extends `${string}{${infer Word}}${infer Rest}`
@@ -55,6 +60,9 @@ const BARE_WORD = /^[\w.:,/-]+$/;
 const FOREIGN_CHARACTER = /[^\w.:,/[\]-]/gu;
 const QUOTED_WORD_SOURCE = String.raw`(?:[\w.:,/-]+|'[\w.:,/[\]?-]*')`;
 const COMMAND_OR_BACKTICK = new RegExp(`\`(?:${Object.values(COMMANDS).map(buildPatternSource).join('|')})\`|\``, 'g');
+
+/** Returns the host of a `HOST:PORT` as programs take it by itself, which is without the brackets of an IPv6 address. */
+export const extractHost = (place: string): string => stripPort(place).replace(/^\[(.*)\]$/, '$1');
 
 /** Returns a command with its words filled in, marked for use in advice. */
 export function formatCommand<Name extends CommandName>(
@@ -91,9 +99,21 @@ export const formatRemovePeerCommand = (nodeId = 'NAME'): string => formatComman
 /**
  * Turns every backtick into an apostrophe, unless it encloses a command of this file. Advice quotes versions, routes
  * and other texts of members, whose backticks would otherwise make a command that readers are invited to run.
+ * A command that changes something counts only at the very end, where no text of a member stands, because a sentence
+ * that quotes one ends with a full stop.
  */
 export const keepKnownCommands = (advice: string): string =>
-  advice.replace(COMMAND_OR_BACKTICK, (match) => (match === '`' ? "'" : match));
+  advice.replace(COMMAND_OR_BACKTICK, (match, index: number) => {
+    const isMisplaced =
+      index + match.length < advice.length && CHANGING_COMMANDS.has(findCommandName(match.slice(1, -1)));
+    return match === '`' || isMisplaced ? match.replaceAll('`', "'") : match;
+  });
+
+/** Returns the name of a command that is given without its backticks, or undefined if this file does not list it. */
+export const findCommandName = (command: string): CommandName | undefined =>
+  (Object.keys(COMMANDS) as CommandName[]).find((name) =>
+    new RegExp(`^${buildPatternSource(COMMANDS[name])}$`).test(command),
+  );
 
 /** Returns the source of a regular expression that matches a command with any words filled in. */
 function buildPatternSource(template: string): string {

@@ -1,6 +1,6 @@
 /** This file holds the advice on which commands to run on a database whose operations wait or are slow. */
-import { type Address, stripPort } from '../addresses.js';
-import { formatCommand } from './commands.js';
+import type { Address } from '../addresses.js';
+import { extractHost, formatCommand } from './commands.js';
 
 export type DatabaseAdvice = Readonly<Record<'ifWaiting' | 'ifSlow', string>>;
 
@@ -41,12 +41,9 @@ const SLOW_REDIS_COMMANDS = `Check for slow commands (needs the ACL permission +
 
 /** Says how to find the largest keys of a Redis. The command is given only for a TCP address. */
 export function adviseOnBigKeys(place: string): string {
-  const host = stripPort(place);
-  if (host === place) return 'Find the largest keys with the option --bigkeys of redis-cli.';
-  const command = formatCommand('redis-big-keys', {
-    host: host.replace(/^\[(.*)\]$/, '$1'),
-    port: place.slice(host.length + 1),
-  });
+  const port = /:(\d+)$/.exec(place)?.[1];
+  if (port === undefined) return 'Find the largest keys with the option --bigkeys of redis-cli.';
+  const command = formatCommand('redis-big-keys', { host: extractHost(place), port });
   return `Find the largest keys (needs read access to all keys; to log in, add --user NAME --askpass): ${command}`;
 }
 

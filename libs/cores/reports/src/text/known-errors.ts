@@ -2,14 +2,14 @@
 import type { Failures } from '@muster/contracts';
 import { type Address, findProductName } from '../addresses.js';
 import { findServerError, type ServerError } from '../server-errors.js';
-import { formatCommand } from './commands.js';
+import { extractHost, formatCommand } from './commands.js';
 import { adviseOnBigKeys, type DatabaseAdvice, MYSQL, POSTGRES } from './database-advice.js';
 
 export interface KnownError {
   /** This phrase follows the name of the server in the title of a problem, such as "is read-only". */
   readonly state: string;
-  /** Without the scheme of the server's URL, the port decides what kind of server it is. */
-  readonly advice: (place: string, scheme?: string) => string;
+  /** The scheme of the server's URL, or else the port, decides what kind of server it is. */
+  readonly advice: (place: string, scheme: string) => string;
 }
 
 const NEEDS_INFO = '(needs the ACL permission +info)';
@@ -22,10 +22,10 @@ const STARTTLS_PROTOCOLS = new Map([
 /** Mail servers speak TLS from the first byte on these ports. Amazon SES offers the second one. */
 const IMPLICIT_TLS_PORT = /:2?465$/;
 
-const describeReadOnly = (command: string, check = 'Check it'): KnownError => ({
+const describeReadOnly = (command: string, note = ''): KnownError => ({
   state: 'is read-only',
   advice: (place) =>
-    `${place} may point to a replica, after a failover or through a wrong setting. ${check}: ${command} If it is a replica, connect the callers to the primary. Otherwise make it writable again.`,
+    `Check whether ${place} points to a replica, as after a failover${note}: ${command} If it does, connect the callers to the primary. Otherwise make it writable again.`,
 });
 
 const describeLock = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
@@ -35,21 +35,22 @@ const describeLock = ({ ifWaiting }: DatabaseAdvice): KnownError => ({
 
 const describeBadCertificate = (state: string, step: string): KnownError => ({
   state,
-  advice: (place, scheme = '') => `${step} To see the certificate: ${formatCertificateCommand({ scheme, place })}`,
+  advice: (place, scheme) => `${step} To see the certificate: ${formatCertificateCommand({ scheme, place })}`,
 });
 
 function formatCertificateCommand(server: Address): string {
   const { place } = server;
+  const host = extractHost(place);
   const protocol = IMPLICIT_TLS_PORT.test(place) ? undefined : STARTTLS_PROTOCOLS.get(findProductName(server));
   return protocol === undefined
-    ? formatCommand('certificate', { place })
-    : formatCommand('certificate-starttls', { place, protocol });
+    ? formatCommand('certificate', { place, host })
+    : formatCommand('certificate-starttls', { place, host, protocol });
 }
 
 const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
   'postgres-read-only': describeReadOnly(formatCommand('postgres-read-only')),
   'mysql-read-only': describeReadOnly(formatCommand('mysql-read-only')),
-  'redis-read-only': describeReadOnly(formatCommand('redis-replication'), `Check its role ${NEEDS_INFO}`),
+  'redis-read-only': describeReadOnly(formatCommand('redis-replication'), ` ${NEEDS_INFO}`),
   'mysql-option': { ...describeReadOnly(formatCommand('mysql-read-only')), state: 'may be read-only' },
   'postgres-lock': describeLock(POSTGRES),
   'mysql-lock': describeLock(MYSQL),
@@ -74,15 +75,15 @@ const KNOWN_ERRORS: Readonly<Record<ServerError, KnownError>> = {
   },
   'certificate-expired': describeBadCertificate(
     'has an expired certificate',
-    'Renew the certificate, and reload the server.',
+    'Renew the certificate and reload the server, or ask its owner to.',
   ),
   'certificate-name': describeBadCertificate(
     'has a certificate for another host name',
-    'Connect with a host name that the certificate lists, or reissue it with this one.',
+    'Connect with a host name that the certificate lists, or have it reissued with this one.',
   ),
   'certificate-untrusted': describeBadCertificate(
     'has an untrusted certificate',
-    "Configure the server to send its full certificate chain, or add its CA to the callers' NODE_EXTRA_CA_CERTS.",
+    "Have the server send its full certificate chain, or add its CA to the callers' NODE_EXTRA_CA_CERTS.",
   ),
 };
 

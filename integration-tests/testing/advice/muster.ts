@@ -1,0 +1,36 @@
+import { formatForgetCommand, formatRemovePeerCommand, formatWhyCommand } from '@muster/reports';
+import { CoordinatorGroup, programOf, SECRET } from '@muster/test-cluster';
+import { eventually } from '@muster/testing';
+import { pasteIntoShell, stopAfterTest, type Suite } from './suite.js';
+
+export const MUSTER: Suite = {
+  title: 'muster explains a member, and removes and forgets a lost one',
+  commands: ['muster-why', 'muster-forget', 'muster-remove-peer'],
+  async run(copy) {
+    const group = stopAfterTest(await CoordinatorGroup.start({ count: 3, isApart: false }));
+    const leader = await group.leader(60_000);
+    const lost = group.seats.find((seat) => seat !== leader) ?? leader;
+    const env = { PATH: process.env['PATH'], MUSTER_URL: leader.url, MUSTER_CLUSTER_SECRET: SECRET };
+    const run = (command = ''): Promise<string> =>
+      pasteIntoShell(`muster() { '${process.execPath}' '${programOf('cli')}' "$@"; }; ${command}`, env);
+
+    const [why] = copy(formatWhyCommand(lost.nodeId));
+    await eventually(
+      'the member is explained',
+      () => run(why),
+      (output) => output.includes('HEALTHY'),
+      60_000,
+    );
+    lost.kill();
+    await eventually(
+      'the member is down',
+      () => run(why),
+      (output) => output.includes('DOWN'),
+      60_000,
+    );
+    expect(await run(copy(formatForgetCommand(lost.nodeId))[0])).toMatch(/forgotten/);
+    // Without a terminal, the option takes the place of the reader's confirmation.
+    const remove = `${copy(formatRemovePeerCommand(lost.nodeId))[0]} --yes`;
+    expect(await run(remove)).toContain(`${lost.nodeId} is removed`);
+  },
+};
