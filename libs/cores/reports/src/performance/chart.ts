@@ -42,6 +42,8 @@ interface Summary {
   readonly timed: Sums;
   /** True if some of the requests or calls of the step may not have been reported yet. */
   readonly isIncomplete: boolean;
+  /** True if some routes may not have reported anything for the step yet. */
+  readonly hasJustBegun: boolean;
 }
 
 const STEPS_MS = [STEP_MS, 60_000, 120_000, 600_000];
@@ -127,9 +129,9 @@ export class Chart implements Range {
     const buildTimeLine = (kind: TimePart['kind']): Line => timeParts.map((parts) => sumTimeParts(parts, kind));
     return {
       perSecond: summaries.map((summary) => this.computeRate(summary)),
-      failedShare: summaries.map(({ point, callSample }) => {
-        const { failed, count } = callSample ?? point.sums;
-        return divide(failed, count);
+      failedShare: buildShareLine(summaries, 'failed').map((share, index) => {
+        const callSample = summaries[index]?.callSample;
+        return callSample === undefined ? share : divide(callSample.failed, callSample.count);
       }),
       p50Ms: figures.map(({ p50Ms }) => p50Ms),
       p95Ms: figures.map(({ p95Ms }) => p95Ms),
@@ -160,6 +162,7 @@ export class Chart implements Range {
         callSample: isOfCalls && sample.times > 0 ? sample : undefined,
         timed: hasJustBegun ? createSums() : point.sums,
         isIncomplete: index + 1 > reportedUntil,
+        hasJustBegun,
       };
     });
   }
@@ -193,14 +196,27 @@ function sumTimeParts(parts: readonly TimePart[], kind: TimePart['kind']): numbe
   return parts.length === 0 ? null : sumBy(parts, (part) => (part.kind === kind ? part.ms : 0));
 }
 
+/**
+ * Routes report in turns, so a step that has just begun may hold only the healthy routes. While an outcome continues,
+ * such a step gets no share, because a zero would look like a recovery. The first sign of an outcome is shown at once.
+ */
+function buildShareLine(summaries: readonly Summary[], outcome: 'failed' | 'redirected' | 'refused'): Line {
+  let isContinuing = false;
+  return summaries.map(({ point: { sums }, hasJustBegun }) => {
+    if (hasJustBegun && isContinuing) return null;
+    isContinuing = sums[outcome] > 0;
+    return divide(sums[outcome], sums.count);
+  });
+}
+
 /** Builds the lines for redirects, refusals and waiting work. A line that has no value above zero is left out. */
 function buildOptionalLines(summaries: readonly Summary[]): Record<string, Line> {
   // A step that has just begun shows no value rather than zero, because that step may not have been sampled yet.
   const buildWaitingLine = (field: 'waiting' | 'waitingMs'): Line =>
     summaries.map(({ point, sample }) => sample[field] || (point.uptimeMs > STEP_MS / 2 ? 0 : null));
   const lines = {
-    redirectedShare: summaries.map(({ point: { sums } }) => divide(sums.redirected, sums.count)),
-    refusedShare: summaries.map(({ point: { sums } }) => divide(sums.refused, sums.count)),
+    redirectedShare: buildShareLine(summaries, 'redirected'),
+    refusedShare: buildShareLine(summaries, 'refused'),
     waiting: buildWaitingLine('waiting'),
     waitingMs: buildWaitingLine('waitingMs'),
   };
