@@ -151,7 +151,7 @@ describe('the caller', () => {
   });
 
   test.each([
-    [0, 'shop fails the TLS handshake with HTTP server at prices.internal:80 since its restart'],
+    [0, 'shop: since its restart, the TLS handshake with HTTP server at prices.internal:80 fails'],
     [15, 'HTTP server at prices.internal:80 fails the TLS handshake'],
   ])('a TLS handshake that begins to fail %i s after a restart gives the title "%s"', (seconds, title) => {
     world.deploy('shop', '1.0.0');
@@ -236,7 +236,7 @@ describe('the impact', () => {
     expect(world.told).toMatchObject([
       {
         severity: 'critical',
-        impact: `Requests to ${ROUTE} in shop that used to succeed are being rejected or redirected.`,
+        impact: `Requests to ${ROUTE} in shop that used to succeed now return 4xx.`,
       },
     ]);
   });
@@ -261,11 +261,7 @@ describe('the impact', () => {
 
   test.each([
     [1024, 'critical', 'New connections to shop are being reset. Muster cannot count those requests.'],
-    [
-      900,
-      'warning',
-      'shop is still serving, with less spare capacity. Muster cannot count requests that reach no working member.',
-    ],
+    [900, 'warning', 'shop is still serving, with less spare capacity.'],
   ])('%i of 1024 descriptors in use are a %s', (used, severity, impact) => {
     world.change('shop', { beat: () => ({ nearLimits: [{ resource: 'files', used, limit: 1024 }] }) });
     world.run(15);

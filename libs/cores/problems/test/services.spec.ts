@@ -31,8 +31,7 @@ test('a crash is sent once within 10 s, with its reason and advice, and closes w
       downCount: 1,
       fault: 'down',
       faultKind: 'down',
-      impact:
-        'web is still serving, with less spare capacity. Muster cannot count requests that reach no working member.',
+      impact: 'web is still serving, with less spare capacity. Any requests sent to a failed member are not counted.',
       symptoms: [{ id: expect.any(String), title: 'web-2 crashed' }],
       cause: { kind: 'service', name: 'web' },
       timeline: [{ atUnixMs: T0, kind: 'opened', text: 'web-2 crashed' }],

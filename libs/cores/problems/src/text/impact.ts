@@ -9,7 +9,7 @@ import { chooseWorkNoun } from './phrases.js';
 
 const formatUnobserved = (name: string): string => `Unknown, because Muster sees none of the work of ${name}.`;
 
-const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> = {
+const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: readonly Symptom[]) => string>> = {
   blind: () => 'Monitoring is impaired, so other failures may go unnoticed.',
   'no-member': (name) => `${name} has no working member left to take over.`,
   'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of requests to ${name} are failing.`,
@@ -17,8 +17,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> 
     route
       ? `Most ${chooseWorkNoun(route)}s are failing for ${formatWork(route)} in ${name}.`
       : `Most requests to ${name} are failing.`,
-  'requests-rejected': (name, { route }) =>
-    `Requests to ${route ? `${route} in ` : ''}${name} that used to succeed are being rejected or redirected.`,
+  'requests-rejected': formatRejected,
   'connections-reset': (name) => `New connections to ${name} are being reset. Muster cannot count those requests.`,
   'no-traffic': (name) => `Users cannot reach ${name}.`,
   'work-hangs': (name) => `Requests or jobs in ${name} are hanging.`,
@@ -38,23 +37,30 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm) => string>> 
   'less-traffic': (name) => `Users cannot reach ${name}, unless it was retired on purpose.`,
   lag: (name) => `Messages for ${name} are being processed late.`,
   slow: (name) => `${name} is slower than usual, but still completes its work.`,
-  'reserve-lost': (name) =>
-    `${name} is still serving, with less spare capacity. Muster cannot count requests that reach no working member.`,
+  'reserve-lost': formatReserveLost,
   'not-known': formatUnobserved,
   'less-seen': () => 'Monitoring is degraded, so failures may be reported late or missed.',
   none: () => 'Muster sees no failing requests.',
 };
 
+function formatRejected(name: string, { route }: Harm, symptoms: readonly Symptom[]): string {
+  const rejected = filterByKind('rejected', symptoms).find((symptom) => !route || symptom.route === route);
+  return `Requests to ${route ? `${route} in ` : ''}${name} that used to succeed now return ${rejected?.status ?? '4xx'}.`;
+}
+
+/** A member that is near a limit still reports its requests, so only other trouble can hide failures. */
+function formatReserveLost(name: string, _harm: Harm, symptoms: readonly Symptom[]): string {
+  const mayHideFailures = symptoms.some(({ kind }) => kind !== 'limit');
+  const unseen = mayHideFailures ? ' Any requests sent to a failed member are not counted.' : '';
+  return `${name} is still serving, with less spare capacity.${unseen}`;
+}
+
 /** Gives the share that fails, for the whole service if that was measured, and otherwise for a new release. */
-function formatFailingShare(
-  name: string,
-  { key, failedShare }: Harm,
-  symptoms: readonly Symptom[],
-): string | undefined {
+function formatFailingShare(name: string, { failedShare }: Harm, symptoms: readonly Symptom[]): string | undefined {
   const format = (share: number, what: string): string =>
     `${share < 0.01 ? 'Under 1%' : formatShare(share)} of ${what} are failing.`;
   if (failedShare !== undefined) return format(failedShare, `requests to ${name}`);
-  const version = filterByKind('version', symptoms).find((symptom) => symptom.key === key);
+  const [version] = filterByKind('version', symptoms);
   if (version === undefined) return undefined;
   const { route, own: onNew } = version.rollout.blame;
   const where = route === ALL_ROUTES ? `to ${name}` : `for ${route} in ${name}`;
@@ -63,6 +69,7 @@ function formatFailingShare(
 
 export function formatImpact(harm: Harm, symptoms: readonly Symptom[] = []): string {
   const name = harm.key.startsWith('group/') ? `the group ${extractKeyName(harm.key)}` : extractKeyName(harm.key);
-  const withShare = harm.kind === 'some-fail' ? formatFailingShare(name, harm, symptoms) : undefined;
-  return plain(withShare ?? IMPACTS[harm.kind](name, harm));
+  const own = symptoms.filter(({ key }) => key === harm.key);
+  const withShare = harm.kind === 'some-fail' ? formatFailingShare(name, harm, own) : undefined;
+  return plain(withShare ?? IMPACTS[harm.kind](name, harm, own));
 }

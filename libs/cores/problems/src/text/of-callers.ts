@@ -82,9 +82,9 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
       };
     case 'tls-setting':
       return {
-        title: `${name} fails the TLS handshake with ${target.name} since its restart`,
+        title: `${name}: since its restart, the TLS handshake with ${target.name} fails`,
         reason: `These ${nouns} worked until that restart, and have never worked since.`,
-        advice: `Check the TLS settings of ${name} for ${target.place}: whether that port expects TLS from the first byte, and the versions and client certificates that it accepts.`,
+        advice: `Check the TLS settings of ${name} for ${target.place}: whether that port expects TLS at once or by STARTTLS, and the versions and client certificates that it accepts.`,
       };
     case 'new-release':
       return wordNewRelease(cause);

@@ -120,7 +120,7 @@ export const wordUnconsumed: Wording<'unconsumed'> = ({ service, symptoms }, { f
     reason: joinSentences(
       `${member.nodeId} was the last to leave, with a clean shutdown.`,
       formatQueues(member, facts),
-      `The messages come from ${formatNames(senders)}.`,
+      `The messages are sent by members of ${formatNames(senders)}.`,
     ),
     advice: `Start a consumer of ${service.name}, or stop sending these messages.`,
   };

@@ -244,7 +244,7 @@ export const wordLimit: Wording<'limit'> = (cause, { facts }) => {
     title: formatMembersTitle(cause.service, members, [`is ${state}`, `are ${state}`]),
     reason: attributeSentence(member, members, use),
     advice: isHeap
-      ? 'Restart it before it crashes. Then check for a memory leak, or raise --max-old-space-size.'
+      ? `Restart ${member.nodeId} before it crashes. Then check for a memory leak, or raise --max-old-space-size.`
       : 'Check for sockets or files that are never closed, or raise its limit of open files (ulimit -n).',
   };
   return mentionRollout(words, findSharedRollout(cause.service.name, members, facts));

@@ -33,7 +33,7 @@ export const wordZone: Wording<'zone'> = ({ zone, members, lost, back, isBraked,
         isBraked && BRAKE_HOLDS,
       ),
       advice:
-        "Try one of them as a user would. If it works, check Muster's network. If not, check what they share: a host, a network or power.",
+        "Try one of your services as a user would. If it works, check Muster's network. If not, check what they share: a host, a network or power.",
     };
   const hasSuspects = lost.some(({ status }) => status === 'SUSPECT');
   return {

@@ -160,7 +160,7 @@ function formatQuickCallers({ breakdown, others }: SlowCause): string {
   const totalMs = sumBy(quick, ({ n, ms }) => n * ms);
   const count = sumBy(quick, ({ n }) => n);
   const names = quick.map(({ from }) => (from.service === breakdown.service.name ? from.nodeId : from.service));
-  return `Those from ${formatNames([...new Set(names)])} take ${formatMs(divideOrZero(totalMs, count))}.`;
+  return `For comparison, those from ${formatNames([...new Set(names)])} take ${formatMs(divideOrZero(totalMs, count))}.`;
 }
 
 function wordSlowTarget(cause: SlowCause, wait: Wait): Words {

@@ -53,7 +53,7 @@ const LABELS_BY_CLASS: Partial<Record<FailureClass, string>> = {
 };
 
 const adviseOnHang = (name: string): string =>
-  `Check ${name} for a lock, a queue or a promise that never settles, and for a call that its agent cannot see.`;
+  `Check ${name} for a lock, a queue or a promise that never settles, and for a call that Muster cannot see.`;
 
 type Advise = (name: string, failure: Failures | undefined, nodeIds: string[]) => string;
 
@@ -64,7 +64,7 @@ const ADVICE_BY_BLAME: Readonly<Record<Blame, Advise>> = {
   call: (name, failure) => `Check ${formatTargetName(failure?.via ?? '')}, and what ${name} sends to it.`,
   error: (name, failure) =>
     failure?.at === undefined || failure.handled
-      ? `Find the error from the details in the code and settings of ${name}, and fix it.`
+      ? `Start from the error in the details, and check the code, data or settings of ${name} that it points to.`
       : `Fix the error that ${name} throws at ${plain(failure.at)}.`,
   hang: (name) =>
     `Check ${name} for a lock, a queue or a promise that never settles. It is not waiting for any of its calls.`,

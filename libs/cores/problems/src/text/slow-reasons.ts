@@ -121,6 +121,6 @@ function wordUnplacedTime({ isBlocked, service }: Breakdown): Reason {
   return {
     label: '',
     evidence: 'The cause is unknown: neither the CPU nor any call that Muster sees takes most of the added time.',
-    advice: `Check ${service.name} for a lock, a queue, a timer, a full thread pool or a library that its agent cannot see.`,
+    advice: `Check ${service.name} for a lock, a queue, a timer, a full thread pool or a library that Muster cannot see.`,
   };
 }

@@ -202,8 +202,9 @@ function describeCallers(target: Target, counted: readonly Calls[], uncounted: r
   const others =
     uncounted.length === 0 ? '' : `, and the connections of ${formatNames(listCallingServices(uncounted))} fail too`;
   const failingMembers = formatNumber(countCallingMembers(target.failing));
-  const allMembers = formatCount(countCallingMembers(target.calls), 'calling member');
-  return `in ${services}${others} (${failingMembers} of ${allMembers})`;
+  const callerCount = countCallingMembers(target.calls);
+  const part = callerCount === 1 ? '' : ` (${failingMembers} of ${formatCount(callerCount, 'calling member')})`;
+  return `in ${services}${others}${part}`;
 }
 
 function describePool(failing: readonly Calls[], nouns: Nouns, error: Failures | undefined): string[] {
