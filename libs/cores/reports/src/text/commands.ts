@@ -14,7 +14,7 @@ export const COMMANDS = {
     "SELECT pid, pg_blocking_pids(pid) AS blocked_by, usename, application_name, state, now() - xact_start AS age, left(query, 80) AS query FROM pg_stat_activity WHERE state IS DISTINCT FROM 'idle' AND datname IS NOT NULL ORDER BY xact_start;",
   'postgres-read-only': "SELECT pg_is_in_recovery(), current_setting('default_transaction_read_only');",
   'mysql-sessions':
-    'SELECT id, user, time, state, trx_started, left(info, 80) AS query FROM information_schema.processlist LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = id ORDER BY trx_started IS NULL, trx_started, time DESC;',
+    'SELECT id, user, time, state, trx_started, left(info, 80) AS query FROM information_schema.processlist LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = id ORDER BY trx_started IS NULL, trx_wait_started IS NOT NULL, trx_started, time DESC;',
   'mysql-read-only': "SHOW GLOBAL VARIABLES LIKE '%read_only';",
   'mongodb-operations': 'db.currentOp({ active: true, secs_running: { $gt: 3 } })',
   'redis-slow-log': 'SLOWLOG GET',
