@@ -155,7 +155,7 @@ test(
       );
     crowd.send({ kind: 'fail', nodeId: 'web-1' });
     expect((await paged('firing', { service: 'web', severity: 'warning' })).annotations).toMatchObject({
-      summary: 'web-1 fails a critical check',
+      summary: 'web-1 is failing a critical health check',
       description: expect.stringContaining('database: refused'),
     });
     crowd.send({ kind: 'fail', nodeId: 'web-2' });

@@ -74,8 +74,8 @@ export function wordIncident(
 
 /** Only Muster's own commands stay marked, so that no text from a member is offered for copying. */
 function finishAdvice(described: readonly Words[]): string {
-  const advice = plain([...new Set(described.map((words) => words.advice))].join(' '));
-  return shortenAdvice(keepKnownCommands(advice), REASON_LENGTH_MAX);
+  const advice = new Set(described.map((words) => keepKnownCommands(plain(words.advice))));
+  return shortenAdvice([...advice].join(' '), REASON_LENGTH_MAX);
 }
 
 function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>, origins: Origins): string {

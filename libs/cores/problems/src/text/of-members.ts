@@ -41,6 +41,7 @@ import { adviseOnRelease, formatOnRelease, formatRollbackTarget, mentionRollout 
 import { adviseOnFunction, findDominantFunction, formatHotFunction } from './strain.js';
 import type { Wording, Words } from './words.js';
 
+const NEEDS_SECRET = "needs an operator's token or the cluster's secret";
 const FIX_THE_CAUSE = 'Fix the cause of its last exit, which the details give, or it will crash again.';
 
 interface Concerned {
@@ -108,7 +109,9 @@ export const wordLost: Wording<'lost'> = (cause, { facts }) => {
 };
 
 const adviseToForget = ({ service, nodeId }: Watched): string =>
-  `If it was removed on purpose: ${service === COORDINATOR ? formatRemovePeerCommand(nodeId) : formatForgetCommand(nodeId)}`;
+  service === COORDINATOR
+    ? `If it was removed on purpose (${NEEDS_SECRET}): ${formatRemovePeerCommand(nodeId)}`
+    : `If it was removed on purpose: ${formatForgetCommand(nodeId)}`;
 
 export const wordDamped: Wording<'damped'> = (cause, { facts }) => {
   const { members, example } = findConcerned(cause, facts);
@@ -264,7 +267,7 @@ export const wordShortage: Wording<'shortage'> = ({ service }, { facts }) => {
     reason: formatLastMissing(listMissingMembers(service)[0], facts),
     advice:
       name === COORDINATOR
-        ? `Start the missing coordinator. If it was removed on purpose, fill in its name: ${formatRemovePeerCommand()}`
+        ? `Start the missing coordinator. If it was removed on purpose, fill in its name (${NEEDS_SECRET}): ${formatRemovePeerCommand()}`
         : `Start more members of ${name}. If it was scaled down on purpose, lower its minimum.`,
   };
 };
