@@ -1,8 +1,9 @@
 /** Says in one sentence what users suffer, or that Muster sees no harm. */
-import { formatSeconds, formatShare, plain } from '@muster/explain';
+import { formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
 import { ALL_ROUTES, formatWork, USELESS_MS } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import type { Harm, HarmKind } from '../severity/harm.js';
+import type { RatedIncident } from '../severity/severity.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import { nameRollout } from '../verdict/suspects.js';
 import { chooseWorkNoun } from './phrases.js';
@@ -65,6 +66,14 @@ function formatFailingShare(name: string, { failedShare }: Harm, symptoms: reado
   const { route, own: onNew } = version.rollout.blame;
   const where = route === ALL_ROUTES ? `to ${name}` : `for ${route} in ${name}`;
   return format(onNew.failed / onNew.count, `requests ${where} on ${nameRollout(version.rollout)}`);
+}
+
+/** Names all services that have no member left, because naming one would suggest that the others work. */
+export function formatIncidentImpact({ harm, ratings, symptoms }: RatedIncident): string {
+  const unserved = [...ratings.values()].filter((rating) => rating.harm.kind === 'no-member');
+  if (harm.kind !== 'no-member' || unserved.length < 2) return formatImpact(harm, symptoms);
+  const names = unserved.map((rating) => extractKeyName(rating.harm.key));
+  return plain(`${formatNames(names, 5)} have no working member left.`);
 }
 
 export function formatImpact(harm: Harm, symptoms: readonly Symptom[] = []): string {

@@ -13,7 +13,7 @@ import type { AffectedParty, IncidentVerdict, Origins, SymptomSubject } from '..
 import { formatPassedOn } from './addresses.js';
 import { type AffectedWords, wordAffected } from './affected.js';
 import { formatWhatChanged, listDeployments } from './changes.js';
-import { formatImpact } from './impact.js';
+import { formatIncidentImpact } from './impact.js';
 import { formatCaughtTitle, formatDryTitle } from './of-hidden.js';
 import { formatRejectionTitle, formatRiseTitle } from './of-outcomes.js';
 import { formatRouteTitle } from './of-work.js';
@@ -65,7 +65,7 @@ export function wordIncident(
     title,
     reason: `${truncate(evidence, REASON_LENGTH_MAX - ending.length - 1)} ${ending}`.trim(),
     advice: finishAdvice(described),
-    impact: truncate(formatImpact(incident.harm, incident.symptoms), TITLE_LENGTH_MAX),
+    impact: truncate(formatIncidentImpact(incident), TITLE_LENGTH_MAX),
     timeline: [...listRecentDeployments(context), ...described.flatMap(({ timeline }) => timeline ?? [])],
     formatSymptom: (subject) => truncate(formatSubject(subject), TITLE_LENGTH_MAX),
     wordAffected: (party) => wordAffected(party, context),
