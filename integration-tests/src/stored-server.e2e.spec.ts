@@ -107,15 +107,15 @@ test(
   WAIT_MS,
 );
 
-test(
-  'the folder of commit d11fb2c7 opens with its problems too',
-  async () => {
+test.each(['d11fb2c7', '6da033b6'])(
+  'the folder of commit %s opens with its problems too',
+  async (commit) => {
     const later = await TestServer.plan();
     try {
-      unpackStored('d11fb2c7', 'server', later.home);
+      unpackStored(commit, 'server', later.home);
       cpSync(join(later.home, 'server'), later.home, { recursive: true });
       await later.start({});
-      const { closed } = expectedOf<typeof expected>('d11fb2c7', 'server').problems;
+      const { closed } = expectedOf<typeof expected>(commit, 'server').problems;
       const now = clusterProblemsSchema.parse(JSON.parse(await later.answers('/cluster/problems', '"hasQuorum":true')));
       expect(closed).toHaveLength(2);
       for (const { reason: _, ...one } of closed) expect(now.closed).toContainEqual(expect.objectContaining(one));

@@ -17,6 +17,7 @@ import {
   FOURTH_RELEASE,
   pastRelease,
   SECOND_RELEASE,
+  SIXTH_RELEASE,
   THIRD_RELEASE,
 } from '../../tools/past-release.mjs';
 import { Drill, tableOf } from './upgrade/drill.js';
@@ -35,6 +36,7 @@ const RELEASES = [
   [THIRD_RELEASE, 4, null],
   [FOURTH_RELEASE, 4, null],
   [FIFTH_RELEASE, 4, null],
+  [SIXTH_RELEASE, 4, null],
 ] as const;
 
 let name = '';

@@ -17,10 +17,13 @@ test('members that gateways kept in the first format are what they were, with al
   expect([membership.index, changes.map(({ kind }) => kind)]).toEqual([9, ['updated', 'transition', 'transition']]);
 });
 
-test.each(['28d27d14', '41f285a8', 'd11fb2c7'])('members that commit %s kept are what they were', (commit) => {
-  const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'sharedMembers');
-  expect(decodeMembers(stored, RULES).snapshot()).toMatchObject(read);
-});
+test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6'])(
+  'members that commit %s kept are what they were',
+  (commit) => {
+    const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'sharedMembers');
+    expect(decodeMembers(stored, RULES).snapshot()).toMatchObject(read);
+  },
+);
 
 test('what is written is read again, and goes on from there', () => {
   const before = decodeMembers(first, RULES);

@@ -33,10 +33,13 @@ test('a record is read as it was written, and whatever else is there is none', (
   fc.assert(fc.property(fc.string(), (text) => decoded(text) === null));
 });
 
-test.each(['28d27d14', '41f285a8', 'd11fb2c7'])('a session that commit %s stored is what it was', (commit) => {
-  const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'session');
-  expect(decoded(stored)).toMatchObject(read);
-});
+test.each(['28d27d14', '41f285a8', 'd11fb2c7', '6da033b6'])(
+  'a session that commit %s stored is what it was',
+  (commit) => {
+    const { stored, read } = expectedOf<{ stored: string; read: object }>(commit, 'session');
+    expect(decoded(stored)).toMatchObject(read);
+  },
+);
 
 test('a use is written down once in a tenth of the idle time, and never past the end', () => {
   const lifetimes = { idleMs: 1000, absoluteMs: 5000 };
