@@ -14,6 +14,8 @@ const MADE = [
 const BUS_CODES = /export type BusErrorCode = ([^;]+);/;
 /** System and library codes, which Muster only reads. */
 const FOREIGN = /^E[A-Z]+$|^ERR_|^UND_ERR|^FST_|^SQLITE_|^CLUSTERDOWN$/;
+/** This file only gives the names that Kafka's protocol has for its own error numbers. */
+const KAFKA_CODES = join(root, 'libs', 'sdk', 'agent', 'src', 'observe', 'kafka-refusals.ts');
 
 function sources(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
@@ -28,6 +30,7 @@ function sources(folder) {
 function codesMade() {
   const made = new Map();
   for (const path of ['apps', 'libs'].flatMap((folder) => sources(join(root, folder)))) {
+    if (path === KAFKA_CODES) continue;
     const text = readFileSync(path, 'utf8');
     const found = MADE.flatMap((pattern) => [...text.matchAll(pattern)].map((match) => match[1]));
     const union = BUS_CODES.exec(text)?.[1] ?? '';

@@ -1,10 +1,10 @@
 // Does what an operator would do, without an agent. The argument names the task.
 const { cpSync, linkSync, mkdirSync } = require('node:fs');
 const { createRequire } = require('node:module');
-const { join } = require('node:path');
+const path = require('node:path');
 
-const GHOST = join(__dirname, 'current');
-const fromGhost = createRequire(join(GHOST, 'index.js'));
+const GHOST = path.join(__dirname, 'current');
+const fromGhost = createRequire(path.join(GHOST, 'index.js'));
 const { DATA_FOLDER, DATABASE_URL } = process.env;
 const COVER = '__GHOST_URL__/content/images/cover.jpg';
 const GALLERY_SIZE = 1000;
@@ -18,8 +18,8 @@ function writePhoto(file, width, height) {
 
 const TASKS = {
   async install() {
-    cpSync(join(GHOST, 'content'), DATA_FOLDER, { recursive: true });
-    await writePhoto(join(DATA_FOLDER, 'images', 'cover.jpg'), 900, 600);
+    cpSync(path.join(GHOST, 'content'), DATA_FOLDER, { recursive: true });
+    await writePhoto(path.join(DATA_FOLDER, 'images', 'cover.jpg'), 900, 600);
     require('./configure.cjs');
     const Migrator = fromGhost('knex-migrator');
     await new Migrator({ knexMigratorFilePath: GHOST }).init();
@@ -42,12 +42,12 @@ const TASKS = {
     await database.query('INSERT INTO staged SELECT * FROM posts');
   },
   async 'add-gallery'() {
-    const photo = join(DATA_FOLDER, 'images', 'photo.jpg');
+    const photo = path.join(DATA_FOLDER, 'images', 'photo.jpg');
     await writePhoto(photo, 6000, 4000);
     for (let at = 0; at < GALLERY_SIZE; at++) {
-      const folder = join(DATA_FOLDER, 'images', 'gallery', String(at));
+      const folder = path.join(DATA_FOLDER, 'images', 'gallery', String(at));
       mkdirSync(folder, { recursive: true });
-      linkSync(photo, join(folder, 'photo.jpg'));
+      linkSync(photo, path.join(folder, 'photo.jpg'));
     }
   },
 };

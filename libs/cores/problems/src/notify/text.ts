@@ -238,7 +238,7 @@ function formatAffected(problem: Problem): string {
 
 /** Puts each command on a line of its own, so that it can be copied without the text around it. */
 const listAdviceLines = (advice: string): string[] =>
-  splitAdvice(`What to do: ${advice}`).map((part) => ('command' in part ? part.command : part.text));
+  splitAdvice(advice && `What to do: ${advice}`).map((part) => ('command' in part ? part.command : part.text));
 
 function formatOutlastedSilence({ timeline }: Problem): string {
   const entry = timeline?.findLast(({ text }) => text === AFTER_MAINTENANCE || text === AFTER_EXPECTED);

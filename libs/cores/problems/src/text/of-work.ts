@@ -14,7 +14,7 @@ import {
 } from '@muster/reports';
 import { findErrorPlace } from '../input/errors.js';
 import { type Facts, getFreshReport } from '../input/facts.js';
-import type { Blame } from '../links/cause.js';
+import type { Blame, CauseOf } from '../links/cause.js';
 import { groupByRoute } from '../links/own-work.js';
 import { classifyClientFault } from '../symptoms/of-calls.js';
 import { countRouteRequests, countRouteFailures } from '../symptoms/of-work.js';
@@ -173,23 +173,34 @@ function isAloneByChance([work]: RouteSymptoms, facts: Facts): boolean {
     .some(({ route, failures }) => route === work.route && findErrorPlace(failures) === findErrorPlace(work.failures));
 }
 
-export const wordWork: Wording<'work'> = ({ service, routes, blame }, context) => {
+/** Returns the commonest failure of a route. Members that report no routes report no errors either. */
+const findRouteFailure = (symptoms: RouteSymptoms): Failures | undefined =>
+  (symptoms[0]?.route ?? ANY_ROUTE) === ANY_ROUTE ? undefined : findCommonestFailure(symptoms);
+
+function formatWorkTitle({ service, routes, blame }: CauseOf<'work'>, facts: Facts): string {
   const [worstRoute = []] = routes;
   const members = listMembersWithSymptoms(routes.flat());
-  const hasRoute = (worstRoute[0]?.route ?? ANY_ROUTE) !== ANY_ROUTE;
-  const failure = hasRoute ? findCommonestFailure(worstRoute) : undefined;
+  const failure = findRouteFailure(worstRoute);
+  if (failure === undefined)
+    return formatMembersTitle(service, members, ['is failing requests', 'are failing requests']);
   const isOneOfSeveral = members.length === 1 && service.expected.length > 1;
-  const namesMember = isOneOfSeveral && !isAloneByChance(worstRoute, context.facts);
-  const label = blame === 'class' && failure ? LABELS_BY_CLASS[classifyFailure(failure)] : undefined;
-  const title = hasRoute
-    ? formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute)
-    : formatMembersTitle(service, members, ['is failing requests', 'are failing requests']);
+  const namesMember = isOneOfSeveral && !isAloneByChance(worstRoute, facts);
+  const title = formatRouteTitle(namesMember ? formatNames(listNodeIds(members)) : service.name, worstRoute);
+  const label = blame === 'class' ? LABELS_BY_CLASS[classifyFailure(failure)] : undefined;
+  return label === undefined ? title : `${title} (${label})`;
+}
+
+export const wordWork: Wording<'work'> = (cause, context) => {
+  const { service, routes, blame } = cause;
+  const [worstRoute = []] = routes;
+  const members = listMembersWithSymptoms(routes.flat());
+  const failure = findRouteFailure(worstRoute);
   // A failure whose class names an exhausted resource may come long after the release that leaks it.
   const datedRoutes = blame === 'class' && failure?.class !== 'schema' ? [] : worstRoute;
   const rollout = findSuspectedRollout(service.name, members, datedRoutes, context.facts);
   const hasNothingToPointTo = blame === 'unknown' && rollout === undefined && !hasError(failure) && !failure?.via;
   const words = {
-    title: label === undefined ? title : `${title} (${label})`,
+    title: formatWorkTitle(cause, context.facts),
     reason: joinSentences(
       formatRoutes(routes),
       formatBackground(service, failure ?? {}, context),
