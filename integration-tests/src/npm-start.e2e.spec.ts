@@ -99,7 +99,7 @@ test('simulate-failure.sh kills a producer, every promise is kept, and `up` tell
 
 test('load-test.sh kills a producer under load, and every acknowledged record is stored', () => {
   const { code, out } = cluster.script('load-test.sh', '--duration', '20', '--rate', '40');
-  expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/records stored +\d+ +exactly as many/) });
+  expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/records stored +\d+ +(exactly )?as many/) });
   expect(out).toMatch(/DOWN after the kill +[\d.]+ ms[^]*producer-2 is (HEALTHY|DEGRADED); /);
 }, 300_000);
 

@@ -21,7 +21,7 @@ test('failing calls show as a dependency, a problem and metrics, and their membe
     { key: 'dependency/db:5432', state: 'failing', callers: [{ service: 'producer', failed: 20, meanMs: 2 }] },
   ]);
   expect((await json('/cluster/members/node-1/why')).body).toMatchObject({
-    reported: ['Its calls to PostgreSQL at db:5432 fail: no way (ECONNREFUSED).'],
+    reported: ['Its calls to PostgreSQL at db:5432 are failing: no way (ECONNREFUSED).'],
   });
   const metrics = await (await fetch(`${url}/metrics`)).text();
   expect(metrics).toMatch(/^cluster_call_failures_per_second\{.*target="dependency\/db:5432".*\} 2$/m);

@@ -18,7 +18,7 @@ describeInBrowser('the pages that explain', { count: 120, scene: 'failures' }, (
     for (const [name, answer] of [
       ['Consumer groups', '1 consumer group is stuck.'],
       ['Events', 'The last change was'],
-      ['Coordinators', 'oordinator'],
+      ['Coordinators', 'is the leader.'],
       ['Gateways', 'The gateways are healthy.'],
     ] as const) {
       await page.getByRole('navigation').getByRole('link', { name, exact: true }).click();
