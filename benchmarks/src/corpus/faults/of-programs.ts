@@ -7,7 +7,7 @@ import { type Detail, heldBy, NO_DETAIL } from '../score/enough.js';
 import type { Harm } from '../score/harm.js';
 import { ofBug, released } from './portable.js';
 
-const HANGS = /\b(hang|blocked|no reply|not respond|unanswered|tim(e|ed|ing) ?out)/i;
+const HANGS = /\b(hang|(is|are) blocked|no reply|not respond|unanswered|tim(e|ed|ing) ?out)/i;
 
 /** A bug that begins in the running program, as data or a feature flag would set it off. */
 const switched = (says: RegExp, enough: readonly Detail[], harm: Harm, more: Partial<Fault> = {}): Faults[string] =>

@@ -11,7 +11,7 @@ import { heldBy, NO_DETAIL, tableNamed } from '../score/enough.js';
 const TIMES = { seconds: 75, hasPeer: true };
 /** A database on another machine. On the loopback, many queries would mainly cost CPU. */
 const REMOTE = { proxy: 'database', delayMs: 5 } as const;
-const UNPLACED = { says: /cause is unknown/, isUnknown: true };
+const UNPLACED = { says: /neither the CPU nor any call/, isUnknown: true };
 const IS_SLOW = /^.* is slow$/m;
 const WAY = { parties: ['database'], says: /^Queries from .* are slow/, isOfOneMember: true, enough: NO_DETAIL };
 const STARVED = { says: /starved of CPU/, enough: NO_DETAIL };
