@@ -1,6 +1,6 @@
 /** Sends advice through the format of every receiver, and takes its commands out again as a reader would copy them. */
 import type { Problem } from '@muster/contracts';
-import { splitAdvice } from '@muster/explain';
+import { listCommands } from '@muster/explain';
 import {
   alertsBody,
   discordBody,
@@ -81,7 +81,7 @@ const readLines = (notification: ProblemNotification): Record<string, string[]> 
 /** Returns the commands of the advice. Fails unless every receiver shows exactly these, each by itself. */
 export function copyFromReceivers(advice: string): string[] {
   const notification: ProblemNotification = { change: 'opened', problem: { ...PROBLEM, advice }, lastSent: null };
-  const commands = splitAdvice(advice).flatMap((part) => ('command' in part ? part.command : []));
+  const commands = listCommands(advice);
   for (const [receiver, blocks] of Object.entries(readCodeBlocks(notification)))
     expect({ receiver, blocks }).toEqual({ receiver, blocks: commands });
   for (const [receiver, lines] of Object.entries(readLines(notification)))

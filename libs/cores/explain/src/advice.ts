@@ -14,6 +14,9 @@ export function splitAdvice(advice: string): AdvicePart[] {
   });
 }
 
+export const listCommands = (advice: string): string[] =>
+  splitAdvice(advice).flatMap((part) => ('command' in part ? part.command : []));
+
 /**
  * Shortens advice to `lengthMax` characters, with an ellipsis. A command that does not fit is left out with all that
  * follows, because a part of a command may do something else than the whole.

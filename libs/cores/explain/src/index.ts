@@ -1,4 +1,4 @@
-export { type AdvicePart, asCommand, shortenAdvice, splitAdvice } from './advice.js';
+export { type AdvicePart, asCommand, listCommands, shortenAdvice, splitAdvice } from './advice.js';
 export { teamsByService } from './teams.js';
 export {
   asSentence,

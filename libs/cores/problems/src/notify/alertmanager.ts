@@ -4,7 +4,7 @@
  * message therefore ends the alerts with the old labels, and fires alerts with the new labels.
  */
 import type { Problem, Severity } from '@muster/contracts';
-import { affectedSentence, impactSentence, splitAdvice } from '@muster/explain';
+import { affectedSentence, impactSentence } from '@muster/explain';
 import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
@@ -18,6 +18,7 @@ import {
   formatNewSymptom,
   formatOmitted,
   formatStandIn,
+  listAdviceLines,
   prepareForReceiver,
   type Sender,
   textOf,
@@ -90,9 +91,7 @@ function formatAlert({ notification, labels, endsAtUnixMs }: Alert, sender: Send
     affectedSentence(problem),
     impactSentence(problem),
   ];
-  const advice = splitAdvice(`What to do: ${problem.advice}`).map((part) =>
-    'command' in part ? part.command : part.text,
-  );
+  const advice = listAdviceLines(problem.advice);
   return {
     labels: { alertname: 'MusterProblem', cluster: sender.cluster, ...labels },
     annotations: {

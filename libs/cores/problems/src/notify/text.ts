@@ -11,6 +11,7 @@ import {
   formatSeconds,
   impactSentence,
   isAccepted,
+  listCommands,
   plain,
   splitAdvice,
 } from '@muster/explain';
@@ -156,7 +157,7 @@ function buildParagraph(notification: ProblemNotification, sender: Sender): Para
   const content =
     partOf === undefined ? listLines(notification, sender) : [`✅ Merged into ${plain(partOf)}: ${problem.title}`];
   const lines = [...content, formatFooter(notification, sender)].filter((line) => line !== '');
-  const commands = splitAdvice(problem.advice).flatMap((part) => ('command' in part ? part.command : []));
+  const commands = listCommands(problem.advice);
   return { lines, commands, link: partOf === undefined ? buildProblemLink(problem, sender) : null };
 }
 
@@ -237,7 +238,7 @@ function formatAffected(problem: Problem): string {
 }
 
 /** Puts each command on a line of its own, so that it can be copied without the text around it. */
-const listAdviceLines = (advice: string): string[] =>
+export const listAdviceLines = (advice: string): string[] =>
   splitAdvice(advice && `What to do: ${advice}`).map((part) => ('command' in part ? part.command : part.text));
 
 function formatOutlastedSilence({ timeline }: Problem): string {
