@@ -4,7 +4,7 @@
  * message therefore ends the alerts with the old labels, and fires alerts with the new labels.
  */
 import type { Problem, Severity } from '@muster/contracts';
-import { affectedSentence, impactSentence } from '@muster/explain';
+import { impactSentence } from '@muster/explain';
 import { extractKeyName } from '../input/facts.js';
 import { isPage } from '../severity/severity.js';
 import { readPageNumber } from '../state/last-sent.js';
@@ -15,6 +15,7 @@ import type { ProblemNotification } from './notification.js';
 import {
   buildProblemLink,
   formatAcknowledgement,
+  formatAffected,
   formatNewSymptom,
   formatOmitted,
   formatStandIn,
@@ -81,22 +82,28 @@ function listAlerts(notification: ProblemNotification, { nowUnixMs }: Sender): A
   ];
 }
 
-function formatAlert({ notification, labels, endsAtUnixMs }: Alert, sender: Sender): object {
+/** As in a chat, the impact and the next step come before the details. */
+function describeAlert(notification: ProblemNotification, sender: Sender): string {
   const problem = prepareForReceiver(notification.problem, sender);
-  const sentences = [
+  const lines = [
     sender.hasReasons && notification.change === 'worsened' && formatNewSymptom(notification),
+    impactSentence(problem),
+    formatAffected(problem),
+    ...listAdviceLines(problem.advice),
+    problem.reason && `Details: ${problem.reason}`,
     formatStandIn(notification),
     formatAcknowledgement(notification),
-    problem.reason,
-    affectedSentence(problem),
-    impactSentence(problem),
   ];
-  const advice = listAdviceLines(problem.advice);
+  return lines.filter(Boolean).join('\n');
+}
+
+function formatAlert({ notification, labels, endsAtUnixMs }: Alert, sender: Sender): object {
+  const { problem } = notification;
   return {
     labels: { alertname: 'MusterProblem', cluster: sender.cluster, ...labels },
     annotations: {
       summary: problem.title,
-      description: `${sentences.filter(Boolean).join(' ')} ${advice.join('\n')}`.trim(),
+      description: describeAlert(notification, sender),
       ...buildCommandFields(problem.advice),
     },
     startsAt: sender.formatTime(Math.min(problem.openedAtUnixMs, endsAtUnixMs)),

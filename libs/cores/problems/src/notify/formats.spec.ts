@@ -53,6 +53,14 @@ test('a message says what to do before its details, and ends with the key and a 
   ]);
 });
 
+test('an alert for Alertmanager gives the impact and what to do before its details', () => {
+  const impact = 'No record is processed.';
+  const description = [`Impact: ${impact}`, 'What to do: Fix it.', `Details: ${problem.reason}`].join('\n');
+  expect(alertsBody([{ ...opened, problem: { ...problem, impact } }], [], sender)).toMatchObject([
+    { annotations: { summary: problem.title, description } },
+  ]);
+});
+
 test('a problem that is over before it is sent gives no advice', () => {
   const text = textOf([{ ...closed, change: 'opened', lastSent: null }], sender);
   expect(text).toMatch(/\(seems resolved already\): .*\nDetails at the time: It failed/);

@@ -231,7 +231,7 @@ function describeOpenProblem(notification: ProblemNotification, sender: Sender):
 }
 
 /** Leaves the list of those affected out if it would only repeat the impact. */
-function formatAffected(problem: Problem): string {
+export function formatAffected(problem: Problem): string {
   const { impact, affected: [first, second] = [] } = problem;
   const repeatsImpact = first && !second && impact?.replace(` to ${first.name} are`, '') === `${first.effect}.`;
   return repeatsImpact ? '' : affectedSentence(problem);
