@@ -13,7 +13,9 @@ test(
     });
     expect(run).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/\(service\/catalog\).*\n.*cents.*\nAffected: .*web/),
+      stdout: expect.stringMatching(
+        /\nAffected: .*web.*\nWhat to do: .*\nDetails: .*cents.*\n.* Key: service\/catalog\n/,
+      ),
     });
     expect(run.stdout.match(/What to do/g)).toHaveLength(1);
   },
