@@ -30,6 +30,8 @@ test(
   async () => {
     const old = await pastRelease(FIFTH_RELEASE);
     const start = (build: string) => Object.assign(server, { build }).start({ MUSTER_NOTIFY_WEBHOOK_URL: inbox.url });
+    // The old release makes the data folder, because a new group has the newest state version and cannot go back.
+    await (await start(old)).stop();
     const first = await start(ROOT);
     const shop = await server.join('shop', {}, FAILING);
     await sent(SHOP);
