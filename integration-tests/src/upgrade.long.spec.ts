@@ -29,14 +29,15 @@ const LIMIT_MS = 90_000;
 const TEST_MS = 600_000;
 /** `raft.electionTimeoutMs`: what is shorter did not wait for an election after silence. */
 const ELECTION_MS = 500;
-/** Each release with the state version that it reads, and its words for a newer store, if there is one. */
+const READS_UP_TO_4 = 'the agreed state has version 5, and this release reads it up to version 4';
+/** Each release with the state version that it reads, and its words for a newer store. */
 const RELEASES = [
   [FIRST_RELEASE, 1, 'it has format 5, this build reads format 1: start the build that wrote it'],
   [SECOND_RELEASE, 2, 'the agreed state has version 5, and this release reads it up to version 2'],
-  [THIRD_RELEASE, 4, null],
-  [FOURTH_RELEASE, 4, null],
-  [FIFTH_RELEASE, 4, null],
-  [SIXTH_RELEASE, 4, null],
+  [THIRD_RELEASE, 4, READS_UP_TO_4],
+  [FOURTH_RELEASE, 4, READS_UP_TO_4],
+  [FIFTH_RELEASE, 4, READS_UP_TO_4],
+  [SIXTH_RELEASE, 4, READS_UP_TO_4],
 ] as const;
 
 let name = '';
@@ -164,7 +165,7 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
       const seat = await follower();
       await restarted(seat);
       await takesOver(seat);
-      if (refusal !== null) await expectUpgradeRefusedFor(seat.nodeId);
+      await expectUpgradeRefusedFor(seat.nodeId);
       await upgraded(seat);
     },
     TEST_MS,
@@ -180,24 +181,23 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
     TEST_MS,
   );
 
-  if (refusal !== null)
-    test(
-      'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
-      async () => {
-        await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
-        const seat = await follower();
-        await kept(`${seat.nodeId}: old build refused`, async () => {
-          await seat.stop();
-          seat.build = old;
-          await fleet.group.start(seat);
-          await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
-          expect(seat.output).toContain(refusal);
-          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 5');
-        });
-        await upgraded(seat);
-      },
-      TEST_MS,
-    );
+  test(
+    'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
+    async () => {
+      await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
+      const seat = await follower();
+      await kept(`${seat.nodeId}: old build refused`, async () => {
+        await seat.stop();
+        seat.build = old;
+        await fleet.group.start(seat);
+        await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
+        expect(seat.output).toContain(refusal);
+        expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 5');
+      });
+      await upgraded(seat);
+    },
+    TEST_MS,
+  );
 
   test(
     'every record that was acknowledged is stored, exactly once',
