@@ -1,6 +1,6 @@
 /**
  * Both packages, installed into empty folders from tarballs and from a git URL. The programs that use them are the
- * examples of the agent's guide and of the package's own README.
+ * examples of the guides and of the package's own README.
  *
  * @minutes 11
  */
@@ -10,16 +10,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InstalledCluster, waitFor } from '../testing/installed-cluster.js';
-import { example, UserProject } from '../testing/user-project.js';
+import { example } from '../testing/manual-examples.js';
+import { UserProject } from '../testing/user-project.js';
 import { repositoryFile } from './repository.js';
 
 const MS_MAX = 600_000;
-const NEST = example('docs/guides/agent.md', 'billing.ts');
+const NEST = example('billing.ts');
 const NEST_ON_FASTIFY = `import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Logger } from '@nestjs/common';
 ${NEST.replace('create(Billing', '$&, new FastifyAdapter()').replace('forRoot({', "$& logger: new Logger('muster'),")}`;
-const PLAIN = example('tools/release/muster-agent.md', 'billing.mjs');
-const served = () => ({ caller: "{ id: '7' }\n", service: expect.not.stringContaining('the heartbeat thread') });
+const PLAIN = example('billing.mjs');
+const served = () => ({
+  caller: expect.stringMatching(/^200 \S+ \{ id: '7' \}\n$/),
+  service: expect.not.stringContaining('the heartbeat thread'),
+});
 const TSC = ['--strict', '--experimentalDecorators', '--target', 'es2022', '--types', 'node'];
 const NODE_TYPES = '@types/node@24.10.1';
 /** What NestJS itself loads only if it is installed. */

@@ -2,7 +2,8 @@
 import { until } from '@muster/test-cluster';
 import { freePort } from '@muster/testing';
 import { freeOffset, GATEWAY_PORT } from './free-offset.js';
-import { example, type Started, type UserProject } from './user-project.js';
+import { example } from './manual-examples.js';
+import type { Started, UserProject } from './user-project.js';
 
 const WAIT_MS_MAX = 120_000;
 
@@ -18,7 +19,7 @@ export class InstalledCluster {
   /** `project` has both the command and `muster-agent`. */
   static async start(project: UserProject): Promise<InstalledCluster> {
     const offset = await freeOffset();
-    project.write('caller.mjs', example('docs/guides/agent.md', 'caller.mjs'));
+    project.write('caller.mjs', example('caller.mjs'));
     const args = ['--no-install', 'muster', 'up', '--fresh', '--port-offset', String(offset), '--producers', '0'];
     const up = project.start('npx', args);
     await waitFor(up, 'all members to be HEALTHY', () => up.output().includes('all HEALTHY'));

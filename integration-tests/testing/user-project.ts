@@ -1,10 +1,9 @@
-/** A folder of somebody who has never seen the checkout, and the examples of the manuals as they would copy them. */
+/** A folder of somebody who has never seen the checkout. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { launch } from '@muster/testing';
-import { repositoryFile } from '../src/repository.js';
 
 const INSTALL = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
 
@@ -65,19 +64,4 @@ export class UserProject {
     const path = [dirname(this.node), PATH].join(delimiter);
     return { cwd: this.folder, env: { HOME, NODE_EXTRA_CA_CERTS, PATH: path, NO_COLOR: '1', ...more } };
   }
-}
-
-/**
- * The code block of `page` that begins with the comment `// name`. So that many can run at once, its service name and
- * ports are taken from the environment: SERVICE, PORT, and OFFSET for the cluster.
- */
-export function example(page: string, name: string): string {
-  const blocks = readFileSync(repositoryFile(page), 'utf8').split(/^```\w*\n/m);
-  const code = blocks.find((block) => block.startsWith(`// ${name}\n`));
-  if (code === undefined) throw new Error(`${page} has no example that begins with "// ${name}"`);
-  return code
-    .replaceAll("'billing'", 'String(process.env.SERVICE)')
-    .replaceAll(/:(\d{4})'/g, ":' + ($1)")
-    .replaceAll(/\b8\d8\d\b/g, '$& + Number(process.env.OFFSET)')
-    .replaceAll('9000', 'Number(process.env.PORT)');
 }
