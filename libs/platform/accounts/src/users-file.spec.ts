@@ -13,7 +13,7 @@ test('a user is found as he was written, between comments that stay', () => {
   });
   const changed = withUser(text, { ...ada, role: 'viewer' });
   expect(changed).toContain('# ours');
-  expect(changed.match(/ada/g)).toHaveLength(1);
+  expect(changed.match(/^\w+ ada /gm)).toEqual(['viewer ada ']);
   expect(readUsers(withoutUser(changed, 'ada'))).toMatchObject({ users: [{ name: 'bob' }] });
 });
 
