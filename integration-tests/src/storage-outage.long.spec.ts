@@ -4,7 +4,7 @@
  * @minutes 4
  */
 import { rmSync } from 'node:fs';
-import { notificationSchema } from '@muster/contracts';
+import { clusterProblemsSchema, notificationSchema, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import { CoordinatorGroup, programOf, scratchFolder, SECRET, Service } from '@muster/test-cluster';
 import { OwnPostgres } from '@muster/test-servers';
 import { Cable, eventually, freePort, Inbox } from '@muster/testing';
@@ -74,6 +74,12 @@ test.each([
 
     harm(cable);
     await eventually('a message', sent, (all) => all.length > 0, WAIT_MS);
+    // The outage lasts until its first failure has left the figures. From then on, every batch fails without a wait.
+    const openForMs = async () => {
+      const { problems } = clusterProblemsSchema.parse(await (await fetch(`${group.urls[0]}/cluster/problems`)).json());
+      return Math.max(...problems.map(({ openedAtUnixMs, measuredAtUnixMs = 0 }) => measuredAtUnixMs - openedAtUnixMs));
+    };
+    await eventually('the outage lasts', openForMs, (ms) => ms > 2 * TRAFFIC_WINDOW_MS, WAIT_MS);
     await mend(cable);
     const all = await eventually('its end', sent, (now) => now.at(-1)?.change === 'closed', WAIT_MS);
     expect(all).toMatchObject([

@@ -25,6 +25,13 @@ export interface DatabaseState {
   readonly sinceUnixMs: number;
 }
 
+/** The latest failure of an outage. */
+export interface Outage {
+  readonly error: unknown;
+  /** How long the attempt had waited for the server when it failed. */
+  readonly waitedMs: number;
+}
+
 export interface UseOptions {
   /** Timeout after which the connection is dropped. The default allows for a slow user query. Milliseconds. */
   readonly withinMs?: number;
@@ -76,8 +83,8 @@ export class Database {
   readonly precedence = new Precedence();
   /** As found at the last opening. `LogUpkeep` notices when another consumer has changed it. */
   layout: Layout = BLOCKS;
-  /** The latest error of an outage. Undefined unless it is down. */
-  outage: unknown;
+  /** Undefined unless it is down. */
+  outage: Outage | undefined;
   /** The probe. It runs after each opening, and every two seconds while the database is open. */
   poll: Work<unknown> = (manager) => manager.query(MAY_WRITE);
   /** Called after each opening, so that waiting batches can resume. */
@@ -136,13 +143,14 @@ export class Database {
         `the database is not open: ${this.current.detail || 'it is being opened'}; try again shortly`,
         { statusCode: 503 },
       );
+    const startMs = performance.now();
     try {
       if (writer !== undefined && writer !== POLLER) opened.checkRoom();
       return await this.unlessGivenUp(
         opened.run(work, withinMs ?? this.settings.statementTimeoutMs + SERVER_FIRST_MS, transaction),
       );
     } catch (error) {
-      if (isOfDatabase(error)) this.note(opened, error, writer);
+      if (isOfDatabase(error)) this.note(opened, { error, waitedMs: performance.now() - startMs }, writer);
       throw error;
     }
   }
@@ -163,14 +171,15 @@ export class Database {
     if (this.opened !== null && this.failedWrites.reason() === null) this.become('up');
   }
 
-  private note(opened: OpenDatabase, error: unknown, writer: string | undefined): void {
+  private note(opened: OpenDatabase, outage: Outage, writer: string | undefined): void {
+    const { error } = outage;
     const isDamaged = this.current.kind === 'pglite' && isDamage(error);
     const fault = isDamaged ? 'lost' : faultOf(error);
     if (fault === 'data' || (fault !== 'lost' && writer === undefined)) return;
     const reason = reasonOf(error);
     if (writer !== undefined) this.failedWrites.failed(writer, reason, performance.now());
     // Closing a lost pool fails its other work, whose errors say nothing about the server.
-    if (this.opened === opened || this.current.state !== 'down') this.become('down', error);
+    if (this.opened === opened || this.current.state !== 'down') this.become('down', outage);
     if (fault === 'lost') this.lose(opened, isDamaged ? reason : null);
   }
 
@@ -234,6 +243,7 @@ export class Database {
   /** Never rejects. */
   private async open(): Promise<void> {
     const { signal } = this.stopping;
+    const startMs = performance.now();
     try {
       // An embedded database has one owner, also within this process.
       if (this.current.kind === 'pglite') await this.closing;
@@ -249,7 +259,7 @@ export class Database {
       if (this.opened !== null) this.onOpened();
     } catch (error) {
       this.failures++;
-      if (!signal.aborted) this.become('down', error);
+      if (!signal.aborted) this.become('down', { error, waitedMs: performance.now() - startMs });
     }
   }
 
@@ -269,9 +279,9 @@ export class Database {
     }
   }
 
-  private become(state: 'up' | 'down', error?: unknown): void {
-    const detail = state === 'up' ? '' : reasonOf(error);
-    this.outage = error;
+  private become(state: 'up' | 'down', outage?: Outage): void {
+    const detail = outage === undefined ? '' : reasonOf(outage.error);
+    this.outage = outage;
     if (this.current.state === state && this.current.detail === detail) return;
     const isChange = this.current.state !== state;
     this.current = {

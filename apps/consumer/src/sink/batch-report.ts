@@ -1,6 +1,7 @@
 /** What a batch adds to the figures of the consumer and of its database. */
 import { classOfPgOutage, type OwnWork } from '@muster/agent';
 import { AppError } from '@muster/service-host';
+import type { Outage } from '../database/database.js';
 
 export interface BatchTimes {
   readonly topic: string;
@@ -19,9 +20,10 @@ export function databaseTargetOf(databaseUrl: string): string | undefined {
 }
 
 /** An `AppError` refuses what the server has answered, such as its encoding. */
-const causeOf = (error: unknown): OwnWork['cause'] => ({
+const causeOf = ({ error, waitedMs }: Outage): OwnWork['cause'] => ({
   class: error instanceof AppError ? 'remote' : classOfPgOutage(error),
   error,
+  waitedMs,
 });
 
 /** `outage`: why the database is down, if it is. */
@@ -29,7 +31,7 @@ export const workOf = (
   ok: boolean,
   { topic, ms, decodeMs, storeMs }: BatchTimes,
   to: string | undefined,
-  outage: unknown,
+  outage: Outage | undefined,
 ): OwnWork => ({
   name: `handler of topic ${topic}`,
   ok,

@@ -22,3 +22,10 @@ test('a call is reported only while its target makes work fail', () => {
   expect(failingOwnCalls(agent, 1000)).toMatchObject([{ to, n: 2, failures: { failed: 1, code: 'ECONNREFUSED' } }]);
   expect(failingOwnCalls(agent, 12_000)).toEqual([]);
 });
+
+test('work that fails at once with the timeout of an earlier attempt is reported with the wait of that attempt', () => {
+  const [agent, to] = [{}, 'postgres://db:5432'];
+  const cause = { class: 'timeout', error: new Error('no answer within 5000 ms'), waitedMs: 5000 } as const;
+  countOwnWork(agent, { name: 'batch', ok: false, ms: 0.3, busyMs: 0.1, call: { to, ms: 0.2 }, cause }, 0);
+  expect(failingOwnCalls(agent, 0)).toMatchObject([{ to, n: 1, ms: 5000, failures: { class: 'timeout' } }]);
+});

@@ -16,8 +16,12 @@ export interface OwnWork {
   readonly ms: number;
   readonly busyMs: number;
   readonly call?: { readonly to: string; readonly ms: number } | undefined;
-  /** Set if the target of the call is why it has failed. */
-  readonly cause?: { readonly class: FailureClass; readonly error: unknown } | undefined;
+  /**
+   * Set if the target of the call is why it has failed. During an outage, work may fail at once with the error of an
+   * earlier attempt. Its call then counts with the `waitedMs` of that attempt, because a timeout after no wait would
+   * show a time limit that is too short.
+   */
+  readonly cause?: { readonly class: FailureClass; readonly error: unknown; readonly waitedMs?: number } | undefined;
 }
 
 interface Figures {
@@ -43,7 +47,7 @@ export function countOwnWork(
   for (const one of calls) {
     const results = byTarget.get(one.to) ?? new ResultWindow(true);
     byTarget.set(one.to, results);
-    results.add(nowMs, one.ms, cause && failureOf(cause.error, cause.class));
+    results.add(nowMs, Math.max(one.ms, cause?.waitedMs ?? 0), cause && failureOf(cause.error, cause.class));
     durations.of(one.to).add(one.ms, !ok);
   }
   durations.of(name.slice(0, ROUTE_LENGTH_MAX)).addMeasured({ ms, busyMs, calls }, !ok);
