@@ -113,6 +113,12 @@ describe('the caller', () => {
     ]);
   });
 
+  test('a caller whose time limit has run out before its calls begin is blamed in plain words', () => {
+    world.change('shop', { calls: () => [timedOut(0.2)] });
+    world.run(40);
+    expect(world.open).toMatchObject([{ reason: expect.stringMatching(/^It gives up after less than 1 ms, and /) }]);
+  });
+
   test('requests that a called service sees abandoned belong to the caller that gives up early', () => {
     const STOCK = 'http://stock:80';
     world.deploy('stock', '1.0.0');

@@ -8,7 +8,7 @@ import { findSharedRollout } from '../topology/rollouts.js';
 import { nameRollout } from '../verdict/suspects.js';
 import { formatRoutes } from './of-work.js';
 import { formatCommonestOperation } from './operations.js';
-import { joinSentences, listNodeIds } from './phrases.js';
+import { formatRoughMs, joinSentences, listNodeIds } from './phrases.js';
 import {
   adviseOnRelease,
   formatOnRelease,
@@ -64,7 +64,7 @@ function wordCallersFault(cause: CallerCause, { facts }: WordingContext): Words 
   const [, nouns] = chooseCallNouns(target);
   switch (mistake.fault) {
     case 'time-limit': {
-      const limit = mistake.limitMs === undefined ? 'sooner' : `after about ${formatMs(mistake.limitMs)}`;
+      const limit = mistake.limitMs === undefined ? 'sooner' : `after ${formatRoughMs(mistake.limitMs)}`;
       return {
         title: `${name} uses too short a timeout for ${target.name}`,
         reason: `It gives up ${limit}, and these ${nouns} usually take ${formatMs(mistake.usualMs)}.`,

@@ -24,7 +24,7 @@ import {
 } from '../links/operations.js';
 import { findBlocker, findBusiestRoute, findHolder, findOverloader } from '../links/suspects.js';
 import type { Context } from '../topology/topology.js';
-import { chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
+import { chooseVerb, chooseWorkNoun, formatRoughMs, joinSentences } from './phrases.js';
 import { formatHotFunction } from './strain.js';
 
 /** A detail adds to the text about a server. If it has a title, that title replaces the one about the whole server. */
@@ -186,5 +186,5 @@ function formatBusiestRoute(members: readonly Watched[], facts: Facts): string {
   const busiest = findBusiestRoute(members, facts);
   if (busiest === undefined) return '';
   const { route, ms, busyMs } = busiest;
-  return `Suspect: ${formatWork(route)}, whose code takes ${formatShare(Math.min(1, divideOrZero(ms, busyMs)))} of the event loop's busy time, about ${formatMs(computeMeanDurationMs(busiest))} for each ${chooseWorkNoun(route)}.`;
+  return `Suspect: ${formatWork(route)}, whose code takes ${formatShare(Math.min(1, divideOrZero(ms, busyMs)))} of the event loop's busy time, ${formatRoughMs(computeMeanDurationMs(busiest))} for each ${chooseWorkNoun(route)}.`;
 }

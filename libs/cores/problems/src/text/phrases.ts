@@ -1,5 +1,5 @@
 /** Builds the phrases that the texts of several causes share. */
-import { asSentence, formatCount, formatNumber, plain, rewordStored } from '@muster/explain';
+import { asSentence, formatCount, formatMs, formatNumber, plain, rewordStored } from '@muster/explain';
 import { isHandler, isJob, isOtherRelease } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import { type Trait, TRAITS } from '../topology/members.js';
@@ -14,6 +14,9 @@ export const listNodeIds = (members: readonly Pick<Watched, 'nodeId'>[]): string
 /** Joins the sentences that are present. */
 export const joinSentences = (...sentences: readonly (string | false | undefined)[]): string =>
   sentences.filter(Boolean).join(' ');
+
+/** Formats a duration that is only an estimate. */
+export const formatRoughMs = (ms: number): string => (ms < 1 ? 'less than 1 ms' : `about ${formatMs(ms)}`);
 
 export const chooseVerb = (count: number, singular: string, plural: string): string =>
   count === 1 ? singular : plural;
