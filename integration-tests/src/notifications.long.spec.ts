@@ -56,7 +56,7 @@ test(
       crowd.send({ kind: 'recover', nodeId });
     }
     for (const { service } of crowd.members) await cluster.untilNotified('closed', `service/${service}`);
-    expect(cluster.repeatedCount).toBeLessThanOrEqual(1);
+    expect(cluster.needlessRepeats).toEqual([]);
     const [last, ...others] = cluster.group.seats;
     for (const seat of others) await seat.stop('SIGKILL');
     expect((await cluster.untilNotified('opened', 'cluster/majority')).title).toContain(last?.nodeId);

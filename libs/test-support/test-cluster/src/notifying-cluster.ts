@@ -19,8 +19,17 @@ export interface Crowd {
   send(command: CrowdCommand): void;
 }
 
+/** A change that two messages have named, with their indexes. */
+interface Repeat {
+  readonly id: string;
+  readonly index: number;
+  readonly earlierIndex: number;
+}
+
 export class NotifyingCluster {
   private readonly crowds: Crowd[] = [];
+  /** The last message of each killed leader, by its index in `messages`. */
+  private readonly lastBeforeKill = new Set<number>();
 
   private constructor(
     readonly group: CoordinatorGroup,
@@ -109,6 +118,7 @@ export class NotifyingCluster {
   async killLeader(): Promise<void> {
     const leader = await this.group.leader(WAIT_MS);
     await leader.stop('SIGKILL');
+    this.lastBeforeKill.add(this.messages.length - 1);
     await this.group.leader(WAIT_MS);
     await this.group.start(leader);
     await until(`${leader.nodeId} to follow`, WAIT_MS, async () => (await leader.raft()).hasQuorum || undefined);
@@ -116,19 +126,33 @@ export class NotifyingCluster {
 
   /** How often a message has repeated a change of an earlier one. */
   get repeatedCount(): number {
-    const seen = new Set<string>();
-    return this.messages.filter((message) => {
-      const ids = message.map(({ change, key, openedAtUnixMs }) => `${change} ${key} ${openedAtUnixMs}`);
-      const isRepeated = ids.some((id) => seen.has(id));
-      for (const id of ids) seen.add(id);
-      return isRepeated;
-    }).length;
+    return new Set(this.findRepeats().map(({ index }) => index)).size;
+  }
+
+  /**
+   * The changes that were sent again without need. Only the last message of a killed leader may be repeated, because
+   * a leader records each message before it sends the next.
+   */
+  get needlessRepeats(): string[] {
+    return this.findRepeats().flatMap(({ id, earlierIndex }) => (this.lastBeforeKill.has(earlierIndex) ? [] : id));
   }
 
   async stop(): Promise<void> {
     for (const { child } of this.crowds) child.kill('SIGKILL');
     await this.group.stop();
     await this.inbox.close();
+  }
+
+  private findRepeats(): Repeat[] {
+    const lastSent = new Map<string, number>();
+    return this.messages.flatMap((message, index) =>
+      message.flatMap(({ change, key, openedAtUnixMs }) => {
+        const id = `${change} ${key} ${openedAtUnixMs}`;
+        const earlierIndex = lastSent.get(id);
+        lastSent.set(id, index);
+        return earlierIndex === undefined ? [] : { id, index, earlierIndex };
+      }),
+    );
   }
 }
 
