@@ -47,7 +47,7 @@ test(
     expect(await muster('problems --history')).toContain('sent, acknowledged by ada');
     expect(await muster('problems mail')).toMatch(/Silenced for maintenance by ada.*: migration/);
     expect(texts()).not.toContain('service/mail');
-    await muster('unsilence mail');
+    expect(await muster('unsilence mail')).toContain('Ended the silence');
     expect(await muster('silences')).not.toContain('service/mail');
   },
   3 * WAIT_MS,
