@@ -1,6 +1,6 @@
 /** Reads the rows that `@muster/history` needs for a period. */
-import type { Failing, Period } from '@muster/contracts';
-import type { StoredChange, StoredHistory } from '@muster/history';
+import type { Period } from '@muster/contracts';
+import type { StoredHistory } from '@muster/history';
 import { AppError } from '@muster/service-host';
 import { BY_INDEX } from '../blocks/planner.js';
 import type { Database } from '../database/database.js';
@@ -9,14 +9,13 @@ import { HistoryTermEntity } from '../database/entities/history-term.entity.js';
 import { MemberChangeEntity } from '../database/entities/member-change.entity.js';
 import { QueryQueue } from '../database/query-queue.js';
 import { queryRows } from '../database/query-rows.js';
+import { type ChangeRow, changesFromRows } from './change-rows.js';
 import { changesOf } from './history-sql.js';
 
 export interface Subject {
   readonly kind: 'service' | 'member';
   readonly name: string;
 }
-
-type ChangeRow = Omit<StoredChange, 'failing'> & { readonly failing: Failing | null };
 
 /** Bounds the memory of a query, and the time for which its arithmetic blocks the event loop. */
 const CHANGES_MAX = 100_000;
@@ -62,9 +61,8 @@ export class HistoryReader {
         { statusCode: 400 },
       );
     if (changes.length === 0 && subject !== undefined) await this.refuseUnknown(subject);
-    const stored = changes.map((row): StoredChange => ({ ...row, failing: row.failing ?? undefined }));
     return {
-      changes: stored,
+      changes: changesFromRows(changes),
       terms: terms.map(({ source, firstSeen, lastSeen }) => ({ source, fromUnixMs: +firstSeen, toUnixMs: +lastSeen })),
       keptFromUnixMs: retention?.keptFrom.getTime() ?? 0,
       nowUnixMs,
