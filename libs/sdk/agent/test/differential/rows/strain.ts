@@ -13,6 +13,12 @@ const HUNG_FILES = `${LOAD} const fs = require('node:fs');
   fs.rmSync('pipe', { force: true }); require('node:child_process').execFileSync('mkfifo', ['pipe']);
   const hang = (_, response) => fs.open('pipe', 'r', () => response.end());
   const release = () => fs.openSync('pipe', 'r+');`;
+/** The text grows until it takes 60 ms of CPU on this machine, because the agent does not name jobs under 20 ms. */
+const SLOW_TO_COMPRESS = `const zlib = require('node:zlib');
+  const cpuMsOf = (work) => { const before = process.cpuUsage(); work(); return process.cpuUsage(before).user / 1000; };
+  let text = '';
+  for (let length = 1000; cpuMsOf(() => zlib.brotliCompressSync(text)) < 60; length *= 1.5)
+    text = Array.from({ length }, (_, n) => 'item ' + n).join();`;
 
 const isFilledBy =
   (kind: string, operation?: string) =>
@@ -94,7 +100,7 @@ export const longStrain: Row[] = [
   {
     title: 'a thread pool that compression fills',
     env: { UV_THREADPOOL_SIZE: '2' },
-    source: `${LOAD} const zlib = require('node:zlib'), text = Array.from({ length: 12_000 }, (_, n) => 'item ' + (n % 977)).join();
+    source: `${LOAD} ${SLOW_TO_COMPRESS}
       act(async () => {
         await load(40);
         await new Promise((end) => zlib.gunzip('no gzip', (error) => end(sayError(error))));
