@@ -1,6 +1,6 @@
 export { listenHost, unmappedIp, urlHost } from './addresses.js';
 export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
-export { isHarmlessWord } from './harmless-words.js';
+export { isHarmlessWord } from './redaction/harmless-words.js';
 export { jsonIn } from './json-in.js';
 export { LogThrottle } from './log-throttle.js';
 export { savedText, withLineFeeds } from './saved-text.js';
@@ -20,5 +20,13 @@ export {
 export { withinMs, withinMsOrThrow } from './within-ms.js';
 export { pathOf } from './path-of.js';
 export { messageOf } from './message-of.js';
-export { errorClassOf, harmlessCode, redact, redactedError, redactedMessage } from './redact.js';
-export { redactStored } from './redact-stored.js';
+export { type Evidence, NO_EVIDENCE } from './redaction/evidence.js';
+export { redact, redactByShape } from './redaction/redact.js';
+export {
+  errorClassOf,
+  harmlessCode,
+  hasShapeOfCode,
+  redactedError,
+  redactedMessage,
+} from './redaction/redacted-error.js';
+export { redactStored } from './redaction/redact-stored.js';

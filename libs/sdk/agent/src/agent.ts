@@ -68,6 +68,7 @@ import { requireDestination, requireOptions, warningsAbout } from './options/req
 import { SharedCounters } from './runtime/shared-counters.js';
 import { sharedPortWarning } from './identity/shared-port.js';
 import type { AnyCheck, CheckOptions } from './vitals/checks.js';
+import { quoteMessage } from './redaction/error-texts.js';
 
 type State = 'idle' | 'starting' | 'running' | 'leaving' | 'left' | 'stopped';
 
@@ -358,6 +359,7 @@ export class Agent {
       holder: () => ({ service: this.latest.service, nodeId: this.nodeId, incarnation: this.currentIncarnation }),
       impairment: () => this.impairment(),
       errorMessages: this.options.errorMessages,
+      quoteMessage,
       coordinators: () => this.coordinators.urls,
       token: () => this.source.known().token,
       tls: new ClientTls(this.options.tls),

@@ -12,6 +12,7 @@ import { type ProgramOptions, WrappedProgram } from '../../process-tree/wrapped-
 import { endingOf } from './ending.js';
 import { planOf, type RunFlags, type RunPlan } from './plan.js';
 import { ProgramMember } from './program-member.js';
+import { readProgramSource } from './program-source.js';
 
 /**
  * How long to stay after a crash, so that probes are refused, which proves it. Once a container ends, its address is
@@ -65,8 +66,10 @@ async function wrap(
     process.on(signal, () => void starting.then((started) => started.pass(signal)).catch(() => undefined));
   const hasMessages = plan.agent.errorMessages !== false;
   const [tail, oomKills] = [hasMessages ? StderrTail.open() : null, countOomKills()];
-  const ending = async (code: number | undefined): Promise<Ending> =>
-    endingOf({ code, stderr: (await tail?.text()) ?? '', wasOomKill: countOomKills() > oomKills });
+  const ending = async (code: number | undefined): Promise<Ending> => {
+    const stderr = (await tail?.text()) ?? '';
+    return endingOf({ code, stderr, wasOomKill: countOomKills() > oomKills }, () => readProgramSource(options, stderr));
+  };
   const starting = WrappedProgram.start({
     ...options,
     stderr: tail?.descriptor,

@@ -45,7 +45,7 @@ export class Episode {
     this.recent.ms += ms;
     this.lastedMs += ms;
     if (error !== undefined) {
-      // The agent sends the message only after several occurrences, and a new process starts that count again.
+      // A report has no message while its samples differ, so the message of an earlier report stays.
       this.error = { ...this.error, ...error };
       this.reportsWithError += 1;
     }

@@ -34,6 +34,8 @@ export interface HolderOptions {
   readonly logger: Pick<Logger, 'info' | 'warn' | 'error'>;
   /** With false, coordinators learn only the class of a job's error. */
   readonly errorMessages?: boolean | undefined;
+  /** Redacts the message of a job's error. Without it, only technical phrases stay. */
+  readonly quoteMessage?: ((error: unknown) => string) | undefined;
 }
 
 export interface Answered {

@@ -15,7 +15,10 @@ import type { HolderOptions, LeaseTransport } from './channel.js';
 import { LeaseError } from './lease.js';
 import { LeaseClient } from './lease-client.js';
 
-export interface HttpLeaseOptions extends Pick<HolderOptions, 'holder' | 'impairment' | 'logger' | 'errorMessages'> {
+export interface HttpLeaseOptions extends Pick<
+  HolderOptions,
+  'holder' | 'impairment' | 'logger' | 'errorMessages' | 'quoteMessage'
+> {
   /** Base URLs. */
   readonly coordinators: () => readonly string[];
   readonly token: () => string | undefined;
@@ -44,7 +47,7 @@ const FINAL_STATUSES: readonly number[] = [400, 401, 403, 409, 413];
 class NoMajority extends Error {}
 
 export function leaseClientOverHttp(options: HttpLeaseOptions): LeaseClient {
-  const { holder, impairment, logger, errorMessages } = options;
+  const { holder, impairment, logger, errorMessages, quoteMessage } = options;
   const transport = new HttpTransport(options);
   return new LeaseClient({
     transport,
@@ -52,6 +55,7 @@ export function leaseClientOverHttp(options: HttpLeaseOptions): LeaseClient {
     impairment,
     logger,
     errorMessages,
+    quoteMessage,
     timers: timersIn(options),
     newId: randomUUID,
     random: Math.random,

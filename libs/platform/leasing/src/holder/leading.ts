@@ -1,5 +1,5 @@
 /** Runs a function for as long as this instance holds a lease. The lease is released only after it and all runs have ended. */
-import { errorClassOf, messageOf, redactedMessage } from '@muster/base';
+import { errorClassOf, messageOf, NO_EVIDENCE, redactedMessage } from '@muster/base';
 import { type CandidateStatus, JOB_ERROR_LENGTH_MAX } from '@muster/contracts';
 import { givingWayText, quoted, RunHistory } from '@muster/leases';
 import type { Candidate } from './candidate.js';
@@ -179,7 +179,8 @@ export class Leading implements Leadership {
   }
 
   private failed(error: unknown): void {
-    const text = this.channel.options.errorMessages === false ? errorClassOf(error) : redactedMessage(error);
+    const { errorMessages, quoteMessage = () => redactedMessage(error, NO_EVIDENCE) } = this.channel.options;
+    const text = errorMessages === false ? errorClassOf(error) : quoteMessage(error);
     this.history.failed(text.slice(0, JOB_ERROR_LENGTH_MAX).toWellFormed());
   }
 

@@ -3,9 +3,10 @@
  * rejections or signals, so the process prints and exits as it would without an agent.
  */
 import { hostname } from 'node:os';
-import { errorClassOf, redactedError } from '@muster/base';
+import { errorClassOf } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { sendExitAndWait } from '../engine/engine-host.js';
+import { quoteError } from '../redaction/error-texts.js';
 import { formatFrames, framesOf } from '../runtime/frames.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { onProcess } from '../hooks/process-events.js';
@@ -50,7 +51,7 @@ function endingOf(code: number, { hasMessages }: Reporter): Ending {
   return {
     cause,
     code,
-    error: hasMessages ? redactedError(error) : errorClassOf(error),
+    error: hasMessages ? quoteError(error) : errorClassOf(error),
     ...(frames && { frames }),
     ...safely(() => linkOf(error)),
   };

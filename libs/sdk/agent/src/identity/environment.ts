@@ -1,5 +1,5 @@
 /** The versions of Node and of the observed libraries, and the names of environment variables. No value is read. */
-import { redact } from '@muster/base';
+import { redactByShape } from '@muster/base';
 import { type Environment, LIBRARIES_LENGTH_MAX, VARIABLES_LENGTH_MAX } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { libraries } from '../integrations/integration.js';
@@ -22,7 +22,7 @@ const DIGITS_MAX = 3;
 const isPlainName = (name: string): boolean =>
   /^[a-z][\w.-]{0,79}$/i.test(name) &&
   name.replaceAll(/\D/g, '').length <= DIGITS_MAX &&
-  name.split(/[_.-]/).every((part) => /^[A-Z\d]{0,20}$/.test(part) || redact(part) === part);
+  name.split(/[_.-]/).every((part) => /^[A-Z\d]{0,20}$/.test(part) || redactByShape(part) === part);
 
 export function variablesOf(names: readonly string[], inherited: ReadonlySet<string>): Variables {
   const linked = new Set(names.flatMap((name) => LINKED_PORT.exec(name)?.[1] ?? []));

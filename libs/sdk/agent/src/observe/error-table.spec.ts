@@ -2,7 +2,8 @@ import { errorCountsSchema } from '@muster/contracts';
 import { followContext } from './context.js';
 import { ErrorTable } from './error-table.js';
 import { ErrorTally } from './error-tally.js';
-import { LoggedLine, type MetError, readLoggedTexts } from './met-error.js';
+import { LoggedLine, readLoggedTexts } from './logged-line.js';
+import type { MetError } from './met-error.js';
 import { Work } from './work.js';
 
 const DB = 'postgres://db:5432';
@@ -95,30 +96,45 @@ describe('the message of an error', () => {
     expect(messageOf(NAMES.map((name) => new Error(`no account of ${name}@roe.example`)))).toBe('no account of …@…');
   });
 
-  test('is not sent if it varies, is rare, or messages are turned off', () => {
-    expect(messageOf(NAMES.map((name) => new Error(`no fruit ${name}`)))).toBeUndefined();
-    expect(messageOf(NAMES.map((name) => new LoggedLine(['no fruit', name])))).toBeUndefined();
-    expect(messageOf([1, 2, 3, 4].map(() => new Error('no fruit plum')))).toBeUndefined();
-    expect(
-      messageOf(
-        NAMES.map(() => new Error('sold out')),
-        false,
-      ),
-    ).toBeUndefined();
+  test('keeps only the words of the source, whether one customer repeats it or many do', () => {
+    for (const names of [NAMES, NAMES.map(() => NAMES[0]), NAMES.slice(0, 1)]) {
+      expect(messageOf(names.map((name) => new Error(`no fruit ${name}`)))).toBe('no fruit …');
+      expect(messageOf(names.map((name) => new LoggedLine(['no fruit', String(name)])))).toBe('no fruit …');
+    }
   });
 
-  test('of a logged line is compared without its numbers', () => {
+  test('is not sent if no text is that of most occurrences, or if messages are turned off', () => {
+    expect(messageOf(NAMES.map((_, at) => new Error(at % 2 ? 'sold out' : 'not ripe')))).toBeUndefined();
+    expect(messageOf([new Error('sold out')], false)).toBeUndefined();
+  });
+
+  test('of a logged line has none of its numbers', () => {
     expect(messageOf(NAMES.map((_, id) => readLoggedTexts([`cannot ship order ${id}`])))).toBe('cannot ship order …');
   });
 
   test('is that of a logged stack, which also gives class and place', () => {
     const { handle, take } = setUp();
-    const stack = 'TypeError: x is not a function\n    at pay (/app/pay.js:7:3)';
+    const stack = `TypeError: x is not a function\n    at pay (${process.cwd()}/pay.js:7:3)`;
     for (const name of NAMES) handle([logged(readLoggedTexts([`cannot pay for ${name}`, stack]))]);
     expect(take()['handler a']?.errors).toMatchObject([
-      { name: 'TypeError', message: 'x is not a function', at: 'pay (pay.js:7)' },
+      { name: 'TypeError', message: '… is not a function', at: 'pay (pay.js:7)' },
     ]);
   });
+
+  test.each(['https://shop.test/reset/nougat', 'blob:https://shop.test/nougat', '/Users/ada/nougat.js'])(
+    'has no place from a stack with the foreign frame %s',
+    (file) => {
+      const { handle, take } = setUp();
+      const stack = `NougatError: boom\n    at pay (${file}:7:3)`;
+      handle([logged(readLoggedTexts([stack]))]);
+      handle([logged(Object.assign(new Error('boom'), { stack }))]);
+      const errors = take()['handler a']?.errors ?? [];
+      expect(errors.map(({ name, at }) => [name, at])).toEqual([
+        ['', undefined],
+        ['Error', undefined],
+      ]);
+    },
+  );
 });
 
 test('counts without errors are sent rarely, and none is lost', () => {

@@ -1,16 +1,18 @@
 /** How much work of one route, or how many calls of one operation, have ended well, and which errors they have met. */
-import { errorClassOf, harmlessCode, redact, redactedMessage } from '@muster/base';
+import { errorClassOf, harmlessCode } from '@muster/base';
 import { type CountedError, ERROR_KINDS_MAX, type ErrorCount } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
+import { quoteMessage } from '../redaction/error-texts.js';
 import { originOf } from '../runtime/frames.js';
 import { causesOf } from './failure.js';
-import { LoggedLine, type MetError } from './met-error.js';
+import { LoggedLine } from './logged-line.js';
+import type { MetError } from './met-error.js';
 
 /**
- * A message leaves the process only if `same` of the last `kept` samples have it, because one that varies quotes its
- * input. Samples lie apart, so that a storm of errors costs little and one burst does not decide.
+ * A message is reported only if most of the last `kept` samples have it, because it is shown as the error of all that
+ * work. Samples lie apart, so that a storm of errors costs little and one burst does not decide.
  */
-const SAMPLES = { kept: 8, same: 5, apartMs: 500 };
+const SAMPLES = { kept: 8, apartMs: 500 };
 /** A new kind replaces one that the interval has not seen, and is otherwise not counted. */
 const KINDS_MAX = 8;
 
@@ -31,16 +33,20 @@ function identify({ source, error, via, operation, isWrite, isCallFailure }: Met
   };
 }
 
-/** The numbers in a line are mostly ids. Without them, the lines about different records are the same. */
-const readMessage = (error: unknown): string =>
-  error instanceof LoggedLine ? redact(error.texts.join(' ')).replaceAll(/\b\d+\b/g, '…') : redactedMessage(error);
+/** Empty if redaction has left no word. */
+function readMessage(error: unknown): string {
+  const message = error instanceof LoggedLine ? error.quote() : quoteMessage(error);
+  return /\p{L}/u.test(message) ? message : '';
+}
 
 class ErrorKind {
   n = 0;
   refused: CountedError['refused'];
-  private readonly messages: string[] = [];
+  private messages: string[] = [];
   private sampledAtMs = -Infinity;
-  /** The first error of this interval. Its stack is read late, because that changes what Node prints if it is uncaught. */
+  /** The stacks of these errors are read late, because that changes what Node prints if one is uncaught. */
+  private samples: unknown[] = [];
+  /** The first error of this interval. */
   private example: unknown;
 
   constructor(private readonly identity: Identity) {}
@@ -53,18 +59,21 @@ class ErrorKind {
     if (this.total === 0) this.example = error;
     if (!hasMessages || nowMs - this.sampledAtMs < SAMPLES.apartMs) return;
     this.sampledAtMs = nowMs;
-    if (this.messages.push(readMessage(error)) > SAMPLES.kept) this.messages.shift();
+    if (this.samples.push(error) > SAMPLES.kept) this.samples.shift();
   }
 
   reset(): void {
     this.n = 0;
     this.refused = this.example = undefined;
+    this.samples = [];
   }
 
   report(): CountedError {
+    const sampled = this.samples.map((error) => safely(() => readMessage(error)) ?? '');
+    this.messages = [...this.messages, ...sampled].slice(-SAMPLES.kept);
     const { messages, n, refused } = this;
     const at = safely(() => originOf(this.example));
-    const message = messages.find((text) => messages.filter((other) => other === text).length >= SAMPLES.same);
+    const message = messages.find((text) => messages.filter((other) => other === text).length > messages.length / 2);
     return { ...this.identity, ...(message && { message }), ...(at && { at }), n, ...(refused && { refused }) };
   }
 }

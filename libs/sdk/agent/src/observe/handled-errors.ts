@@ -3,14 +3,15 @@
  * the failure that follows, so it is only quoted, and gives that failure neither a class nor a link. If no failure
  * follows, the `ErrorTable` counts it.
  */
-import { errorClassOf, redactedError } from '@muster/base';
+import { errorClassOf } from '@muster/base';
 import type { HandledError } from '@muster/contracts';
 import { fieldsOf, safely } from '../hooks/guards.js';
+import { quoteError } from '../redaction/error-texts.js';
 import { originOf } from '../runtime/frames.js';
 import { currentWork, hasContext } from './context.js';
 import { ErrorTable, JUST_BEFORE_MS } from './error-table.js';
 import { causesOf, classOf, type Failure, type Handled } from './failure.js';
-import { readLoggedTexts } from './met-error.js';
+import { readLoggedTexts } from './logged-line.js';
 import type { Work } from './work.js';
 
 const latest: Partial<Record<'log' | 'warning' | 'call', Handled & { atMs: number; work: Work | undefined }>> = {};
@@ -93,7 +94,7 @@ export function describeHandled({ source, error, isByTime }: Handled, hasMessage
   const at = safely(() => originOf(error));
   return {
     source,
-    error: hasMessages ? redactedError(error) : errorClassOf(error),
+    error: hasMessages ? quoteError(error) : errorClassOf(error),
     ...(at && { at }),
     ...(isByTime && { isByTime }),
   };

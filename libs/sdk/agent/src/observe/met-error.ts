@@ -12,24 +12,6 @@ export interface MetError {
   readonly isCallFailure?: boolean;
 }
 
-/** Text that was logged as an error. */
-export class LoggedLine {
-  constructor(readonly texts: readonly string[]) {}
-}
-
-const STACK = /^(\w*(?:Error|Exception))(?:: ([^]*?))?\n +at /;
-/** A longer message is not searched for the frames that follow it. */
-const STACK_HEAD_MAX = 2000;
-
-/** A logger such as that of NestJS takes an error as the text of its stack, which says more than the line beside it. */
-export function readLoggedTexts(texts: readonly string[]): unknown {
-  for (const stack of texts) {
-    const [, name, message = ''] = STACK.exec(stack.slice(0, STACK_HEAD_MAX)) ?? [];
-    if (name !== undefined) return { name, message, stack };
-  }
-  return new LoggedLine(texts);
-}
-
 /** Of PostgreSQL, MySQL and MariaDB, MongoDB, Prisma and SQLite. */
 const DUPLICATE_KEY_CODES: ReadonlySet<unknown> = new Set([
   '23505',

@@ -1,7 +1,8 @@
 /** The results of one target or route in a sliding window, in constant memory. The caller supplies the time. */
-import { errorClassOf, harmlessCode, redactedError } from '@muster/base';
+import { errorClassOf, harmlessCode, hasShapeOfCode, redactedError } from '@muster/base';
 import { type CallStep, type Failures, TRAFFIC_WINDOW_MS } from '@muster/contracts';
-import type { Failure } from './failure.js';
+import { gatherCallEvidence, gatherEvidence } from '../redaction/gather-evidence.js';
+import { causesOf, type Failure } from './failure.js';
 
 export interface WindowFigures {
   readonly n: number;
@@ -34,7 +35,7 @@ export class ResultWindow {
   private failedAtMs = 0;
   private latest: Described | null = null;
 
-  /** `hasMessages`: the option `errorMessages`. `originOf` says where an error was thrown. */
+  /** `hasMessages`: the option `errorMessages`. `originOf` says where an error was thrown. Only with it is a stack read. */
   constructor(
     private readonly hasMessages: boolean,
     private readonly originOf?: (error: unknown) => string | undefined,
@@ -96,13 +97,16 @@ export class ResultWindow {
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
   private describe({ class: known, code, error, via, topic, step }: Failure): Described {
     const at = this.originOf?.(error);
+    const gather = this.originOf === undefined ? gatherCallEvidence : gatherEvidence;
+    // The agent's own codes, such as `abandoned`, are plain words. In the code of an error, a plain word may be data.
+    const isOwnCode = hasShapeOfCode(code) && !causesOf(error).some((cause) => cause.code === code);
     // Coordinators of 1.1 look for a call's message in the errors of routes, which may quote it without the code.
-    const text = (): string => redactedError(error).replace(` (${code})`, '');
+    const text = (): string => redactedError(error, gather(error)).replace(` (${code})`, '');
     return {
       class: known,
       step,
       ...(via !== undefined && { via }),
-      code: harmlessCode(code) ?? errorClassOf(error),
+      code: isOwnCode ? code : (harmlessCode(code) ?? errorClassOf(error)),
       ...(error !== undefined && { error: this.hasMessages ? text() : errorClassOf(error) }),
       ...(at && { at }),
       ...(topic !== undefined && { topic: topic.slice(0, 256) }),

@@ -1,6 +1,7 @@
 /** Reads whatever a check returns or throws, the results of `@nestjs/terminus` included. */
 import { inspect } from 'node:util';
-import { errorClassOf, harmlessCode, redactedMessage } from '@muster/base';
+import { errorClassOf, harmlessCode } from '@muster/base';
+import { quoteMessage } from '../redaction/error-texts.js';
 
 export interface Outcome {
   readonly ok: boolean;
@@ -33,7 +34,7 @@ export function outcomeOfError(error: unknown, hasMessages = true): Outcome {
   const { causes, response, code } = Object(error) as Fields;
   const found = ofIndicators(causes, hasMessages) ?? ofIndicators((Object(response) as Fields)['details'], hasMessages);
   if (found?.ok === false) return found;
-  return described(false, hasMessages ? redactedMessage(error) : (harmlessCode(code) ?? errorClassOf(error)));
+  return described(false, hasMessages ? quoteMessage(error) : (harmlessCode(code) ?? errorClassOf(error)));
 }
 
 /** Null unless the value has the form `{ database: { status: 'down', message } }`. */
@@ -45,7 +46,7 @@ function ofIndicators(value: unknown, hasMessages: boolean): Outcome | null {
   if (down.length === 0) return { ok: true };
   const sentences = down.map(({ name, state }) => {
     const error = hasMessages && (state['message'] || state['error']);
-    const reason = error ? redactedMessage(error) : harmlessCode(state['code']);
+    const reason = error ? quoteMessage(error) : harmlessCode(state['code']);
     return reason ? `${name} is down: ${reason}` : `${name} is down`;
   });
   return described(false, sentences.join('; '));

@@ -8,12 +8,15 @@ const BEFORE_VALUE = new RegExp(`${VALUE_LEAD}$`);
 const LITERAL_OR_DASH = /'[^'\\]*(?:\\.[^'\\]*)*'?|"[^"]*"?|\$\$.*?(?:\$\$|$)| - /gs;
 const AFTER_VALUE = /' for (?:key|column) '[\w.]{1,130}'[^']{0,100}$/;
 const PRISMA_CALL = /Invalid `[^`\n]{1,200}` invocation/;
+/** PostgreSQL's client library quotes the statement with its values, and may cut it inside of one. */
+const STATEMENT_EXCERPT = /(?:^|\n)LINE \d+: [^]*/;
 
-/** Removes what Prisma, Drizzle and Redis list without quotation marks. Needs the original line breaks. */
+/** Removes what PostgreSQL, Prisma, Drizzle and Redis list without quotation marks. Needs the original line breaks. */
 export function withoutArguments(text: string): string {
   const at = text.search(PRISMA_CALL);
   const reasonAt = text.trimEnd().lastIndexOf('\n');
   return (at < 0 ? text : text.slice(0, at) + (reasonAt > at ? text.slice(reasonAt) : 'Invalid invocation'))
+    .replace(STATEMENT_EXCERPT, '')
     .replace(/Failed query: [^]*/, 'Failed query: [SQL]')
     .replace(/\b(params:|PARAMETERS:|bindings:|args beginning with:|Failing row contains)\s[^]*/, '$1 [values]');
 }

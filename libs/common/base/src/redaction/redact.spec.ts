@@ -1,6 +1,14 @@
 /** @slow */
 import { createHash } from 'node:crypto';
-import { errorClassOf, harmlessCode, redact, redactedError, redactedMessage, redactStored } from './index.js';
+import {
+  errorClassOf,
+  harmlessCode,
+  NO_EVIDENCE,
+  redactByShape,
+  redactedError,
+  redactedMessage,
+  redactStored,
+} from '../index.js';
 
 test.each([
   "Cannot read properties of undefined (reading 'rate')",
@@ -30,8 +38,8 @@ test.each([
   'duplicate key value violates unique constraint "users_email_key"',
   'value too long for type character varying(20)',
   'PostgreSQL: Verbindung für Aufträge verloren',
-])('a message without data stays as it is: %s', (text) => {
-  expect(redact(text)).toBe(text);
+])('a message whose words have a harmless shape stays as it is: %s', (text) => {
+  expect(redactByShape(text)).toBe(text);
 });
 
 test.each([
@@ -65,14 +73,14 @@ test.each([
   ['call a($1) - bad integer: "Ada" of - "London"', '[SQL] - bad integer: "…"'],
   ['ungültige Eingabe: »Ada«', 'ungültige Eingabe: "…"'],
 ])('%j is redacted', (text, redacted) => {
-  expect(redact(text)).toBe(redacted);
+  expect(redactByShape(text)).toBe(redacted);
 });
 
 test('random tokens are masked', () => {
   const tokens = Array.from({ length: 5000 }, (_, at) => createHash('md5').update(String(at)).digest()).flatMap(
     (bytes) => [bytes.toString('base64url'), bytes.toString('base64'), bytes.toString('hex')],
   );
-  expect(tokens.filter((token) => /\w/.test(redact(token)) || harmlessCode(token))).toEqual([]);
+  expect(tokens.filter((token) => /\w/.test(redactByShape(token)) || harmlessCode(token))).toEqual([]);
 });
 
 test.each(['57P01', '503', 'pool-timeout', 'UND_ERR_CONNECT_TIMEOUT', 'DEPTH_ZERO_SELF_SIGNED_CERT', 'EHOSTUNREACH'])(
@@ -103,9 +111,9 @@ test.each([
     },
     'Unique constraint failed (P2002)',
   ],
-  [{ message: 'Ada', query: 'x', params: ['Ada'], cause: new Error('no credit for Ada') }, 'no credit for …'],
+  [{ message: 'Ada', query: 'x', params: ['Ada'], cause: new Error('failed for Ada') }, 'failed for …'],
 ])("of the driver's error %j, the server's message and code stay", (error, text) => {
-  expect(redactedError(error)).toBe(`Error: ${text}`);
+  expect(redactedError(error, NO_EVIDENCE)).toBe(`Error: ${text}`);
 });
 
 describe("of a validator's error", () => {
@@ -115,21 +123,28 @@ describe("of a validator's error", () => {
 
   test.each([
     ['itself', cause, SENT],
-    ['a quotation', new Error(`Not saved: ${cause.message}`, { cause }), `Not saved: ${SENT}`],
+    ['a quotation', new Error(`Failed: ${cause.message}`, { cause }), `Failed: ${SENT}`],
     ['a quotation of one issue', new Error(issue.message, { cause }), SENT],
     ['an exception of NestJS', Object.assign(new Error(cause.message), { response: cause }), SENT],
     ['one of several', new AggregateError([cause, cause]), SENT],
-  ])('only fields and rules are sent in %s', (_, error, text) => expect(redactedMessage(error)).toBe(text));
+  ])('only fields and rules are sent in %s', (_, error, text) =>
+    expect(redactedMessage(error, NO_EVIDENCE)).toBe(text),
+  );
 
   test('keys that may be data are masked', () => {
     const issues = [{ path: ['scores', 'jane.roe@example.com', 83_749_201], code: 'too_big', message: 'no' }];
-    expect(redactedMessage({ issues })).toBe('validation failed for scores.….… (too_big)');
+    expect(redactedMessage({ issues }, NO_EVIDENCE)).toBe('validation failed for scores.….… (too_big)');
+  });
+
+  test('a key that the schema does not know is masked', () => {
+    const details = [{ type: 'object.unknown', path: ['address', 'nougat'], context: {} }];
+    expect(redactedMessage({ details }, NO_EVIDENCE)).toBe('validation failed for address.… (object.unknown)');
   });
 
   test('other errors with lists and paths keep their message, also if they hold themselves', () => {
     const error = Object.assign(new Error('no such file'), { code: 'ENOENT', path: 'a', details: 'b', errors: [{}] });
     error.errors = Array.from({ length: 100 }, () => error);
-    expect(redactedMessage(error)).toBe('no such file');
+    expect(redactedMessage(error, NO_EVIDENCE)).toBe('no such file');
   });
 });
 
@@ -157,20 +172,23 @@ test.each([
 });
 
 test('a long message is cut, and never inside a secret', () => {
-  expect(redact('word '.repeat(1e6))).toHaveLength(200);
-  expect(redact(`${' '.repeat(9980)}redis://app:hunter2hunter2@cache`)).toBe('…');
+  expect(redactByShape('word '.repeat(1e6))).toHaveLength(200);
+  expect(redactByShape(`${' '.repeat(9980)}redis://app:hunter2hunter2@cache`)).toBe('…');
 });
 
 test('whatever is thrown has a class and a text', () => {
   class OutOfStock extends Error {}
   const hostile = Proxy.revocable({}, {});
   hostile.revoke();
-  expect([new OutOfStock('none'), 'text', null, hostile.proxy].map((one) => redactedError(one))).toEqual([
-    'OutOfStock: none',
-    'Error: text',
-    'Error: null',
-    'Error',
-  ]);
+  expect(
+    [new OutOfStock('failed'), 'timeout', null, hostile.proxy].map((one) => redactedError(one, NO_EVIDENCE)),
+  ).toEqual(['OutOfStock: failed', 'Error: timeout', 'Error: null', 'Error']);
   expect(errorClassOf({ name: 'Ada' })).toBe('Error');
   expect(errorClassOf({ name: 'my secret' })).toBe('Error');
+});
+
+test('a record that was copied into an error gives it neither a class nor a code', () => {
+  expect(errorClassOf(Object.assign(new TypeError('x'), { name: 'Lovelace' }))).toBe('TypeError');
+  expect(errorClassOf(Object.assign(new Error('x'), { name: 'NoSuchBucket' }))).toBe('NoSuchBucket');
+  expect(['nougat', 'Müller', 'timeout'].map(harmlessCode)).toEqual([undefined, undefined, 'timeout']);
 });

@@ -22,7 +22,7 @@ const LISTS = ['issues', 'details', 'inner', 'errors', 'validation', 'validation
 export const fieldsOf = (value: unknown): Fields => Object(value) as Fields;
 
 /** Each shape by the fields that tell it from other objects, and then its path and rule. */
-const SHAPES: readonly (readonly [fields: readonly string[], read: (one: Fields) => [unknown, unknown]])[] = [
+const SHAPES: readonly (readonly [fields: readonly string[], read: (issue: Fields) => [unknown, unknown]])[] = [
   // Mongoose's validators and casts.
   [['kind', 'path', 'properties'], ({ path, kind }) => [path, kind]],
   [['kind', 'path', 'stringValue'], ({ path, kind }) => [path, kind]],
@@ -47,12 +47,14 @@ const SHAPES: readonly (readonly [fields: readonly string[], read: (one: Fields)
   ],
 ];
 
-function issueOf(one: Fields, list: string | undefined): Issue | undefined {
-  const message = one['message'] ?? one['msg'];
-  const [path, rule] = SHAPES.find(([fields]) => fields.every((name) => name in one))?.[1](one) ?? [];
+function issueOf(fields: Fields, list: string | undefined): Issue | undefined {
+  const message = fields['message'] ?? fields['msg'];
+  const [path, rule] = SHAPES.find(([names]) => names.every((name) => name in fields))?.[1](fields) ?? [];
   if (path !== undefined || rule !== undefined) return { path, rule, message };
   // Zod, and any other library that follows Standard Schema.
-  return list === 'issues' && 'path' in one && message ? { path: one['path'], rule: one['code'], message } : undefined;
+  return list === 'issues' && 'path' in fields && message
+    ? { path: fields['path'], rule: fields['code'], message }
+    : undefined;
 }
 
 /** Mongoose has a record of errors, and Sequelize may have a single one. */
@@ -90,10 +92,14 @@ const keysOf = (path: unknown): string[] =>
     .filter((key) => key !== '')
     .map((key) => (isHarmlessWord(key) ? key : '…'));
 
+/** By these rules, Joi, class-validator, Valibot and Superstruct refuse a key that the sender has made up. */
+const UNKNOWN_KEY_RULES: readonly unknown[] = ['object.unknown', 'whitelistValidation', 'strict_object', 'never'];
+
 /** `validation failed for address (regexp), born (min)`. */
 export function formatIssues(issues: readonly Issue[]): string {
   const all = issues.map(({ path, rule }) => {
-    const field = keysOf(path).join('.') || 'the value';
+    const keys = UNKNOWN_KEY_RULES.includes(rule) ? [...keysOf(path).slice(0, -1), '…'] : keysOf(path);
+    const field = keys.join('.') || 'the value';
     return typeof rule === 'string' ? `${field} (${rule})` : field;
   });
   return `validation failed for ${[...new Set(all)].join(', ')}`;

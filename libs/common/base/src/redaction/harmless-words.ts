@@ -1,4 +1,4 @@
-/** The shapes of words that may leave a process. A word of any other shape is masked. */
+/** The shapes that a word must have to leave a process. A word of any other shape is masked, wherever it comes from. */
 const WORD_LENGTH_MAX = 300;
 const DIGITS_MAX = 5;
 
@@ -12,7 +12,7 @@ const SHAPES = [
   // SQLSTATE, and the codes of MongoDB, Prisma, TypeScript, Node, MySQL and SQLite.
   /^(?:\d[\dA-Z]{2}\d[\dA-Z]|E2BIG|[A-Z]{1,2}\d{3,5}|(?:ERR?|SQLITE)_[A-Z\d_]+)$/,
   /^[A-Z][A-Za-z\d]{0,50}(?:Error|Exception)$/,
-  /^(?:[Ii]\/[Oo]|TCP\/IP|SSL\/TLS|and\/or|HTTP\/[\d.]{1,3}|\d{1,3}\/\d{1,3}|(?:application|text)\/(?:json|xml|html|plain))$/,
+  /^(?:[Ii]\/[Oo]|TCP\/IP|Hostname\/IP|SSL\/TLS|and\/or|HTTP\/[\d.]{1,3}|\d{1,3}\/\d{1,3}|(?:application|text)\/(?:json|xml|html|plain))$/,
 ];
 
 const PLAIN = /^(?:\p{Lu}?[\p{Ll}\p{M}]{1,20}|\p{Lu}{1,16}|[\p{Lo}\p{Lm}\p{M}、。，]{1,40})$/u;
@@ -71,11 +71,16 @@ function maskedCore(core: string): string {
 const PUNCTUATED = /^((?:["'`({<#*]|\[(?![\da-f:.]+\]:\d)){0,4})(.*?)(["'`)\]}>.,;:!?*%]{0,6})$/;
 const SIGNS = /^[\p{P}\p{S}]{1,5}$/u;
 
+export function splitPunctuation(word: string): { before: string; core: string; after: string } {
+  const [, before = '', core = word, after = ''] = PUNCTUATED.exec(word) ?? [];
+  return { before, core, after };
+}
+
 /** `line` has single spaces between its words. */
 export function maskUnknownWords(line: string): string {
   const words = line.split(' ').map((word, at, all) => {
     if (word.length > WORD_LENGTH_MAX) return '…';
-    const [, before = '', core = word, after = ''] = PUNCTUATED.exec(word) ?? [];
+    const { before, core, after } = splitPunctuation(word);
     const previous = all[at - 1] ?? '';
     const isHost = /^(?:ENOTFOUND|EAI_AGAIN)$/.test(previous) && ADDRESS.test(`${core}:1`);
     const isModule = /^(?:module|package)$/.test(previous) && core.replace(/^@/, '').split('/').every(isHarmlessWord);

@@ -1,12 +1,15 @@
 /**
- * Prepares the text of an application's error for leaving its process, as one short line. Places that hold data, such
- * as statements and quotations, are removed whole. Of the rest, only words of a harmless shape stay.
+ * Prepares a text of an application for leaving its process, as one short line. Places that hold data, such as
+ * statements and quotations, are removed whole. Of the rest, a word stays only if it has a harmless shape, and if there
+ * is evidence that it is not data.
  */
-import { reasonOf } from './driver-error.js';
-import { isHarmlessWord, maskUnknownWords } from './harmless-words.js';
+import type { Evidence } from './evidence.js';
+import { maskUnknownWords } from './harmless-words.js';
+import { withKnownPaths } from './paths.js';
 import { withoutArguments, withoutQuotedValue, withoutStatement } from './statements.js';
+import { maskUnprovenWords } from './unproven-words.js';
 
-const LENGTH_DEFAULT = 200;
+export const LENGTH_DEFAULT = 200;
 /** Only this much is searched, which bounds the time of the patterns. */
 const SEARCHED_MAX = 2000;
 /** The server's message may follow a long statement. */
@@ -15,7 +18,7 @@ const STATEMENT_MAX = 10_000;
 const SECRET_NAME = String.raw`(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|credentials?|signature|session(?:_?id)?)`;
 /** After these words a quotation names a part of the program or of its schema. Any other one may be data. */
 const NAMES_CODE =
-  /\b(?:reading|setting|property|module|package|relation|column|constraint|table|database|function|type|field|topic|role|for key) $/i;
+  /\b(?:reading|setting|property|attribute|module|package|relation|column|constraint|table|sequence|database|function|type|field|topic|role|for key) $/i;
 /** The name of a missing variable is the commonest reason for a crash at start. */
 const VARIABLE = /^.(?:[A-Z]{1,12}\d?(?:_[A-Z]{1,12})+|PORT|HOST).$/;
 
@@ -38,6 +41,8 @@ const RULES: readonly (readonly [RegExp, string])[] = [
 const QUOTATION = /(?<!\w)(["'`]).*?(?:\1(?!\w)|$)/g;
 /** `exec` and execa quote the command with its arguments, to the end of the line. */
 const COMMAND_LINE = /(Command failed[\w ]{0,30}: \S+) .*/g;
+/** OpenSSL writes `THREAD:error:CODE:LIBRARY:FUNCTION:REASON:FILE:LINE:`, of which only the reason helps. */
+const OPENSSL_ERROR = /(?:\b[\dA-F]{8,20}:)?error:[\dA-F]{8}:[^:\n]{0,60}:\w{0,80}:([\w /-]{1,100})(?::.*)?/g;
 // oxlint-disable-next-line no-control-regex
 const COLOUR = /\u001B\[[\d;]*[A-Za-z]/g;
 
@@ -45,9 +50,21 @@ const COLOUR = /\u001B\[[\d;]*[A-Za-z]/g;
 const cut = (text: string, lengthMax: number): string =>
   text.length > lengthMax ? `${text.slice(0, text.lastIndexOf(' ', lengthMax) + 1)}…` : text;
 
-export function redact(given: string, lengthMax = LENGTH_DEFAULT): string {
+const shorten = (text: string, lengthMax: number): string =>
+  (text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text).toWellFormed();
+
+export function redact(text: string, evidence: Evidence, lengthMax = LENGTH_DEFAULT): string {
+  // Masks make a text shorter, so more than `lengthMax` is judged.
+  const mask = (rest: string): string =>
+    maskUnprovenWords(cut(redactByShape(rest, SEARCHED_MAX), 3 * lengthMax), evidence);
+  return shorten(withKnownPaths(text, evidence, mask), lengthMax);
+}
+
+/** The first step alone. It lets data through that looks like prose, so it is enough only for a name. */
+export function redactByShape(given: string, lengthMax = LENGTH_DEFAULT): string {
   const line = cut(withoutArguments(given.replaceAll(COLOUR, '')), STATEMENT_MAX)
     .replaceAll(COMMAND_LINE, '$1 …')
+    .replaceAll(OPENSSL_ERROR, (_, reason: string) => `SSL error: ${reason.replace('ssl/tls', 'SSL/TLS')}`)
     .replaceAll(/[\s\p{Cc}\p{Cf}]+/gu, ' ')
     .trim();
   const searched = cut(withoutQuotedValue(withoutStatement(line)), SEARCHED_MAX);
@@ -58,54 +75,5 @@ export function redact(given: string, lengthMax = LENGTH_DEFAULT): string {
         ? quotation
         : `${mark}…${mark}`,
   );
-  const text = maskUnknownWords(prose);
-  return (text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text).toWellFormed();
-}
-
-/** The class of any thrown value, such as `TypeError`. Never throws, whatever its getters do. */
-export function errorClassOf(error: unknown): string {
-  try {
-    const { name, constructor } = Object(error) as Partial<Error>;
-    // The `name` of a thrown record may be that of a person.
-    const isError = (typeof name === 'string' && /(?:Error|Exception)$/.test(name)) || 'stack' in Object(error);
-    const names = typeof error === 'object' ? [isError && name, constructor?.name] : [];
-    return names.find((one) => isSpecificClass(one)) ?? 'Error';
-  } catch {
-    return 'Error';
-  }
-}
-
-const isSpecificClass = (name: unknown): name is string =>
-  typeof name === 'string' && /^[A-Z]\w{1,63}$/.test(name) && name !== 'Error' && name !== 'Object';
-
-/** The `code` of an error, unless it may be data. */
-export function harmlessCode(code: unknown): string | undefined {
-  const text = typeof code === 'string' || typeof code === 'number' ? String(code) : '';
-  return /^[\w.-]{1,64}$/.test(text) && isHarmlessWord(text) ? text : undefined;
-}
-
-function describe(error: unknown, lengthMax: number): string {
-  const reason = reasonOf(error);
-  const code = harmlessCode(reason.code);
-  const suffix = code === undefined || reason.message.includes(code) ? '' : ` (${code})`;
-  return redact(reason.message, lengthMax - suffix.length) + suffix;
-}
-
-/** The redacted message; for a driver or ORM, the server's message and code. Never throws. */
-export function redactedMessage(error: unknown, lengthMax = LENGTH_DEFAULT): string {
-  try {
-    return describe(error, lengthMax);
-  } catch {
-    return errorClassOf(error);
-  }
-}
-
-/** `TypeError: x is not a function`, redacted. Never throws. */
-export function redactedError(error: unknown, lengthMax = LENGTH_DEFAULT): string {
-  const name = errorClassOf(error);
-  try {
-    return `${name}: ${describe(error, lengthMax - name.length - 2)}`;
-  } catch {
-    return name;
-  }
+  return shorten(maskUnknownWords(prose), lengthMax);
 }

@@ -1,0 +1,76 @@
+/** Gathers from this process what shows that the words of an error or of a logged line are the program's own. */
+import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
+import { type Evidence, NO_EVIDENCE } from '@muster/base';
+import { fieldsOf, safely } from '../hooks/guards.js';
+import { loadedFiles } from '../hooks/libraries.js';
+import { type Frame, framesOf, isOfAgent, isOfApplication, pathOfFrame } from '../runtime/frames.js';
+import { readAround, readWithImports } from './source-files.js';
+import { cutStatement } from './statement.js';
+
+/** A helper such as `assertFound(order, 'no order')` puts the words a few frames away from the `throw`. */
+const FRAMES_MAX = { ofLibraries: 3, ofApplication: 3 };
+const CAUSES_MAX = 3;
+const CLASSES_MAX = 3;
+const CLASS_LENGTH_MAX = 2000;
+const NAMESAKES_MAX = 3;
+
+const listSettings = (): string[] =>
+  [safely(() => process.cwd()), tmpdir(), ...Object.values(process.env)].filter((value) => value !== undefined);
+
+/** For an error, or for any object with a stack. It reads the stack, which changes what Node prints if it is uncaught. */
+export const gatherEvidence = (error: unknown): Evidence => safely(() => gather(error)) ?? NO_EVIDENCE;
+
+/** For the error of a call, which may still go uncaught. Its stack is not read. */
+export const gatherCallEvidence = (error: unknown): Evidence => ({
+  ...NO_EVIDENCE,
+  statements: safely(() => readClasses(error)) ?? [],
+  isOfServer: true,
+});
+
+function gather(error: unknown): Evidence {
+  const errors = [error];
+  while (errors.length < CAUSES_MAX && fieldsOf(errors.at(-1)).cause) errors.push(fieldsOf(errors.at(-1)).cause);
+  const frames = errors.flatMap((cause) => selectFrames(framesOf(cause)));
+  const excerpts = frames.flatMap((frame) => readAround(frame) ?? []);
+  let files: string[] | undefined;
+  const readFiles = (): string[] => [
+    ...new Set([...excerpts.map(({ text }) => text), ...readWithImports(listPaths(frames))]),
+  ];
+  return {
+    statements: [...excerpts.map(cutStatement), ...errors.flatMap(readClasses)],
+    files: () => (files ??= readFiles()),
+    settings: listSettings,
+  };
+}
+
+/** The frames of libraries count only above the application's, because those below it have merely called it. */
+function selectFrames(frames: readonly Frame[]): Frame[] {
+  const withSource = frames.filter(({ file }) => !file.startsWith('node:') && !isOfAgent(file));
+  const firstOwn = withSource.findIndex(isOfApplication);
+  const ofLibraries = withSource.slice(0, firstOwn < 0 ? undefined : firstOwn).slice(0, FRAMES_MAX.ofLibraries);
+  return [...withSource.filter(isOfApplication).slice(0, FRAMES_MAX.ofApplication), ...ofLibraries];
+}
+
+/** With source maps, a frame may name a file that was not deployed. The loaded files of the same name stand in for it. */
+function listPaths(frames: readonly Frame[]): string[] {
+  const stemOf = (file: string): string => basename(file).replace(/\.\w+$/, '');
+  return frames.flatMap((frame) => {
+    if (readAround(frame) !== undefined) return pathOfFrame(frame.file) ?? [];
+    const compiled = loadedFiles().filter((file) => !file.includes('node_modules'));
+    return compiled.filter((file) => stemOf(file) === stemOf(frame.file)).slice(0, NAMESAKES_MAX);
+  });
+}
+
+/** A class may word its message itself, and a stack leaves out the frames of its constructor. */
+function readClasses(error: unknown): string[] {
+  const sources: string[] = [];
+  let type = error instanceof Error ? (error.constructor as unknown) : undefined;
+  for (
+    ;
+    typeof type === 'function' && type !== Error && sources.length < CLASSES_MAX;
+    type = Object.getPrototypeOf(type)
+  )
+    sources.push(Function.prototype.toString.call(type).slice(0, CLASS_LENGTH_MAX));
+  return sources.filter((source) => !source.endsWith('[native code] }'));
+}

@@ -1,0 +1,110 @@
+/** Reads the program's own source files, and keeps a bounded amount of them. Nothing that is read here leaves the process. */
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { safely } from '../hooks/guards.js';
+import { type Frame, pathOfFrame } from '../runtime/frames.js';
+import { monoMs } from '../runtime/mono-clock.js';
+
+/** A text, and the position in it at which a frame stands. */
+export interface Excerpt {
+  readonly text: string;
+  readonly at: number;
+}
+
+/** A larger file is a bundle, of which only the part around a frame is kept. */
+const WHOLE_BYTES_MAX = 256_000;
+const EXCERPT_BYTES = 32_000;
+/** Reading blocks the application, so this much is read in a minute at most. */
+const READ_BYTES_MAX = 32_000_000;
+const READ_PERIOD_MS = 60_000;
+const KEPT_MAX = { characters: 2_000_000, entries: 1000 };
+const SOURCE_FILE = /(?:\.[cm]?[jt]sx?|[/\\][\w-]+)$/;
+const RELATIVE_IMPORT = /(?:\bfrom |\brequire\()["'](\.\.?(?:\/[^"'\n]{0,200})?)["']/g;
+const IMPORTS_MAX = 24;
+const LINE_FEED = 10;
+
+const kept = new Map<string, Excerpt | undefined>();
+let keptCharacters = 0;
+const period = { endsAtMs: -Infinity, readBytes: 0 };
+
+/** The source around a frame. Undefined if its file cannot be read. */
+export function readAround(frame: Frame): Excerpt | undefined {
+  const { line, column = 1 } = frame;
+  const path = pathOfFrame(frame.file);
+  // `node --eval` has its source in this field, and in no file.
+  const whole = path === undefined ? safely(() => Reflect.get(process, '_eval') as unknown) : readWhole(path);
+  if (typeof whole === 'string') return { text: whole, at: findLineStart(whole, line) + column - 1 };
+  return path === undefined ? undefined : remember(`${path}:${line}:${column}`, () => readExcerpt(path, line, column));
+}
+
+/** Undefined for a bundle, and for a file that cannot be read. */
+export const readWhole = (path: string): string | undefined =>
+  remember(path, () => {
+    const bytes = readBytes(path, WHOLE_BYTES_MAX);
+    return bytes && { text: bytes.toString(), at: 0 };
+  })?.text;
+
+/** The given files, and then those that they import by a relative path, the nearest first. */
+export function readWithImports(paths: readonly string[]): string[] {
+  const texts = new Map(paths.map((path) => [path, readWhole(path) ?? '']));
+  const countMax = texts.size + IMPORTS_MAX;
+  // The loop also visits the entries that it adds.
+  for (const [path, text] of texts)
+    for (const [, specifier = ''] of text.matchAll(RELATIVE_IMPORT)) {
+      if (texts.size >= countMax) return [...texts.values()];
+      const imported = listCandidates(resolve(dirname(path), specifier)).find((file) => readWhole(file) !== undefined);
+      if (imported !== undefined) texts.set(imported, readWhole(imported) ?? '');
+    }
+  return [...texts.values()];
+}
+
+const listCandidates = (path: string): string[] =>
+  /\.[cm]?js$/.test(path)
+    ? [path, path.replace(/js$/, 'ts')]
+    : [`${path}.js`, `${path}.ts`, resolve(path, 'index.js'), resolve(path, 'index.ts')];
+
+function remember(key: string, read: () => Excerpt | undefined): Excerpt | undefined {
+  if (kept.has(key)) return kept.get(key);
+  if (monoMs() >= period.endsAtMs) Object.assign(period, { endsAtMs: monoMs() + READ_PERIOD_MS, readBytes: 0 });
+  if (period.readBytes >= READ_BYTES_MAX) return undefined;
+  const excerpt = safely(read);
+  kept.set(key, excerpt);
+  keptCharacters += excerpt?.text.length ?? 0;
+  for (const [oldestKey, oldest] of kept) {
+    if (keptCharacters <= KEPT_MAX.characters && kept.size <= KEPT_MAX.entries) break;
+    kept.delete(oldestKey);
+    keptCharacters -= oldest?.text.length ?? 0;
+  }
+  return excerpt;
+}
+
+function readBytes(path: string, bytesMax: number): Buffer | undefined {
+  const stats = SOURCE_FILE.test(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
+  if (!stats?.isFile() || stats.size > bytesMax) return undefined;
+  period.readBytes += stats.size;
+  return readFileSync(path);
+}
+
+function readExcerpt(path: string, line: number, column: number): Excerpt | undefined {
+  const bytes = readBytes(path, READ_BYTES_MAX);
+  if (bytes === undefined) return undefined;
+  let lineStart = 0;
+  for (let passed = 1; passed < line; passed++) {
+    lineStart = bytes.indexOf(LINE_FEED, lineStart) + 1;
+    if (lineStart === 0) return undefined;
+  }
+  // A column counts characters, and each of them has up to three bytes.
+  const lead = bytes.toString('utf8', lineStart, lineStart + 3 * column).slice(0, column - 1);
+  const at = lineStart + Buffer.byteLength(lead);
+  const before = bytes.toString('utf8', Math.max(0, at - EXCERPT_BYTES), at);
+  return { text: before + bytes.toString('utf8', at, at + EXCERPT_BYTES), at: before.length };
+}
+
+function findLineStart(text: string, line: number): number {
+  let start = 0;
+  for (let passed = 1; passed < line; passed++) {
+    start = text.indexOf('\n', start) + 1;
+    if (start === 0) return text.length;
+  }
+  return start;
+}
