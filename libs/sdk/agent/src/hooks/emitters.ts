@@ -8,11 +8,19 @@ import { type Method, oncePerClass, wrap } from './guards.js';
 
 type Take = (prototype: object, folder: string) => void;
 
-const wanted: (readonly [module: string, method: string, take: Take])[] = [];
+const wanted: (readonly [method: string, take: (prototype: object) => void])[] = [];
 
 /** Calls `take` at the first instance of each class of that package that defines `method`. */
 export function whenConstructed(module: string, method: string, take: Take): void {
-  if (wanted.push([module, method, take]) === 1) wrap(EventEmitter, 'init', recognising);
+  whenConstructedAnywhere(method, (prototype) => {
+    const folder = Object.hasOwn(prototype, method) ? callingFolderOf(`/node_modules/${module}/`) : undefined;
+    if (folder !== undefined) take(prototype, folder);
+  });
+}
+
+/** Calls `take` at the first instance of each class that defines or inherits `method`, also inside a bundle. */
+export function whenConstructedAnywhere(method: string, take: (prototype: object) => void): void {
+  if (wanted.push([method, take]) === 1) wrap(EventEmitter, 'init', recognising);
 }
 
 const recogniseOnce = oncePerClass(recognise);
@@ -32,13 +40,10 @@ const recognising = (init: Method): Method =>
   };
 
 function hasWantedMethod(emitter: object): boolean {
-  for (const { 1: method } of wanted) if (method in emitter) return true;
+  for (const { 0: method } of wanted) if (method in emitter) return true;
   return false;
 }
 
 function recognise(prototype: object): void {
-  for (const [module, method, take] of wanted) {
-    const folder = Object.hasOwn(prototype, method) ? callingFolderOf(`/node_modules/${module}/`) : undefined;
-    if (folder !== undefined) take(prototype, folder);
-  }
+  for (const [method, take] of wanted) if (method in prototype) take(prototype);
 }

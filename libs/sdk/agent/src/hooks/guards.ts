@@ -88,7 +88,7 @@ export const before = (owner: unknown, name: string | symbol, take: (self: never
 /** Calls `take` with each result of a method. */
 export const after = (
   owner: unknown,
-  name: string,
+  name: string | symbol,
   take: (result: never, self: never, args: unknown[]) => void,
 ): Undo =>
   wrap(

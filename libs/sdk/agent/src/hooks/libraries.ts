@@ -41,8 +41,16 @@ export function wrapExport(file: string, wrapperOf: (original: Method) => Method
 }
 
 /** Calls `patch` once for each copy of `file`, such as `pg/lib/index.js`. */
-export function whenLoaded(file: string, patch: Patch): void {
-  const suffix = suffixOf(file);
+export const whenLoaded = (file: string, patch: Patch): void => patchFiles(suffixOf(file), patch);
+
+/** The same for a file of any package, so that an alias is found too. `patch` has to check whose file it is. */
+export const whenLoadedAnywhere = (file: string, patch: Patch): void =>
+  patchFiles(`/${file}`.replaceAll('/', sep), patch);
+
+/** Undefined unless Node has loaded that file. */
+export const exportsOf = (path: string): unknown => fieldsOf(cache()[path]).exports;
+
+function patchFiles(suffix: string, patch: Patch): void {
   wrapLoader();
   patches.push([suffix, patch]);
   for (const module of Object.values(cache())) apply(module as Module, suffix, patch);

@@ -1,8 +1,11 @@
 /** The version of the application, from which coordinators see deployments. */
-import { readFileSync, realpathSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
-import { type Fields, fieldsOf, safely } from '../hooks/guards.js';
+import { realpathSync } from 'node:fs';
+import { sep } from 'node:path';
+import { safely } from '../hooks/guards.js';
+import { manifestsAbove } from '../hooks/manifests.js';
 import type { AgentOptions } from '../options/options.js';
+
+export { manifestsAbove };
 
 const VERSION = /^[\w.+-]{1,64}$/;
 
@@ -21,13 +24,3 @@ export function versionOf(
 }
 
 export const isVersion = (value: unknown): value is string => typeof value === 'string' && VERSION.test(value);
-
-/** The `package.json` of each folder from `path` upwards. One that is missing or broken has no fields. */
-export function* manifestsAbove(path: string): Generator<{ readonly folder: string; readonly fields: Fields }> {
-  for (let folder = path; ; folder = dirname(folder)) {
-    const file = join(folder, 'package.json');
-    // `trim` also removes a byte order mark.
-    yield { folder, fields: fieldsOf(safely(() => JSON.parse(readFileSync(file, 'utf8').trim()))) };
-    if (folder === dirname(folder)) return;
-  }
-}
