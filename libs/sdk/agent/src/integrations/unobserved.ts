@@ -5,6 +5,8 @@
 import { Server, Socket } from 'node:net';
 import { before, fieldsOf } from '../hooks/guards.js';
 import { loadedFiles } from '../hooks/libraries.js';
+import { declaredPackages } from '../hooks/manifests.js';
+import { unreadLoggers } from './unread-loggers.js';
 
 /** By what the agent misses of them. */
 const PACKAGES = {
@@ -21,6 +23,8 @@ const FOLDER = new RegExp(`/node_modules/(${[...MISSED.keys()].join('|')})/`.rep
 /** Before version 7, Prisma connects from a native engine, unless it is given a driver adapter. */
 const PRISMA_ENGINE = /[/\\]runtime[/\\](?:library|binary)\.js$/;
 const PRISMA_ENGINES = 'PrismaLibraryEngineCache';
+/** Prisma's own adapters, and the package on which those of other makers are built. */
+const PRISMA_ADAPTER = /(?:^|[/\\])@prisma[/\\](?:adapter-|driver-adapter-utils)/;
 /** A second driver may connect to a port after the pool of the first has filled. */
 const READ_MAX = { ports: 32, stacks: 50 };
 
@@ -53,14 +57,20 @@ export function noteUnobserved(what: string): void {
   if (noted.size < NOTED_MAX.entries) noted.add(what.replaceAll(',', '').slice(0, NOTED_MAX.length));
 }
 
-/** Such as `the calls of the package mqtt`. */
-export function unobservedLibraries(): string[] {
-  const files = loadedFiles();
+/** Node does not list an adapter that was imported or bundled, so the application's dependencies count too. */
+function hasPrismaWithoutAdapter(files: readonly string[]): boolean {
   const hasEngine =
     files.some((file) => file.includes('prisma') && PRISMA_ENGINE.test(file)) ||
     Object.getOwnPropertySymbols(globalThis).some(({ description }) => description === PRISMA_ENGINES);
+  return hasEngine && ![...files, ...declaredPackages()].some((name) => PRISMA_ADAPTER.test(name));
+}
+
+/** Such as `the calls of the package mqtt`. */
+export function unobservedLibraries(): string[] {
+  const files = loadedFiles();
   return [
     ...new Set([...noted, ...onStacks, ...files.filter((file) => FOLDER.test(file)).flatMap(missedIn)]),
-    ...(hasEngine ? ['the calls of Prisma without a driver adapter'] : []),
+    ...(hasPrismaWithoutAdapter(files) ? ['the calls of Prisma without a driver adapter'] : []),
+    ...unreadLoggers().map((logger) => `the errors logged with ${logger}`),
   ].sort();
 }

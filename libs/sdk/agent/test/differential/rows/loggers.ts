@@ -47,4 +47,18 @@ export const loggers: Row[] = [
     steps: [...gets('/unreadable', '/lines'), { beat: hasLoggedError }],
     bare: { statuses: [200, 200], stdout: /nest 3.*no rate for EUR.*fatal 2/s },
   },
+  {
+    title: "pino's format strings and custom levels, and a logger behind NestJS's that throws",
+    main: 'main.mjs',
+    source: `import pino from 'pino'; import { Logger } from '@nestjs/common';
+      const log = pino({ base: null, timestamp: false, customLevels: { audit: 70 } }, { write: say });
+      Logger.overrideLogger({ log() {}, warn() {}, error(text) { log.error(text); throw new RangeError('no transport'); } });
+      serve((request, response) => {
+        log.audit('%s has paid %d%%', 'jane', 7); log.info('%o', { toJSON: () => (say('toJSON'), 1) }); log.error('%s', { toString: () => (say('toString'), 'text') });
+        try { Logger.error('failed'); } catch (thrown) { sayError(thrown); }
+        response.end();
+      });`,
+    steps: [...gets('/'), { beat: hasLoggedError }],
+    bare: { statuses: [200], stdout: /jane has paid 7%.*toJSON.*toString.*failed.*no transport/s },
+  },
 ];

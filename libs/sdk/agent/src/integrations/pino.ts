@@ -1,0 +1,63 @@
+/**
+ * Sees the records of pino where it turns them into JSON. The methods of its levels stay as they are, because plugins
+ * such as pino-caller count the frames between those and the application.
+ */
+import { dirname, join } from 'node:path';
+import { before, type Fields, fieldsOf, isFunction, type Method, onChannel } from '../hooks/guards.js';
+import { exportsOf, whenLoadedAnywhere, wrapExport } from '../hooks/libraries.js';
+import { errorsIn, fieldOf, noteAmong, type Severity, severityOf } from './log-calls.js';
+import { noteUnreadLogger } from './unread-loggers.js';
+
+interface Logger {
+  readonly levels: { readonly labels: Readonly<Record<number, string>>; readonly values: Fields };
+}
+
+const CHANNEL = 'tracing:pino_asJson:start';
+/** Older versions copy the fields of an error before they write it. */
+const MAJOR_MIN = 7;
+
+/** The latest message into which pino has put arguments, and its format string. */
+const latest: { message: unknown; format: unknown } = { message: undefined, format: undefined };
+
+const keepingFormat = (interpolate: Method): Method =>
+  function (format, values, options) {
+    const message = interpolate(format, values, options);
+    if (message !== format) {
+      latest.message = message;
+      latest.format = format;
+    }
+    return message;
+  };
+
+/** A custom level may have taken the number of `warn` or `error`. Their lines look alike, so only `Error` objects count. */
+const severityAt = ({ levels: { labels, values } }: Logger, level: number): Severity | undefined =>
+  severityOf(labels[level]) ?? (level === values.error || level === values.warn ? 'warning' : undefined);
+
+function noteRecord(logger: Logger, { 0: record, 1: message, 2: level }: ArrayLike<unknown>): void {
+  const severity = severityAt(logger, level as number);
+  // For each 5xx, pino-http logs the response with an error of its own making.
+  if (severity === undefined || fieldOf(record, 'res') !== undefined) return;
+  noteAmong([message === latest.message ? latest.format : message, ...errorsIn(record)], severity);
+}
+
+/** Version 9.10 has added the channel. */
+function hasChannel(version: string): boolean {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  return major > 9 || (major === 9 && minor >= 10);
+}
+
+function patchWithoutChannel({ version, symbols }: Fields, path: string): void {
+  const { asJsonSym } = fieldsOf(symbols);
+  if (typeof version !== 'string' || typeof asJsonSym !== 'symbol' || hasChannel(version)) return;
+  // From version 6 on, that file exports a function which makes an empty heir of the prototype that all loggers share.
+  const shared = exportsOf(join(dirname(path), 'lib', 'proto.js'));
+  const prototype: unknown = isFunction(shared) ? Object.getPrototypeOf((shared as Method)()) : shared;
+  if (parseInt(version) >= MAJOR_MIN) before(prototype, asJsonSym, noteRecord);
+  else noteUnreadLogger(`pino ${version}`, { name: 'pino', prototype, method: asJsonSym });
+}
+
+export function observePino(): void {
+  onChannel(CHANNEL, (call: { instance: Logger; arguments: IArguments }) => noteRecord(call.instance, call.arguments));
+  whenLoadedAnywhere('pino.js', patchWithoutChannel);
+  wrapExport('quick-format-unescaped/index.js', keepingFormat);
+}
