@@ -2,6 +2,7 @@
  * Sees the entries of winston 3. Every way to log ends in `write` of a logger that is no child. That call is always
  * synchronous, while formats and transports may get the entry later.
  */
+import { types } from 'node:util';
 import { whenConstructedAnywhere } from '../hooks/emitters.js';
 import { before, fieldsOf, isFunction } from '../hooks/guards.js';
 import { whenLoadedAnywhere } from '../hooks/libraries.js';
@@ -43,10 +44,14 @@ function stackOf(entry: unknown): unknown {
   return typeof stack === 'string' ? stack : fieldOf(stack, '0');
 }
 
+/** Each line of any level passes here. The symbol is read directly, which is faster, because winston has set it itself. */
+const levelOf = (entry: unknown): unknown =>
+  types.isProxy(entry) ? undefined : ((entry as Record<symbol, unknown>)[LEVEL] ?? fieldOf(entry, 'level'));
+
 function noteEntry(logger: object, { 0: entry }: unknown[]): boolean {
   const given = uncopied ?? entry;
   uncopied = undefined;
-  const level = fieldOf(entry, LEVEL) ?? fieldOf(entry, 'level');
+  const level = levelOf(entry);
   const severity = severityOf(level);
   if (severity === undefined || !isWritten(logger, level as string)) return false;
   if (isError(given)) return noteAmong([given], severity);
