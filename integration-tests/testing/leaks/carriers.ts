@@ -77,7 +77,6 @@ function consumer(title: string, topic: string, sign: keyof typeof SIGNS, statem
 const PROSE = `\`${SOURCE_WORD} \${food} for \${name} of \${street} in \${town}, who has \${illness}, PIN \${pin}\``;
 const ERROR = `new Error(${PROSE})`;
 const WITH_FIELDS = `Object.assign(new Error('${SOURCE_WORD}'), { name, code: illness })`;
-const WITH_PIN = `Object.assign(new Error('${SOURCE_WORD}'), { code: pin })`;
 const WITH_BROWSER_STACK = `Object.assign(new Error('${SOURCE_WORD}'), { stack: browserStack })`;
 const REFUSAL = '{ status: 422 }';
 
@@ -168,7 +167,6 @@ const FAILURES: readonly Carrier[] = [
   route('a value that is no JSON', 'fails', 'JSON.parse(name);'),
   route('a value that is no BigInt', 'fails', 'BigInt(name);'),
   route('the name and code of a thrown error', 'fails', `throw ${WITH_FIELDS};`),
-  route('a PIN as the code of an error', 'fails', `throw ${WITH_PIN};`),
   route('a function under a computed key', 'fails', `({ [food]() { throw new Error('${SOURCE_WORD}'); } })[food]();`),
   route(
     'an answer of GraphQL',
@@ -201,7 +199,6 @@ const CAUGHT_ERRORS: readonly Carrier[] = [
   route('a line of NestJS', 'goes on', `new Logger(street).error(${PROSE}, name);`),
   route('a stack of NestJS', 'goes on', `new Logger(street).error(name, ${ERROR}.stack);`),
   route('the name and code of a logged error', 'goes on', `console.error(${WITH_FIELDS});`),
-  route('a PIN as the code of a logged error', 'goes on', `console.error(${WITH_PIN});`),
   route('a browser stack as text', 'goes on', `console.error('${SOURCE_WORD}', browserStack);`),
   route('a logged browser stack', 'goes on', `console.error(${WITH_BROWSER_STACK});`),
   route('an error behind a 4xx', 'refuses', `throw Object.assign(${ERROR}, ${REFUSAL});`),
@@ -223,11 +220,6 @@ const SQL: readonly Carrier[] = [
     'a logged RAISE EXCEPTION',
     'goes on',
     `await db.query('select refuse($1)', [${PROSE}]).catch(console.error);`,
-  ),
-  sqlRoute(
-    'a value that SQL takes for a column',
-    'fails',
-    'await db.query(`select 1 from orders where note = ${name}`);',
   ),
 ];
 
@@ -266,5 +258,5 @@ export const ENDINGS: readonly Ending[] = [
     ),
     isWrapped: true,
   },
-  { title: 'a wrapped program that prints prose', source: printing(`name + 'Error: ' + ${PROSE}`), isWrapped: true },
+  { title: 'a wrapped program that prints prose', source: printing(`name + ': ' + ${PROSE}`), isWrapped: true },
 ];

@@ -6,7 +6,7 @@ import type { Customer } from './customers.js';
 
 const browserStackOf = ({ name, street, food, illness, pin }: Customer): string =>
   [
-    `${name}Error: no ${food} for ${name}`,
+    `TypeError: no ${food} for ${name}`,
     `    at ${illness} (https://shop.example/${street}/${name}:${pin}:7)`,
     `    at https://shop.example/reset/${food}.js?pin=${pin}:1:1`,
   ].join('\n');

@@ -1,6 +1,7 @@
 export { listenHost, unmappedIp, urlHost } from './addresses.js';
 export { type BackOff, backOffMs, jitteredBackOffMs } from './back-off.js';
 export { isHarmlessWord } from './redaction/harmless-words.js';
+export { isSwitchedOff } from './is-switched-off.js';
 export { jsonIn } from './json-in.js';
 export { LogThrottle } from './log-throttle.js';
 export { savedText, withLineFeeds } from './saved-text.js';
@@ -26,6 +27,7 @@ export {
   errorClassOf,
   harmlessCode,
   hasShapeOfCode,
+  isOrdinaryWord,
   redactedError,
   redactedMessage,
 } from './redaction/redacted-error.js';

@@ -20,12 +20,18 @@ test('the errors behind an error page and behind the refusal of a middleware are
     'main.mjs': `import express from 'express';
       class TokenExpiredError extends Error { status = 401; }
       express().engine('html', () => {}).get('/page', (_, to) => to.render('gone.html'))
-        .use('/secret', (_, __, next) => next(new TokenExpiredError('token of jane')))
+        .use('/secret', ({ query }, _, next) => next(new TokenExpiredError('token of ' + query.who)))
         .use((error, _, to, __) => to.status(error.status ?? 200).end()).listen(0, '127.0.0.1');`,
   });
-  await ask(program, '/page', '/secret');
+  await ask(program, '/page', '/secret?who=jane');
   expect(await errorsOf(program, 'GET /page')).toEqual([
-    { source: 'thrown', name: 'Error', at: expect.stringContaining('main.mjs:3'), n: 1 },
+    {
+      source: 'thrown',
+      name: 'Error',
+      message: expect.stringContaining('Failed to lookup view "…"'),
+      at: expect.stringContaining('main.mjs:3'),
+      n: 1,
+    },
   ]);
   expect(await errorsOf(program, 'GET /secret')).toMatchObject([
     { name: 'TokenExpiredError', n: 0, refused: { n: 1, status: 401 } },

@@ -50,7 +50,7 @@ test('an error that stands in for another quotes that one', async () => {
     'main.mjs': `import express from 'express';
       express().set('env', 'test').get('/cause', () => { throw Object.assign(new Error('sorry', { cause: ${ERROR} }), { status: 500 }); })
         .get('/call', async () => {
-          const [stop, reason] = [new AbortController(), Object.assign(new Error('enough'), { name: 'AbortError' })];
+          const [stop, reason] = [new AbortController(), Object.assign(new Error('deadline exceeded'), { name: 'AbortError' })];
           reached = () => stop.abort(reason);
           await fetch('http://127.0.0.1:' + port + '/never', stop).catch(() => {});
           throw new Error('sorry');
@@ -59,7 +59,10 @@ test('an error that stands in for another quotes that one', async () => {
   });
   await ask(program, '/cause', '/call');
   expect((await failuresOf(program, '/cause')).handled).toMatchObject({ source: 'cause', error: SENT });
-  expect((await failuresOf(program, '/call')).handled).toMatchObject({ source: 'call', error: 'AbortError: enough' });
+  expect((await failuresOf(program, '/call')).handled).toMatchObject({
+    source: 'call',
+    error: 'AbortError: deadline exceeded',
+  });
 });
 
 test('an error that a middleware of Koa catches is seen after the first 500', async () => {

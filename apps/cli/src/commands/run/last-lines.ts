@@ -25,6 +25,7 @@ const QUERY_BLOCK = /(Failed query: |^params: )[^]*?(?=\n {4}at |(?![^]))/gm;
 const STATEMENT_EXCERPT = /^LINE \d+: .*/gm;
 /** Python prints the source of a frame below its place, and Node below the place and above a caret. */
 const PRINTED_SOURCE = /(?<=^ {2}File ".*", line \d+.*\r?\n)(?: {4}.*\r?\n)+|(?<=^\S.*:\d+\r?\n).*(?=\r?\n\s*\^)/gm;
+const PYTHON_FRAME = /^ {2}File ".*", line \d+.*\r?\n {4}/m;
 const PRINTED_SOURCES_MAX = 3;
 /** A shorter phrase is in any large program by chance. */
 const COMPILED_WORDS = 3;
@@ -39,7 +40,8 @@ export function quoteLastLines(stderr: string, source: ProgramSource): string {
     const [lead = '', errorClass = '', joint = ''] = ERROR_LINE.exec(line) ?? [];
     const message = line.slice(lead.length);
     const start = errorClass.slice(-CLASS_LENGTH_MAX) + joint;
-    const evidence = { ...source, statements: [...printed, ...findCompiledPhrases(message, source)] };
+    const statements = [...printed, ...findCompiledPhrases(message, source)];
+    const evidence = { ...source, statements, hasPlace: PYTHON_FRAME.test(text) };
     return start + redact(message, evidence, lengthMax - start.length);
   };
   return lines.map(quote).join(JOINT);

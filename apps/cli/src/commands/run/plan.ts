@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AgentOptions } from '@muster/agent';
-import { urlHost } from '@muster/base';
+import { isSwitchedOff, urlHost } from '@muster/base';
 import { ConfigError, coordinatorSource, loadConfig, savedText, sections, variableOf } from '@muster/config';
 import { isCheckUrl } from '@muster/contracts';
 import { bindHostFor, hostTowards, isHost, plainHost } from '@muster/net';
@@ -70,7 +70,7 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
       coordinators: coordinatorSource(coordinators),
       token: tokenOf(context, flags),
       tls: tlsOf(context, flags),
-      errorMessages: flags.errorMessages,
+      errorMessages: isSwitchedOff(variableOf(env, 'MUSTER_ERROR_MESSAGES')) ? false : flags.errorMessages,
       // This process does nothing that could block its loop.
       worker: false,
     },

@@ -7,6 +7,8 @@ export interface Evidence {
   readonly files: () => readonly string[];
   /** The values of the program's settings, and its folders. They vouch for hosts and for the start of a path. */
   readonly settings: () => readonly string[];
+  /** True if the place that has written the text is known, and its source was read. */
+  readonly hasPlace?: boolean;
   /** True if a server or its driver has written the text, and not the application. */
   readonly isOfServer?: boolean;
 }

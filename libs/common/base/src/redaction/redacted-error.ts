@@ -5,7 +5,7 @@ import { isHarmlessWord } from './harmless-words.js';
 import { LENGTH_DEFAULT, redact } from './redact.js';
 import { isListedWord } from './technical-words.js';
 
-const PLAIN_WORD = /^\p{Lu}?\p{Ll}+$/u;
+const PLAIN_WORD = /^(?:\p{Lu}?\p{Ll}+|\p{Lu}+)$/u;
 
 /** The class of any thrown value, such as `TypeError`. Never throws, whatever its getters do. */
 export function errorClassOf(error: unknown): string {
@@ -31,9 +31,11 @@ const isSpecificClass = (name: unknown): name is string =>
 /** The `code` of an error, unless it may be data. A plain word may be, unless it is a technical one. */
 export function harmlessCode(code: unknown): string | undefined {
   const text = typeof code === 'string' || typeof code === 'number' ? String(code) : '';
-  const mayBeData = PLAIN_WORD.test(text) && !isListedWord(text);
-  return hasShapeOfCode(text) && !mayBeData ? text : undefined;
+  return hasShapeOfCode(text) && !isOrdinaryWord(text) ? text : undefined;
 }
+
+/** True for a single word that is neither technical nor shaped like a name in code. */
+export const isOrdinaryWord = (word: string): boolean => PLAIN_WORD.test(word) && !isListedWord(word);
 
 export const hasShapeOfCode = (text: string): boolean => /^[\w.-]{1,64}$/.test(text) && isHarmlessWord(text);
 

@@ -7,81 +7,83 @@
 const TERMS = `
   abandoned abort aborted aborting acl acquire acquiring addrinfo administrator algorithm allocate allocation altnames
   amqp argument arguments array assertion assignment async attribute auth authenticate authenticated authentication
-  authorization authorized backend bigint boolean breaker broker brokers buffer bytes callable callback canceled
-  canceling cancelled cannot cert certificate certificates checksum chmod chown cipher circuit circular cluster
-  clusterdown commit compression concurrent config configuration configure configured connect connected connecting
-  connection connections constructor coordinator copyfile corrupt corrupted cpu credentials crossslot cursor database
-  dataset datasource deadline deadlock declared decode decrypt decryption defined denied dependencies dependency
-  deprecated dereference descriptor deserialize destroyed destructure dial directory disabled disconnect disconnected
-  disk dns dup duplicate econnaborted encode encoding encryption endpoint enum eof errno error errors evalsha exceed
-  exceeded exceeds exception execabort exhausted exist exists expired fail failed failing fails failure failures fatal
-  fetch forbidden fsync function gateway getaddrinfo goroutine graphql grpc handler handshake heap heartbeat hostname
-  http https hung illegal incompatible incorrect initialization initialize initialized instantiate insufficient
-  integer interrupted invalid invocation invoke io ip issuer iterable json jsonb jwt kafka listener listeners
-  localhost login logon lookup lstat malformed masterdown maxmemory memory metadata migration migrations misconf
-  misconfigured mismatch missing mkdir mkdtemp mongo mongodb mysql nan nextval nil noauth nonetype noperm noscript
-  null numeric offline offset oom opendir openssl operand operation operations overflow overloaded panic parameter
-  parameters parse parser parsing partition partitions payload permission permissions permitted pointer postgres
-  postgresql precondition prisma privilege privileges protocol proxy queries query querying queue quota rabbitmq rdb
-  readlink readonly realpath rebalance rebalancing reconnect reconnecting recursion redirections redis referenced
-  refused regex regexp rejected replica replicas replication reset resolve resolved retries retry retrying revoked
-  rmdir rollback routines rpc runtime sasl scandir scheme scram segmentation serialization serialize server servers
-  shutdown shutting signature smtp socket spawn sql sqlite ssl sslv3 stack subscribers subscriptable superuser syntax
-  syscall tcp terminated terminating throttled throttling timed timeout timeouts timestamp tls tlsv1 token traceback
-  transaction transactions truncated tryagain tuple udp unable unauthenticated unauthorized unavailable uncaught
-  undefined unexpected unexpectedly unhandled unimplemented unknown unlink unprocessable unreachable unrecognized
-  unresolved unsupported unterminated upstream uri url utf8 uuid validate validation varchar variable verification
-  verify violated violates violation writable writeable wrongpass wrongtype`;
+  authorization authorized backend bigint boolean breaker broker brokers buffer busygroup bytes callable callback
+  canceled canceling cancelled cannot cert certificate certificates checksum chmod chown cipher circuit circular
+  cluster clusterdown commit compression concurrent config configuration configure configured connect connected
+  connecting connection connections constructor coordinator copyfile corrupt corrupted cpu credentials crossslot
+  cursor database dataset datasource deadline deadlock declared decode decrypt decryption defined denied dependencies
+  dependency deprecated dereference descriptor deserialize destroyed destructure dial directory disabled disconnect
+  disconnected disk dns dup duplicate econnaborted encode encoding encryption endpoint enum eof err errno error errors
+  evalsha exceed exceeded exceeds exception execabort exhausted exist exists expired fail failed failing fails failure
+  failures fatal fetch forbidden fsync function gateway getaddrinfo goroutine graphql grpc handler handshake heap
+  heartbeat hostname http https hung illegal incompatible incorrect initialization initialize initialized instantiate
+  insufficient integer interrupted invalid invocation invoke io ip issuer iterable json jsonb jwt kafka listener
+  listeners localhost login logon lookup lstat malformed masterdown maxmemory memory metadata migration migrations
+  misconf misconfigured mismatch missing mkdir mkdtemp mongo mongodb mysql nan nextval nil noauth nogroup nonetype
+  noperm noreplicas noscript null numeric offline offset oom opendir openssl operand operation operations overflow
+  overloaded panic parameter parameters parse parser parsing partition partitions payload permission permissions
+  permitted pointer postgres postgresql precondition prisma privilege privileges protocol proxy queries query querying
+  queue quota rabbitmq rdb readlink readonly realpath rebalance rebalancing reconnect reconnecting recursion
+  redirections redis referenced refused regex regexp rejected replica replicas replication reset resolve resolved
+  retries retry retrying revoked rmdir rollback routines rpc runtime sasl scandir scheme scram segmentation
+  serialization serialize server servers shutdown shutting signature smtp socket spawn sql sqlite ssl sslv3 stack
+  subscribers subscriptable superuser syntax syscall tcp terminated terminating throttled throttling timed timeout
+  timeouts timestamp tls tlsv1 token traceback transaction transactions truncated tryagain tuple udp unable
+  unauthenticated unauthorized unavailable uncaught undefined unexpected unexpectedly unhandled unimplemented unknown
+  unlink unprocessable unreachable unrecognized unresolved unsupported unterminated upstream uri url utf8 uuid
+  validate validation varchar variable verification verify violated violates violation writable writeable wrongpass
+  wrongtype`;
 
 /** Everyday words, which count only in a phrase that has one of the terms. */
 const COMMON = `
   a about above accept accepted accepting access accessed accessing account acquired across action active actual add
   added address addresses after again against alert all allow allowed already also always ambiguous an and another
   answer answered any api application applied are aren't arg args as assign assigned at attempt attempted attempting
-  attempts available await bad based be because been before begin being below between bind binding block blocked
-  blocks body both bound bounds broken bucket busy but by byte ca cache call called calling calls can can't capacity
-  cast cause caused chain change changed channel character characters check checks class clause cleared client
-  clients close closed closing code collection column columns command commands complete completed condition conflict
-  conflicting conflicts constant constraint consumer contain contains content context controller conversion convert
-  converted converting copy correct could couldn't count create created creating current currently data date default
-  delete deleted deleting depth destination detail details detected device dict did didn't different divide division
-  do document does doesn't don't down driver drop dropped due during each either element email embedded empty enable
-  enabled encountered end ended engine enough ensure entity entries entry environment equal establish established
-  establishing even event exchange execute executed executing execution exit exited expect expected expecting expire
-  export expression external extra false fault few field fields file files find finished first flag float for forced
-  foreign format formatted found from full func further geo get getting given go gone got greater greeting group guard
-  had handle hang has have header headers held holding host hosts how id identifier idle if ignored implemented import
-  imported in include included index indexes input insert inside installed instance instead int interface internal
-  interval into is isn't it item its java job js keep key keys killed kind knex know known large larger last later
-  leader least left length less level like limit limits line list listen listening load loaded loading local locally
-  lock locked locking locks log long longer loop lost low made main make many map match matched matches matching max
-  maximum member message messages method milliseconds minimum minutes mode modify module monitor more moved ms
-  multiple must name named names near need needed needs negative nest network never new next no node nodes non none
-  not npm number object obtain occur occurred of off on one only open opened opening operator option options or order
-  other out output outside over owner package packet packets pair parent part partial pass passed password path
-  pattern peer pending per perform performed persist pg pipe please pool port position possible prepared present
-  previous primary probably problem procedure process processed processing producer progress properties property
-  provide provided provider publish publishers python range rate reach reached read reading ready reason receive
-  received receiving record records recovery redirects refer reference regular relation release released remaining
-  remote remove rename reply repository request requested requests require required requires reserved resource
-  resources respond responded responding response restart restarting result results return returned role rolled root
-  route row rows rule run running same save saved saving schema scope script second seconds secret secure security
-  select selection self send sending sent sequence service session set setting settings should side signal signed size
-  slice slot slots slow small snapshots so some sorry source space specified start started starting startup state
-  statement status still stop stopped storage store str stream string structure success successful such supplied
-  support supported sure sync system table tables target task template temporarily temporary text than that the then
-  there these they this thread through time times to too topic topics transacting transport tried trigger true trusted
-  try trying type types under unique until up update updating upgrade upload usage use used user username using valid
-  value values varying version via view views wait waiting want warning was wasn't were when where whether which while
-  with within without won't worker would write writes writing written wrong yet you your zero zone`;
+  attempts available await bad based be because been before begin beginning being below between bind binding block
+  blocked blocks body both bound bounds broken bucket busy but by byte ca cache call called calling calls can can't
+  capacity cast cause caused chain change changed channel character characters check checks class clause cleared
+  client clients close closed closing code collection column columns command commands complete completed condition
+  conflict conflicting conflicts constant constraint consumer contain contains content context controller conversion
+  convert converted converting copy correct could couldn't count create created creating current currently data date
+  default delete deleted deleting depth destination detail details detected device dict did didn't different divide
+  division do document does doesn't don't down driver drop dropped due during each either element email embedded empty
+  enable enabled encountered end ended engine enough ensure entity entries entry environment equal establish
+  established establishing even event exchange execute executed executing execution exit exited expect expected
+  expecting expire export expression external extra false fault few field fields file files find finished first flag
+  float for forced foreign format formatted found from full func further geo get getting given go gone got greater
+  greeting group guard had handle hang has have header headers held holding host hosts how id identifier idle if
+  ignored implemented import imported in include included index indexes input insert inside installed instance instead
+  int interface internal interval into is isn't it item its java job js keep key keys killed kind knex know known
+  large larger last later leader least left length less level like limit limits line list listen listening load loaded
+  loading local locally lock locked locking locks log long longer loop lost low made main make many map match matched
+  matches matching max maximum member message messages method milliseconds minimum minutes mode modify module monitor
+  more moved ms multiple must name named names near need needed needs negative nest network never new next no node
+  nodes non none not npm number object obtain occur occurred of off on one only open opened opening operator option
+  options or order other out output outside over owner package packet packets pair parent part partial pass passed
+  password path pattern peer pending per perform performed persist pg pipe please pool port position possible prepared
+  present previous primary probably problem procedure process processed processing producer progress properties
+  property provide provided provider publish publishers python range rate reach reached read reading ready reason
+  receive received receiving record records recovery redirects refer reference regular relation release released
+  remaining remote remove rename reply repository request requested requests require required requires reserved
+  resource resources respond responded responding response restart restarting result results return returned role
+  rolled root route row rows rule run running same save saved saving schema scope script second seconds secret secure
+  security select selection self send sending sent sequence service session set setting settings should side signal
+  signed size slice slot slots slow small snapshots so some sorry source space specified start started starting
+  startup state statement status still stop stopped storage store str stream string structure success successful such
+  supplied support supported sure sync system table tables target task template temporarily temporary text than that
+  the then there these they this thread through time times to too topic topics transacting transport tried trigger
+  true trusted try trying type types under unique until up update updating upgrade upload usage use used user username
+  using valid value values varying version via view views wait waiting want warning was wasn't were when where whether
+  which while with within without won't worker would write writes writing written wrong yet you your zero zone`;
 
-/** The system's error codes. A shape cannot tell them from a name in capitals. */
+/** The error codes of the system, and those of libraries that look like them. A shape cannot tell them from a name in capitals. */
 const SYSTEM_CODES = `
-  E2BIG EACCES EADDRINUSE EADDRNOTAVAIL EAGAIN EALREADY EAUTH EBADF EBUSY ECANCELED ECONNABORTED ECONNECTION ECONNREFUSED
-  ECONNRESET EDQUOT EEXIST EENVELOPE EFAULT EFBIG EHOSTDOWN EHOSTUNREACH EINTR EINVAL EIO EISDIR ELOOP EMFILE EMSGSIZE
-  ENAMETOOLONG ENETDOWN ENETUNREACH ENFILE ENOBUFS ENODATA ENODEV ENOENT ENOMEM ENOSPC ENOSYS ENOTCONN ENOTDIR ENOTEMPTY
-  ENOTFOUND ENOTSUP ENXIO EPERM EPIPE EPROTO ERANGE EROFS ESERVFAIL ESOCKET ESOCKETTIMEDOUT ESRCH ESTALE ETIMEDOUT
-  ETIMEOUT ETXTBSY EXDEV EAI_AGAIN SIGABRT SIGBUS SIGILL SIGINT SIGKILL SIGSEGV SIGTERM`;
+  E2BIG EACCES EADDRINUSE EADDRNOTAVAIL EAGAIN EAI_AGAIN EALREADY EAUTH EBADF EBUSY ECANCELED ECONNABORTED ECONNECTION
+  ECONNREFUSED ECONNRESET EDNS EDQUOT EENVELOPE EEXIST EFAULT EFBIG EHOSTDOWN EHOSTUNREACH EINTR EINVAL EIO EISDIR
+  ELOGIN ELOOP EMESSAGE EMFILE EMSGSIZE ENAMETOOLONG ENETDOWN ENETUNREACH ENFILE ENOBUFS ENODATA ENODEV ENOENT ENOMEM
+  ENOSPC ENOSYS ENOTCONN ENOTDIR ENOTEMPTY ENOTFOUND ENOTSUP ENXIO EOPENBREAKER EPERM EPIPE EPROTO EPROTOCOL ERANGE
+  EREFUSED EREQUEST EROFS ESERVFAIL ESOCKET ESOCKETTIMEDOUT ESRCH ESTALE ESTREAM ETIMEDOUT ETIMEOUT ETLS ETXTBSY EXDEV
+  SIGABRT SIGBUS SIGILL SIGINT SIGKILL SIGSEGV SIGTERM`;
 
 /** Everyday words that are technical side by side. */
 const PHRASES: ReadonlySet<string> = new Set([

@@ -5,6 +5,7 @@ const evidenceOf = (statement: string, file = '', settings: string[] = []): Evid
   statements: [statement],
   files: () => [file, statement],
   settings: () => settings,
+  hasPlace: true,
 });
 
 test.each([

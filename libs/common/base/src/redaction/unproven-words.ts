@@ -31,13 +31,14 @@ const STATUS = /^[1-5]\d\d$/;
 const BEFORE_STATUS = /^(?:status|code|http|answered|responded|returned|with)$/i;
 /** The word after one of these names a part of a schema or of a program. */
 const BEFORE_NAME =
-  /^(?:column|relation|table|constraint|sequence|collection|index|database|function|procedure|topic|role|module|package)$/i;
+  /^(?:column|relation|table|constraint|sequence|collection|index|database|function|procedure|topic|role)$/i;
 /** SQLite names a column without quotation marks. */
 const BEFORE_COLUMN = /^(?:such column|constraint failed|column named)$/;
 const BEFORE_HOST_OR_PORT = /^(?:ENOTFOUND|EAI_AGAIN|port)$/;
 /** After these, V8 and Python quote a property. A computed one is data. */
 const BEFORE_PROPERTY = /^(?:reading|setting|property|attribute)$/;
-const IDENTIFIER = /[a-z\d][A-Z]|\w[._]\w/;
+const BEFORE_MODULE = /^(?:module|package)$/;
+const IDENTIFIER = /[a-z\d][A-Z]|\w[._(]\w/;
 const NO_TOKEN: Token = { before: '', core: '', after: '' };
 
 /** `line` has been redacted by the shape of its words, and has single spaces between them. */
@@ -106,10 +107,10 @@ class WordJudge {
     return this.evidence.settings().some((value) => value.includes(host));
   }
 
-  /** True for a property, or for a name such as `order.total`, that the program's files use. */
+  /** True for a property, a module, or a name such as `order.total`, that the program's files use. */
   private isNameInFiles(previous: Token, { core }: Token): boolean {
     const isProperty = BEFORE_PROPERTY.test(previous.core);
-    if (!isProperty && !IDENTIFIER.test(core)) return false;
+    if (!isProperty && !BEFORE_MODULE.test(previous.core) && !IDENTIFIER.test(core)) return false;
     return this.evidence.files().some((file) => file.includes(isProperty ? `.${core}` : core));
   }
 
@@ -117,9 +118,10 @@ class WordJudge {
   private isNamed(at: number): boolean {
     const [previous, { before, core }] = [this.tokenAt(at - 1), this.tokenAt(at)];
     if (BEFORE_HOST_OR_PORT.test(previous.core)) return true;
-    // Without any source, as for an error in a GraphQL answer, the property is all that points to the bug.
-    if (BEFORE_PROPERTY.test(previous.core)) return this.evidence.files().length === 0;
     const isQuoted = /["'`]/.test(before);
+    // Without a place, as for an error in a GraphQL answer, the property or module is all that points to the bug.
+    if (BEFORE_PROPERTY.test(previous.core) || BEFORE_MODULE.test(previous.core))
+      return isQuoted && this.evidence.hasPlace !== true;
     const lead = `${this.tokenAt(at - 2).core} ${previous.core}`;
     if (BEFORE_COLUMN.test(lead) || (lead === 'for key' && isQuoted)) return true;
     return BEFORE_NAME.test(previous.core) && (isQuoted || IDENTIFIER.test(core) || this.evidence.isOfServer === true);

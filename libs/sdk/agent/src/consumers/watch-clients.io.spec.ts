@@ -134,7 +134,7 @@ else {
         await eventually(
           'it fails',
           live,
-          (it) => /^200 .*has failed \d+ times: cannot parse order 7/.test(it),
+          (it) => /^200 .*has failed \d+ times: cannot parse order …/.test(it),
           LIMIT_MS,
         );
         isMended = true;

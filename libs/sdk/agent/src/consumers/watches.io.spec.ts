@@ -52,9 +52,9 @@ test.each([7, '7', 7n])('the port takes the offset %p, and leaves no check or ti
   const { watches, after } = watching();
   const port = watches.port('billing', {});
   watches.port('billing', {}).assigned([]);
-  for (let attempt = 0; attempt < 3; attempt++) port.failed({ ...AT, offset }, { message: 'no such customer' });
+  for (let attempt = 0; attempt < 3; attempt++) port.failed({ ...AT, offset }, { message: 'no such account' });
   expect(after(8)).toEqual({
-    'consumes:billing': { ok: false, detail: expect.stringContaining('offset 7 has failed 3 times: no such customer') },
+    'consumes:billing': { ok: false, detail: expect.stringContaining('offset 7 has failed 3 times: no such account') },
     'consumes:billing #2': { ok: true, detail: 'idle' },
   });
   port.progress({ ...AT, offset });

@@ -1,4 +1,5 @@
 /** The settings of the preload, from the environment and the program's `package.json`. Pure. */
+import { isSwitchedOff } from '@muster/base';
 import { type ClientTlsOptions, isHost, plainHost, withScheme } from '@muster/net';
 import type { Seeds } from '../lane/discovery.js';
 import { attributeOf, type Environment, pairsIn, valueOf } from '../identity/variables.js';
@@ -71,7 +72,7 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
       keyFile: value('TLS_KEY_FILE'),
       serverName: value('TLS_SERVER_NAME'),
     },
-    errorMessages: value('ERROR_MESSAGES') !== 'false',
+    errorMessages: !isSwitchedOff(value('ERROR_MESSAGES')),
   };
 }
 

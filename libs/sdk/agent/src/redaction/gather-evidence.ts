@@ -4,8 +4,9 @@ import { basename } from 'node:path';
 import { type Evidence, NO_EVIDENCE } from '@muster/base';
 import { fieldsOf, safely } from '../hooks/guards.js';
 import { loadedFiles } from '../hooks/libraries.js';
-import { type Frame, framesOf, isOfAgent, isOfApplication, pathOfFrame } from '../runtime/frames.js';
-import { readAround, readWithImports } from './source-files.js';
+import { type Frame, framesOf, isOfAgent, isOfApplication } from '../runtime/frames.js';
+import { pathOfFrame } from '../runtime/own-files.js';
+import { readAround, readWhole, readWithImports } from '../runtime/source-files.js';
 import { cutStatement } from './statement.js';
 
 /** A helper such as `assertFound(order, 'no order')` puts the words a few frames away from the `throw`. */
@@ -14,6 +15,8 @@ const CAUSES_MAX = 3;
 const CLASSES_MAX = 3;
 const CLASS_LENGTH_MAX = 2000;
 const NAMESAKES_MAX = 3;
+/** This much stays in the cache of source files, so it is read only once. */
+const APPLICATION_MAX = { files: 400, characters: 1_000_000 };
 
 const listSettings = (): string[] =>
   [safely(() => process.cwd()), tmpdir(), ...Object.values(process.env)].filter((value) => value !== undefined);
@@ -34,13 +37,15 @@ function gather(error: unknown): Evidence {
   const frames = errors.flatMap((cause) => selectFrames(framesOf(cause)));
   const excerpts = frames.flatMap((frame) => readAround(frame) ?? []);
   let files: string[] | undefined;
-  const readFiles = (): string[] => [
-    ...new Set([...excerpts.map(({ text }) => text), ...readWithImports(listPaths(frames))]),
-  ];
+  const readFiles = (): string[] =>
+    frames.length === 0
+      ? readApplication()
+      : [...new Set([...excerpts.map(({ text }) => text), ...readWithImports(listPaths(frames))])];
   return {
     statements: [...excerpts.map(cutStatement), ...errors.flatMap(readClasses)],
     files: () => (files ??= readFiles()),
     settings: listSettings,
+    hasPlace: frames.some((frame) => isOfApplication(frame) && readAround(frame) !== undefined),
   };
 }
 
@@ -52,13 +57,30 @@ function selectFrames(frames: readonly Frame[]): Frame[] {
   return [...withSource.filter(isOfApplication).slice(0, FRAMES_MAX.ofApplication), ...ofLibraries];
 }
 
+const listApplicationFiles = (): string[] =>
+  [...new Set([process.argv[1] ?? '', ...loadedFiles()])].filter((file) => !file.includes('node_modules'));
+
+/** A text without a stack, such as the payload of an `RpcException`, may be defined in any file of the application. */
+function readApplication(): string[] {
+  const texts: string[] = [];
+  let length = 0;
+  for (const path of listApplicationFiles().slice(0, APPLICATION_MAX.files)) {
+    const text = readWhole(path) ?? '';
+    length += text.length;
+    if (length > APPLICATION_MAX.characters) break;
+    texts.push(text);
+  }
+  return texts;
+}
+
 /** With source maps, a frame may name a file that was not deployed. The loaded files of the same name stand in for it. */
 function listPaths(frames: readonly Frame[]): string[] {
   const stemOf = (file: string): string => basename(file).replace(/\.\w+$/, '');
   return frames.flatMap((frame) => {
     if (readAround(frame) !== undefined) return pathOfFrame(frame.file) ?? [];
-    const compiled = loadedFiles().filter((file) => !file.includes('node_modules'));
-    return compiled.filter((file) => stemOf(file) === stemOf(frame.file)).slice(0, NAMESAKES_MAX);
+    return listApplicationFiles()
+      .filter((file) => stemOf(file) === stemOf(frame.file))
+      .slice(0, NAMESAKES_MAX);
   });
 }
 

@@ -1,9 +1,9 @@
 /** Frames of a stack as people read them: `rateOf (tax.ts:41)`. Folders are left out, except for the name of a package. */
-import { existsSync } from 'node:fs';
-import { dirname, isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { types } from 'node:util';
-import { safely } from '../hooks/guards.js';
+import { isOrdinaryWord } from '@muster/base';
+import { isOfThisProcess } from './own-files.js';
+import { readAround } from './source-files.js';
 import { sourceOf } from './source-maps.js';
 
 export interface Frame {
@@ -20,7 +20,6 @@ const FRAMES_MAX = 3;
 const PART_LENGTH_MAX = 50;
 const STACK_LINES_MAX = 100;
 const STACK_LINE = /^ +at (?:async )?(?:([^()]{1,200}) \()?(.{1,500}):(\d+):(\d+)\)?$/;
-/** A function that is stored under a computed key has that key in its name. */
 const FUNCTION_NAME = /^[\p{L}\d_$#.<>[\] ]+$/u;
 
 /** The preload, or the folder of the compiled agent. Neither need lie in `node_modules`. Inside a program's bundle: none. */
@@ -28,32 +27,10 @@ const AGENT_URL = /^file:.*\/(?:register\.cjs$|(?=runtime\/frames\.js$))/.exec(i
 const AGENT_FILES = AGENT_URL === undefined ? [] : [AGENT_URL, fileURLToPath(AGENT_URL)];
 export const isOfAgent = (file: string): boolean => AGENT_FILES.some((start) => file.startsWith(start));
 
-/** Node's own code, and a program that was given on the command line. */
-const WITHOUT_FILE = /^(?:node:[\w/]+|\[(?:eval\d?|stdin)\]|file:.*\/\[eval\d?\])$/;
 /** The source map of a bundle gives its files such names. */
 const OF_BUNDLE = /^webpack(?:-internal)?:/;
 
 export const isOfApplication = ({ file }: Frame): boolean => !/^node:|node_modules/.test(file) && !isOfAgent(file);
-
-/** Undefined if the frame names no file on this machine. */
-export function pathOfFrame(file: string): string | undefined {
-  if (WITHOUT_FILE.test(file)) return undefined;
-  const path = file.startsWith('file:') ? safely(() => fileURLToPath(file)) : file;
-  return path !== undefined && isAbsolute(path) ? path : undefined;
-}
-
-/**
- * A stack may come from elsewhere, such as a browser, whose frames are the addresses of pages. A file below the
- * program's folder need not exist, because source maps name files that are not deployed.
- */
-function isOfThisProcess({ file }: Frame): boolean {
-  const path = pathOfFrame(file);
-  if (path === undefined) return WITHOUT_FILE.test(file);
-  const folders = [safely(() => process.cwd()), dirname(dirname(process.argv[1] ?? ''))];
-  const isSourceOfProgram =
-    /\.[cm]?[jt]sx?$/.test(path) && folders.some((folder) => path.startsWith(`${folder}${sep}`));
-  return isSourceOfProgram || safely(() => existsSync(path)) === true;
-}
 
 const framesIn = (lines: readonly string[]): Frame[] =>
   lines.flatMap((text) => {
@@ -68,7 +45,9 @@ export function framesOf(error: unknown): Frame[] {
   const lines = all.replace(text, '').split('\n', STACK_LINES_MAX);
   // Knex extends the message after the stack was made.
   const frames = framesIn(all.includes(text) ? lines : lines.filter((line) => !text.includes(line)));
-  return frames.filter((frame) => isOfThisProcess(frame) || (OF_BUNDLE.test(frame.file) && types.isNativeError(error)));
+  return frames.filter(
+    (frame) => isOfThisProcess(frame.file) || (OF_BUNDLE.test(frame.file) && types.isNativeError(error)),
+  );
 }
 
 /** The application's innermost frame. Empty if there is none. */
@@ -91,10 +70,23 @@ export function packageOf(file: string): { readonly name: string; readonly folde
 }
 
 export function formatFrame(frame: Frame): string {
-  const { name, column } = frame;
+  const { column } = frame;
   const isOwn = column !== undefined && !frame.file.includes('node_modules');
   const { file, line } = (isOwn && sourceOf(frame, column)) || frame;
   const path = file.replace(/\?.*/, '');
   const place = `${[packageOf(path)?.name ?? [], path.split(/[/\\]/).at(-1)].flat().join('/').slice(-PART_LENGTH_MAX)}:${line}`;
-  return FUNCTION_NAME.test(name) ? `${name.slice(0, PART_LENGTH_MAX)} (${place})` : place;
+  const name = findProvenName(frame);
+  return name === undefined ? place : `${name.slice(0, PART_LENGTH_MAX)} (${place})`;
+}
+
+/** A function that is stored under a computed key has that key in its name, as in `Object.KEY` or `run [as KEY]`. */
+function findProvenName(frame: Frame): string | undefined {
+  const isProven = (name: string): boolean => {
+    const words = name.replace(/^[^. ]+\./, '').match(/[\p{L}\d_$]+/gu) ?? [];
+    const ordinary = isOfApplication(frame) ? words.filter(isOrdinaryWord) : [];
+    const source = ordinary.length === 0 ? undefined : readAround(frame)?.text;
+    return source === undefined || ordinary.every((word) => source.includes(word));
+  };
+  const withoutAlias = frame.name.replace(/ \[as .*\]$/, '');
+  return [frame.name, withoutAlias].find((name) => FUNCTION_NAME.test(name) && isProven(name));
 }

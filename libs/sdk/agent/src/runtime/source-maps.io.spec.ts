@@ -15,6 +15,7 @@ test.each([
   ['damaged', MAP.slice(0, 30), 2, 'damaged.js:2'],
   ['huge', MAP.padEnd(3_000_000), 2, 'huge.js:2'],
 ])('the frame in %s.js', (name, map, line, expected) => {
+  writeFileSync(join(folder, `${name}.js`), '');
   writeFileSync(join(folder, `${name}.js.map`), map);
   const stack = `Error: no tax\n    at rateOf (${join(folder, name)}.js:${line}:7)`;
   expect(originOf({ message: 'no tax', stack })).toBe(`rateOf (${expected})`);

@@ -2,8 +2,14 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { safely } from '../hooks/guards.js';
-import { type Frame, pathOfFrame } from '../runtime/frames.js';
-import { monoMs } from '../runtime/mono-clock.js';
+import { monoMs } from './mono-clock.js';
+import { pathOfFrame } from './own-files.js';
+
+interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly column?: number;
+}
 
 /** A text, and the position in it at which a frame stands. */
 export interface Excerpt {
@@ -28,11 +34,11 @@ let keptCharacters = 0;
 const period = { endsAtMs: -Infinity, readBytes: 0 };
 
 /** The source around a frame. Undefined if its file cannot be read. */
-export function readAround(frame: Frame): Excerpt | undefined {
-  const { line, column = 1 } = frame;
-  const path = pathOfFrame(frame.file);
+export function readAround({ file, line, column = 1 }: Place): Excerpt | undefined {
+  const path = pathOfFrame(file);
   // `node --eval` has its source in this field, and in no file.
-  const whole = path === undefined ? safely(() => Reflect.get(process, '_eval') as unknown) : readWhole(path);
+  const inline: unknown = file.includes('[eval') ? Reflect.get(process, '_eval') : undefined;
+  const whole = path === undefined ? inline : readWhole(path);
   if (typeof whole === 'string') return { text: whole, at: findLineStart(whole, line) + column - 1 };
   return path === undefined ? undefined : remember(`${path}:${line}:${column}`, () => readExcerpt(path, line, column));
 }
