@@ -4,6 +4,7 @@ import { type Environment, LIBRARIES_LENGTH_MAX, VARIABLES_LENGTH_MAX } from '@m
 import { isEnabled } from '../hooks/disabled.js';
 import { libraries } from '../integrations/integration.js';
 import { unobservedLibraries } from '../integrations/unobserved.js';
+import { otherRuntime } from '../runtime/other-runtime.js';
 
 type Variables = Pick<Environment, 'variables' | 'isTruncated'>;
 
@@ -40,7 +41,8 @@ export function variablesOf(names: readonly string[], inherited: ReadonlySet<str
 
 /** `Object.keys` would search the whole environment once more for each name. */
 const namesNow = (): string[] => Object.getOwnPropertyNames(process.env);
-const namesAtLoad = namesNow();
+/** Deno ends a program that lists its variables without permission, so merely loading the agent must not do that. */
+const namesAtLoad = otherRuntime() === undefined ? namesNow() : [];
 let ownVariables: Variables | undefined;
 
 /** The names are read once, so that an old process does not differ from a new one by what it has set since. */
