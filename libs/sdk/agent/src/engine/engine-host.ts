@@ -9,10 +9,12 @@ import { systemTimers, type Timers } from '@muster/base';
 import { type Beat, LANE_LINE_BYTES_MAX, LANE_PATH, LANE_PROTOCOL, type Logger } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
 import type { SharedCounters } from '../runtime/shared-counters.js';
+import { guardSampling, samplingNotice } from '../strain/sampling-guard.js';
 import { Engine } from './engine.js';
 import type { EngineSetup, FromEngine, ToEngine } from './messages.js';
 import type { ExitDelivery, ExitJob } from './send-exit.js';
 import { serveStack } from './main-stack.js';
+import { missingPermissions } from './permissions.js';
 import { startWorker } from './start-worker.js';
 import { WorkerDeaths } from './worker-deaths.js';
 
@@ -39,6 +41,7 @@ const LEAVE_MS_MAX = 500;
 /** The event loop of an exiting process runs no more, so a worker sends the report while this thread waits. */
 export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null): void {
   if (delivery.coordinators.length === 0 && delivery.seeds === undefined) return;
+  if (worker === null && missingPermissions().length > 0) return;
   const job: ExitJob = { kind: 'exit', ...delivery, done: new Int32Array(new SharedArrayBuffer(4)) };
   if (worker === null)
     startWorker(job)
@@ -57,8 +60,19 @@ export class EngineHost {
   constructor(private readonly options: EngineHostOptions) {}
 
   start(): void {
-    if (!this.options.useWorker || this.options.timers !== systemTimers) return this.startInThread();
+    const { useWorker, timers, holdsProcess, logger } = this.options;
+    if (!useWorker || timers !== systemTimers) return this.startInThread();
+    const missing = missingPermissions();
+    if (missing.length > 0 && holdsProcess !== false) {
+      logger.warn(
+        { missing },
+        `sending heartbeats from the main thread, where a frozen main loop looks like a dead node: start Node with ${missing.join(' and ')}`,
+      );
+      return this.startInThread();
+    }
     this.startInWorker();
+    const notice = samplingNotice();
+    if (notice !== undefined) logger.info({}, notice);
   }
 
   post(message: ToEngine): void {
@@ -98,14 +112,16 @@ export class EngineHost {
 
   private startInWorker(): void {
     const { options } = this;
+    const gate = guardSampling();
     const workerData: EngineSetup = {
       ...options.setup(),
       wire: WIRE,
       watchesMain: true,
       shared: options.shared.buffer,
+      sessionGate: gate.buffer,
     };
     const worker = startWorker(workerData);
-    serveStack(worker);
+    if (gate.isOpen) serveStack(worker);
     let fault: unknown = 'it ended';
     worker.on('message', (message: FromEngine) => {
       if (!this.isStopped) safely(() => options.onMessage(message));

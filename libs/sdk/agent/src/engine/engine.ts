@@ -109,7 +109,7 @@ export class Engine {
   ) {
     this.shared = new SharedCounters(setup.shared);
     this.growth = new StallGrowth(setup.heapLimitBytes ?? Infinity);
-    this.strain = new StrainEvidence(this.shared, timers, post);
+    this.strain = new StrainEvidence(this.shared, timers, post, setup.sessionGate);
     this.vitals = new ProcessVitals(new HostLimits(), setup.vitalsOf);
     this.state = setup.state;
     this.facts = setup.facts;

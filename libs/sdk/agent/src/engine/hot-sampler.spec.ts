@@ -4,7 +4,7 @@ const FRAMES = [{ name: 'rateOf', file: 'tax.js', line: 41 }];
 const repeated = (share: number, seconds: number): number[] => Array<number>(seconds).fill(share);
 
 /** Plays one busy share for each second. Returns the seconds with a sample, and those that end with a finding. */
-function play(shares: number[], { isSuffering = true, isInspected = false, answers = true } = {}) {
+function play(shares: number[], { isSuffering = true, answers = true } = {}) {
   const sampler = new HotSampler(() => ({ at: 'rateOf (tax.js:41)', share: 1 }));
   const [asked, found]: [number[], number[]] = [[], []];
   let idleMs = 0;
@@ -12,7 +12,7 @@ function play(shares: number[], { isSuffering = true, isInspected = false, answe
     for (let nowMs = second * 1000; nowMs < (second + 1) * 1000; nowMs += 50) {
       if (sampler.tick({ nowMs, idleMs, isSuffering })) {
         asked.push(second);
-        if (answers) sampler.sampled(FRAMES, isInspected, nowMs);
+        if (answers) sampler.sampled(FRAMES, nowMs);
       }
       idleMs += Math.round(50 * (1 - share));
     }
@@ -35,10 +35,6 @@ test('the finding outlasts idle gaps, and ends with the saturation', () => {
 test('nothing is sampled while the loop has room, or while no work suffers', () => {
   expect(play(repeated(0.4, 20)).asked).toEqual([]);
   expect(play(repeated(1, 20), { isSuffering: false }).asked).toEqual([]);
-});
-
-test('it yields to a debugger after one answer', () => {
-  expect(play(repeated(1, 12), { isInspected: true })).toEqual({ asked: [2], found: [] });
 });
 
 test('requests do not pile up behind a native call', () => {

@@ -62,9 +62,8 @@ export class HotSampler {
   }
 
   /** A sample stands for the time since the one before, because a long native call gives only one. */
-  sampled(frames: readonly Frame[], isInspected: boolean, nowMs: number): void {
+  sampled(frames: readonly Frame[], nowMs: number): void {
     const { burst } = this;
-    if (isInspected) this.burst = null;
     if (burst === null || !burst.isAsking) return;
     // An idle loop has no frames.
     if (frames.length > 0) burst.samples.push({ frames, weightMs: Math.max(1, nowMs - burst.answeredAtMs) });

@@ -5,15 +5,12 @@
  * The debugger is not used: it copies every inline source map, and stops at `debugger` statements. The profiler misses
  * optimised loops.
  */
-import { createRequire } from 'node:module';
 import { threadId, type Worker } from 'node:worker_threads';
-import { isEnabled } from '../hooks/disabled.js';
 import { safely, type Undo, wrap } from '../hooks/guards.js';
 import { type Frame, isOfAgent } from '../runtime/frames.js';
 import { monoMs } from '../runtime/mono-clock.js';
+import { loadInspector } from '../strain/sampling-guard.js';
 import type { MainStack } from './messages.js';
-
-type Inspector = typeof import('node:inspector');
 
 const FRAMES_MAX = 100;
 const TEXT_LENGTH_MAX = 1000;
@@ -21,14 +18,13 @@ const TEXT_LENGTH_MAX = 1000;
 const LATE_MS = 1;
 const DECLARATION = 'async function ';
 const PARSE_MARKED_MS = 3000;
-const PROFILER_OPTION = /(?<!\S)--(?:cpu[-_]prof|heap[-_]prof|prof)(?!\S)/;
 
 /** A process may have several agents, each with its thread. */
 const keyOf = (thread: number): string => `muster.stack.${thread}`;
-/** Throws in builds of Node that have no inspector. */
-const loadInspector = (): Inspector => createRequire(import.meta.url)('node:inspector') as Inspector;
 
 /**
+ * Call it only through a `SessionGate`, because the end of a session can harm the application.
+ *
  * It waits for no answer: a process that exits with an open session prints "Waiting for the debugger to disconnect".
  * `isOneOfMany`: further requests follow at once.
  */
@@ -45,18 +41,14 @@ export function requestStack(isOneOfMany: boolean): void {
 
 /** The main thread's part: it answers the requests of `worker` while that runs. */
 export function serveStack(worker: Worker): void {
-  const inspector = isEnabled('stalls') ? safely(loadInspector) : undefined;
-  if (inspector === undefined) return;
-  const isProfiled = PROFILER_OPTION.test([...process.execArgv, process.env['NODE_OPTIONS']].join(' '));
   const key = Symbol.for(keyOf(worker.threadId));
   const value = (askedAtMs: number, isOneOfMany: boolean): void => {
     const isLate = isOneOfMany && monoMs() - askedAtMs >= LATE_MS;
-    const isInspected = isProfiled || inspector.url() !== undefined;
     // The first frame is the expression of the request.
     const sites = safely(() => sitesBelow(value).slice(1)) ?? [];
     const frames = (isLate && isAtEntry(sites[0]) ? sites.slice(1) : sites).flatMap(frameOf);
-    worker.postMessage({ kind: 'stack', frames, isInspected } satisfies MainStack);
-    if (isLate && !isInspected) markJsonParse();
+    worker.postMessage({ kind: 'stack', frames } satisfies MainStack);
+    if (isLate) markJsonParse();
   };
   Reflect.defineProperty(globalThis, key, { value, configurable: true });
   worker.once('exit', () => Reflect.deleteProperty(globalThis, key));

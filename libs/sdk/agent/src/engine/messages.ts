@@ -26,8 +26,6 @@ export interface MainFacts {
 export interface MainStack {
   readonly kind: 'stack';
   readonly frames: readonly Frame[];
-  /** A debugger may attach, or a profiler runs. */
-  readonly isInspected: boolean;
 }
 
 export type BeatIdentity = Pick<Beat, 'v' | 'nodeId' | 'intervalMs' | 'service' | 'zone' | 'tags' | 'resources'>;
@@ -56,6 +54,8 @@ export interface EngineSetup {
   /** Whether the main loop is in another thread, and so can stall while the engine runs. */
   readonly watchesMain: boolean;
   readonly shared: SharedArrayBuffer;
+  /** The memory of a `SessionGate`. Without it, no stack is sampled. */
+  readonly sessionGate?: SharedArrayBuffer;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

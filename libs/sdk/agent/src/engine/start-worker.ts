@@ -2,6 +2,7 @@
 import { Worker } from 'node:worker_threads';
 import { markOwn } from '@muster/net';
 import type { EngineSetup } from './messages.js';
+import { requirePermissions } from './permissions.js';
 import type { ExitJob } from './send-exit.js';
 import { IS_PROGRAM_TEXT, WORKER_PROGRAM } from './worker-program.js';
 
@@ -12,13 +13,15 @@ const NETWORK_OPTION =
   /(?<!\S)--(?:dns-result-order[= ]\w+|no-network-family-autoselection|tls-m(?:in|ax)-v1\.\d)(?!\S)/g;
 
 export function startWorker(workerData: EngineSetup | ExitJob): Worker {
+  requirePermissions();
   const NODE_OPTIONS = process.env['NODE_OPTIONS']?.match(NETWORK_OPTION)?.join(' ') ?? '';
   const worker = new Worker(WORKER_PROGRAM, {
     eval: IS_PROGRAM_TEXT,
     workerData,
     name: 'muster-agent',
     execArgv: [],
-    env: { ...process.env, NODE_OPTIONS },
+    // The thread would otherwise add a file of its own to the application's coverage.
+    env: { ...process.env, NODE_OPTIONS, NODE_V8_COVERAGE: '' },
     // Otherwise Node pipes these to the streams of the process, with listeners on them.
     stdout: true,
     stderr: true,

@@ -6,6 +6,7 @@ import { safely } from '../hooks/guards.js';
 import type { SharedCounters } from '../runtime/shared-counters.js';
 import { isApplicationPackage } from '../strain/application-packages.js';
 import { findHotFunction } from '../strain/hot-function.js';
+import { SessionGate } from '../strain/session-gate.js';
 import { HotSampler } from './hot-sampler.js';
 import { requestStack } from './main-stack.js';
 import type { FromEngine, MainFacts, MainStack } from './messages.js';
@@ -16,12 +17,11 @@ import { StallSampler } from './stall-sampler.js';
 const SUFFERING_LAG_MS = 500;
 
 export class StrainEvidence {
-  private readonly stalls = isEnabled('stalls') ? new StallSampler() : null;
-  /** Whoever switches `stalls` off wants no interrupts of the main thread at all. */
-  private readonly hot =
-    isEnabled('stalls') && isEnabled('hot-function')
-      ? new HotSampler((samples) => safely(() => findHotFunction(samples, isApplicationPackage)))
-      : null;
+  private stalls: StallSampler | null = new StallSampler();
+  private hot = isEnabled('hot-function')
+    ? new HotSampler((samples) => safely(() => findHotFunction(samples, isApplicationPackage)))
+    : null;
+  private readonly gate: SessionGate | undefined;
   private readonly probe: PoolProbe;
   private facts: MainFacts['strain'];
   private isClosed = false;
@@ -30,7 +30,9 @@ export class StrainEvidence {
     private readonly shared: SharedCounters,
     private readonly timers: Timers,
     post: (message: FromEngine) => void,
+    sessionGate: SharedArrayBuffer | undefined,
   ) {
+    this.gate = sessionGate && new SessionGate(sessionGate);
     this.probe = new PoolProbe(timers, (probeId, waitMs) => post({ kind: 'pool-probed', probeId, waitMs }));
   }
 
@@ -56,15 +58,17 @@ export class StrainEvidence {
 
   tick(lagMs: number, nowMs: number): void {
     if (this.isClosed) return;
+    // The samplers go with their findings, which nothing would renew.
+    if (this.gate?.isOpen !== true) this.stalls = this.hot = null;
     const isSuffering = this.facts !== undefined && (this.facts.isSuffering || lagMs >= SUFFERING_LAG_MS);
     const isForStall = this.stalls?.tick(lagMs, nowMs) ?? false;
     const isForHot = this.hot?.tick({ nowMs, idleMs: this.shared.get('mainIdleMs'), isSuffering }) ?? false;
-    if (isForStall || isForHot) safely(() => requestStack(isForHot));
+    if (isForStall || isForHot) safely(() => this.gate?.pass(() => requestStack(isForHot)));
   }
 
-  sampled({ frames, isInspected }: MainStack): void {
+  sampled({ frames }: MainStack): void {
     this.stalls?.sampled(frames);
-    this.hot?.sampled(frames, isInspected, this.timers.nowMs());
+    this.hot?.sampled(frames, this.timers.nowMs());
   }
 
   /** Call it before the process exits, which would print a line about a debugger if it met a request for a stack. */

@@ -3,6 +3,7 @@ import { isEnabled } from '../hooks/disabled.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { CallTable } from '../observe/call-table.js';
 import { observeCostlyCrypto } from '../strain/pool-jobs.js';
+import { guardSampling } from '../strain/sampling-guard.js';
 import { DRIVERS } from './drivers.js';
 import { express } from './express.js';
 import { fastify, observeBundledFastify } from './fastify.js';
@@ -27,6 +28,8 @@ let isInstalled = false;
 export function installEarlyHooks(): void {
   if (isInstalled) return;
   isInstalled = true;
+  // Comes first, because it passes all earlier wrappers of Node's functions on to ES modules.
+  safely(guardSampling);
   for (const one of [...QUEUES, ...FRAMEWORKS]) safely(() => install(one));
   if (isEnabled('fastify')) safely(observeBundledFastify);
   if (isEnabled('koa')) safely(observeKoaMiddleware);

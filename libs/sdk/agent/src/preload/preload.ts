@@ -9,6 +9,7 @@ import { isatty } from 'node:tty';
 import { messageOf, urlHost } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { hostTowards } from '@muster/net';
+import { requirePermissions } from '../engine/permissions.js';
 import { foundLibraries, installEarlyHooks } from '../integrations/list.js';
 import { disabledHooks, isEnabled, unknownHooksWarning } from '../hooks/disabled.js';
 import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
@@ -21,6 +22,7 @@ import { OWN_AGENTS } from '../identity/preloaded.js';
 import { valueOf } from '../identity/variables.js';
 import { onSubscription } from '../observe/subscriptions.js';
 import { Readiness } from '../requests/readiness.js';
+import { samplingNotice } from '../strain/sampling-guard.js';
 import { agentOptionsOf } from './agent-options.js';
 import { EarlyCalls } from './early-calls.js';
 import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
@@ -67,13 +69,15 @@ export class Preload {
 
   start(): void {
     const { program } = this;
-    serveStatus(() => ({ state: this.state, text: this.text, service: serviceOf(process.env, program) }));
+    // Node's permission model may forbid that socket.
+    safely(() => serveStatus(() => ({ state: this.state, text: this.text, service: serviceOf(process.env, program) })));
     // Comes first, because a pod that cannot join must become ready all the same.
     if ((variable('MUSTER_READINESS') ?? 'false') !== 'false') Readiness.install();
     if (this.isForbidden()) return;
     if (process.env[PARENT_VARIABLE] === parentMark(process.env)) return this.giveWay(CHILD);
-    installEarlyHooks();
+    // Comes before the other hooks, which would otherwise add listeners to the process.
     if (isEnabled('signals')) prepareSignals();
+    installEarlyHooks();
     // Comes before the hook that sends last words.
     onProcess('exit', (code) => this.member?.exiting(Number(code)));
     this.earlyCalls = new EarlyCalls(() => variable('MUSTER_ERROR_MESSAGES') !== 'false');
@@ -168,6 +172,7 @@ export class Preload {
   private async join(): Promise<void> {
     if (this.state !== 'waiting') return;
     const { host, seeds, service } = this.settings;
+    requirePermissions();
     this.note('joining', 'it is connecting to the cluster');
     this.markChildren();
     this.ownHost = host ?? (await hostTowards(seeds.urls));
@@ -220,6 +225,7 @@ export class Preload {
       files: loadedFiles(),
       ...foundLibraries(),
       disabled: disabledHooks(),
+      sampling: samplingNotice(),
       warning: unknownHooksWarning(),
       mixture: this.member?.mixture,
       hasNest: this.seen.nest,

@@ -17,6 +17,8 @@ export interface Found {
   readonly unobserved: readonly string[];
   /** From `MUSTER_DISABLE_HOOKS`. */
   readonly disabled: readonly string[];
+  /** Why no stack is sampled, if the agent has decided so itself. */
+  readonly sampling: string | undefined;
   readonly warning: string | undefined;
   readonly mixture: string | undefined;
   readonly hasNest: boolean;
@@ -50,6 +52,7 @@ export function summaryOf(found: Found): string {
     `sees ${seen.join(', ')}${libraries.length === 0 ? '' : ` (${libraries.join(', ')})`}`,
     unseen.length > 0 && `cannot see ${unseen.join(', ')}`,
     disabled.length > 0 && `switched off: ${disabled.join(', ')}`,
+    found.sampling,
     found.warning,
     isHidden && 'other hosts cannot reach that address: listen on 0.0.0.0',
     found.sharesPort && 'workers share that port, so requests cannot be kept from one of them',

@@ -1,6 +1,6 @@
 /** Runs the program of a row without and with the preload, in the same folder and on the same ports. */
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { eventually, freePort, TestProcess } from '@muster/testing';
@@ -40,10 +40,11 @@ async function compare(row: Row, { node, preload, home = SCRATCH }: Setup): Prom
     ...Object.fromEntries(listVariables(row).map((name) => [name, process.env[name]])),
     ...row.env,
   };
+  const rights = row.readsOnlyItsFiles ? [`${folder}/*`, preload()].map((path) => `--allow-fs-read=${path}`) : [];
   const run = (option: string, cluster?: FakeCoordinator) => {
     const NODE_OPTIONS = `${row.env?.['NODE_OPTIONS'] ?? ''} ${option}`;
     const options = { cwd: folder, env: { ...env, NODE_OPTIONS, UNIQUE: `differential-${randomUUID()}` } };
-    return new Run(new TestProcess(node, [...args, main], options), folder, port, cluster).outcome(row);
+    return new Run(new TestProcess(node, [...args, ...rights, main], options), folder, port, cluster).outcome(row);
   };
   try {
     const bare = await run('');
@@ -63,6 +64,14 @@ async function compare(row: Row, { node, preload, home = SCRATCH }: Setup): Prom
 const matching = (text: string | RegExp): unknown =>
   typeof text === 'string' ? expect.stringContaining(text) : expect.stringMatching(text);
 const statusOf = (answer: string): number => Number(answer.split(' ')[1] ?? 0);
+
+function expectStartLine(stderr: string, part: string): void {
+  expect(/^muster: .*/m.exec(stderr)?.[0]).toContain(part);
+}
+
+function expectFileCount(folder: string, count: number): void {
+  expect(readdirSync(folder)).toHaveLength(count);
+}
 
 function writeProgram({ source, files }: Row, main: string, home: string): string {
   mkdirSync(home, { recursive: true });
@@ -91,7 +100,7 @@ class Run {
     program.child.stderr?.on('data', (text: string) => (this.stderr += text));
   }
 
-  async outcome({ agent = 'joins', steps = [] }: Row) {
+  async outcome({ agent = 'joins', steps = [], startLine, writes }: Row) {
     const { program, coordinator, folder, answers } = this;
     try {
       if (agent !== 'reports-failed-start') await this.start(agent);
@@ -104,6 +113,8 @@ class Run {
           () => coordinator.exits,
           (exits) => exits.length > 0,
         );
+      if (startLine !== undefined && coordinator !== undefined) expectStartLine(this.stderr, startLine);
+      if (writes !== undefined) expectFileCount(join(folder, writes.folder), writes.count);
       return {
         end: program.child.signalCode ?? program.child.exitCode,
         answers,
@@ -113,6 +124,7 @@ class Run {
     } finally {
       await program.kill();
       for (const cue of ['joined.cue', 'done.cue']) rmSync(join(folder, cue), { force: true });
+      if (writes !== undefined) rmSync(join(folder, writes.folder), { recursive: true, force: true });
     }
   }
 
@@ -129,7 +141,10 @@ class Run {
     if ('request' in step) this.answers.push(await this.ask(step.request, step.body));
     else if ('signal' in step) this.program.signal(step.signal);
     else if ('output' in step) await this.waitFor(step.output, () => this.stdout.includes(step.output));
-    else await this.waitFor(String(step.beat), () => this.coordinator?.beats.some(step.beat) ?? true);
+    else {
+      const from = step.isAfterward ? this.coordinator?.beats.length : 0;
+      await this.waitFor(String(step.beat), () => this.coordinator?.beats.slice(from).some(step.beat) ?? true);
+    }
   }
 
   /** Returns the bytes of the answer. An HTTP client would hide the order of headers, chunks and a broken end. */

@@ -12,6 +12,8 @@ import { testRows } from './compare.js';
 import { express } from './rows/express.js';
 import { fastify } from './rows/fastify.js';
 import { ROWS, rowsOf } from './rows/index.js';
+import { options } from './rows/options.js';
+import { snapshots } from './rows/snapshots.js';
 import { longStrain } from './rows/strain.js';
 import { tsNode } from './rows/ts-node.js';
 
@@ -37,6 +39,9 @@ describe.each(NODES)('on Node %s the preload changes nothing', (version) => {
     ROWS.filter(({ library, nodeMajorMin = 0 }) => parseInt(version) >= nodeMajorMin && (fitsLibraries || !library)),
     { node, preload },
   );
-  testRows(rowsOf({ strain: longStrain }), { node, preload });
+  testRows(rowsOf({ strain: longStrain, options: options(parseInt(version)), 'heap snapshots': snapshots }), {
+    node,
+    preload,
+  });
   testRows(rowsOf({ 'express 4': express, 'fastify 4': fastify, 'ts-node': tsNode }), { node, preload, home });
 });

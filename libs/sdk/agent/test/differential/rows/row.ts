@@ -7,8 +7,8 @@ export type Step =
   | { readonly signal: NodeJS.Signals }
   /** Waits for a text on stdout. */
   | { readonly output: string }
-  /** Waits for such a heartbeat, in the preloaded run only. */
-  | { readonly beat: (beat: Beat) => unknown };
+  /** Waits for such a heartbeat, in the preloaded run only. With `isAfterward`, those before this step do not count. */
+  | { readonly beat: (beat: Beat) => unknown; readonly isAfterward?: true };
 
 export interface Row {
   readonly title: string;
@@ -28,6 +28,12 @@ export interface Row {
   readonly nodeMajorMin?: number;
   /** What proves that the preload was at work. Default: `joins`. A program that `reports-failed-start` is never ready. */
   readonly agent?: 'joins' | 'cannot-join' | 'reports-failed-start';
+  /** A part of the preload's first line. */
+  readonly startLine?: string;
+  /** Under the permission model: the program may read its folder and the preload, and nothing else. */
+  readonly readsOnlyItsFiles?: true;
+  /** How many files Node has written to that folder when the process has ended. */
+  readonly writes?: { readonly folder: string; readonly count: number };
   readonly steps?: readonly Step[];
   /** What the run without the preload must show, so that two equal failures do not pass. */
   readonly bare: {
