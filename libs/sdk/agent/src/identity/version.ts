@@ -5,8 +5,6 @@ import { safely } from '../hooks/guards.js';
 import { manifestsAbove } from '../hooks/manifests.js';
 import type { AgentOptions } from '../options/options.js';
 
-export { manifestsAbove };
-
 const VERSION = /^[\w.+-]{1,64}$/;
 
 /** The tag, else that of the nearest `package.json` above the main file. pm2 starts a wrapper, and names that file. */

@@ -3,7 +3,8 @@ import { createRequire } from 'node:module';
 import { join, relative, resolve, sep } from 'node:path';
 import { jsonIn } from '@muster/base';
 import { fieldsOf, safely } from '../hooks/guards.js';
-import { isVersion, manifestsAbove } from '../identity/version.js';
+import { manifestsAbove } from '../hooks/manifests.js';
+import { isVersion } from '../identity/version.js';
 import { isEntry, kindOf, nameOf, type Program } from './program.js';
 import type { Environment } from '../identity/variables.js';
 
