@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 
 /** The folders whose files must form no circle. */
-const ACYCLIC = /^libs\/(?:cores\/(?:reports|problems)\/src|sdk\/agent\/src\/observe)\//;
+const ACYCLIC = /^libs\/(?:cores\/(?:reports|charts|problems)\/src|sdk\/agent\/src\/observe)\//;
 
 export class FileImports {
   #imports = new Map();

@@ -13,11 +13,14 @@ const WITHIN_LAYER = {
   history: ['membership'],
   checks: ['membership'],
   reports: ['explain', 'membership'],
+  charts: ['membership', 'reports'],
   problems: ['explain', 'membership', 'reports'],
   'backend-membership': ['cluster-api'],
   sightings: ['evidence', 'explain', 'health-score', 'membership'],
   evidence: ['checks', 'explain', 'failure-detector', 'health-score', 'membership'],
 };
+/** Further imports within a layer that only tests may make. The charts are tested on the members that `problems` plays. */
+const WITHIN_LAYER_IN_TESTS = { problems: ['charts'] };
 /** npm packages that a layer may import. Other layers may import any that they declare. */
 export const PACKAGES = { common: ['zod', 'yaml'], cores: [] };
 
@@ -33,6 +36,7 @@ export function whyForbidden(project, target, { isTest, typeOnly }) {
   if (target.layer === TEST_SUPPORT)
     return isTest || project.layer === TEST_SUPPORT ? null : 'only tests import test support';
   if (project.layer === TEST_SUPPORT || WITHIN_LAYER[project.shortName]?.includes(target.shortName)) return null;
+  if (isTest && WITHIN_LAYER_IN_TESTS[project.shortName]?.includes(target.shortName)) return null;
   if (LAYERS.indexOf(target.layer) >= LAYERS.indexOf(project.layer))
     return `a project in ${project.layer} imports only from lower layers, and that one lies in ${target.layer}`;
   if (project.layer !== 'cores' || isTest) return null;

@@ -1,8 +1,9 @@
 /** The charts of recorded faults agree with their messages. */
 import { join } from 'node:path';
+import { attributed, PerformanceHistory, performanceOfProblem, TimeSeries } from '@muster/charts';
 import type { Performance } from '@muster/contracts';
 import type { Line, Watched } from '@muster/problems';
-import { attributed, PerformanceHistory, performanceOfProblem, Reports, TimeSeries } from '@muster/reports';
+import { Reports } from '@muster/reports';
 import { RECORDINGS, Runs } from './runs.js';
 
 const runs = new Runs(join(RECORDINGS, 'current'));

@@ -2,9 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { deflateRawSync, gzipSync, inflateRawSync } from 'node:zlib';
 import { redactStored } from '@muster/base';
+import { type Codec, PerformanceHistory, TimeSeries } from '@muster/charts';
 import type { RecordingPage } from '@muster/contracts';
 import { type Input, type ProblemEdit, Recorder, RECORDING_FORMAT, step, StepState } from '@muster/problems';
-import { type Codec, PerformanceHistory, TimeSeries } from '@muster/reports';
 
 export interface PageQuery {
   readonly fromMs: number;

@@ -1,8 +1,8 @@
 /** The history of performance on disk: a file for each ten minutes, and one each for annotations and snapshots. */
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Annotations, PerformanceHistory, Slot, Snapshot } from '@muster/charts';
 import { errorKindSchema, performanceSchema, rolloutMarkSchema } from '@muster/contracts';
-import type { Annotations, PerformanceHistory, Slot, Snapshot } from '@muster/reports';
 import { z } from 'zod';
 import { JsonLinesFile } from './json-lines-file.js';
 

@@ -1,7 +1,5 @@
 /** Feeds the history of performance, and runs its queries one at a time, in slices that leave room for heartbeats. */
 import { messageOf, type Timer, TIMERS, type Timers } from '@muster/base';
-import type { PerformanceRequest } from '@muster/cluster-api';
-import type { Performance } from '@muster/contracts';
 import {
   attributed,
   dueForSnapshot,
@@ -9,7 +7,9 @@ import {
   type PerformanceFacts,
   performanceOf,
   performanceOfProblem,
-} from '@muster/reports';
+} from '@muster/charts';
+import type { PerformanceRequest } from '@muster/cluster-api';
+import type { Performance } from '@muster/contracts';
 import { AppError, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Injectable, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';

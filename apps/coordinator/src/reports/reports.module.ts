@@ -1,6 +1,6 @@
 /** What members report of their calls, routes, limits and exits. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
-import { attributed, WorkCounters } from '@muster/reports';
+import { attributed, WorkCounters } from '@muster/charts';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Detection } from '../detection/detection.js';

@@ -1,5 +1,6 @@
+import { WorkCounters } from '@muster/charts';
 import type { MemberRecord } from '@muster/contracts';
-import { Baselines, noTotals, Reports, type Totals, WorkCounters } from '@muster/reports';
+import { Baselines, noTotals, Reports, type Totals } from '@muster/reports';
 import { Registry } from 'prom-client';
 import { observeWork } from './work-metrics.js';
 

@@ -1,15 +1,14 @@
 /** Prometheus counters and histograms of work and calls. Every coordinator counts all of it, whoever leads. */
 import {
-  type Baselines,
   BOUNDS_MS,
   type Counters,
-  exceededMs,
   type Labels,
   type LabelTable,
   type Row,
   type TimeSeries,
   type WorkCounters,
-} from '@muster/reports';
+} from '@muster/charts';
+import { type Baselines, exceededMs } from '@muster/reports';
 import { Gauge, type Metric, type Registry } from 'prom-client';
 
 type Emit = (value: number, labels?: Labels, metricName?: string) => void;

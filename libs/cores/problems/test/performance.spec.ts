@@ -1,10 +1,8 @@
 /**
- * Tests the charts of `@muster/reports` with the same simulated members that the diagnosis reads.
+ * Tests `@muster/charts` with the same simulated members that the diagnosis reads.
  *
  * @slow
  */
-import { performanceSchema } from '@muster/contracts';
-import { formatTimePart, rolloutSentencesOf } from '@muster/explain';
 import {
   attributed,
   dueForSnapshot,
@@ -13,7 +11,9 @@ import {
   performanceOf,
   performanceOfProblem,
   TimeSeries,
-} from '@muster/reports';
+} from '@muster/charts';
+import { performanceSchema } from '@muster/contracts';
+import { formatTimePart, rolloutSentencesOf } from '@muster/explain';
 import { type Piece, TimedWorld } from '../testing/timed-world.js';
 
 const CODEC = { compress: (text: string) => Buffer.from(text), decompress: String };

@@ -10,6 +10,7 @@ export {
   createOwnerFinder,
   findProductName,
   formatTargetName,
+  type Member,
 } from './addresses.js';
 export { Baselines, type BaselinesView, type Increment, type StoredBaselines } from './baselines/baselines.js';
 export { computeConcurrency } from './baselines/load.js';
@@ -23,14 +24,13 @@ export {
   createUse,
   type Totals,
   type Use,
+  computeIncrease,
 } from './baselines/totals.js';
 export { computeCallDemand } from './call-jumps.js';
 export { identifyError } from './caught-errors/error-series.js';
 export { type CaughtError, rankError } from './caught-errors/service-errors.js';
 export { findTopicOfInput } from './flows/period.js';
 export type { DryTopic } from './flows/topic-flow.js';
-export { type Labels, type LabelTable, type Row } from './counters/label-table.js';
-export { BOUNDS_MS, type Counters, WorkCounters } from './counters/work-counters.js';
 export { isOtherRelease, identifyTrack } from './releases.js';
 export { isOfRollout, type Rollout } from './rollouts.js';
 export { listSubscribedDestinations } from './destinations.js';
@@ -104,10 +104,17 @@ export {
   formatTargetSummary,
 } from './text/targets.js';
 export { dependenciesOf } from './target-view.js';
-export { type Calls, type Identity, type Target, type TargetFacts, listCallTargets } from './targets.js';
+export {
+  type Calls,
+  type Identity,
+  type Target,
+  type TargetFacts,
+  listCallTargets,
+  createResolver,
+  type Resolver,
+} from './targets.js';
 export { ALL_ROUTES, type Tally } from './version-test.js';
-export { type Annotations, PerformanceHistory, type Snapshot } from './performance/history.js';
-export { dueForSnapshot, keepSnapshot, performanceOfProblem } from './performance/of-problems.js';
-export { type PerformanceFacts, performanceOf, type PerformanceQuery } from './performance/query.js';
-export { attributed } from './performance/time-split.js';
-export { type Codec, type Slot, TimeSeries } from './performance/time-series.js';
+export { BUCKETS } from './durations.js';
+export { OTHER_TARGETS } from './outcomes/service-outcomes.js';
+export { addMargins } from './baselines/slow-periods.js';
+export { describeDependencyGaps, describeServiceGaps } from './text/unobserved.js';

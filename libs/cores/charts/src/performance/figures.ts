@@ -1,10 +1,8 @@
 /** This file turns sums into the rows of the performance page, with rates, percentiles and a breakdown of the time. */
 import type { PerformanceRow, TimePart, WorkFigures } from '@muster/contracts';
-import { addMargins } from '../baselines/slow-periods.js';
-import { addTotals, exceededMs, noTotals, type Totals } from '../baselines/totals.js';
-import { sumBy } from '../failing.js';
-import { NOTABLE, SLOW_FROM } from '../policy.js';
+import { addMargins, addTotals, exceededMs, noTotals, SLOW_FROM, sumBy, type Totals } from '@muster/reports';
 import { addSums, createSums, type Sums } from './cells.js';
+import { NOTABLE } from './notable.js';
 import { splitTime } from './time-split.js';
 
 /**

@@ -2,12 +2,16 @@
  * This file counts the requests, messages, jobs and calls of each service since this coordinator started, for export to
  * Prometheus. The number of different labels is limited, so that the metrics cannot grow without bound.
  */
-import type { Increment } from '../baselines/baselines.js';
-import type { Totals } from '../baselines/totals.js';
-import { BUCKETS } from '../durations.js';
-import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
+import {
+  BUCKETS,
+  createResolver,
+  type Increment,
+  OTHER_TARGETS,
+  type Resolver,
+  type TargetFacts,
+  type Totals,
+} from '@muster/reports';
 import { splitTime } from '../performance/time-split.js';
-import { createResolver, type Resolver, type TargetFacts } from '../targets.js';
 import { LabelTable } from './label-table.js';
 
 /**

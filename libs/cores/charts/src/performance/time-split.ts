@@ -3,10 +3,7 @@
  * and the rest. Charts and metrics both use this file, so that they agree with each other.
  */
 import type { Beat, CallReport } from '@muster/contracts';
-import type { Increment } from '../baselines/baselines.js';
-import type { Totals, Use } from '../baselines/totals.js';
-import { sumBy } from '../failing.js';
-import { BUSY_SHARE } from '../policy.js';
+import { BUSY_SHARE, type Increment, sumBy, type Totals, type Use } from '@muster/reports';
 
 export interface TimeSplit {
   readonly targets: readonly {

@@ -3,10 +3,10 @@
  * worse. The comparison never sends a message, so it may point out smaller changes than those that open a problem.
  */
 import type { RolloutComparison, RolloutMark } from '@muster/contracts';
-import { addMargins } from '../baselines/slow-periods.js';
-import { NOTABLE } from '../policy.js';
+import { addMargins } from '@muster/reports';
 import { addSums, createSums, type Sums } from './cells.js';
 import { computeFigures } from './figures.js';
+import { NOTABLE } from './notable.js';
 import type { TimeSeries } from './time-series.js';
 
 type SumsByVersion = Record<'before' | 'after', Sums>;

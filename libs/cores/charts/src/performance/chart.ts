@@ -4,7 +4,7 @@
  * known about its step.
  */
 import type { Performance, TimePart } from '@muster/contracts';
-import { sumBy, WINDOW_MS } from '../failing.js';
+import { sumBy, WINDOW_MS } from '@muster/reports';
 import {
   addSamples,
   addSums,

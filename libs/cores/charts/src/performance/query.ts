@@ -3,13 +3,17 @@
  * slot that they read, so that the caller can let other work run during a long query.
  */
 import type { ErrorKind, Performance, PerformanceRow } from '@muster/contracts';
-import { type Member, formatTargetName } from '../addresses.js';
-import { WINDOW_MS } from '../failing.js';
-import { OTHER_TARGETS } from '../outcomes/service-outcomes.js';
-import { SLOW_WINDOW } from '../policy.js';
-import { createResolver } from '../targets.js';
-import { describeDependencyGaps, describeServiceGaps } from '../text/unobserved.js';
-import type { ReportsView } from '../view.js';
+import {
+  createResolver,
+  describeDependencyGaps,
+  describeServiceGaps,
+  formatTargetName,
+  type Member,
+  OTHER_TARGETS,
+  type ReportsView,
+  SLOW_WINDOW,
+  WINDOW_MS,
+} from '@muster/reports';
 import { addSums, type Cell, createSums, type Sums } from './cells.js';
 import { Chart } from './chart.js';
 import { buildRow, compareWorstFirst, type Label, type LabelTarget, type Measured } from './figures.js';

@@ -2,8 +2,7 @@
  * This file defines the cell, which is the unit of the performance history, and the compact format in which cells are
  * stored. A cell holds what one version of a service has done on one route or target during some time.
  */
-import { addTotals, noTotals, type Totals } from '../baselines/totals.js';
-import { BUCKETS } from '../durations.js';
+import { addTotals, BUCKETS, noTotals, type Totals } from '@muster/reports';
 import { computePoolWaitMs } from './time-split.js';
 
 /** Sums describe requests, messages, jobs or calls that have ended: their number, outcomes and durations. */

@@ -4,10 +4,7 @@
  * dependency that is called.
  */
 import type { Performance, TopOperations } from '@muster/contracts';
-import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
-import { noTotals } from '../baselines/totals.js';
-import { sumBy } from '../failing.js';
-import type { ReportsView } from '../view.js';
+import { buildDependencyKey, formatTargetName, type Member, noTotals, type ReportsView, sumBy } from '@muster/reports';
 import { type Cell, createSums, type Sums } from './cells.js';
 
 type OperationRow = NonNullable<Performance['operations']>[number];

@@ -4,10 +4,7 @@
  * late. With histograms alone, a server that hangs would look healthy.
  */
 import type { CallReport } from '@muster/contracts';
-import { buildDependencyKey } from '../addresses.js';
-import { computeIncrease } from '../baselines/totals.js';
-import { sumBy } from '../failing.js';
-import type { Report } from '../view.js';
+import { buildDependencyKey, computeIncrease, type Report, sumBy } from '@muster/reports';
 import { addSamples, NO_SAMPLE, type Sample } from './cells.js';
 
 interface PlacedSample {

@@ -3,7 +3,7 @@
  * into a slot. The slots of ten minutes form a block. As a block ages, its slots are merged into slots of one minute,
  * and later of ten minutes. A block is dropped after a day, or sooner if memory is short.
  */
-import { sumBy } from '../failing.js';
+import { sumBy } from '@muster/reports';
 import { addCell, type Cell, decodeCells, encodeCells } from './cells.js';
 
 export interface Codec {

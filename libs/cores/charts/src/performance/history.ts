@@ -4,11 +4,16 @@
  */
 import type { Beat, ErrorKind, Failures, Performance, RolloutMark } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { buildDependencyKey, type Member, formatTargetName } from '../addresses.js';
-import type { Increment } from '../baselines/baselines.js';
-import type { Rollout } from '../rollouts.js';
-import { formatFailure } from '../text/targets.js';
-import type { Report, ReportsView } from '../view.js';
+import {
+  buildDependencyKey,
+  formatFailure,
+  formatTargetName,
+  type Increment,
+  type Member,
+  type Report,
+  type ReportsView,
+  type Rollout,
+} from '@muster/reports';
 import { createSums } from './cells.js';
 import { buildOperationCells } from './operations.js';
 import { takeSamples } from './samples.js';
