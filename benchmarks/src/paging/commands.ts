@@ -26,7 +26,7 @@ export function addPagingBenchmarks(
   program
     .command('week')
     .description(
-      'pages, warnings and silent incidents in a simulated week of 20 services, with burn-rate alerts beside',
+      'pages, warnings and silent incidents in a simulated week of 24 services, with burn-rate alerts beside',
     )
     .option('--seed <n>', 'the same seed gives the same week', count, 1)
     .option('--days <n>', 'only the first days', count, 7)
@@ -35,7 +35,7 @@ export function addPagingBenchmarks(
     )
     .option('--data <folder>', "takes the rates from a copy of Microsoft's Cloud Monitoring Dataset")
     .option('--step <seconds>', 'between heartbeats while nothing happens', count, 50)
-    .option('--verbose', 'lists each message and each incident')
+    .option('--verbose', 'lists each incident, and each message with its grounds and the events at its time')
     .option('--explain <times...>', 'prints the stages of the diagnosis at a day and time, such as 2/14:30:05')
     .option('--json', 'machine-readable')
     .action(async (options: WeekBenchOptions & { json?: boolean }) =>

@@ -27,6 +27,7 @@ export interface WeekBenchOptions {
 const OBJECTIVES = [99.9, 99];
 const BUSY_PER_SECOND = 5;
 const PAGE_SECONDS = 30;
+const AFTERMATH_SECONDS = 300;
 
 function rowsOf(name: string, { outcomes, noise }: Score): BenchResult[] {
   const count = <T>(metric: string, all: readonly T[], test: (one: T) => boolean): BenchResult => ({
@@ -58,16 +59,28 @@ function rowsOf(name: string, { outcomes, noise }: Score): BenchResult[] {
   ];
 }
 
+/** Names the events that may have caused a message. A change that lasts is named only until it has taken full effect. */
+function eventsAt(events: Week['events'], at: number): string {
+  const names = events
+    .filter(({ from, until, effects }) => {
+      const end = until < Infinity ? until : from + (effects?.[0]?.overSeconds ?? 0) + AFTERMATH_SECONDS;
+      return from < at && at < end + AFTERMATH_SECONDS;
+    })
+    .map(({ name }) => name);
+  return [...new Set(names)].join('; ') || 'no event';
+}
+
 function printDetails({ events, incidents, alerts }: Week): void {
   const { outcomes, noise } = scoreOf(incidents, alerts);
   const after = (seconds: number): string => (seconds === Infinity ? 'never' : `after ${seconds} s`);
-  const during = ({ at }: Alert): string =>
-    events.findLast(({ from, until }) => from < at && at < until + 300 && until < Infinity)?.name ?? 'no event';
+  const describe = (alert: Alert): string => {
+    const { at, change, isImprovement, isPage, keys, title, grounds = [] } = alert;
+    const kind = `${isImprovement ? 'improved' : change} ${isPage ? 'page' : 'warning'}`;
+    const head = `${formatWeekTime(at)} ${noise.includes(alert) ? 'NOISE' : '     '} ${kind} ${keys[0]}: ${title}`;
+    return [`${head} [${eventsAt(events, at)}]`, ...(change === 'closed' ? [] : grounds)].join('\n                   ');
+  };
   const lines = [
-    ...alerts.map(
-      (one) =>
-        `${formatWeekTime(one.at)} ${noise.includes(one) ? 'NOISE' : '     '} ${one.isImprovement ? 'improved' : one.change} ${one.isPage ? 'page' : 'warning'} ${one.keys[0]}: ${one.title} [${during(one)}]`,
-    ),
+    ...alerts.map(describe),
     ...outcomes.map(
       ({ incident: { name, harm, from, until }, harmedPerSecond, sentAfter, pagedAfter, problemCount }) =>
         `${formatWeekTime(from)} INCIDENT ${name} (${harm}, ${until - from} s, harms ${harmedPerSecond.toFixed(1)}/s): ` +

@@ -1,8 +1,8 @@
 /** Something that happens in the week: what it does to traffic and members. */
 import type { Period } from './calendar.js';
 import type { Fleet } from './fleet.js';
-import type { Member } from './member.js';
-import { type Answer, SERVICES } from './services.js';
+import type { ServiceMember } from './service-member.js';
+import { type Answer, type MetError, SERVICES } from './services.js';
 
 /** With `to` it changes calls, and otherwise work. An absent field matches all. */
 export interface Effect {
@@ -15,9 +15,17 @@ export interface Effect {
   readonly share?: number;
   readonly answer?: Answer;
   readonly moreMs?: number;
+  /** That share meets this error, and goes on. */
+  readonly met?: MetError;
+  /** Replaces the topic to which the work sends. Null: it sends nothing. */
+  readonly sendsTo?: string | null;
+  /** The traffic from outside goes to this route. With `answer`, each client first gets that from the old one. */
+  readonly movedTo?: string;
+  /** `times` and `movedTo` take full effect only after this time. Default: at once. */
+  readonly overSeconds?: number;
   /** Multiplies the traffic from outside. */
   readonly times?: number;
-  /** Further work. Only that gets `answer`. */
+  /** Further work. Only that gets `answer` and `met`. Work that sends a message gets the answer as its reply. */
   readonly perSecond?: number;
 }
 
@@ -39,7 +47,7 @@ export interface WeekEvent extends Period, Script {
 export function rollout(service: string, version: string, from = 0, ignoresStop = false): Action[] {
   // The autoscaler may have added one.
   return Array.from({ length: SERVICES[service]!.size + 1 }, (_, at): Action[] => {
-    let old: Member | undefined;
+    let old: ServiceMember | undefined;
     const replace = (fleet: Fleet): void => {
       old = fleet.serving(service).find((one) => one.version !== version);
       if (old === undefined) return;

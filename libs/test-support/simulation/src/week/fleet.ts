@@ -4,7 +4,7 @@ import { MemoryLeader, StepState } from '@muster/problems';
 import { Marks } from '../incidents/marks.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { DAY, MINUTE, type Period, unixMsOf } from './calendar.js';
-import { Member } from './member.js';
+import { ServiceMember } from './service-member.js';
 import { bug, SERVICES } from './services.js';
 
 /** The defaults of a coordinator. */
@@ -24,8 +24,8 @@ export class Fleet {
   now = 0;
   readonly stepState = new StepState();
   readonly leader = new MemoryLeader(SETTINGS, this.stepState);
-  private readonly members = new Map<string, Member>();
-  private readonly byService = new Map<string, Member[]>();
+  private readonly members = new Map<string, ServiceMember>();
+  private readonly byService = new Map<string, ServiceMember[]>();
   private readonly marks = new Marks();
   private startCount = 0;
 
@@ -38,7 +38,7 @@ export class Fleet {
   }
 
   /** The oldest first. */
-  serving(service: string): Member[] {
+  serving(service: string): ServiceMember[] {
     return (this.byService.get(service) ?? []).filter(({ isServing }) => isServing);
   }
 
@@ -46,19 +46,19 @@ export class Fleet {
     service: string,
     version = this.serving(service)[0]?.version ?? '1.0',
     nodeId = `${service}-${++this.startCount}`,
-  ): Member {
-    const member = new Member(service, nodeId, version, this.now, this.random);
+  ): ServiceMember {
+    const member = new ServiceMember(service, nodeId, version, this.now, this.random);
     this.members.set(nodeId, member);
     this.byService.set(service, [...this.serving(service), member]);
     return member;
   }
 
-  stop(member: Member): void {
+  stop(member: ServiceMember): void {
     if (!member.hasIgnoredStop) this.hear(member.beat({ from: this.now - 1, until: this.now }, 'left'));
     this.end(member, 'LEFT', 'left');
   }
 
-  crash(member: Member): void {
+  crash(member: ServiceMember): void {
     const { nodeId, service, incarnation } = member.record;
     const { error, at: frames } = bug('config');
     const exit = { nodeId, service, incarnation, error, frames, cause: 'exception', class: 'bug', isAtStart: false };
@@ -91,7 +91,7 @@ export class Fleet {
     return beat;
   }
 
-  private end(member: Member, status: 'LEFT' | 'DOWN', reason: string): void {
+  private end(member: ServiceMember, status: 'LEFT' | 'DOWN', reason: string): void {
     member.isServing = false;
     member.record = { ...member.record, status, reason, failing: undefined, changedAtUnixMs: unixMsOf(this.now) };
   }

@@ -2,21 +2,27 @@
 import type { SeededRandom } from '../seeded-random.js';
 import { type Calendar, HOUR, MINUTE } from './calendar.js';
 import { type Effect, rollout, type Script, type WeekEvent } from './event.js';
-import type { Member } from './member.js';
+import type { ServiceMember } from './service-member.js';
 import {
+  BOOK,
+  BOOKKEEPING,
   bug,
   CONTENT,
   CUSTOMERS,
   DATABASE,
+  logged,
   MAIL,
+  type MetError,
   PROVIDER,
+  READ_ONLY,
   REFUSED,
+  SEATS,
   SESSIONS,
   TIMEOUT,
   UNAVAILABLE,
 } from './services.js';
 
-const COUNT = 30;
+const COUNT = 40;
 const FIRST_AFTER = 12 * HOUR;
 
 type Scripted = (seconds: number, version: string) => Script;
@@ -33,7 +39,7 @@ const released =
 const crashed =
   (service: string): Scripted =>
   (seconds) => {
-    let members: Member[] = [];
+    let members: ServiceMember[] = [];
     return {
       actions: [
         [0, (fleet) => (members = fleet.serving(service)).forEach((one) => fleet.crash(one))],
@@ -41,6 +47,15 @@ const crashed =
       ],
     };
   };
+
+const LOST_WRITE: MetError = {
+  source: 'call',
+  name: 'DatabaseError',
+  code: '23502',
+  via: BOOKKEEPING.to,
+  operation: BOOKKEEPING.write,
+  isWrite: true,
+};
 
 const KINDS: readonly Kind[] = [
   ['nearly every answer is 403', 'outage', 15, { service: 'mobile-api', answer: 403, share: 0.97 }],
@@ -70,6 +85,26 @@ const KINDS: readonly Kind[] = [
   ['a bug beside the old one', 'outage', 15, { service: 'mobile-api', route: 'PUT /cart', answer: bug('total') }],
   ['one member fails', 'partial', 15, { service: 'catalog', isOneMember: true, answer: bug('cache') }],
   ['a job fails every run', 'partial', 90, { route: 'job Invoices.send', answer: bug('tax') }],
+  ['a third of the files are gone', 'partial', 30, { route: 'GET /files/:id', answer: 404, share: 1 / 3 }],
+  [
+    'a version refuses half of the uploads',
+    'partial',
+    30,
+    released('files', { route: 'POST /files', answer: 415, share: 0.5 }),
+  ],
+  ['the links to a route lead nowhere', 'partial', 30, { route: 'GET /thumbnails/:id', times: 0 }],
+  ['Redis refuses writes behind a 200', 'outage', 15, { to: SEATS.to, answer: READ_ONLY }],
+  ['every reply is an error behind a 200', 'outage', 15, { route: 'handler Events.find', answer: 404 }],
+  ['a third of the replies are lost behind a 200', 'partial', 20, { to: BOOK.to, answer: TIMEOUT, share: 1 / 3 }],
+  ['a handler throws behind a 200', 'outage', 15, { route: BOOK.route!, answer: bug('seat') }],
+  [
+    'a version catches a new error',
+    'partial',
+    30,
+    released('catalog', { met: logged('TypeError', 'price.round is not a function'), share: 0.5 }),
+  ],
+  ['a consumer catches its failed writes', 'outage', 20, released('ledger', { to: BOOKKEEPING.to, met: LOST_WRITE })],
+  ['a version sends no records', 'outage', 30, released('orders', { sendsTo: null })],
 ];
 
 export function incidentsIn(calendar: Calendar, random: SeededRandom): WeekEvent[] {

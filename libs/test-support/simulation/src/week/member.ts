@@ -4,8 +4,8 @@ import type { Watched } from '@muster/problems';
 import { Process } from '../incidents/process.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { type Period, unixMsOf } from './calendar.js';
-import { Histograms } from './histograms.js';
-import { type Answer, type Failure, isRequest } from './services.js';
+import { Histogram, Histograms } from './histograms.js';
+import { type Answer, type Failure, isInTotals, isMessage, isRequest, type MetError } from './services.js';
 import { Window } from './window.js';
 
 /** Work or calls with the same fate. */
@@ -16,6 +16,9 @@ export interface Batch {
   readonly uses: readonly { readonly to: string; readonly ms: number }[];
   /** An incident has changed its fate. */
   readonly isHarmed: boolean;
+  readonly met?: MetError | undefined;
+  /** Replaces the topic to which the work sends. Null: it sends nothing. */
+  readonly sendsTo?: string | null | undefined;
 }
 
 export const failureIn = ({ answer }: Batch): Failure | undefined => (typeof answer === 'object' ? answer : undefined);
@@ -23,6 +26,7 @@ export const failureIn = ({ answer }: Batch): Failure | undefined => (typeof ans
 const TARGETS_MAX = 64;
 const KEPT_SECONDS = 600;
 const BUSY_MS = 2;
+const UNSENT = new Histogram('');
 const rankOf = ({ to, failures }: CallReport): number =>
   to.startsWith('postgres') ? 1e9 : Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
 
@@ -65,7 +69,8 @@ export class Member {
     const target = targets.get(to) ?? { window: new Window(random, now), baselineMs: 0 };
     if (targets.size >= TARGETS_MAX && !targets.delete(to)) targets.delete(targets.keys().next().value!);
     targets.set(to, target);
-    const histogram = this.ofCalls.of(to);
+    // The agent sends no histogram for the pattern of a message.
+    const histogram = isMessage(to) ? UNSENT : this.ofCalls.of(to);
     const isSlow = target.baselineMs > 0 && ms >= Math.max(500, 5 * target.baselineMs);
     target.window.add(count, histogram.time(count, ms, failure ? undefined : random.next()), failure, isSlow);
     if (failure) return histogram.count('failed', count);
@@ -77,14 +82,15 @@ export class Member {
     const { routes, totals, random } = this;
     const { count, ms, answer } = batch;
     const failure = failureIn(batch);
-    if (isRequest(name)) {
+    if (isInTotals(name)) {
       totals.count += count;
       if (failure) totals.failed += count;
     }
     const status = answer === 'unmatched' ? 404 : typeof answer === 'number' && answer !== 304 ? answer : 200;
     const outcome = status < 400 ? 'redirected' : 'refused';
     if (status >= 300) totals[outcome] += count;
-    if (answer === 'unmatched' || (answer === 404 && !routes.has(name))) return void (totals.unmatched += count);
+    if (answer === 'unmatched' || (answer === 404 && isRequest(name) && !routes.has(name)))
+      return void (totals.unmatched += count);
     if (!routes.has(name)) routes.set(name, new Window(random, now));
     routes.get(name)!.add(count, 0, failure);
     const histogram = this.ofWork.of(name);
@@ -173,7 +179,7 @@ export class Member {
     for (const [route, window] of this.routes) {
       const { n, failures } = window.close(step);
       if (failures === undefined) continue;
-      const isStuck = !isRequest(route) && failures.streak >= 3 && failures.streakMs - failures.lastMs >= 20_000;
+      const isStuck = !isInTotals(route) && failures.streak >= 3 && failures.streakMs - failures.lastMs >= 20_000;
       if (failures.via && !calls.some(({ to }) => to === failures.via)) delete failures.via;
       if (!isRequest(route)) failures.code = failures.class === 'bug' ? 'TypeError' : 'Error';
       if (isStuck || failures.lastMs <= 1000 * KEPT_SECONDS)

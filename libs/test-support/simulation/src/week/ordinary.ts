@@ -2,8 +2,8 @@
 import type { SeededRandom } from '../seeded-random.js';
 import { type Calendar, DAY, HOUR, isOfficeTime, MINUTE, type Period } from './calendar.js';
 import { type Action, type Effect, rollout, type WeekEvent } from './event.js';
-import type { Member } from './member.js';
-import { ANALYTICS, bug, CONTENT, DATABASE, REFUSED, SERVICES } from './services.js';
+import type { ServiceMember } from './service-member.js';
+import { ANALYTICS, BAD_DATE, bug, CONTENT, DATABASE, REFUSED, SERVICES } from './services.js';
 
 const repeated = <T>(count: number, make: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
 const event = (name: string, period: Period, ...effects: Effect[]): WeekEvent => ({ name, ...period, effects });
@@ -11,7 +11,7 @@ const ANNOUNCED: readonly Action[] = [[-MINUTE, (fleet) => fleet.announce('depen
 
 /** A process that gets no traffic. */
 function visit(service: string, nodeId: string, from: number, until: number, end: 'stop' | 'crash' = 'stop'): Action[] {
-  let member: Member;
+  let member: ServiceMember;
   return [
     [from, (fleet) => void ((member = fleet.start(service, undefined, nodeId)).isServing = false)],
     [until, (fleet) => fleet[end](member)],
@@ -50,6 +50,31 @@ export function scheduledIn(calendar: Calendar): WeekEvent[] {
   ];
 }
 
+/** Changes that last for the rest of the week. They come after a day, when the old state has been learned. */
+function changesIn(calendar: Calendar): WeekEvent[] {
+  const lasting = (name: string, effect: Effect, released?: string): WeekEvent => {
+    const { from } = calendar.free(20 * MINUTE, (second) => second > DAY && isOfficeTime(second));
+    const actions = released === undefined ? [] : rollout(released, `1.${from}`);
+    return { ...event(name, { from, until: Infinity }, effect), actions };
+  };
+  return [
+    lasting('apps move to a new route', {
+      route: 'GET /v1/folders',
+      movedTo: 'GET /v2/folders',
+      overSeconds: 6 * HOUR,
+    }),
+    lasting('a page calls a new route', { route: 'GET /quota', movedTo: 'GET /account/quota' }, 'web'),
+    lasting(
+      'a route redirects to its successor',
+      { route: 'GET /shares/:id', movedTo: 'GET /s/:id', answer: 301 },
+      'files',
+    ),
+    lasting('a route falls out of use', { route: 'GET /feed.xml', times: 0, overSeconds: 12 * HOUR }),
+    lasting('a version retires a route', { route: 'GET /tips', times: 0, overSeconds: 30 }, 'files'),
+    lasting('a version renames a topic', { route: 'handler of topic orders', sendsTo: 'invoices-v2' }, 'ledger'),
+  ];
+}
+
 export function ordinaryIn(calendar: Calendar, random: SeededRandom): WeekEvent[] {
   const some = (count: number, name: string, seconds: number, effect: Effect): WeekEvent[] =>
     repeated(count, () => event(name, calendar.free(Math.round(seconds * random.between(0.7, 1.3))), effect));
@@ -60,6 +85,7 @@ export function ordinaryIn(calendar: Calendar, random: SeededRandom): WeekEvent[
     answer: bug(place),
   });
   return [
+    ...changesIn(calendar),
     {
       name: 'laptop in watch mode',
       ...calendar.free(5 * MINUTE, isOfficeTime),
@@ -87,6 +113,14 @@ export function ordinaryIn(calendar: Calendar, random: SeededRandom): WeekEvent[
     ...some(3, 'crawler of old links', 15 * MINUTE, { service: 'blog', perSecond: 10, answer: 404 }),
     ...some(3, 'partner beyond its quota', 5 * MINUTE, { route: 'GET /prices', perSecond: 30, answer: 429 }),
     ...some(2, 'newsletter', 15 * MINUTE, { service: 'web', times: 4 }),
+    ...some(2, 'campaign for one route', 30 * MINUTE, { route: 'GET /events/:id', times: 8 }),
+    ...some(1, 'campaign for one file', 45 * MINUTE, { route: 'GET /files/:id', times: 10, overSeconds: 5 * MINUTE }),
+    ...some(2, 'sale of few seats', 10 * MINUTE, { route: 'POST /bookings', perSecond: 40, answer: 409 }),
+    ...some(1, 'sale of few goods', 10 * MINUTE, { route: 'PUT /cart', perSecond: 25, answer: 409 }),
+    ...some(5, 'burst of a build server', 2 * MINUTE, { route: 'POST /files', perSecond: 20 }),
+    ...some(2, 'scraper guesses ids', 15 * MINUTE, { route: 'GET /files/:id', perSecond: 12, answer: 404 }),
+    ...some(7, 'one user registers again and again', 30, { route: 'POST /users', perSecond: 0.25, answer: 400 }),
+    ...some(3, 'one client sends bad dates', 2 * MINUTE, { route: 'GET /files/:id', perSecond: 0.3, met: BAD_DATE }),
     ...some(14, 'old route throws for one client', MINUTE, retries('mobile-api', 'GET /v1/profile', 'avatar')),
     ...some(14, 'one client retries', 20, retries('web', 'POST /checkout', 'postcode')),
     ...some(14, 'a job succeeds on retry', 10, retries('thumbnails', 'handler of queue images', 'width')),

@@ -15,6 +15,8 @@ export interface Alert {
   /** Its key, and those of the affected. */
   readonly keys: readonly string[];
   readonly title: string;
+  /** The symptoms and the reason that the message gives. */
+  readonly grounds?: readonly string[];
 }
 
 export interface Incident extends WeekEvent {

@@ -1,20 +1,27 @@
-/** The twenty services of the week: their work, what it calls, and what is always wrong with it. */
-import type { Failures } from '@muster/contracts';
+/** The services of the week: their work, what it calls, and what is always wrong with it. */
+import { type CountedError, DESTINATION, type Failures } from '@muster/contracts';
 import type { Rhythm } from './rates.js';
 
 export type Failure = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at'>;
 /** A number is an HTTP status below 500. `unmatched` is the 404 of a path without a route. */
 export type Answer = Failure | number | 'unmatched';
+/** An error that fails no work: the application catches it, or answers it with a refusal. */
+export type MetError = Omit<CountedError, 'n' | 'refused'>;
 
 export interface Call {
   /** A `*` stands for the number of one of `hosts`. */
   readonly to: string;
   /** Where the target is a service. */
+  readonly service?: string;
   readonly route?: string;
+  /** The operation, if the call writes to a database. */
+  readonly write?: string;
   readonly ms?: number;
   readonly hosts?: number;
   /** The work succeeds without it. */
   readonly isOptional?: boolean;
+  /** The work answers with this status if the call fails, in place of failing itself. */
+  readonly refusal?: number;
   readonly failedShare?: number;
 }
 
@@ -26,6 +33,13 @@ export interface Work {
   readonly calls?: readonly Call[];
   /** Shares of other answers than a success. */
   readonly usual?: readonly (readonly [Answer, number])[];
+  /** Shares of the successful work that catch an error. */
+  readonly caught?: readonly (readonly [MetError, number])[];
+  /** The Kafka topic whose records it handles, and the one to which it sends a record when it ends well. */
+  readonly reads?: string;
+  readonly sends?: string;
+  /** The six characters by which senders and coordinators know the pattern of a message handler. */
+  readonly digest?: string;
 }
 
 export interface Service {
@@ -45,6 +59,11 @@ export const REFUSED: Failure = { class: 'connect', code: 'ECONNREFUSED', error:
 export const RESET: Failure = { class: 'connect', code: 'ECONNRESET', error: 'Error: read ECONNRESET' };
 export const TIMEOUT: Failure = { class: 'timeout', code: 'timeout' };
 export const UNAVAILABLE: Failure = { class: 'remote', code: '503' };
+export const READ_ONLY: Failure = { class: 'remote', code: 'READONLY', error: 'ReplyError: READONLY' };
+
+export const logged = (name: string, message: string): MetError => ({ source: 'log', name, message });
+export const ERROR_REPLY: MetError = { source: 'thrown', name: 'RpcException' };
+export const BAD_DATE = logged('RangeError', 'Invalid time value');
 
 export const DATABASE: Call = { to: 'postgres://db:5432', ms: 6, failedShare: 0.00001 };
 export const CONTENT: Call = { to: 'postgres://content-db:5432', ms: 12, failedShare: 0.00001 };
@@ -58,10 +77,21 @@ export const ANALYTICS: Call = {
 export const PROVIDER: Call = { to: 'https://api.pay.example.com:443', ms: 350, failedShare: 0.001 };
 export const MAIL: Call = { to: 'smtp://mail.example.com:587', ms: 200, failedShare: 0.005 };
 export const CUSTOMERS: Call = { to: 'https://hooks.customer-*.example:443', ms: 180, hosts: 40 };
+export const SEATS: Call = { to: 'redis://seats:6379', ms: 1, refusal: 400 };
+export const BOOKKEEPING: Call = { ...DATABASE, write: 'INSERT entries' };
 const SITES: Call = { to: 'https://www.site-*.example:443', ms: 300, hosts: 200, isOptional: true };
 const MODEL: Call = { to: 'https://api.model.example.com:443', ms: 8000, failedShare: 0.005 };
 
-const to = (service: string, route: string): Call => ({ to: `http://${service}:80`, route });
+const to = (service: string, route: string): Call => ({ to: `http://${service}:80`, service, route });
+const message = (route: string, digest: string): Call => ({
+  to: `${DESTINATION}://${digest}`,
+  service: 'tickets',
+  route,
+});
+/** The gateway answers these two with 200, whatever their reply is. */
+const FIND_EVENT: Call = { ...message('handler Events.find', 'events'), isOptional: true };
+export const BOOK: Call = { ...message('handler Bookings.create', 'bookng'), isOptional: true };
+const REGISTER = message('handler Users.register', 'regist');
 const [PRODUCT, SESSION, ORDER] = [
   to('catalog', 'GET /products/:id'),
   to('auth', 'GET /session'),
@@ -115,16 +145,72 @@ export const SERVICES: Readonly<Record<string, Service>> = {
   recommendations: { size: 1, work: [work('GET /similar/:id', 0, [CONTENT])] },
   auth: { size: 2, work: [work('GET /session', 0, [SESSIONS])] },
   catalog: { size: 2, work: [work('GET /products/:id', 0, [CONTENT])] },
-  search: { size: 2, work: [work('GET /search', 0, [CONTENT], [bug('facet'), 0.0005])] },
+  search: {
+    size: 2,
+    work: [
+      {
+        ...work('GET /search', 0, [CONTENT], [bug('facet'), 0.0005]),
+        caught: [[logged('SyntaxError', 'Unexpected end of query'), 0.01]],
+      },
+    ],
+  },
   orders: {
     size: 2,
-    work: [work('POST /orders', 0, [DATABASE, to('stock', 'POST /reservations'), to('payments', 'POST /charges')])],
+    work: [
+      {
+        ...work('POST /orders', 0, [DATABASE, to('stock', 'POST /reservations'), to('payments', 'POST /charges')]),
+        sends: 'orders',
+      },
+    ],
   },
   stock: { size: 1, work: [work('POST /reservations', 0, [DATABASE], [409, 0.03])] },
   payments: { size: 2, work: [work('POST /charges', 0, [PROVIDER], [402, 0.06])] },
   webhooks: { size: 1, work: [work('handler of queue webhooks', 2, [DATABASE, CUSTOMERS])] },
   mailer: { size: 1, work: [work('handler of queue mails', 1, [MAIL])] },
   thumbnails: { size: 1, work: [work('handler of queue images', 0.5, [], [bug('width'), 0.05])] },
+  files: {
+    size: 2,
+    work: [
+      { ...work('GET /files/:id', 9, [CONTENT], [404, 0.04], [403, 0.01], [304, 0.2]), caught: [[BAD_DATE, 0.002]] },
+      work('GET /thumbnails/:id', 6, [], [404, 0.01]),
+      work('POST /files', 0.8, [DATABASE], [413, 0.03], [415, 0.05]),
+      work('GET /v1/folders', 3, [CONTENT]),
+      work('GET /v2/folders', 0, [CONTENT]),
+      work('GET /shares/:id', 2, [CONTENT], [410, 0.25]),
+      work('GET /s/:id', 0, [CONTENT], [410, 0.25]),
+      work('GET /quota', 2, [DATABASE]),
+      work('GET /account/quota', 0, [DATABASE]),
+      work('GET /feed.xml', 1, [CONTENT]),
+      work('GET /tips', 1.5, []),
+    ],
+  },
+  'tickets-api': {
+    size: 2,
+    work: [
+      work('GET /events/:id', 8, [FIND_EVENT]),
+      work('POST /bookings', 3, [BOOK]),
+      work('POST /users', 0.01, [REGISTER]),
+    ],
+  },
+  tickets: {
+    size: 2,
+    work: [
+      { ...work('handler Events.find', 0, [CONTENT], [404, 0.03]), digest: 'events' },
+      { ...work('handler Bookings.create', 0, [SEATS], [409, 0.08]), digest: 'bookng', sends: 'bookings' },
+      { ...work('handler Users.register', 0, [DATABASE], [400, 0.2]), digest: 'regist' },
+    ],
+  },
+  ledger: {
+    size: 2,
+    work: [
+      { ...work('handler of topic orders', 0, [BOOKKEEPING]), reads: 'orders', sends: 'invoices' },
+      {
+        ...work('handler of topic bookings', 0, [BOOKKEEPING]),
+        reads: 'bookings',
+        caught: [[logged('Error', 'Unknown currency'), 0.005]],
+      },
+    ],
+  },
   reports: {
     size: 1,
     work: [
@@ -134,4 +220,8 @@ export const SERVICES: Readonly<Record<string, Service>> = {
   },
 };
 
-export const isRequest = (name: string): boolean => !name.startsWith('handler ') && !name.startsWith('job ');
+export const isHandler = (name: string): boolean => name.startsWith('handler ');
+export const isRequest = (name: string): boolean => !isHandler(name) && !name.startsWith('job ');
+/** Requests and the messages of NestJS count in the totals of a member. */
+export const isInTotals = (name: string): boolean => !name.startsWith('handler of ') && !name.startsWith('job ');
+export const isMessage = (to: string): boolean => to.startsWith(DESTINATION);

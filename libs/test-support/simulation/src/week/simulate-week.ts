@@ -59,7 +59,11 @@ function stepFor({ from, until, harm }: WeekEvent, now: number): number {
 
 const alertsIn = ({ atUnixMs, notifications }: Message): Alert[] =>
   notifications.map(
-    ({ change, decision, problem: { key, openedAtUnixMs, severity, title, service, affected = [] } }) => ({
+    ({
+      change,
+      decision,
+      problem: { key, openedAtUnixMs, severity, title, reason, symptoms = [], service, affected = [] },
+    }) => ({
       at: (atUnixMs - unixMsOf(0)) / 1000,
       isPage: severity === 'critical',
       change,
@@ -67,6 +71,7 @@ const alertsIn = ({ atUnixMs, notifications }: Message): Alert[] =>
       id: `${key} ${openedAtUnixMs}`,
       keys: [key, ...(service ? [`service/${service}`] : []), ...affected.map((one) => one.key)],
       title,
+      grounds: [...symptoms.map((symptom) => `${symptom.id}: ${symptom.title}`), reason],
     }),
   );
 

@@ -4,9 +4,21 @@ import type { Period } from './calendar.js';
 import type { Effect, WeekEvent } from './event.js';
 import type { Fleet } from './fleet.js';
 import { Hosts } from './hosts.js';
-import { type Batch, failureIn, type Member } from './member.js';
+import { type Batch, failureIn } from './member.js';
 import type { Curve, Rhythm } from './rates.js';
-import { type Answer, type Call, type Failure, REFUSED, RESET, SERVICES, TIMEOUT, type Work } from './services.js';
+import { type ServiceMember, topicOf } from './service-member.js';
+import {
+  type Answer,
+  type Call,
+  type Failure,
+  isMessage,
+  type MetError,
+  REFUSED,
+  RESET,
+  SERVICES,
+  TIMEOUT,
+  type Work,
+} from './services.js';
 
 const OWN_MS = 8;
 const COLD = { seconds: 10, ms: 120 };
@@ -32,10 +44,20 @@ const batchOf = (
 ): Batch => ({ count, ms, answer, uses, isHarmed });
 const matches = (effect: Effect, service: string, { name }: Work): boolean =>
   (effect.service ?? service) === service && (effect.route ?? name) === name;
+const workOf = (service: string, route: string | undefined): Work =>
+  SERVICES[service]!.work.find(({ name }) => name === route)!;
+const READERS = new Map(
+  Object.entries(SERVICES).flatMap(([service, { work }]) =>
+    work.flatMap((handler) => (handler.reads === undefined ? [] : [[handler.reads, { service, handler }] as const])),
+  ),
+);
+
+/** The fate of further work, which is given and not drawn. */
+type Given = Pick<Effect, 'answer' | 'met'>;
 
 export class Traffic {
   private step: Period = { from: 0, until: 0 };
-  private effects: (Effect & { readonly isHarm: boolean })[] = [];
+  private effects: (Effect & { readonly isHarm: boolean; readonly progress: number })[] = [];
   private pending: { readonly at: number; readonly count: () => void }[] = [];
   private readonly hosts: Hosts;
 
@@ -50,8 +72,12 @@ export class Traffic {
 
   play(step: Period, events: readonly WeekEvent[]): void {
     this.step = step;
-    this.effects = events.flatMap(({ effects = [], harm }) =>
-      effects.map((one) => ({ ...one, isHarm: harm !== undefined })),
+    this.effects = events.flatMap(({ effects = [], harm, from }) =>
+      effects.map((one) => ({
+        ...one,
+        isHarm: harm !== undefined,
+        progress: Math.min(1, (step.until - from) / (one.overSeconds ?? 0)),
+      })),
     );
     for (const { at, count } of this.pending) if (at <= step.until) count();
     this.pending = this.pending.filter(({ at }) => at > step.until);
@@ -67,18 +93,26 @@ export class Traffic {
     } = this;
     const { perSecond = 0, everySeconds = Infinity } = work;
     let mean = perSecond * level * (until - from);
-    for (const effect of this.effects) {
-      if (!matches(effect, service, work)) continue;
-      if (effect.perSecond) this.serve(service, work, random.poisson(effect.perSecond * (until - from)), effect.answer);
+    const effects = this.effects.filter((effect) => matches(effect, service, work));
+    for (const effect of effects) {
+      const given = (effect.answer ?? effect.met) === undefined ? undefined : effect;
+      if (effect.perSecond) this.serve(service, work, random.poisson(effect.perSecond * (until - from)), given);
       if (effect.times === 0 && effect.isHarm) listener.harmed(`service/${service}`, mean);
-      mean *= effect.times ?? 1;
+      mean *= 1 + ((effect.times ?? 1) - 1) * effect.progress;
+    }
+    for (const effect of effects) {
+      if (effect.movedTo === undefined) continue;
+      const count = random.poisson(mean * effect.progress);
+      if (effect.answer !== undefined) this.serve(service, work, count, effect);
+      this.serve(service, workOf(service, effect.movedTo), count);
+      mean *= 1 - effect.progress;
     }
     const runs = Math.floor(until / everySeconds) - Math.floor(from / everySeconds);
     for (const { count, isHarmed } of this.serve(service, work, runs + random.poisson(mean)))
       if (isHarmed) listener.harmed(`service/${service}`, count);
   }
 
-  private serve(service: string, work: Work, count: number, answer?: Answer): Batch[] {
+  private serve(service: string, work: Work, count: number, given?: Given): Batch[] {
     if (count === 0) return [];
     const members = this.fleet.serving(service);
     const all = members.length === 0 ? [batchOf(count, 1, REFUSED, true)] : [];
@@ -87,23 +121,37 @@ export class Traffic {
       const own = this.random.binomial(left, 1 / (members.length - at));
       left -= own;
       if (own === 0) continue;
-      for (const batch of answer ? [batchOf(own, OWN_MS, answer)] : this.handle(member, at === 0, work, own)) {
+      for (const batch of this.handle(member, at === 0, work, own, given)) {
         all.push(batch);
         this.after(batch.ms, () => {
-          member.worked(work.name, batch, this.step.until);
+          member.finished(work, batch, this.step.until);
           this.listener.worked(service, batch.count, failureIn(batch) !== undefined);
         });
       }
     }
     if (all.some(({ isHarmed }) => isHarmed)) this.listener.harmed(`service/${service}`, 0);
+    if (work.sends !== undefined) this.deliver(work, all);
     return all;
   }
 
-  private handle(member: Member, isFirst: boolean, work: Work, count: number): Batch[] {
+  /** Gives the records that the work has sent to the service that reads them. */
+  private deliver(work: Work, all: readonly Batch[]): void {
+    const reader = READERS.get(work.sends ?? '');
+    if (reader === undefined) return;
+    const count = all.reduce((sum, batch) => sum + (topicOf(work, batch) === work.sends ? batch.count : 0), 0);
+    const harmed = this.serve(reader.service, reader.handler, count).filter(({ isHarmed }) => isHarmed);
+    for (const batch of harmed) this.listener.harmed(`service/${reader.service}`, batch.count);
+    if (all.some((batch) => batch.isHarmed && topicOf(work, batch) === undefined))
+      this.listener.harmed(`service/${reader.service}`, 0);
+  }
+
+  private handle(member: ServiceMember, isFirst: boolean, work: Work, count: number, given?: Given): Batch[] {
+    if (given !== undefined && !isMessage(work.calls?.[0]?.to ?? ''))
+      return [{ ...batchOf(count, OWN_MS, given.answer), met: given.met }];
     const { from } = this.step;
     const effects = this.effects.filter(
       (one) =>
-        (one.times ?? one.perSecond) === undefined &&
+        (one.times ?? one.perSecond ?? one.movedTo) === undefined &&
         matches(one, member.record.service, work) &&
         (one.version ?? member.version) === member.version &&
         (isFirst || !one.isOneMember),
@@ -115,9 +163,9 @@ export class Traffic {
       for (const before of all)
         if (before.answer !== 200) next.push(before);
         else
-          for (const [to, results] of this.call(call, before.count, effects))
+          for (const [to, results] of this.call(call, before.count, effects, given))
             for (const result of results) {
-              this.after(result.ms, () => member.called(to, result, this.step.until));
+              this.after(result.ms, () => member.madeCalls(call, to, result, this.step.until));
               next.push(afterCall(before, to, result, call));
             }
       all = next;
@@ -126,14 +174,20 @@ export class Traffic {
       const times = typeof answer === 'object' ? Math.min(CHRONIC_TIMES_MAX, this.curves.failures(from)) : 1;
       all = this.split(all, { answer, share: share * times });
     }
+    for (const [met, share] of work.caught ?? []) all = this.split(all, { met, share });
     return all;
   }
 
-  private call(call: Call, count: number, effects: Traffic['effects']): [string, Batch[]][] {
-    if (call.route !== undefined) {
-      const service = call.to.slice('http://'.length, -':80'.length);
-      const work = SERVICES[service]!.work.find(({ name }) => name === call.route)!;
-      return [[call.to, seenByCaller(this.serve(service, work, count))]];
+  private call(call: Call, count: number, effects: Traffic['effects'], given?: Given): [string, Batch[]][] {
+    if (call.service !== undefined) {
+      let all = seenByCaller(this.serve(call.service, workOf(call.service, call.route), count, given), call);
+      // Such an effect loses the reply on its way, so the service that was called does not notice it.
+      for (const effect of effects) {
+        if (effect.to !== call.to) continue;
+        all = this.split(all, effect, effect.isHarm);
+        if (effect.isHarm) this.listener.harmed(`service/${call.service}`, 0);
+      }
+      return [[call.to, all]];
     }
     const parts = call.hosts
       ? this.hosts.draw(call, count, this.step.from)
@@ -150,13 +204,16 @@ export class Traffic {
   }
 
   /** Applies the effect to its share of what has succeeded so far. */
-  private split(all: readonly Batch[], { share = 1, answer, moreMs = 0 }: Effect, isHarm = false): Batch[] {
+  private split(all: readonly Batch[], effect: Effect, isHarm = false): Batch[] {
+    const { share = 1, answer = 200, moreMs = 0 } = effect;
     const parts: Batch[] = [];
     for (const one of all) {
       const count = one.answer === 200 ? this.random.binomial(one.count, share) : 0;
       const ms = answer === TIMEOUT ? TIMEOUT_MS : one.ms + moreMs;
-      if (count < one.count) parts.push(batchOf(one.count - count, one.ms, one.answer, one.isHarmed, one.uses));
-      if (count > 0) parts.push(batchOf(count, ms, answer, one.isHarmed || isHarm, one.uses));
+      if (count < one.count) parts.push(count === 0 ? one : { ...one, count: one.count - count });
+      if (count === 0) continue;
+      const { met = one.met, sendsTo = one.sendsTo } = effect;
+      parts.push({ ...batchOf(count, ms, answer, one.isHarmed || isHarm, one.uses), met, sendsTo });
     }
     return parts;
   }
@@ -169,25 +226,42 @@ export class Traffic {
   }
 }
 
-function afterCall(before: Batch, to: string, result: Batch, { isOptional }: Call): Batch {
-  const failure = isOptional ? undefined : failureIn(result);
-  const answer = failure && {
-    class: failure.class,
-    code: '500',
-    via: to,
-    error: failure.error ?? `Error: call failed (${failure.code})`,
+function afterCall(before: Batch, to: string, result: Batch, call: Call): Batch {
+  const uses = [...before.uses, { to, ms: result.ms }];
+  const isHarmed = before.isHarmed || result.isHarmed;
+  return {
+    ...batchOf(result.count, before.ms + result.ms, answerAfter(to, result, call), isHarmed, uses),
+    met: errorAfter(result, call) ?? before.met,
+    sendsTo: before.sendsTo,
   };
-  return batchOf(result.count, before.ms + result.ms, answer, before.isHarmed || result.isHarmed, [
-    ...before.uses,
-    { to, ms: result.ms },
-  ]);
 }
 
-/** Batches that look alike to the caller become one. */
-function seenByCaller(all: readonly Batch[]): Batch[] {
+function answerAfter(to: string, result: Batch, { isOptional, refusal }: Call): Answer {
+  const failure = failureIn(result);
+  if (isOptional) return 200;
+  if (failure === undefined) return result.answer;
+  const error = failure.error ?? `Error: call failed (${failure.code})`;
+  return refusal ?? { class: failure.class, code: '500', via: to, error };
+}
+
+/** The errors of each call are made once, because members count errors by their identity. */
+const callErrors = new Map<Call, MetError>();
+
+/** An error reply is an error in the sender too. A failed call is counted as an error only behind a refusal. */
+function errorAfter(result: Batch, call: Call): MetError | undefined {
+  const isCallFailure = failureIn(result) !== undefined;
+  if (isCallFailure ? call.refusal === undefined : result.answer === 200) return result.met;
+  const met = callErrors.get(call) ?? { source: 'call', name: 'Error', via: call.to, isCallFailure };
+  callErrors.set(call, met);
+  return met;
+}
+
+/** Batches that look alike to the caller become one. Only the sender of a message acts on a refusal. */
+function seenByCaller(all: readonly Batch[], { to }: Call): Batch[] {
   const seen: Batch[] = [];
   for (const one of all) {
-    const answer = one.answer === REFUSED ? REFUSED : failureIn(one) ? SERVER_ERROR : 200;
+    const reply = isMessage(to) ? one.answer : 200;
+    const answer = one.answer === REFUSED ? REFUSED : failureIn(one) ? SERVER_ERROR : reply;
     const at = seen.findIndex(
       (other) => other.answer === answer && other.ms === one.ms && other.isHarmed === one.isHarmed,
     );

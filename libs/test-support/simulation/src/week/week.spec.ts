@@ -14,10 +14,28 @@ function firstBeats(seed: number): Beat[] {
 }
 
 describe('the simulated week', () => {
-  it('has valid heartbeats of 20 services, the same for the same seed', () => {
+  it('has valid heartbeats of 24 services, the same for the same seed', () => {
     const beats = firstBeats(1);
-    expect(new Set(beats.map((beat) => beatSchema.parse(beat).service)).size).toBe(20);
+    expect(new Set(beats.map((beat) => beatSchema.parse(beat).service)).size).toBe(24);
     expect(JSON.stringify(firstBeats(1))).toBe(JSON.stringify(beats));
+  });
+
+  it('reports error replies at the handler, and none at the gateway that answers them with 200', () => {
+    const beats = firstBeats(1);
+    const latest = (service: string) => beats.findLast((beat) => beat.service === service)?.results;
+    expect(latest('tickets')?.refused).toBeGreaterThan(0);
+    const gateway = latest('tickets-api')?.durations?.find(({ of }) => of === 'GET /events/:id');
+    expect(gateway).toBeDefined();
+    expect(gateway).not.toHaveProperty('refused');
+  });
+
+  it('gives a consumer the records that were sent to its topic', () => {
+    const flows = firstBeats(1).flatMap(({ results }) => results?.flows ?? []);
+    const sumOf = (counts: readonly { topic?: string | undefined; n: number }[]): number =>
+      counts.reduce((sum, { topic, n }) => sum + (topic === 'bookings' ? n : 0), 0);
+    const sent = sumOf(flows.flatMap(({ outputs }) => outputs));
+    expect(sent).toBeGreaterThan(0);
+    expect(sumOf(flows.flatMap(({ inputs }) => inputs))).toBe(sent);
   });
 
   it('reports the last 10 s of a longer step, and the whole streak', () => {
