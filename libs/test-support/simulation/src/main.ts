@@ -1,4 +1,4 @@
-/** `npm run simulate`: runs `raft`, `group`, `control`, `leases` or `sequences`, or by default the fault matrix (`matrix-command.ts`). */
+/** `npm run simulate`: runs `raft`, `group`, `control`, `leases`, `sequences` or `harm`, or by default the fault matrix (`matrix-command.ts`). */
 import { runControlCommand } from './control/control-command.js';
 import { runRaftCommand } from './raft/raft-command.js';
 
@@ -8,4 +8,5 @@ else if (word === 'group') await (await import('./group/group-command.js')).runG
 else if (word === 'control') await runControlCommand(args);
 else if (word === 'leases') await (await import('./leases/lease-command.js')).runLeaseCommand(args);
 else if (word === 'sequences') await (await import('./sequences/sequence-command.js')).runSequenceCommand(args);
+else if (word === 'harm') await (await import('./harm/harm-command.js')).runHarmCommand(args);
 else await import('./matrix-command.js');

@@ -1,5 +1,5 @@
 /**
- * `npm run simulate -- raft|group|control|leases|sequences [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
+ * `npm run simulate -- raft|group|control|leases|sequences|harm [--seeds N]`: runs many seeds on one or more threads. Prints totals, and
  * violations with their seeds. Exits with 1 if an invariant is violated.
  */
 import { Command } from 'commander';
@@ -35,6 +35,8 @@ export interface SeedsCommand {
   /** The default length of a run of coordinators. Absent: the seed decides the length, and there is no group. */
   readonly minutes?: number;
   readonly canTrace?: boolean;
+  /** Returns the lines of the summary that show the counters. Absent: they are listed in one line. */
+  readonly formatTotals?: (totals: Readonly<Record<string, number>>, violated: readonly SeedResult[]) => string[];
 }
 
 interface Options {
@@ -58,7 +60,7 @@ function parseOptions({ name, description, minutes, canTrace }: SeedsCommand, ar
     parser
       .option('--minutes <n>', 'virtual time of each run', wholeNumber(1, 10_000), minutes)
       .option('--members <n>', 'coordinators that found the group; drawn when left out', wholeNumber(1, 7));
-  if (canTrace) parser.option('--trace', 'prints each run; one that fails is shrunk first');
+  if (canTrace) parser.option('--trace', 'prints each run; a sequence that fails is shrunk first');
   return parser
     .option('--jobs <n>', 'runs at the same time', wholeNumber(1, 64), 1)
     .option('--json', 'machine-readable')
@@ -101,6 +103,7 @@ export async function runSeeds(command: SeedsCommand, args: readonly string[]): 
   else await runThreads(command.entry, jobs, next, done);
   if (process.stderr.isTTY) process.stderr.write('\r\u001b[K');
   const seconds = (performance.now() - startedAtMs) / 1000;
+  const counts = (command.formatTotals ?? listTotals)(totals, violated);
   if (options.json === true)
     console.log(
       JSON.stringify(
@@ -111,7 +114,7 @@ export async function runSeeds(command: SeedsCommand, args: readonly string[]): 
     );
   else
     console.log(
-      summary({ name: command.name, firstSeed, seeds, hours, seconds, totals, violated: violated.length, hash }),
+      summary({ name: command.name, firstSeed, seeds, hours, seconds, counts, violated: violated.length, hash }),
     );
   if (violated.length > 0) process.exitCode = 1;
 }
@@ -120,22 +123,27 @@ function explain({ seed, violations, rerun }: SeedResult): string {
   return ['', `PROMISE BROKEN, seed ${seed}:`, ...violations.map((line) => `  ${line}`), `Again: ${rerun}`].join('\n');
 }
 
+const listTotals = (totals: Readonly<Record<string, number>>): string[] => [
+  Object.entries(totals)
+    .map(([what, count]) => `${count} ${what}`)
+    .join(', '),
+];
+
 interface Summary {
   readonly name: string;
   readonly firstSeed: number;
   readonly seeds: number;
   readonly hours: number;
   readonly seconds: number;
-  readonly totals: Readonly<Record<string, number>>;
+  readonly counts: readonly string[];
   readonly violated: number;
   readonly hash: string;
 }
 
-function summary({ name, firstSeed, seeds, hours, seconds, totals, violated, hash }: Summary): string {
-  const counts = Object.entries(totals).map(([what, count]) => `${count} ${what}`);
+function summary({ name, firstSeed, seeds, hours, seconds, counts, violated, hash }: Summary): string {
   const lines = [
     `${name}: seeds ${firstSeed} to ${firstSeed + seeds - 1}, ${hours.toFixed(1)} simulated hours in ${seconds.toFixed(1)} s: ${((hours / seconds) * 60).toFixed(1)} hours a minute`,
-    `  ${counts.join(', ')}`,
+    ...counts.map((line) => `  ${line}`),
     `  ${violated === 0 ? 'no promise broken' : `${violated} seeds with broken promises`}`,
   ];
   return [...lines, ...(seeds === 1 ? [`  hash ${hash}`] : [])].join('\n');

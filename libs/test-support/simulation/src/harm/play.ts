@@ -1,0 +1,169 @@
+/** Plays one system on virtual time. Second 0 is the end of the calm time, in which the leader learns what is usual. */
+import type { Beat, Problem } from '@muster/contracts';
+import { SeededRandom } from '../seeded-random.js';
+import { type Period, unixMsOf } from '../week/calendar.js';
+import { Cluster } from './cluster.js';
+import { Demand } from './demand.js';
+import type { TrafficChange } from './harmless.js';
+import { formatLoss, isHit, type Loss } from './loss.js';
+import { formatSystem, type Operation, type System } from './system.js';
+
+export type Level = 'nothing' | 'warning' | 'page';
+
+/** One notification that the receiver has got. */
+export interface Heard {
+  readonly second: number;
+  readonly change: string;
+  readonly problem: Problem;
+  /** The worst that the receiver believes to be open after the whole message. */
+  readonly level: Level;
+}
+
+/** What has really happened to the requests that one operation would have got in one step. */
+export interface Truth extends Period {
+  readonly operation: Operation;
+  readonly succeeded: number;
+  readonly lost: number;
+  readonly mistaken: number;
+}
+
+export const CALM_SECONDS = 1200;
+/** Heartbeats are rare while nothing happens, because they are most of the cost of a play. */
+const STEP_SECONDS = { calm: 40, calmWithManySeries: 10, usual: 5, afterChange: 2 };
+/** Steps are shorter for this long before second 0, and after each change. */
+const CLOSE_SECONDS = { before: 40, after: 30 };
+/** A heartbeat holds this many histograms of work, so with more series a long step would delay their turns. */
+const HISTOGRAMS_IN_BEAT = 16;
+
+export class Play {
+  now = -CALM_SECONDS;
+  loss: Loss | undefined;
+  readonly heard: Heard[] = [];
+  /** It begins at second 0. */
+  readonly truths: Truth[] = [];
+  private readonly cluster: Cluster;
+  private readonly demands: readonly Demand[];
+  private readonly random: SeededRandom;
+  private readonly open = new Map<string, Problem>();
+  private readonly events: { readonly second: number; readonly text: string }[] = [];
+  private change: TrafficChange | undefined;
+  private changedAt = -Infinity;
+  private messageCount = 0;
+
+  constructor(
+    readonly system: System,
+    onBeat?: (beat: Beat) => void,
+  ) {
+    this.cluster = new Cluster(system, this.now, onBeat);
+    this.demands = system.operations.map((operation) => new Demand(system, operation, this.now));
+    this.random = new SeededRandom(system.seed).fork('extras');
+    const calmStep = STEP_SECONDS[system.operations.length > HISTOGRAMS_IN_BEAT ? 'calmWithManySeries' : 'calm'];
+    while (this.now < -CLOSE_SECONDS.before) this.advance(calmStep);
+    this.runUntil(0);
+  }
+
+  get level(): Level {
+    return this.heard.at(-1)?.level ?? 'nothing';
+  }
+
+  /** Begins a loss, or replaces the present one. */
+  lose(loss: Loss): this {
+    if (loss.evidence === 'release' && this.now === 0) this.cluster.release(this.now);
+    this.loss = loss;
+    return this.note(formatLoss(loss));
+  }
+
+  repair(): this {
+    this.loss = undefined;
+    return this.note('repaired');
+  }
+
+  changeTraffic(change: TrafficChange): this {
+    this.change = change;
+    return this.note(change.text);
+  }
+
+  /** Plays until that second, or until the condition holds. */
+  runUntil(second: number, isDone: (play: Play) => boolean = () => false): this {
+    while (this.now < second && !isDone(this)) {
+      this.advance(STEP_SECONDS[this.now < this.changedAt + CLOSE_SECONDS.after ? 'afterChange' : 'usual']);
+      this.cluster.evaluate(this.now);
+      this.listen();
+    }
+    return this;
+  }
+
+  /** Returns when the receiver first knew of at least that level after `from`, or Infinity if it never did. */
+  findSentAt(least: 'warning' | 'page', from = 0): number {
+    const isEnough = (level: Level): boolean => level === 'page' || level === least;
+    return this.heard.find(({ second, level }) => second > from && isEnough(level))?.second ?? Infinity;
+  }
+
+  format(): string[] {
+    const messages = this.heard.map(({ second, change, problem: { severity, key, title, impact, reason } }) => ({
+      second,
+      text: [`${change}, ${severity}, ${key}: ${title}`, impact, reason].filter(Boolean).join(`\n${' '.repeat(10)}`),
+    }));
+    const lines = [...messages, ...this.events, { second: this.now, text: 'end' }]
+      .sort((a, b) => a.second - b.second)
+      .map(({ second, text }) => `${String(second).padStart(6)} s  ${text}`);
+    return [...formatSystem(this.system), ...lines];
+  }
+
+  private note(text: string): this {
+    this.changedAt = this.now;
+    this.events.push({ second: this.now, text: `** ${text}` });
+    return this;
+  }
+
+  private advance(seconds: number): void {
+    const step = { from: this.now, until: this.now + seconds };
+    for (const [at, demand] of this.demands.entries()) {
+      const mean = demand.takeMean(step);
+      this.serveUsual(demand, mean * (this.change?.factor?.(demand.operation, step.from) ?? 1), step);
+      if (at === 0) this.serveExtras(mean / seconds, step);
+    }
+    this.cluster.sendHeartbeats(step);
+    this.now = step.until;
+  }
+
+  private serveUsual(demand: Demand, mean: number, step: Period): void {
+    const { cluster, loss } = this;
+    const { operation } = demand;
+    const { good, mistaken } = demand.drawRequests(mean);
+    const isLosing = loss !== undefined && isHit(loss, operation);
+    const lost = isLosing ? demand.drawLost(good, loss.share) : 0;
+    if (step.from >= 0) this.truths.push({ ...step, operation, succeeded: good - lost, lost, mistaken });
+    if (isLosing && loss.form === 'absent') return;
+    cluster.serve(operation, 200, good - lost, step);
+    cluster.serve(operation, operation.refusedStatus, mistaken, step);
+    if (isLosing) cluster.serve(operation, loss, lost, step);
+  }
+
+  private serveExtras(usualPerSecond: number, step: Period): void {
+    for (const { operation, status, perSecond } of this.change?.extras?.(step.from, usualPerSecond) ?? []) {
+      const count = this.random.poisson(perSecond * (step.until - step.from));
+      if (operation === undefined) this.cluster.serveUnmatched(count);
+      else this.cluster.serve(operation, status, count, step);
+    }
+  }
+
+  private listen(): void {
+    const { open } = this;
+    const { messages } = this.cluster.leader;
+    for (const { atUnixMs, notifications } of messages.slice(this.messageCount)) {
+      for (const { problem } of notifications) {
+        if (problem.closedAtUnixMs === undefined) open.set(problem.key, problem);
+        else open.delete(problem.key);
+      }
+      const isPaged = [...open.values()].some(({ severity }) => severity === 'critical');
+      const level = isPaged ? 'page' : open.size > 0 ? 'warning' : 'nothing';
+      const second = (atUnixMs - unixMsOf(0)) / 1000;
+      for (const { change, problem } of notifications) this.heard.push({ second, change, problem, level });
+    }
+    this.messageCount = messages.length;
+  }
+}
+
+export const isSent = ({ level }: Play): boolean => level !== 'nothing';
+export const isPaged = ({ level }: Play): boolean => level === 'page';
