@@ -5,6 +5,7 @@
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { ROLLOUT_GAP_MS, VERSION_GONE_MS } from './policy.js';
+import { RecentChanges } from './recent-changes.js';
 import { identifyTrack } from './releases.js';
 import { type ReleaseRecords, type Rollout, Rollouts } from './rollouts.js';
 import { computeAgeMs, Starts } from './starts.js';
@@ -25,6 +26,7 @@ const TRACKS_MAX = 16;
 
 export class Deployments {
   readonly starts = new Starts();
+  readonly recentChanges = new RecentChanges();
   private readonly versions = new Rollouts(({ version }) => version);
   private readonly releasesByTrack = new Map<string, Rollouts>();
   private restarts = { firstMs: -Infinity, lastMs: -Infinity };

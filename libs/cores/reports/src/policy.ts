@@ -362,3 +362,13 @@ export const MEMBER_TIMES = 2;
  * share sends no message.
  */
 export const WORSE_SHARE = { times: 2, more: 0.25 };
+
+// The following numbers decide which changes a message lists beside a loss of work.
+
+/**
+ * A change counts as having come at the same time as a loss if it lies this near to the onset of the loss.
+ * - `beforeMs`: a change may take this long to show, because caches and open connections outlast it.
+ * - `afterMs`: a change may seem this much later, because it is reported in intervals, and the onset is an estimate.
+ * - `watchedMs`: a topic is new only if the service had been watched for this long, which shows its regular topics.
+ */
+export const AT_ONSET = { beforeMs: 60_000, afterMs: 20_000, watchedMs: 120_000 };

@@ -46,6 +46,7 @@ export class Reports {
     const isFirstBeat = received.seq === 0;
     received.deployments.take(beat, isBlocked ? undefined : received.results, isFirstBeat, nowMs);
     received.deployments.starts.takeBeat(received.start, beat, nowMs);
+    if (!isBlocked && beat.results !== undefined) received.deployments.recentChanges.take(beat.results, nowMs);
     updateState(received, beat, nowMs);
     this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
     updateRecentWork(received, beat, nowMs);
@@ -130,6 +131,7 @@ export class Reports {
       findDeployments: (service) => deploymentsByService.get(service)?.buildView(nowMs),
       findReleaseRecords: (service, rollout) => deploymentsByService.get(service)?.findRecords(rollout),
       findStarts: (service) => deploymentsByService.get(service)?.starts,
+      findRecentChanges: (service) => deploymentsByService.get(service)?.recentChanges,
       findLatestStart: (node) => {
         const series = crashes.find(node);
         return series?.isAtStart ? series.start : receivedByNode.get(node.nodeId)?.start;

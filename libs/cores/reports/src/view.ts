@@ -19,6 +19,7 @@ import type { CallJumps } from './call-jumps.js';
 import type { DeploymentsView } from './deployments.js';
 import type { Durations } from './durations.js';
 import type { PodFacts } from './pod.js';
+import type { RecentChangesView } from './recent-changes.js';
 import type { ReleaseRecords, Rollout } from './rollouts.js';
 import type { Start, StartsView } from './starts.js';
 import type { Tally } from './version-test.js';
@@ -119,6 +120,7 @@ export interface ReportsView {
   /** Returns how the two versions of a rollout of the service have done. */
   findReleaseRecords(service: string, rollout: Rollout): ReleaseRecords | undefined;
   findStarts(service: string): StartsView | undefined;
+  findRecentChanges(service: string): RecentChangesView | undefined;
   /** Returns the latest process of a node, even if that process crashed during startup. */
   findLatestStart(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
   readonly crashes: readonly Crashes[];
