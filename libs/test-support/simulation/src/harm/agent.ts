@@ -3,6 +3,7 @@ import {
   type Beat,
   CALL_TARGETS_MAX,
   type CallReport,
+  DESTINATION,
   FAILING_ROUTES_MAX,
   type Results,
   type RouteReport,
@@ -44,6 +45,8 @@ const SECONDS = { waiting: 3, usage: 5, ofWork: 5, ofCalls: 10, failureKept: 600
 /** Work that takes this long may end in a later step. */
 const SLOW_MS = 500;
 const BUSY_MS = 0.2;
+/** A heartbeat lists only this many message patterns whose calls neither fail nor wait. */
+const CALM_PATTERNS_MAX = 8;
 
 export class Agent {
   record: Watched;
@@ -180,7 +183,13 @@ export class Agent {
       if (call !== undefined) call.slow = (call.slow ?? 0) + count;
     }
     const rank = ({ failures }: CallReport): number => Math.max(failures?.failed ?? 0, failures?.streak ?? 0);
-    return calls.sort((a, b) => rank(b) - rank(a) || b.n - a.n).slice(0, CALL_TARGETS_MAX);
+    const isCalmPattern = ({ to, slow, failures }: CallReport): boolean =>
+      to.startsWith(DESTINATION) && !slow && !failures;
+    let calmCount = 0;
+    return calls
+      .sort((a, b) => rank(b) - rank(a) || b.n - a.n)
+      .filter((call) => !isCalmPattern(call) || ++calmCount <= CALM_PATTERNS_MAX)
+      .slice(0, CALL_TARGETS_MAX);
   }
 
   private listFailingRoutes(step: Period): RouteReport[] {

@@ -7,6 +7,8 @@ interface Tally {
   n: number;
   earlier: number;
   sentAt: number;
+  /** The first interval without errors is reported at once, because it shows that they have ended. */
+  hadErrors: boolean;
   readonly errors: Map<string, CountedError>;
 }
 
@@ -21,7 +23,13 @@ export class MetErrors {
   }
 
   add(series: string, count: number, status: number, met: MetError | undefined): void {
-    const tally = this.tallies.get(series) ?? { n: 0, earlier: 0, sentAt: -Infinity, errors: new Map() };
+    const tally = this.tallies.get(series) ?? {
+      n: 0,
+      earlier: 0,
+      sentAt: -Infinity,
+      hadErrors: false,
+      errors: new Map(),
+    };
     this.tallies.set(series, tally);
     const isRefused = status >= 400;
     if (!isRefused) tally.n += count;
@@ -37,8 +45,8 @@ export class MetErrors {
     const spanSeconds = now - this.takenAt;
     if (spanSeconds < EVERY_SECONDS.withErrors) return undefined;
     this.takenAt = now;
-    const isDue = ({ n, earlier, errors, sentAt }: Tally): boolean =>
-      errors.size > 0 || (n + earlier > 0 && now - sentAt >= EVERY_SECONDS.without);
+    const isDue = ({ n, earlier, errors, hadErrors, sentAt }: Tally): boolean =>
+      errors.size > 0 || (hadErrors && n > 0) || (n + earlier > 0 && now - sentAt >= EVERY_SECONDS.without);
     const counts = [...this.tallies]
       .filter(([, tally]) => isDue(tally))
       .sort(([, a], [, b]) => b.errors.size - a.errors.size || a.sentAt - b.sentAt || 0)
@@ -59,6 +67,6 @@ function takeCount(of: string, tally: Tally, now: number): ErrorCount {
   const count: ErrorCount = { of, n: tally.n };
   if (tally.earlier > 0) count.earlier = tally.earlier;
   if (tally.errors.size > 0) count.errors = [...tally.errors.values()];
-  [tally.n, tally.earlier, tally.sentAt] = [0, 0, now];
+  [tally.n, tally.earlier, tally.sentAt, tally.hadErrors] = [0, 0, now, tally.errors.size > 0];
   return count;
 }
