@@ -82,7 +82,9 @@ test('the receiver is paged for an outage, and hears of its end', () => {
 });
 
 test('shares are read from percentages and from counts, but not from what is usual', () => {
-  const claims = readClaims('GET /a failed 300 of its last 1,200 requests: 25%, usually 2%, on 2 of 4 members');
+  const claims = readClaims(
+    'GET /a failed 300 of its last 1,200 requests: 25%, usually 2%, on 2 of 4 members (3 of 3 calling members)',
+  );
   expect(claims.map(({ share }) => share)).toEqual([0.25, 0.25]);
 });
 

@@ -15,7 +15,7 @@ const DEVIATIONS = 3;
 const WINDOW_SECONDS = 10;
 /** Finds `33% of` and `failed 12 of its last 40`. A usual share and the slowest part are no claims about the loss. */
 const SHARE =
-  /(?<!usually |usually under |slowest |happened to )\b(\d+)%|\b([\d,]+) of (?:its last |the last )?([\d,]+)\b(?! members)/g;
+  /(?<!usually |usually under |slowest |happened to )\b(\d+)%|\b([\d,]+) of (?:its last |the last )?([\d,]+)\b(?! (?:\w+ )?member)/g;
 const NOTHING_FAILS = /sees no failing/;
 /** This is true of a gateway that always answers 200. */
 const ALL_SUCCEED = /still return success|reports success/;
