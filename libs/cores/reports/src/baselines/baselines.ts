@@ -12,9 +12,17 @@ import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../o
 import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
 import { computeAgeMs } from '../starts.js';
 import { Series } from './series.js';
+import { findReplaced, WaitingSeries } from './series-limit.js';
 import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
 import type { Source } from './slow-periods.js';
-import { computeIncrease, subtractHistograms, subtractUsages, sumTotals, type Totals } from './totals.js';
+import {
+  computeIncrease,
+  hasBegunAgain,
+  subtractHistograms,
+  subtractUsages,
+  sumTotals,
+  type Totals,
+} from './totals.js';
 
 /** Holds the baselines of one service in the form that is saved, so that they survive a restart of the coordinator. */
 export interface StoredBaselines {
@@ -70,14 +78,16 @@ interface Process extends Source {
   /** These results come from the last heartbeat that the process sent while it was not blocked. */
   results: Results | undefined;
   readonly histograms: Map<Series, LastHistogram>;
+  /** This is made when the process first reports a series for which its service has no place. */
+  waiting?: WaitingSeries;
   /** Holds the age that the process had at its latest report of errors, and of flows. */
   readonly reportedUpMs: Record<'errors' | 'flows', number>;
 }
 
 /**
  * Processes and series beyond these limits are not measured. A series is one route, handler, job or call
- * target. `ofService` limits the series of one service. At that limit, a new series replaces the series that
- * has been unused for longest.
+ * target. `ofService` limits the series of one service. At that limit, a new series replaces one that has long
+ * been unused, or one that is far less busy.
  */
 export const BASELINE_LIMITS = { processes: 3000, series: 50_000, ofService: 400, ofAllProcesses: 200_000 };
 /** An unused series is kept for eight days, so that a weekly job keeps its baseline. */
@@ -170,7 +180,10 @@ export class Baselines {
   }
 
   private takeHistogram(source: Process, histogram: Histogram, nowMs: number): Increment | undefined {
-    const series = this.findOrAddSeries(source.baselines, histogram.of, nowMs);
+    const { baselines } = source;
+    const isFull = baselines.series.size >= BASELINE_LIMITS.ofService;
+    const perMs = isFull && !baselines.series.has(histogram.of) ? this.measureWaiting(source, histogram, nowMs) : 0;
+    const series = this.findOrAddSeries(baselines, histogram.of, nowMs, perMs);
     if (series === undefined) return undefined;
     const last = source.histograms.get(series);
     if (last === undefined) {
@@ -181,13 +194,25 @@ export class Baselines {
     if (last?.n === histogram.n && last.untimed === histogram.untimed) return undefined;
     const { from, n, ms, busyMs, failed, redirected, refused, untimed, uses } = histogram;
     source.histograms.set(series, { from, n, ms, busyMs, failed, redirected, refused, untimed, uses, atMs: nowMs });
-    // If the start of the process was not seen, its first histogram is not counted, because it covers an unknown time.
-    if (last === undefined && source.firstWorkMs === -Infinity) return undefined;
+    // A first histogram is not counted if it covers an unknown time. That is so if the start of the process was not
+    // seen, and if the series may have waited for its place.
+    if (last === undefined && (source.firstWorkMs === -Infinity || isFull || source.waiting)) return undefined;
+    // An agent begins a histogram again when a route gets its place back. The old one cannot be subtracted from it.
+    if (last !== undefined && hasBegunAgain(histogram, last)) return undefined;
 
     const elapsedMs = nowMs - (last?.atMs ?? source.firstSeenMs);
     const increment = buildIncrement(series, histogram, last, Math.min(SLOW_WINDOW.ms, Math.max(1000, elapsedMs)));
     applyIncrement(source, series, increment, histogram.status, nowMs);
     return increment;
+  }
+
+  private measureWaiting(source: Process, histogram: Histogram, nowMs: number): number {
+    const waiting = (source.waiting ??= new WaitingSeries());
+    if (this.counts.ofAllProcesses >= BASELINE_LIMITS.ofAllProcesses) return 0;
+    const { size } = waiting;
+    const perMs = waiting.measure(histogram, nowMs);
+    this.counts.ofAllProcesses += waiting.size - size;
+    return perMs;
   }
 
   /**
@@ -228,13 +253,19 @@ export class Baselines {
     return baselines;
   }
 
-  private findOrAddSeries({ series: seriesByName }: ServiceBaselines, name: string, nowMs: number): Series | undefined {
+  /** `perMs` says how busy a new series is, where that is known. */
+  private findOrAddSeries(
+    { series: seriesByName }: ServiceBaselines,
+    name: string,
+    nowMs: number,
+    perMs = 0,
+  ): Series | undefined {
     const known = seriesByName.get(name);
     if (known !== undefined) return known;
     if (seriesByName.size >= BASELINE_LIMITS.ofService) {
-      const oldest = [...seriesByName.values()].reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
-      if (nowMs - oldest.usedAtMs < SLOW_WINDOW.quietMs) return undefined;
-      seriesByName.delete(oldest.name);
+      const replaced = findReplaced([...seriesByName.values()], perMs, nowMs);
+      if (replaced === undefined) return undefined;
+      seriesByName.delete(replaced.name);
     } else {
       this.counts.series += 1;
       if (this.counts.series > BASELINE_LIMITS.series) return undefined;
@@ -257,7 +288,8 @@ export class Baselines {
         runningServices.add(source.baselines);
       }
       forgetDroppedSeries(source);
-      this.counts.ofAllProcesses += source.histograms.size;
+      source.waiting?.expire(nowMs);
+      this.counts.ofAllProcesses += source.histograms.size + (source.waiting?.size ?? 0);
     }
     for (const [service, baselines] of this.services) {
       const { series } = baselines;

@@ -108,6 +108,14 @@ export function learn(usual: Totals, added: Totals, halfLives: number, weight = 
 export const computeIncrease = (current = 0, previous = 0): number =>
   Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, current - previous)) || 0;
 
+/** Counts all work in a histogram, also the work that is in no bucket. */
+export const countEnded = ({ n, untimed = 0 }: Pick<Histogram, 'n' | 'untimed'>): number =>
+  n.split(',').reduce((sum, count) => sum + computeIncrease(Number(count)), untimed);
+
+/** True if a sum of the histogram has fallen, which happens only when the agent has begun that histogram again. */
+export const hasBegunAgain = (current: Histogram, previous: Omit<Histogram, 'of'>): boolean =>
+  current.ms < previous.ms || countEnded(current) < countEnded(previous);
+
 /**
  * Returns the totals of what has ended between two histograms of one process. Without a previous histogram, the totals
  * since the start of the process are returned.
