@@ -2,9 +2,18 @@
 import 'reflect-metadata';
 import type { Beat } from '@muster/contracts';
 import { freePort, until } from '@muster/testing';
-import { Controller, Get, type INestApplication, Inject, Module, NotFoundException, UseGuards } from '@nestjs/common';
+import {
+  Controller,
+  Get,
+  type INestApplication,
+  Inject,
+  Module,
+  NotFoundException,
+  ParseIntPipe,
+  UseGuards,
+} from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { ClientTCP, MessagePattern, RpcException, Transport } from '@nestjs/microservices';
+import { ClientTCP, MessagePattern, Payload, RpcException, Transport } from '@nestjs/microservices';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { HealthCheck, HealthCheckService, HealthIndicatorService, TerminusModule } from '@nestjs/terminus';
 import { lastValueFrom, of, throwError } from 'rxjs';
@@ -66,6 +75,11 @@ class InvoiceController {
   run(name: string) {
     return HANDLERS[name]?.();
   }
+
+  @MessagePattern('double')
+  double(@Payload(new ParseIntPipe({ errorHttpStatusCode: 422 })) value: number) {
+    return 2 * value;
+  }
 }
 
 /** Like `@nestjs/observe`, which `nest new` sets up: a method that is read comes wrapped and bound. */
@@ -108,6 +122,7 @@ async function started(options: Partial<AgentOptions> = {}, { hasHttp = true, is
     app,
     port,
     errors,
+    durations: () => fake.beats.flatMap(({ results }) => results?.durations ?? []),
     get: async (path: string) => (await fetch(`${await app.getUrl()}${path}`, { method: 'GET' })).status,
     beat: (what: string, is: (beat: Beat) => boolean | undefined) =>
       until(what, () => fake.beats.slice(-1).find(is) ?? null),
@@ -157,5 +172,22 @@ test('a hybrid application that never listens joins, and counts the messages tha
   client.close();
   expect(answers).toEqual([7, 7, 'error', 'error', 'error']);
   const { results } = await beat('five messages', (one) => one.results?.count === 5);
-  expect(results).toMatchObject({ count: 5, failed: 2, routes: [{ route: 'handler InvoiceController.run' }] });
+  expect(results).toMatchObject({
+    count: 5,
+    failed: 2,
+    refused: 1,
+    routes: [{ route: 'handler InvoiceController.run' }],
+  });
+});
+
+test('a message that a pipe rejects is refused with the status of that pipe', async () => {
+  const { beat, durations, port } = await started({}, { hasHttp: false });
+  const client = new ClientTCP({ host: '127.0.0.1', port });
+  const ask = (value: string) => lastValueFrom(client.send('double', value)).catch(() => 'error');
+  expect([await ask('seven'), await ask('7')]).toEqual(['error', 14]);
+  client.close();
+  const { results } = await beat('two messages', (one) => one.results?.count === 2);
+  expect(results).toMatchObject({ failed: 0, refused: 1 });
+  const histogram = await until('its histogram', () => durations().find(({ refused }) => refused) ?? null);
+  expect(histogram).toMatchObject({ of: 'handler InvoiceController.double', status: 422 });
 });

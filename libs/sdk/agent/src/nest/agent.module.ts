@@ -24,7 +24,7 @@ export class AgentModule {
 
   static async forRootAsync(options: AgentAsyncOptions): Promise<DynamicModule> {
     const { agentNestModule } = await import('./agent-lifecycle.js').catch(explainMissingNest);
-    (await import('./errors.js').catch(() => null))?.observeNestErrors(noteFatal);
+    await (await import('./errors.js').catch(() => null))?.observeNestErrors(noteFatal);
     return agentNestModule(options);
   }
 }

@@ -8,13 +8,16 @@ import { ExceptionsHandler } from '@nestjs/core/exceptions/exceptions-handler.js
 import { isEnabled } from '../hooks/disabled.js';
 import { observeNestLogger } from '../integrations/loggers.js';
 import { observeHandlers } from './exception-handlers.js';
+import { CONTEXT_CREATOR_FILE, observeGuardsAndPipes } from './guards-and-pipes.js';
 
 let isObserved = false;
 
 /** `onFatal` gets an error of the start, which NestJS logs before it exits. */
-export function observeNestErrors(onFatal: (error: unknown) => void): void {
+export async function observeNestErrors(onFatal: (error: unknown) => void): Promise<void> {
   if (isObserved || !isEnabled('nestjs')) return;
   isObserved = true;
   observeNestLogger(Logger);
   observeHandlers({ ExceptionHandler, ExceptionsHandler }, onFatal);
+  // The name of the file is no literal, so that a bundler does not demand a package that the application may lack.
+  await import(CONTEXT_CREATOR_FILE).then(observeGuardsAndPipes).catch(() => undefined);
 }

@@ -6,11 +6,12 @@ import type { ModulesContainer } from '@nestjs/core';
 import type { Agent } from '../agent.js';
 import { currentAttempt } from '../consumers/masked-errors.js';
 import { isEnabled } from '../hooks/disabled.js';
-import { after, type Fields, fieldsOf, safely } from '../hooks/guards.js';
+import { after, fieldsOf, safely } from '../hooks/guards.js';
 import { tasksOf } from '../instrumentation.js';
 import { destinationOf, type Observer, type Stream, type StreamClass } from '../integrations/nest-microservices.js';
 import { noteSubscription } from '../observe/subscriptions.js';
-import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
+import type { Task, TaskRule } from '../observe/tasks.js';
+import { refusalIn } from './error-replies.js';
 
 type Handler = (this: object, ...args: unknown[]) => unknown;
 /** Gives the agent that counts a message. */
@@ -26,7 +27,11 @@ const GRPC = { metadata: 'microservices:transport', value: 4 };
 const reflect = Reflect as unknown as { getMetadata(key: string, target: object): unknown };
 /** By controller, or by its prototype for request-scoped ones: several applications may share a class. */
 const counts = new WeakMap<object, Count>();
-const wrappers = new WeakSet<object>();
+/** By the wrapper of a handler. */
+const rules = new WeakMap<object, TaskRule>();
+
+const countOf = (controller: object | undefined): Count | undefined =>
+  controller && (counts.get(controller) ?? counts.get(Object.getPrototypeOf(controller) as object));
 
 const controllersOf = (modules: ModulesContainer) =>
   [...modules.values()].flatMap((one) => [...one.controllers.values()]);
@@ -47,16 +52,30 @@ export function wrapHandlers(modules: ModulesContainer, Observable: StreamClass)
   for (const prototype of prototypesOf(modules)) wrapHandlersOf(prototype, Observable);
 }
 
-/** For one class of controllers, as soon as it is defined. */
-export function countMessagesOf(prototype: object, Observable: StreamClass, count: Count): void {
+/** For one class of controllers, as soon as it is defined. Returns whether the class handles messages. */
+export function countMessagesOf(prototype: object, Observable: StreamClass, count: Count): boolean {
   wrapHandlersOf(prototype, Observable);
   counts.set(prototype, count);
+  return handlersOf(prototype).length > 0;
+}
+
+/** Counts a message that a guard or a pipe has kept from its handler. */
+export function countStopped(controller: object, handler: object, error: unknown): void {
+  const [agent, rule] = [countOf(controller)?.(), rules.get(handler)];
+  if (agent !== undefined && rule !== undefined) countError(agent, tasksOf.get(agent)?.begin(rule), error);
+}
+
+function countError(agent: Agent | undefined, task: Task | undefined, error: unknown): void {
+  const refusal = safely(() => refusalIn(error, task?.work));
+  agent?.countMessage(refusal !== undefined);
+  if (refusal === undefined) task?.failed(error);
+  else task?.refused(refusal.error, refusal.status);
 }
 
 function wrapHandlersOf(prototype: object, Observable: StreamClass): void {
   if (!isEnabled('nestjs')) return;
   for (const [name, handler] of handlersOf(prototype))
-    if (!wrappers.has(handler))
+    if (!rules.has(handler))
       Object.defineProperty(prototype, name, {
         value: counted(handler, `${prototype.constructor.name}.${name}`, Observable),
         writable: true,
@@ -91,7 +110,7 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
   const isGrpc = reflect.getMetadata(GRPC.metadata, handler) === GRPC.value;
   observeBinding();
   const wrapper: Handler = function (...args) {
-    const count = counts.get(this) ?? counts.get(Object.getPrototypeOf(this ?? {}) as object);
+    const count = countOf(this);
     const attempt = currentAttempt();
     if (count === undefined && attempt === undefined) return handler.apply(this, args);
     const agent = count?.();
@@ -105,9 +124,7 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
       },
       failed(error) {
         if (attempt !== undefined) attempt.error = error;
-        if (safely(() => isFault(error)) === false) return outcome.succeeded();
-        agent?.countMessage(false);
-        task?.failed(error);
+        countError(agent, task, error);
       },
     };
     const subscribe = (stream: Stream, to: Observer): unknown => {
@@ -132,7 +149,7 @@ function counted(handler: Handler, name: string, Observable: StreamClass): Handl
       return fail(error);
     }
   };
-  wrappers.add(wrapper);
+  rules.set(wrapper, rule);
   // Metadata is looked up along the prototype chain, so the handler keeps its patterns, guards and pipes.
   Object.setPrototypeOf(wrapper, handler);
   return Object.defineProperties(wrapper, { name: { value: handler.name }, length: { value: handler.length } });
@@ -156,14 +173,3 @@ const observedInto = (to: Observer, outcome: Outcome, onValue: () => void): Obse
     to.complete();
   },
 });
-
-/** An `RpcException` is a deliberate refusal, like 4xx, unless it carries an error or the status of a fault. */
-function isFault(error: unknown): boolean {
-  const { getStatus, getError } = Object(error) as Fields;
-  if (typeof getStatus === 'function') return Number(getStatus.call(error)) >= 500;
-  if (typeof getError !== 'function') return true;
-  const reply: unknown = getError.call(error);
-  if (reply instanceof Error) return reply === error || isFault(reply);
-  const { status, statusCode, code } = Object(reply) as Fields;
-  return Number(statusCode ?? status) >= 500 || GRPC_FAULTS.has(code);
-}

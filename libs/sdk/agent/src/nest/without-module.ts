@@ -8,6 +8,7 @@ import { after, safely } from '../hooks/guards.js';
 import { whenLoaded } from '../hooks/libraries.js';
 import type { StreamClass } from '../integrations/nest-microservices.js';
 import { observeHandlers } from './exception-handlers.js';
+import { CONTEXT_CREATOR_FILE, observeGuardsAndPipes } from './guards-and-pipes.js';
 import { type Count, countMessagesOf } from './messages.js';
 
 export interface NestObserver {
@@ -27,18 +28,27 @@ export function observeNest({ from, onLoaded, onFatal, count }: NestObserver): v
     if (!observed.has(file)) observeHandlers(classes, onFatal);
     observed.add(file);
   };
+  const importFile = (file: string, take: (classes: unknown) => void): void =>
+    void import(pathToFileURL(createRequire(from).resolve(file)).href).then(take).catch(() => undefined);
   const importHandlers = (): void => {
     for (const file of HANDLER_FILES.filter((one) => !observed.has(one)))
-      import(pathToFileURL(createRequire(from).resolve(file)).href)
-        .then((classes) => observe(file, classes))
-        .catch(() => undefined);
+      importFile(file, (classes) => observe(file, classes));
   };
+  const observeCreator = (classes: unknown): void => {
+    observed.add(CONTEXT_CREATOR_FILE);
+    observeGuardsAndPipes(classes);
+  };
+  const importCreator = (): void => {
+    if (!observed.has(CONTEXT_CREATOR_FILE)) importFile(CONTEXT_CREATOR_FILE, observeCreator);
+  };
+  whenLoaded(CONTEXT_CREATOR_FILE, observeCreator);
   for (const file of HANDLER_FILES) whenLoaded(file, (classes) => observe(file, classes));
   whenLoaded('rxjs/dist/cjs/index.js', (rxjs: { Observable: StreamClass }) => (Observable ??= rxjs.Observable));
   whenLoaded('reflect-metadata/Reflect.js', () =>
     after(Reflect, 'defineMetadata', (_, __, [key, , target]) => {
       const { name, prototype } = target as { name: string; prototype: object };
-      if (key === '__controller__' && Observable !== undefined) countMessagesOf(prototype, Observable, count);
+      if (key === '__controller__' && Observable !== undefined && countMessagesOf(prototype, Observable, count))
+        queueMicrotask(() => safely(importCreator));
       if (key !== 'providers' || name !== 'InternalCoreModule') return;
       onLoaded();
       // By then the application has loaded these files itself.

@@ -3,7 +3,9 @@ import { errorClassOf } from '@muster/base';
 import { type Outcome, safely, type Undo } from '../hooks/guards.js';
 import { currentWork, hasContext, within } from './context.js';
 import { classOf, type Failure } from './failure.js';
+import { noteThrown } from './handled-errors.js';
 import type { RouteTable } from './route-table.js';
+import { Statuses } from './statuses.js';
 import { Work } from './work.js';
 
 export interface TaskRule {
@@ -48,6 +50,7 @@ export class Task implements Outcome {
     readonly work: Work,
     /** Null: without a result. */
     private readonly end: (task: Task, failure?: Failure | null) => void,
+    private readonly refuse: (task: Task, error: unknown, status: number) => void,
   ) {}
 
   /** Runs the application's handler, so that its calls belong to this task. */
@@ -79,6 +82,11 @@ export class Task implements Outcome {
     safely(() => this.end(this, failure ?? thrownFailure(error)));
   }
 
+  /** It has answered with a deliberate error, which counts like that status of 4xx. */
+  refused(error: unknown, status: number): void {
+    safely(() => this.refuse(this, error, status));
+  }
+
   drop(): void {
     safely(() => this.end(this, null));
   }
@@ -92,9 +100,11 @@ export class Tasks {
   private readonly losses = new Set<Loss>();
   private watchedCount = 0;
 
+  /** `statuses` holds the totals of the process. */
   constructor(
     private readonly routes: RouteTable,
     private readonly nowMs: () => number,
+    private readonly statuses = new Statuses(),
   ) {}
 
   begin(given: TaskRule): Task {
@@ -105,7 +115,7 @@ export class Tasks {
     // Its own failures, such as messages without a handler, are no streak while others are handled.
     if (ofTransport && this.routes.isFailing(ofTransport.rule.name))
       this.routes.succeeded(ofTransport.rule.name, this.nowMs());
-    const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end);
+    const task = new Task(isWatched ? { ...given, isWatched } : given, new Work(this.nowMs()), this.end, this.refuse);
     task.work.name = given.name;
     task.work.topic = given.topic ?? ofTransport?.rule.topic;
     if (this.open.size < OPEN_MAX) this.open.set(task.work, task);
@@ -163,7 +173,18 @@ export class Tasks {
     return !rule.isNested || hasContext() || this.watchedCount > 0;
   }
 
-  private readonly end = ({ rule, work, isHung, isOpenEnded }: Task, failure?: Failure | null): void => {
+  /** A stream that is refused after its first value has ended as a task, and is refused only in the totals. */
+  private readonly refuse = (task: Task, error: unknown, status: number): void => {
+    this.statuses.add(status);
+    if (!task.work.isOver) noteThrown(error, task.work, this.nowMs());
+    this.end(task, undefined, status);
+  };
+
+  private readonly end = (
+    { rule, work, isHung, isOpenEnded }: Task,
+    failure?: Failure | null,
+    status?: number,
+  ): void => {
     if (work.isOver) return;
     const nowMs = this.nowMs();
     if (isOpenEnded) work.isTimed = false;
@@ -171,7 +192,7 @@ export class Tasks {
     if (rule.isWatched && !rule.isNested) this.watchedCount -= 1;
     if (failure === undefined) {
       this.routes.answered(rule.name, nowMs - work.startedMs);
-      this.routes.succeeded(rule.name, nowMs, work);
+      this.routes.succeeded(rule.name, nowMs, work, status);
     } else if (failure !== null && !isHung) this.routes.failed(rule.name, nowMs, work, failure);
     work.end();
   };

@@ -59,7 +59,7 @@ export class Requests {
     private readonly sources: Pick<OwnSources, 'next'> = new OwnSources(),
   ) {
     this.routes = new RouteTable(hasMessages, (route) => this.shown([route])[0] ?? '');
-    this.tasks = new Tasks(this.routes, nowMs);
+    this.tasks = new Tasks(this.routes, nowMs, this.statuses);
   }
 
   /** Counts every HTTP/1 server of the process, until the application names its servers. */

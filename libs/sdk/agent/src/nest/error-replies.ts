@@ -1,0 +1,45 @@
+/** Tells whether the error of a message handler is a deliberate refusal, like a 4xx, or a failure. */
+import { errorClassOf } from '@muster/base';
+import { fieldsOf } from '../hooks/guards.js';
+import { classOf } from '../observe/failure.js';
+import { originOf } from '../observe/origins.js';
+import type { Work } from '../observe/work.js';
+import { GRPC_FAULTS } from '../vitals/grpc-faults.js';
+
+export interface Refusal {
+  /** The 4xx of the reply, or 400 if it has none. */
+  readonly status: number;
+  /** The innermost error, which says best why the message was refused. */
+  readonly error: unknown;
+}
+
+const BAD_REQUEST = 400;
+
+/**
+ * Returns nothing for a failure. An `RpcException` is a refusal, unless it carries the status of a fault, a bug, or the
+ * error of a failed call. Any other error is a failure, except an `HttpException` below 500.
+ */
+export function refusalIn(error: unknown, work: Work | undefined): Refusal | undefined {
+  const { getStatus, getError } = fieldsOf(error);
+  if (typeof getStatus === 'function') return refusalWith(getStatus.call(error), error);
+  if (typeof getError !== 'function') return undefined;
+  const reply: unknown = getError.call(error);
+  const { status, statusCode = status, code } = fieldsOf(reply);
+  if (reply === error || GRPC_FAULTS.has(code)) return undefined;
+  if (!(reply instanceof Error)) return refusalWith(statusCode, error);
+  if ('getStatus' in reply || 'getError' in reply) return refusalIn(reply, work);
+  // With this exception a handler asks for the record again, so it has not answered.
+  const isRetried = errorClassOf(error) === 'KafkaRetriableException';
+  return isRetried || isFault(reply, work) ? undefined : refusalWith(statusCode, reply);
+}
+
+function refusalWith(given: unknown, error: unknown): Refusal | undefined {
+  const status = Math.trunc(Number(given));
+  if (status >= 500) return undefined;
+  return { status: status >= BAD_REQUEST ? status : BAD_REQUEST, error };
+}
+
+/** A handler may replace the error of a failed call by one of its own, so its calls are checked too. */
+const isFault = (error: Error, work: Work | undefined): boolean =>
+  (classOf(error) ?? originOf(error)) !== undefined ||
+  work?.uses.some(({ failure, hasRecovered }) => failure !== undefined && !hasRecovered) === true;
