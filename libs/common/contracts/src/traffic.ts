@@ -230,7 +230,10 @@ export const useSchema = z.object({
   waitMs: durationMs.optional(),
 });
 
-/** Durations since the process started. All have the same `BUCKETS`, so they can be added and subtracted. */
+/**
+ * Durations since the process started, or since an empty histogram of that name was sent. All have the same `BUCKETS`,
+ * so they can be added and subtracted.
+ */
 export const histogramSchema = z.object({
   /** A route, or the `to` of a call. */
   of: z.string().min(1).max(TARGET_LENGTH_MAX),
@@ -244,7 +247,7 @@ export const histogramSchema = z.object({
   failed: count.optional(),
   /** Requests that were answered with 3xx other than 304. Absent: none, or an agent up to 1.2. */
   redirected: count.optional(),
-  /** The same for 4xx. */
+  /** The same for 4xx, and for messages that got an error reply. Agents up to 1.4 count those as successes. */
   refused: count.optional(),
   /** The status of most recent redirects and refusals. */
   status: z.int().min(300).max(499).optional(),

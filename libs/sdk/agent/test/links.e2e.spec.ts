@@ -127,3 +127,47 @@ else {
     expect(callTo(beat, scheme)).not.toHaveProperty('failures');
   });
 }
+
+describe.each([
+  ['fetch', `(to, stops) => fetch(to).then((answer) => (stops ? answer.body.cancel() : answer.text()))`],
+  [
+    'node:http',
+    `(to, stops) => new Promise((go, fail) => {
+      const request = require('node:http').get(to, (answer) => {
+        answer.on('error', stops ? go : fail).on('end', go).resume();
+        if (stops) request.destroy();
+      });
+    })`,
+  ],
+])('a download with %s', (_client, download) => {
+  const UPSTREAM = `${KIT} const download = ${download}; let finish = () => {};
+    const files = await urlOf(require('node:net').createServer((socket) => socket.on('error', () => {}).on('data', () =>
+      socket.write('HTTP/1.1 200 OK\\r\\ncontent-length: 4\\r\\n\\r\\nab', () => finish(socket)))));
+    console.log('files at', files);`;
+  const filesOf = ({ process }: { process: { output: string } }): string =>
+    /files at (\S+)/.exec(process.output)?.[1] ?? 'not yet';
+
+  test('that its server cuts after the status 200 is a failure of that server, until one is whole again', async () => {
+    const program = await run(`${UPSTREAM} app.get('/a', hiding(() => download(files)));
+      finish = (socket) => socket.end();
+      for (let n = 0; n < 5; n++) await ask('/a');
+      finish = (socket) => socket.write('cd');
+      process.on('SIGHUP', () => ask('/a')); console.log('ready');`);
+    const cut = await program.beat((one) => one.results?.failed === 5);
+    await until('the handler of the signal', () => program.process.output.includes('ready'));
+    expect(cut.results?.routes).toMatchObject([{ failures: { class: 'connect', via: filesOf(program) } }]);
+    expect(callTo(cut, filesOf(program))?.failures).toMatchObject({ streak: 5 });
+    program.process.signal('SIGHUP');
+    const whole = await program.beat((one) => one.results?.count === 6);
+    expect(callTo(whole, filesOf(program))?.failures?.streak ?? 0).toBe(0);
+  });
+
+  test('that the program itself stops is no failure', async () => {
+    const program = await run(`${UPSTREAM} app.get('/a', hiding(() => download(files, true)));
+      for (let n = 0; n < 3; n++) await ask('/a');`);
+    const beat = await program.beat((one) => one.results?.count === 3);
+    await until('the address', () => program.process.output.includes('files at'));
+    expect(callTo(beat, filesOf(program))).toMatchObject({ n: 3 });
+    expect(callTo(beat, filesOf(program))).not.toHaveProperty('failures');
+  });
+});

@@ -1,4 +1,4 @@
-/** Calls by `node:http` and Muster's client, from their channels. A call ends with the head of its answer. */
+/** Calls by `node:http` and Muster's client, from their channels. A call is timed until the head of its answer. */
 import { errorMonitor } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isOwn, SERVICE_CALLS, type ServiceCall } from '@muster/net';
@@ -120,6 +120,15 @@ function onError(this: ClientRequest, error: unknown): void {
   });
 }
 
-function onClose(this: ClientRequest): void {
-  calls.get(this)?.drop();
+function onClose(this: ClientRequest & { readonly res?: IncomingMessage | null }): void {
+  safely(() => {
+    const [call, { res: response }] = [calls.get(this), this];
+    call?.drop();
+    if (response?.complete === false && response.errored && isClosedByServer(this)) call?.bodyCut(response.errored);
+    else call?.bodyEnded();
+  });
 }
+
+/** Node gives a response the same error if the program itself destroys the request. */
+const isClosedByServer = ({ socket }: ClientRequest): boolean =>
+  socket?.readableEnded === true || fieldsOf(socket?.errored).syscall === 'read';

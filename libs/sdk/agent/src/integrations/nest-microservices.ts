@@ -48,6 +48,7 @@ const followClose = oncePerClass((prototype) => {
 
 /** Any other reply is a deliberate refusal by an `RpcException`. */
 const MESSAGE: CallRule = {
+  hasShortLimits: true,
   failureOf(error) {
     const { message = error, statusCode, status, getError, getStatus } = fieldsOf(error);
     // The program may also have closed the client of its transport, such as Kafka's producer.

@@ -19,6 +19,8 @@ interface Message {
 
 /** undici reports this as an abort, and has the status nowhere else. */
 const TUNNEL_REFUSED = /^Proxy response \((\d{3})\)/;
+/** The errors of a body that the program has not ended itself. */
+const BODY_CUT = /^(?:ECONNRESET|UND_ERR_(?:SOCKET|BODY_TIMEOUT|RES_CONTENT_LENGTH_MISMATCH))$/;
 /** By request, and by item in the queue of a pool. */
 const calls = privateSlot<Call>();
 const followed = new WeakSet<object>();
@@ -45,6 +47,8 @@ function onError({ request, error }: Message): void {
   const call = calls.get(request);
   const status = TUNNEL_REFUSED.exec(String(fieldsOf(error).message))?.[1];
   const current = call?.isAtPool ? call.leavePool() : call;
+  if (BODY_CUT.test(String(fieldsOf(error).code))) current?.bodyCut(error);
+  else current?.bodyEnded();
   if (status === undefined) current?.failed(error);
   else current?.refusedByProxy(Number(status), error);
 }
@@ -74,6 +78,7 @@ export function observeFetch(table: CallTable): Undo[] {
       const { statusCode, headers } = message.response;
       if (statusCode >= 200) onSent(message)?.answered(statusCode, undefined, headers);
     }),
+    onChannel('undici:request:trailers', ({ request }: Message) => calls.get(request)?.bodyEnded()),
     onChannel('undici:request:error', onError),
   ];
 }

@@ -105,3 +105,27 @@ test('a lost broker is reported only while sends fail, and not for failures that
     nowMs += 60_000;
   }
 });
+
+test.each([
+  [20, undefined],
+  [300, 1],
+])('a sender that gives up after %i ms on a reply that usually takes 5 ms counts %s failures', (waitedMs, failed) => {
+  const table = tableWith();
+  const send = () => table.send('nest find', {}, { hasShortLimits: true });
+  const usual = send();
+  nowMs += 5;
+  usual.succeeded();
+  const lost = send();
+  nowMs += waitedMs;
+  lost.cancelled();
+  expect(table.report()[0]?.failures?.failed).toBe(failed);
+});
+
+test('a stream that is cut after a minute is no failure of its server', () => {
+  const table = tableWith();
+  const stream = table.begin('https', 'events:443');
+  stream.answered(200);
+  nowMs += 60_000;
+  stream.bodyCut(refused);
+  expect(table.report()).toEqual([{ to: 'https://events:443', n: 0, ms: 0 }]);
+});

@@ -3,6 +3,7 @@ import { urlHost } from '@muster/base';
 import { CALL_TARGETS_MAX, type CallReport, DESTINATION, type Outbound, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import { safely } from '../hooks/guards.js';
+import { selectBusiest, sumByName } from './busiest.js';
 import { Call, type CallRule } from './call.js';
 import { clusters } from './clusters.js';
 import { hasContext } from './context.js';
@@ -61,6 +62,9 @@ export class CallTable {
   private readonly kafkaBrokers = new KafkaBrokers();
   private readonly kafkaTopics = new WeakMap<Target, KafkaTopics>();
   private brokerAnsweredAtMs = -Infinity;
+  /** These targets were the busiest of their scheme at the last review, and are not forgotten for new ones. */
+  private busiest = new Set<Target>();
+  private reviewedAtMs = -Infinity;
 
   constructor(private readonly options: CallTableOptions) {}
 
@@ -173,6 +177,7 @@ export class CallTable {
   report(): CallReport[] {
     const nowMs = this.options.nowMs();
     this.forgetSpareNodes(nowMs);
+    this.keepBusiest(nowMs);
     let destinations = 0;
     return this.all()
       .filter((target) => !target.isIgnored && target.isInUse(nowMs) && !target.troubledBroker?.(nowMs))
@@ -202,6 +207,20 @@ export class CallTable {
       };
       return Object.keys(facts).length > 0 ? { to, ...facts } : [];
     });
+  }
+
+  /** Once in each window, gives the busiest targets the places of idle ones. */
+  private keepBusiest(nowMs: number): void {
+    if (nowMs - this.reviewedAtMs < TRAFFIC_WINDOW_MS) return;
+    this.reviewedAtMs = nowMs;
+    const countsOf = (targets: Iterable<Target>): Map<Target, number> =>
+      new Map(Array.from(targets, (target) => [target, target.countAt(nowMs)]));
+    this.busiest = new Set(
+      [...this.schemes.values()].flatMap((targets) => selectBusiest(countsOf(targets.values()), TARGETS_MAX)),
+    );
+    const timed = this.all().filter(({ durations }) => durations !== undefined);
+    if (!this.durations.keepBusiest(sumByName(countsOf(timed), ({ url }) => url))) return;
+    for (const target of timed) target.durations = this.durations.of(target.url);
   }
 
   /** A primary that was replaced stays as long as the window holds work that has failed on it. */
@@ -314,7 +333,9 @@ export class CallTable {
     const { isWanted, hasMessages, nowMs } = this.options;
     const targets = this.schemes.get(scheme) ?? new Map<string, Target>();
     if (targets.size >= TARGETS_MAX) {
-      const oldest = [...targets.values()].reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
+      const oldest = [...targets.values()]
+        .filter((target) => !this.busiest.has(target))
+        .reduce((a, b) => (b.usedAtMs < a.usedAtMs ? b : a));
       targets.delete(oldest.address);
       this.schemes.get('tcp')?.delete(oldest.address);
     }

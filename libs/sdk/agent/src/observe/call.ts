@@ -1,9 +1,10 @@
 /** One call under way. Its first outcome goes to its target, and to the work that has made it. */
+import { TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import { fieldsOf, type Outcome } from '../hooks/guards.js';
 import { responsiveMsAt, wasStarved } from '../runtime/stalls.js';
 import { currentWork, within } from './context.js';
 import { ErrorTable, isWrite } from './error-table.js';
-import { classOfStatus, type Failure, failureOf, isCallersFault } from './failure.js';
+import { classOf, classOfStatus, type Failure, failureOf, isCallersFault } from './failure.js';
 import { noteCheckout } from './holders.js';
 import type { Running } from './operation-table.js';
 import { noteCallError } from './handled-errors.js';
@@ -24,6 +25,8 @@ export interface CallRule {
   readonly kind?: 'connect' | 'checkout' | 'pool' | 'open-ended' | 'long-poll';
   /** Most of these open-ended calls are no streams, so work that waits for one is slow. */
   readonly isAwaited?: boolean;
+  /** A caller who gives up on a late answer has lost it, however short its time limit was. */
+  readonly hasShortLimits?: boolean;
   /** Returns nothing for an ordinary answer, such as a duplicate key. */
   readonly failureOf?: (error: unknown) => Failure | undefined;
   /** Another server, whose own calls fail, and which is to blame for this failure too. */
@@ -33,6 +36,8 @@ export interface CallRule {
 /** A call that is cancelled sooner than this does not count against the target. */
 const GIVEN_UP_MS = 1000;
 const GIVEN_UP = /^(?:timeout|ECONNABORTED|UND_ERR_HEADERS_TIMEOUT)$/;
+/** A body that has lasted this long may be a stream, which proxies end after a while. */
+const STREAM_MS = 30_000;
 const TIMEOUT: Failure = { class: 'timeout', code: 'timeout' };
 const ESTABLISHED = { step: undefined };
 const PROXY_UNAUTHORIZED = 407;
@@ -52,6 +57,10 @@ export class Call implements Outcome {
   private atProxy: Cohort | undefined;
   /** How long it has waited for a free socket, before it began. */
   private queuedMs = 0;
+  /** The head of an HTTP answer was no failure, and its body is under way. */
+  private isInBody = false;
+  /** The time that the head took, while that success is not counted yet. */
+  private uncountedMs: number | undefined;
 
   constructor(
     readonly target: Target,
@@ -140,11 +149,31 @@ export class Call implements Outcome {
     const code = throttles ? THROTTLED.code : String(status);
     if (status >= 500 && status < 600) return this.end({ class: known ?? 'remote', code }, request);
     refusals.add(known !== undefined, this.startedMs);
+    this.isInBody = known === undefined;
     if (known === undefined) return this.end(undefined);
     if (known === 'auth') Call.lastUnauthorized = this.target;
     const failure = { class: known, code };
     this.end(refusals.isRefusing(this.startedMs) ? failure : undefined);
     this.link(failure, request);
+  }
+
+  /** The whole body of an HTTP answer has arrived, or the program no longer wants it. */
+  bodyEnded(): void {
+    if (this.uncountedMs !== undefined) this.target.add(this.nowMs(), this.uncountedMs);
+    this.isInBody = false;
+    this.uncountedMs = undefined;
+  }
+
+  /** The server or the network has ended the body of an HTTP answer early. */
+  bodyCut(error: unknown): void {
+    if (!this.isInBody) return;
+    const [failure, nowMs] = [failureOf(error, classOf(error) ?? 'connect'), this.nowMs()];
+    this.link(failure, error);
+    if (this.rule.kind !== undefined || nowMs - this.startedMs >= STREAM_MS) return this.bodyEnded();
+    this.isInBody = false;
+    this.uncountedMs = undefined;
+    this.target.cutBodyAtMs = nowMs;
+    this.target.add(nowMs, nowMs - this.startedMs, failure);
   }
 
   failed(error: unknown): void {
@@ -161,7 +190,8 @@ export class Call implements Outcome {
   }
 
   cancelled(reason?: unknown): void {
-    if (this.nowMs() - this.startedMs < GIVEN_UP_MS) this.drop();
+    const waitedMs = this.nowMs() - this.startedMs;
+    if (waitedMs < GIVEN_UP_MS && !(this.rule.hasShortLimits && this.target.isLate(waitedMs))) this.drop();
     else if (this.rule.kind === 'pool') this.failedAtPool(reason);
     else this.end(TIMEOUT, reason);
   }
@@ -214,8 +244,15 @@ export class Call implements Outcome {
     if (failure === undefined && kind !== undefined && (!this.rule.isAwaited || durationMs >= GIVEN_UP_MS))
       return target.addUntimed(nowMs);
     if (this.operation !== undefined) target.operations?.add(this.operation, durationMs, failure !== undefined);
+    this.count(nowMs, durationMs, failure);
+  }
+
+  private count(nowMs: number, durationMs: number, failure: Failure | undefined): void {
+    const { target } = this;
+    // While a server cuts bodies, a good head is no success yet. Each cut call would otherwise count as one too.
+    if (this.isInBody && nowMs - target.cutBodyAtMs < TRAFFIC_WINDOW_MS) this.uncountedMs = durationMs;
     // A server that lacks a column has answered.
-    target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
+    else target.add(nowMs, durationMs, failure?.class === 'schema' ? undefined : failure);
   }
 
   /** Its operation, if that writes to a database. */

@@ -64,6 +64,8 @@ export class FlowTable {
     this.takenAtMs = nowMs;
     const inputs = this.listInputs(show);
     const outputs = this.listOutputs(show);
+    // A full list begins again, so that inputs which no longer send make room for those that do.
+    if (this.sendingInputs.size >= COUNTED_MAX) this.sendingInputs.clear();
     this.inputs.clear();
     this.outputs.clear();
     this.outputCount = 0;

@@ -1,6 +1,7 @@
 /** The durations of work and calls since the start. Heartbeats carry them in turn. */
 import { BUCKETS, type Histogram as Encoded, HISTOGRAMS_MAX, type Usage, USES_MAX } from '@muster/contracts';
 import { busyMsAt } from '../runtime/stalls.js';
+import { Busiest } from './busiest.js';
 import { hasContext } from './context.js';
 import { noteAction } from './self-time.js';
 import { Statuses } from './statuses.js';
@@ -15,6 +16,12 @@ const URGENT_EVERY = 3;
 const STATUS_MS = 100;
 /** After this time without a call, a target makes room for another. */
 const USE_KEPT_MS = 60_000;
+
+/**
+ * A histogram that takes the place of another is first sent empty, in so many heartbeats. Its name may have had a
+ * histogram before, and coordinators subtract the last one that they got under that name.
+ */
+const EMPTY_TIMES = 3;
 
 /** Of the elapsed time. A route that keeps the event loop less busy is not named. */
 const BUSIEST_SHARE_MIN = 0.1;
@@ -143,11 +150,13 @@ const encodeUse = ({ to, n, ms, poolMs, waitMs }: UseTotals): NonNullable<Encode
 });
 
 export interface HistogramsOptions {
-  /** Further names share the histogram `others`. */
+  /** So many of the busiest names have a histogram. Further names share the histogram `others`. */
   readonly countMax: number;
   readonly others: string;
   /** None is sent more often. */
   readonly everyMs: number;
+  /** Such a name keeps its histogram, however idle it is. */
+  readonly isKept?: (name: string) => boolean;
 }
 
 export class Histograms {
@@ -157,24 +166,44 @@ export class Histograms {
   private turn = 0;
   private busiestTaken = { atMs: 0, busyMs: 0 };
 
-  constructor(private readonly options: HistogramsOptions) {}
+  private readonly places: Busiest;
+  /** The sums of the histograms that were dropped. They stay in the totals, which must never fall. */
+  private readonly dropped = { count: 0, slowCount: 0, sumMs: 0, busyMs: 0 };
+  /** These are sent out of turn, each so many more times. */
+  private outOfTurn: { readonly encoded: Encoded; times: number }[] = [];
+
+  constructor(private readonly options: HistogramsOptions) {
+    this.places = new Busiest(options.countMax, options.isKept);
+  }
 
   of(given: string): Histogram {
-    const { countMax, others } = this.options;
-    const name = this.byName.size < countMax || this.byName.has(given) ? given : others;
+    const name = this.places.admit(given) ? given : this.options.others;
     const histogram = this.byName.get(name) ?? new Histogram();
     this.byName.set(name, histogram);
     return histogram;
   }
 
+  /**
+   * Gives the histograms of idle names to busy ones. `counts` are the uses of each name in the last window. Returns
+   * whether anything has changed; whoever holds a histogram must then ask for it again.
+   */
+  keepBusiest(counts: ReadonlyMap<string, number>): boolean {
+    const changes = this.places.review(counts);
+    for (const { dropped, admitted } of changes) {
+      this.drop(dropped);
+      this.outOfTurn.push({ encoded: new Histogram().encode(admitted), times: EMPTY_TIMES });
+    }
+    return changes.length > 0;
+  }
+
   totals(): Pick<Usage, 'n' | 'ms' | 'busyMs'> {
     const sumOf = (field: 'count' | 'sumMs' | 'busyMs'): number =>
-      Math.round([...this.byName.values()].reduce((sum, one) => sum + one[field], 0));
+      Math.round([...this.byName.values()].reduce((sum, one) => sum + one[field], this.dropped[field]));
     return { n: sumOf('count'), ms: sumOf('sumMs'), busyMs: sumOf('busyMs') };
   }
 
   counts(): { endedCount: number; slowCount: number } {
-    const counts = { endedCount: 0, slowCount: 0 };
+    const counts = { endedCount: this.dropped.count, slowCount: this.dropped.slowCount };
     for (const { count, slowCount } of this.byName.values()) {
       counts.endedCount += count;
       counts.slowCount += slowCount;
@@ -201,9 +230,27 @@ export class Histograms {
     const seconds = (nowMs - (this.takenAtMs ?? nowMs)) / 1000;
     this.takenAtMs = nowMs;
     this.due += seconds * Math.max(PER_SECOND.least, PER_SECOND.share * this.byName.size);
-    const count = Math.min(HISTOGRAMS_MAX / 2, Math.floor(this.due));
+    const first = this.outOfTurn.slice(0, HISTOGRAMS_MAX / 4);
+    const count = Math.min(HISTOGRAMS_MAX / 2 - first.length, Math.floor(this.due));
     this.due %= 1;
-    return Array.from({ length: count }, () => this.takeNext(nowMs) ?? []).flat();
+    const inTurn = Array.from({ length: count }, () => this.takeNext(nowMs) ?? []).flat();
+    for (const entry of first) entry.times -= 1;
+    this.outOfTurn = this.outOfTurn.filter(({ times }) => times > 0);
+    return [...first.map(({ encoded }) => encoded), ...inTurn];
+  }
+
+  /** What the histogram has counted since its last turn is still sent. */
+  private drop(name: string): void {
+    const histogram = this.byName.get(name);
+    if (histogram === undefined) return;
+    this.byName.delete(name);
+    for (const field of ['count', 'slowCount', 'sumMs', 'busyMs'] as const) this.dropped[field] += histogram[field];
+    this.outOfTurn = this.outOfTurn.filter(({ encoded }) => encoded.of !== name);
+    if (histogram.isChanged) this.outOfTurn.push({ encoded: histogram.encode(name), times: 1 });
+  }
+
+  private isSentOutOfTurn(name: string): boolean {
+    return this.outOfTurn.some(({ encoded }) => encoded.of === name);
   }
 
   private takeNext(nowMs: number): Encoded | undefined {
@@ -212,8 +259,8 @@ export class Histograms {
       isUrgent ? sumMs - sent.sumMs + STATUS_MS * (statuses.count - sent.statusCount) : nowMs - sent.atMs;
     let next: readonly [string, Histogram] | undefined;
     for (const entry of this.byName) {
-      const [, one] = entry;
-      const isReady = one.isChanged && nowMs - one.sent.atMs >= this.options.everyMs;
+      const [name, one] = entry;
+      const isReady = one.isChanged && nowMs - one.sent.atMs >= this.options.everyMs && !this.isSentOutOfTurn(name);
       if (isReady && (next === undefined || rankOf(one) > rankOf(next[1]))) next = entry;
     }
     if (next === undefined) return undefined;

@@ -77,6 +77,10 @@ export class ResultWindow {
     return { n, ms, failures: { failed, streak, ...ages, ...described } };
   }
 
+  countAt(nowMs: number): number {
+    return this.recent(nowMs).reduce((sum, { count }) => sum + count, 0);
+  }
+
   /** Of the failure that `figures` describes. */
   step(nowMs: number): CallStep | undefined {
     return (commonest(this.recent(nowMs)) ?? this.latest)?.step;

@@ -1,7 +1,8 @@
 /** The results of each route, handler and job, and how long its answers may take. */
-import { FAILING_ROUTES_MAX, type Failures, type RouteReport } from '@muster/contracts';
+import { FAILING_ROUTES_MAX, type Failures, type RouteReport, TRAFFIC_WINDOW_MS } from '@muster/contracts';
 import { originOf } from '../runtime/frames.js';
 import { safely } from '../hooks/guards.js';
+import { selectBusiest, sumByName } from './busiest.js';
 import { CallTable } from './call-table.js';
 import { hasContext } from './context.js';
 import { ErrorTable } from './error-table.js';
@@ -42,6 +43,8 @@ const FAILED_RUNS = { count: 3, lastingMs: 20_000 };
 const QUIET_QUEUE_MS = 7_200_000;
 
 interface Route {
+  /** The name that `shown` gave it when its histogram was chosen. */
+  shownName: string;
   durations: Histogram;
   readonly errors: ErrorTally;
   /** When the newest work began that has succeeded. */
@@ -74,8 +77,12 @@ const keepsFailing = (name: string, { code, streak, streakMs, lastMs }: Failures
 export class RouteTable {
   private readonly routes = new Map<string, Route>();
   private readonly histogramNames = new HistogramNames();
+  /** These routes were the busiest at the last review, and are not forgotten for new ones. */
+  private busiest = new Set<Route>();
+  private reviewedAtMs = -Infinity;
 
-  readonly durations = new Histograms({ countMax: ROUTES_MAX, others: 'other routes', everyMs: 5000 });
+  /** A job keeps its histogram, because it matters however rarely it runs. */
+  readonly durations = new Histograms({ countMax: ROUTES_MAX, others: 'other routes', everyMs: 5000, isKept: isJob });
   readonly errors: ErrorTable;
 
   /** `shown` gives the name under which the durations of a route may leave the process. */
@@ -91,7 +98,19 @@ export class RouteTable {
 
   /** From now on, each route is counted under the name that `shown` gives it at present. */
   renameHistograms(): void {
-    for (const [name, route] of this.routes) route.durations = this.durations.of(this.show(name));
+    for (const [name, route] of this.routes) route.shownName = this.shown(name);
+    this.chooseHistograms();
+  }
+
+  /** Once in each window, gives the busiest routes the places of idle ones. */
+  keepBusiest(nowMs: number): void {
+    if (nowMs - this.reviewedAtMs < TRAFFIC_WINDOW_MS) return;
+    this.reviewedAtMs = nowMs;
+    const counts = new Map(Array.from(this.routes.values(), (route) => [route, route.results.countAt(nowMs)]));
+    this.busiest = new Set(selectBusiest(counts, ROUTES_MAX));
+    const hasNewNames = this.histogramNames.keepBusiest(sumByName(counts, ({ shownName }) => shownName));
+    const byHistogram = sumByName(counts, ({ shownName }) => this.histogramNames.of(shownName));
+    if (this.durations.keepBusiest(byHistogram) || hasNewNames) this.chooseHistograms();
   }
 
   has(name: string): boolean {
@@ -240,16 +259,25 @@ export class RouteTable {
     return slowest[answers < KNOWN_FROM_ANSWERS ? 0 : HABIT_ANSWERS - 1] ?? 0;
   }
 
+  private chooseHistograms(): void {
+    for (const route of this.routes.values())
+      route.durations = this.durations.of(this.histogramNames.of(route.shownName));
+  }
+
   private route(name: string): Route {
     const known = this.routes.get(name);
     if (known !== undefined) return known;
     if (this.routes.size >= ROUTES_MAX) {
-      const byAge = [...this.routes].sort(([, a], [, b]) => usedAtMsOf(a) - usedAtMsOf(b));
+      const byAge = [...this.routes]
+        .filter(([, route]) => !this.busiest.has(route))
+        .sort(([, a], [, b]) => usedAtMsOf(a) - usedAtMsOf(b));
       for (const [oldest] of byAge.slice(0, ROUTES_MAX / 4)) this.routes.delete(oldest);
     }
+    const shownName = this.shown(name);
     const route = {
+      shownName,
       results: new ResultWindow(this.hasMessages, (error) => safely(() => originOf(error))),
-      durations: this.durations.of(this.show(name)),
+      durations: this.durations.of(this.histogramNames.of(shownName)),
       errors: new ErrorTally(name),
       newestMs: -Infinity,
       stuckAtMs: -Infinity,

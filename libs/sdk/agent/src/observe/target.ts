@@ -31,6 +31,8 @@ const WEIGHT = 0.1;
 const SLOW = { leastMs: 500, timesBaseline: 5, learningMs: 3_600_000 };
 /** The mean of so many calls is how quickly a server answers "as ever", within this factor. */
 const AS_EVER = { calls: 10_000, times: 2 };
+/** A reply is late after this time, if that is also many times the usual one. */
+const LATE_MS = 100;
 const OLD_MS = 4000;
 /** After this time an unused target is no longer reported. */
 const KEPT_MS = 600_000;
@@ -60,6 +62,8 @@ export class Target {
   sockets: () => Sockets | undefined = () => undefined;
   answeredAtMs = -Infinity;
   usedAtMs = 0;
+  /** When the body of one of its answers last ended early. */
+  cutBodyAtMs = -Infinity;
   /** The latest attempt to connect has failed. */
   isUnreachable = false;
   isUsedByWork = false;
@@ -103,6 +107,16 @@ export class Target {
     this.usedAtMs = nowMs;
     this.results.add(nowMs, this.usualMs);
     this.localResults?.add(nowMs, 0);
+  }
+
+  /** The calls that have ended in the window. */
+  countAt(nowMs: number): number {
+    return this.results.countAt(nowMs);
+  }
+
+  /** False until a call has shown how quick the target usually is. */
+  isLate(waitedMs: number): boolean {
+    return this.answeredAtMs > -Infinity && waitedMs >= Math.max(LATE_MS, SLOW.timesBaseline * this.baselineMs);
   }
 
   hasAnsweredSince(sinceMs: number): boolean {

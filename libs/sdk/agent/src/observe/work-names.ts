@@ -8,11 +8,12 @@
 import { isHarmlessWord } from '@muster/base';
 import { ROUTE_LENGTH_MAX, TOPIC_LENGTH_MAX } from '@muster/contracts';
 import { memoized } from '../hooks/memoized.js';
+import { Busiest, sumByName } from './busiest.js';
 
 /** The largest prime of three hexadecimal digits. */
 const HASHES = 4093;
 const HASH = /(?<=…)#[\da-f]{3}/g;
-/** Histograms are never removed, so customers' queues must leave room for other work. */
+/** Customers' queues must leave histograms for other work, also for work that is too rare to displace them. */
 const HASHED_HISTOGRAMS_MAX = 64;
 const SEARCHED_MAX = 1000;
 const DIGITS_MAX = 5;
@@ -89,14 +90,19 @@ export const shownWork = memoized((work) => {
 /** The name under which a Kafka topic leaves the process. */
 export const shownTopic = memoized((topic) => maskedName(topic).slice(0, TOPIC_LENGTH_MAX).toWellFormed());
 
-/** The names of histograms. After the first ones with a hash, further ones share the name without it. */
+/** The names of histograms. The busiest names with a hash keep it, and the others share the name without it. */
 export class HistogramNames {
-  private readonly hashed = new Set<string>();
+  private readonly hashed = new Busiest(HASHED_HISTOGRAMS_MAX);
 
   of(work: string): string {
     const shown = shownWork(work);
     const shared = shown.replaceAll(HASH, '');
-    if (shared !== shown && this.hashed.size < HASHED_HISTOGRAMS_MAX) this.hashed.add(shown);
-    return this.hashed.has(shown) ? shown : shared;
+    return shared !== shown && this.hashed.admit(shown) ? shown : shared;
+  }
+
+  /** `counts` are the uses of each name in the last window. Returns whether `of` gives other names from now on. */
+  keepBusiest(counts: ReadonlyMap<string, number>): boolean {
+    const hashed = [...sumByName(counts, shownWork)].filter(([shown]) => shown.search(HASH) >= 0);
+    return this.hashed.review(new Map(hashed)).length > 0;
   }
 }

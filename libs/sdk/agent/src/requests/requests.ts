@@ -118,6 +118,7 @@ export class Requests {
     }
     this.tasks.review(nowMs);
     this.renameOnNewEvidence();
+    this.routes.keepBusiest(nowMs);
     // A pipelined request whose connection closes before its turn gets no event.
     for (const exchange of this.uncounted.filter(
       ({ response, request }) => response.socket === null && request.destroyed && request.socket.destroyed,
