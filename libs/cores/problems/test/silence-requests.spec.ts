@@ -169,6 +169,7 @@ describe('a database with two names', () => {
   test('a database with two names is a recurring warning under its other name', () => {
     call(BOTH, 'down', 60);
     call(BOTH, 'up', 400);
+    world.nowUnixMs += 2 * HOUR_MS;
     call(SECOND, 'down', 60);
     expect([world.open.map(({ key }) => key), listOpenings()]).toEqual([[OTHER_NAME], [`opened ${DB}`]]);
   });

@@ -341,6 +341,7 @@ describe('a recurring warning', () => {
   test('a recurring warning is not sent while it returns within a week, and says why', () => {
     world.elect();
     expect([1, 7, 7, 8].map((days) => recur(days * DAY_MS).length)).toEqual([0, 0, 0, 2]);
+    world.nowUnixMs += DAY_MS;
     report([bug('export')]);
     expect(withSilences(world.current, world.nowUnixMs).open).toMatchObject([{ silenced: { kind: 'recurring' } }]);
   });

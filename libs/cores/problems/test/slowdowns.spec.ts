@@ -343,8 +343,7 @@ test('nothing is learned from an incident or from idleness, and a new leader kee
   does({}, 0);
   world.run(1800);
   does(queries(130));
-  // The second slowdown is not sent, because it counts as a recurring warning.
-  expect(after(60)).toEqual([SLOW_DB, 'closed']);
+  expect(after(60)).toEqual([SLOW_DB, 'closed', SLOW_DB]);
   expect(world.open).toMatchObject([{ title: SLOW_DB, reason: expect.stringContaining('usually 2 ms') }]);
 });
 

@@ -103,6 +103,7 @@ test('a recurring warning stays quiet when its line moves', () => {
   for (const at of [BEFORE, MOVED]) {
     fail([{ at }]);
     fail([], 400);
+    world.nowUnixMs += 86_400_000;
   }
   expect(world.sent).toEqual([OPENED, CLOSED]);
 });

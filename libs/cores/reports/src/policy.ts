@@ -342,6 +342,18 @@ export const FLAPS_FROM_RETURNS = 2;
  */
 export const CALM_TIMES_MAX = 20;
 /**
+ * A warning that returns within this time after it was resolved is a relapse. It is sent again, because the receiver
+ * believes that it is over, and from then on it counts as flapping. A warning that returns later may be routine.
+ */
+export const RELAPSE_MS = 3_600_000;
+/** A loss of this share of one series' good work is an outage for its users, so it is never silenced as recurring. */
+export const ALWAYS_SENT_SHARE = 0.25;
+/**
+ * A loss counts as growing once it has risen by this factor within the 10 s that the figures cover. A steady share
+ * rarely varies so much, and the figures of an outage that has just begun rise faster.
+ */
+export const LOSS_GROWS_TIMES = 1.5;
+/**
  * For this long after a notification, only crashes, new causes and a higher severity are notified again. Other changes
  * wait, because the figures of a new incident keep growing for this long.
  */

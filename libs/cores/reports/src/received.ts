@@ -3,6 +3,7 @@ import type { Beat, CallReport, NearLimit, Peers, Results, RouteReport } from '@
 import { CallJumps } from './call-jumps.js';
 import type { Deployments } from './deployments.js';
 import { Durations } from './durations.js';
+import { OwnStreaks } from './own-streaks.js';
 import type { PodProcess } from './pod-lookups.js';
 import { MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
 import { keepNewer, readIfRecent, type RecentOf } from './recent-work.js';
@@ -34,6 +35,8 @@ export interface Received {
   lastCalls: readonly CallReport[] | undefined;
   peers: Peers | undefined;
   lastRoutes: { readonly routes: readonly RouteReport[]; readonly atMs: number } | undefined;
+  /** This field is set only while routes fail. */
+  streaks: OwnStreaks | undefined;
   nearLimits: Beat['nearLimits'];
   nearSinceMs: number;
   /** The warning lists the limits that the process was near, at most `WARNING_MS` before its latest heartbeat. */
@@ -80,6 +83,7 @@ export function createReceived(
     lastCalls: earlier?.lastCalls,
     peers: earlier?.peers,
     lastRoutes: undefined,
+    streaks: undefined,
     nearLimits: undefined,
     nearSinceMs: nowMs,
     warning: undefined,
@@ -137,9 +141,15 @@ export function updateFigures(received: Received, beat: Beat, nowMs: number): vo
     sampleTotals(received, results, nowMs);
     updateWorkAndCalls(received, results, beat, nowMs);
   }
+  updateStreaks(received, results);
   if (results?.routes?.length) received.lastRoutes = { routes: results.routes, atMs: nowMs };
   else if (isOlderThan(received.lastRoutes, MARK_LASTS_MS, nowMs)) received.lastRoutes = undefined;
   received.freshUntilMs = nowMs + beat.intervalMs + REPORT_FRESH_MS;
+}
+
+function updateStreaks(received: Received, results: Results | undefined): void {
+  if (results?.routes?.length) (received.streaks ??= new OwnStreaks()).take(results);
+  else received.streaks = undefined;
 }
 
 const isOlderThan = (entry: { readonly atMs: number } | undefined, ageMs: number, nowMs: number): boolean =>
@@ -199,7 +209,7 @@ export function buildReport(received: Received, nowMs: number): Report {
   const { results } = received;
   return {
     calls: results?.calls ?? NONE,
-    routes: results?.routes ?? NONE,
+    routes: received.streaks?.routes ?? NONE,
     earlierRoutes: listEarlierRoutes(received),
     waiting: results?.waiting ?? NONE,
     unmatched: results?.unmatched ?? 0,

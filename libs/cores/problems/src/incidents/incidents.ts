@@ -5,12 +5,13 @@
  * long enough for better evidence. All causes with one key form one incident, together with every symptom whose
  * links lead to those causes.
  */
+import { STOPPED } from '@muster/reports';
 import type { AffectedVerdict } from '../input/past.js';
 import { isHarmful } from '../links/by-calls.js';
 import type { Cause } from '../links/cause.js';
 import type { Graph, Link } from '../links/graph.js';
 import { getTraits } from '../links/traits.js';
-import { type CallsSymptom, isSlowness, filterByKind, type Symptom } from '../symptoms/symptom.js';
+import { type CallsSymptom, isSlowness, filterByKind, type Symptom, type WorkSymptom } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 import { isSettled } from './settling.js';
 
@@ -36,6 +37,9 @@ export interface Incident {
   /** Holds the services and groups that this incident harmed earlier, and that are not well yet. */
   readonly recovering: readonly AffectedVerdict[];
 }
+
+/** A route and its calls measure the same moment separately, so their times may differ by this much. */
+const STREAK_PRECISION_MS = 1000;
 
 export function findIncidents(graph: Graph, context: Context): Incident[] {
   const causesByKey = Map.groupBy(selectCauses(graph, context), ({ key }) => key);
@@ -68,8 +72,9 @@ function selectCauses(graph: Graph, context: Context): Cause[] {
 function buildIncident(key: string, causes: readonly Cause[], graph: Graph): Incident {
   const links = graph.collectLinksTo(causes);
   const symptoms = new Set(links.map(({ from }) => from));
+  const work = filterByKind('work', [...symptoms]).filter((symptom) => symptom.key === key);
   const unrelatedCalls = filterByKind('calls', graph.listSymptomsAt(key)).filter(
-    (calls) => calls.isFailing && !calls.target.isExternal && !symptoms.has(calls),
+    (calls) => calls.isFailing && !calls.target.isExternal && !symptoms.has(calls) && !hasFailedOnlyBefore(calls, work),
   );
   const passedOn = links.filter(({ basis }) => basis === 'upstream').map(({ from }) => from);
   return {
@@ -81,6 +86,16 @@ function buildIncident(key: string, causes: readonly Cause[], graph: Graph): Inc
     passedOnCalls: filterByKind('calls', passedOn),
     recovering: [],
   };
+}
+
+/**
+ * True if none of the calls has failed since the work began to fail. Such calls keep their old streak of failures for as
+ * long as the work fails before it makes them, so that streak says nothing about the present.
+ */
+function hasFailedOnlyBefore({ calls }: CallsSymptom, work: readonly WorkSymptom[]): boolean {
+  const streakMs = Math.min(...work.map(({ failures }) => failures.streakMs));
+  const onsetAgoMs = Math.max(STOPPED.leastMs, streakMs - STREAK_PRECISION_MS);
+  return calls.every(({ overdue, failures }) => !overdue && (failures?.lastMs ?? 0) >= onsetAgoMs);
 }
 
 function findVictims(incidentKey: string, links: readonly Link[], graph: Graph): Victim[] {

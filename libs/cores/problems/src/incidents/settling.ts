@@ -12,6 +12,7 @@ import {
   SETTLING_MS,
   SLOW_LASTING_MS,
   SUSPECT_MS,
+  WARM_MS,
   WINDOW_MS,
 } from '@muster/reports';
 import { isDefect } from '../input/errors.js';
@@ -23,7 +24,13 @@ import type { Cause, SlowCause } from '../links/cause.js';
 import type { Graph } from '../links/graph.js';
 import { isBatch } from '../links/slow-verdict.js';
 import { getTraits } from '../links/traits.js';
-import { type MemberSymptom, filterByKind, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
+import {
+  type MemberSymptom,
+  filterByKind,
+  type SlowSymptom,
+  type Symptom,
+  type WorkSymptom,
+} from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
 
 interface NewCause extends Context {
@@ -40,6 +47,7 @@ const WAIT_RULES: readonly WaitRule[] = [
   skipWaitForCallers,
   waitAfterEndedCalls,
   waitAfterIncident,
+  waitForRestartedMembers,
   waitForSuspects,
   waitForUnknownCause,
 ];
@@ -94,6 +102,17 @@ function waitAfterIncident(newCause: NewCause): number | undefined {
   if (cause.kind === 'slow' || !isAfterIncident(newCause)) return undefined;
   if (cause.symptoms.some((symptom) => isNewFault(symptom, facts))) return undefined;
   return isStillThrowing(cause) ? SETTLING_MS : RECOVERY_MS;
+}
+
+/**
+ * Delays blaming the requests of members that have been restarted to repair their service. A process may answer with
+ * errors until it is ready, and those errors belong to the repair. A defect does not wait.
+ */
+function waitForRestartedMembers({ cause, facts, past }: NewCause): number | undefined {
+  if (cause.kind !== 'work' || !past.openAt.has(cause.key)) return undefined;
+  const isOfStart = ({ member, failures }: WorkSymptom): boolean =>
+    (facts.reports?.measureAgeMs(member.nodeId) ?? Infinity) < WARM_MS && !isDefect(failures);
+  return cause.symptoms.every(isOfStart) ? RECOVERY_MS : undefined;
 }
 
 /**

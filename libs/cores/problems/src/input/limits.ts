@@ -14,3 +14,5 @@ export function truncate(text: string, lengthMax: number): string {
   const printable = plain(text);
   return (printable.length <= lengthMax ? printable : `${printable.slice(0, lengthMax - 1)}…`).toWellFormed();
 }
+/** A problem, or a silence of a recurring warning, keeps at most this many pairs of a series and its error. */
+export const FAILURE_IDS_MAX = 50;

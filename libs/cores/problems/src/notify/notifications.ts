@@ -11,6 +11,7 @@ import { readLastSent } from '../state/last-sent.js';
 import { UNCONFIRMED } from '../state/log-name.js';
 import { isSameProblem, muteOf, type NotificationLogEntry, type ProblemState } from '../state/problem-state.js';
 import { compareWorstFirst } from '../state/review.js';
+import { TIMELINE_MAX } from '../state/timeline.js';
 import { applyCurrentSeverity, buildVerdict } from '../state/verdict.js';
 import { decideNotification, type Decision, isPaging } from './decision.js';
 import { isAcknowledgement, type ProblemNotification } from './notification.js';
@@ -210,6 +211,7 @@ function findReminder(situation: SentSituation, isWaiting: boolean, options: Not
   const { problem, lastSent, isHeld } = situation;
   if (isHeld || isWaiting) return findAcknowledgement(situation);
   if (standsInForFurtherTeam(situation)) return { ...buildPending(situation, 'worsened'), decision: 'update' };
+  if (wasSentAsOver(situation)) return { ...buildPending(situation, 'worsened'), decision: 'update' };
   const hasAcknowledgementChanged = problem.acknowledged?.createdAtUnixMs !== lastSent.acknowledgedAtUnixMs;
   if (hasAcknowledgementChanged) return buildPending(situation, 'reminder');
   if (problem.acknowledged !== undefined) return undefined;
@@ -234,6 +236,19 @@ function findAcknowledgement(situation: SentSituation): Pending | undefined {
  */
 const standsInForFurtherTeam = ({ selected: { unreached = [] }, lastSent }: SentSituation): boolean =>
   unreached.some(({ subjects }) => subjects.some((key) => lastSent.subjects?.includes(key) === false));
+
+/**
+ * True if the problem, which is active now, was over at the last message. That message has said that the problem seems
+ * resolved already, and has given no advice.
+ */
+function wasSentAsOver({ problem: { timeline = [] }, lastSent }: SentSituation): boolean {
+  const index = timeline.findLastIndex(
+    ({ kind, atUnixMs }) => (kind === 'over' || kind === 'returned') && atUnixMs <= lastSent.atUnixMs,
+  );
+  const hasReturned = timeline.slice(index + 1).some(({ kind }) => kind === 'returned');
+  // A long timeline has lost entries from its middle. It is not read, because a return may be among them.
+  return timeline[index]?.kind === 'over' && hasReturned && timeline.length < TIMELINE_MAX;
+}
 
 function hasOutlastedSinceLastMessage({ problem, lastSent }: SentSituation, { nowUnixMs }: NotifyOptions): boolean {
   const { timeline = [] } = problem;

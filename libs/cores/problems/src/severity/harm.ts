@@ -60,6 +60,8 @@ export interface Harm {
    * have failed for a measurement.
    */
   readonly failedShare?: number;
+  /** Holds the largest share of one series' good work that is lost. */
+  readonly lostShare?: number;
 }
 
 export const isWorseHarm = (kind: HarmKind, other: HarmKind): boolean => HARMS.indexOf(kind) < HARMS.indexOf(other);

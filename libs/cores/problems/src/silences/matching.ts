@@ -14,7 +14,7 @@ import { SYMPTOMS_MAX } from '../input/limits.js';
 import { hasOutgrown, listSilenceableSymptoms } from './baseline.js';
 import { isOnHosts } from './host-pattern.js';
 import { isSameServerUnderOtherName, shareKey } from './other-names.js';
-import { isRepetition } from './recurring.js';
+import { areFailuresKnown, isRepetition } from './recurring.js';
 
 /**
  * A maintenance still covers problems for this long after its end. The extra time is needed because measurements cover
@@ -77,9 +77,12 @@ export const listUnexpiredSilences = (state: ProblemState, nowUnixMs: number): S
 export function listApplyingSilences(problem: Problem, state: ProblemState, nowUnixMs: number): StoredSilence[] {
   const unexpired = listUnexpiredSilences(state, nowUnixMs);
   const ofKey = unexpired.filter((silence) => shareKey(silence, problem));
+  const recurring = ofKey.filter(
+    (silence) => silence.kind === 'recurring' && isRepetition(problem, silence, state, nowUnixMs),
+  );
   const ofSymptoms = listSilencesIfAllCovered(problem, [
     ...ofKey.filter(({ kind }) => kind === 'expected'),
-    ...ofKey.filter((silence) => silence.kind === 'recurring' && isRepetition(problem, silence, state, nowUnixMs)),
+    ...(areFailuresKnown(problem, recurring) ? recurring : []),
   ]);
   const areAllOutgrown = ofSymptoms.every((silence) => hasOutgrown(problem, silence, nowUnixMs));
   return [

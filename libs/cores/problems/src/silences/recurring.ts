@@ -1,15 +1,18 @@
 /**
  * Keeps a recurring warning from being sent again and again. When a warning that was sent closes, Muster stores a
  * silence for each of its symptoms. If the same warning returns within a week, it is not sent unless it is clearly
- * worse or lasts much longer.
+ * worse, lasts much longer, or returns within an hour. An outage is never silenced in this way.
  */
 import type { Problem } from '@muster/contracts';
 import { isAccepted } from '@muster/explain';
-import { ABSENT_FAULT } from '../input/fault.js';
+import { ALWAYS_SENT_SHARE, RELAPSE_MS } from '@muster/reports';
+import { ABSENT_FAULT, toReleasedFault } from '../input/fault.js';
+import { FAILURE_IDS_MAX } from '../input/limits.js';
 import { readsAsCrashed } from '../input/prose.js';
 import { isPage } from '../severity/severity.js';
-import type { TrackedProblem } from '../state/conditions.js';
+import { measureLoss, type TrackedProblem } from '../state/conditions.js';
 import { generalizeFault } from '../state/history.js';
+import { RUNNING_KINDS } from '../state/life-cycle.js';
 import { findLastDelivery } from '../state/log-name.js';
 import type { ProblemEdit, ProblemState, StoredSilence } from '../state/problem-state.js';
 import { listSilences, putSilence, removeSilence } from '../state/stored-silences.js';
@@ -32,11 +35,6 @@ const LONGER = { times: 2, moreMs: 5 * 60_000 };
  */
 const RECURRING_MAX = 100;
 /**
- * Only these kinds of problem can be silenced as recurring. The other kinds mean lost members,
- * lost records or missing data.
- */
-const ROUTINE_KINDS: readonly Problem['kind'][] = ['failing', 'degraded', 'stuck'];
-/**
  * These faults are sent every time: a crash, a crash at start, a job that is not done, and a
  * service that gets no traffic.
  */
@@ -48,17 +46,26 @@ const ALWAYS_SENT_FAULTS: readonly string[] = ['down', 'start', 'job', ABSENT_FA
  */
 export function isRepetition(
   problem: Problem,
-  { lastedMs = 0 }: StoredSilence,
+  { lastedMs = 0, resolvedAtUnixMs = -Infinity }: StoredSilence,
   state: ProblemState,
   nowUnixMs: number,
 ): boolean {
   const isRecovering = problem.kind === 'back' && problem.memberCount === 0;
   if (!isRecovering && !isRoutine(problem)) return false;
+  const isRelapse = problem.openedAtUnixMs - resolvedAtUnixMs < RELAPSE_MS;
+  if (isRelapse) return false;
   const allowedMs = Math.max(LONGER.times * lastedMs, lastedMs + LONGER.moreMs);
   const isAsShortAsBefore = nowUnixMs - problem.openedAtUnixMs < allowedMs;
   const hasOutlastedCover = problem.timeline?.some(({ kind }) => kind === 'outlasting');
   return isAsShortAsBefore && !hasOutlastedCover && findLastDelivery(state, problem) === undefined;
 }
+
+/**
+ * True if each series of the problem has had its present error in a warning that was sent. A silence of release 1.4 does
+ * not say which those were, and so covers all that match its symptom.
+ */
+export const areFailuresKnown = ({ failureIds = [] }: TrackedProblem, silences: readonly StoredSilence[]): boolean =>
+  failureIds.every((id) => silences.some((silence) => silence.failureIds?.includes(id) ?? true));
 
 /** Returns the edits that store or prolong the silences for the warnings that are closing now. */
 export function rememberClosingWarnings(state: ProblemState, closing: readonly Problem[]): ProblemEdit[] {
@@ -83,7 +90,7 @@ export function rememberClosingWarnings(state: ProblemState, closing: readonly P
  * without ever being sent.
  */
 function buildRecurringSilences(
-  problem: Problem,
+  problem: TrackedProblem,
   stored: readonly StoredSilence[],
   state: ProblemState,
 ): StoredSilence[] {
@@ -94,7 +101,12 @@ function buildRecurringSilences(
     const existing = stored.find(
       (silence) => shareKey(silence, problem) && isSameSymptom(symptom, readSymptom(silence)),
     );
-    if (sent === undefined) return existing === undefined ? [] : { ...existing, untilUnixMs };
+    const failureIds = [...new Set([problem, existing].flatMap((from) => from?.failureIds ?? []))].slice(
+      0,
+      FAILURE_IDS_MAX,
+    );
+    // A silence of release 1.4 takes the ids of the first warning that it covers, so that it does not stay wide for ever.
+    if (sent === undefined) return existing === undefined ? [] : { failureIds, ...existing, untilUnixMs };
     const baseline = addEarlierFaults(buildBaseline(problem, sent), sent);
     return {
       id: existing?.id ?? computeId('recurring', key, symptom.id),
@@ -106,6 +118,8 @@ function buildRecurringSilences(
       ...(aliases && { aliases }),
       ...storeSymptom(symptom),
       untilUnixMs,
+      resolvedAtUnixMs: closedAtUnixMs,
+      failureIds,
       lastedMs: Math.max(closedAtUnixMs - openedAtUnixMs, existing?.lastedMs ?? 0),
       baseline: { ...addEarlierFaults(baseline, existing?.baseline), atUnixMs: 0 },
     };
@@ -113,14 +127,15 @@ function buildRecurringSilences(
 }
 
 /**
- * True if the problem is a warning that may be silenced when it recurs. Crashes and bad releases are sent every time.
+ * True if the problem is a warning that may be silenced when it recurs. Outages, crashes and bad releases are sent every time.
  */
 function isRoutine(problem: TrackedProblem): boolean {
-  const { severity, kind, downCount, fault, cause } = problem;
-  if (isPage(severity) || !ROUTINE_KINDS.includes(kind)) return false;
+  const { severity, kind, downCount, fault, otherFaults = [], cause } = problem;
+  if (isPage(severity) || !RUNNING_KINDS.includes(kind)) return false;
   const hasLostMembers = downCount !== undefined || hasCrashedVictim(problem);
-  const isAlwaysSent = ALWAYS_SENT_FAULTS.includes(generalizeFault(fault) ?? '') || cause?.kind === 'version';
-  return !hasLostMembers && !isAlwaysSent;
+  const faults = [fault, ...otherFaults.map(toReleasedFault)].map(generalizeFault);
+  const isAlwaysSent = faults.some((found = '') => ALWAYS_SENT_FAULTS.includes(found)) || cause?.kind === 'version';
+  return !hasLostMembers && !isAlwaysSent && measureLoss(problem) < ALWAYS_SENT_SHARE;
 }
 
 /**

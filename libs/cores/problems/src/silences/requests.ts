@@ -35,7 +35,15 @@ type Draft = Omit<StoredSilence, 'id'>;
  * uses the stable symptom id.
  */
 function prepareForDisplay(stored: StoredSilence): Silence {
-  const { baseline: _baseline, lastedMs: _lastedMs, hostCount: _hostCount, stableSymptomId, ...silence } = stored;
+  const {
+    baseline: _baseline,
+    lastedMs: _lastedMs,
+    resolvedAtUnixMs: _resolvedAtUnixMs,
+    failureIds: _failureIds,
+    hostCount: _hostCount,
+    stableSymptomId,
+    ...silence
+  } = stored;
   const { symptom } = silence;
   return symptom && stableSymptomId ? { ...silence, symptom: { ...symptom, id: stableSymptomId } } : silence;
 }

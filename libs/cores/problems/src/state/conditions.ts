@@ -11,7 +11,7 @@ import { CALM_TIMES_MAX, FAULT_LASTS_MS, FLAPS_FROM_RETURNS } from '@muster/repo
 import { isPage } from '../severity/severity.js';
 import { type Repair, findRepair } from '../input/fault.js';
 import type { Culprit, TrackingFields } from '../verdict/verdict.js';
-import type { ShareSample, Size } from './growth.js';
+import type { LossTrend, ShareSample, Size } from './growth.js';
 import { isSymptomAmong, listSymptomIds } from './symptom-ids.js';
 
 /**
@@ -58,6 +58,8 @@ export interface TrackedProblem extends Problem, TrackingFields {
    * The problem's share of failed requests at each of the latest evaluations. The leader keeps these only in memory.
    */
   readonly recentShares?: readonly ShareSample[];
+  /** Says whether the loss has lately grown. The leader keeps this value only in memory. */
+  readonly lossTrend?: LossTrend;
 }
 
 export interface TrackingContext {
@@ -65,6 +67,8 @@ export interface TrackingContext {
   readonly closeAfterMs: number;
   /** The time from which a newly missing condition counts as gone. The default is the current time. */
   readonly unseenSinceUnixMs?: number | undefined;
+  /** While this is true, the problem does not stop being critical, because it may be critical again in a moment. */
+  readonly isLossGrowing?: boolean;
 }
 
 /** The id of the condition which states that a problem is critical. */
@@ -84,6 +88,10 @@ const SYMPTOM_IDS_MAX = 50;
 export const computeLastingShare = ({ failedShare = 0, recentShares = [] }: TrackedProblem): number =>
   Math.min(failedShare, ...recentShares.map(({ share }) => share));
 
+/** Returns the largest share that the problem loses of a service's requests, or of one series' good work. */
+export const measureLoss = ({ failedShare = 0, lostShare = 0 }: Problem & TrackingFields): number =>
+  Math.max(failedShare, lostShare);
+
 /** Returns the problem without the fields that only coordinators read, so that it can be shown or sent to others. */
 export const removeTrackingFields = ({
   conditions: _conditions,
@@ -92,6 +100,9 @@ export const removeTrackingFields = ({
   otherFaults: _otherFaults,
   culprit: _culprit,
   crashedKeys: _crashedKeys,
+  lostShare: _lostShare,
+  failureIds: _failureIds,
+  lossTrend: _lossTrend,
   ...problem
 }: TrackedProblem): Problem => problem;
 
@@ -201,7 +212,8 @@ function markAsMissing(condition: Condition, context: TrackingContext): Conditio
   const { goneAtUnixMs = unseenSinceUnixMs } = condition;
   const goneMs = Math.abs(nowUnixMs - goneAtUnixMs);
   if (!condition.hasEnded) {
-    const endsNow = goneMs >= computeCalmMs(condition, closeAfterMs);
+    const mayReturn = condition.id === PAGING && context.isLossGrowing === true;
+    const endsNow = !mayReturn && goneMs >= computeCalmMs(condition, closeAfterMs);
     return { ...condition, goneAtUnixMs, ...(endsNow && { hasEnded: true }) };
   }
   // The condition `paging` is never forgotten, because it is needed to give each later page an identity of its own.

@@ -3,7 +3,7 @@
  * keeps spreading causes only a few messages.
  */
 import type { Problem } from '@muster/contracts';
-import { DOWN_TIMES, MEMBER_TIMES, WINDOW_MS, WORSE_SHARE } from '@muster/reports';
+import { DOWN_TIMES, LOSS_GROWS_TIMES, MEMBER_TIMES, WINDOW_MS, WORSE_SHARE } from '@muster/reports';
 
 /** The size of a problem: how many members it names, how many of them are down, and what share of requests fails. */
 export interface Size {
@@ -16,6 +16,12 @@ export interface Size {
 export interface ShareSample {
   readonly atUnixMs: number;
   readonly share: number;
+}
+
+/** The latest shares of lost work of a problem, and the last time at which they have grown. */
+export interface LossTrend {
+  readonly samples: readonly ShareSample[];
+  readonly grewAtUnixMs: number;
 }
 
 export const measureSize = ({ memberCount, downCount = 0, failedShare = 0 }: Problem): Size => ({
@@ -60,3 +66,20 @@ export function addShareSample(samples: readonly ShareSample[], current: ShareSa
   const firstNeeded = earlier.findLastIndex(({ atUnixMs }) => current.atUnixMs - atUnixMs >= WINDOW_MS);
   return [...earlier.slice(Math.max(0, firstNeeded)), current];
 }
+
+/**
+ * Adds the current loss to a trend. Without an earlier trend, the loss counts as growing, because the figures of trouble
+ * that has just begun or returned are not complete yet.
+ */
+export function followLoss(trend: LossTrend | undefined, current: ShareSample): LossTrend {
+  if (trend === undefined) return { samples: [current], grewAtUnixMs: current.atUnixMs };
+  const shares = trend.samples.map(({ share }) => share);
+  const hasGrown = current.share > Math.max(...shares) && current.share >= LOSS_GROWS_TIMES * Math.min(...shares);
+  return {
+    samples: addShareSample(trend.samples, current),
+    grewAtUnixMs: hasGrown ? current.atUnixMs : trend.grewAtUnixMs,
+  };
+}
+
+export const isLossGrowing = ({ grewAtUnixMs }: LossTrend, nowUnixMs: number): boolean =>
+  Math.abs(nowUnixMs - grewAtUnixMs) < WINDOW_MS;

@@ -4,7 +4,8 @@
  * the same problem resumes, so that a fault which comes and goes does not send an opening and a closing each time.
  */
 import type { Problem } from '@muster/contracts';
-import { WINDOW_MS } from '@muster/reports';
+import { RELAPSE_MS, WINDOW_MS } from '@muster/reports';
+import { isPage } from '../severity/severity.js';
 import type { Finding } from '../verdict/verdict.js';
 import { wordAffectedEntries, wordMerge, wordOutlasting, type OVER, RETURNED } from '../text/timeline.js';
 import { findRepair } from '../input/fault.js';
@@ -19,6 +20,9 @@ import type { UpkeepContext } from './log-upkeep.js';
 import type { ProblemEdit, ProblemState } from './problem-state.js';
 import { isSameSymptom } from './symptom-ids.js';
 import { addToTimeline } from './timeline.js';
+
+/** In these kinds of problem, members run and their work suffers. The other kinds mean lost members or missing data. */
+export const RUNNING_KINDS: readonly Problem['kind'][] = ['failing', 'degraded', 'stuck'];
 
 /** Builds a new problem from its first finding. */
 export function openProblem(finding: Finding, { closed }: ProblemState, context: UpkeepContext): Problem {
@@ -40,8 +44,22 @@ function isReturnOfClosedProblem(finding: Finding, closed: Problem, context: Upk
   const looksAlike =
     closed.symptoms?.some((symptom) => isSameSymptom(symptom, leadingSymptom)) ?? closed.kind === finding.kind;
   const concernsOtherMembers = closed.downCount !== undefined && closed.nodeIds.join() !== finding.nodeIds.join();
-  return looksAlike && !concernsOtherMembers && !isOtherFault(closed, finding) && hasClosedRecently(closed, context);
+  const isSoon = hasClosedRecently(closed, context) || isRelapseOfWarning(finding, closed, context);
+  return looksAlike && !concernsOtherMembers && !isOtherFault(closed, finding) && isSoon;
 }
+
+/**
+ * True if a warning that was not silenced returns within an hour. No silence covers such a relapse, so it must count as
+ * flapping, or each further return would be sent too.
+ */
+function isRelapseOfWarning(finding: Finding, closed: Problem, { nowUnixMs }: UpkeepContext): boolean {
+  const { silenced, closedAtUnixMs = 0 } = closed;
+  const isSoon = nowUnixMs - closedAtUnixMs < RELAPSE_MS;
+  return isSoon && silenced === undefined && [finding, closed].every(isWarningOfRunningMembers);
+}
+
+const isWarningOfRunningMembers = ({ severity, kind, downCount }: Finding): boolean =>
+  !isPage(severity) && RUNNING_KINDS.includes(kind) && downCount === undefined;
 
 const hasClosedRecently = ({ closedAtUnixMs = 0 }: Problem, { nowUnixMs, closeAfterMs }: UpkeepContext): boolean =>
   nowUnixMs - closedAtUnixMs < computeReturnWindowMs(closeAfterMs);
@@ -134,12 +152,15 @@ export function endProblem(
 
 /**
  * Returns how long a problem must have been over before it closes. Brief failures and problems that have returned
- * before wait longer than usual, because they are likely to return.
+ * before wait longer than usual, because they are likely to return. A warning may wait longest, because it keeps no page
+ * open.
  */
 function computeClosingDelayMs(problem: Problem, closeAfterMs: number): number {
   const { returns, openedAtUnixMs, closedAtUnixMs = 0, downCount, kind } = problem;
   const isFailureOfRunningMembers = (kind === 'failing' || kind === 'down') && downCount === undefined;
   const wasBrief = closedAtUnixMs - openedAtUnixMs < closeAfterMs / 2;
   const leastMs = isFailureOfRunningMembers && wasBrief ? 2 * closeAfterMs : closeAfterMs;
-  return Math.max(leastMs, computeDampedCalmMs(returns?.pauseMs ?? 0, closeAfterMs));
+  const pauseMs = returns?.pauseMs ?? 0;
+  const ofWarningMs = isWarningOfRunningMembers(problem) ? Math.min(2 * pauseMs, RELAPSE_MS) : 0;
+  return Math.max(leastMs, computeDampedCalmMs(pauseMs, closeAfterMs), ofWarningMs);
 }

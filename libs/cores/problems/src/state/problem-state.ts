@@ -68,6 +68,10 @@ export interface StoredSilence extends Silence {
   readonly stableSymptomId?: string;
   /** Only for a recurring warning: the longest duration among the occurrences of the warning that were sent. */
   readonly lastedMs?: number;
+  /** Only for a recurring warning: when the last occurrence that was sent has ended. Release 1.4 does not store it. */
+  readonly resolvedAtUnixMs?: number;
+  /** Only for a recurring warning: the pairs of a series and its error that were sent. Release 1.4 does not store them. */
+  readonly failureIds?: readonly string[];
   /** Only for a pattern of hosts: how many matching hosts had a problem when the silence began. */
   readonly hostCount?: number;
 }

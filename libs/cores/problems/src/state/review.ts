@@ -111,10 +111,9 @@ function reviewWithFinding(
     return { edits: [{ kind: 'close', problem: stored }] };
   const updated = recordFinding(wasOver ? resumeProblem(stored, nowUnixMs) : stored, finding, nowUnixMs);
   const forms = { stored, previous, toStore: updated, current: buildCurrentForm(updated, finding) };
-  const { toStore, current, haveConditionsChanged } = trackProblem(forms, context);
+  const { toStore, current, hasTrackingChanged } = trackProblem(forms, context);
   if (updated !== stored) return { edits: [{ kind: 'put', problem: toStore }], present: current };
-  if (haveConditionsChanged)
-    return { edits: [{ kind: 'put', problem: toStore, isOnlyTracking: true }], present: current };
+  if (hasTrackingChanged) return { edits: [{ kind: 'put', problem: toStore, isOnlyTracking: true }], present: current };
   return { edits: [], present: current };
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Affected, Problem, TimelineEntry } from '@muster/contracts';
 
-const TIMELINE_MAX = 20;
+export const TIMELINE_MAX = 20;
 /**
  * Two equal timeline entries count as one event if their times differ by less than this, because two leaders compute
  * slightly different times for the same deployment.

@@ -2,14 +2,16 @@
  * Updates the conditions and the recent sizes of one open problem during a review. It also adds a timeline entry when
  * the problem stops being critical, or becomes critical again.
  */
+import { FAILURE_IDS_MAX } from '../input/limits.js';
 import { IMPROVED, RELAPSED } from '../text/timeline.js';
 import {
   haveConditionsChanged,
+  measureLoss,
   prepareConditionsForStorage,
   trackConditions,
   type TrackedProblem,
 } from './conditions.js';
-import { addShareSample } from './growth.js';
+import { addShareSample, followLoss, isLossGrowing, type LossTrend } from './growth.js';
 import { trackPeak, type UpkeepContext } from './log-upkeep.js';
 import { addToTimeline } from './timeline.js';
 import { hasImproved } from './verdict.js';
@@ -27,17 +29,26 @@ interface ProblemForms {
 }
 
 interface TrackedForms extends Pick<ProblemForms, 'toStore' | 'current'> {
-  /** True if the problem's conditions differ from the stored conditions, so that the problem must be written again. */
-  readonly haveConditionsChanged: boolean;
+  /** True if the conditions or the ids of failures differ from the stored ones, so that the problem must be written. */
+  readonly hasTrackingChanged: boolean;
 }
 
 export function trackProblem(forms: ProblemForms, context: UpkeepContext): TrackedForms {
   const { stored, previous, current } = forms;
   const { nowUnixMs, closeAfterMs } = context;
-  const trackingContext = { nowUnixMs, closeAfterMs, unseenSinceUnixMs: stored.closedAtUnixMs };
+  const lossTrend = trackLoss(forms, nowUnixMs);
+  const trackingContext = {
+    nowUnixMs,
+    closeAfterMs,
+    unseenSinceUnixMs: stored.closedAtUnixMs,
+    isLossGrowing: isLossGrowing(lossTrend, nowUnixMs),
+  };
   const conditions = trackConditions(previous?.conditions ?? stored.conditions, current, trackingContext);
   const conditionsToStore = prepareConditionsForStorage(conditions);
-  const toStore = noteImprovementOrRelapse(stored, { ...forms.toStore, conditions: conditionsToStore }, nowUnixMs);
+  const failureIds = [...new Set([stored, current].flatMap((form) => form.failureIds ?? []))].slice(0, FAILURE_IDS_MAX);
+  const tracked = { ...forms.toStore, conditions: conditionsToStore, ...(failureIds.length > 0 && { failureIds }) };
+  const toStore = noteImprovementOrRelapse(stored, tracked, nowUnixMs);
+  const hasNewFailures = failureIds.length > (stored.failureIds?.length ?? 0);
   const shareSample = { atUnixMs: nowUnixMs, share: current.failedShare ?? 0 };
   return {
     toStore,
@@ -47,9 +58,16 @@ export function trackProblem(forms: ProblemForms, context: UpkeepContext): Track
       conditions,
       peak: trackPeak(previous, current, context),
       recentShares: addShareSample(previous?.recentShares ?? [], shareSample),
+      lossTrend,
     },
-    haveConditionsChanged: haveConditionsChanged(stored.conditions, conditionsToStore),
+    hasTrackingChanged: hasNewFailures || haveConditionsChanged(stored.conditions, conditionsToStore),
   };
+}
+
+/** The trend begins anew if the cause returns while the problem only waits for the affected services to recover. */
+function trackLoss({ previous, current }: ProblemForms, atUnixMs: number): LossTrend {
+  const hasCauseReturned = previous?.kind === 'back' && current.kind !== 'back';
+  return followLoss(hasCauseReturned ? undefined : previous?.lossTrend, { atUnixMs, share: measureLoss(current) });
 }
 
 function noteImprovementOrRelapse(stored: TrackedProblem, updated: TrackedProblem, atUnixMs: number): TrackedProblem {

@@ -35,6 +35,7 @@ export function buildFinding(verdict: IncidentVerdict, words: IncidentWords): Fi
     advice,
     impact,
     ...verdict.fields,
+    ...verdict.loss,
     ...(symptoms.length > 0 && { symptoms }),
     ...(affected.length > 0 && { affected }),
     ...(timeline.length > 0 && { timeline: [...timeline] }),

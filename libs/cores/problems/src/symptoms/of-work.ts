@@ -5,6 +5,7 @@
  */
 import type { RouteReport } from '@muster/contracts';
 import {
+  buildDependencyKey,
   classifyFailure,
   selectOutageReports,
   countFailuresOrStreak,
@@ -27,7 +28,7 @@ import {
   type Tally,
   findCommonestFailure,
 } from '@muster/reports';
-import { isBug } from '../input/errors.js';
+import { hasWaited, isBug } from '../input/errors.js';
 import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, type Watched } from '../input/facts.js';
 import { isAnswering, isPeer } from '../topology/members.js';
 import { findSharedRollout } from '../topology/rollouts.js';
@@ -149,8 +150,20 @@ function judgeRoute(
   const isLasting = hasHighShare && past.measureLastingMs(`${key} ${route}`) >= QUIET_STREAK.lastingMs;
   const established = new Set(isLasting ? enoughToStayOpen : findFailing(false));
   const continuing = !isUsual && past.isReported(key, route) ? findContinuing(reports) : [];
-  const failing = new Set([...established, ...(past.open.has(key) ? enoughToStayOpen : []), ...continuing]);
+  const stillFailing = enoughToStayOpen.filter(
+    (report) => past.open.has(key) || timesOutOnBlamedServer(report, context),
+  );
+  const failing = new Set([...established, ...stillFailing, ...continuing]);
   return { total, isUsual, isOnTop, established, failing };
+}
+
+/**
+ * True if the route times out on a server that has lately had a problem. The calls to a server that stalls now and then
+ * all succeed in the end, so only the route's timeouts can keep that problem open, or bring it back.
+ */
+function timesOutOnBlamedServer({ failures }: MemberRoute, { past }: Context): boolean {
+  const serverKey = failures.via && hasWaited(failures) ? buildDependencyKey(failures.via) : undefined;
+  return typeof serverKey === 'string' && past.openAt.has(serverKey);
 }
 
 function hasFewRecentFailures({ member, failures }: MemberRoute, facts: Facts): boolean {

@@ -13,6 +13,7 @@ import { tallyRequests } from '../symptoms/of-work.js';
 import type { Context, Service } from '../topology/topology.js';
 import { listAffected } from './affected.js';
 import { judgeCause } from './judge-cause.js';
+import { summarizeLoss } from './loss.js';
 import { findOrigins } from './origins.js';
 import { listOtherKeys } from './other-keys.js';
 import { blameNobody, blameService } from './suspects.js';
@@ -45,6 +46,7 @@ export function judgeIncident(
     symptoms: listSymptoms(incident, origins, context.past),
     affected: listAffected(incident),
     origins,
+    loss: summarizeLoss(incident),
     fields: {
       ...pickSubject(lead),
       ...countMembers(members),

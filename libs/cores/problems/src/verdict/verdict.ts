@@ -145,6 +145,7 @@ export interface IncidentVerdict extends Verdict {
   readonly symptoms: readonly ListedSymptom[];
   readonly affected: readonly AffectedParty[];
   readonly origins: Origins;
+  readonly loss: Pick<TrackingFields, 'lostShare' | 'failureIds'>;
   /** Holds the further values that the problem takes over unchanged. */
   readonly fields: ProblemFields;
 }
@@ -158,4 +159,8 @@ export interface TrackingFields {
   readonly crashedKeys?: readonly string[];
   readonly otherFaults?: readonly Fault[];
   readonly culprit?: Culprit;
+  /** Holds the largest share of one series' good work that is lost. Release 1.4 does not store it. */
+  readonly lostShare?: number;
+  /** Holds one id for each pair of a series and its error. Release 1.4 does not store them. */
+  readonly failureIds?: readonly string[];
 }
