@@ -116,6 +116,7 @@ export function measureFault(fault: Fault): number {
 
 export const DATABASE_KEY = 'dependency/db:5432';
 export const SHOP_KEY = 'service/shop';
+export const BILLING_KEY = 'service/billing';
 const KEYS: Partial<Record<Part, string>> = {
   database: DATABASE_KEY,
   consumers: 'group/invoices',

@@ -1,6 +1,7 @@
 /** What has really happened in a sequence, from its steps alone. Seconds count from the first step. */
 import type { Period } from '../week/calendar.js';
 import {
+  BILLING_KEY,
   type Fault,
   findKey,
   findPart,
@@ -98,7 +99,9 @@ export class Truth {
 
   /** The longest time between two spells of one fault, up to then. Undefined if no fault of that key has come back. */
   measureLongestPause(key: string, second: number, wasNoticed: (spell: Spell) => boolean): number | undefined {
-    const own = this.spells.filter((spell) => spell.from <= second && (spell.key === key || key === SHOP_KEY));
+    // Consumers that fall behind are a problem of their service, and not of their group.
+    const spellKey = key === BILLING_KEY ? findKey('consumers') : key;
+    const own = this.spells.filter((spell) => spell.from <= second && (spell.key === spellKey || key === SHOP_KEY));
     const pauses = own.flatMap((spell) => {
       const earlier = this.findEarlier(spell);
       // A spell in between is part of the pause if it was smaller, or too short to be noticed.
