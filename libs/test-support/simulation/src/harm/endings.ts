@@ -33,6 +33,8 @@ const NEW_ERROR: MetError = {
   message: 'unknown field',
   at: 'parse (input.js:12)',
 };
+/** The agent counts the exception behind each error reply of a handler. */
+const ERROR_REPLY: MetError = { source: 'thrown', name: 'RpcException' };
 
 /** Returns one entry for each hop, the entry first. */
 export function listEndings(system: System, operation: Operation, fate: Fate): (Ending | undefined)[] {
@@ -45,8 +47,9 @@ export function listEndings(system: System, operation: Operation, fate: Fate): (
 
 function serve(system: System, { name, ms }: Operation, fate: Fate): Result {
   const call: Call = { to: STORE, ms: 1 };
+  const isErrorReply = (status: number): boolean => status >= 400 && getLastHop(system).hasHandlers;
   const answer = (status: number, more: Partial<Ending> = {}): Result => ({
-    ending: { answer: status, ms, call, ...more },
+    ending: { answer: status, ms, call, met: isErrorReply(status) ? ERROR_REPLY : undefined, ...more },
     reply: status,
   });
   if (typeof fate === 'number') return answer(fate);
@@ -58,7 +61,7 @@ function serve(system: System, { name, ms }: Operation, fate: Fate): Result {
   }
   if (fate.evidence === 'failed-call')
     return answer(fate.status, { call: { ...call, failure: STORE_FAILURE }, met: STORE_ERROR });
-  return answer(fate.status, { met: fate.evidence === 'new-error' ? NEW_ERROR : undefined });
+  return answer(fate.status, fate.evidence === 'new-error' ? { met: NEW_ERROR } : {});
 }
 
 function hang(system: System, { share }: Loss): Result['ending'] {
