@@ -30,6 +30,7 @@ const failuresSchema = z.object({
 const outcomesSchema = z.object({
   failures: failuresSchema,
   answers: z.object({ ms: sum, succeeded: sum, redirected: sum, refused: sum, failed: sum, stray: sum }).optional(),
+  steadiness: z.object({ unprovenMs: sum, longestGapMs: sum, leastPerMille: sum }).optional(),
 });
 const trafficSchema = z.object({ floors: z.array(sum), slotMs: sum });
 const errorSeriesSchema = z.object({

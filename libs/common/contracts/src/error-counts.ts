@@ -23,7 +23,7 @@ export const countedErrorSchema = z.object({
   /** The class of the error. Empty for a line that was logged as an error without an error object. */
   name: z.string().max(64),
   code: z.string().max(64).optional(),
-  /** The redacted message. Absent unless it is the same in most occurrences, because it may quote a user's input. */
+  /** The redacted message. Absent unless it is the same in most occurrences. */
   message: z.string().max(256).optional(),
   /** Where the application threw it: `rateOf (tax.ts:41)`. */
   at: z.string().max(128).optional(),

@@ -198,9 +198,9 @@ describe('the share of failures', () => {
 
   test('a known error is sent if it fails every request after an idle night', () => {
     const world = shop({ 'GET /a': { 200: 5 }, 'GET /b': failing(0.04, 0.2) }, HOUR);
-    world.change('shop', { 'GET /b': { 200: 0.001 } });
+    world.change('shop', { 'GET /a': { 200: 0.5 }, 'GET /b': { 200: 0.001 } });
     world.run(3 * HOUR, 100);
-    world.change('shop', { 'GET /b': failing(1, 0.2) });
+    world.change('shop', { 'GET /a': { 200: 5 }, 'GET /b': failing(1, 0.2) });
     world.run(240, 5);
     expect(world.sent).toEqual(['opened service/shop']);
   });

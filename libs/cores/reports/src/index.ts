@@ -34,7 +34,16 @@ export type { DryTopic } from './flows/topic-flow.js';
 export { isOtherRelease, identifyTrack } from './releases.js';
 export { isOfRollout, type Rollout } from './rollouts.js';
 export { listSubscribedDestinations } from './destinations.js';
-export { isAwaitedHandler, isHandler, isInTotals, isJob, isOfQueue, isRequest, isTarget } from './routes.js';
+export {
+  isAwaitedHandler,
+  isHandler,
+  isInTotals,
+  isJob,
+  isOfQueue,
+  isOverflow,
+  isRequest,
+  isTarget,
+} from './routes.js';
 export {
   describeEnvironmentDifferences,
   formatVersions,
@@ -72,13 +81,13 @@ export {
   keepCallsToSameServers,
 } from './failing.js';
 export { classifyFailure, isConnectionLost, containsFailureMessage } from './legacy.js';
-export { type Rejection } from './outcomes/answers.js';
-export { computeGrownShare } from './outcomes/chance.js';
+export type { Loss, Rejection } from './losses/loss.js';
+export { computeGrownShare } from './learning/chance.js';
 export type { Rise } from './outcomes/failure-share.js';
-export { exceedsCount } from './outcomes/chance.js';
+export { exceedsCount } from './learning/chance.js';
 export { computeTallyShare } from './outcomes/plateau.js';
 export { type Outcomes } from './outcomes/outcomes.js';
-export { type Absence } from './outcomes/traffic.js';
+export type { LostTraffic } from './losses/traffic.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';
 export * from './policy.js';
 export { formatPodSentence, reportedOf, withPodLastWords } from './text/reported.js';

@@ -133,6 +133,49 @@ export const VANISHED = { share: 0.25, successesMs: 15_000, trafficMs: 20_000, r
  *   inside the cluster still send that much when nothing comes from outside.
  */
 export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 };
+/** The rate of real traffic drifts by about this share within a minute, beyond the variation of random arrivals. */
+export const TRAFFIC_DRIFT = 0.03;
+/**
+ * The latest rate of a series rests on at least `count` requests, which gives it within a tenth. Beyond those, it
+ * fades with the half-life `halfLifeMs`, so that it follows a burst. The rate between bursts takes at least
+ * `doublingMs` to double, which is faster than any morning.
+ */
+export const LATELY = { count: 100, halfLifeMs: 30_000, doublingMs: 2_400_000 };
+/**
+ * These values decide when redirects, refusals or error replies have replaced good work.
+ * - `count`: fewer may be the mistakes of a few users.
+ * - `share`: a smaller loss cannot be told from the drift of the traffic.
+ * - `familiarShare`: this larger loss is needed if such answers have not even doubled, because their usual share drifts.
+ * - `partMs`: the loss of a part must last this long. One of nearly all work must last `VANISHED.successesMs`.
+ * - `spreadMs`: a whole service must lose a part for this long, because a dip on one route and a scanner on another
+ *   look the same in its totals.
+ * - `evidence`: this log-likelihood ratio decides between replaced work and additional requests. It is lower than
+ *   `UNLIKELY`, because it is computed only after the rejections have risen beyond chance.
+ * - `certainFrom`: below this ratio the loss is doubtful, and so only a warning.
+ * - `onsetFrom`: this ratio moves the onset to a later rise. It is low, because a mistake only delays the verdict.
+ * - `retriesMax`: clients that try again multiply each lost request by up to this factor.
+ * - `additionalMs`: rejections of additional requests are learned as usual after this time, which outlasts a burst.
+ */
+export const REPLACED = {
+  count: 20,
+  share: 0.08,
+  familiarShare: 0.2,
+  partMs: 30_000,
+  spreadMs: 55_000,
+  evidence: 4,
+  certainFrom: 8,
+  onsetFrom: 6,
+  retriesMax: 5,
+  additionalMs: 300_000,
+};
+/**
+ * These values decide when a route or handler is no longer used, while the rest of its service is.
+ * - `companyShare`: the rest must usually have this share of its work, so that a monitor alone proves no demand.
+ * - `lastingMs`: the gap must last this long. Any other trouble that has stopped the demand shows sooner.
+ * - `longestMs`: a gap that has proved nothing within this time is a quiet time.
+ * - `movedMs`: after this time, work that another route has taken over counts as moved for good.
+ */
+export const UNUSED = { companyShare: 0.1, lastingMs: 75_000, longestMs: 1_800_000, movedMs: 300_000 };
 /**
  * A service that calls at least this many hosts is assumed to take them from its data, as with the webhooks of
  * customers, because no source code names so many hosts for one purpose. This is also the largest number of hosts that
@@ -150,7 +193,7 @@ export const EXTERNAL_HOSTS_MIN = 8;
  */
 export const CAUGHT = { learnedMin: 20, reports: 4, familiarShare: 0.01 };
 /**
- * These values decide when a service has stopped sending to a topic.
+ * These values decide when a service has stopped sending to a topic. The same times apply to a route that is unused.
  * - `periodMs`: input and output are compared in periods of this length, which hold a few reports of every member.
  * - `steadyMs`: records must have flowed for this long. With the start of a process, that takes two minutes.
  * - `sentMin`: a ratio rests on at least this many records once there are so many, because a few give it only by chance.

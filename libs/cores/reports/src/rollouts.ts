@@ -5,7 +5,7 @@
  */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { compareShares, findChange, sumTallies } from './outcomes/chance.js';
+import { compareShares, findChange, sumTallies } from './learning/chance.js';
 import {
   ACCEPTED_AFTER_MS,
   BEGAN_EARLIER_FROM,

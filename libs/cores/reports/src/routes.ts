@@ -1,5 +1,8 @@
 /** This file tells requests, message handlers, jobs and outgoing calls apart, by the names that agents give them. */
 
+/** An agent counts the routes beyond its limit under one name, which they leave again when they become busy. */
+export const isOverflow = (route: string): boolean => route === 'other routes';
+
 export const isHandler = (route: string): boolean => route.startsWith('handler ');
 
 /** True for the handler of a job queue. No sender waits for its reply, and no consumer group measures its lag. */

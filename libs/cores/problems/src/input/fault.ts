@@ -71,6 +71,7 @@ const FAULTS = {
   'not-found': { repair: 'routes', released: 'rejected' },
   throttled: { repair: 'limit', released: 'rejected' },
   invalid: { repair: 'validation', released: 'rejected' },
+  'unused-route': { repair: 'callers', released: ABSENT_FAULT },
   'no-traffic': { repair: 'entry', released: ABSENT_FAULT },
 
   // The following faults fail no work, so they show only in what the work has met or left undone.

@@ -15,6 +15,7 @@ const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = [
   'rise',
   'external',
   'absent',
+  'unused',
   'caught',
   'dry',
 ];

@@ -36,7 +36,7 @@ export const beganTogether = (a: Symptom, b: Symptom): boolean =>
 const computeFailureRate = ({ rise }: RiseSymptom): number => rise.failed / rise.ms;
 
 /** Returns the candidates that the symptom can be linked to without creating a circle of links. */
-function excludeCycles<T extends Symptom>(from: Symptom, candidates: readonly T[], graph: Graph): T[] {
+export function excludeCycles<T extends Symptom>(from: Symptom, candidates: readonly T[], graph: Graph): T[] {
   const effects = graph.collectExplained([from]).add(from);
   return candidates.filter((candidate) => !effects.has(candidate));
 }
@@ -183,14 +183,16 @@ const isReportedAbsent = (key: string, { past }: Context): boolean =>
  */
 function findSimultaneousOutages(absence: AbsentSymptom, graph: Graph, context: Context): Symptom[] {
   if (isReportedAbsent(absence.key, context)) return [];
-  return graph.symptoms.filter((symptom) => symptom.isMaterial && isOutage(symptom) && beganTogether(absence, symptom));
+  return graph.symptoms.filter(
+    (symptom) => symptom.isMaterial && stopsUsers(symptom) && beganTogether(absence, symptom),
+  );
 }
 
-function isOutage(symptom: Symptom): boolean {
+export function stopsUsers(symptom: Symptom): boolean {
   if (symptom.kind === 'work') {
     const { failed } = symptom.failures;
     return failed > symptom.n / 2 && failed >= MANY_FAILURES.from.count;
   }
   if (symptom.kind === 'member' || symptom.kind === 'crash') return symptom.service.servingCount === 0;
-  return symptom.kind === 'rejected';
+  return symptom.kind === 'rejected' && symptom.rejection.share > 1 / 2;
 }

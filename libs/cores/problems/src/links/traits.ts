@@ -94,6 +94,13 @@ export const CAUSE_TRAITS = {
   rejected: { ...USUAL, listedAs: 'from-evidence' },
   caught: { ...USUAL, symptomKind: 'caught', listedAs: 'from-evidence' },
   dry: { ...USUAL, symptomKind: 'dry', verdict: { kind: 'failing', fault: 'dry-topic' }, listedAs: 'from-evidence' },
+  unused: {
+    ...USUAL,
+    symptomKind: 'unused',
+    verdict: { kind: 'failing', fault: 'unused-route' },
+    listedAs: 'from-evidence',
+    priority: 11,
+  },
   absent: USUAL,
   external: USUAL,
   slow: { ...USUAL, priority: 10 },

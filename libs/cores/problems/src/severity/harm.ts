@@ -8,8 +8,10 @@ export const HARMS = [
   'requests-fail',
   /** Most requests of one route fail. */
   'route-fails',
-  /** Requests that used to succeed are now redirected or refused. */
+  /** Requests or messages that used to succeed are now redirected, refused or answered with an error. */
   'requests-rejected',
+  /** Messages that await a reply get none, even if their sender then answers its own callers with a success. */
+  'replies-missing',
   /** A process has no descriptor left, so Node closes new connections before they become requests. */
   'connections-reset',
   'no-traffic',
@@ -29,12 +31,16 @@ export const HARMS = [
    */
   'unobserved',
   'some-fail',
+  /** Some work that used to succeed is now rejected, or the rejections may be intended. */
+  'some-rejected',
   /** Some requests are answered with 4xx while the service's calls fail. */
   'some-refused',
   /** Work ends well, but most of it meets a new error. */
   'errors-caught',
   /** A service no longer sends what it used to send for its input. That may be intended. */
   'output-stopped',
+  /** A route or handler gets no more work. It may have been retired. */
+  'route-unused',
   /** One small public service gets no requests. Its team may have retired it on purpose. */
   'less-traffic',
   'lag',
@@ -60,7 +66,9 @@ export interface Harm {
    * have failed for a measurement.
    */
   readonly failedShare?: number;
-  /** Holds the largest share of one series' good work that is lost. */
+  /** Holds the same share since the failures began. It is higher while the window reaches back beyond that time. */
+  readonly shareSinceOnset?: number;
+  /** Holds the largest share of good work that one route, handler, job or topic loses, in whatever way. */
   readonly lostShare?: number;
 }
 
@@ -69,3 +77,7 @@ export const isWorseHarm = (kind: HarmKind, other: HarmKind): boolean => HARMS.i
 /** Returns the first of the worst harms. If nobody suffers, it returns the harm `none` for the given key. */
 export const findWorstHarm = (harms: readonly Harm[], key: string): Harm =>
   harms.reduce((worst, harm) => (isWorseHarm(harm.kind, worst.kind) ? harm : worst), { kind: 'none', key });
+
+/** Returns the share of a service's requests that fail at present. */
+export const findPresentShare = (harm: Harm | undefined): number | undefined =>
+  harm?.shareSinceOnset ?? harm?.failedShare;

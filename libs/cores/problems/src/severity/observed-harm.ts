@@ -4,27 +4,23 @@ import {
   type Calls,
   CLEAR_SHARE,
   countAbove,
-  FAILURES_MIN,
   HANDFUL,
   isBroker,
   isConnections,
   isHandler,
-  isInTotals,
   isJob,
   ORDINARY_SHARE,
   findProductName,
   sumBy,
   USELESS_MS,
-  WINDOW_MS,
 } from '@muster/reports';
 import { type Facts, getFreshReport, extractKeyName, type Watched } from '../input/facts.js';
 import { computeMeanDurationMs } from '../links/added-time.js';
 import { isBatch } from '../links/slow-verdict.js';
 import { losesWrites } from '../symptoms/of-hidden.js';
-import { countRouteFailures, tallyRequests } from '../symptoms/of-work.js';
+import { countRouteFailures } from '../symptoms/of-work.js';
 import {
   type AbsentSymptom,
-  ANY_ROUTE,
   type CallsSymptom,
   type CaughtSymptom,
   type GroupSymptom,
@@ -32,14 +28,16 @@ import {
   type MemberSymptom,
   filterByKind,
   type RejectedSymptom,
-  type RiseSymptom,
   type SlowSymptom,
   type Symptom,
   type WorkSymptom,
 } from '../symptoms/symptom.js';
 import { isPeer, isServing } from '../topology/members.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
+import { measureFailedShares } from './failed-share.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
+import { isOutage } from './lost-work.js';
+import { assessRejection } from './rejected-work.js';
 import { assessUnfailedWork } from './unfailed-work.js';
 
 const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
@@ -52,17 +50,29 @@ const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
 
 /** Returns the worst harm that the symptoms show. All symptoms must have the given key. */
 export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context): Harm {
-  const failedShare = measureFailedShare(key, symptoms, context);
-  const harms = omitNoticedWrites(symptoms).map((symptom): Harm => ({
-    key,
-    kind: assessSymptom(symptom, context.facts),
-    ...(symptom.kind === 'rejected' && { route: symptom.route }),
-  }));
-  for (const [route, routeSymptoms] of Map.groupBy(filterByKind('work', symptoms), (work) => work.route))
-    harms.push({ key, kind: assessRoute(routeSymptoms), route });
+  const shares = measureFailedShares(key, symptoms, context);
+  const harms = omitNoticedWrites(symptoms).map((symptom): Harm => {
+    if (symptom.kind === 'rejected') return assessRejection(symptom, context.facts);
+    const kind = assessSymptom(symptom, context.facts);
+    return { key, kind, ...(symptom.kind === 'unused' && { route: symptom.route }), lostShare: findLostShare(symptom) };
+  });
+  for (const routeSymptoms of Map.groupBy(filterByKind('work', symptoms), (work) => work.route).values())
+    harms.push(assessRoute(routeSymptoms));
   for (const calls of filterByKind('calls', symptoms)) harms.push(...assessUnfailedWork(calls, context.facts));
-  if ((failedShare ?? 0) >= ORDINARY_SHARE) harms.push({ key, kind: 'requests-fail' });
-  return { ...findWorstHarm(harms, key), ...(failedShare && { failedShare }) };
+  // A share is known only if enough requests have failed, so the count need not be checked again.
+  if (isOutage({ count: Infinity, isFailure: true, ofService: shares.shareSinceOnset ?? shares.failedShare ?? 0 }))
+    harms.push({ key, kind: 'requests-fail' });
+  const lostShare = Math.max(0, ...harms.map((harm) => harm.lostShare ?? 0));
+  return { ...findWorstHarm(harms, key), lostShare, ...shares };
+}
+
+/** Returns the share of good work that a symptom shows to be lost over a longer time. */
+function findLostShare(symptom: Symptom): number {
+  if (!symptom.isMaterial) return 0;
+  if (symptom.kind === 'rise') return symptom.rise.steadyShare;
+  if (symptom.kind === 'dry') return symptom.dry.share;
+  if (symptom.kind === 'unused') return symptom.loss.share;
+  return symptom.kind === 'absent' ? symptom.absence.share : 0;
 }
 
 /**
@@ -76,67 +86,21 @@ function omitNoticedWrites(symptoms: readonly Symptom[]): readonly Symptom[] {
     : symptoms;
 }
 
-function measureFailedShare(key: string, symptoms: readonly Symptom[], context: Context): number | undefined {
-  const service = context.topology.findServiceByKey(key);
-  if (service === undefined) return undefined;
-  const usualWork = filterByKind('work', symptoms).filter(({ isOnTop }) => !isOnTop);
-  return (
-    measureRecentShare(service, usualWork, context) ?? measureRisenShare(filterByKind('rise', symptoms), context.facts)
-  );
-}
-
-const countFailedRequests = (routes: readonly Pick<WorkSymptom, 'route' | 'failures'>[]): number =>
-  sumBy(routes, ({ route, failures }) => (isInTotals(route) ? failures.failed : 0));
-
-/**
- * Returns the share of the service's requests that fail because of this incident. The share of requests that fail for
- * any reason is multiplied by this incident's part of the failures. The incident's failures cannot simply be divided by
- * the number of requests, because the two are counted in different windows.
- */
-function measureRecentShare(service: Service, work: readonly WorkSymptom[], context: Context): number | undefined {
-  const { facts, past } = context;
-  const failedInIncident = countFailedRequests(work);
-  if (failedInIncident < HANDFUL) return undefined;
-  const { count, failed } = tallyRequests(service.expected, facts);
-  if (failed < HANDFUL) return undefined;
-  const failedOnRoutes = countFailedRequests(
-    service.expected.flatMap((member) => getFreshReport(member, facts)?.routes ?? []),
-  );
-  // Just after an outage, the service's totals still include the requests that failed in the outage. Those failures
-  // must not be attributed to the service's own errors.
-  const isAfterOutage = past.harmed.has(service.key) && work.every(({ failures }) => failures.via === '');
-  const incidentPart = failedInIncident / Math.max(failedInIncident, failedOnRoutes, isAfterOutage ? failed : 0);
-  // The share that is estimated over a longer time is preferred. Measured in single windows, a steady share near the
-  // limit for a critical problem would keep crossing that limit.
-  const estimate = facts.reports?.baselines.get(service.name)?.outcomes.all.failures.estimateShare({ count, failed });
-  return Math.round(100 * (estimate ?? failed / count) * incidentPart) / 100;
-}
-
-/**
- * Returns the share of failing requests as measured over minutes, for a rise in failures that is too small to
- * show in one report window.
- */
-function measureRisenShare([first]: readonly RiseSymptom[], { reports }: Facts): number | undefined {
-  if (first === undefined || !isInTotals(first.route)) return undefined;
-  const failures = reports?.baselines.get(first.service.name)?.outcomes.all.failures;
-  const rise = failures?.rise;
-  const share = rise?.isLasting ? rise.steadyShare : failures?.ongoing && failures.estimateShare();
-  return share === undefined ? undefined : Math.round(100 * share) / 100;
-}
-
 /** Returns the harm that one failing route does. `symptoms` holds the symptoms of that route on all members. */
-function assessRoute(symptoms: readonly WorkSymptom[]): HarmKind {
-  const { route = '', total = 0, isOnTop } = symptoms[0] ?? {};
-  // The harm is minor if as many requests succeed as usual. Only extra requests fail then,
-  // such as one client's retries.
-  if (isOnTop) return 'some-fail';
-  if (isHandler(route) && symptoms.some(({ isStuck }) => isStuck)) return 'consumers-stopped';
+function assessRoute(symptoms: readonly WorkSymptom[]): Harm {
+  const { key, route, total, isOnTop } = symptoms[0] as WorkSymptom;
+  // No good work is lost if as many requests succeed as usual. Only extra requests fail then, such as one client's retries.
+  if (isOnTop) return { key, route, kind: 'some-fail' };
+  if (isHandler(route) && symptoms.some(({ isStuck }) => isStuck))
+    return { key, route, kind: 'consumers-stopped', lostShare: 1 };
   // For a scheduled job only recent failures count, because its streak of failures can grow over days.
-  const failed = isJob(route) ? sumBy(symptoms, ({ failures }) => failures.failed) : countRouteFailures(symptoms);
-  return failed >= HANDFUL && failed > total / 2 ? 'route-fails' : 'some-fail';
+  const count = isJob(route) ? sumBy(symptoms, ({ failures }) => failures.failed) : countRouteFailures(symptoms);
+  const ofSeries = count / Math.max(1, count, total);
+  const kind = isOutage({ count, isFailure: true, ofSeries }) ? 'route-fails' : 'some-fail';
+  return { key, route, kind, lostShare: count < HANDFUL ? 0 : ofSeries };
 }
 
-function assessSymptom(symptom: Symptom, facts: Facts): HarmKind {
+function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom>, facts: Facts): HarmKind {
   switch (symptom.kind) {
     case 'bus':
       return 'blind';
@@ -156,8 +120,8 @@ function assessSymptom(symptom: Symptom, facts: Facts): HarmKind {
       return symptom.overdue >= HANDFUL ? 'work-hangs' : 'none';
     case 'slow':
       return assessSlowWork(symptom, facts);
-    case 'rejected':
-      return assessRejection(symptom);
+    case 'unused':
+      return 'route-unused';
     case 'caught':
       return assessCaught(symptom);
     case 'dry':
@@ -221,15 +185,6 @@ function assessCaught(symptom: CaughtSymptom): HarmKind {
 function assessAbsence({ isMaterial, share }: AbsentSymptom): HarmKind {
   if (!isMaterial) return 'none';
   return share >= CLEAR_SHARE ? 'no-traffic' : 'less-traffic';
-}
-
-function assessRejection({ route, status, rejection: { expected, sinceMs } }: RejectedSymptom): HarmKind {
-  // A route that redirects permanently has moved, and its users are still served.
-  const hasMoved = route !== ANY_ROUTE && (status === 301 || status === 308);
-  // The harm is minor if very few requests are expected, because they may all come from one browser
-  // tab whose session has ended.
-  const hasFewRequests = expected / sinceMs < FAILURES_MIN / WINDOW_MS;
-  return hasMoved || hasFewRequests ? 'some-fail' : 'requests-rejected';
 }
 
 function assessCalls({ target, calls, isFailing, isBlocking }: CallsSymptom, facts: Facts): HarmKind {

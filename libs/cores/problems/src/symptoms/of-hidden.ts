@@ -1,12 +1,9 @@
-/**
- * Finds the symptoms of work that ends well and still goes wrong: errors that the application catches or logs, and
- * topics to which it has stopped sending.
- */
+/** Finds the symptoms of work that ends well and still goes wrong: errors that the application catches or logs. */
 import { type CaughtError, HANDFUL } from '@muster/reports';
 import { convertToUnixMs, getFreshReport } from '../input/facts.js';
 import { isHiddenFault } from '../input/fault.js';
 import type { Context, Service } from '../topology/topology.js';
-import type { CaughtSymptom, DrySymptom } from './symptom.js';
+import type { CaughtSymptom } from './symptom.js';
 
 /** A service gets at most this many symptoms for caught errors, because a few are enough to find the cause. */
 const CAUGHT_MAX = 64;
@@ -41,14 +38,3 @@ const isRetriedWrite = ({ to, counted }: CaughtError): boolean => to !== undefin
 /** True if the symptom shows that work has ended well without writing what it usually writes to a database. */
 export const losesWrites = ({ caught: { counted }, isMaterial }: CaughtSymptom): boolean =>
   counted.isWrite === true && (isMaterial || counted.isCallFailure === true);
-
-export function findDrySymptoms(service: Service, { facts }: Context): DrySymptom[] {
-  const { reports } = facts;
-  if (reports === undefined || service.servingCount === 0) return [];
-  return (reports.baselines.get(service.name)?.flows.listDry(reports.nowMs) ?? [])
-    .map((dry): DrySymptom => {
-      const sinceUnixMs = convertToUnixMs(reports.nowMs - dry.sinceMs, facts);
-      return { kind: 'dry', key: service.key, service, dry, isMaterial: true, sinceUnixMs };
-    })
-    .sort((a, b) => b.dry.expected - a.dry.expected);
-}

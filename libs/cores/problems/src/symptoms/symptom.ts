@@ -1,11 +1,12 @@
 /** Declares the kinds of symptoms. A symptom is an observation that something is worse than usual, without a reason. */
 import type { ConsumerGroup, CountedError, Failures, NearLimit } from '@muster/contracts';
 import type {
-  Absence,
   Calls,
   CaughtError,
   Crashes,
   DryTopic,
+  Loss,
+  LostTraffic,
   Rejection,
   Rise,
   Rollout,
@@ -67,15 +68,24 @@ export interface RiseSymptom extends OfService {
 }
 
 /**
- * A route that used to succeed now answers with redirects or refusals. The route is `ANY_ROUTE` for a whole service.
+ * Redirects, refusals or error replies have replaced good work of a route or handler. The route is `ANY_ROUTE` for a
+ * whole service.
  */
 export interface RejectedSymptom extends OfService {
   readonly kind: 'rejected';
   readonly route: string;
   readonly status: number;
+  /** True if handlers answer messages with errors. The status then only stands for those replies. */
+  readonly isOfMessages: boolean;
   readonly rejection: Rejection;
+  /** This share of the good work of the whole service is lost, on this route and on others that are rejected too. */
+  readonly shareOfService: number;
+  /** Counts the routes and handlers of the service that are seen to lose work in this way. */
+  readonly routeCount: number;
   /** The error that most of the refused requests have met. The field is undefined if the agent sees no such error. */
   readonly error: CountedError | undefined;
+  /** True if that error is no deliberate answer, but a failed call or a bug. */
+  readonly hasUnplannedError: boolean;
 }
 
 /** On one member, a new error hits most work of a route, or most calls of a write, although that work ends well. */
@@ -90,10 +100,17 @@ export interface DrySymptom extends OfService {
   readonly dry: DryTopic;
 }
 
+/** A route or handler gets no more work, while the rest of its service does and nothing has taken its place. */
+export interface UnusedSymptom extends OfService {
+  readonly kind: 'unused';
+  readonly route: string;
+  readonly loss: Loss;
+}
+
 /** A service that used to receive steady traffic no longer receives requests. */
 export interface AbsentSymptom extends OfService {
   readonly kind: 'absent';
-  readonly absence: Absence;
+  readonly absence: LostTraffic;
   /** True if the service is an entry, which means that most of its requests usually come from outside the cluster. */
   readonly isEntry: boolean;
   /** The service's usual share of all requests that come from outside the cluster. */
@@ -247,6 +264,7 @@ export type Symptom =
   | RejectedSymptom
   | CaughtSymptom
   | DrySymptom
+  | UnusedSymptom
   | AbsentSymptom
   | ExternalSymptom
   | HandlerSymptom

@@ -5,11 +5,12 @@ import type { Context, Service } from '../topology/topology.js';
 import { findCallSymptoms, findClientSymptoms } from './of-calls.js';
 import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
 import { findExternalSymptoms } from './of-external-hosts.js';
-import { findCaughtSymptoms, findDrySymptoms } from './of-hidden.js';
+import { findCaughtSymptoms } from './of-hidden.js';
 import { findJobSymptoms } from './of-jobs.js';
+import { findAbsenceSymptoms, findDrySymptoms, findRejectionSymptoms, findUnusedSymptoms } from './of-losses.js';
 import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
 import { findMusterSymptoms } from './of-muster.js';
-import { findAbsenceSymptoms, findRejectionSymptoms, findRiseSymptoms } from './of-outcomes.js';
+import { findRiseSymptoms } from './of-rises.js';
 import { findSlowSymptoms } from './of-slow-work.js';
 import { findHandlerSymptoms, findWorkSymptoms } from './of-work.js';
 import { filterByKind, type Symptom } from './symptom.js';
@@ -26,6 +27,7 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findRiseSymptoms,
   findRejectionSymptoms,
   findAbsenceSymptoms,
+  findUnusedSymptoms,
   findCaughtSymptoms,
   findDrySymptoms,
 ];

@@ -13,10 +13,12 @@ import type { Victim } from '../incidents/incidents.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { truncate, TITLE_LENGTH_MAX } from '../input/limits.js';
 import { isCause } from '../links/graph.js';
+import { findPresentShare } from '../severity/harm.js';
 import { losesWrites } from '../symptoms/of-hidden.js';
 import { type CallsSymptom, listMembersWithSymptoms, filterByKind } from '../symptoms/symptom.js';
 import { hasCrashedOnCause } from '../verdict/affected.js';
 import type { AffectedParty, Evidence } from '../verdict/verdict.js';
+import { formatAnswer } from './of-losses.js';
 import { chooseVerb, chooseWorkNoun } from './phrases.js';
 import { formatAddedShare, formatSlowWork, formatWait } from './slow-figures.js';
 import type { Wording, WordingContext } from './words.js';
@@ -31,7 +33,7 @@ export function wordAffected(party: AffectedParty, { incident, facts }: WordingC
   const { key, victim, evidence } = party;
   const name = formatPartyName(key);
   if (victim === undefined) return { name, evidence: '', effect: 'not recovered yet' };
-  const failedShare = incident.ratings.get(key)?.harm.failedShare;
+  const failedShare = findPresentShare(incident.ratings.get(key)?.harm);
   return { name, evidence: evidence ? plain(formatEvidence(evidence)) : '', ...wordEffect(victim, failedShare, facts) };
 }
 
@@ -119,7 +121,8 @@ function formatGroupEffect({ symptoms }: Victim): string | undefined {
 
 function formatMissingSuccesses({ symptoms, link }: Victim): string | undefined {
   const [rejected] = filterByKind('rejected', symptoms);
-  if (rejected) return plain(`${rejected.route} returns ${rejected.status}`);
+  if (rejected) return plain(`${rejected.route} returns ${formatAnswer(rejected)}`);
+  if (link.from.kind === 'unused') return plain(`${link.from.route} is no longer used`);
   return link.from.kind === 'absent' ? 'gets no requests' : undefined;
 }
 

@@ -107,7 +107,7 @@ function formatCause(cause: Cause): string {
 const formatBasis = ({ basis, breakdown }: Link): string =>
   breakdown ? `${basis}: ${breakdown.fault}${breakdown.wait ? ` at ${breakdown.wait.target.key}` : ''}` : basis;
 
-function formatOutcome(symptom: SymptomOf<'rise' | 'rejected' | 'absent' | 'external'>): string {
+function formatOutcome(symptom: SymptomOf<'rise' | 'rejected' | 'unused' | 'absent' | 'external'>): string {
   switch (symptom.kind) {
     case 'rise': {
       const { route, rise, failures } = symptom;
@@ -115,10 +115,12 @@ function formatOutcome(symptom: SymptomOf<'rise' | 'rejected' | 'absent' | 'exte
     }
     case 'rejected': {
       const { route, rejection, status } = symptom;
-      return `${route || 'any route'}, ${rejection.succeeded} of the usual ${Math.round(rejection.expected)} succeed, ${rejection.rejected} get ${status}`;
+      return `${route || 'any route'}, ${rejection.good} of the usual ${Math.round(rejection.expected)} succeed, ${rejection.rejected} get ${status}`;
     }
+    case 'unused':
+      return `${symptom.route}, ${symptom.loss.good} of the usual ${Math.round(symptom.loss.expected)} arrive`;
     case 'absent':
-      return `${symptom.absence.count} of at least ${Math.round(symptom.absence.expected)} requests arrive${symptom.isEntry ? ', an entry' : ''}`;
+      return `${symptom.absence.good} of at least ${Math.round(symptom.absence.expected)} requests arrive${symptom.isEntry ? ', an entry' : ''}`;
     case 'external':
       return `calls to ${formatCount(symptom.calls.length, 'host')} fail or wait`;
   }
@@ -140,6 +142,7 @@ function formatSymptom(symptom: Symptom): string {
     }
     case 'rise':
     case 'rejected':
+    case 'unused':
     case 'absent':
     case 'external':
       return formatOutcome(symptom);
@@ -148,7 +151,7 @@ function formatSymptom(symptom: Symptom): string {
       return `${of} on ${symptom.member.nodeId}, ${tally.failed} of ${tally.count} meet ${error.code ?? (error.name || 'a logged line')} from ${error.via ?? error.source}`;
     }
     case 'dry':
-      return `${symptom.dry.sent} of the usual ${Math.round(symptom.dry.expected)} records go to ${symptom.dry.topic}`;
+      return `${symptom.dry.good} of the usual ${Math.round(symptom.dry.expected)} records go to ${symptom.dry.topic}`;
     case 'dependency':
       return `fails for ${symptom.target?.failing.length ?? 0} of ${formatCount(symptom.target?.calls.length ?? 0, 'calling member')}`;
     case 'slow':

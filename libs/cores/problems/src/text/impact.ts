@@ -2,10 +2,11 @@
 import { formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
 import { ALL_ROUTES, formatWork, USELESS_MS } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
-import type { Harm, HarmKind } from '../severity/harm.js';
+import { findPresentShare, type Harm, type HarmKind } from '../severity/harm.js';
 import type { RatedIncident } from '../severity/severity.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import { nameRollout } from '../verdict/suspects.js';
+import { formatAnswer, formatRejectedPart } from './of-losses.js';
 import { chooseWorkNoun } from './phrases.js';
 
 const formatUnobserved = (name: string): string => `Unknown, because Muster sees none of the work of ${name}.`;
@@ -13,12 +14,14 @@ const formatUnobserved = (name: string): string => `Unknown, because Muster sees
 const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: readonly Symptom[]) => string>> = {
   blind: () => 'Monitoring is impaired, so other failures may go unnoticed.',
   'no-member': (name) => `${name} has no working member left to take over.`,
-  'requests-fail': (name, { failedShare = 0 }) => `${formatShare(failedShare)} of requests to ${name} are failing.`,
+  'requests-fail': (name, harm) => `${formatShare(findPresentShare(harm) ?? 0)} of requests to ${name} are failing.`,
   'route-fails': (name, { route }) =>
     route
       ? `Most ${chooseWorkNoun(route)}s are failing for ${formatWork(route)} in ${name}.`
       : `Most requests to ${name} are failing.`,
   'requests-rejected': formatRejected,
+  'replies-missing': (name, { lostShare = 1 }) =>
+    `${formatShare(lostShare)} of these messages from ${name} get no reply.`,
   'connections-reset': (name) => `New connections to ${name} are being reset. Muster cannot count those requests.`,
   'no-traffic': (name) => `Users cannot reach ${name}.`,
   'work-hangs': (name) => `Requests or jobs in ${name} are hanging.`,
@@ -32,9 +35,11 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   unobserved: formatUnobserved,
   'some-fail': (name, { key }) =>
     key.startsWith('service/') ? `Some requests or jobs in ${name} are failing.` : 'Its runs are failing.',
+  'some-rejected': formatRejected,
   'some-refused': (name) => `Some requests to ${name} return 4xx while its calls fail.`,
   'errors-caught': (name) => `${name} reports success, but its results may be wrong.`,
   'output-stopped': (name) => `Consumers of the output of ${name} get nothing. That may be intended.`,
+  'route-unused': (name, { route = '' }) => `Nothing reaches ${formatWork(route)} in ${name}. That may be intended.`,
   'less-traffic': (name) => `Users cannot reach ${name}, unless it was retired on purpose.`,
   lag: (name) => `Messages for ${name} are being processed late.`,
   slow: (name) => `${name} is slower than usual, but still completes its work.`,
@@ -46,7 +51,9 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
 
 function formatRejected(name: string, { route }: Harm, symptoms: readonly Symptom[]): string {
   const rejected = filterByKind('rejected', symptoms).find((symptom) => !route || symptom.route === route);
-  return `Requests to ${route ? `${route} in ` : ''}${name} that used to succeed now return ${rejected?.status ?? '4xx'}.`;
+  const where = `${route ? `${formatWork(route)} in ` : ''}${name}`;
+  if (rejected === undefined) return `Requests to ${where} that used to succeed now return 4xx.`;
+  return `${formatRejectedPart(rejected)} to ${where} that used to succeed now return ${formatAnswer(rejected)}.`;
 }
 
 /** A member that is near a limit still reports its requests, so only other trouble can hide failures. */
@@ -57,7 +64,8 @@ function formatReserveLost(name: string, _harm: Harm, symptoms: readonly Symptom
 }
 
 /** Gives the share that fails, for the whole service if that was measured, and otherwise for a new release. */
-function formatFailingShare(name: string, { failedShare }: Harm, symptoms: readonly Symptom[]): string | undefined {
+function formatFailingShare(name: string, harm: Harm, symptoms: readonly Symptom[]): string | undefined {
+  const failedShare = findPresentShare(harm);
   const format = (share: number, what: string): string =>
     `${share < 0.01 ? 'Under 1%' : formatShare(share)} of ${what} are failing.`;
   if (failedShare !== undefined) return format(failedShare, `requests to ${name}`);

@@ -15,7 +15,8 @@ import { type AffectedWords, wordAffected } from './affected.js';
 import { formatWhatChanged, listDeployments } from './changes.js';
 import { formatIncidentImpact } from './impact.js';
 import { formatCaughtTitle, formatDryTitle } from './of-hidden.js';
-import { formatRejectionTitle, formatRiseTitle } from './of-outcomes.js';
+import { formatRejectionTitle, formatUnusedTitle } from './of-losses.js';
+import { formatRiseTitle } from './of-outcomes.js';
 import { formatRouteTitle } from './of-work.js';
 import { chooseVerb, formatSharedTrait, joinSentences, listNodeIds } from './phrases.js';
 import { wordCause } from './table.js';
@@ -88,6 +89,8 @@ function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>,
       return formatRejectionTitle(subject.symptom);
     case 'caught':
       return formatCaughtTitle(subject.symptoms);
+    case 'unused':
+      return formatUnusedTitle(subject.symptom);
     case 'dry':
       return formatDryTitle(subject.symptom);
     case 'origins':

@@ -111,7 +111,7 @@ function listServices(topic: string | undefined, role: 'reads' | 'sendsTo', cont
 export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   const { facts } = context;
   const [leading, ...others] = symptoms as [DrySymptom, ...DrySymptom[]];
-  const { topic, input, sent, expected } = leading.dry;
+  const { topic, input, good: sent, expected } = leading.dry;
   const inputTopic = findTopicOfInput(input);
   const readers = listServices(topic, 'reads', context).map(({ name }) => name);
   const producers = listServices(inputTopic, 'sendsTo', context).filter((producer) => producer !== service);

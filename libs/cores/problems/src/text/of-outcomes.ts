@@ -1,4 +1,4 @@
-/** Words outcomes that differ from the usual: more failures, other statuses, no requests, or failing external hosts. */
+/** Words failures that have become more frequent than usual, on a route or on calls to external hosts. */
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
 import {
   computeTallyShare,
@@ -9,16 +9,8 @@ import {
   findCommonestFailure,
 } from '@muster/reports';
 import { groupByRoute } from '../links/own-work.js';
-import {
-  type AbsentSymptom,
-  ANY_ROUTE,
-  filterByKind,
-  type RejectedSymptom,
-  type RiseSymptom,
-} from '../symptoms/symptom.js';
+import { filterByKind, type RiseSymptom } from '../symptoms/symptom.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
-import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
-import { formatCountedError } from './of-hidden.js';
 import { formatRoutes } from './of-work.js';
 import { adviseOnPlace, chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
@@ -63,59 +55,6 @@ export const wordRise: Wording<'rise'> = ({ key, symptoms, target }, { facts }) 
     advice: adviseOnPlace(service.name, failures.at),
   };
   return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
-};
-
-const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => string>> = {
-  redirected: (name) =>
-    `Check where ${name} redirects to, its sessions, and the headers that its proxy sends, such as X-Forwarded-Proto.`,
-  denied: (name) =>
-    `Check for a key, a token or a permission that has changed or expired, in ${name} or at its callers.`,
-  'not-found': (name) => `Check for a route or data that ${name} has lost, and check the paths that its proxy sends.`,
-  throttled: (name) =>
-    `Check the rate limit of ${name}, and whether it counts all callers as one, as it may behind a proxy.`,
-  invalid: (name) => `Check what ${name} validates, and what has changed in the requests of its callers.`,
-};
-
-export const formatRejectionTitle = ({ service, route, status, rejection }: RejectedSymptom): string =>
-  route === ANY_ROUTE
-    ? `${service.name} returns ${status} for ${rejection.succeeded === 0 ? 'all' : 'most'} requests`
-    : `${service.name}: ${route} returns ${status}`;
-
-export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
-  const { service, symptoms } = cause;
-  const leading = findLeadingRejection(cause);
-  const fault = classifyRejection(leading.status);
-  const { sinceMs, succeeded, expected, rejected, isStray } = leading.rejection;
-  const successes = succeeded === 0 ? 'no request' : `only ${formatCount(succeeded, 'request')}`;
-  const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
-  const error = leading.error ?? symptoms.find((symptom) => symptom.error)?.error;
-  const words = {
-    title: formatRejectionTitle(leading),
-    reason: joinSentences(
-      `In the last ${formatSeconds(sinceMs)}, ${successes} succeeded, where about ${formatNumber(expected)} usually do.`,
-      `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'rejected'}${isStray ? ' before they reached a route' : ''}.`,
-      error && asSentence(`error: ${formatCountedError(error)}`),
-      otherRoutes.length > 0 &&
-        `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
-    ),
-    advice: joinSentences(error && 'Start from the error in the details.', ADVICE_BY_REJECTION[fault](service.name)),
-  };
-  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
-};
-
-/** The title mentions no rollout, because it may name several services. */
-export const wordAbsence: Wording<'absent'> = ({ service, symptoms }, { facts }) => {
-  const { sinceMs, count, expected } = (symptoms[0] as AbsentSymptom).absence;
-  const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
-  const words = {
-    title: `Requests have stopped reaching ${formatNames(symptoms.map((symptom) => symptom.service.name))}`,
-    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members are running, and health probes are not counted.`,
-    advice: 'Send a request from outside. Check the ingress or load balancer, its certificate, and DNS.',
-  };
-  return {
-    ...mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts)),
-    title: words.title,
-  };
 };
 
 /** The text names no external host, because those hosts may belong to customers. */

@@ -6,6 +6,7 @@ import { wordBrokers } from './of-brokers.js';
 import { wordCaller, wordThreadPool } from './of-callers.js';
 import * as consumers from './of-consumers.js';
 import { wordCaught, wordDry } from './of-hidden.js';
+import * as losses from './of-losses.js';
 import * as members from './of-members.js';
 import * as muster from './of-muster.js';
 import * as outcomes from './of-outcomes.js';
@@ -41,10 +42,11 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   client: work.wordClient,
   handler: work.wordHandler,
   rise: outcomes.wordRise,
-  rejected: outcomes.wordRejection,
+  rejected: losses.wordRejection,
   caught: wordCaught,
   dry: wordDry,
-  absent: outcomes.wordAbsence,
+  unused: losses.wordUnused,
+  absent: losses.wordAbsence,
   external: outcomes.wordExternalHosts,
   slow: wordSlowdown,
   crash: members.wordCrashes,

@@ -19,6 +19,7 @@ import type {
   RejectedSymptom,
   RiseSymptom,
   Symptom,
+  UnusedSymptom,
   WorkSymptom,
 } from '../symptoms/symptom.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -89,6 +90,7 @@ export type SymptomSubject =
   | { readonly kind: 'rise'; readonly symptom: RiseSymptom }
   | { readonly kind: 'rejection'; readonly symptom: RejectedSymptom }
   | { readonly kind: 'caught'; readonly symptoms: readonly [CaughtSymptom, ...CaughtSymptom[]] }
+  | { readonly kind: 'unused'; readonly symptom: UnusedSymptom }
   | { readonly kind: 'dry'; readonly symptom: DrySymptom }
   | { readonly kind: 'origins' };
 

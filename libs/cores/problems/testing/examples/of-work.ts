@@ -114,6 +114,11 @@ export const OF_WORK: readonly Example[] = [
     play: answer({ 'GET /articles': { 200: 5 } }, { 'GET /articles': { 403: 5 } }),
   },
   {
+    kind: 'unused',
+    situation: 'A changed proxy makes the links to one route lead nowhere.',
+    play: answer({ 'GET /articles': { 200: 6 }, 'GET /files/:id': { 200: 3 } }, { 'GET /files/:id': {} }, 200, 100),
+  },
+  {
     kind: 'absent',
     situation: 'The ingress is broken.',
     play: answer({ 'GET /articles': { 200: 6 } }, { 'GET /articles': { 200: 0.01 } }, 3.5 * HOUR),

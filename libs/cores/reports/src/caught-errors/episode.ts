@@ -3,7 +3,7 @@
  * longer hits most of the work. Each report is judged by its own counts, so lost heartbeats change no share.
  */
 import type { CountedError } from '@muster/contracts';
-import { exceedsShare, fallsShort, isFarBelow } from '../outcomes/chance.js';
+import { exceedsShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HALF_LIFE_MS, HANDFUL, MANY_FAILURES, PERIOD } from '../policy.js';
 
 /** Holds what was usual before an episode. */

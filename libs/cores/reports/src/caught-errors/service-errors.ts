@@ -4,7 +4,7 @@
  */
 import type { CountedError, ErrorCounts } from '@muster/contracts';
 import { sumBy } from '../failing.js';
-import type { Rejection } from '../outcomes/answers.js';
+import type { Rejection } from '../losses/loss.js';
 import { CLEAR_SHARE, LAST_FAILURE_MS, SLOW_WINDOW } from '../policy.js';
 import type { Tally } from '../version-test.js';
 import { ErrorSeries, identifyError, type StoredErrorSeries } from './error-series.js';

@@ -3,6 +3,7 @@
  * each input, and has each topic judged.
  */
 import type { TopicFlows } from '@muster/contracts';
+import { computeKeptShare } from '../learning/fading-sum.js';
 import { DRY, HALF_LIFE_MS, HANDFUL, LAST_FAILURE_MS, SINCE_START_MS, SURGE_TIMES } from '../policy.js';
 import { findTopicOfInput, INPUTS_MAX, Period, TOPICS_MAX } from './period.js';
 import { type DryTopic, type FlowState, TopicFlow } from './topic-flow.js';
@@ -68,7 +69,7 @@ export class ServiceFlows {
   /** A topic is not listed while the service has long had no input, because nothing is missing then. */
   listDry(nowMs: number): DryTopic[] {
     if (nowMs - (this.periodSinceMs ?? -Infinity) > LAST_FAILURE_MS.until) return [];
-    return [...this.topics.values()].flatMap(({ dry }) => dry ?? []);
+    return [...this.topics.values()].flatMap((flow) => flow.findLoss(nowMs) ?? []);
   }
 
   sendsTo(topic: string): boolean {
@@ -112,7 +113,7 @@ export class ServiceFlows {
         inputs.delete([...inputs.values()].reduce((a, b) => (b.taken < a.taken ? b : a)).input);
       inputs.set(input, { input, taken: 0, ms: 0, flowedMs: 0 });
     }
-    const keptShare = 0.5 ** (period.ms / HALF_LIFE_MS.load);
+    const keptShare = computeKeptShare(period.ms, HALF_LIFE_MS.load);
     for (const [input, learned] of inputs) {
       const taken = period.taken.get(input) ?? 0;
       // A surge is learned only in part, so that a replay does not become the usual input while it lasts.

@@ -1,11 +1,24 @@
 /**
- * This file decides whether a service has stopped sending to one topic. It learns how many records the service sends
- * there for each request or record that it takes in. When far fewer are sent, a gap begins, and learning stops. A gap is
- * a fault if it lasts, the input is as usual, and no other topic has got the missing records.
+ * This file says how many records a service is expected to send to one topic, and so finds when it has stopped. It
+ * learns how many records the service sends there for each request or record that it takes in. A gap in those sends is
+ * a fault only if the input is as usual, and no other topic has got the missing records.
  */
 import { sumBy } from '../failing.js';
-import { hasVanished, isFarBelow } from '../outcomes/chance.js';
-import { DRY, FAILURES_MIN, HALF_LIFE_MS, HANDFUL, HARM_ACCEPTED_AFTER_MS, STEADY, SURGE_TIMES } from '../policy.js';
+import { hasVanished, isFarBelow } from '../learning/chance.js';
+import { computeKeptShare } from '../learning/fading-sum.js';
+import type { Finding } from '../learning/life-cycle.js';
+import { Absence } from '../losses/absence.js';
+import type { Loss } from '../losses/loss.js';
+import {
+  DRY,
+  FAILURES_MIN,
+  HALF_LIFE_MS,
+  HANDFUL,
+  HARM_ACCEPTED_AFTER_MS,
+  STEADY,
+  SURGE_TIMES,
+  VANISHED,
+} from '../policy.js';
 import { addCount, ANY_INPUT, type Period } from './period.js';
 
 /** Holds the learned counts of one input for which records are sent to the topic. */
@@ -28,15 +41,13 @@ export interface FlowState {
   longestGap: number;
 }
 
-export interface DryTopic {
+/** The good work of a topic is the records that are sent to it. */
+export interface DryTopic extends Loss {
   readonly topic: string;
   /** Names the input for which most records used to be sent. */
   readonly input: string;
-  /** The following counts cover the time since the gap began, which is `sinceMs`. */
+  /** Counts the requests or records of that input since the onset. */
   readonly taken: number;
-  readonly sent: number;
-  readonly expected: number;
-  readonly sinceMs: number;
 }
 
 /** Further inputs of one topic are not learned. */
@@ -66,19 +77,21 @@ class Gap {
 }
 
 export class TopicFlow {
+  private readonly absence = new Absence();
+  /** Holds the inputs and sends of the absence's gap. */
   private gap: Gap | undefined;
-  /** While the topic is dry, these counts cover the time since it was last checked whether that has ended. */
+  /** While the topic is dry, this covers the time since it was last checked whether its records go elsewhere. */
   private latest: Gap | undefined;
   private surge: { readonly sinceMs: number; readonly usualRate: number } | undefined;
 
   constructor(readonly state: FlowState) {}
 
-  get dry(): DryTopic | undefined {
-    const { gap, state } = this;
-    if (gap === undefined || this.latest === undefined) return undefined;
+  findLoss(nowMs: number): DryTopic | undefined {
+    const { absence, gap, state } = this;
+    if (gap === undefined || !absence.isOpen) return undefined;
     const { input } = state.sources.reduce((a, b) => (b.sent > a.sent ? b : a));
-    const counts = { taken: gap.taken.get(input) ?? 0, sent: gap.sentCount, expected: this.expect(gap.taken) };
-    return { topic: state.topic, input, ...counts, sinceMs: gap.sinceMs };
+    const taken = gap.taken.get(input) ?? 0;
+    return { ...absence.loss, sinceMs: nowMs - gap.sinceMs, topic: state.topic, input, taken };
   }
 
   /**
@@ -86,15 +99,27 @@ export class TopicFlow {
    * `accepted` if the topic has been dry for so long that this now counts as usual.
    */
   advance(period: Period, usuallyTaken: ReadonlyMap<string, number>, nowMs: number): 'accepted' | undefined {
-    const { state } = this;
+    const { absence, state } = this;
     const step = new Gap(nowMs - period.ms).add(state.topic, period, usuallyTaken);
     const gap = (this.gap ??= new Gap(step.sinceMs)).add(state.topic, period, usuallyTaken);
-    if (this.latest !== undefined) return this.followOutage(this.latest.add(state.topic, period, usuallyTaken), nowMs);
-    if (!isFarBelow(gap.sentCount, this.expect(gap.taken))) this.learn(gap, step);
+    if (absence.isOpen) (this.latest ??= new Gap(step.sinceMs)).add(state.topic, period, usuallyTaken);
     // A consumer that works through old records again skips them, and reads much faster than usual meanwhile.
-    else if (this.isSurge(step)) this.gap = undefined;
-    else if (this.isLongEnough(gap)) this.judge(gap, nowMs);
-    return undefined;
+    const isReplay = !absence.isOpen && isFarBelow(gap.sentCount, this.expect(gap.taken)) && this.isSurge(step);
+    const action = isReplay
+      ? 'discard'
+      : absence.advance(
+          { ms: step.ms, good: step.sentCount, expected: this.expect(step.taken) },
+          {
+            share: VANISHED.share,
+            lastingMs: DRY.lastingMs,
+            acceptedAfterMs: HARM_ACCEPTED_AFTER_MS,
+            judge: () => this.judge(gap),
+          },
+        );
+    if (action === 'learn') this.learn(gap, step);
+    if (action === 'accept' || (action === 'hold' && this.checkForLateSwitch())) this.restart(true);
+    else if (action !== 'hold') this.endGap();
+    return action === 'accept' ? 'accepted' : undefined;
   }
 
   /** Returns how many records would usually be sent for that input, to this topic or to any. */
@@ -113,18 +138,14 @@ export class TopicFlow {
     return isSurge;
   }
 
-  private isLongEnough(gap: Gap): boolean {
-    const expected = this.expect(gap.taken);
-    const isLongerThanUsual = expected >= DRY.timesLongestGap * this.state.longestGap;
-    return gap.ms >= DRY.lastingMs && isLongerThanUsual && hasVanished(gap.sentCount, expected);
-  }
-
-  private judge(gap: Gap, nowMs: number): void {
-    const { steadyMs, mayBeBatch } = this.state;
+  private judge(gap: Gap): Finding {
+    const { steadyMs, mayBeBatch, longestGap } = this.state;
+    if (this.expect(gap.taken) < DRY.timesLongestGap * longestGap) return 'doubtful';
     const isSteady = steadyMs >= (mayBeBatch ? STEADY.historyMs : DRY.steadyMs);
-    if (this.isInputQuiet(gap)) this.restart(mayBeBatch);
-    else if (!isSteady || this.hasSwitched(gap)) this.restart(true);
-    else this.latest = new Gap(nowMs);
+    const isQuiet = this.isInputQuiet(gap);
+    if (isSteady && !isQuiet && !this.hasSwitched(gap)) return 'trouble';
+    this.forgetRatio(mayBeBatch || !isQuiet);
+    return 'explained';
   }
 
   /** If it is not known which input the records are sent for, any input that has stopped may explain the gap. */
@@ -144,9 +165,8 @@ export class TopicFlow {
 
   private learn(gap: Gap, step: Gap): void {
     const { state } = this;
-    this.gap = undefined;
     const missedEarlier = this.expect(gap.taken) - this.expect(step.taken);
-    state.longestGap = Math.max(missedEarlier, state.longestGap * 0.5 ** (gap.ms / HALF_LIFE_MS.durations));
+    state.longestGap = Math.max(missedEarlier, state.longestGap * computeKeptShare(gap.ms, HALF_LIFE_MS.durations));
     if (step.sentCount > 0) state.steadyMs += step.ms;
     for (const input of gap.sent.keys()) {
       const isNew = state.sources.every((source) => source.input !== input);
@@ -157,26 +177,33 @@ export class TopicFlow {
       const taken = gap.taken.get(source.input) ?? 0;
       // A ratio is kept while its input is quiet, and fades only while it rests on many records.
       if (taken === 0 && source.taken > 0) continue;
-      const keptShare = source.sent < DRY.sentMin ? 1 : 0.5 ** (gap.ms / HALF_LIFE_MS.load);
+      const keptShare = source.sent < DRY.sentMin ? 1 : computeKeptShare(gap.ms, HALF_LIFE_MS.load);
       source.taken = keptShare * source.taken + taken;
       source.sent = keptShare * source.sent + (gap.sent.get(source.input) ?? 0);
       source.sentAnywhere = keptShare * source.sentAnywhere + (gap.sentAnywhere.get(source.input) ?? 0);
     }
   }
 
-  private followOutage(latest: Gap, nowMs: number): 'accepted' | undefined {
-    const expected = this.expect(latest.taken);
-    if (Math.max(expected, latest.sentCount) < HANDFUL) return undefined;
-    this.latest = new Gap(nowMs);
-    const isOld = nowMs - (this.gap?.sinceMs ?? nowMs) >= HARM_ACCEPTED_AFTER_MS;
-    if (!isFarBelow(latest.sentCount, expected)) this.gap = this.latest = undefined;
-    else if (isOld || (hasVanished(0, expected) && this.hasSwitched(latest))) this.restart(true);
-    return isOld ? 'accepted' : undefined;
+  /** True if the records of a dry topic have begun to go to another topic. */
+  private checkForLateSwitch(): boolean {
+    const { latest } = this;
+    if (latest === undefined || !hasVanished(latest.sentCount, this.expect(latest.taken))) return false;
+    this.latest = undefined;
+    return this.hasSwitched(latest);
   }
 
-  /** Forgets the ratio, because the gap has shown that it does not hold. */
   private restart(mayBeBatch: boolean): void {
+    this.forgetRatio(mayBeBatch);
+    this.endGap();
+  }
+
+  /** The gap has shown that the ratio does not hold. */
+  private forgetRatio(mayBeBatch: boolean): void {
     Object.assign(this.state, { sources: [], steadyMs: 0, mayBeBatch });
+  }
+
+  private endGap(): void {
+    this.absence.drop();
     this.gap = this.latest = undefined;
   }
 }

@@ -10,6 +10,8 @@
 import type { Failures } from '@muster/contracts';
 import { fnv1a } from '@muster/membership';
 import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
+import { addFading, computeKeptShare } from '../learning/fading-sum.js';
+import { LifeCycle } from '../learning/life-cycle.js';
 import {
   ACCEPTED_AFTER_MS,
   CLEAR_SHARE,
@@ -26,7 +28,7 @@ import {
   STOPPED,
 } from '../policy.js';
 import type { Tally } from '../version-test.js';
-import { compareShares, exceedsShare, computeGrownShare } from './chance.js';
+import { compareShares, exceedsShare, computeGrownShare } from '../learning/chance.js';
 import { LeadingError } from './leading-error.js';
 import { createPeriod, computeTallyShare, type Period, Plateau, sumPeriods } from './plateau.js';
 
@@ -129,6 +131,8 @@ export class FailureShare {
    */
   private shareBeforeLull = 0;
   private readonly plateau = new Plateau();
+  /** The life cycle exists only during a rise. Before that, the held periods are released one by one. */
+  private cycle: LifeCycle | undefined;
 
   /** While nothing has been learned yet, a share of failures below `firstShareMax` is learned as usual. */
   constructor(
@@ -208,6 +212,11 @@ export class FailureShare {
       isFromStart: this.state.usual.count === 0,
       isLasting: true,
     };
+  }
+
+  /** Returns the time since the share of failures last changed. */
+  get sinceChangeMs(): number {
+    return this.plateau.total.ms;
   }
 
   /** True if nothing has failed since the share of failures last fell. */
@@ -369,13 +378,16 @@ export class FailureShare {
     const { state } = this;
     state.held = state.held.slice(-RISE.of);
     state.risenMs += periodMs;
+    const cycle = (this.cycle ??= new LifeCycle('open', state.risenMs - periodMs));
     const total = sumPeriods(state.held);
     const harmsUsers = computeTallyShare(total) >= ORDINARY_SHARE && state.usual.count > 0;
-    const hasLastedLongEnough = state.risenMs >= (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
-    const isAccepted = hasLastedLongEnough && state.held.every((period) => computeTallyShare(period) < OUTAGE_SHARE);
-    if (isAccepted) this.acceptRise(total);
-    if (isAccepted || this.countHighPeriods() < RISE.until) this.endRise();
-    return isAccepted;
+    const hasOutage = state.held.some((period) => computeTallyShare(period) >= OUTAGE_SHARE);
+    const acceptedAfterMs = harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS;
+    const finding = this.countHighPeriods() < RISE.until ? 'usual' : 'trouble';
+    const action = cycle.advance(finding, periodMs, hasOutage ? Infinity : acceptedAfterMs);
+    if (action === 'accept') this.acceptRise(total);
+    if (action !== 'hold') this.endRise();
+    return action === 'accept';
   }
 
   /**
@@ -416,6 +428,7 @@ export class FailureShare {
     const { state } = this;
     state.toldShare = Math.max(state.toldShare, computeTotalShare(state.held));
     state.risenMs = 0;
+    this.cycle = undefined;
     this.discardPeriods();
   }
 
@@ -425,14 +438,13 @@ export class FailureShare {
     this.lull = createPeriod();
   }
 
-  private learn({ count, failed, ms }: Period): void {
+  private learn(period: Period): void {
     const { state, latest } = this;
     const { usual } = state;
-    const kept = 0.5 ** (ms / HALF_LIFE_MS.durations);
-    state.usual = { count: kept * usual.count + count, failed: kept * usual.failed + failed, ms: kept * usual.ms + ms };
-    state.toldShare *= 0.5 ** (ms / HALF_LIFE_MS.rises);
+    addFading(usual, period, computeKeptShare(period.ms, HALF_LIFE_MS.durations));
+    state.toldShare *= computeKeptShare(period.ms, HALF_LIFE_MS.rises);
     this.confirmError();
-    this.unconfirmedError = failed === 0 || latest === undefined ? undefined : computeFingerprint(latest);
+    this.unconfirmedError = period.failed === 0 || latest === undefined ? undefined : computeFingerprint(latest);
   }
 
   private confirmError(): void {

@@ -1,18 +1,22 @@
 /**
  * This file counts how the requests, runs or calls of one route, handler, job or target end: in success,
- * failure, a redirect or a refusal. It passes the counts on to the detection of rising failures and to
- * the detection of rejections.
+ * failure, a redirect or a refusal. It passes the counts on to the detection of rising failures, and to
+ * the measure of lost good work.
  */
 import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
 import { HANDFUL, MANY_FAILURES, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
-import { type AnswerCounts, Answers, createAnswerCounts } from './answers.js';
-import { fallsShort, isFarBelow } from './chance.js';
+import { type Company, GoodWork } from '../losses/good-work.js';
+import type { Steadiness } from '../losses/steadiness.js';
+import { type AnswerCounts, type Answers, createAnswers } from '../losses/usual-answers.js';
+import { fallsShort, isFarBelow } from '../learning/chance.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 
 export interface StoredOutcomes {
   readonly failures: FailureState;
   readonly answers?: AnswerCounts | undefined;
+  /** This field is optional, because releases up to 1.4 neither write nor read it. */
+  readonly steadiness?: Steadiness | undefined;
 }
 
 /**
@@ -25,26 +29,34 @@ export type Ended = Readonly<Record<'count' | 'failed' | 'redirected' | 'refused
  * Copies a state when it is saved or restored. The copy is needed because a `FailureShare` changes its state in place,
  * while the saved state may also be part of a recording.
  */
-export const copyFailureState = (state: FailureState): FailureState => ({ ...state, held: [...state.held] });
+export const copyFailureState = (state: FailureState): FailureState => ({
+  ...state,
+  usual: { ...state.usual },
+  held: [...state.held],
+});
 
 export class Outcomes {
   readonly failures: FailureShare;
-  /** Answers are tracked only for requests and messages. The field is undefined for jobs and for outgoing calls. */
-  readonly answers: Answers | undefined;
-  /** This is the status code of the redirect that any member has reported most recently. */
-  redirect: number | undefined;
+  /** The field is undefined for jobs and for outgoing calls, which are neither redirected nor refused. */
+  readonly goodWork: GoodWork | undefined;
   /** This is the status code of the refusal that any member has reported most recently. */
   refusal: number | undefined;
-  private step = createAnswerCounts();
+  private step = createAnswers();
 
   constructor(name: string, stored?: StoredOutcomes) {
     this.failures = new FailureShare(stored && copyFailureState(stored.failures));
     const hasAnswers = !isJob(name) && !isTarget(name);
-    this.answers = hasAnswers ? new Answers(stored?.answers && { ...stored.answers }) : undefined;
+    const { answers, steadiness } = stored ?? {};
+    this.goodWork = hasAnswers ? new GoodWork(answers && { ...answers }, steadiness && { ...steadiness }) : undefined;
   }
 
   get stored(): StoredOutcomes {
-    return { failures: copyFailureState(this.failures.state), answers: this.answers && { ...this.answers.usual } };
+    const { usual, steadiness } = this.goodWork ?? {};
+    return {
+      failures: copyFailureState(this.failures.state),
+      answers: usual && { ...usual.counts },
+      steadiness: steadiness && { ...steadiness },
+    };
   }
 
   /**
@@ -52,18 +64,18 @@ export class Outcomes {
    * the failures are brief (`isBrief`), the route must also be getting far more requests than it usually gets.
    */
   isOnTop(reports: readonly Figures[], isBrief: boolean): boolean {
-    const { answers } = this;
-    if (answers === undefined || answers.usual.ms < RETRIES.historyMs) return false;
+    const { goodWork } = this;
+    if (goodWork === undefined || goodWork.usual.counts.ms < RETRIES.historyMs) return false;
     const count = sumBy(reports, ({ n }) => n);
     const failed = sumBy(reports, ({ failures }) => failures?.failed);
-    const expected = answers.countExpectedSuccesses(WINDOW_MS);
+    const expected = goodWork.expectGood(WINDOW_MS);
     const isTooMuchForOneClient = Math.max(expected, failed) > RETRIES.countMax;
     if (expected === 0 || isTooMuchForOneClient || this.hasLastingFailures()) return false;
 
     const looksLikeRetries = isBrief || isFarBelow(expected, Math.max(HANDFUL, count));
     const hasUsualSuccesses = !fallsShort(count - failed, expected);
     const expectedDuringStreak =
-      count > failed ? 0 : answers.countExpectedSuccesses(findShortestStreakMs(reports, answers.quietMs));
+      count > failed ? 0 : goodWork.expectGood(findShortestStreakMs(reports, goodWork.quietMs));
     return looksLikeRetries && hasUsualSuccesses && !fallsShort(0, expectedDuringStreak);
   }
 
@@ -76,18 +88,27 @@ export class Outcomes {
   }
 
   /**
-   * Judges the requests or calls that were counted in the last `ms`. Returns true if a rise of failures has just
-   * been accepted as usual.
+   * Counts the work that has ended well since the last step was judged. Rejections that seem to replace good work count
+   * too, so that routes which lose work together do not take each other's loss for a dip in the traffic.
    */
-  advance(ms: number, stray: number): boolean {
+  get demandInStep(): number {
+    const { goodWork, step } = this;
+    if (goodWork === undefined) return 0;
+    return goodWork.usual.countGood(step) + (goodWork.rejection ? goodWork.usual.countRejected(step) : 0);
+  }
+
+  /** Judges the work that was counted in the last step. Returns true if some trouble has just been accepted as usual. */
+  advance(ofStep: Pick<Answers, 'ms' | 'stray' | 'ofService'>, company?: Company): boolean {
     const { step } = this;
-    this.step = createAnswerCounts();
-    step.ms = ms;
-    step.stray = stray;
-    this.answers?.advance(step);
+    this.step = createAnswers();
+    step.ms = ofStep.ms;
+    step.stray = ofStep.stray;
+    step.ofService = ofStep.ofService;
+    const isLossAccepted = this.goodWork?.advance(step, company) === true;
     // Refused requests are not counted here, because a scanner's many refused requests would lower
     // the share of failures.
-    return this.failures.advance(step.succeeded + step.redirected + step.failed, step.failed, ms);
+    const isRiseAccepted = this.failures.advance(step.succeeded + step.redirected + step.failed, step.failed, step.ms);
+    return isLossAccepted || isRiseAccepted;
   }
 
   /**

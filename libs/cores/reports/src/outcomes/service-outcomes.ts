@@ -5,12 +5,15 @@
  */
 import type { Failures, Results } from '@muster/contracts';
 import { WINDOW_MS } from '../failing.js';
+import { computeKeptShare } from '../learning/fading-sum.js';
+import type { Company, GoodWork } from '../losses/good-work.js';
+import type { Rejection } from '../losses/loss.js';
+import { Traffic, type TrafficState } from '../losses/traffic.js';
 import { FAILURES_MIN, OUTAGE_SHARE } from '../policy.js';
+import { isRequest } from '../routes.js';
 import { ALL_ROUTES } from '../version-test.js';
-import type { Rejection } from './answers.js';
 import { FailureShare, type FailureState } from './failure-share.js';
 import { copyFailureState, type Ended, Outcomes, type StoredOutcomes } from './outcomes.js';
-import { Traffic, type TrafficState } from './traffic.js';
 
 export interface StoredServiceOutcomes {
   readonly all: StoredOutcomes;
@@ -33,7 +36,7 @@ const NOT_FOUND = 404;
 const isRedirection = (status: number): boolean => status < 400;
 const createStep = (): Step => ({ ms: 0, count: 0, stray: 0, externalCalls: 0, failedExternalCalls: 0 });
 
-export class ServiceOutcomes {
+export class ServiceOutcomes implements Company {
   /**
    * These outcomes cover all requests of the service together. They come from the totals that every heartbeat carries.
    */
@@ -44,10 +47,11 @@ export class ServiceOutcomes {
    */
   readonly hosts: FailureShare;
   /**
-   * Lists the routes and targets that have rising failures or rejections, so that an evaluation can skip all others.
+   * Lists the routes and targets that have rising failures or a loss, so that an evaluation can skip all others.
    */
   unusual: readonly NamedOutcomes[] = [];
   acceptedAtMs = -Infinity;
+  workedMs: number;
   /**
    * Maps each status code of a redirect or refusal to the approximate number of such answers in the last seconds. The
    * map needs no limit, because there are at most 200 such codes.
@@ -62,6 +66,7 @@ export class ServiceOutcomes {
     stored?: StoredServiceOutcomes,
   ) {
     this.all = new Outcomes(ALL_ROUTES, stored?.all);
+    this.workedMs = stored?.all.answers?.ms ?? 0;
     this.traffic = new Traffic(stored && { ...stored.traffic, floors: [...stored.traffic.floors] });
     this.hosts = new FailureShare(stored && copyFailureState(stored.hosts), OUTAGE_SHARE);
   }
@@ -81,11 +86,15 @@ export class ServiceOutcomes {
    */
   findRejectionStatus(outcomes: Outcomes, { isStray, isRedirect }: Rejection): number | undefined {
     const isKnownByRoute = !isStray && outcomes !== this.all;
-    if (isKnownByRoute) return isRedirect ? outcomes.redirect : outcomes.refusal;
+    if (isKnownByRoute) return isRedirect ? outcomes.goodWork?.redirect : outcomes.refusal;
     const [commonest] = [...this.countByStatus]
       .filter(([status]) => isStray || isRedirection(status) === isRedirect)
       .sort(([, a], [, b]) => b - a);
     return commonest?.[0];
+  }
+
+  listSiblings(): GoodWork[] {
+    return [...this.series.values()].flatMap(({ outcomes }) => outcomes.goodWork ?? []);
   }
 
   takeTotals(ended: Ended, unmatched: number): void {
@@ -98,10 +107,11 @@ export class ServiceOutcomes {
   takeHistogram({ outcomes }: NamedOutcomes, ended: Ended, status: number | undefined): void {
     outcomes.take(ended);
     if (status === undefined) return;
-    if (isRedirection(status)) outcomes.redirect = status;
-    else outcomes.refusal = status;
+    const { goodWork } = outcomes;
+    if (!isRedirection(status)) outcomes.refusal = status;
+    else if (goodWork !== undefined) goodWork.redirect = status;
     const rejected = ended.redirected + ended.refused;
-    const onlyEverRejects = rejected === ended.count && outcomes.answers?.usual.succeeded === 0;
+    const onlyEverRejects = rejected === ended.count && goodWork?.usual.counts.succeeded === 0;
     if (onlyEverRejects) this.step.stray += rejected;
     this.noteStatus(status, rejected);
   }
@@ -137,18 +147,23 @@ export class ServiceOutcomes {
   private judgeStep(step: Step, nowMs: number): void {
     const { countByStatus } = this;
     this.traffic.advance(step.count, step.ms, Math.max(step.ms, nowMs - this.stepAtMs));
-    const isAcceptedForService = this.all.advance(step.ms, 0);
+    const ofRoutes = { ms: step.ms, stray: step.stray, ofService: this.all.demandInStep };
+    // Only a request can be answered before it reaches its route.
+    const ofOthers = { ...ofRoutes, stray: 0 };
+    if (this.workedMs > 0 || step.count > 0) this.workedMs += step.ms;
+    const isAcceptedForService = this.all.advance({ ...ofOthers, ofService: 0 });
     const isAcceptedForHosts = this.hosts.advance(step.externalCalls, step.failedExternalCalls, step.ms);
     if (isAcceptedForService || isAcceptedForHosts) this.acceptedAtMs = nowMs;
     const unusual: NamedOutcomes[] = [];
     for (const series of this.series.values()) {
       const { outcomes } = series;
-      const isAccepted = outcomes.advance(step.ms, step.stray);
+      const isAccepted = outcomes.advance(step.stray > 0 && !isRequest(series.name) ? ofOthers : ofRoutes, this);
       if (isAccepted) this.acceptedAtMs = nowMs;
-      if (outcomes.failures.rise ?? outcomes.answers?.rejection) unusual.push(series);
+      if (outcomes.failures.rise ?? outcomes.goodWork?.rejection ?? outcomes.goodWork?.absent) unusual.push(series);
     }
     this.unusual = unusual;
-    for (const [status, count] of countByStatus) countByStatus.set(status, count * 0.5 ** (step.ms / WINDOW_MS));
+    for (const [status, count] of countByStatus)
+      countByStatus.set(status, count * computeKeptShare(step.ms, WINDOW_MS));
   }
 
   private noteError(name: string, failures: Failures | undefined): void {

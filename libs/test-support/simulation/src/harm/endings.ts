@@ -29,8 +29,8 @@ const STORE_FAILURE: Failure = { class: 'remote', code: READ_ONLY.code, error: `
 const STORE_ERROR: MetError = { source: 'call', name: 'ReplyError', ...READ_ONLY, via: STORE, isCallFailure: true };
 const NEW_ERROR: MetError = {
   source: 'thrown',
-  name: 'SchemaError',
-  message: 'unknown field',
+  name: 'TypeError',
+  message: 'fields is not iterable',
   at: 'parse (input.js:12)',
 };
 /** The agent counts the exception behind each error reply of a handler. */

@@ -5,6 +5,7 @@
  * belongs in an earlier phase, or just before `explainByOwnFault`.
  */
 import { explainByConsequence } from '../by-consequence.js';
+import { explainUnusedRoutes } from '../by-demand.js';
 import type { Phase } from '../graph.js';
 import { explainByCycle, explainByOwnFault } from '../own.js';
 
@@ -12,6 +13,8 @@ export const OWN_FAULTS: Phase = [
   // Symptoms that are side effects of other symptoms are linked first, so that one fault
   // does not become several causes.
   explainByConsequence,
+  // Any other trouble may explain an unused route, so all that trouble must have its links by now.
+  explainUnusedRoutes,
   explainByOwnFault,
   // Cycles come last, because a cycle matters only for symptoms that still lead to no cause.
   explainByCycle,

@@ -2,7 +2,7 @@
  * This file holds the statistical tests that decide whether a count or a share differs from the usual by more than
  * chance. Each test computes a log-likelihood ratio, which grows with the strength of the evidence for a difference.
  */
-import { HANDFUL, ORDINARY_SHARE, RISE, UNLIKELY, VANISHED } from '../policy.js';
+import { HANDFUL, ORDINARY_SHARE, RISE, TRAFFIC_DRIFT, UNLIKELY, VANISHED } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 const computeLogTerm = (count: number, expected: number): number =>
@@ -64,6 +64,13 @@ export function exceedsShare(tally: Tally, usualShare: number): boolean {
   const hasGrown = tally.failed >= computeGrownShare(usualShare) * tally.count;
   return hasGrown && computeBinomialRatio(tally, usualShare) >= UNLIKELY;
 }
+
+/**
+ * Returns how strongly a count speaks against an expected count, as a log-likelihood ratio. Traffic drifts by a few
+ * percent, so a large count proves less than a Poisson test alone would say.
+ */
+export const computeMisfit = (count: number, expected: number): number =>
+  computePoissonRatio(count, expected) / (1 + TRAFFIC_DRIFT ** 2 * expected);
 
 export const isFarBelow = (count: number, expected: number): boolean => count < VANISHED.share * expected;
 

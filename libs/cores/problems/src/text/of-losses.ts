@@ -1,0 +1,104 @@
+/** Words good work that is lost without a failure: work that is rejected instead, and work that no longer arrives. */
+import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import { formatWork, VANISHED } from '@muster/reports';
+import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type UnusedSymptom } from '../symptoms/symptom.js';
+import { findRolloutAtOnset } from '../topology/rollouts.js';
+import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
+import { formatCountedError } from './of-hidden.js';
+import { chooseWorkNoun, joinSentences } from './phrases.js';
+import { mentionRollout } from './rollouts.js';
+import type { Wording } from './words.js';
+
+const ADVICE_BY_REJECTION: Readonly<Record<RejectionFault, (name: string) => string>> = {
+  redirected: (name) =>
+    `Check where ${name} redirects to, its sessions, and the headers that its proxy sends, such as X-Forwarded-Proto.`,
+  denied: (name) =>
+    `Check for a key, a token or a permission that has changed or expired, in ${name} or at its callers.`,
+  'not-found': (name) => `Check for a route or data that ${name} has lost, and check the paths that its proxy sends.`,
+  throttled: (name) =>
+    `Check the rate limit of ${name}, and whether it counts all callers as one, as it may behind a proxy.`,
+  invalid: (name) => `Check what ${name} validates, and what has changed in the requests of its callers.`,
+};
+
+const adviseOnErrorReplies = (name: string): string =>
+  `Check why ${name} answers with errors. Its callers may hide them behind a status of 200.`;
+
+const isNearlyAll = ({ rejection }: RejectedSymptom): boolean => rejection.share >= 1 - VANISHED.share;
+
+/** A handler's error reply has no status of its own. */
+export const formatAnswer = ({ status, isOfMessages }: RejectedSymptom): string =>
+  isOfMessages ? 'errors' : String(status);
+
+/** Gives the share that is lost as the subject of a sentence, such as `33% of requests`. */
+export const formatRejectedPart = (symptom: RejectedSymptom): string =>
+  `${formatShare(symptom.rejection.share)} of the ${symptom.isOfMessages ? 'messages' : 'requests'}`;
+
+/** The title has no figure, so that it stays the same while the loss lasts. */
+export function formatRejectionTitle(symptom: RejectedSymptom): string {
+  const { service, route, rejection, isOfMessages } = symptom;
+  const work = isOfMessages ? 'messages' : 'requests';
+  const returns = `returns ${formatAnswer(symptom)}`;
+  if (route !== ANY_ROUTE)
+    return `${service.name}: ${formatWork(route)} ${returns}${isNearlyAll(symptom) ? '' : ` for some ${work}`}`;
+  const part = rejection.good === 0 ? 'all' : rejection.share > 1 / 2 ? 'most' : 'some';
+  return `${service.name} ${returns} for ${part} ${work}`;
+}
+
+export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
+  const { service, symptoms } = cause;
+  const leading = findLeadingRejection(cause);
+  const fault = classifyRejection(leading.status);
+  const { sinceMs, good, expected, rejected, isStray } = leading.rejection;
+  const noun = leading.isOfMessages ? 'message' : 'request';
+  const successes = good === 0 ? `no ${noun}` : `only ${formatCount(good, noun)}`;
+  const advice = leading.isOfMessages ? adviseOnErrorReplies : ADVICE_BY_REJECTION[fault];
+  const otherRoutes = symptoms.filter((symptom) => symptom !== leading).map(({ route }) => plain(route));
+  const error = leading.error ?? symptoms.find((symptom) => symptom.error)?.error;
+  const words = {
+    title: formatRejectionTitle(leading),
+    reason: joinSentences(
+      `In the last ${formatSeconds(sinceMs)}, ${successes} succeeded, where about ${formatNumber(expected)} usually do.`,
+      `Instead, ${formatNumber(rejected)} were ${fault === 'redirected' ? 'redirected' : 'rejected'}${isStray ? ' before they reached a route' : ''}.`,
+      error && asSentence(`error: ${formatCountedError(error)}`),
+      otherRoutes.length > 0 &&
+        `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
+    ),
+    advice: joinSentences(error && 'Start from the error in the details.', advice(service.name)),
+  };
+  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
+};
+
+/** The title mentions no rollout, because it may name several services. */
+export const wordAbsence: Wording<'absent'> = ({ service, symptoms }, { facts }) => {
+  const { sinceMs, good: count, expected } = (symptoms[0] as AbsentSymptom).absence;
+  const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
+  const words = {
+    title: `Requests have stopped reaching ${formatNames(symptoms.map((symptom) => symptom.service.name))}`,
+    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members are running, and health probes are not counted.`,
+    advice: 'Send a request from outside. Check the ingress or load balancer, its certificate, and DNS.',
+  };
+  return {
+    ...mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts)),
+    title: words.title,
+  };
+};
+
+export const formatUnusedTitle = ({ service, route }: UnusedSymptom): string =>
+  `${service.name}: ${formatWork(route)} no longer gets ${chooseWorkNoun(route)}s`;
+
+export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) => {
+  const [leading, ...others] = symptoms as [UnusedSymptom, ...UnusedSymptom[]];
+  const { route, loss } = leading;
+  const noun = chooseWorkNoun(route);
+  const received = loss.good === 0 ? `no ${noun}` : `only ${formatCount(loss.good, noun)}`;
+  const words = {
+    title: formatUnusedTitle(leading),
+    reason: joinSentences(
+      `In the last ${formatSeconds(loss.sinceMs)}, it got ${received}, where it usually gets about ${formatNumber(Math.round(loss.expected))}.`,
+      `The rest of ${service.name} is still in use, and nothing there has taken its place.`,
+      others.length > 0 && `This also holds for ${formatNames(others.map((other) => plain(other.route)))}.`,
+    ),
+    advice: `Try it as its callers do. Check the links or addresses that they use, and any proxy in between.`,
+  };
+  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
+};

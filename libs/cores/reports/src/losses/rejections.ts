@@ -1,0 +1,177 @@
+/**
+ * This file follows the redirects, refusals and error replies of one series, from their rise above the usual share
+ * until they are harmless, over or accepted. `replacement.ts` weighs whether they have replaced good work.
+ */
+import { WINDOW_MS } from '../failing.js';
+import { addFading } from '../learning/fading-sum.js';
+import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
+import {
+  FAILURES_MIN,
+  HANDFUL,
+  HARM_ACCEPTED_AFTER_MS,
+  LAST_FAILURE_MS,
+  LATELY,
+  PERIOD,
+  REPLACED,
+  SHARE_CHANGED_FROM,
+  UNUSED,
+  VANISHED,
+} from '../policy.js';
+import type { Rejection } from './loss.js';
+import { computeRejectedShare, type Replacement, weighReplacement } from './replacement.js';
+import { Stretch } from './stretch.js';
+import { type Answers, countEnded, createAnswers, type UsualAnswers } from './usual-answers.js';
+
+export class Rejections {
+  /** These answers have come since the onset, and are not learned yet. */
+  held = createAnswers();
+  private readonly cycle = new LifeCycle();
+  private stretch: Stretch;
+  private replacement: Replacement | undefined;
+  /** This is the present share of the good work that is lost. */
+  private share = 0;
+  private sinceRejectionMs = 0;
+  /** This is the time for which the rejections have been those of additional requests. */
+  private additionalMs = 0;
+  /** These stay true until the loss ends, because the usual rate that they rest on grows stale. */
+  private wasTotal = false;
+  private isCertain = false;
+
+  /** The loss of a part must last for `partMs`. `hasMoved` says whether another route has taken over the work that is redirected at the given rate. */
+  constructor(
+    private readonly usual: UsualAnswers,
+    private readonly partMs: number,
+    private readonly hasMoved: (lostPerMs: number) => boolean,
+  ) {
+    this.stretch = new Stretch(usual);
+  }
+
+  get isOpen(): boolean {
+    return this.cycle.isOpen;
+  }
+
+  /** True once nothing is held or remembered, so that the caller can drop this object. */
+  get isCalm(): boolean {
+    return this.cycle.phase === 'calm' && this.additionalMs === 0;
+  }
+
+  /** While no requests arrive, as at night, an open loss is remembered but not reported. */
+  get loss(): Rejection | undefined {
+    const { held, replacement, share, usual, isOpen, isRedirect } = this;
+    if (replacement === undefined || this.sinceRejectionMs >= LAST_FAILURE_MS.until) return undefined;
+    const isLikely = replacement.hasGrown && (replacement.isTotal || replacement.isRetried || replacement.evidence > 0);
+    if (!isOpen && !isLikely) return undefined;
+    const good = usual.countGood(held);
+    const expected = Math.max(good, Math.min(replacement.expected, good + replacement.rejected));
+    const figures = { sinceMs: held.ms, good, expected, share, rejected: Math.round(replacement.rejected) };
+    return { ...figures, isLasting: isOpen, isStray: false, isRedirect, isDoubtful: !this.isCertain };
+  }
+
+  /** Returns what must become of the answers in `held`. They are forgotten at the next call unless they are held. */
+  advance(answers: Answers): Action {
+    if (this.cycle.lastedMs === 0) this.reset();
+    this.take(answers);
+    const replacement = weighReplacement(this.held, this.usual);
+    this.share = this.measureShare(replacement);
+    const finding = this.isOpen ? this.checkEnd() : this.judge(replacement);
+    const isOutage = this.share >= 1 - VANISHED.share;
+    const action = this.cycle.advance(finding, answers.ms, isOutage ? Infinity : HARM_ACCEPTED_AFTER_MS);
+    this.replacement = action === 'hold' ? replacement : undefined;
+    this.wasTotal ||= replacement.isTotal;
+    this.isCertain ||= replacement.isTotal || replacement.evidence >= REPLACED.certainFrom;
+    return action;
+  }
+
+  private get isRedirect(): boolean {
+    const { held, usual } = this;
+    const countAdded = (field: 'redirected' | 'refused'): number =>
+      held[field] - (usual.counts[field] * held.ms) / usual.counts.ms;
+    return usual.countRejected({ ...held, refused: 0 }) > 0 && countAdded('redirected') > countAdded('refused');
+  }
+
+  private reset(): void {
+    this.held = createAnswers();
+    this.stretch = new Stretch(this.usual);
+    this.wasTotal = this.isCertain = false;
+  }
+
+  private take(answers: Answers): void {
+    const { held, stretch, usual } = this;
+    const isEstablished = this.isOpen || this.replacement?.hasGrown === true;
+    addFading(held, answers);
+    this.sinceRejectionMs = usual.countRejected(answers) > 0 ? 0 : this.sinceRejectionMs + answers.ms;
+    const hasChanged = stretch.add(answers, isEstablished ? SHARE_CHANGED_FROM : REPLACED.onsetFrom);
+    // Ordinary rejections may have been held by chance before the loss began. The onset is then the later change.
+    const hasRisen = computeRejectedShare(stretch.total, usual) > computeRejectedShare(held, usual);
+    if (hasChanged && hasRisen && !isEstablished) this.held = { ...stretch.total };
+  }
+
+  /** With retries, the rejections overstate the loss, so the good work that is left gives its share. */
+  private measureShare({ isRetried }: Replacement): number {
+    const { stretch, usual } = this;
+    const answers = stretch.sumLatest(PERIOD.ms, 5 * LATELY.count);
+    const byRejections = computeRejectedShare(answers, usual);
+    if (!isRetried) return byRejections;
+    return Math.min(byRejections, Math.max(0, 1 - usual.countGood(answers) / usual.expectGood(answers.ms)));
+  }
+
+  private judge(replacement: Replacement): Finding {
+    const { held, usual } = this;
+    if (computeRejectedShare(held, usual) < REPLACED.share) return this.endAsUsual();
+    if (this.hasStopped(REPLACED.share)) return 'explained';
+    if (held.ms >= UNUSED.longestMs && !replacement.hasGrown) return this.endAsUsual();
+    // This is asked from the start, because the answer takes some time.
+    const mayHaveMoved = replacement.hasGrown && this.isRedirect && this.hasMoved(replacement.rejected / held.ms);
+    if (mayHaveMoved) return held.ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
+    if (held.ms < VANISHED.successesMs) return 'doubtful';
+    // Each new start of the test is a further chance for a false alarm, so each takes more evidence.
+    const evidenceMin = REPLACED.evidence + Math.log(1 + this.additionalMs / REPLACED.partMs);
+    const isReplaced = replacement.isTotal || replacement.isRetried || replacement.evidence >= evidenceMin;
+    if (isReplaced && replacement.hasGrown && this.isStillReplaced()) return this.judgeSize(replacement);
+    return this.judgeAsAdditional(replacement);
+  }
+
+  /** The end of a burst also lowers the good work, but the latest answers then show additional requests. */
+  private isStillReplaced(): boolean {
+    const latest = this.stretch.sumLatest(Math.max(WINDOW_MS / 2, this.held.ms / 4), 2 * HANDFUL);
+    const { isTotal, isRetried, evidence, rejected } = weighReplacement(latest, this.usual);
+    return rejected > 0 && (isTotal || isRetried || evidence > 0 || this.usual.countGood(latest) === 0);
+  }
+
+  private judgeSize({ rejected, isTotal }: Replacement): Finding {
+    const hasLasted = isTotal || this.held.ms >= this.partMs;
+    return hasLasted && Math.round(rejected) >= REPLACED.count ? 'trouble' : 'doubtful';
+  }
+
+  private judgeAsAdditional({ evidence, isTotal }: Replacement): Finding {
+    const { held } = this;
+    const isAdditional = evidence <= -REPLACED.evidence && !isTotal;
+    const isUndecidedForLong = held.ms >= REPLACED.additionalMs && countEnded(held) >= 5 * LATELY.count;
+    if (!isAdditional && !isUndecidedForLong) return 'doubtful';
+    // The test starts again, because a burst of traffic at the onset makes a real loss look like additional requests.
+    this.additionalMs += held.ms;
+    return this.additionalMs < REPLACED.additionalMs ? 'explained' : 'usual';
+  }
+
+  /** A short pause ends no scanner, but the time of its rejections runs down again. */
+  private endAsUsual(): Finding {
+    this.additionalMs = Math.max(0, Math.min(this.additionalMs, REPLACED.additionalMs) - this.held.ms);
+    return 'usual';
+  }
+
+  private hasStopped(shareMax: number): boolean {
+    const { total } = this.stretch;
+    return total.ms >= WINDOW_MS && this.usual.countGood(total) >= FAILURES_MIN && this.share < shareMax;
+  }
+
+  private checkEnd(): Finding {
+    const { stretch, usual } = this;
+    const latest = stretch.sumLatest(PERIOD.ms, REPLACED.count);
+    // A scanner may go on after the repair of an outage. The good work is then back, although the share is still high.
+    const isGoodWorkBack =
+      this.wasTotal &&
+      latest.ms >= WINDOW_MS &&
+      usual.countGood(latest) >= Math.max(REPLACED.count, usual.expectGood(latest.ms));
+    return isGoodWorkBack || this.hasStopped(REPLACED.share / 2) ? 'usual' : 'trouble';
+  }
+}

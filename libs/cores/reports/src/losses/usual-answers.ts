@@ -1,0 +1,89 @@
+/** This file learns how much work one route, handler or service usually gets, and how that work is answered. */
+import { addFading, computeKeptShare } from '../learning/fading-sum.js';
+import { HALF_LIFE_MS, LATELY, PERIOD } from '../policy.js';
+
+/**
+ * Counts how requests or messages were answered in `ms` milliseconds. An error reply counts as refused. `stray` counts
+ * the redirects and refusals of the whole service that belong to no working route, such as those of a middleware that
+ * answers before a route is chosen.
+ */
+export type AnswerCounts = Record<'ms' | 'succeeded' | 'redirected' | 'refused' | 'failed' | 'stray', number>;
+
+/** `ofService` counts the work of the whole service that has ended well in the same time. */
+export type Answers = AnswerCounts & { ofService: number };
+
+const createCounts = (): AnswerCounts => ({ ms: 0, succeeded: 0, redirected: 0, refused: 0, failed: 0, stray: 0 });
+
+export const createAnswers = (): Answers => ({
+  ms: 0,
+  succeeded: 0,
+  redirected: 0,
+  refused: 0,
+  failed: 0,
+  stray: 0,
+  ofService: 0,
+});
+
+export const countEnded = ({ succeeded, redirected, refused, failed }: AnswerCounts): number =>
+  succeeded + redirected + refused + failed;
+
+export class UsualAnswers {
+  /** These counts fade faster than the usual ones. They follow a burst, and forget a scanner soon after it has left. */
+  readonly lately = createAnswers();
+  /** This much work is not rejected in each millisecond between bursts. It falls at once, and rises slowly. */
+  calmRate = Infinity;
+
+  constructor(readonly counts = createCounts()) {}
+
+  get isLearned(): boolean {
+    return this.counts.ms >= PERIOD.ms;
+  }
+
+  /** Lists the sums that cover enough time to be compared with. */
+  get references(): AnswerCounts[] {
+    return this.lately.ms >= PERIOD.ms / 2 ? [this.counts, this.lately] : [this.counts];
+  }
+
+  /** Redirects are good work on a route that usually redirects, such as a form or a short link. */
+  countGood({ succeeded, redirected }: AnswerCounts): number {
+    return succeeded + (this.counts.redirected > this.counts.succeeded ? redirected : 0);
+  }
+
+  countRejected(counts: AnswerCounts): number {
+    return counts.succeeded + counts.redirected + counts.refused - this.countGood(counts);
+  }
+
+  /** Returns how much work usually ends well in `ms` milliseconds, or 0 while too little has been learned. */
+  expectGood(ms: number): number {
+    return this.isLearned ? (this.countGood(this.counts) * ms) / this.counts.ms : 0;
+  }
+
+  /** Returns the lower of the numbers that the usual and the latest rate of something give for `ms` milliseconds. */
+  expectAtLeast(count: (counts: AnswerCounts) => number, ms: number): number {
+    if (!this.isLearned) return 0;
+    const { counts, lately } = this;
+    const latestRate = lately.ms >= PERIOD.ms / 2 ? count(lately) / lately.ms : Infinity;
+    return Math.min(count(counts) / counts.ms, latestRate) * ms;
+  }
+
+  learn(answers: Answers): void {
+    const { counts, lately } = this;
+    const usualKept = computeKeptShare(answers.ms, HALF_LIFE_MS.load);
+    // A quiet series keeps its latest counts for longer, because a few requests give a rate only by chance.
+    const isMeasured = countEnded(lately) >= LATELY.count;
+    addFading(lately, answers, isMeasured ? computeKeptShare(answers.ms, LATELY.halfLifeMs) : usualKept);
+    addFading(counts, answers, usualKept);
+    if (lately.ms < PERIOD.ms) return;
+    // Two standard deviations are added, so that the rate does not follow the lowest count that chance has given.
+    const served = countEnded(lately) - this.countRejected(lately);
+    const risen = this.calmRate / computeKeptShare(answers.ms, LATELY.doublingMs);
+    this.calmRate = Math.min(risen, (served + 2 * Math.sqrt(served) + 1) / lately.ms);
+  }
+
+  /** Makes these answers the usual ones at once. */
+  restart(answers: Answers): void {
+    addFading(this.lately, answers, 0);
+    addFading(this.counts, answers, 0);
+    this.calmRate = Infinity;
+  }
+}
