@@ -111,3 +111,11 @@ describe('a route that gets no more requests', () => {
     expect(world.sent).toEqual([]);
   });
 });
+
+test('a loss without a cause names the server that has failed twice and is no longer called', () => {
+  const UPSTREAM = 'http://origin:8000';
+  const world = play({ 'GET /items': { 200: 6 }, [UPSTREAM]: { 200: 2 } }, { [UPSTREAM]: { 500: 2 } }, 1);
+  world.change('shop', { 'GET /items': { 200: 4, 404: 2 }, [UPSTREAM]: {} });
+  world.run(60);
+  expect(world.open.map(({ reason }) => reason)).toEqual([expect.stringMatching(/At the same time.*origin:8000/)]);
+});

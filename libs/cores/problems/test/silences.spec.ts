@@ -25,7 +25,7 @@ const [OPENED, WORSENED, REMINDER, CLOSED] = ['opened', 'worsened', 'reminder', 
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 const bug = (name: string, failed = 16): RouteReport => ({
   route: `GET /${name}`,
-  n: Math.min(1000, 2.5 * failed),
+  n: Math.min(1000, 4.5 * failed),
   failures: {
     failed,
     streak: 0,
@@ -349,6 +349,7 @@ describe('a recurring warning', () => {
   test.each([
     ['has a new symptom', [bug('export'), bug('cart')], 70],
     ['is critical', [bug('export', 900)], 70],
+    ['loses a quarter of its route', [{ ...bug('export'), n: 60 }], 70],
     ['lasts clearly longer', [bug('export')], 400],
   ])('a recurring warning is sent if it %s', (_, routes, seconds) => {
     expect(recur(DAY_MS, routes, seconds)).toEqual([OPENED, CLOSED]);

@@ -27,7 +27,7 @@ function fail(bugs: Bug[], seconds = 100): void {
   const usual = { failed: 16, streak: 0, streakMs: 0, lastMs: 0, code: '500', via: '', class: 'bug' };
   const routes = bugs.map(({ route = 'GET /export', ...more }): RouteReport => ({
     route,
-    n: 40,
+    n: 72,
     failures: { ...usual, error: 'TypeError: x', at: BEFORE, ...more },
   }));
   world.report('shop-1', { results: { count: 0, failed: 0, routes } });

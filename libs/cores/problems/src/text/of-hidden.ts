@@ -9,6 +9,7 @@ import { findRolloutAtOnset, listRecentRollouts } from '../topology/rollouts.js'
 import type { Service } from '../topology/topology.js';
 import { type ErrorGroup, groupByError } from '../verdict/of-hidden.js';
 import { nameRollout } from '../verdict/suspects.js';
+import { formatChangesAtOnset } from './at-onset.js';
 import { listDeployments } from './changes.js';
 import { adviseOnPlace, chooseVerb, chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
@@ -140,6 +141,7 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
     others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ dry }) => dry.topic))}.`,
     readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,
     ...releases.slice(0, 2),
+    formatChangesAtOnset(service, leading.sinceUnixMs, context),
   );
   const timeline = producers.flatMap((producer) => listDeployments(producer, facts)).slice(0, 2);
   return { ...words, reason: joinSentences(words.reason, plain(ofChain)), timeline };

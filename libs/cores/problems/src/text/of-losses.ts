@@ -4,6 +4,7 @@ import { formatWork, VANISHED } from '@muster/reports';
 import { type AbsentSymptom, ANY_ROUTE, type RejectedSymptom, type UnusedSymptom } from '../symptoms/symptom.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { classifyRejection, findLeadingRejection, type RejectionFault } from '../verdict/of-work.js';
+import { formatChangesAtOnset } from './at-onset.js';
 import { formatCountedError } from './of-hidden.js';
 import { chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
@@ -62,6 +63,7 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
       error && asSentence(`error: ${formatCountedError(error)}`),
       otherRoutes.length > 0 &&
         `This ${leading.route === ANY_ROUTE ? 'includes' : 'also holds for'} ${formatNames(otherRoutes)}.`,
+      formatChangesAtOnset(service, leading.sinceUnixMs, { facts }),
     ),
     advice: joinSentences(error && 'Start from the error in the details.', advice(service.name)),
   };
@@ -70,11 +72,15 @@ export const wordRejection: Wording<'rejected'> = (cause, { facts }) => {
 
 /** The title mentions no rollout, because it may name several services. */
 export const wordAbsence: Wording<'absent'> = ({ service, symptoms }, { facts }) => {
-  const { sinceMs, good: count, expected } = (symptoms[0] as AbsentSymptom).absence;
+  const { absence, sinceUnixMs } = symptoms[0] as AbsentSymptom;
+  const { sinceMs, good: count, expected } = absence;
   const received = count === 0 ? 'no request' : `only ${formatCount(count, 'request')}`;
   const words = {
     title: `Requests have stopped reaching ${formatNames(symptoms.map((symptom) => symptom.service.name))}`,
-    reason: `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members are running, and health probes are not counted.`,
+    reason: joinSentences(
+      `In the last ${formatSeconds(sinceMs)}, ${service.name} got ${received}, where it usually gets at least ${formatNumber(expected)}. Its members are running, and health probes are not counted.`,
+      formatChangesAtOnset(service, sinceUnixMs, { facts }),
+    ),
     advice: 'Send a request from outside. Check the ingress or load balancer, its certificate, and DNS.',
   };
   return {
@@ -97,6 +103,7 @@ export const wordUnused: Wording<'unused'> = ({ service, symptoms }, { facts }) 
       `In the last ${formatSeconds(loss.sinceMs)}, it got ${received}, where it usually gets about ${formatNumber(Math.round(loss.expected))}.`,
       `The rest of ${service.name} is still in use, and nothing there has taken its place.`,
       others.length > 0 && `This also holds for ${formatNames(others.map((other) => plain(other.route)))}.`,
+      formatChangesAtOnset(service, leading.sinceUnixMs, { facts }),
     ),
     advice: `Try it as its callers do. Check the links or addresses that they use, and any proxy in between.`,
   };

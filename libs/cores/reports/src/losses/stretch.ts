@@ -4,6 +4,7 @@
  */
 import { findChange } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
+import { HANDFUL } from '../policy.js';
 import { tallyRejections } from './replacement.js';
 import { type Answers, countEnded, createAnswers, type UsualAnswers } from './usual-answers.js';
 
@@ -19,6 +20,8 @@ export function sumAnswers(steps: readonly Answers[]): Answers {
 export class Stretch {
   total = createAnswers();
   private readonly steps: Answers[] = [];
+  /** The step in which the share has changed may also hold answers from before the change. */
+  private mixed: Answers | undefined;
 
   constructor(private readonly usual: UsualAnswers) {}
 
@@ -30,6 +33,7 @@ export class Stretch {
     else steps.push({ ...answers });
     const tallies = steps.map((step) => tallyRejections(step, usual));
     const before = steps.splice(0, findChange(tallies, ratioMin));
+    if (before.length > 0) this.mixed = steps[0];
     if (steps.length > STEPS_MAX) this.mergeSmallest();
     this.total = sumAnswers(steps);
     return before.length > 0;
@@ -40,7 +44,7 @@ export class Stretch {
     const sum = createAnswers();
     for (const step of this.steps.toReversed()) {
       if (sum.ms >= ms && countEnded(sum) >= count) break;
-      addFading(sum, step);
+      if (step !== this.mixed || countEnded(sum) < 2 * HANDFUL) addFading(sum, step);
     }
     return sum;
   }
