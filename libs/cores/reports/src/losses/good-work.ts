@@ -19,7 +19,7 @@ import {
 } from '../policy.js';
 import { Absence, type AbsenceRules, type Arrivals } from './absence.js';
 import type { Loss, Rejection } from './loss.js';
-import { Rejections } from './rejections.js';
+import { type RejectionRules, Rejections } from './rejections.js';
 import { computeRejectedShare } from './replacement.js';
 import { createSteadiness, expectBeside, learnUse, type Steadiness } from './steadiness.js';
 import { type Sibling, Takeover } from './takeover.js';
@@ -40,6 +40,8 @@ export class GoodWork implements Sibling {
   watchedMs: number;
   /** This is the status code of the redirect that any member has reported most recently. */
   redirect: number | undefined;
+  /** Only for a whole service: the rate of its rejections that are known to replace no good work. */
+  additionalPerMs = 0;
   private company: Company | undefined;
   private readonly absence = new Absence();
   /** These answers have come since the work last arrived at about its usual rate. */
@@ -74,6 +76,11 @@ export class GoodWork implements Sibling {
     return this.absence.isOpen && !this.isStray ? this.absence.loss : undefined;
   }
 
+  /** True while its rejections are those of additional requests. */
+  get hasAdditionalRejections(): boolean {
+    return this.rejections?.areAdditional === true;
+  }
+
   expectGood(ms: number): number {
     return this.usual.expectGood(ms);
   }
@@ -87,7 +94,7 @@ export class GoodWork implements Sibling {
     if (this.rejections?.isOpen) return this.judgeAnswers(step);
     addFading(gap, step);
     const arrivals = { ms: step.ms, good: countEnded(step), expected: usual.expectAtLeast(countEnded, step.ms) };
-    const action = absence.advance(arrivals, this.rules);
+    const action = absence.advance(arrivals, this.absenceRules);
     if (action === 'hold') return this.followGap();
     if (action === 'accept') this.acceptQuiet();
     const isAccepted = action === 'learn' ? this.judgeAnswers(gap) : action === 'accept';
@@ -95,13 +102,21 @@ export class GoodWork implements Sibling {
     return isAccepted;
   }
 
-  private get rules(): AbsenceRules {
+  private get absenceRules(): AbsenceRules {
     const acceptedAfterMs = this.isStray ? Infinity : STEADY.historyMs;
     return {
       share: VANISHED.share,
       lastingMs: VANISHED.successesMs,
       acceptedAfterMs,
       judge: (gap) => this.judgeGap(gap),
+    };
+  }
+
+  private get rejectionRules(): RejectionRules {
+    return {
+      partMs: this.company === undefined ? REPLACED.spreadMs : REPLACED.partMs,
+      hasMoved: (lostPerMs) => this.hasMoved(lostPerMs),
+      areAdditional: (rejectedPerMs) => this.additionalPerMs >= rejectedPerMs / 2,
     };
   }
 
@@ -208,8 +223,7 @@ export class GoodWork implements Sibling {
   private judgeAnswers(answers: Answers): boolean {
     const { usual } = this;
     const isSuspect = usual.isLearned && computeRejectedShare(answers, usual) >= REPLACED.share;
-    const partMs = this.company === undefined ? REPLACED.spreadMs : REPLACED.partMs;
-    if (isSuspect) this.rejections ??= new Rejections(usual, partMs, (lostPerMs) => this.hasMoved(lostPerMs));
+    if (isSuspect) this.rejections ??= new Rejections(usual, this.rejectionRules);
     const { rejections } = this;
     const action = rejections?.advance(answers) ?? 'learn';
     if (action === 'learn') this.learn(rejections?.held ?? answers);

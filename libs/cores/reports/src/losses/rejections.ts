@@ -22,6 +22,15 @@ import { computeRejectedShare, type Replacement, weighReplacement } from './repl
 import { Stretch } from './stretch.js';
 import { type Answers, countEnded, createAnswers, type UsualAnswers } from './usual-answers.js';
 
+export interface RejectionRules {
+  /** The loss of a part must last this long. */
+  readonly partMs: number;
+  /** True if another route has taken over the work that is redirected at the given rate. */
+  readonly hasMoved: (lostPerMs: number) => boolean;
+  /** True if rejections at the given rate are known to be those of additional requests. */
+  readonly areAdditional: (rejectedPerMs: number) => boolean;
+}
+
 export class Rejections {
   /** These answers have come since the onset, and are not learned yet. */
   held = createAnswers();
@@ -37,17 +46,19 @@ export class Rejections {
   private wasTotal = false;
   private isCertain = false;
 
-  /** The loss of a part must last for `partMs`. `hasMoved` says whether another route has taken over the work that is redirected at the given rate. */
   constructor(
     private readonly usual: UsualAnswers,
-    private readonly partMs: number,
-    private readonly hasMoved: (lostPerMs: number) => boolean,
+    private readonly rules: RejectionRules,
   ) {
     this.stretch = new Stretch(usual);
   }
 
   get isOpen(): boolean {
     return this.cycle.isOpen;
+  }
+
+  get areAdditional(): boolean {
+    return this.additionalMs > 0 && !this.isOpen;
   }
 
   /** True once nothing is held or remembered, so that the caller can drop this object. */
@@ -121,9 +132,10 @@ export class Rejections {
     if (this.hasStopped(REPLACED.share)) return 'explained';
     if (held.ms >= UNUSED.longestMs && !replacement.hasGrown) return this.endAsUsual();
     // This is asked from the start, because the answer takes some time.
-    const mayHaveMoved = replacement.hasGrown && this.isRedirect && this.hasMoved(replacement.rejected / held.ms);
+    const mayHaveMoved = replacement.hasGrown && this.isRedirect && this.rules.hasMoved(replacement.rejected / held.ms);
     if (mayHaveMoved) return held.ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
     if (held.ms < VANISHED.successesMs) return 'doubtful';
+    if (!replacement.isTotal && this.rules.areAdditional(replacement.rejected / held.ms)) return this.restartTest();
     // Each new start of the test is a further chance for a false alarm, so each takes more evidence.
     const evidenceMin = REPLACED.evidence + Math.log(1 + this.additionalMs / REPLACED.partMs);
     const isReplaced = replacement.isTotal || replacement.isRetried || replacement.evidence >= evidenceMin;
@@ -139,7 +151,7 @@ export class Rejections {
   }
 
   private judgeSize({ rejected, isTotal }: Replacement): Finding {
-    const hasLasted = isTotal || this.held.ms >= this.partMs;
+    const hasLasted = isTotal || this.held.ms >= this.rules.partMs;
     return hasLasted && Math.round(rejected) >= REPLACED.count ? 'trouble' : 'doubtful';
   }
 
@@ -147,9 +159,12 @@ export class Rejections {
     const { held } = this;
     const isAdditional = evidence <= -REPLACED.evidence && !isTotal;
     const isUndecidedForLong = held.ms >= REPLACED.additionalMs && countEnded(held) >= 5 * LATELY.count;
-    if (!isAdditional && !isUndecidedForLong) return 'doubtful';
-    // The test starts again, because a burst of traffic at the onset makes a real loss look like additional requests.
-    this.additionalMs += held.ms;
+    return isAdditional || isUndecidedForLong ? this.restartTest() : 'doubtful';
+  }
+
+  /** The test starts again, because a burst of traffic at the onset makes a real loss look like additional requests. */
+  private restartTest(): Finding {
+    this.additionalMs += this.held.ms;
     return this.additionalMs < REPLACED.additionalMs ? 'explained' : 'usual';
   }
 

@@ -26,7 +26,7 @@ interface NamedOutcomes {
   readonly outcomes: Outcomes;
 }
 
-type Step = Record<'ms' | 'count' | 'stray' | 'externalCalls' | 'failedExternalCalls', number>;
+type Step = Record<'ms' | 'count' | 'stray' | 'additional' | 'externalCalls' | 'failedExternalCalls', number>;
 
 /** An agent that has reached its limit of targets counts the calls to all further targets under this name. */
 export const OTHER_TARGETS = 'other targets';
@@ -34,7 +34,7 @@ const STEP_MS = 1900;
 const NOT_FOUND = 404;
 
 const isRedirection = (status: number): boolean => status < 400;
-const createStep = (): Step => ({ ms: 0, count: 0, stray: 0, externalCalls: 0, failedExternalCalls: 0 });
+const createStep = (): Step => ({ ms: 0, count: 0, stray: 0, additional: 0, externalCalls: 0, failedExternalCalls: 0 });
 
 export class ServiceOutcomes implements Company {
   /**
@@ -101,6 +101,8 @@ export class ServiceOutcomes implements Company {
     this.all.take(ended);
     this.step.count += ended.count;
     this.step.stray += unmatched;
+    // Scanners ask for unknown paths every day, so those count only where they replace all work of a route or service.
+    this.step.additional += unmatched;
     this.noteStatus(NOT_FOUND, unmatched);
   }
 
@@ -113,6 +115,7 @@ export class ServiceOutcomes implements Company {
     const rejected = ended.redirected + ended.refused;
     const onlyEverRejects = rejected === ended.count && goodWork?.usual.counts.succeeded === 0;
     if (onlyEverRejects) this.step.stray += rejected;
+    if (goodWork?.hasAdditionalRejections) this.step.additional += rejected;
     this.noteStatus(status, rejected);
   }
 
@@ -147,6 +150,7 @@ export class ServiceOutcomes implements Company {
   private judgeStep(step: Step, nowMs: number): void {
     const { countByStatus } = this;
     this.traffic.advance(step.count, step.ms, Math.max(step.ms, nowMs - this.stepAtMs));
+    this.noteAdditional(step);
     const ofRoutes = { ms: step.ms, stray: step.stray, ofService: this.all.demandInStep };
     // Only a request can be answered before it reaches its route.
     const ofOthers = { ...ofRoutes, stray: 0 };
@@ -164,6 +168,12 @@ export class ServiceOutcomes implements Company {
     this.unusual = unusual;
     for (const [status, count] of countByStatus)
       countByStatus.set(status, count * computeKeptShare(step.ms, WINDOW_MS));
+  }
+
+  private noteAdditional({ additional, ms }: Step): void {
+    const { goodWork } = this.all;
+    const keptShare = computeKeptShare(ms, WINDOW_MS);
+    if (goodWork) goodWork.additionalPerMs = keptShare * goodWork.additionalPerMs + ((1 - keptShare) * additional) / ms;
   }
 
   private noteError(name: string, failures: Failures | undefined): void {
