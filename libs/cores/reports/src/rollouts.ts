@@ -6,6 +6,7 @@
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import { compareShares, findChange, sumTallies } from './learning/chance.js';
+import { LifeCycle } from './learning/life-cycle.js';
 import {
   ACCEPTED_AFTER_MS,
   BEGAN_EARLIER_FROM,
@@ -55,12 +56,14 @@ interface CurrentRollout {
   readonly newest: SeenVersion;
   readonly previous: SeenVersion;
   readonly test: VersionTest;
+  /** The life cycle is held from the start of the new version, and is open while that version is blamed. */
+  readonly lifeCycle: LifeCycle;
   /**
    * These are the counts of intervals from before the rollout. Once the old version is gone, the new version is
    * compared with these intervals instead, and each interval is used only once.
    */
   readonly history: Counts[];
-  acceptedAtMs?: number | undefined;
+  acceptedAtMs?: number;
 }
 
 interface Interval {
@@ -124,7 +127,7 @@ export class Rollouts {
   describeLatest(nowMs: number): Rollout | null {
     const { rollout, track } = this;
     if (rollout === null) return null;
-    const { newest, previous } = rollout;
+    const { newest, previous, test, lifeCycle, acceptedAtMs } = rollout;
     const others = this.versions.filter((seen) => seen !== newest).sort((a, b) => b.lastSeenMs - a.lastSeenMs);
     return {
       version: newest.version,
@@ -133,7 +136,8 @@ export class Rollouts {
       agoMs: nowMs - newest.startedMs,
       isRollback: isReleasedBefore(newest, previous),
       rollbackTarget: chooseRollbackTarget(newest, others),
-      ...this.decideBlame(rollout, nowMs),
+      blame: lifeCycle.isOpen ? test.blame : null,
+      ...(acceptedAtMs !== undefined && { acceptedAtMs }),
     };
   }
 
@@ -171,21 +175,7 @@ export class Rollouts {
     for (const other of older) other.isRejected ||= isReleasedBefore(newest, other);
     this.interval = createInterval(added.lastSeenMs);
     const history = omitBeforeChange(this.history.splice(0));
-    this.rollout = { newest, previous, test: new VersionTest(), history };
-  }
-
-  /**
-   * Returns the blame on the new version, unless its failures have lasted long enough to be accepted as usual, like any
-   * other rise of failures. A real outage still remains a problem after that, through the rules for failing routes.
-   */
-  private decideBlame(rollout: CurrentRollout, nowMs: number): Pick<Rollout, 'blame' | 'acceptedAtMs'> {
-    const { blame } = rollout.test;
-    if (blame === null) return { blame };
-    const harmsUsers = blame.own.failed >= ORDINARY_SHARE * blame.own.count;
-    const dueMs = rollout.newest.startedMs + TESTED_MS + (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
-    // If the share of failures becomes harmless only after the due time, the acceptance is dated now and not backdated.
-    const acceptedAtMs = rollout.acceptedAtMs ?? Math.max(dueMs, this.interval.fromMs);
-    return nowMs < acceptedAtMs ? { blame } : { blame: null, acceptedAtMs };
+    this.rollout = { newest, previous, test: new VersionTest(), lifeCycle: new LifeCycle(), history };
   }
 
   private countRequests(beat: Beat, previousResults: Results, nowMs: number): void {
@@ -208,14 +198,13 @@ export class Rollouts {
   private closeInterval(nowMs: number): void {
     const { allVersions, oldVersion, newVersionByMember } = this.interval;
     const { rollout, history } = this;
-    // The time of acceptance is stored for good, so that a later change in the share of failures
-    // cannot revive the blame.
-    if (rollout !== null) rollout.acceptedAtMs ??= this.decideBlame(rollout, nowMs).acceptedAtMs;
     this.interval = createInterval(nowMs);
     if (allVersions.n > 0) history.push(allVersions);
     if (history.length > HISTORY_MAX) history.shift();
-    if (rollout === null || newVersionByMember.size === 0) return;
-    rollout.test.take(newVersionByMember, oldVersion.n > 0 ? oldVersion : this.takeStandIn(rollout, nowMs));
+    if (rollout === null) return;
+    if (newVersionByMember.size > 0)
+      rollout.test.take(newVersionByMember, oldVersion.n > 0 ? oldVersion : this.takeStandIn(rollout, nowMs));
+    advanceLifeCycle(rollout, nowMs);
   }
 
   /**
@@ -227,6 +216,23 @@ export class Rollouts {
     );
     return isOldRunning ? undefined : rollout.history.pop();
   }
+}
+
+/**
+ * The failures of a blamed version are accepted as usual once they have lasted, like any other rise of failures. That is
+ * final, so that a later change in their share cannot revive the blame. A real outage still remains a problem, through
+ * the rules for failing routes.
+ */
+function advanceLifeCycle(rollout: CurrentRollout, nowMs: number): void {
+  const { newest, test, lifeCycle } = rollout;
+  if (lifeCycle.phase === 'accepted') return;
+  const { blame } = test;
+  const withoutBlame = lifeCycle.isOpen ? 'usual' : 'doubtful';
+  const harmsUsers = blame !== null && blame.own.failed >= ORDINARY_SHARE * blame.own.count;
+  const acceptedAfterMs = TESTED_MS + (harmsUsers ? HARM_ACCEPTED_AFTER_MS : ACCEPTED_AFTER_MS);
+  const elapsedMs = nowMs - newest.startedMs - lifeCycle.lastedMs;
+  const action = lifeCycle.advance(blame === null ? withoutBlame : 'trouble', elapsedMs, acceptedAfterMs);
+  if (action === 'accept') rollout.acceptedAtMs = nowMs;
 }
 
 /** `earlier` describes the previous time that the same version ran. */

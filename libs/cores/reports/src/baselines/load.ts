@@ -2,6 +2,7 @@
  * This file tracks the current and the usual load of one service: the requests, messages, jobs, calls and CPU time
  * of all its processes.
  */
+import { computeKeptShare } from '../learning/fading-sum.js';
 import { GROWN_TIMES, HALF_LIFE_MS, PEAK_WEIGHT, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
 import type { Sample } from './slow-periods.js';
 import { learn, noTotals, sumTotals, type Totals } from './totals.js';
@@ -56,8 +57,9 @@ export class Load {
     const { usual } = this;
     const peakFrom = Math.max(PEAK_CONCURRENCY_MIN, GROWN_TIMES * computeConcurrency(usual));
     const isPeak = usual.n > 0 && computeConcurrency(totals) > peakFrom;
-    const halfLives = Math.min(totals.spanMs, atMs - this.learnedAtMs) / HALF_LIFE_MS.load;
-    learn(usual, totals, halfLives, isPeak ? PEAK_WEIGHT : 1);
+    const weight = isPeak ? PEAK_WEIGHT : 1;
+    const trafficMs = Math.min(totals.spanMs, atMs - this.learnedAtMs);
+    learn(usual, totals, computeKeptShare(weight * trafficMs, HALF_LIFE_MS.load), weight);
     this.learnedAtMs = atMs;
   }
 }

@@ -6,6 +6,8 @@
  * describes that period (`conclude`). Samples of a slow period are never learned, unless the slowdown lasts long
  * enough to be accepted.
  */
+import { computeKeptShare } from '../learning/fading-sum.js';
+import { type Finding, LifeCycle } from '../learning/life-cycle.js';
 import { Outcomes } from '../outcomes/outcomes.js';
 import {
   ACCEPTED_AFTER_MS,
@@ -86,6 +88,8 @@ export class Series {
   samples: Sample[] = [];
   slow: SlowWork | null = null;
   outcomes: Outcomes;
+  /** The life cycle exists only while `slow` is set, because most series are never slow. */
+  private lifeCycle: LifeCycle | undefined;
   private suspectAtMs = -Infinity;
   private levelSinceMs = 0;
   private learnedAtMs = -Infinity;
@@ -109,8 +113,7 @@ export class Series {
    * keep the slowdown going.
    */
   get isOpen(): boolean {
-    const { slow } = this;
-    return slow !== null && slow.lastedMs >= Math.max(SLOW_LASTING_MS.own, slow.level.lastingMs);
+    return this.lifeCycle?.isOpen === true;
   }
 
   /**
@@ -173,25 +176,33 @@ export class Series {
 
   /**
    * Updates the field `slow` from the detection. The field becomes null if nothing was detected or no slow request has
-   * been reported for a while.
+   * been reported for a while. Returns true if the slowdown has lasted so long that it has just been accepted as usual.
    */
-  conclude(detection: Detection | null, margins: Margins, nowMs: number): void {
-    this.slow = detection && this.followSlowdown(detection, margins, nowMs);
+  conclude(detection: Detection | null, margins: Margins, nowMs: number): boolean {
+    const slow = detection && this.followSlowdown(detection, margins, nowMs);
+    this.slow = slow;
+    if (slow === null) {
+      this.lifeCycle = undefined;
+      return false;
+    }
+    const finding = judgeSlowdown(slow, nowMs);
+    // A slowdown that moves to another level must last again before it is open, but keeps its age.
+    const lifeCycle = this.lifeCycle === undefined || finding === 'doubtful' ? new LifeCycle() : this.lifeCycle;
+    this.lifeCycle = lifeCycle;
+    const action = lifeCycle.advance(finding, nowMs - slow.sinceMs - lifeCycle.lastedMs, ACCEPTED_AFTER_MS);
+    if (action === 'accept') this.accept(slow);
+    return action === 'accept';
   }
 
-  /**
-   * Makes the current durations the usual ones if the slowdown has lasted long enough. Returns true if that happened.
-   */
-  accept(nowMs: number): boolean {
-    const { slow } = this;
-    if (slow === null || nowMs - slow.sinceMs < ACCEPTED_AFTER_MS) return false;
+  /** Makes the durations of the slowdown the usual ones. */
+  private accept(slow: SlowWork): void {
     this.acceptedIds = slow.peerIds.length > 0 ? slow.nodeIds : NONE;
     // The new baseline is built only from the slow members. If it included the faster members too, the slow members
     // would exceed the baseline again at once.
     this.usual = sumTotals([slow.now]);
     this.samples = [];
     this.slow = null;
-    return true;
+    this.lifeCycle = undefined;
   }
 
   /**
@@ -297,9 +308,18 @@ export class Series {
     const { totals, atMs } = sample;
     sample.isPending = false;
     const trafficMs = Math.min(totals.spanMs, Math.max(0, atMs - this.learnedAtMs));
-    learn(this.usual, totals, trafficMs / HALF_LIFE_MS.durations);
+    learn(this.usual, totals, computeKeptShare(trafficMs, HALF_LIFE_MS.durations));
     this.learnedAtMs = Math.max(this.learnedAtMs, atMs);
   }
+}
+
+/**
+ * A slowdown is trouble once it has lasted long enough at its level. One that is old enough to be accepted counts too,
+ * because the processes of a service may all be too short-lived for a slowdown to last.
+ */
+function judgeSlowdown({ level, lastedMs, sinceMs }: SlowWork, nowMs: number): Finding {
+  const hasLasted = lastedMs >= Math.max(SLOW_LASTING_MS.own, level.lastingMs);
+  return hasLasted || nowMs - sinceMs >= ACCEPTED_AFTER_MS ? 'trouble' : 'doubtful';
 }
 
 /**

@@ -104,8 +104,9 @@ export class ServiceBaselines {
     const routes = [...suspects].filter(({ isTarget }) => !isTarget);
     const detectedTogether = detectAcrossRoutes(routes, { margins, load, isPresent, nowMs });
     for (const series of suspects) {
-      series.conclude(detectedTogether.get(series) ?? series.detect(margins, isPresent), margins, nowMs);
-      if (series.accept(nowMs)) {
+      const detection = detectedTogether.get(series) ?? series.detect(margins, isPresent);
+      const isAccepted = series.conclude(detection, margins, nowMs);
+      if (isAccepted) {
         this.acceptedAtMs = nowMs;
         load.usual = load.sumSince(-Infinity);
       }

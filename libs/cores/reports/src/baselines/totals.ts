@@ -94,9 +94,8 @@ function addUses(sums: Use[], added: readonly Use[], weight: number): Use[] {
 export const sumTotals = (list: readonly Totals[]): Totals =>
   list.reduce((sum, totals) => addTotals(sum, totals), noTotals());
 
-/** Fades the baseline `usual` by the given number of half-lives, and then adds the totals `added` to the baseline. */
-export function learn(usual: Totals, added: Totals, halfLives: number, weight = 1): void {
-  const keptShare = 0.5 ** (weight * halfLives);
+/** Fades the baseline `usual` to `keptShare` of its weight, and then adds the totals `added` to the baseline. */
+export function learn(usual: Totals, added: Totals, keptShare: number, weight = 1): void {
   addTotals(usual, usual, keptShare - 1);
   addTotals(usual, added, weight);
 }

@@ -4,7 +4,10 @@
  */
 import type { CountedError } from '@muster/contracts';
 import { exceedsShare, fallsShort, isFarBelow } from '../learning/chance.js';
-import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HALF_LIFE_MS, HANDFUL, MANY_FAILURES, PERIOD } from '../policy.js';
+import { addFading } from '../learning/fading-sum.js';
+import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
+import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HALF_LIFE_MS, HANDFUL, HARM_ACCEPTED_AFTER_MS, MANY_FAILURES, PERIOD } from '../policy.js';
+import type { Tally } from '../version-test.js';
 
 /** Holds what was usual before an episode. */
 export interface Before {
@@ -19,14 +22,12 @@ export interface Before {
 export class Episode {
   /** In this tally, `failed` counts the work that has met the error. */
   readonly total = { count: 0, failed: 0 };
-  /** True once the error is a problem. It stays true until the episode ends. */
-  isEstablished = false;
+  readonly lifeCycle = new LifeCycle();
   /** Earlier counts fade in this tally, so that a long harmless start cannot hide a later fault. */
   private recent = { count: 0, failed: 0, ms: 0 };
   /** This tally covers the work since it was last checked whether the error has ended. */
   private latest = { count: 0, failed: 0 };
   private reportsWithError = 0;
-  private lastedMs = 0;
 
   constructor(
     public error: CountedError,
@@ -34,37 +35,37 @@ export class Episode {
     readonly sinceMs: number,
   ) {}
 
-  /** Returns false if the episode is over. `error` is undefined if none of this work has met the error. */
-  add(count: number, error: CountedError | undefined, ms: number): boolean {
-    const failed = Math.min(count, error?.n ?? 0);
-    this.fade();
-    for (const tally of [this.total, this.recent, this.latest]) {
-      tally.count += count;
-      tally.failed += failed;
-    }
-    this.recent.ms += ms;
-    this.lastedMs += ms;
+  /**
+   * Takes one report. `error` is undefined if none of this work has met the error. The episode is over unless the
+   * result is `hold`.
+   */
+  add(count: number, error: CountedError | undefined, ms: number): Action {
+    const added = { count, failed: Math.min(count, error?.n ?? 0), ms };
+    const isRecentFull = this.recent.count >= PERIOD.count && this.recent.ms >= PERIOD.ms;
+    addFading(this.recent, added, isRecentFull ? 1 / 2 : 1);
+    addFading(this.total, added);
     if (error !== undefined) {
       // A report has no message while its samples differ, so the message of an earlier report stays.
       this.error = { ...this.error, ...error };
       this.reportsWithError += 1;
     }
-    if (this.isEstablished) return !this.hasEnded();
-    this.latest = { count: 0, failed: 0 };
+    // Lost writes are never accepted, however long they last.
+    const acceptedAfterMs = this.error.isWrite ? Infinity : HARM_ACCEPTED_AFTER_MS;
+    const finding = this.lifeCycle.isOpen ? this.judgeEnd(added) : this.judgeOnset(added, acceptedAfterMs);
+    return this.lifeCycle.advance(finding, ms, acceptedAfterMs);
+  }
+
+  private judgeOnset(added: Tally & { readonly ms: number }, doubtfulMsMax: number): Finding {
     if (this.recent.failed <= this.recent.count / 2) {
       // The first report cannot end an episode, because the error may have begun late in its interval.
       this.recent = { count: 0, failed: 0, ms: 0 };
-      return this.total.count === count;
+      return this.total.count === added.count ? 'doubtful' : 'usual';
     }
-    if (!this.isConvincing()) return true;
-    this.isEstablished = !this.isOnTop();
+    const lastedMs = this.lifeCycle.lastedMs + added.ms;
+    if (!this.isConvincing()) return lastedMs < doubtfulMsMax ? 'doubtful' : 'usual';
+    if (!this.isOnTop()) return 'trouble';
     // An episode of additional requests ends after a while, because the usual rate that it compares with grows stale.
-    return this.isEstablished || this.lastedMs < HALF_LIFE_MS.load;
-  }
-
-  private fade(): void {
-    const { count, failed, ms } = this.recent;
-    if (count >= PERIOD.count && ms >= PERIOD.ms) this.recent = { count: count / 2, failed: failed / 2, ms: ms / 2 };
+    return lastedMs < HALF_LIFE_MS.load ? 'doubtful' : 'usual';
   }
 
   private isConvincing(): boolean {
@@ -91,10 +92,11 @@ export class Episode {
     return !(isFarBelow(well, expectedWell) && fallsShort(well, expectedWell));
   }
 
-  private hasEnded(): boolean {
+  private judgeEnd(added: Tally): Finding {
+    addFading(this.latest, added);
     const { count, failed } = this.latest;
-    if (count < HANDFUL) return false;
+    if (count < HANDFUL) return 'doubtful';
     this.latest = { count: 0, failed: 0 };
-    return failed < CLEAR_SHARE * count;
+    return failed < CLEAR_SHARE * count ? 'usual' : 'trouble';
   }
 }

@@ -4,11 +4,11 @@
  * ends without having become a problem, so that an incident never becomes the usual.
  */
 import type { CountedError, ErrorCount } from '@muster/contracts';
+import { addFading, computeKeptShare } from '../learning/fading-sum.js';
 import {
   CAUGHT,
   CLEAR_SHARE,
   HALF_LIFE_MS,
-  HARM_ACCEPTED_AFTER_MS,
   LAST_FAILURE_MS,
   PERIOD,
   ROLLOUT_GAP_MS,
@@ -80,10 +80,9 @@ export class ErrorSeries {
     const elapsedMs = Math.max(0, nowMs - track.reportedAtMs);
     const earlierMs = earlier === 0 ? 0 : Math.max(0, elapsedMs - spanMs);
     track.reportedAtMs = nowMs;
-    if (earlier > 0) this.takeInterval(track, earlier, new Map(), earlierMs, nowMs);
+    const isAcceptedEarlier = earlier > 0 && this.takeInterval(track, earlier, new Map(), earlierMs, nowMs);
     const errorsById = new Map(errors.filter((error) => error.n > 0).map((error) => [identifyError(error), error]));
-    this.takeInterval(track, n, errorsById, elapsedMs - earlierMs, nowMs);
-    return this.acceptOldEpisodes(track, nowMs);
+    return this.takeInterval(track, n, errorsById, elapsedMs - earlierMs, nowMs) || isAcceptedEarlier;
   }
 
   /** Forgets the members that have long reported nothing, and with them their episodes. */
@@ -92,13 +91,14 @@ export class ErrorSeries {
       if (nowMs - reportedAtMs > LAST_FAILURE_MS.until) this.tracks.delete(nodeId);
   }
 
+  /** Returns true if an error has been accepted as usual. */
   private takeInterval(
     track: Track,
     count: number,
     errorsById: ReadonlyMap<string, CountedError>,
     ms: number,
     nowMs: number,
-  ): void {
+  ): boolean {
     const { episodes, load } = track;
     for (const [id, error] of errorsById) {
       if (episodes.has(id)) continue;
@@ -106,18 +106,21 @@ export class ErrorSeries {
       if (episode === undefined) this.learn(id, Math.min(count, error.n));
       else episodes.set(id, episode);
     }
-    for (const [id, episode] of episodes) {
-      const isGoingOn = episode.add(count, errorsById.get(id), ms);
-      if (episode.isEstablished) this.latestFault = { id, atMs: nowMs };
-      else if (!isGoingOn) this.learn(id, episode.total.failed);
-      if (!isGoingOn) episodes.delete(id);
-    }
     this.count += count;
-    if ([...episodes.values()].some(({ isEstablished }) => isEstablished)) return;
+    let isAccepted = false;
+    for (const [id, episode] of episodes) {
+      const wasOpen = episode.lifeCycle.isOpen;
+      const action = episode.add(count, errorsById.get(id), ms);
+      if (wasOpen || episode.lifeCycle.isOpen) this.latestFault = { id, atMs: nowMs };
+      if (action === 'learn') this.learn(id, episode.total.failed);
+      if (action === 'accept') this.accept(id, episode);
+      if (action !== 'hold') episodes.delete(id);
+      isAccepted ||= action === 'accept';
+    }
+    if ([...episodes.values()].some(({ lifeCycle }) => lifeCycle.isOpen)) return isAccepted;
     const metCount = Math.max(0, ...Array.from(errorsById.values(), ({ n }) => n));
-    const keptShare = 0.5 ** (ms / HALF_LIFE_MS.load);
-    load.count = keptShare * load.count + Math.max(0, count - metCount);
-    load.ms = keptShare * load.ms + ms;
+    addFading(load, { count: Math.max(0, count - metCount), ms }, computeKeptShare(ms, HALF_LIFE_MS.load));
+    return isAccepted;
   }
 
   /** Returns undefined if the error is common, or if too little work has been seen to call it new. */
@@ -137,16 +140,10 @@ export class ErrorSeries {
     );
   }
 
-  /** Lost writes are never accepted, however long they last. */
-  private acceptOldEpisodes({ episodes }: Track, nowMs: number): boolean {
-    const old = [...episodes].filter(
-      ([, { sinceMs, error }]) => !error.isWrite && nowMs - sinceMs >= HARM_ACCEPTED_AFTER_MS,
-    );
-    for (const [id, { total }] of old) {
-      this.learn(id, (total.failed / total.count) * this.count - (this.countByKind.get(id) ?? 0));
-      for (const track of this.tracks.values()) track.episodes.delete(id);
-    }
-    return old.length > 0;
+  /** Makes the error's share in this episode its usual share, on all members. */
+  private accept(id: string, { total }: Episode): void {
+    this.learn(id, (total.failed / total.count) * this.count - (this.countByKind.get(id) ?? 0));
+    for (const track of this.tracks.values()) track.episodes.delete(id);
   }
 
   private learn(id: string, count: number): void {
@@ -160,7 +157,8 @@ export class ErrorSeries {
 
   /** A pause counts only briefly, so that a route that is rarely used keeps what it has learned. */
   private decay(nowMs: number): void {
-    const keptShare = 0.5 ** (Math.min(PERIOD.ms, Math.max(0, nowMs - this.usedAtMs)) / HALF_LIFE_MS.durations);
+    const usedMs = Math.min(PERIOD.ms, Math.max(0, nowMs - this.usedAtMs));
+    const keptShare = computeKeptShare(usedMs, HALF_LIFE_MS.durations);
     this.usedAtMs = nowMs;
     this.count *= keptShare;
     for (const [id, count] of this.countByKind) this.countByKind.set(id, keptShare * count);

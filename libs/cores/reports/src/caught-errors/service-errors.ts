@@ -87,7 +87,7 @@ export class ServiceErrors {
     for (const series of this.unusual)
       for (const [nodeId, { episodes, reportedAtMs }] of series.tracks) {
         if (nowMs - reportedAtMs > LAST_FAILURE_MS.until) continue;
-        for (const [id, { error, total, before, sinceMs, isEstablished }] of episodes) {
+        for (const [id, { error, total, before, sinceMs, lifeCycle }] of episodes) {
           const figures = { tally: { ...total }, usualShare: before.share, sinceMs };
           const isKnownFault = series.isKnownFault(id, nowMs);
           caught.push({
@@ -96,7 +96,7 @@ export class ServiceErrors {
             to: series.to,
             counted: error,
             ...figures,
-            isEstablished,
+            isEstablished: lifeCycle.isOpen,
             isKnownFault,
           });
         }
