@@ -303,6 +303,11 @@ export const SINCE_START_MS = 120_000;
 /** A process counts as warming up for this long after its start, because a cold process may fail at first. */
 export const WARM_MS = 30_000;
 /**
+ * The failures of a warm-up count against a version if the warm process still fails at least this share as often. A cold
+ * start falls further, and the share of a steady fault varies so much over a few seconds.
+ */
+export const STILL_FAILING_SHARE = 0.5;
+/**
  * A new version is compared with the previous version for this long after its rollout. After that, the traffic has
  * changed too much for a fair comparison.
  */
@@ -323,6 +328,12 @@ export const BLAMED_FROM = 100;
  * are not independent evidence. The constant is the logarithm of that factor.
  */
 export const GAIN_MAX = Math.log(2.5);
+/**
+ * The likelihood ratio against a version never falls below 1 in 20,000, so that a good start cannot hide a fault that
+ * begins later. Each of the 1,800 intervals of a test may add that much to it, which adds less than a tenth to the
+ * chance of a mistake. The constant is the logarithm of that ratio.
+ */
+export const EVIDENCE_MIN = Math.log(1 / 20_000);
 /**
  * Failures count as having begun before a rollout once the log-likelihood ratio for that reaches this value. The value
  * is low, because its only effect is that the new version is not blamed.

@@ -23,6 +23,7 @@ import { identifyTrack } from './releases.js';
 import { isInTotals } from './routes.js';
 import { computeAgeMs } from './starts.js';
 import { addCounts, ALL_ROUTES, type Blame, type Counts, createCounts, VersionTest } from './version-test.js';
+import { WarmUps } from './warm-ups.js';
 
 export interface Rollout {
   readonly version: string;
@@ -56,6 +57,7 @@ interface CurrentRollout {
   readonly newest: SeenVersion;
   readonly previous: SeenVersion;
   readonly test: VersionTest;
+  readonly warmUps: WarmUps;
   /** The life cycle is held from the start of the new version, and is open while that version is blamed. */
   readonly lifeCycle: LifeCycle;
   /**
@@ -71,6 +73,8 @@ interface Interval {
   readonly allVersions: Counts;
   readonly oldVersion: Counts;
   readonly newVersionByMember: Map<string, Counts>;
+  /** The members of the new version that are warming up are counted here, and nowhere else. */
+  readonly coldByMember: Map<string, Counts>;
 }
 
 const INTERVAL_MS = 2000;
@@ -175,35 +179,45 @@ export class Rollouts {
     for (const other of older) other.isRejected ||= isReleasedBefore(newest, other);
     this.interval = createInterval(added.lastSeenMs);
     const history = omitBeforeChange(this.history.splice(0));
-    this.rollout = { newest, previous, test: new VersionTest(), lifeCycle: new LifeCycle(), history };
+    this.rollout = {
+      newest,
+      previous,
+      test: new VersionTest(),
+      warmUps: new WarmUps(),
+      lifeCycle: new LifeCycle(),
+      history,
+    };
   }
 
   private countRequests(beat: Beat, previousResults: Results, nowMs: number): void {
     const { results, nodeId, tags } = beat;
     if (results === undefined || results.count <= previousResults.count) return;
-    if (computeAgeMs(beat) < WARM_MS || hasFailingCalls(results)) return;
+    if (hasFailingCalls(results)) return;
     const counts = subtractResults(results, previousResults);
     if (counts.n === 0) return;
     const { rollout } = this;
-    const { allVersions, oldVersion, newVersionByMember } = this.interval;
-    addCounts(allVersions, counts);
+    const { allVersions, oldVersion, newVersionByMember, coldByMember } = this.interval;
+    const isWarm = computeAgeMs(beat) >= WARM_MS;
+    if (isWarm) addCounts(allVersions, counts);
     if (rollout === null || isTestOver(rollout, nowMs)) return;
     const version = this.readVersion(tags);
-    if (version === rollout.previous.version) addCounts(oldVersion, counts);
+    if (isWarm && version === rollout.previous.version) addCounts(oldVersion, counts);
     if (version === rollout.newest.version) {
-      newVersionByMember.set(nodeId, addCounts(newVersionByMember.get(nodeId) ?? createCounts(), counts));
+      const byMember = isWarm ? newVersionByMember : coldByMember;
+      byMember.set(nodeId, addCounts(byMember.get(nodeId) ?? createCounts(), counts));
     }
   }
 
   private closeInterval(nowMs: number): void {
-    const { allVersions, oldVersion, newVersionByMember } = this.interval;
-    const { rollout, history } = this;
+    const { rollout, history, interval } = this;
+    const { allVersions, oldVersion, newVersionByMember } = interval;
     this.interval = createInterval(nowMs);
     if (allVersions.n > 0) history.push(allVersions);
     if (history.length > HISTORY_MAX) history.shift();
     if (rollout === null) return;
     if (newVersionByMember.size > 0)
       rollout.test.take(newVersionByMember, oldVersion.n > 0 ? oldVersion : this.takeStandIn(rollout, nowMs));
+    if (oldVersion.n > 0) followWarmUps(rollout, interval);
     advanceLifeCycle(rollout, nowMs);
   }
 
@@ -216,6 +230,17 @@ export class Rollouts {
     );
     return isOldRunning ? undefined : rollout.history.pop();
   }
+}
+
+/** Holds back the counts of cold members, and passes on those that have turned out to be no cold start. */
+function followWarmUps({ warmUps, test }: CurrentRollout, interval: Interval): void {
+  const { oldVersion: old, newVersionByMember, coldByMember } = interval;
+  for (const [nodeId, own] of newVersionByMember) {
+    // An interval in which a member has become warm holds both kinds of counts, and belongs to its warm-up.
+    if (coldByMember.has(nodeId)) continue;
+    for (const held of warmUps.release(nodeId, { own, old })) test.take(new Map([[nodeId, held.own]]), held.old, true);
+  }
+  for (const [nodeId, own] of coldByMember) warmUps.hold(nodeId, { own, old });
 }
 
 /**
@@ -247,7 +272,13 @@ function createSeenVersion(
 }
 
 function createInterval(fromMs: number): Interval {
-  return { fromMs, allVersions: createCounts(), oldVersion: createCounts(), newVersionByMember: new Map() };
+  return {
+    fromMs,
+    allVersions: createCounts(),
+    oldVersion: createCounts(),
+    newVersionByMember: new Map(),
+    coldByMember: new Map(),
+  };
 }
 
 const isTestOver = ({ newest, test }: CurrentRollout, nowMs: number): boolean =>

@@ -8,7 +8,7 @@
  * rollouts (Ville's inequality). The ratio must reach 100 whichever member is left out, so that one sick member
  * cannot get a version blamed.
  */
-import { BLAMED_FROM, GAIN_MAX, RECOVERED_FROM } from './policy.js';
+import { BLAMED_FROM, EVIDENCE_MIN, GAIN_MAX, RECOVERED_FROM } from './policy.js';
 
 /** Holds a number of requests (`n`), and how many of those requests failed on each route. */
 export interface Counts {
@@ -74,9 +74,10 @@ export class VersionTest {
 
   /**
    * Takes the counts of requests and failures in one interval. `newByMember` has the counts of each member on the new
-   * version. `oldCounts` has the counts of the old version, if they are known.
+   * version. `oldCounts` has the counts of the old version, if they are known. `isOldCounted` says that they have been
+   * taken before, beside another member, so that they must not enter the totals again.
    */
-  take(newByMember: ReadonlyMap<string, Counts>, oldCounts: Counts | undefined): void {
+  take(newByMember: ReadonlyMap<string, Counts>, oldCounts: Counts | undefined, isOldCounted = false): void {
     const { evidenceWithout } = this;
     const newCounts = createCounts();
     for (const [nodeId, counts] of newByMember) {
@@ -86,7 +87,7 @@ export class VersionTest {
       if (evidenceWithout.has(nodeId)) addCounts(newCounts, counts);
     }
     addCounts(this.newTotal, newCounts);
-    if (oldCounts !== undefined) addCounts(this.oldTotal, oldCounts);
+    if (oldCounts !== undefined && !isOldCounted) addCounts(this.oldTotal, oldCounts);
     if (this.firstBlame !== null) return this.watchRecovery(this.firstBlame, newCounts);
     if (oldCounts === undefined || newCounts.failed.size + oldCounts.failed.size === 0) return;
 
@@ -133,7 +134,7 @@ function addEvidence(evidence: Evidence, newCounts: Counts, leftOut: Counts | un
     const allFailed = newFailed + countFailed(oldCounts, route);
     const updated = FAILURE_FACTORS.map((factor, index) => {
       const gain = newFailed * Math.log(factor) - allFailed * Math.log(factor * newShare + 1 - newShare);
-      return (logRatios?.[index] ?? 0) + Math.min(GAIN_MAX, gain);
+      return Math.max(EVIDENCE_MIN, logRatios?.[index] ?? 0) + Math.min(GAIN_MAX, gain);
     });
     evidence.set(route, updated);
   }

@@ -6,7 +6,16 @@ import type { CountedError } from '@muster/contracts';
 import { exceedsShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
-import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HALF_LIFE_MS, HANDFUL, HARM_ACCEPTED_AFTER_MS, MANY_FAILURES, PERIOD } from '../policy.js';
+import {
+  CAUGHT,
+  CLEAR_SHARE,
+  GROWN_TIMES,
+  HALF_LIFE_MS,
+  HANDFUL,
+  HARM_ACCEPTED_AFTER_MS,
+  MANY_FAILURES,
+  PERIOD,
+} from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 /** Holds what was usual before an episode. */

@@ -5,14 +5,7 @@
  */
 import type { CountedError, ErrorCount } from '@muster/contracts';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
-import {
-  CAUGHT,
-  CLEAR_SHARE,
-  HALF_LIFE_MS,
-  LAST_FAILURE_MS,
-  PERIOD,
-  ROLLOUT_GAP_MS,
-} from '../policy.js';
+import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, LAST_FAILURE_MS, PERIOD, ROLLOUT_GAP_MS } from '../policy.js';
 import { isRequest } from '../routes.js';
 import { Episode } from './episode.js';
 

@@ -69,3 +69,50 @@ export function firstMessageOfRollout(seed: number, bugShares: readonly number[]
   while (leader.messages.length === 0 && fleet.second < WATCHED_SECONDS) leader.run(1);
   return leader.messages[0]?.notifications[0]?.problem;
 }
+
+/** The 50 requests a second that four members share, and the part of them that a bad version fails. */
+const PARTIAL = { perSecond: 50, bugShare: 0.08, watchedSeconds: 120 };
+
+/**
+ * A new version replaces two of four members, up to 15 s apart, and fails a random 8% of its requests from
+ * `faultAfterSeconds` on. Returns the seconds from its first failure until a title names it; Infinity if none does.
+ * If the failures are `evenly` spread, no member is marked for a cluster of them, so only the test of versions can tell.
+ */
+export function measureNamingSeconds(
+  seed: number,
+  faultAfterSeconds: number,
+  spread: 'random' | 'evenly' = 'random',
+): number {
+  const random = new SeededRandom(seed);
+  const [routeCount, usualShare, gapSeconds] = [1 + random.nextInt(5), random.between(0, 0.005), random.nextInt(16)];
+  const processes = [0, 1, 2, 3].map((at) => new Process('billing', `old-${at}`, { version: '1' }));
+  const rolloutAt = 30;
+  let firstFailureAt = Infinity;
+  const dueFailures = processes.map(() => 0);
+  const step = (): void => {
+    const second = (fleet.second += 1);
+    for (const at of [0, 1])
+      if (second === rolloutAt + at * gapSeconds)
+        processes[at] = new Process('billing', `new-${at}`, { version: '2' }, second);
+    for (let left = random.poisson(PARTIAL.perSecond); left > 0; left--) {
+      const at = random.nextInt(processes.length);
+      const process = processes[at]!;
+      const isFaulty = process.startedSecond > 0 && second >= rolloutAt + faultAfterSeconds;
+      if (isFaulty) dueFailures[at]! += PARTIAL.bugShare;
+      const isBug = isFaulty && (spread === 'evenly' ? dueFailures[at]! >= 1 : random.chance(PARTIAL.bugShare));
+      if (isBug) dueFailures[at]! -= 1;
+      if (isBug) firstFailureAt = Math.min(firstFailureAt, second);
+      // The new failures have no error of their own, so that only their share can show the version.
+      const failure = isBug || random.chance(usualShare) ? FAILURE : undefined;
+      process.answered(ROUTES[random.nextInt(routeCount)]!, second, { ms: 1, failure });
+    }
+  };
+  const fleet = { random, step, second: 0, services: [{ agent: 'new' as const, processes }] };
+  const leader = new Leader(fleet);
+  const isNamed = (): boolean =>
+    leader.messages.some(({ notifications }) =>
+      notifications.some(({ problem }) => problem.title.includes('version 2')),
+    );
+  while (!isNamed() && fleet.second < rolloutAt + faultAfterSeconds + PARTIAL.watchedSeconds) leader.run(1);
+  return isNamed() && fleet.second >= firstFailureAt ? fleet.second - firstFailureAt : Infinity;
+}
