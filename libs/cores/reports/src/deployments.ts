@@ -4,7 +4,7 @@
  */
 import type { Beat, Results } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
-import { ROLLOUT_GAP_MS, VERSION_GONE_MS } from './policy.js';
+import { NEW_PROCESS_MS, ROLLOUT_GAP_MS } from './policy.js';
 import { RecentChanges } from './recent-changes.js';
 import { identifyTrack } from './releases.js';
 import { type ReleaseRecords, type Rollout, Rollouts } from './rollouts.js';
@@ -42,7 +42,7 @@ export class Deployments {
     const releases = this.findOrAddReleases(beat, nowMs);
     releases?.take(beat, previousResults, isFirstBeat, nowMs);
 
-    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < VERSION_GONE_MS;
+    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < NEW_PROCESS_MS;
     if (!hasJustStarted || isNewVersion) return;
     const isStepOfRollout = this.versions.isRollingOut(beat, nowMs) || releases?.isRollingOut(beat, nowMs);
     if (!isStepOfRollout) this.noteRestart(nowMs);

@@ -190,8 +190,20 @@ export const EXTERNAL_HOSTS_MIN = 8;
  * - `learnedMin`: this much work must have been seen before, so that the error is known to be new.
  * - `reports`: the error must be in this many reports, which are 5 s apart. A reconnect or a cold start ends sooner.
  * - `familiarShare`: an error that usually hits this share is part of ordinary use, as a wrong password is.
+ * - `silentMs`: the error of a member stands for this long without a report, because a pause in the work is no repair.
+ * - `knownMs`: an error that was a problem stays known for this long, which spans the replacement of its member.
+ * - `onTopMs`: an error that hits only additional requests is watched for this long. Then the usual rate is stale.
+ * - `refusalsMs`: the errors behind refusals are kept for this long, which is longer than refusals take to be noticed.
  */
-export const CAUGHT = { learnedMin: 20, reports: 4, familiarShare: 0.01 };
+export const CAUGHT = {
+  learnedMin: 20,
+  reports: 4,
+  familiarShare: 0.01,
+  silentMs: 600_000,
+  knownMs: 120_000,
+  onTopMs: 600_000,
+  refusalsMs: 60_000,
+};
 /**
  * These values decide when a service has stopped sending to a topic. The same times apply to a route that is unused.
  * - `periodMs`: input and output are compared in periods of this length, which hold a few reports of every member.
@@ -210,6 +222,8 @@ export const DRY = { periodMs: 14_000, steadyMs: 80_000, sentMin: 200, lastingMs
  * pass from a called service to its callers.
  */
 export const MINOR_SHARE = 0.2;
+/** This many successes are assumed when the shares of callers are compared, so that 1 failure of 1 call is not 100%. */
+export const ASSUMED_SUCCESSES = 5;
 /** A streak of failures that has had no new failure for this long is no longer used to explain other symptoms. */
 export const STREAK_EXPLAINS_MS = 120_000;
 /** For this long after a crash, a report may still show calls that were answered before the crash as recent. */
@@ -312,6 +326,8 @@ export const STILL_FAILING_SHARE = 0.5;
  * changed too much for a fair comparison.
  */
 export const TESTED_MS = 3_600_000;
+/** A process counts as new if its first heartbeat arrives at this age at most. An older one was only noticed late. */
+export const NEW_PROCESS_MS = 20_000;
 /**
  * A version counts as gone after this time without a heartbeat. If the version returns later, that is a new rollout.
  */

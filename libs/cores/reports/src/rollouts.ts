@@ -11,6 +11,7 @@ import {
   ACCEPTED_AFTER_MS,
   BEGAN_EARLIER_FROM,
   HARM_ACCEPTED_AFTER_MS,
+  NEW_PROCESS_MS,
   ORDINARY_SHARE,
   ROLLOUT_GAP_MS,
   TESTED_MS,
@@ -108,7 +109,7 @@ export class Rollouts {
   take(beat: Beat, previousResults: Results | undefined, isFirstBeat: boolean, nowMs: number): boolean {
     const version = this.readVersion(beat.tags);
     const seen = this.versions.find((candidate) => candidate.version === version);
-    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < VERSION_GONE_MS;
+    const hasJustStarted = isFirstBeat && computeAgeMs(beat) < NEW_PROCESS_MS;
     const isReturning = hasJustStarted && seen !== undefined && this.wasReplaced(seen);
     const mayAddVersion = isFirstBeat || this.versions.length === 0;
     const isNew = mayAddVersion && version !== undefined && (seen === undefined || isReturning);

@@ -30,6 +30,11 @@ export const SLOW_UNTIL = 0.5;
  */
 export const LEARNED_MS = { drastic: 10_000, usable: 45_000 };
 /**
+ * The first requests of a process are a cold start if they come within `withinMs` and take `meanMs` on average. Loading
+ * code and opening connections takes that long, and is done by then.
+ */
+export const COLD_START = { withinMs: 10_000, meanMs: 200 };
+/**
  * A slowdown is drastic when durations exceed the usual by two margins. `times` is the required multiple of the usual
  * duration. `moreMs` is the required extra time.
  */
@@ -87,6 +92,8 @@ export const SLOW_LASTING_MS = { target: 25_000, own: 40_000, job: 300_000, batc
 export const USELESS_MS = 3000;
 /** A slowdown, or a harmless rise of failures, that has lasted this long is accepted as the new usual level. */
 export const ACCEPTED_AFTER_MS = 3_600_000;
+/** A problem that ends within this time after an acceptance ends as accepted. Its last symptoms have faded by then. */
+export const JUST_ACCEPTED_MS = 60_000;
 /**
  * What a baseline has learned loses half of its weight in these times, counting only time with traffic.
  * - `durations` is long, so that the usual durations do not follow a creeping slowdown.

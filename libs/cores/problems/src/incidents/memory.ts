@@ -8,6 +8,7 @@
 import { FAILURES_MIN, isHandler } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
 import type { LastHarm, Memory } from '../input/past.js';
+import { getTraits } from '../links/traits.js';
 import { isAfterFailure, listSlowWork } from '../symptoms/of-slow-work.js';
 import { filterByKind, type Symptom } from '../symptoms/symptom.js';
 import type { Context, Topology } from '../topology/topology.js';
@@ -51,8 +52,7 @@ function listHarmedKeys({ key, causes, symptoms, victims, recovering }: Incident
     .filter(({ isMaterial }) => isMaterial)
     .flatMap(({ group }) => topology.findConsumer(group) ?? []);
   const keys = [...victims.filter(isSuffering), ...recovering, ...otherServers, ...consumers].map((party) => party.key);
-  // A service that is blamed for its own failing calls counts as harmed too, because it also suffers from the incident.
-  return causes.some(({ kind }) => ['address', 'thread-pool', 'caller'].includes(kind)) ? [...keys, key] : keys;
+  return causes.some((cause) => getTraits(cause).harmsBlamedService) ? [...keys, key] : keys;
 }
 
 /**

@@ -5,7 +5,7 @@
  * that harmed their service. The first rule in `FATE_RULES` that applies decides about a problem. If no rule
  * applies, the problem is over.
  */
-import { buildDependencyKey, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { buildDependencyKey, JUST_ACCEPTED_MS, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
 import { type Facts, extractKeyName, type Watched } from '../input/facts.js';
 import { isHiddenFault } from '../input/fault.js';
 import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys } from '../input/past.js';
@@ -187,7 +187,7 @@ function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts
   const rollouts = problem.cause?.kind === 'version' ? listRollouts(extractKeyName(key), reports) : [];
   const hidden = isHiddenFault(problem.faultKind) ? [baselines?.errors, baselines?.flows] : [];
   return [isSlowdown(problem) ? baselines : usualOutcomes, ...rollouts, ...hidden].some(
-    (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < SLOW_WINDOW.ms,
+    (learned) => reports.nowMs - (learned?.acceptedAtMs ?? -Infinity) < JUST_ACCEPTED_MS,
   );
 }
 

@@ -5,6 +5,7 @@
  */
 import type { Failures } from '@muster/contracts';
 import {
+  ASSUMED_SUCCESSES,
   type Calls,
   CLEAR_SHARE,
   FAILURES_MIN,
@@ -208,8 +209,7 @@ export interface Evidence {
  * Collects the failing calls that count against a target. Returns undefined if the failures are too few, or have ended.
  */
 export function collectEvidence(target: Target, callers: readonly CallsSymptom[], graph: Graph): Evidence | undefined {
-  // Add 5 to the divisor, so that 1 failure of 1 call does not count as 100%.
-  const computeBadShare = (caller: CallsSymptom): number => countBadCalls(caller) / (caller.count + HANDFUL);
+  const computeBadShare = (caller: CallsSymptom): number => countBadCalls(caller) / (caller.count + ASSUMED_SUCCESSES);
   // A caller with a far lower failure share than the worst caller has only ordinary errors, and is left out.
   const highestShare = Math.max(...callers.map(computeBadShare));
   const symptoms = callers.filter((caller) => computeBadShare(caller) >= CLEAR_SHARE * highestShare);

@@ -42,6 +42,17 @@ export interface CauseTraits {
    * and jobs Muster cannot observe.
    */
   readonly pagesIfUnobserved: boolean;
+  /**
+   * If true, the blamed service is remembered as harmed, like a caller of a failing server. It is blamed for its own
+   * failing calls, so its figures show the incident for a while after the end.
+   */
+  readonly harmsBlamedService: boolean;
+  /**
+   * Says which called addresses stand for the blamed party, so that their silences apply to the problem. With `servers`
+   * they are those of each server in the cause, and with `failing-calls` those of the failing calls to a service. With
+   * `from-evidence`, a rule in `verdict/other-keys.ts` selects them.
+   */
+  readonly addressesFrom: 'nothing' | 'servers' | 'failing-calls' | 'from-evidence';
 }
 
 const USUAL = {
@@ -51,6 +62,8 @@ const USUAL = {
   settleMs: 0,
   isMaterialTogether: false,
   pagesIfUnobserved: false,
+  harmsBlamedService: false,
+  addressesFrom: 'nothing',
 } as const satisfies CauseTraits;
 
 /**
@@ -59,26 +72,36 @@ const USUAL = {
  */
 export const CAUSE_TRAITS = {
   // These causes blame a server that is not a member, or a step on the way to many servers, such as DNS.
-  dependency: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
+  dependency: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true, addressesFrom: 'from-evidence' },
   dropped: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
-  brokers: { ...USUAL, listedAs: 'server' },
-  'virtual-hosts': { ...USUAL, listedAs: 'server' },
+  brokers: { ...USUAL, listedAs: 'server', addressesFrom: 'servers' },
+  'virtual-hosts': { ...USUAL, listedAs: 'server', addressesFrom: 'servers' },
   dns: { ...USUAL, pagesIfUnobserved: true },
   egress: { ...USUAL, listedAs: 'server', pagesIfUnobserved: true },
-  address: { ...USUAL, priority: 0, pagesIfUnobserved: true },
+  address: { ...USUAL, priority: 0, pagesIfUnobserved: true, harmsBlamedService: true },
 
   // These causes rest on what callers see of a service that reports no such trouble itself.
-  unanswered: { ...USUAL, verdict: { kind: 'failing', fault: 'no-member' }, listedAs: 'members' },
+  unanswered: {
+    ...USUAL,
+    verdict: { kind: 'failing', fault: 'no-member' },
+    listedAs: 'members',
+    addressesFrom: 'failing-calls',
+  },
   restart: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS },
   messages: { ...USUAL, listedAs: 'none' },
-  callers: { ...USUAL, listedAs: 'none' },
-  'error-answers': { ...USUAL, verdict: { kind: 'failing', fault: 'server-errors' }, listedAs: 'server' },
-  connection: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS },
+  callers: { ...USUAL, listedAs: 'none', addressesFrom: 'failing-calls' },
+  'error-answers': {
+    ...USUAL,
+    verdict: { kind: 'failing', fault: 'server-errors' },
+    listedAs: 'server',
+    addressesFrom: 'failing-calls',
+  },
+  connection: { ...USUAL, listedAs: 'none', settleMs: SETTLING_MS, addressesFrom: 'failing-calls' },
   cycle: { ...USUAL, listedAs: 'none' },
 
   // These causes blame the process that waits, instead of the server that it waits for.
-  'thread-pool': { ...USUAL, priority: 6 },
-  caller: { ...USUAL, priority: 6 },
+  'thread-pool': { ...USUAL, priority: 6, harmsBlamedService: true },
+  caller: { ...USUAL, priority: 6, harmsBlamedService: true },
 
   // These causes blame something that failing members of several services share.
   zone: { ...USUAL, isMaterialTogether: true, pagesIfUnobserved: true },
@@ -90,7 +113,7 @@ export const CAUSE_TRAITS = {
   version: { ...USUAL, listedAs: 'from-evidence', priority: 7 },
   client: { ...USUAL, listedAs: 'from-evidence', priority: 6 },
   handler: { ...USUAL, verdict: { kind: 'failing', fault: 'timeout' }, listedAs: 'none' },
-  rise: { ...USUAL, listedAs: 'from-evidence' },
+  rise: { ...USUAL, listedAs: 'from-evidence', addressesFrom: 'from-evidence' },
   rejected: { ...USUAL, listedAs: 'from-evidence' },
   caught: { ...USUAL, symptomKind: 'caught', listedAs: 'from-evidence' },
   dry: { ...USUAL, symptomKind: 'dry', verdict: { kind: 'failing', fault: 'dry-topic' }, listedAs: 'from-evidence' },
@@ -103,7 +126,7 @@ export const CAUSE_TRAITS = {
   },
   absent: USUAL,
   external: USUAL,
-  slow: { ...USUAL, priority: 10 },
+  slow: { ...USUAL, priority: 10, addressesFrom: 'from-evidence' },
 
   // These causes lie in the members of a service.
   crash: { ...USUAL, listedAs: 'members', priority: 1 },
@@ -133,12 +156,13 @@ export const CAUSE_TRAITS = {
 
 export type CauseKind = keyof typeof CAUSE_TRAITS;
 
-/**
- * Selects the kinds of cause that have the value `from-evidence` in the given column, and so need a rule of their own.
- */
-export type KindsFromEvidence<Trait extends 'verdict' | 'listedAs'> = {
-  [Kind in CauseKind]: (typeof CAUSE_TRAITS)[Kind][Trait] extends 'from-evidence' ? Kind : never;
+/** Selects the kinds of cause that have the given value in the given column. */
+type KindsWith<Trait extends keyof CauseTraits, Value> = {
+  [Kind in CauseKind]: (typeof CAUSE_TRAITS)[Kind] extends Record<Trait, Value> ? Kind : never;
 }[CauseKind];
+
+/** Selects the kinds of cause that need a rule of their own for the given column. */
+export type KindsFromEvidence<Trait extends keyof CauseTraits> = KindsWith<Trait, 'from-evidence'>;
 
 /** Gives the kinds of symptom that a kind of cause may have. */
 export type SymptomKindOf<Kind extends CauseKind> = (typeof CAUSE_TRAITS)[Kind] extends { symptomKind: infer Named }
@@ -146,3 +170,14 @@ export type SymptomKindOf<Kind extends CauseKind> = (typeof CAUSE_TRAITS)[Kind] 
   : Symptom['kind'];
 
 export const getTraits = ({ kind }: { readonly kind: CauseKind }): CauseTraits => CAUSE_TRAITS[kind];
+
+/** True if the cause has this value in this column. The compiler then knows the fields that all such causes have. */
+export const hasTrait = <
+  Cause extends { readonly kind: CauseKind },
+  Trait extends keyof CauseTraits,
+  const Value extends CauseTraits[Trait],
+>(
+  cause: Cause,
+  trait: Trait,
+  value: Value,
+): cause is Extract<Cause, { readonly kind: KindsWith<Trait, Value> }> => getTraits(cause)[trait] === value;

@@ -13,6 +13,7 @@ import {
 } from '@muster/reports';
 import type { Incident } from '../incidents/incidents.js';
 import type { Cause } from '../links/cause.js';
+import { hasTrait } from '../links/traits.js';
 import { filterByKind } from '../symptoms/symptom.js';
 import { ALIASES_MAX } from '../topology/identities.js';
 import type { Context, Topology } from '../topology/topology.js';
@@ -47,18 +48,19 @@ export const listDependencyKeys = (calls: readonly Calls[]): string[] =>
  * Lists the calls whose addresses stand for the blamed party. A cause that a service reports itself has no such calls.
  */
 function listCallsToSuspect(cause: Cause, topology: Topology): readonly Calls[] {
-  if (cause.kind === 'brokers' || cause.kind === 'virtual-hosts')
+  if (hasTrait(cause, 'addressesFrom', 'servers'))
     return cause.servers.flatMap((server) => listCallsToSuspect(server, topology));
-  if (cause.kind === 'dependency') return listCallsToFailingServer(cause.target, topology);
-  if (
-    cause.kind === 'callers' ||
-    cause.kind === 'connection' ||
-    cause.kind === 'unanswered' ||
-    cause.kind === 'error-answers'
-  )
+  if (hasTrait(cause, 'addressesFrom', 'failing-calls'))
     return cause.target.service === null ? [] : cause.target.failing;
-  if (cause.kind === 'slow') return listCallsToSingleServer(cause.breakdown.wait?.target, cause.key);
-  return cause.kind === 'rise' ? listCallsToSingleServer(cause.target, cause.key) : [];
+  if (!hasTrait(cause, 'addressesFrom', 'from-evidence')) return [];
+  switch (cause.kind) {
+    case 'dependency':
+      return listCallsToFailingServer(cause.target, topology);
+    case 'slow':
+      return listCallsToSingleServer(cause.breakdown.wait?.target, cause.key);
+    case 'rise':
+      return listCallsToSingleServer(cause.target, cause.key);
+  }
 }
 
 function listCallsToFailingServer({ calls, failing }: Target, topology: Topology): readonly Calls[] {

@@ -5,8 +5,11 @@
  */
 import { addressIn, isPrivateIp, isPrivateName } from '../addresses.js';
 import { sumBy } from '../failing.js';
-import { ALONE_FROM, CLEAR_SHARE, EXTERNAL_HOSTS_MIN, LAST_FAILURE_MS } from '../policy.js';
+import { ALONE_FROM, CLEAR_SHARE, EXTERNAL_HOSTS_MIN } from '../policy.js';
 import type { Series } from './series.js';
+
+/** A pod's address that has not been called for this long is taken to be gone, because a balancer uses all its pods. */
+const POD_GONE_MS = 600_000;
 
 export type IsExternal = (url: string) => boolean;
 
@@ -36,7 +39,7 @@ function mayBeExternal(url: string): boolean {
  * the addresses of pods that are gone pile up over the days.
  */
 const isUnusedPrivateIp = ({ name, usedAtMs }: Series, nowMs: number): boolean =>
-  nowMs - usedAtMs >= LAST_FAILURE_MS.until && isPrivateIp(name);
+  nowMs - usedAtMs >= POD_GONE_MS && isPrivateIp(name);
 
 /**
  * Lists the hosts that a route depends on. A route that calls only a few hosts depends on all of those hosts. A route

@@ -12,12 +12,11 @@ import { Outcomes } from '../outcomes/outcomes.js';
 import {
   ACCEPTED_AFTER_MS,
   ALONE_FROM,
+  COLD_START,
   HALF_LIFE_MS,
-  LEARNED_MS,
   LEVELS,
   OUTLIER_TIMES,
   SLOW_COUNT,
-  SLOW_FROM,
   SLOW_IDLE_MS,
   SLOW_INTERVALS,
   SLOW_LASTING_MS,
@@ -327,7 +326,7 @@ function judgeSlowdown({ level, lastedMs, sinceMs }: SlowWork, nowMs: number): F
  * open connections, so they must not be learned, even while there is no baseline yet to show that they are slow.
  */
 const isColdStart = ({ atMs, source, totals }: Sample): boolean =>
-  atMs - source.firstWorkMs < LEARNED_MS.drastic && totals.ms > SLOW_FROM.normal.moreMs * totals.n;
+  atMs - source.firstWorkMs < COLD_START.withinMs && totals.ms > COLD_START.meanMs * totals.n;
 
 function excludeFromLearning(judged: readonly Judged[]): void {
   for (const { sample } of judged) sample.isPending = false;

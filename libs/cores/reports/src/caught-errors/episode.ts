@@ -6,16 +6,7 @@ import type { CountedError } from '@muster/contracts';
 import { exceedsShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
-import {
-  CAUGHT,
-  CLEAR_SHARE,
-  GROWN_TIMES,
-  HALF_LIFE_MS,
-  HANDFUL,
-  HARM_ACCEPTED_AFTER_MS,
-  MANY_FAILURES,
-  PERIOD,
-} from '../policy.js';
+import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HANDFUL, HARM_ACCEPTED_AFTER_MS, MANY_FAILURES, PERIOD } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 /** Holds what was usual before an episode. */
@@ -73,8 +64,7 @@ export class Episode {
     const lastedMs = this.lifeCycle.lastedMs + added.ms;
     if (!this.isConvincing()) return lastedMs < doubtfulMsMax ? 'doubtful' : 'usual';
     if (!this.isOnTop()) return 'trouble';
-    // An episode of additional requests ends after a while, because the usual rate that it compares with grows stale.
-    return lastedMs < HALF_LIFE_MS.load ? 'doubtful' : 'usual';
+    return lastedMs < CAUGHT.onTopMs ? 'doubtful' : 'usual';
   }
 
   private isConvincing(): boolean {

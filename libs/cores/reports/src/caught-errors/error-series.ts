@@ -5,7 +5,7 @@
  */
 import type { CountedError, ErrorCount } from '@muster/contracts';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
-import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, LAST_FAILURE_MS, PERIOD, ROLLOUT_GAP_MS } from '../policy.js';
+import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, PERIOD } from '../policy.js';
 import { isRequest } from '../routes.js';
 import { Episode } from './episode.js';
 
@@ -28,6 +28,8 @@ interface Track {
 const KINDS_MAX = 16;
 /** Further members of a service are not followed. A fault that hits so many also shows on those that are. */
 const MEMBERS_MAX = 32;
+/** A member that has missed several reports in a row is taken to have been replaced, once its room is needed. */
+const REPLACED_MS = 30_000;
 
 /** The place of an error is no part of its identity, because every release moves lines. */
 export const identifyError = ({ source, name, code, operation }: CountedError): string =>
@@ -62,7 +64,7 @@ export class ErrorSeries {
   }
 
   isKnownFault(id: string, nowMs: number): boolean {
-    return this.latestFault?.id === id && nowMs - this.latestFault.atMs < ROLLOUT_GAP_MS;
+    return this.latestFault?.id === id && nowMs - this.latestFault.atMs < CAUGHT.knownMs;
   }
 
   /** Takes the report of one member. Returns true if a lasting error has just been accepted as usual. */
@@ -81,7 +83,7 @@ export class ErrorSeries {
   /** Forgets the members that have long reported nothing, and with them their episodes. */
   expire(nowMs: number): void {
     for (const [nodeId, { reportedAtMs }] of this.tracks)
-      if (nowMs - reportedAtMs > LAST_FAILURE_MS.until) this.tracks.delete(nodeId);
+      if (nowMs - reportedAtMs > CAUGHT.silentMs) this.tracks.delete(nodeId);
   }
 
   /** Returns true if an error has been accepted as usual. */
@@ -163,7 +165,7 @@ export class ErrorSeries {
     if (this.tracks.size >= MEMBERS_MAX) {
       // A member that has been replaced in a rollout makes room for its successor.
       const [oldestId, oldest] = [...this.tracks].reduce((a, b) => (b[1].reportedAtMs < a[1].reportedAtMs ? b : a));
-      if (sinceMs - oldest.reportedAtMs <= PERIOD.ms) return undefined;
+      if (sinceMs - oldest.reportedAtMs <= REPLACED_MS) return undefined;
       this.tracks.delete(oldestId);
     }
     const track = { reportedAtMs: sinceMs, load: { count: 0, ms: 0 }, episodes: new Map<string, Episode>() };

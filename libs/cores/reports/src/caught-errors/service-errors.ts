@@ -5,7 +5,7 @@
 import type { CountedError, ErrorCounts } from '@muster/contracts';
 import { sumBy } from '../failing.js';
 import type { Rejection } from '../losses/loss.js';
-import { CLEAR_SHARE, LAST_FAILURE_MS, SLOW_WINDOW } from '../policy.js';
+import { CAUGHT, CLEAR_SHARE } from '../policy.js';
 import type { Tally } from '../version-test.js';
 import { ErrorSeries, identifyError, type StoredErrorSeries } from './error-series.js';
 
@@ -35,6 +35,8 @@ interface Refusal {
 
 /** A further route or operation replaces one that has long been unused, and is otherwise not followed. */
 const SERIES_MAX = 256;
+/** A series may be replaced after this time without use. Even a quiet route is used more often. */
+const UNUSED_MS = 900_000;
 /** Only the latest reports of errors behind refusals are kept. */
 const REFUSALS_MAX = 256;
 /** An error from an earlier source says more, because the later ones often only wrap it or give it a status. */
@@ -79,14 +81,14 @@ export class ServiceErrors {
   expire(nowMs: number): void {
     for (const series of this.seriesByName.values()) series.expire(nowMs);
     for (const series of this.unusual) if (!series.hasEpisodes) this.unusual.delete(series);
-    this.refusals = this.refusals.filter(({ atMs }) => nowMs - atMs < SLOW_WINDOW.ms);
+    this.refusals = this.refusals.filter(({ atMs }) => nowMs - atMs < CAUGHT.refusalsMs);
   }
 
   listCaught(nowMs: number): CaughtError[] {
     const caught: CaughtError[] = [];
     for (const series of this.unusual)
       for (const [nodeId, { episodes, reportedAtMs }] of series.tracks) {
-        if (nowMs - reportedAtMs > LAST_FAILURE_MS.until) continue;
+        if (nowMs - reportedAtMs > CAUGHT.silentMs) continue;
         for (const [id, { error, total, before, sinceMs, lifeCycle }] of episodes) {
           const figures = { tally: { ...total }, usualShare: before.share, sinceMs };
           const isKnownFault = series.isKnownFault(id, nowMs);
@@ -114,7 +116,7 @@ export class ServiceErrors {
     { rejected, sinceMs }: Rejection,
     nowMs: number,
   ): CountedError | undefined {
-    const recentMs = Math.min(sinceMs, SLOW_WINDOW.ms);
+    const recentMs = Math.min(sinceMs, CAUGHT.refusalsMs);
     const recent = this.refusals.filter(({ atMs }) => nowMs - atMs < recentMs);
     // In a large service, the kept reports cover only the last seconds.
     const coveredMs = recent.length < REFUSALS_MAX ? recentMs : nowMs - (recent[0]?.atMs ?? nowMs);
@@ -139,7 +141,7 @@ export class ServiceErrors {
     if (known !== undefined) return known;
     if (seriesByName.size >= SERIES_MAX) {
       const [oldestName, oldest] = [...seriesByName].reduce((a, b) => (b[1].usedAtMs < a[1].usedAtMs ? b : a));
-      if (nowMs - oldest.usedAtMs < SLOW_WINDOW.quietMs) return undefined;
+      if (nowMs - oldest.usedAtMs < UNUSED_MS) return undefined;
       seriesByName.delete(oldestName);
       this.unusual.delete(oldest);
     }
