@@ -147,35 +147,44 @@ export const LATELY = { count: 100, halfLifeMs: 30_000, doublingMs: 2_400_000 };
  * - `share`: a smaller loss cannot be told from the drift of the traffic.
  * - `familiarShare`: this larger loss is needed if such answers have not even doubled, because their usual share drifts.
  * - `partMs`: the loss of a part must last this long. One of nearly all work must last `VANISHED.successesMs`.
- * - `spreadMs`: a whole service must lose a part for this long, because a dip on one route and a scanner on another
- *   look the same in its totals.
+ * - `doubtfulMs`: a loss below `familiarShare`, and any part of a whole service, must last this long. A short dip in
+ *   the traffic beside a scanner looks the same.
  * - `evidence`: this log-likelihood ratio decides between replaced work and additional requests. It is lower than
  *   `UNLIKELY`, because it is computed only after the rejections have risen beyond chance.
  * - `certainFrom`: below this ratio the loss is doubtful, and so only a warning.
  * - `onsetFrom`: this ratio moves the onset to a later rise. It is low, because a mistake only delays the verdict.
  * - `retriesMax`: clients that try again multiply each lost request by up to this factor.
  * - `additionalMs`: rejections of additional requests are learned as usual after this time, which outlasts a burst.
+ * - `sameRate`: rejections whose rate stays within this share are still those of the same additional requests.
+ * - `heldMs`: rejections that have not grown beyond chance within this time are usual.
  */
 export const REPLACED = {
   count: 20,
   share: 0.08,
   familiarShare: 0.2,
   partMs: 30_000,
-  spreadMs: 55_000,
+  doubtfulMs: 55_000,
   evidence: 4,
   certainFrom: 8,
   onsetFrom: 6,
   retriesMax: 5,
   additionalMs: 300_000,
+  sameRate: 0.2,
+  heldMs: 1_800_000,
 };
 /**
  * These values decide when a route or handler is no longer used, while the rest of its service is.
- * - `companyShare`: the rest must usually have this share of its work, so that a monitor alone proves no demand.
+ * - `company`: the rest must usually have this share of its work or this rate, so that a monitor proves no demand.
  * - `lastingMs`: the gap must last this long. Any other trouble that has stopped the demand shows sooner.
  * - `longestMs`: a gap that has proved nothing within this time is a quiet time.
  * - `movedMs`: after this time, work that another route has taken over counts as moved for good.
  */
-export const UNUSED = { companyShare: 0.1, lastingMs: 75_000, longestMs: 1_800_000, movedMs: 300_000 };
+export const UNUSED = {
+  company: { share: 0.1, perMs: 0.001 },
+  lastingMs: 75_000,
+  longestMs: 300_000,
+  movedMs: 300_000,
+};
 /**
  * A service that calls at least this many hosts is assumed to take them from its data, as with the webhooks of
  * customers, because no source code names so many hosts for one purpose. This is also the largest number of hosts that
@@ -454,3 +463,5 @@ export const WORSE_SHARE = { times: 2, more: 0.25 };
  * - `watchedMs`: a topic is new only if the service had been watched for this long, which shows its regular topics.
  */
 export const AT_ONSET = { beforeMs: 60_000, afterMs: 20_000, watchedMs: 120_000 };
+/** An outage stays one until its share has fallen to this part of the limit, so that its page does not come and go. */
+export const OUTAGE_KEPT = 0.8;

@@ -6,7 +6,8 @@ import {
   filterByKind,
   type Symptom,
 } from '../symptoms/symptom.js';
-import { beganTogether } from './by-outcomes.js';
+import type { Context } from '../topology/topology.js';
+import { beganTogether, excludeCycles } from './by-outcomes.js';
 import type { Graph } from './graph.js';
 
 const failsForWork = ({ isFailing, calls }: CallsSymptom): boolean =>
@@ -20,7 +21,7 @@ const findFailingCalls = (symptom: Symptom, graph: Graph): CallsSymptom[] =>
       graph.listDirectEffects(calls).some((effect) => effect.kind === 'caught' && beganTogether(symptom, effect)),
   );
 
-export function explainCaughtErrors(graph: Graph): void {
+export function explainCaughtErrors(graph: Graph, context: Context): void {
   for (const symptom of graph.listUnlinked('caught'))
     if (symptom.caught.counted.isCallFailure) graph.link(symptom, findFailedCall(symptom, graph), 'same-work');
   for (const symptom of graph.listUnlinked('caught').filter(({ isMaterial }) => isMaterial)) {
@@ -29,7 +30,16 @@ export function explainCaughtErrors(graph: Graph): void {
     // Before Node 24, an agent cannot tell that a logged error is about a call that has failed.
     else if (counted.via === undefined && counted.source !== 'file')
       graph.link(symptom, findFailingCalls(symptom, graph), 'inferred');
+    if (graph.isUnlinked(symptom)) graph.link(symptom, findRejectingCallees(symptom, graph, context), 'inferred');
   }
+}
+
+/** An error reply is no failed call, but the caller that hides it behind a success catches it as an error. */
+function findRejectingCallees(caught: CaughtSymptom, graph: Graph, { topology }: Context): Symptom[] {
+  const rejections = filterByKind('rejected', graph.symptoms).filter(
+    (rejection) => beganTogether(caught, rejection) && topology.listUsualCallers(rejection.service).has(caught.key),
+  );
+  return excludeCycles(caught, rejections, graph);
 }
 
 /** Returns the symptoms of the failed call that the work has caught, at the server or inside the process. */

@@ -3,6 +3,7 @@ import {
   addressIn,
   type Calls,
   CLEAR_SHARE,
+  computeTallyShare,
   countAbove,
   HANDFUL,
   isBroker,
@@ -33,6 +34,7 @@ import {
   type WorkSymptom,
 } from '../symptoms/symptom.js';
 import { isPeer, isServing } from '../topology/members.js';
+import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
 import { measureFailedShares } from './failed-share.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
@@ -49,12 +51,17 @@ const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
 };
 
 /** Returns the worst harm that the symptoms show. All symptoms must have the given key. */
-export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context): Harm {
+export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context, wasCritical: boolean): Harm {
   const shares = measureFailedShares(key, symptoms, context);
   const harms = omitNoticedWrites(symptoms).map((symptom): Harm => {
-    if (symptom.kind === 'rejected') return assessRejection(symptom, context.facts);
+    if (symptom.kind === 'rejected') return assessRejection(symptom, context.facts, wasCritical);
     const kind = assessSymptom(symptom, context.facts);
-    return { key, kind, ...(symptom.kind === 'unused' && { route: symptom.route }), lostShare: findLostShare(symptom) };
+    return {
+      key,
+      kind,
+      ...(symptom.kind === 'unused' && { route: symptom.route }),
+      lostShare: findLostShare(symptom, context.facts),
+    };
   });
   for (const routeSymptoms of Map.groupBy(filterByKind('work', symptoms), (work) => work.route).values())
     harms.push(assessRoute(routeSymptoms));
@@ -67,8 +74,13 @@ export function assessHarm(key: string, symptoms: readonly Symptom[], context: C
 }
 
 /** Returns the share of good work that a symptom shows to be lost over a longer time. */
-function findLostShare(symptom: Symptom): number {
+function findLostShare(symptom: Symptom, facts: Facts): number {
   if (!symptom.isMaterial) return 0;
+  // Work that meets a new error since a release has probably not ended as it should.
+  if (symptom.kind === 'caught')
+    return findRolloutAtOnset(symptom.service.name, [symptom.member], [symptom], facts)
+      ? computeTallyShare(symptom.caught.tally)
+      : 0;
   if (symptom.kind === 'rise') return symptom.rise.steadyShare;
   if (symptom.kind === 'dry') return symptom.dry.share;
   if (symptom.kind === 'unused') return symptom.loss.share;

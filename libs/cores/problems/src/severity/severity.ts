@@ -79,7 +79,8 @@ function findWorstRating(ratingsByKey: ReadonlyMap<string, Rating>, incidentKey:
 function rateSufferers(causes: readonly Cause[], symptoms: readonly Symptom[], context: Context): Map<string, Rating> {
   const symptomsByKey = Map.groupBy(symptoms, ({ key }) => key);
   const harms = new Map<string, Harm>();
-  for (const [key, symptomsOfKey] of symptomsByKey) harms.set(key, assessHarm(key, symptomsOfKey, context));
+  for (const [key, symptomsOfKey] of symptomsByKey)
+    harms.set(key, assessHarm(key, symptomsOfKey, context, wasCritical(key, context)));
   for (const presumed of listPresumedHarms(causes, symptoms, context)) {
     const known = harms.get(presumed.key);
     harms.set(presumed.key, { ...known, ...findWorstHarm([known ?? presumed, presumed], presumed.key) });
@@ -91,6 +92,11 @@ function rateSufferers(causes: readonly Cause[], symptoms: readonly Symptom[], c
   }
   return ratings;
 }
+
+const wasCritical = (key: string, { past }: Context): boolean =>
+  past.problems.some((problem) =>
+    [problem, ...(problem.affected ?? [])].some((party) => party.key === key && isPage(party.severity)),
+  );
 
 function listPresumedHarms(causes: readonly Cause[], symptoms: readonly Symptom[], context: Context): Harm[] {
   const harms = causes.flatMap((cause) => presumeHarms(cause, symptoms, context));

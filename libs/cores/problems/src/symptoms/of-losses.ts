@@ -10,9 +10,9 @@ import {
   isOverflow,
   isRequest,
   type Loss,
+  OUTAGE_SHARE,
   type Outcomes,
   sumBy,
-  VANISHED,
 } from '@muster/reports';
 import { isUnplanned } from '../input/errors.js';
 import { getFreshReport, convertToUnixMs, type Facts } from '../input/facts.js';
@@ -87,7 +87,7 @@ function combineRejections(
     shareOfService: explainsAll ? shareOfService : 0,
   }));
   // If one route has the loss of a part of the service, that route says it better.
-  const isOfOneRoute = routeCount === 1 && shareOfService < 1 - VANISHED.share;
+  const isOfOneRoute = routeCount === 1 && shareOfService < OUTAGE_SHARE;
   return ofAll === undefined || isOfOneRoute ? symptoms : [{ ...ofAll, routeCount }, ...symptoms];
 }
 

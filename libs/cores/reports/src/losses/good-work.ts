@@ -114,7 +114,7 @@ export class GoodWork implements Sibling {
 
   private get rejectionRules(): RejectionRules {
     return {
-      partMs: this.company === undefined ? REPLACED.spreadMs : REPLACED.partMs,
+      partMs: this.company === undefined ? REPLACED.doubtfulMs : REPLACED.partMs,
       hasMoved: (lostPerMs) => this.hasMoved(lostPerMs),
       areAdditional: (rejectedPerMs) => this.additionalPerMs >= rejectedPerMs / 2,
     };
@@ -128,10 +128,20 @@ export class GoodWork implements Sibling {
     this.quietMs = good > 0 ? 0 : this.quietMs + step.ms;
     if (company === undefined) return;
     this.steadiness ??= createSteadiness(company.workedMs <= DRY.steadyMs && this.watchedMs === step.ms);
-    if (step.ofService > 0) this.unusedMs += step.ms;
-    if (countEnded(step) === 0) return;
-    if (!this.absence.isOpen) this.steadiness.longestGapMs = Math.max(this.steadiness.longestGapMs, this.unusedMs);
+    if (countEnded(step) === 0) {
+      if (step.ofService > 0) this.unusedMs += step.ms;
+      return;
+    }
+    if (!this.absence.isOpen) this.notePause(this.steadiness, step.ms);
     this.unusedMs = 0;
+  }
+
+  private notePause(steadiness: Steadiness, stepMs: number): void {
+    steadiness.longestGapMs = Math.max(steadiness.longestGapMs, this.unusedMs);
+    // The pause is capped, because a very long one was an outage or a night, and must not delay the next detection.
+    const pauseMs = Math.min(this.unusedMs, VANISHED.replacedWithinMs / 2);
+    const keptShare = computeKeptShare(this.unusedMs + stepMs, HALF_LIFE_MS.load);
+    this.longestPauseMs = Math.max(pauseMs, keptShare * this.longestPauseMs);
   }
 
   /** Decides why the work is missing: it is rejected before its route, it has stopped, or the traffic has fallen. */
@@ -166,7 +176,8 @@ export class GoodWork implements Sibling {
     if (steadiness === undefined || steadiness.unprovenMs > 0) return 'usual';
     const usualOthers = ((usual.lately.ofService - usual.countGood(usual.lately)) * ms) / usual.lately.ms;
     const others = gap.ofService - usual.countGood(gap);
-    const hasCompany = usualOthers >= UNUSED.companyShare * expected && others >= usualOthers / 2;
+    const hasCompany =
+      usualOthers >= Math.min(UNUSED.company.share * expected, UNUSED.company.perMs * ms) && others >= usualOthers / 2;
     const least = Math.min(expected, expectBeside(steadiness, others));
     // Work that had been falling already has been moved or given up by degrees.
     const wasFalling = expected < (countEnded(usual.counts) * ms) / usual.counts.ms / 2;
@@ -239,8 +250,6 @@ export class GoodWork implements Sibling {
     const good = usual.countGood(answers);
     if (answers.failed > good && isFarBelow(good, usual.expectGood(answers.ms))) return;
     usual.learn(answers);
-    const pauseMs = Math.min(answers.ms, VANISHED.replacedWithinMs / 2);
-    this.longestPauseMs = Math.max(pauseMs, this.longestPauseMs * computeKeptShare(answers.ms, HALF_LIFE_MS.load));
     if (steadiness !== undefined && countEnded(answers) > 0) learnUse(steadiness, usual.lately, answers.ms);
   }
 }

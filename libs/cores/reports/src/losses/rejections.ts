@@ -42,6 +42,8 @@ export class Rejections {
   private sinceRejectionMs = 0;
   /** This is the time for which the rejections have been those of additional requests. */
   private additionalMs = 0;
+  /** These were their rate and their share when they were first found to be so. */
+  private additional = { perMs: 0, share: 0 };
   /** These stay true until the loss ends, because the usual rate that they rest on grows stale. */
   private wasTotal = false;
   private isCertain = false;
@@ -130,17 +132,27 @@ export class Rejections {
     const { held, usual } = this;
     if (computeRejectedShare(held, usual) < REPLACED.share) return this.endAsUsual();
     if (this.hasStopped(REPLACED.share)) return 'explained';
-    if (held.ms >= UNUSED.longestMs && !replacement.hasGrown) return this.endAsUsual();
+    if (held.ms >= REPLACED.heldMs && !replacement.hasGrown) return this.endAsUsual();
     // This is asked from the start, because the answer takes some time.
     const mayHaveMoved = replacement.hasGrown && this.isRedirect && this.rules.hasMoved(replacement.rejected / held.ms);
     if (mayHaveMoved) return held.ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
     if (held.ms < VANISHED.successesMs) return 'doubtful';
-    if (!replacement.isTotal && this.rules.areAdditional(replacement.rejected / held.ms)) return this.restartTest();
+    // Rejections that replace good work keep their share when the traffic changes. Those of a scanner keep their rate.
+    const isInDip = this.hasSameRate() && this.share >= (1 + REPLACED.sameRate) * this.additional.share;
+    const isKnownAsAdditional = isInDip || this.rules.areAdditional(replacement.rejected / held.ms);
+    if (isKnownAsAdditional && !replacement.isTotal) return this.restartTest();
     // Each new start of the test is a further chance for a false alarm, so each takes more evidence.
     const evidenceMin = REPLACED.evidence + Math.log(1 + this.additionalMs / REPLACED.partMs);
     const isReplaced = replacement.isTotal || replacement.isRetried || replacement.evidence >= evidenceMin;
     if (isReplaced && replacement.hasGrown && this.isStillReplaced()) return this.judgeSize(replacement);
     return this.judgeAsAdditional(replacement);
+  }
+
+  private hasSameRate(): boolean {
+    const { held, usual } = this;
+    const expected = this.additional.perMs * held.ms;
+    const isSteady = Math.abs(usual.countRejected(held) - expected) <= REPLACED.sameRate * expected;
+    return this.additionalMs > 0 && isSteady;
   }
 
   /** The end of a burst also lowers the good work, but the latest answers then show additional requests. */
@@ -150,8 +162,15 @@ export class Rejections {
     return rejected > 0 && (isTotal || isRetried || evidence > 0 || this.usual.countGood(latest) === 0);
   }
 
-  private judgeSize({ rejected, isTotal }: Replacement): Finding {
-    const hasLasted = isTotal || this.held.ms >= this.rules.partMs;
+  private judgeSize({ rejected, isTotal, variation }: Replacement): Finding {
+    const { held, stretch, usual } = this;
+    const isWithinVariation = this.share < Math.min(REPLACED.familiarShare, 2 * variation);
+    if (isWithinVariation) return held.ms < REPLACED.additionalMs ? 'doubtful' : this.restartTest();
+    // The first answers may be from before the onset, so those since the last change may show a total loss sooner.
+    const latest = stretch.sumLatest(VANISHED.successesMs, 0);
+    const isTotalLately = latest.ms >= VANISHED.successesMs && weighReplacement(latest, usual).isTotal;
+    const partMs = this.share < REPLACED.familiarShare ? REPLACED.doubtfulMs : this.rules.partMs;
+    const hasLasted = isTotal || isTotalLately || held.ms >= partMs;
     return hasLasted && Math.round(rejected) >= REPLACED.count ? 'trouble' : 'doubtful';
   }
 
@@ -164,7 +183,9 @@ export class Rejections {
 
   /** The test starts again, because a burst of traffic at the onset makes a real loss look like additional requests. */
   private restartTest(): Finding {
-    this.additionalMs += this.held.ms;
+    const { held, usual } = this;
+    if (!this.hasSameRate()) this.additional = { perMs: usual.countRejected(held) / held.ms, share: this.share };
+    this.additionalMs += held.ms;
     return this.additionalMs < REPLACED.additionalMs ? 'explained' : 'usual';
   }
 

@@ -21,6 +21,8 @@ export interface Replacement {
   readonly isRetried: boolean;
   /** This log-likelihood ratio is positive for replaced work, and negative for additional requests. */
   readonly evidence: number;
+  /** The expectations differ by this share, because the traffic has lately varied by that much. */
+  readonly variation: number;
 }
 
 export const tallyRejections = (counts: AnswerCounts, usual: UsualAnswers): Tally => ({
@@ -62,6 +64,7 @@ export function weighReplacement(answers: Answers, usual: UsualAnswers): Replace
     hasGrown: hasGrown(answers, share, usual),
     isTotal: hasVanished(served, least) && countAddedRejections(answers, usual) >= least / 2,
     isRetried: hasFallen && rejected > 2 * missing && rejected <= REPLACED.retriesMax * missing,
+    variation: 1 - least / Math.max(...expectations),
     evidence: (explainsFall ? 1 : -1) * findBestFit(served) - findBestFit(served + rejected),
   };
 }

@@ -41,7 +41,7 @@ export class Takeover {
       return { good: sibling.goodTotal - goodTotal, expected: perMs * ms };
     });
     const gainOfNew = sumBy(changes, ({ good, expected }) => (expected < 1 ? good : 0));
-    if (gainOfNew >= lost / 3) return 'new';
+    if (gainOfNew >= lost / 5) return 'new';
     // A burst on a known route is no takeover, unless it is about as large as the loss.
     const hasTakenOver = ({ good, expected }: (typeof changes)[number]): boolean =>
       good - expected >= lost / 2 && good - expected <= 2 * lost && computeMisfit(good, expected) >= REPLACED.evidence;
