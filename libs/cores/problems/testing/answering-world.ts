@@ -3,7 +3,11 @@ import type { Failures, Histogram, Results } from '@muster/contracts';
 import { World } from './world.js';
 
 /** Maps each HTTP status to the number of answers per second that have this status. */
-export type Rates = Record<number, number> & { failure?: Partial<Failures> };
+export type Rates = Record<number, number> & {
+  failure?: Partial<Failures>;
+  /** A failed call takes this long. All other calls take 1 ms. */
+  failedMs?: number;
+};
 
 /** The name for requests that reach no route. */
 export const NO_ROUTE = '';
@@ -45,8 +49,8 @@ class Counter {
 export class AnsweringWorld extends World {
   /** The current rates of answers, by the name of the service and then by route or call target. */
   readonly rates: Record<string, Record<string, Rates>> = {};
-  /** Gives further results that all members report in that second. */
-  moreResults: (second: number) => Partial<Results> = () => ({});
+  /** Gives further results that the member of a service reports in that second. */
+  moreResults: (second: number, service: string) => Partial<Results> = () => ({});
   private readonly counters = new Map<string, Counter>();
   private second = 0;
   private seed = 1;
@@ -76,21 +80,22 @@ export class AnsweringWorld extends World {
   private resultsOf(service: string, seconds: number): Results {
     const totals = { count: 0, failed: 0, redirected: 0, refused: 0, unmatched: 0 };
     const lists: Required<Pick<Results, 'routes' | 'calls' | 'durations'>> = { routes: [], calls: [], durations: [] };
-    for (const [name, { failure, ...rates }] of Object.entries(this.rates[service]!)) {
+    for (const [name, { failure, failedMs = 1, ...rates }] of Object.entries(this.rates[service]!)) {
       const counter = this.counters.get(service + name) ?? new Counter();
       this.counters.set(service + name, counter);
       this.arrive(counter, Object.entries(rates), seconds);
       const { n, failures } = counter.window(this.second, failure);
       if (name === NO_ROUTE) totals.unmatched = counter.totals.count;
       else if (this.second % 5 < seconds) lists.durations.push(counter.histogram(name));
-      if (name.includes('://')) lists.calls.push({ to: name, n, ms: 1, failures });
+      const ms = 1 + ((failedMs - 1) * (failures?.failed ?? 0)) / Math.max(1, n);
+      if (name.includes('://')) lists.calls.push({ to: name, n, ms, failures });
       else {
         for (const field of ['count', 'failed', 'redirected', 'refused'] as const)
           totals[field] += counter.totals[field];
         if (failures) lists.routes.push({ route: name, n, failures });
       }
     }
-    return { ...totals, ...lists, ...this.moreResults(this.second) };
+    return { ...totals, ...lists, ...this.moreResults(this.second, service) };
   }
 
   /** Adds requests that arrive as a Poisson process. The random numbers come from Park and Miller's generator. */

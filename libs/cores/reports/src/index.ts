@@ -78,13 +78,14 @@ export {
   measureTroubleMs,
   sumBy,
   WINDOW_MS,
+  type Judging,
   keepCallsToSameServers,
 } from './failing.js';
 export { classifyFailure, isConnectionLost, containsFailureMessage } from './legacy.js';
 export type { Loss, Rejection } from './losses/loss.js';
 export { computeGrownShare } from './learning/chance.js';
 export type { Rise } from './outcomes/failure-share.js';
-export { exceedsCount } from './learning/chance.js';
+export { exceedsCount, haveOtherShares, isMostBeyondChance } from './learning/chance.js';
 export { computeTallyShare } from './outcomes/plateau.js';
 export { type Outcomes } from './outcomes/outcomes.js';
 export type { LostTraffic } from './losses/traffic.js';

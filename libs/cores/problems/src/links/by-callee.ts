@@ -10,6 +10,7 @@ import {
   CLEAR_SHARE,
   FAILURES_MIN,
   HANDFUL,
+  isAwaitedHandler,
   isDestination,
   isHandler,
   MINOR_SHARE,
@@ -36,7 +37,7 @@ const MISSING_MEMBER_KINDS: readonly Symptom['kind'][] = ['crash', 'shortage', '
 const isSentThroughBroker = ({ calls }: CallsSymptom): boolean => calls.some(({ to }) => isDestination(to));
 const countBadCalls = ({ failed, slow }: CallsSymptom): number => failed + slow;
 
-export function explainByCallee(graph: Graph, { topology }: Context): void {
+export function explainByCallee(graph: Graph, { topology, past }: Context): void {
   const stoppedGroups = filterByKind('group', graph.symptoms).filter(
     ({ condition }) => condition !== 'lags' && condition !== 'unfed',
   );
@@ -44,8 +45,21 @@ export function explainByCallee(graph: Graph, { topology }: Context): void {
     if (target.service === null) continue;
     const callee = topology.getService(target.service);
     const groups = stoppedGroups.filter(({ group }) => topology.findConsumer(group) === callee);
-    for (const calls of callers) graph.link(calls, findCalleeTrouble(calls, callers, callee, graph, groups), 'call');
+    for (const calls of callers) {
+      const trouble = findCalleeTrouble(calls, callers, callee, graph, groups);
+      // A slowdown counts only once it has a problem, because the first figures of a new one often mislead.
+      const mayBeSlow = trouble.length === 0 && past.slow.has(callee.key);
+      graph.link(calls, mayBeSlow ? findSlowHandlers(calls, callee, graph) : trouble, 'call');
+    }
   }
+}
+
+/** Messages queue up behind a slow handler, so their senders time out although no single message takes that long. */
+function findSlowHandlers(calls: CallsSymptom, callee: Service, graph: Graph): Symptom[] {
+  if (!isSentThroughBroker(calls) || !calls.isWaiting) return [];
+  return filterByKind('slow', graph.listSymptomsAt(callee.key)).filter(
+    (slow) => !graph.isUnlinked(slow) && isAwaitedHandler(slow.work?.name ?? ''),
+  );
 }
 
 /**

@@ -3,7 +3,9 @@ import {
   computeTallyShare,
   exceedsCount,
   HANDFUL,
+  haveOtherShares,
   isInTotals,
+  isMostBeyondChance,
   MANY_FAILURES,
   ORDINARY_SHARE,
   sumBy,
@@ -28,6 +30,18 @@ export function measureFailedShares(key: string, symptoms: readonly Symptom[], c
   if (recent !== undefined) return recent.failedShare ? recent : {};
   const failedShare = measureRisenShare(filterByKind('rise', symptoms), context.facts);
   return failedShare ? { failedShare } : {};
+}
+
+/**
+ * Returns the share of a route's work that fails. In a single window, chance can turn a third of a few requests into
+ * most of them. So a longer count that shows less prevails, unless the window differs from it, or from a half, by more
+ * than chance. A count that does not hold more failures than the window has not seen this trouble yet.
+ */
+export function estimateRouteShare(inWindow: Tally, sinceChange: Tally | undefined): number {
+  const ofWindow = computeTallyShare(inWindow);
+  if (ofWindow <= 1 / 2 || sinceChange === undefined || sinceChange.failed <= inWindow.failed) return ofWindow;
+  const isProven = isMostBeyondChance(inWindow) || haveOtherShares(inWindow, sinceChange);
+  return isProven ? ofWindow : Math.min(ofWindow, computeTallyShare(sinceChange));
 }
 
 const countFailedRequests = (routes: readonly Pick<WorkSymptom, 'route' | 'failures'>[]): number =>

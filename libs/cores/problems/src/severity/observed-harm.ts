@@ -36,7 +36,7 @@ import {
 import { isPeer, isServing } from '../topology/members.js';
 import { findRolloutAtOnset } from '../topology/rollouts.js';
 import { COORDINATOR, type Context, type Service } from '../topology/topology.js';
-import { measureFailedShares } from './failed-share.js';
+import { estimateRouteShare, measureFailedShares } from './failed-share.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
 import { isOutage } from './lost-work.js';
 import { assessRejection } from './rejected-work.js';
@@ -100,14 +100,14 @@ function omitNoticedWrites(symptoms: readonly Symptom[]): readonly Symptom[] {
 
 /** Returns the harm that one failing route does. `symptoms` holds the symptoms of that route on all members. */
 function assessRoute(symptoms: readonly WorkSymptom[]): Harm {
-  const { key, route, total, isOnTop } = symptoms[0] as WorkSymptom;
+  const { key, route, total, sinceChange, isOnTop } = symptoms[0] as WorkSymptom;
   // No good work is lost if as many requests succeed as usual. Only extra requests fail then, such as one client's retries.
   if (isOnTop) return { key, route, kind: 'some-fail' };
   if (isHandler(route) && symptoms.some(({ isStuck }) => isStuck))
     return { key, route, kind: 'consumers-stopped', lostShare: 1 };
   // For a scheduled job only recent failures count, because its streak of failures can grow over days.
   const count = isJob(route) ? sumBy(symptoms, ({ failures }) => failures.failed) : countRouteFailures(symptoms);
-  const ofSeries = count / Math.max(1, count, total);
+  const ofSeries = estimateRouteShare({ failed: count, count: Math.max(1, count, total) }, sinceChange);
   const kind = isOutage({ count, isFailure: true, ofSeries }) ? 'route-fails' : 'some-fail';
   return { key, route, kind, lostShare: count < HANDFUL ? 0 : ofSeries };
 }

@@ -2,10 +2,17 @@
  * Decides what users suffer from failing calls in ways that count as no failed request: the service answers with 4xx,
  * its messages get no reply, or Muster does not observe its requests at all.
  */
-import { type Calls, isDestination, isInTotals, sumBy, WINDOW_MS } from '@muster/reports';
-import { hasWaited } from '../input/errors.js';
+import {
+  type Calls,
+  computeTallyShare,
+  FAILURES_MIN,
+  HANDFUL,
+  isInTotals,
+  isMostBeyondChance,
+  sumBy,
+  WINDOW_MS,
+} from '@muster/reports';
 import { type Facts, getFreshReport } from '../input/facts.js';
-import { countRecentFailures } from '../symptoms/of-calls.js';
 import { tallyRequests } from '../symptoms/of-work.js';
 import type { CallsSymptom } from '../symptoms/symptom.js';
 import { isObserved } from '../topology/topology.js';
@@ -23,8 +30,10 @@ export function assessUnfailedWork(symptom: CallsSymptom, facts: Facts): Harm[] 
   const { key, service, target, calls, isFailing } = symptom;
   if (!isObserved(service, facts)) return [{ kind: 'not-known', key }];
   const madeForWork = calls.filter(({ isBackground }) => !isBackground);
-  if (!isFailing || madeForWork.length === 0) return [];
+  if (madeForWork.length === 0 || (!isFailing && symptom.missingReplies.length === 0)) return [];
   const requestCount = tallyRequests(service.expected, facts).count;
+  const ofReplies = assessMissingReplies(symptom, requestCount);
+  if (!isFailing) return ofReplies;
   const byRoute = Map.groupBy(
     madeForWork.flatMap((report) => listRefusals(report, facts)),
     ({ route }) => route,
@@ -39,27 +48,22 @@ export function assessUnfailedWork(symptom: CallsSymptom, facts: Facts): Harm[] 
     return { kind: pages ? 'requests-rejected' : 'some-refused', key, route, lostShare: ofSeries };
   });
   if (mayRefuseOnFailure(madeForWork, facts)) harms.push({ kind: 'some-refused', key });
-  return [...harms, ...assessMissingReplies(symptom, madeForWork, requestCount)];
+  return [...harms, ...ofReplies];
 }
 
 /** A message that awaits a reply and gets none is failed work, whatever its sender makes of that. */
-function assessMissingReplies(
-  { key, count: sentCount }: CallsSymptom,
-  calls: readonly Calls[],
-  requestCount: number,
-): Harm[] {
-  const countUnanswered = (report: Calls): number =>
-    (report.overdue ?? 0) + (report.failures && hasWaited(report.failures) ? countRecentFailures(report) : 0);
-  const count = sumBy(calls, (report) => (isDestination(report.to) ? countUnanswered(report) : 0));
-  if (count === 0) return [];
-  const ofSeries = count / Math.max(count, sentCount);
-  const pages = isOutage({
-    count,
-    isFailure: true,
-    ofSeries,
-    ofService: count / Math.max(count, sentCount, requestCount),
+function assessMissingReplies({ key, count: sentCount, missingReplies }: CallsSymptom, requestCount: number): Harm[] {
+  const count = sumBy(missingReplies, ({ failed }) => failed);
+  if (count < FAILURES_MIN && !missingReplies.some(({ isFailing }) => isFailing)) return [];
+  const ofService = count / Math.max(count, sentCount, requestCount);
+  const isOutageOfService = isOutage({ count, isFailure: true, ofService });
+  return missingReplies.map((missing): Harm => {
+    const ofSeries = computeTallyShare(missing);
+    // In a single window, chance can turn a third of a few messages into most of them.
+    const isInDoubt = !isMostBeyondChance(missing) && missing.mostlyForMs < WINDOW_MS;
+    const pages = isOutageOfService || isOutage({ count: missing.failed, isFailure: true, ofSeries, isInDoubt });
+    return { kind: pages ? 'replies-missing' : 'some-fail', key, lostShare: missing.failed < HANDFUL ? 0 : ofSeries };
   });
-  return [{ kind: pages ? 'replies-missing' : 'some-fail', key, lostShare: ofSeries }];
 }
 
 /** Lists the routes whose requests the agent has seen to meet the error of these calls, and to end in 4xx. */

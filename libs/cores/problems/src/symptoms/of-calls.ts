@@ -23,6 +23,7 @@ import {
 import { hasWaited } from '../input/errors.js';
 import { type Facts, getFreshReport, convertToUnixMs } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
+import { findMissingReplies } from './of-replies.js';
 import type { CallsSymptom, ClientSymptom, DependencySymptom, Symptom } from './symptom.js';
 
 /**
@@ -90,7 +91,8 @@ function findDependencySymptoms(callSymptoms: readonly CallsSymptom[], { facts, 
 /**
  * Returns one symptom for each service whose calls to the target fail or wait. A service's calls to itself are ignored.
  */
-function findCallerSymptoms(target: Target, { facts, topology }: Context): CallsSymptom[] {
+function findCallerSymptoms(target: Target, context: Context): CallsSymptom[] {
+  const { facts, topology } = context;
   const reports = target.calls.concat(target.excused);
   const failing = new Set(target.failing);
   const isTroubled = (report: Calls): boolean =>
@@ -99,6 +101,7 @@ function findCallerSymptoms(target: Target, { facts, topology }: Context): Calls
   troubledByService.delete(target.service ?? '');
   if (troubledByService.size === 0) return [];
 
+  const excused = new Set(target.excused);
   const reportsByService = Map.groupBy(reports, ({ from }) => from.service);
   return Array.from(troubledByService, ([name, calls]): CallsSymptom => {
     const service = topology.getService(name);
@@ -107,7 +110,10 @@ function findCallerSymptoms(target: Target, { facts, topology }: Context): Calls
     const count = Math.max(failed, sumBy(reportsByService.get(name) ?? [], countCalls));
     const waitedCount = slow + sumBy(calls, countTimedOutCalls);
     const isBlocking = calls.some((report) => blocksHandler(report, facts));
-    const isFailing = calls.some((report) => failing.has(report));
+    const answerable = (reportsByService.get(name) ?? []).filter((report) => !excused.has(report));
+    const missingReplies = findMissingReplies(answerable, target, context);
+    const missesReplies = missingReplies.some((missing) => missing.isFailing);
+    const isFailing = missesReplies || calls.some((report) => failing.has(report));
     // Only recent failures can open a problem, because callers may have stopped calling a service that
     // was removed on purpose.
     const hasRecentTrouble = sumBy(calls, countRecentFailures) + slow > 0;
@@ -122,7 +128,8 @@ function findCallerSymptoms(target: Target, { facts, topology }: Context): Calls
       slow,
       isFailing,
       isBlocking,
-      isWaiting: isBlocking || waitedCount >= Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
+      missingReplies,
+      isWaiting: isBlocking || missesReplies || waitedCount >= Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
       isUnconnected: failed > slow && UNCONNECTED_CODE.test(findCommonestFailure(calls)?.code ?? ''),
       isMaterial: isFailing && target.service !== null && hasRecentTrouble,
       sinceUnixMs: convertToUnixMs(measureTroubleMs(calls), facts),

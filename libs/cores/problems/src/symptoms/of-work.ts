@@ -19,6 +19,7 @@ import {
   isOfQueue,
   isOfRollout,
   isRequest,
+  type Judging,
   MANY_FAILURES,
   MINOR_SHARE,
   ORDINARY_SHARE,
@@ -33,6 +34,7 @@ import { type Facts, getFreshReport, buildConsumerGroupKey, convertToUnixMs, typ
 import { isAnswering, isPeer } from '../topology/members.js';
 import { findSharedRollout } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
+import { failsForSenders } from './of-replies.js';
 import { ANY_ROUTE, type HandlerSymptom, type WorkSymptom } from './symptom.js';
 import { compareWithUsual } from './usual-failures.js';
 
@@ -101,6 +103,7 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
 
   return [...Map.groupBy(reportsByMember.flat(), ({ route }) => route)].flatMap(([route, reports]) => {
     const { total, isUsual, isOnTop, established, failing } = judgeRoute(route, reports, answering, service, context);
+    const sinceChange = facts.reports?.baselines.get(service.name)?.series.get(route)?.outcomes.failures.sinceChange;
     const countsByMark = (report: MemberRoute): boolean =>
       marked.has(report) && (!isUsual || report.member.failing?.isTotal === true);
     const noticed = reports.filter((report) => failing.has(report) || countsByMark(report));
@@ -113,6 +116,7 @@ export function findWorkSymptoms(service: Service, context: Context): WorkSympto
         service,
         ...report,
         total,
+        sinceChange,
         isStuck: report.isStuck === true,
         isMaterial: material.has(report) && countsForService(report),
         isOnTop,
@@ -142,8 +146,13 @@ function judgeRoute(
   const figures = [...reports, ...peerFigures];
   const { isUsual, isOnTop } = compareWithUsual(service, reports, figures, context);
 
+  // A handler or job counts as failing only if it has failed without a success for a long time. The number of failures
+  // is no guide, because a Kafka client retries at once and so inflates that number. A failure that reaches a waiting
+  // sender is no such retry, so those failures count like those of requests.
+  const mayBeRetried = isJob(route) || (isHandler(route) && !failsForSenders(reports, service, context));
+  const only = mayBeRetried ? 'quiet' : undefined;
   const findFailing = (isOpen: boolean): MemberRoute[] =>
-    route === ANY_ROUTE || isUsual ? [] : findFailingReports(reports, figures, isOpen);
+    route === ANY_ROUTE || isUsual ? [] : findFailingReports(reports, figures, { isOpen, only });
   const enoughToStayOpen = findFailing(true);
   // Failures that are too few to open a problem at once still open a problem if their share stays high for long enough.
   const hasHighShare = countRouteFailures(enoughToStayOpen) >= MANY_FAILURES.from.share * total;
@@ -236,17 +245,14 @@ function estimatePeerLoads(reports: readonly MemberRoute[], answering: readonly 
 function findFailingReports(
   reports: readonly MemberRoute[],
   figures: readonly Figures[],
-  isOpen: boolean,
+  judging: Judging,
 ): MemberRoute[] {
   if (countRouteFailures(reports) < FAILURES_MIN && !reports.some(({ isStuck }) => isStuck)) return [];
   // A long-running job from a queue is not a failure, because nobody waits for the job and some jobs do take long.
   const isLongQueueJob = ({ route, isStuck, failures }: MemberRoute): boolean =>
     isOfQueue(route) && !isStuck && failures.code === 'hung';
   if (reports.every(isLongQueueJob)) return [];
-  // A handler or job counts as failing only if it has failed without a success for a long time. The number of failures
-  // is no guide, because a Kafka client retries at once and so inflates that number.
-  const only = reports.some(({ route }) => isHandler(route) || isJob(route)) ? 'quiet' : undefined;
-  const failing = new Set(selectOutageReports(figures, { isOpen, only }));
+  const failing = new Set(selectOutageReports(figures, judging));
   // A member with a far lower failure share than the worst member has only ordinary errors, and is left out.
   const leastShare = MINOR_SHARE * findHighestShare(reports);
   return reports.filter(

@@ -11,6 +11,7 @@ import type {
   Rise,
   Rollout,
   SlowWork,
+  Tally,
   Target,
 } from '@muster/reports';
 import type { Facts, Job, Outage, Script, Watched } from '../input/facts.js';
@@ -47,6 +48,8 @@ export interface WorkSymptom extends OfMember {
   readonly isStuck: boolean;
   /** The estimated number of requests to this route on all members, in the period that the failures cover. */
   readonly total: number;
+  /** Counts the work of this route on all members since its share of failures last changed, if that is known. */
+  readonly sinceChange: (Tally & { readonly ms: number }) | undefined;
   /** True if the failures are enough to open a new problem, which takes more than keeping a problem open. */
   readonly isEstablished: boolean;
   /** True if the route still has its usual number of successes, so that only additional requests fail. */
@@ -157,6 +160,8 @@ export interface CallsSymptom extends OfService {
   readonly slow: number;
   /** True if enough of the calls fail to count as an outage, even if the calling service still answers its requests. */
   readonly isFailing: boolean;
+  /** Lists the message patterns and queues on which some of these calls get no reply. */
+  readonly missingReplies: readonly MissingReplies[];
   /** True if enough of the calls are slow or time out to delay the answers of the calling service. */
   readonly isWaiting: boolean;
   /**
@@ -165,6 +170,16 @@ export interface CallsSymptom extends OfService {
   readonly isBlocking: boolean;
   /** True if the calls fail to connect. Errors in the target's routes cannot explain such calls. */
   readonly isUnconnected: boolean;
+}
+
+/** Counts the messages that one service has lately sent to one pattern or queue. Those without a reply have `failed`. */
+export interface MissingReplies extends Tally {
+  /** Holds the reports of the members that miss replies. */
+  readonly calls: readonly Calls[];
+  /** True if enough replies are missing to open a problem, or to keep the open problem open. */
+  readonly isFailing: boolean;
+  /** More than half of the replies have been missing for this long. */
+  readonly mostlyForMs: number;
 }
 
 /** Calls to a dependency fail or wait, taken over all its callers. A dependency is a server that is not a member. */

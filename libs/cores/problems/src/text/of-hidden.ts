@@ -1,8 +1,8 @@
 /** Words the trouble that fails no work: caught errors, lost writes, and topics that have dried up. */
 import type { CountedError } from '@muster/contracts';
 import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
-import { findTopicOfInput, formatWork, isRequest, sumBy } from '@muster/reports';
-import { type Facts, findEarliest } from '../input/facts.js';
+import { FAILURES_MIN, findTopicOfInput, formatWork, isRequest, sumBy, WINDOW_MS } from '@muster/reports';
+import { type Facts, findEarliest, getFreshReport } from '../input/facts.js';
 import { losesWrites } from '../symptoms/of-hidden.js';
 import { type DrySymptom, filterByKind, listMembersWithSymptoms } from '../symptoms/symptom.js';
 import { findRolloutAtOnset, listRecentRollouts } from '../topology/rollouts.js';
@@ -58,10 +58,27 @@ function formatOccurrences(group: ErrorGroup, { nowUnixMs }: Facts): string {
   );
 }
 
-function formatSwallowing(group: ErrorGroup): string {
+/**
+ * Says that the requests succeed only if the members refuse far fewer requests than meet the error. An agent cannot
+ * always tell which request an error belongs to, so the refused requests may be the ones that have met it.
+ */
+function formatAnswers(shown: ErrorGroup, facts: Facts): string {
+  const status = shown.find(({ caught }) => caught.counted.refused)?.caught.counted.refused?.status;
+  if (status !== undefined) return `Other requests that hit it return ${status}.`;
+  const members = listMembersWithSymptoms(shown);
+  const refusedCount = sumBy(members, (member) => getFreshReport(member, facts)?.refusedCount);
+  const hitsInWindow = sumBy(
+    shown,
+    ({ caught, sinceUnixMs }) => (caught.tally.failed * WINDOW_MS) / Math.max(WINDOW_MS, facts.nowUnixMs - sinceUnixMs),
+  );
+  if (refusedCount < Math.max(FAILURES_MIN, hitsInWindow / 2)) return 'The requests still return success.';
+  return `At the same time, ${shown[0].service.name} answers requests with 4xx.`;
+}
+
+function formatSwallowing(group: ErrorGroup, facts: Facts): string {
   const { of, to } = selectShown(group)[0].caught;
   if (to !== undefined) return 'Muster sees no request, message or job fail because of it.';
-  if (isRequest(of)) return 'The requests still return success.';
+  if (isRequest(of)) return formatAnswers(selectShown(group), facts);
   return `The ${chooseWorkNoun(of)}s still count as done, so only your own code can retry them.`;
 }
 
@@ -83,7 +100,7 @@ export const wordCaught: Wording<'caught'> = ({ key, service, symptoms }, { fact
     title: formatCaughtTitle(leading),
     reason: joinSentences(
       formatOccurrences(leading, facts),
-      formatSwallowing(leading),
+      formatSwallowing(leading, facts),
       dryTopics.length > 0 && `${service.name} no longer sends to ${formatNames(dryTopics)}.`,
       others[0] && asSentence(`also, ${formatCaughtTitle(others[0])}`),
     ),

@@ -4,11 +4,16 @@ import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, form
 import {
   ALL_ROUTES,
   classifyFailure,
+  computeTallyShare,
   countFailuresOrStreak,
   formatFailure,
   formatWork,
+  HANDFUL,
+  haveOtherShares,
   isRequest,
   sumBy,
+  type Tally,
+  WINDOW_MS,
   formatTargetName,
   findCommonestFailure,
 } from '@muster/reports';
@@ -97,15 +102,31 @@ function formatOutcome(route: string, failure: Failures | undefined): string {
   return isRequest(route) && /^\d{3}$/.test(code) ? `returns ${code}` : 'is failing';
 }
 
+/**
+ * Says how often a route has failed. A window that reaches back beyond the onset would understate the share, and nobody
+ * has counted the work since the onset. The text then gives the run of consecutive failures, or else no total.
+ */
+function formatFailureCount({ route, total, sinceChange }: WorkSymptom, symptoms: RouteSymptoms): string {
+  const [failed, count] = [countRouteFailures(symptoms), sumBy(symptoms, countRouteRequests)];
+  const formatPartOf = (whole: number): string =>
+    `failed ${formatNumber(failed)} of its last ${formatCount(whole, chooseWorkNoun(route))}`;
+  // The longer count lags behind the window, so a share that it does not show yet has only just begun.
+  const isUnseen = (longer: Tally): boolean =>
+    computeTallyShare(longer) < failed / total && haveOtherShares(longer, { count: total, failed });
+  const hasJustBegun = sinceChange !== undefined && (sinceChange.ms < WINDOW_MS || isUnseen(sinceChange));
+  if (!hasJustBegun || failed < HANDFUL) return formatPartOf(count);
+  if (symptoms.every(({ failures }) => failures.streak >= failures.failed)) return formatPartOf(failed);
+  const failedInWindow = sumBy(symptoms, ({ failures }) => failures.failed);
+  return `failed ${formatCount(failedInWindow, 'time')} in the last ${formatSeconds(WINDOW_MS)}`;
+}
+
 function formatRoute(symptoms: RouteSymptoms): string {
   const [first] = symptoms;
   const failure = findCommonestFailure(symptoms);
   if (first === undefined || failure === undefined) return '';
   const { route } = first;
   if (route === ANY_ROUTE) return formatUnnamedRoutes(first, symptoms, failure);
-  const state = isBlocked(symptoms)
-    ? 'is blocked'
-    : `failed ${formatNumber(countRouteFailures(symptoms))} of its last ${formatCount(sumBy(symptoms, countRouteRequests), chooseWorkNoun(route))}`;
+  const state = isBlocked(symptoms) ? 'is blocked' : formatFailureCount(first, symptoms);
   const where = formatNames(listNodeIds(listMembersWithSymptoms(symptoms)));
   return joinSentences(
     asSentence(`${formatWork(route)} ${state} on ${where}: ${formatFailure(failure)}`),

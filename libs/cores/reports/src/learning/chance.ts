@@ -2,7 +2,7 @@
  * This file holds the statistical tests that decide whether a count or a share differs from the usual by more than
  * chance. Each test computes a log-likelihood ratio, which grows with the strength of the evidence for a difference.
  */
-import { HANDFUL, ORDINARY_SHARE, RISE, TRAFFIC_DRIFT, UNLIKELY, VANISHED } from '../policy.js';
+import { HANDFUL, ORDINARY_SHARE, RISE, SHARE_CHANGED_FROM, TRAFFIC_DRIFT, UNLIKELY, VANISHED } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 const computeLogTerm = (count: number, expected: number): number =>
@@ -64,6 +64,17 @@ export function exceedsShare(tally: Tally, usualShare: number): boolean {
   const hasGrown = tally.failed >= computeGrownShare(usualShare) * tally.count;
   return hasGrown && computeBinomialRatio(tally, usualShare) >= UNLIKELY;
 }
+
+/**
+ * True if a binomial test finds that more than half of the work fails. The threshold is low, because this test only
+ * rates failures that are a problem already.
+ */
+export const isMostBeyondChance = (tally: Tally): boolean =>
+  tally.failed > tally.count / 2 && computeBinomialRatio(tally, 1 / 2) >= HANDFUL;
+
+/** True if chance cannot explain the difference between the shares of failures in the two tallies. */
+export const haveOtherShares = (first: Tally, second: Tally): boolean =>
+  compareShares(first, second) >= SHARE_CHANGED_FROM;
 
 /**
  * Returns how strongly a count speaks against an expected count, as a log-likelihood ratio. Traffic drifts by a few

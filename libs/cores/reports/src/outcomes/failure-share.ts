@@ -219,6 +219,11 @@ export class FailureShare {
     return this.plateau.total.ms;
   }
 
+  /** Sums up the requests or calls since the share of failures last changed. */
+  get sinceChange(): Readonly<Period> {
+    return this.plateau.total;
+  }
+
   /** True if nothing has failed since the share of failures last fell. */
   get isCalm(): boolean {
     return this.plateau.findExcess(0).failed === 0;
