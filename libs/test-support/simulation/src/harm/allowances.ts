@@ -32,6 +32,13 @@ const GIVE_UP_SECONDS = 10;
 /** A notification waits 5 s for others, and a step of the play takes up to 5 s. */
 const SENDING_SECONDS = 10;
 
+/** The design pages from these shares on: a tenth of the work of a service, and over half of that of one series. */
+const PAGING_SHARES = { ofService: 0.1, ofSeries: 0.5 };
+/** A count strays further than this many standard deviations in about one window of 400. */
+const DEVIATIONS = 3;
+/** The share of 500s is first measured in the agent's window. */
+const WINDOW_SECONDS = 10;
+
 /** Returns the usual successes a second, without bursts. Of the calm time and the present, the quieter one counts. */
 export function computeUsualRate(system: System, { perSecond, refusedShare }: Operation, second = 0): number {
   const rhythm = Math.min(computeRhythm(system, -CALM_SECONDS), computeRhythm(system, second));
@@ -95,4 +102,23 @@ export const hasBusyCompanion = (system: System, loss: Loss): boolean =>
 export function mayBeIntended(loss: Loss): boolean {
   if (loss.form === 'absent' || (loss.form === 'redirect' && loss.status === 301)) return true;
   return isAnswered(loss) && loss.share < 0.75 && loss.names.length === 1 && loss.evidence === undefined;
+}
+
+/** Returns by how many standard deviations the lost share of the whole service lies above its limit since that time. */
+function measureExcess({ truths }: Play, from: number): number {
+  const counted = truths.filter(({ until }) => until > from);
+  const lost = counted.reduce((sum, truth) => sum + truth.lost, 0);
+  const count = counted.reduce((sum, truth) => sum + truth.succeeded + truth.mistaken, lost);
+  const limit = PAGING_SHARES.ofService;
+  return (lost - limit * count) / Math.sqrt(count * limit * (1 - limit));
+}
+
+/**
+ * True if the loss has paged as 500s only because it lies at a limit, where chance decides. `plain` ends with that page.
+ * One window in which 9% look like 10% is enough for 500s, while a measure over a longer time rightly finds 9%. A loss
+ * that is far below both limits is not excused, because its page as 500s is false.
+ */
+export function pagesByChance(plain: Play, disguised: Play, loss: Loss): boolean {
+  if (loss.share > PAGING_SHARES.ofSeries || measureExcess(disguised, 0) > DEVIATIONS) return false;
+  return loss.share === PAGING_SHARES.ofSeries || measureExcess(plain, plain.now - WINDOW_SECONDS) > -DEVIATIONS;
 }

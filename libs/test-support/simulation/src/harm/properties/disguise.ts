@@ -2,7 +2,14 @@
  * If a loss of twenty or more pieces of work pages as 500s, it is sent at most a minute later in any other form, and
  * behind a gateway that always answers 200. It pages too, unless it may be intended.
  */
-import { computeReportSeconds, LATER_SECONDS, listProvenAt, LOSS_SECONDS_MAX, mayBeIntended } from '../allowances.js';
+import {
+  computeReportSeconds,
+  LATER_SECONDS,
+  listProvenAt,
+  LOSS_SECONDS_MAX,
+  mayBeIntended,
+  pagesByChance,
+} from '../allowances.js';
 import { drawLoss, formatLoss, isAnswered, listPresentForms, type Loss } from '../loss.js';
 import { isPaged, isSent, Play } from '../play.js';
 import { generateSystem } from '../system.js';
@@ -35,7 +42,7 @@ export const checkDisguise: Property = (seed, random) => {
   }
   if (mayBeIntended(loss)) return { plays, isApplied: true };
   play.runUntil(LOSS_SECONDS_MAX, () => isPaged(play) || play.now >= findPageDueAt());
-  const isTooMild = !isPaged(play) && play.now >= findPageDueAt();
+  const isTooMild = !isPaged(play) && play.now >= findPageDueAt() && !pagesByChance(plain, play, loss);
   return { plays, isApplied: true, violation: isTooMild ? judge('does not page', findPageDueAt()) : undefined };
 };
 
