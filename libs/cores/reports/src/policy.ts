@@ -80,6 +80,8 @@ export const OUTLIER_TIMES = 10;
  * high, because every route is tested every second, and a lower value would be reached by chance.
  */
 export const UNLIKELY = 16;
+/** A test that only confirms other evidence needs this lower log-likelihood ratio. */
+export const CONFIRMS_FROM = 5;
 /**
  * A share of failures counts as changed once the log-likelihood ratio of the change reaches this value. The value is
  * lower than `UNLIKELY`, because such a change opens no problem by itself.
@@ -136,11 +138,11 @@ export const STEADY = { historyMs: 3 * 3_600_000, nearMs: 1_800_000, share: 0.1 
 /** The rate of real traffic drifts by about this share within a minute, beyond the variation of random arrivals. */
 export const TRAFFIC_DRIFT = 0.03;
 /**
- * The latest rate of a series rests on at least `count` requests, which gives it within a tenth. Beyond those, it
+ * The latest rate of a series rests on at least `leastMs` and `count` requests, which give it within a tenth. Beyond those, it
  * fades with the half-life `halfLifeMs`, so that it follows a burst. The rate between bursts takes at least
  * `doublingMs` to double, which is faster than any morning.
  */
-export const LATELY = { count: 100, halfLifeMs: 30_000, doublingMs: 2_400_000 };
+export const LATELY = { count: 100, leastMs: 15_000, halfLifeMs: 30_000, doublingMs: 2_400_000 };
 /**
  * These values decide when redirects, refusals or error replies have replaced good work.
  * - `count`: fewer may be the mistakes of a few users.
@@ -465,3 +467,9 @@ export const WORSE_SHARE = { times: 2, more: 0.25 };
 export const AT_ONSET = { beforeMs: 60_000, afterMs: 20_000, watchedMs: 120_000 };
 /** An outage stays one until its share has fallen to this part of the limit, so that its page does not come and go. */
 export const OUTAGE_KEPT = 0.8;
+/** A share of rejections is roughly known from `least` pieces of work, and well from `most`. */
+export const SHARE_COUNT = { least: 10, most: 500 };
+/** Whether other routes have taken over lost work shows after this time, and once this much work is lost. */
+export const TAKEOVER = { ms: 10_000, count: 10 };
+/** A loss is not reported while none of its work has been rejected for this long, as at night. */
+export const DORMANT_MS = 600_000;

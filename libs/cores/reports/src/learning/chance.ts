@@ -2,7 +2,15 @@
  * This file holds the statistical tests that decide whether a count or a share differs from the usual by more than
  * chance. Each test computes a log-likelihood ratio, which grows with the strength of the evidence for a difference.
  */
-import { HANDFUL, ORDINARY_SHARE, RISE, SHARE_CHANGED_FROM, TRAFFIC_DRIFT, UNLIKELY, VANISHED } from '../policy.js';
+import {
+  CONFIRMS_FROM,
+  ORDINARY_SHARE,
+  RISE,
+  SHARE_CHANGED_FROM,
+  TRAFFIC_DRIFT,
+  UNLIKELY,
+  VANISHED,
+} from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 const computeLogTerm = (count: number, expected: number): number =>
@@ -70,7 +78,7 @@ export function exceedsShare(tally: Tally, usualShare: number): boolean {
  * rates failures that are a problem already.
  */
 export const isMostBeyondChance = (tally: Tally): boolean =>
-  tally.failed > tally.count / 2 && computeBinomialRatio(tally, 1 / 2) >= HANDFUL;
+  tally.failed > tally.count / 2 && computeBinomialRatio(tally, 1 / 2) >= CONFIRMS_FROM;
 
 /** True if chance cannot explain the difference between the shares of failures in the two tallies. */
 export const haveOtherShares = (first: Tally, second: Tally): boolean =>
@@ -90,14 +98,14 @@ export const isFarBelow = (count: number, expected: number): boolean => count < 
  * only confirms other evidence.
  */
 export const fallsShort = (count: number, expected: number): boolean =>
-  count < expected && computePoissonRatio(count, expected) >= HANDFUL;
+  count < expected && computePoissonRatio(count, expected) >= CONFIRMS_FROM;
 
 /**
  * True if a Poisson test finds the count higher than expected. The threshold is low, because this test
  * only confirms other evidence.
  */
 export const exceedsCount = (count: number, expected: number): boolean =>
-  count > expected && computePoissonRatio(count, expected) >= HANDFUL;
+  count > expected && computePoissonRatio(count, expected) >= CONFIRMS_FROM;
 
 /** True if the count is far below the expected count, and a Poisson test rules out chance. */
 export const hasVanished = (count: number, expected: number): boolean =>

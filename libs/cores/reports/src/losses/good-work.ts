@@ -3,17 +3,17 @@
  * learned as usual only if neither holds them. The first asks whether the work arrives at all. The second asks whether
  * the work that arrives is rejected.
  */
-import { isFarBelow } from '../learning/chance.js';
+import { hasVanished, isFarBelow } from '../learning/chance.js';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
 import type { Finding } from '../learning/life-cycle.js';
 import {
+  DORMANT_MS,
   DRY,
   GROWN_TIMES,
   HALF_LIFE_MS,
-  LAST_FAILURE_MS,
   REPLACED,
+  SHARE_COUNT,
   STEADY,
-  UNLIKELY,
   UNUSED,
   VANISHED,
 } from '../policy.js';
@@ -160,7 +160,7 @@ export class GoodWork implements Sibling {
   private isReplacedByStrays({ ms }: Readonly<Arrivals>): boolean {
     const [added, expected] = [this.countAddedStrays(), this.usual.expectGood(ms)];
     // Strays that far outnumber the requests of this route must come from some other traffic.
-    const isAboutAsMany = added >= Math.max(REPLACED.count / 2, expected / 2) && !isFarBelow(expected, added);
+    const isAboutAsMany = added >= Math.max(SHARE_COUNT.least, expected / 2) && !isFarBelow(expected, added);
     return isAboutAsMany && ms >= 2 * this.longestPauseMs;
   }
 
@@ -185,7 +185,7 @@ export class GoodWork implements Sibling {
     const taker = this.findTaker(expected / ms, ms);
     if (taker === 'new' || taker === 'known') return ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
     const lastingMs = Math.max(UNUSED.lastingMs, DRY.timesLongestGap * steadiness.longestGapMs);
-    if (taker === 'none' && ms >= lastingMs && least >= UNLIKELY) return 'trouble';
+    if (taker === 'none' && ms >= lastingMs && hasVanished(good, least)) return 'trouble';
     return Math.max(ms, lastingMs) >= UNUSED.longestMs ? 'usual' : 'doubtful';
   }
 
@@ -209,7 +209,7 @@ export class GoodWork implements Sibling {
   private followGap(): boolean {
     if (!this.absence.isOpen || !this.isStray) return false;
     const isAbandoned =
-      this.gap.ms >= LAST_FAILURE_MS.until && this.countAddedStrays() < this.expectGood(this.gap.ms) / 10;
+      this.gap.ms >= DORMANT_MS && this.countAddedStrays() < STEADY.share * this.expectGood(this.gap.ms);
     if (!isAbandoned) return false;
     this.acceptQuiet();
     this.absence.drop();

@@ -6,14 +6,13 @@ import { WINDOW_MS } from '../failing.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
 import {
+  DORMANT_MS,
   FAILURES_MIN,
-  HANDFUL,
   HARM_ACCEPTED_AFTER_MS,
-  LAST_FAILURE_MS,
-  LATELY,
   PERIOD,
   REPLACED,
   SHARE_CHANGED_FROM,
+  SHARE_COUNT,
   UNUSED,
   VANISHED,
 } from '../policy.js';
@@ -71,7 +70,7 @@ export class Rejections {
   /** While no requests arrive, as at night, an open loss is remembered but not reported. */
   get loss(): Rejection | undefined {
     const { held, replacement, share, usual, isOpen, isRedirect } = this;
-    if (replacement === undefined || this.sinceRejectionMs >= LAST_FAILURE_MS.until) return undefined;
+    if (replacement === undefined || this.sinceRejectionMs >= DORMANT_MS) return undefined;
     const isLikely = replacement.hasGrown && (replacement.isTotal || replacement.isRetried || replacement.evidence > 0);
     if (!isOpen && !isLikely) return undefined;
     const good = usual.countGood(held);
@@ -102,6 +101,11 @@ export class Rejections {
     return usual.countRejected({ ...held, refused: 0 }) > 0 && countAdded('redirected') > countAdded('refused');
   }
 
+  /** This share includes the usual rejections, so it does not change while those of a scanner are being learned. */
+  private get heldShare(): number {
+    return this.usual.countRejected(this.held) / countEnded(this.held);
+  }
+
   private reset(): void {
     this.held = createAnswers();
     this.stretch = new Stretch(this.usual);
@@ -122,7 +126,7 @@ export class Rejections {
   /** With retries, the rejections overstate the loss, so the good work that is left gives its share. */
   private measureShare({ isRetried }: Replacement): number {
     const { stretch, usual } = this;
-    const answers = stretch.sumLatest(PERIOD.ms, 5 * LATELY.count);
+    const answers = stretch.sumLatest(PERIOD.ms, SHARE_COUNT.most);
     const byRejections = computeRejectedShare(answers, usual);
     if (!isRetried) return byRejections;
     return Math.min(byRejections, Math.max(0, 1 - usual.countGood(answers) / usual.expectGood(answers.ms)));
@@ -138,7 +142,7 @@ export class Rejections {
     if (mayHaveMoved) return held.ms >= UNUSED.movedMs ? 'usual' : 'doubtful';
     if (held.ms < VANISHED.successesMs) return 'doubtful';
     // Rejections that replace good work keep their share when the traffic changes. Those of a scanner keep their rate.
-    const isInDip = this.hasSameRate() && this.share >= (1 + REPLACED.sameRate) * this.additional.share;
+    const isInDip = this.hasSameRate() && this.heldShare >= (1 + REPLACED.sameRate) * this.additional.share;
     const isKnownAsAdditional = isInDip || this.rules.areAdditional(replacement.rejected / held.ms);
     if (isKnownAsAdditional && !replacement.isTotal) return this.restartTest();
     // Each new start of the test is a further chance for a false alarm, so each takes more evidence.
@@ -157,7 +161,7 @@ export class Rejections {
 
   /** The end of a burst also lowers the good work, but the latest answers then show additional requests. */
   private isStillReplaced(): boolean {
-    const latest = this.stretch.sumLatest(Math.max(WINDOW_MS / 2, this.held.ms / 4), 2 * HANDFUL);
+    const latest = this.stretch.sumLatest(Math.max(WINDOW_MS / 2, this.held.ms / 4), SHARE_COUNT.least);
     const { isTotal, isRetried, evidence, rejected } = weighReplacement(latest, this.usual);
     return rejected > 0 && (isTotal || isRetried || evidence > 0 || this.usual.countGood(latest) === 0);
   }
@@ -177,14 +181,14 @@ export class Rejections {
   private judgeAsAdditional({ evidence, isTotal }: Replacement): Finding {
     const { held } = this;
     const isAdditional = evidence <= -REPLACED.evidence && !isTotal;
-    const isUndecidedForLong = held.ms >= REPLACED.additionalMs && countEnded(held) >= 5 * LATELY.count;
+    const isUndecidedForLong = held.ms >= REPLACED.additionalMs && countEnded(held) >= SHARE_COUNT.most;
     return isAdditional || isUndecidedForLong ? this.restartTest() : 'doubtful';
   }
 
   /** The test starts again, because a burst of traffic at the onset makes a real loss look like additional requests. */
   private restartTest(): Finding {
     const { held, usual } = this;
-    if (!this.hasSameRate()) this.additional = { perMs: usual.countRejected(held) / held.ms, share: this.share };
+    if (!this.hasSameRate()) this.additional = { perMs: usual.countRejected(held) / held.ms, share: this.heldShare };
     this.additionalMs += held.ms;
     return this.additionalMs < REPLACED.additionalMs ? 'explained' : 'usual';
   }

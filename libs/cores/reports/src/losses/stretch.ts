@@ -4,7 +4,7 @@
  */
 import { findChange } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
-import { HANDFUL } from '../policy.js';
+import { SHARE_COUNT } from '../policy.js';
 import { tallyRejections } from './replacement.js';
 import { type Answers, countEnded, createAnswers, type UsualAnswers } from './usual-answers.js';
 
@@ -44,7 +44,7 @@ export class Stretch {
     const sum = createAnswers();
     for (const step of this.steps.toReversed()) {
       if (sum.ms >= ms && countEnded(sum) >= count) break;
-      if (step !== this.mixed || countEnded(sum) < 2 * HANDFUL) addFading(sum, step);
+      if (step !== this.mixed || countEnded(sum) < SHARE_COUNT.least) addFading(sum, step);
     }
     return sum;
   }

@@ -4,7 +4,7 @@
  */
 import { sumBy } from '../failing.js';
 import { computeMisfit } from '../learning/chance.js';
-import { REPLACED, UNUSED } from '../policy.js';
+import { REPLACED, TAKEOVER, UNUSED } from '../policy.js';
 
 export interface Sibling {
   /** Counts its good work since it was first seen. */
@@ -35,7 +35,7 @@ export class Takeover {
   findTaker(siblings: readonly Sibling[], lostPerMs: number, watchedMs: number): 'new' | 'known' | 'none' | undefined {
     const ms = watchedMs - this.atWatchedMs;
     const lost = lostPerMs * ms;
-    if (ms < REPLACED.partMs / 3 || lost < REPLACED.count / 2) return undefined;
+    if (ms < TAKEOVER.ms || lost < TAKEOVER.count) return undefined;
     const changes = siblings.map((sibling) => {
       const { goodTotal = 0, perMs = 0 } = this.before.get(sibling) ?? {};
       return { good: sibling.goodTotal - goodTotal, expected: perMs * ms };

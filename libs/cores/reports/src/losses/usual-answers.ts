@@ -41,7 +41,7 @@ export class UsualAnswers {
 
   /** Lists the sums that cover enough time to be compared with. */
   get references(): AnswerCounts[] {
-    return this.lately.ms >= PERIOD.ms / 2 ? [this.counts, this.lately] : [this.counts];
+    return this.lately.ms >= LATELY.leastMs ? [this.counts, this.lately] : [this.counts];
   }
 
   /** Redirects are good work on a route that usually redirects, such as a form or a short link. */
@@ -62,7 +62,7 @@ export class UsualAnswers {
   expectAtLeast(count: (counts: AnswerCounts) => number, ms: number): number {
     if (!this.isLearned) return 0;
     const { counts, lately } = this;
-    const latestRate = lately.ms >= PERIOD.ms / 2 ? count(lately) / lately.ms : Infinity;
+    const latestRate = lately.ms >= LATELY.leastMs ? count(lately) / lately.ms : Infinity;
     return Math.min(count(counts) / counts.ms, latestRate) * ms;
   }
 
