@@ -42,6 +42,8 @@ export class Takeover {
     });
     const gainOfNew = sumBy(changes, ({ good, expected }) => (expected < 1 ? good : 0));
     if (gainOfNew >= lost / 5) return 'new';
+    // A quiet new route may have got only a few requests by chance, so more are awaited.
+    if (gainOfNew > 0 && lost < 3 * TAKEOVER.count) return undefined;
     // A burst on a known route is no takeover, unless it is about as large as the loss.
     const hasTakenOver = ({ good, expected }: (typeof changes)[number]): boolean =>
       good - expected >= lost / 2 && good - expected <= 2 * lost && computeMisfit(good, expected) >= REPLACED.evidence;
