@@ -26,6 +26,8 @@ export const FOURTH_RELEASE = '41f285a8';
 export const FIFTH_RELEASE = 'd11fb2c7';
 /** Release 1.3. */
 export const SIXTH_RELEASE = '6da033b6';
+/** Release 1.4. */
+export const SEVENTH_RELEASE = '6ed1d30e';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
 export async function pastRelease(commit = FIRST_RELEASE) {

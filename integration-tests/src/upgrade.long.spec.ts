@@ -17,6 +17,7 @@ import {
   FOURTH_RELEASE,
   pastRelease,
   SECOND_RELEASE,
+  SEVENTH_RELEASE,
   SIXTH_RELEASE,
   THIRD_RELEASE,
 } from '../../tools/past-release.mjs';
@@ -30,7 +31,7 @@ const TEST_MS = 600_000;
 /** `raft.electionTimeoutMs`: what is shorter did not wait for an election after silence. */
 const ELECTION_MS = 500;
 const READS_UP_TO_4 = 'the agreed state has version 5, and this release reads it up to version 4';
-/** Each release with the state version that it reads, and its words for a newer store. */
+/** Each release with the state version that it reads, and its words for a newer store, if there is one. */
 const RELEASES = [
   [FIRST_RELEASE, 1, 'it has format 5, this build reads format 1: start the build that wrote it'],
   [SECOND_RELEASE, 2, 'the agreed state has version 5, and this release reads it up to version 2'],
@@ -38,6 +39,7 @@ const RELEASES = [
   [FOURTH_RELEASE, 4, READS_UP_TO_4],
   [FIFTH_RELEASE, 4, READS_UP_TO_4],
   [SIXTH_RELEASE, 4, READS_UP_TO_4],
+  [SEVENTH_RELEASE, 5, null],
 ] as const;
 
 let name = '';
@@ -165,7 +167,7 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
       const seat = await follower();
       await restarted(seat);
       await takesOver(seat);
-      await expectUpgradeRefusedFor(seat.nodeId);
+      if (refusal !== null) await expectUpgradeRefusedFor(seat.nodeId);
       await upgraded(seat);
     },
     TEST_MS,
@@ -181,23 +183,24 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
     TEST_MS,
   );
 
-  test(
-    'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
-    async () => {
-      await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
-      const seat = await follower();
-      await kept(`${seat.nodeId}: old build refused`, async () => {
-        await seat.stop();
-        seat.build = old;
-        await fleet.group.start(seat);
-        await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
-        expect(seat.output).toContain(refusal);
-        expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 5');
-      });
-      await upgraded(seat);
-    },
-    TEST_MS,
-  );
+  if (refusal !== null)
+    test(
+      'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
+      async () => {
+        await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
+        const seat = await follower();
+        await kept(`${seat.nodeId}: old build refused`, async () => {
+          await seat.stop();
+          seat.build = old;
+          await fleet.group.start(seat);
+          await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
+          expect(seat.output).toContain(refusal);
+          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 5');
+        });
+        await upgraded(seat);
+      },
+      TEST_MS,
+    );
 
   test(
     'every record that was acknowledged is stored, exactly once',

@@ -20,9 +20,9 @@ const releases = join(root, 'docs', 'releases');
 const exceptionsFile = join(root, 'tools', 'surface', 'exceptions.json');
 const VERSION = /^\d+\.\d+\.\d+$/;
 const COMMIT = /^[0-9a-f]{7,40}$/;
-/** Commit bef4165 has its file under its version. */
-const FIRST_VERSION = '0.1.0';
-const isGuardedCommit = (name) => COMMIT.test(name) || name === FIRST_VERSION;
+/** Commits bef4165 and 6ed1d30e have their files under these versions, whose surfaces equal theirs. */
+const VERSIONS_OF_COMMITS = ['0.1.0', '1.4.0'];
+const isGuardedCommit = (name) => COMMIT.test(name) || VERSIONS_OF_COMMITS.includes(name);
 const isRelease = (name) => VERSION.test(name) || COMMIT.test(name);
 
 const fileOf = (version) => join(releases, `surface-${version}.json`);

@@ -10,7 +10,15 @@ const DATA = new URL('../../../../integration-tests/testdata/', import.meta.url)
 type Format = number | string;
 
 /** The sets that hold every store: one for each commit that counts as released. */
-export const STORED_SETS: readonly Format[] = [1, '831d973a', '28d27d14', '41f285a8', 'd11fb2c7', '6da033b6'];
+export const STORED_SETS: readonly Format[] = [
+  1,
+  '831d973a',
+  '28d27d14',
+  '41f285a8',
+  'd11fb2c7',
+  '6da033b6',
+  '6ed1d30e',
+];
 
 export const storedFile = (format: Format, name: string): string =>
   fileURLToPath(new URL(`${typeof format === 'number' ? `format-${format}` : format}/${name}`, DATA));
