@@ -1,0 +1,75 @@
+/**
+ * Tests that an upgrade repeats no message and loses no baseline. Release 1.4 itself has written the data, in
+ * `tools/stored-data/open-problems.mjs`.
+ *
+ * @slow
+ */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import type { StoredBaselines } from '@muster/reports';
+import type { ProblemState } from '../src/state/problem-state.js';
+import { LASTING_FAULTS, playUntilUpgrade } from '../testing/lasting-faults.js';
+import type { World } from '../testing/world.js';
+
+type Name = keyof typeof LASTING_FAULTS;
+
+interface Stored {
+  readonly nowUnixMs: number;
+  readonly sent: readonly string[];
+  readonly state: ProblemState;
+  readonly baselines: readonly StoredBaselines[];
+}
+
+const TEXT = readFileSync(new URL('../testdata/open-in-6ed1d30e.json', import.meta.url), 'utf8');
+const readStored = (name: Name): Stored => (JSON.parse(TEXT) as Record<Name, Stored>)[name];
+const listOpen = ({ open }: ProblemState) => open.map(({ key, openedAtUnixMs }) => ({ key, openedAtUnixMs }));
+
+function expectQuietTakeover(world: World, { state, sent }: Stored): void {
+  expect(sent).toEqual([`opened ${state.open[0]?.key}`]);
+  world.state = state;
+  world.messages.length = 0;
+  world.elect();
+  world.run(60);
+  world.run(900, 5);
+  expect(world.sent).toEqual([]);
+  expect(listOpen(world.state)).toEqual(listOpen(state));
+}
+
+describe.each(Object.keys(LASTING_FAULTS) as Name[])('the problem of %s, which release 1.4 has sent,', (name) => {
+  test('stays open and is not sent again by a leader that has just started with the old baselines', () => {
+    const { world, begin } = LASTING_FAULTS[name]();
+    const old = readStored(name);
+    world.nowUnixMs = old.nowUnixMs;
+    for (const stored of old.baselines) world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored });
+    begin();
+    expectQuietTakeover(world, old);
+  });
+
+  test('stays open and is not sent again by a leader that has seen it begin as a follower', () => {
+    const fault = LASTING_FAULTS[name]();
+    playUntilUpgrade(fault);
+    expectQuietTakeover(fault.world, readStored(name));
+  });
+});
+
+describe('a service that refuses all requests from the first second after the upgrade', () => {
+  const file = new URL('../../../../integration-tests/testdata/6ed1d30e/baselines.gz', import.meta.url);
+  const [, ...lines] = gunzipSync(readFileSync(file)).toString('utf8').split('\n');
+
+  function refuseWith(baselines: readonly string[]): string[] {
+    const { world, begin } = LASTING_FAULTS['a service that refuses all requests']();
+    for (const line of baselines) world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored: JSON.parse(line) });
+    begin();
+    world.run(30);
+    return world.open.map(({ severity, title }) => `${severity}: ${title}`);
+  }
+
+  test('pages with the baselines of release 1.4, which have no steadiness', () => {
+    expect(lines.join()).not.toContain('steadiness');
+    expect(refuseWith(lines)).toEqual(['critical: shop returns 403 for all requests']);
+  });
+
+  test('is not found without them', () => {
+    expect(refuseWith([])).toEqual([]);
+  });
+});
