@@ -8,8 +8,11 @@ const run = contractFixture();
 const PACKAGES = `zod@4.6.7 zod3@npm:zod@3.25.76 joi@18.3.2 yup@1.7.1 ajv@8.21.0 class-validator@0.15.1 valibot@1.6.0
   express-validator@7.3.2 superstruct@2.0.2 mongoose@9.13.7 mongoose7@npm:mongoose@7.8.7 sequelize@6.37.8 pg@8.23.1
   typeorm@1.1.1 fastify@5.12.10`.split(/\s+/);
-const BASE = fileURLToPath(new URL('../../../../common/base/dist/index.js', import.meta.url));
-const VALUES = `const text = '12 Madeup Lane (Sampletown), "Flat" Lovelace', year = 1984, born = new Date('1984-03-07');`;
+const ERROR_TEXTS = fileURLToPath(new URL('../../dist/redaction/error-texts.js', import.meta.url));
+/** The program reads its values from a file, because words in its source would count as its own. */
+const VALUES = JSON.stringify({ text: '12 Madeup Lane (Sampletown), "Flat" Lovelace', year: 1984, day: '1984-03-07' });
+const READ_VALUES = `const { text, year, day } = JSON.parse(require('node:fs').readFileSync(__dirname + '/values.txt')),
+  born = new Date(day);`;
 const PRIVATE = /Madeup|Sampletown|Flat|Lovelace|1984/;
 
 /** The library, an expression that throws or rejects, and the text that is sent. `it` is the library. */
@@ -76,11 +79,12 @@ const ROWS: readonly Row[] = [
 /** For each expression: what is sent of its error, and of an error that quotes that and has it as its cause. */
 async function sentOf(packages: readonly string[], rows: readonly (readonly string[])[]): Promise<string[][]> {
   const cases = rows.map(([library, fail]) => `async (it = require(${JSON.stringify(library)})) => ${fail}`);
-  const main = `${VALUES} (async () => { const { redactedMessage } = await import(${JSON.stringify(BASE)}), sent = [];
+  const main = `${READ_VALUES}
+    (async () => { const { quoteMessage } = await import(${JSON.stringify(ERROR_TEXTS)}), sent = [];
     for (const fail of [${cases.join()}]) await fail().then(() => sent.push([]), (cause) =>
-      sent.push([cause, new Error('Not saved: ' + cause.message, { cause })].map((one) => redactedMessage(one))));
+      sent.push([cause, new Error('Not saved: ' + cause.message, { cause })].map(quoteMessage)));
     console.log('sent', JSON.stringify(sent)); process.exit(); })();`;
-  const program = await run({ packages, files: { 'main.cjs': main }, isBare: true });
+  const program = await run({ packages, files: { 'main.cjs': main, 'values.txt': VALUES }, isBare: true });
   await program.prints('sent ');
   await program.ended();
   return JSON.parse(/^sent (.*)/m.exec(program.process.output)?.[1] ?? '') as string[][];
