@@ -33,7 +33,8 @@ function guardedReleases() {
   const versions = names
     .filter((name) => VERSION.test(name))
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return [...new Set([...names.filter(isGuardedCommit), ...versions.slice(-1)])];
+  const highest = versions.slice(-1);
+  return [...names.filter((name) => isGuardedCommit(name) && !highest.includes(name)), ...highest];
 }
 
 /** What is lost since any of the releases, and what is new since the last of them. */
