@@ -119,3 +119,17 @@ test('a loss without a cause names the server that has failed twice and is no lo
   world.run(60);
   expect(world.open.map(({ reason }) => reason)).toEqual([expect.stringMatching(/At the same time.*origin:8000/)]);
 });
+
+test("a loss that begins in a burst is sent within 45 s of the burst's end", () => {
+  const world = play({ 'GET /files': { 200: 50 } }, { 'GET /files': { 200: 120, 404: 60 } }, 20);
+  world.change('shop', { 'GET /files': { 200: 33, 404: 17 } });
+  world.run(45);
+  expect(world.sent).toEqual(['opened service/shop']);
+});
+
+test('a dip in the traffic beside a scraper is no loss', () => {
+  const world = play({ 'GET /files': { 200: 20 } }, { 'GET /files': { 200: 20, 404: 10 } }, 400);
+  world.change('shop', { 'GET /files': { 200: 11, 404: 10 } });
+  world.run(120);
+  expect(world.sent).toEqual([]);
+});

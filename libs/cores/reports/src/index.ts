@@ -28,7 +28,7 @@ export {
 } from './baselines/totals.js';
 export { computeCallDemand } from './call-jumps.js';
 export { identifyError } from './caught-errors/error-series.js';
-export { type CaughtError, rankError } from './caught-errors/service-errors.js';
+export { type CaughtError, isUnplanned, rankError } from './caught-errors/service-errors.js';
 export { findTopicOfInput } from './flows/period.js';
 export type { DryTopic } from './flows/topic-flow.js';
 export { isOtherRelease, identifyTrack } from './releases.js';

@@ -153,7 +153,7 @@ export const LATELY = { count: 100, leastMs: 15_000, halfLifeMs: 30_000, doublin
  *   the traffic beside a scanner looks the same.
  * - `evidence`: this log-likelihood ratio decides between replaced work and additional requests. It is lower than
  *   `UNLIKELY`, because it is computed only after the rejections have risen beyond chance.
- * - `certainFrom`: below this ratio the loss is doubtful, and so only a warning.
+ * - `certainFrom`: below this ratio a loss that leaves some good work is doubtful, and so only a warning.
  * - `onsetFrom`: this ratio moves the onset to a later rise. It is low, because a mistake only delays the verdict.
  * - `retriesMax`: clients that try again multiply each lost request by up to this factor.
  * - `additionalMs`: rejections of additional requests are learned as usual after this time, which outlasts a burst.

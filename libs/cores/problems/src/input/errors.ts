@@ -1,5 +1,5 @@
 /** Decides from the class and the code of a failure who can be at fault, and whether two failures are the same bug. */
-import type { CountedError, FailureClass, Failures, HandledError } from '@muster/contracts';
+import type { FailureClass, Failures, HandledError } from '@muster/contracts';
 import { classifyFailure } from '@muster/reports';
 import { readErrorClass } from './prose.js';
 
@@ -27,13 +27,6 @@ export function isOwnFault(failure: Failures): boolean {
  * True if the failure lies in the code, the database schema or the disk. Neither load nor an outage causes a defect.
  */
 export const isDefect = (failure: Failures): boolean => DEFECT_CLASSES.includes(classifyFailure(failure));
-
-/** JavaScript raises these for a mistake in the program. */
-const BUG_NAMES: readonly string[] = ['TypeError', 'ReferenceError', 'RangeError'];
-
-/** True if the error behind a refusal is no deliberate answer: a call has failed, or the code has a bug. */
-export const isUnplanned = ({ source, name, isCallFailure = false }: CountedError): boolean =>
-  isCallFailure || source === 'file' || BUG_NAMES.includes(name);
 
 /** True if the failure is an HTTP 5xx status, which shows that the called side did answer. */
 export const isErrorStatus = (failure: Failures | undefined): boolean => /^5\d\d$/.test(failure?.code ?? '');

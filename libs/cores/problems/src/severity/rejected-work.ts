@@ -28,10 +28,10 @@ function mayBeIntended(symptom: RejectedSymptom, share: number, facts: Facts): b
   // A route that redirects permanently may have moved to another host, where its users are still served.
   if (route !== ANY_ROUTE && isPermanentRedirect(status)) return true;
   // So few requests may all come from one browser tab whose session has ended.
-  if (status === UNAUTHORIZED && rejection.expected / rejection.sinceMs < FAILURES_MIN / WINDOW_MS) return true;
+  const mayBeOneUser = status === UNAUTHORIZED && rejection.expected / rejection.sinceMs < FAILURES_MIN / WINDOW_MS;
   // If no route shows the loss of a part of the service, it may be a scanner beside a dip in the traffic.
   const isPartOfOneRoute = symptom.routeCount <= 1 && share < 1 - VANISHED.share;
-  if (!isPartOfOneRoute && !rejection.isDoubtful) return false;
+  if (!mayBeOneUser && !isPartOfOneRoute && !rejection.isDoubtful) return false;
   // One route also refuses a part of its work when something is sold out, but then no error or release comes with it.
   return (
     !symptom.hasUnplannedError && findRolloutAtOnset(service.name, service.expected, [symptom], facts) === undefined

@@ -9,12 +9,12 @@ import {
   isInTotals,
   isOverflow,
   isRequest,
+  isUnplanned,
   type Loss,
   OUTAGE_SHARE,
   type Outcomes,
   sumBy,
 } from '@muster/reports';
-import { isUnplanned } from '../input/errors.js';
 import { getFreshReport, convertToUnixMs, type Facts } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
 import { type AbsentSymptom, ANY_ROUTE, type DrySymptom, type RejectedSymptom, type UnusedSymptom } from './symptom.js';

@@ -48,6 +48,13 @@ export function rankError({ source, name }: CountedError): number {
   return name === '' || rank < 0 ? SOURCES.length : rank;
 }
 
+/** JavaScript raises these for a mistake in the program. */
+const BUG_NAMES: readonly string[] = ['TypeError', 'ReferenceError', 'RangeError'];
+
+/** True if the error behind a refusal is no deliberate answer: a call has failed, or the code has a bug. */
+export const isUnplanned = ({ source, name, isCallFailure = false }: CountedError): boolean =>
+  isCallFailure || source === 'file' || BUG_NAMES.includes(name);
+
 export class ServiceErrors {
   acceptedAtMs = -Infinity;
   private readonly seriesByName = new Map<string, ErrorSeries>();
@@ -127,10 +134,17 @@ export class ServiceErrors {
       error: reports.findLast(({ message }) => message !== undefined) ?? (reports.at(-1) as CountedError),
       count: sumBy(reports, ({ refused }) => refused?.n),
     }));
-    const countMin = Math.max((CLEAR_SHARE * rejected * coveredMs) / sinceMs, ...kinds.map(({ count }) => count / 2));
+    const countMin = (CLEAR_SHARE * rejected * coveredMs) / sinceMs;
+    const commonestCount = Math.max(...kinds.map(({ count }) => count));
+    // A failed call or a bug counts even beside a commoner error, because that one may be behind the usual refusals.
     const [best] = kinds
-      .filter(({ count }) => count >= countMin)
-      .sort((a, b) => rankError(a.error) - rankError(b.error) || b.count - a.count);
+      .filter(({ error, count }) => count >= countMin && (count >= commonestCount / 2 || isUnplanned(error)))
+      .sort(
+        (a, b) =>
+          Number(isUnplanned(b.error)) - Number(isUnplanned(a.error)) ||
+          rankError(a.error) - rankError(b.error) ||
+          b.count - a.count,
+      );
     return best?.error;
   }
 

@@ -90,7 +90,8 @@ export class Rejections {
     const action = this.cycle.advance(finding, answers.ms, isOutage ? Infinity : HARM_ACCEPTED_AFTER_MS);
     this.replacement = action === 'hold' ? replacement : undefined;
     this.wasTotal ||= replacement.isTotal;
-    this.isCertain ||= replacement.isTotal || replacement.evidence >= REPLACED.certainFrom;
+    const certainFrom = this.usual.countGood(this.held) === 0 ? REPLACED.evidence : REPLACED.certainFrom;
+    this.isCertain ||= replacement.isTotal || replacement.evidence >= certainFrom;
     return action;
   }
 
@@ -174,7 +175,10 @@ export class Rejections {
     const latest = stretch.sumLatest(VANISHED.successesMs, 0);
     const isTotalLately = latest.ms >= VANISHED.successesMs && weighReplacement(latest, usual).isTotal;
     const partMs = this.share < REPLACED.familiarShare ? REPLACED.doubtfulMs : this.rules.partMs;
-    const hasLasted = isTotal || isTotalLately || held.ms >= partMs;
+    // Rejections that have kept their share through a burst have been this same loss all along.
+    const hasSameShare = Math.abs(this.heldShare / this.additional.share - 1) <= REPLACED.sameRate / 2;
+    const lastedMs = held.ms + (hasSameShare ? this.additionalMs : 0);
+    const hasLasted = isTotal || isTotalLately || lastedMs >= partMs;
     return hasLasted && Math.round(rejected) >= REPLACED.count ? 'trouble' : 'doubtful';
   }
 
