@@ -157,6 +157,7 @@ export const LATELY = { count: 100, leastMs: 15_000, halfLifeMs: 30_000, doublin
  * - `onsetFrom`: this ratio moves the onset to a later rise. It is low, because a mistake only delays the verdict.
  * - `retriesMax`: clients that try again multiply each lost request by up to this factor.
  * - `additionalMs`: rejections of additional requests are learned as usual after this time, which outlasts a burst.
+ * - `reports`: a part must be lost in this many steps. Members report in turns, so one step may lack some of them.
  * - `sameRate`: rejections whose rate stays within this share are still those of the same additional requests.
  * - `heldMs`: rejections that have not grown beyond chance within this time are usual.
  */
@@ -171,6 +172,7 @@ export const REPLACED = {
   onsetFrom: 6,
   retriesMax: 5,
   additionalMs: 300_000,
+  reports: 3,
   sameRate: 0.2,
   heldMs: 1_800_000,
 };

@@ -35,8 +35,13 @@ export function listWordsOf(sources: readonly string[]): Set<string> {
 /** Finds the string literal that is the whole text, or with which the text begins. */
 export function findOpeningLiteral(text: string, files: readonly string[]): string | undefined {
   const words = text.split(' ');
-  const isShort = words.length < SHARED_WORDS_MIN;
-  const opening = words.slice(0, SHARED_WORDS_MIN).join(' ');
+  const isShort = words.length < SHARED_WORDS_MIN && !text.includes('…');
+  // What redaction has masked is in no literal, so the opening ends before it.
+  const opening = words
+    .slice(0, SHARED_WORDS_MIN)
+    .join(' ')
+    .replace(/[^\p{L}\d]*….*/u, '');
+  if (!isShort && !opening.includes(' ')) return undefined;
   for (const mark of QUOTATION_MARKS) {
     const found = findIn(files, mark + escapeMark(opening, mark) + (isShort ? mark : ''));
     if (found !== undefined) return readLiteral(found.file.slice(found.at + 1, found.at + LITERAL_LENGTH_MAX), mark);

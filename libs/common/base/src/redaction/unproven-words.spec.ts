@@ -59,6 +59,7 @@ test.each([
   ['The seat is taken', 'The seat is taken'],
   ['Sold out', 'Sold out'],
   ['No slot near Madeup Lane today', 'No slot near … today'],
+  ['No slot ada@roe.example', 'No slot …@…'],
   ['Jane Roe has spent her budget', '… has spent her budget'],
   ['Jane Roe knocked twice', '…'],
 ])('of %j, only what one literal of the file spells out stays', (text, sent) => {

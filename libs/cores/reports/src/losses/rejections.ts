@@ -39,6 +39,8 @@ export class Rejections {
   /** This is the present share of the good work that is lost. */
   private share = 0;
   private sinceRejectionMs = 0;
+  /** Counts the steps since the onset in which members have reported the series. */
+  private reportCount = 0;
   /** This is the time for which the rejections have been those of additional requests. */
   private additionalMs = 0;
   /** These were their rate and their share when they were first found to be so. */
@@ -110,6 +112,7 @@ export class Rejections {
   private reset(): void {
     this.held = createAnswers();
     this.stretch = new Stretch(this.usual);
+    this.reportCount = 0;
     this.wasTotal = this.isCertain = false;
   }
 
@@ -117,6 +120,7 @@ export class Rejections {
     const { held, stretch, usual } = this;
     const isEstablished = this.isOpen || this.replacement?.hasGrown === true;
     addFading(held, answers);
+    if (countEnded(answers) > 0) this.reportCount += 1;
     this.sinceRejectionMs = usual.countRejected(answers) > 0 ? 0 : this.sinceRejectionMs + answers.ms;
     const hasChanged = stretch.add(answers, isEstablished ? SHARE_CHANGED_FROM : REPLACED.onsetFrom);
     // Ordinary rejections may have been held by chance before the loss began. The onset is then the later change.
@@ -178,7 +182,7 @@ export class Rejections {
     // Rejections that have kept their share through a burst have been this same loss all along.
     const hasSameShare = Math.abs(this.heldShare / this.additional.share - 1) <= REPLACED.sameRate / 2;
     const lastedMs = held.ms + (hasSameShare ? this.additionalMs : 0);
-    const hasLasted = isTotal || isTotalLately || lastedMs >= partMs;
+    const hasLasted = isTotal || isTotalLately || (lastedMs >= partMs && this.reportCount >= REPLACED.reports);
     return hasLasted && Math.round(rejected) >= REPLACED.count ? 'trouble' : 'doubtful';
   }
 
