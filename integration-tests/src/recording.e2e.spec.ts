@@ -6,7 +6,7 @@ import { notificationSchema } from '@muster/contracts';
 import { programOf, TestServer, SERVER_WAIT_MS as WAIT_MS } from '@muster/test-cluster';
 import { eventually, Inbox, TestProcess } from '@muster/testing';
 
-const THROWS = "process.on('SIGHUP', () => { throw new RangeError('no credit for Jane'); });";
+const THROWS = "process.on('SIGHUP', () => { throw new RangeError('checksum mismatch'); });";
 let server: TestServer;
 let inbox: Inbox;
 beforeAll(async () => void ([server, inbox] = await Promise.all([TestServer.plan(), Inbox.open()])));
@@ -24,7 +24,7 @@ test(
       inbox.received.map(({ text }) =>
         notificationSchema.parse(JSON.parse(text)).data.text.replaceAll(/\nhttp.*/g, ''),
       );
-    const messages = await eventually('the message', sent, (all) => all.join().includes('Jane'), WAIT_MS);
+    const messages = await eventually('the message', sent, (all) => all.join().includes('checksum mismatch'), WAIT_MS);
     const [whole, bare] = [join(server.home, 'whole.gz'), join(server.home, 'bare.gz')];
     const recent = join(server.home, 'recent.gz');
     for (const args of [
@@ -42,11 +42,16 @@ test(
       expect.stringContaining('name of a file'),
     ]);
     await running.stop();
-    expect([whole, bare].map((file) => gunzipSync(readFileSync(file)).includes('Jane'))).toEqual([true, false]);
-    expect(gunzipSync(readFileSync(recent)).includes('Jane')).toBe(false);
+    expect([whole, bare].map((file) => gunzipSync(readFileSync(file)).includes('checksum mismatch'))).toEqual([
+      true,
+      false,
+    ]);
+    expect(gunzipSync(readFileSync(recent)).includes('checksum mismatch')).toBe(false);
     const replay = new TestProcess(process.execPath, [programOf('cli'), 'replay', whole]);
     await replay.succeeds(WAIT_MS);
-    expect(replay.output).toContain(messages.find((text) => text.includes('Jane'))?.replaceAll('\n', '\n  '));
+    expect(replay.output).toContain(
+      messages.find((text) => text.includes('checksum mismatch'))?.replaceAll('\n', '\n  '),
+    );
   },
   3 * WAIT_MS,
 );

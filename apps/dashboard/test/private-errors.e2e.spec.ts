@@ -13,7 +13,7 @@ const PROGRAM = fileURLToPath(new URL('../testing/indiscreet-service.mjs', impor
 const PACK = "import('./tools/release/preload-bundle.mjs').then((it) => it.bundlePreload(...process.argv.slice(1)))";
 const { DATABASE_URL = '', MUSTER_TEST_SEED = '1' } = process.env;
 const SECRETS = ['Lovelace', 'josé@163.example', createHash('md5').update(MUSTER_TEST_SEED).digest('base64url')];
-const ERROR = 'Could not send /… with … to …@…: invalid input syntax for type integer';
+const ERROR = 'Could not send /reset/… with … to …@…: invalid input syntax for type integer';
 
 const opened: (() => unknown)[] = [];
 afterAll(async () => {
