@@ -4,8 +4,8 @@
  * the work that arrives is rejected.
  */
 import { hasVanished, isFarBelow } from '../learning/chance.js';
-import { addFading, computeKeptShare } from '../learning/fading-sum.js';
-import type { Finding } from '../learning/life-cycle.js';
+import { computeKeptShare } from '../learning/fading-sum.js';
+import type { Action, Finding } from '../learning/life-cycle.js';
 import {
   DORMANT_MS,
   DRY,
@@ -23,7 +23,16 @@ import { type RejectionRules, Rejections } from './rejections.js';
 import { computeRejectedShare } from './replacement.js';
 import { createSteadiness, expectBeside, learnUse, type Steadiness } from './steadiness.js';
 import { type Sibling, Takeover } from './takeover.js';
-import { type AnswerCounts, type Answers, countEnded, createAnswers, UsualAnswers } from './usual-answers.js';
+import {
+  addAnswers,
+  type AnswerCounts,
+  type Answers,
+  countEnded,
+  createAnswers,
+  UsualAnswers,
+} from './usual-answers.js';
+
+const NO_ANSWERS = createAnswers();
 
 /** Holds what a route or handler must know of the rest of its service. */
 export interface Company {
@@ -43,7 +52,8 @@ export class GoodWork implements Sibling {
   /** Only for a whole service: the rate of its rejections that are known to replace no good work. */
   additionalPerMs = 0;
   private company: Company | undefined;
-  private readonly absence = new Absence();
+  /** This exists only during a gap that is longer than the usual pauses between reports, which saves memory. */
+  private absence: Absence | undefined;
   /** These answers have come since the work last arrived at about its usual rate. */
   private readonly gap = createAnswers();
   /** True if the open absence comes with rejections that belong to no route. */
@@ -65,7 +75,7 @@ export class GoodWork implements Sibling {
 
   get rejection(): Rejection | undefined {
     const { absence, gap, usual } = this;
-    if (!absence.isOpen || !this.isStray) return this.rejections?.loss;
+    if (!absence?.isOpen || !this.isStray) return this.rejections?.loss;
     const rejected = Math.round(this.countAddedStrays());
     const figures = { good: usual.countGood(gap), expected: usual.expectGood(gap.ms), rejected };
     return { ...absence.loss, ...figures, isStray: true, isRedirect: false, isDoubtful: false };
@@ -73,7 +83,7 @@ export class GoodWork implements Sibling {
 
   /** Describes the work that no longer arrives, although the rest of the service's work does. */
   get absent(): Loss | undefined {
-    return this.absence.isOpen && !this.isStray ? this.absence.loss : undefined;
+    return this.absence?.isOpen && !this.isStray ? this.absence.loss : undefined;
   }
 
   /** True while its rejections are those of additional requests. */
@@ -87,19 +97,29 @@ export class GoodWork implements Sibling {
 
   /** `company` is undefined for a whole service. Returns true if a loss has just been accepted as usual. */
   advance(step: Answers, company: Company | undefined): boolean {
-    const { absence, gap, usual } = this;
+    const { gap } = this;
     this.company = company;
     this.noteUse(step);
     // During a rejection, work that stays away is part of that trouble.
     if (this.rejections?.isOpen) return this.judgeAnswers(step);
-    addFading(gap, step);
-    const arrivals = { ms: step.ms, good: countEnded(step), expected: usual.expectAtLeast(countEnded, step.ms) };
-    const action = absence.advance(arrivals, this.absenceRules);
+    addAnswers(gap, step);
+    const action = this.judgeArrivals(step);
     if (action === 'hold') return this.followGap();
     if (action === 'accept') this.acceptQuiet();
     const isAccepted = action === 'learn' ? this.judgeAnswers(gap) : action === 'accept';
     this.endGap(action === 'discard');
     return isAccepted;
+  }
+
+  private judgeArrivals(step: Answers): Action {
+    const { gap, usual } = this;
+    const answers = this.absence === undefined ? gap : step;
+    const [good, expected] = [countEnded(answers), usual.expectAtLeast(countEnded, answers.ms)];
+    if (this.absence === undefined) {
+      if (!isFarBelow(good, expected)) return 'learn';
+      if (gap.ms < Math.max(VANISHED.successesMs, GROWN_TIMES * this.longestPauseMs)) return 'hold';
+    }
+    return (this.absence ??= new Absence()).advance({ ms: answers.ms, good, expected }, this.absenceRules);
   }
 
   private get absenceRules(): AbsenceRules {
@@ -132,7 +152,7 @@ export class GoodWork implements Sibling {
       if (step.ofService > 0) this.unusedMs += step.ms;
       return;
     }
-    if (!this.absence.isOpen) this.notePause(this.steadiness, step.ms);
+    if (!this.absence?.isOpen) this.notePause(this.steadiness, step.ms);
     this.unusedMs = 0;
   }
 
@@ -207,12 +227,11 @@ export class GoodWork implements Sibling {
 
   /** Later strays may have nothing to do with this route, so its loss is forgotten once they have long been rare. */
   private followGap(): boolean {
-    if (!this.absence.isOpen || !this.isStray) return false;
+    if (!this.absence?.isOpen || !this.isStray) return false;
     const isAbandoned =
       this.gap.ms >= DORMANT_MS && this.countAddedStrays() < STEADY.share * this.expectGood(this.gap.ms);
     if (!isAbandoned) return false;
     this.acceptQuiet();
-    this.absence.drop();
     this.endGap(false);
     return false;
   }
@@ -225,7 +244,8 @@ export class GoodWork implements Sibling {
   }
 
   private endGap(wasTrouble: boolean): void {
-    addFading(this.gap, createAnswers(), 0);
+    addAnswers(this.gap, NO_ANSWERS, 0);
+    this.absence = undefined;
     if (wasTrouble) this.quietMs = 0;
     this.isStray = false;
     if (this.rejections === undefined) this.takeover = undefined;

@@ -1,5 +1,5 @@
 /** This file learns how much work one route, handler or service usually gets, and how that work is answered. */
-import { addFading, computeKeptShare } from '../learning/fading-sum.js';
+import { computeKeptShare } from '../learning/fading-sum.js';
 import { HALF_LIFE_MS, LATELY, PERIOD } from '../policy.js';
 
 /**
@@ -23,6 +23,21 @@ export const createAnswers = (): Answers => ({
   stray: 0,
   ofService: 0,
 });
+
+/** This is `addFading` with the fields written out, because it runs for every series in every step. */
+function addCounts(sum: AnswerCounts, added: AnswerCounts, keptShare: number): void {
+  sum.ms = keptShare * sum.ms + added.ms;
+  sum.succeeded = keptShare * sum.succeeded + added.succeeded;
+  sum.redirected = keptShare * sum.redirected + added.redirected;
+  sum.refused = keptShare * sum.refused + added.refused;
+  sum.failed = keptShare * sum.failed + added.failed;
+  sum.stray = keptShare * sum.stray + added.stray;
+}
+
+export function addAnswers(sum: Answers, added: Answers, keptShare = 1): void {
+  addCounts(sum, added, keptShare);
+  sum.ofService = keptShare * sum.ofService + added.ofService;
+}
 
 export const countEnded = ({ succeeded, redirected, refused, failed }: AnswerCounts): number =>
   succeeded + redirected + refused + failed;
@@ -71,8 +86,8 @@ export class UsualAnswers {
     const usualKept = computeKeptShare(answers.ms, HALF_LIFE_MS.load);
     // A quiet series keeps its latest counts for longer, because a few requests give a rate only by chance.
     const isMeasured = countEnded(lately) >= LATELY.count;
-    addFading(lately, answers, isMeasured ? computeKeptShare(answers.ms, LATELY.halfLifeMs) : usualKept);
-    addFading(counts, answers, usualKept);
+    addAnswers(lately, answers, isMeasured ? computeKeptShare(answers.ms, LATELY.halfLifeMs) : usualKept);
+    addCounts(counts, answers, usualKept);
     if (lately.ms < PERIOD.ms) return;
     // Two standard deviations are added, so that the rate does not follow the lowest count that chance has given.
     const served = countEnded(lately) - this.countRejected(lately);
@@ -82,8 +97,8 @@ export class UsualAnswers {
 
   /** Makes these answers the usual ones at once. */
   restart(answers: Answers): void {
-    addFading(this.lately, answers, 0);
-    addFading(this.counts, answers, 0);
+    addAnswers(this.lately, answers, 0);
+    addCounts(this.counts, answers, 0);
     this.calmRate = Infinity;
   }
 }

@@ -41,7 +41,8 @@ export class Outcomes {
   readonly goodWork: GoodWork | undefined;
   /** This is the status code of the refusal that any member has reported most recently. */
   refusal: number | undefined;
-  private step = createAnswers();
+  /** These counts are whole numbers in an object of their own shape, which V8 stores in less memory. */
+  private readonly step = { succeeded: 0, failed: 0, redirected: 0, refused: 0 };
 
   constructor(name: string, stored?: StoredOutcomes) {
     this.failures = new FailureShare(stored && copyFailureState(stored.failures));
@@ -92,18 +93,18 @@ export class Outcomes {
    * too, so that routes which lose work together do not take each other's loss for a dip in the traffic.
    */
   get demandInStep(): number {
-    const { goodWork, step } = this;
+    const { goodWork } = this;
     if (goodWork === undefined) return 0;
+    const step = { ...createAnswers(), ...this.step };
     return goodWork.usual.countGood(step) + (goodWork.rejection ? goodWork.usual.countRejected(step) : 0);
   }
 
   /** Judges the work that was counted in the last step. Returns true if some trouble has just been accepted as usual. */
   advance(ofStep: Pick<Answers, 'ms' | 'stray' | 'ofService'>, company?: Company): boolean {
-    const { step } = this;
-    this.step = createAnswers();
-    step.ms = ofStep.ms;
-    step.stray = ofStep.stray;
-    step.ofService = ofStep.ofService;
+    const { ms, stray, ofService } = ofStep;
+    const { succeeded, redirected, refused, failed } = this.step;
+    const step = { ms, succeeded, redirected, refused, failed, stray, ofService };
+    this.step.succeeded = this.step.redirected = this.step.refused = this.step.failed = 0;
     const isLossAccepted = this.goodWork?.advance(step, company) === true;
     // Refused requests are not counted here, because a scanner's many refused requests would lower
     // the share of failures.
