@@ -45,10 +45,16 @@ if (brokers === '') {
       }
     }
 
+    const readMetrics = async (): Promise<string> =>
+      (await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(5000) })).text();
+
     const untilMetric = (pattern: RegExp): Promise<boolean> =>
-      until(`a metric like ${pattern}`, MINUTE_MS, async () => {
-        const answer = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(5000) });
-        return pattern.test(await answer.text()) || undefined;
+      until(`a metric like ${pattern}`, MINUTE_MS, async () => pattern.test(await readMetrics()) || undefined);
+
+    const untilCanaryAge = (what: string, isReached: (seconds: number) => boolean): Promise<boolean> =>
+      until(what, MINUTE_MS, async () => {
+        const seconds = /canary_age_seconds\{partition="0"\} (\S+)/.exec(await readMetrics())?.[1];
+        return isReached(Number(seconds)) || undefined;
       });
 
     beforeAll(async () => {
@@ -104,9 +110,9 @@ if (brokers === '') {
         const topics = (await admin.listTopics()).filter((name) => name.startsWith(prefix));
         await admin.deleteTopics({ topics });
         await untilMetric(/topic_missing\{topic="cluster.heartbeats"\} 1/);
-        await untilMetric(/canary_age_seconds\{partition="0"\} [5-9]/);
+        await untilCanaryAge('heartbeats to stop', (seconds) => seconds >= 5);
         await untilMetric(/topic_missing\{topic="cluster.membership"\} 0/);
-        await untilMetric(/canary_age_seconds\{partition="0"\} 0\./);
+        await untilCanaryAge('heartbeats to return', (seconds) => seconds < 1);
         await expectAllMembers();
       },
       6 * MINUTE_MS,
