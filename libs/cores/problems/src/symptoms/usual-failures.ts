@@ -1,6 +1,6 @@
 /** Decides whether a route's recent failures are normal for that route, or may be only the retries of one client. */
 import type { RouteReport } from '@muster/contracts';
-import { type Figures, isInTotals, ORDINARY_SHARE, PERIOD, RETRIES } from '@muster/reports';
+import { type Figures, isInTotals, ORDINARY_SHARE, RETRIES } from '@muster/reports';
 import { isBug } from '../input/errors.js';
 import type { Context, Service } from '../topology/topology.js';
 
@@ -35,7 +35,7 @@ export function compareWithUsual(
 
   const lastFailureAgoMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
   const lastedMs = past.measureLastingMs(`failing/${key}/${route}`) - lastFailureAgoMs;
-  const isBrief = lastedMs < PERIOD.ms;
+  const isBrief = lastedMs < RETRIES.briefMs;
   const isOnTop = reports.every(isThrownByRoute) && outcomes.isOnTop(figures, isBrief);
   // Extra failures are tolerated for a while, because a retrying client soon gives up. A known error is tolerated for
   // longer than a new error, and nothing is tolerated while the service has an open problem.

@@ -6,7 +6,7 @@ import type { CountedError } from '@muster/contracts';
 import { exceedsShare, fallsShort, isFarBelow } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
-import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HANDFUL, HARM_ACCEPTED_AFTER_MS, MANY_FAILURES, PERIOD } from '../policy.js';
+import { CAUGHT, CLEAR_SHARE, GROWN_TIMES, HANDFUL, HARM_ACCEPTED_AFTER_MS, MANY_FAILURES } from '../policy.js';
 import type { Tally } from '../version-test.js';
 
 /** Holds what was usual before an episode. */
@@ -41,7 +41,7 @@ export class Episode {
    */
   add(count: number, error: CountedError | undefined, ms: number): Action {
     const added = { count, failed: Math.min(count, error?.n ?? 0), ms };
-    const isRecentFull = this.recent.count >= PERIOD.count && this.recent.ms >= PERIOD.ms;
+    const isRecentFull = this.recent.count >= CAUGHT.recent.count && this.recent.ms >= CAUGHT.recent.ms;
     addFading(this.recent, added, isRecentFull ? 1 / 2 : 1);
     addFading(this.total, added);
     if (error !== undefined) {

@@ -5,7 +5,7 @@
  */
 import type { CountedError, ErrorCount } from '@muster/contracts';
 import { addFading, computeKeptShare } from '../learning/fading-sum.js';
-import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, PERIOD } from '../policy.js';
+import { CAUGHT, CLEAR_SHARE, HALF_LIFE_MS, RATE_KNOWN_MS } from '../policy.js';
 import { isRequest } from '../routes.js';
 import { Episode } from './episode.js';
 
@@ -127,7 +127,7 @@ export class ErrorSeries {
   ): Episode | undefined {
     const share = (this.countByKind.get(id) ?? 0) / this.count;
     if (this.count < CAUGHT.learnedMin || share >= CLEAR_SHARE || episodes.size >= KINDS_MAX) return undefined;
-    const hasRate = this.to === undefined && isRequest(this.of) && load.ms >= PERIOD.ms;
+    const hasRate = this.to === undefined && isRequest(this.of) && load.ms >= RATE_KNOWN_MS;
     return new Episode(
       error,
       { share, count: this.count, wellRate: hasRate ? load.count / load.ms : undefined },
@@ -152,7 +152,7 @@ export class ErrorSeries {
 
   /** A pause counts only briefly, so that a route that is rarely used keeps what it has learned. */
   private decay(nowMs: number): void {
-    const usedMs = Math.min(PERIOD.ms, Math.max(0, nowMs - this.usedAtMs));
+    const usedMs = Math.min(CAUGHT.pauseMs, Math.max(0, nowMs - this.usedAtMs));
     const keptShare = computeKeptShare(usedMs, HALF_LIFE_MS.durations);
     this.usedAtMs = nowMs;
     this.count *= keptShare;

@@ -9,7 +9,6 @@ import {
   DORMANT_MS,
   FAILURES_MIN,
   HARM_ACCEPTED_AFTER_MS,
-  PERIOD,
   REPLACED,
   SHARE_CHANGED_FROM,
   SHARE_COUNT,
@@ -131,7 +130,7 @@ export class Rejections {
   /** With retries, the rejections overstate the loss, so the good work that is left gives its share. */
   private measureShare({ isRetried }: Replacement): number {
     const { stretch, usual } = this;
-    const answers = stretch.sumLatest(PERIOD.ms, SHARE_COUNT.most);
+    const answers = stretch.sumLatest(REPLACED.latestMs, SHARE_COUNT.most);
     const byRejections = computeRejectedShare(answers, usual);
     if (!isRetried) return byRejections;
     return Math.min(byRejections, Math.max(0, 1 - usual.countGood(answers) / usual.expectGood(answers.ms)));
@@ -214,7 +213,7 @@ export class Rejections {
 
   private checkEnd(): Finding {
     const { stretch, usual } = this;
-    const latest = stretch.sumLatest(PERIOD.ms, REPLACED.count);
+    const latest = stretch.sumLatest(REPLACED.latestMs, REPLACED.count);
     // A scanner may go on after the repair of an outage. The good work is then back, although the share is still high.
     const isGoodWorkBack =
       this.wasTotal &&

@@ -1,6 +1,6 @@
 /** This file learns how much work one route, handler or service usually gets, and how that work is answered. */
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { HALF_LIFE_MS, LATELY, PERIOD } from '../policy.js';
+import { HALF_LIFE_MS, LATELY, RATE_KNOWN_MS } from '../policy.js';
 
 /**
  * Counts how requests or messages were answered in `ms` milliseconds. An error reply counts as refused. `stray` counts
@@ -51,7 +51,7 @@ export class UsualAnswers {
   constructor(readonly counts = createCounts()) {}
 
   get isLearned(): boolean {
-    return this.counts.ms >= PERIOD.ms;
+    return this.counts.ms >= RATE_KNOWN_MS;
   }
 
   /** Lists the sums that cover enough time to be compared with. */
@@ -88,7 +88,7 @@ export class UsualAnswers {
     const isMeasured = countEnded(lately) >= LATELY.count;
     addAnswers(lately, answers, isMeasured ? computeKeptShare(answers.ms, LATELY.halfLifeMs) : usualKept);
     addCounts(counts, answers, usualKept);
-    if (lately.ms < PERIOD.ms) return;
+    if (lately.ms < RATE_KNOWN_MS) return;
     // Two standard deviations are added, so that the rate does not follow the lowest count that chance has given.
     const served = countEnded(lately) - this.countRejected(lately);
     const risen = this.calmRate / computeKeptShare(answers.ms, LATELY.doublingMs);
