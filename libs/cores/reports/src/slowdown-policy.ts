@@ -134,3 +134,48 @@ export const JUMP = { more: 30, historyMs: 70_000 };
  * misleading while a slowdown ends.
  */
 export const OTHER_CAUSE_MS = 30_000;
+/**
+ * The figures of this last stretch of time count as current, and earlier ones as usual. It holds several reports of
+ * each process, and is short enough to leave out most of the time before a slowdown that has just been detected.
+ */
+export const CURRENT_FIGURES_MS = 30_000;
+/** A consumer group has been falling behind for about this long when its trends first show it. */
+export const LAG_UNSEEN_MS = 60_000;
+/**
+ * A target is blamed for an exhausted connection pool once its calls take this many times as long as usual. A smaller
+ * rise may itself come from the queue at the pool.
+ */
+export const POOL_HOLDER_TIMES = 3;
+/**
+ * A server counts as fine, although its caller queues for a connection, while its calls take less than this many times
+ * as long as usual. The factor is high, because a pool that is fully in use makes each call somewhat slower.
+ */
+export const SERVER_FINE_BELOW_TIMES = 5;
+/** A route may be a long poll only if it usually takes this long, because a quicker answer has waited for no event. */
+export const LONG_POLL_FROM_MS = 200;
+/**
+ * A slow service counts as removed once all its members have been gone for this long. Until then its slowdown stays
+ * open, because the members may only be restarting.
+ */
+export const REMOVED_AFTER_MS = 900_000;
+
+// The following numbers say how durations are collected.
+
+/** An agent sends its histograms in turns, and has sent every changed histogram within this time. */
+export const HISTOGRAM_ROUND_MS = 60_000;
+/**
+ * These values apply to the samples of a service's load.
+ * - `heldMs`: a sample waits this long before it is learned, because a slowdown is detected some time after it begins.
+ * - `spanMaxMs`: a sample that covers this much time is not learned, because its process was blocked or cut off.
+ */
+export const LOAD_SAMPLE = { heldMs: 60_000, spanMaxMs: 60_000 };
+/**
+ * A series that has been unused for this long gives its place to any other, when its service has no place left. Work
+ * that is so rare can hardly be judged.
+ */
+export const SERIES_UNUSED_MS = 900_000;
+/**
+ * The external hosts of a service are determined again this often while it has no new series. That is seldom, because
+ * each review reads all series of the service.
+ */
+export const HOSTS_REVIEW_MS = 60_000;

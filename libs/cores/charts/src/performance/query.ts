@@ -8,10 +8,10 @@ import {
   describeDependencyGaps,
   describeServiceGaps,
   formatTargetName,
+  HISTOGRAM_ROUND_MS,
   type Member,
   OTHER_TARGETS,
   type ReportsView,
-  SLOW_WINDOW,
   WINDOW_MS,
 } from '@muster/reports';
 import { addSums, type Cell, createSums, type Sums } from './cells.js';
@@ -133,7 +133,7 @@ function* readTable(
   onCell?: (cell: Cell, slotUnixMs: number) => void,
 ): Generator<void, Map<string, Sums>> {
   const sumsByName = new Map<string, Sums>();
-  for (const slot of series.slots(table, { fromUnixMs, untilUnixMs: untilUnixMs + SLOW_WINDOW.ms })) {
+  for (const slot of series.slots(table, { fromUnixMs, untilUnixMs: untilUnixMs + HISTOGRAM_ROUND_MS })) {
     const isInRange = slot.atUnixMs < untilUnixMs;
     for (const cell of series.cellsOf(slot)) {
       onCell?.(cell, slot.atUnixMs);

@@ -5,7 +5,7 @@
  * that harmed their service. The first rule in `FATE_RULES` that applies decides about a problem. If no rule
  * applies, the problem is over.
  */
-import { buildDependencyKey, JUST_ACCEPTED_MS, SLOW_IDLE_MS, SLOW_WINDOW } from '@muster/reports';
+import { buildDependencyKey, JUST_ACCEPTED_MS, REMOVED_AFTER_MS, SLOW_IDLE_MS } from '@muster/reports';
 import { type Facts, extractKeyName, type Watched } from '../input/facts.js';
 import { isHiddenFault } from '../input/fault.js';
 import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys } from '../input/past.js';
@@ -213,6 +213,6 @@ function isSlowdownUnjudged(problem: JudgedProblem, members: readonly Watched[],
   const { nowUnixMs } = facts;
   if (isOlderThanSamples(problem, facts)) return true;
   // A service whose members have all left has not recovered. After a while it counts as removed, and the problem ends.
-  const hasLeftRecently = members.some(({ changedAtUnixMs }) => nowUnixMs - changedAtUnixMs < SLOW_WINDOW.quietMs);
+  const hasLeftRecently = members.some(({ changedAtUnixMs }) => nowUnixMs - changedAtUnixMs < REMOVED_AFTER_MS);
   return hasLeftRecently && members.every(({ status }) => status === 'LEFT');
 }

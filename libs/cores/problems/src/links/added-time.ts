@@ -9,10 +9,10 @@ import {
   BUSY_SHARE,
   CLEAR_SHARE,
   computeConcurrency,
+  createUse,
   GROWN_TIMES,
   noTotals,
-  createUse,
-  SLOW_FROM,
+  POOL_HOLDER_TIMES,
   sumBy,
   SURGE_TIMES,
   type Target,
@@ -188,7 +188,7 @@ function analyzePool(
   // If calls to some target have become slow, that target is blamed instead of the pool. A transaction keeps its
   // connection while it waits for such a call, and so exhausts the pool.
   const slowTarget = processWaits.find(
-    (other) => keepsConnectionBusy(other) && computeGrowth(other, computeMeanDurationMs) >= SLOW_FROM.normal.times,
+    (other) => keepsConnectionBusy(other) && computeGrowth(other, computeMeanDurationMs) >= POOL_HOLDER_TIMES,
   );
   return slowTarget === undefined ? { fault: 'pool', wait } : { fault: 'target', wait: slowTarget };
 }

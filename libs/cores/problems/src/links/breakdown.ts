@@ -3,10 +3,10 @@
  */
 import {
   computeConcurrency,
+  CURRENT_FIGURES_MS,
   GROWN_TIMES,
   isHandler,
   SLOW_INTERVALS,
-  SLOW_WINDOW,
   type SlowWork,
 } from '@muster/reports';
 import type { Facts, Watched } from '../input/facts.js';
@@ -114,7 +114,7 @@ function waitsForThreads(
  * leaves out the first 10 seconds of the slowdown where that is possible.
  */
 function chooseRecentStart(beganMs: number, nowMs: number): number {
-  const preferredMs = Math.max(beganMs + SLOW_INTERVALS.ms, nowMs - SLOW_WINDOW.ms / 2);
+  const preferredMs = Math.max(beganMs + SLOW_INTERVALS.ms, nowMs - CURRENT_FIGURES_MS);
   return Math.min(nowMs - SLOW_INTERVALS.ms, preferredMs);
 }
 

@@ -6,14 +6,15 @@
  * has an open problem, its previous verdict stays until a different verdict has lasted for a while.
  */
 import {
+  CURRENT_FIGURES_MS,
   DRASTIC,
   exceedsCount,
   GROWN_TIMES,
   isAwaitedHandler,
+  LAG_UNSEEN_MS,
   ORDINARY_SHARE,
   OTHER_CAUSE_MS,
   SLOW_INTERVALS,
-  SLOW_WINDOW,
 } from '@muster/reports';
 import { buildSlowSymptom, isAfterFailure, isMedianSlow, listSlowWork } from '../symptoms/of-slow-work.js';
 import { type GroupSymptom, filterByKind, type SlowSymptom, type Symptom } from '../symptoms/symptom.js';
@@ -117,7 +118,7 @@ export class AddedTimeExplainer {
     const slowHandlers = listSlowWork(service, facts).filter(({ name }) => isAwaitedHandler(name));
     // The start is moved back by about a minute, because the lag had been growing for that
     // long before its trend showed.
-    const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - SLOW_WINDOW.ms;
+    const sinceMs = facts.reports.nowMs - past.agoMs(lag.sinceUnixMs) - LAG_UNSEEN_MS;
     const measured = computeBreakdown(service, slowHandlers, sinceMs, context);
     if (measured === undefined) return undefined;
 
@@ -152,7 +153,7 @@ export class AddedTimeExplainer {
       // A service is skipped if a failure elsewhere has recently kept its requests waiting. Those requests all end at
       // once, and make the service look slow.
       if (isAfterFailure(service, context) && context.past.heldUp.get(service.key)?.by !== service.key) return [];
-      const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - SLOW_WINDOW.ms / 2, context);
+      const breakdown = computeBreakdown(service, baselines.slow, reports.nowMs - CURRENT_FIGURES_MS, context);
       if (breakdown === undefined || computeGrowth(breakdown.load, computeMeanDurationMs) < DRASTIC.times) return [];
       const symptom = graph.add(buildSlowSymptom(service, breakdown.sinceMs, context));
       return { symptom, ...this.settleVerdict(service.key, breakdown, context) };

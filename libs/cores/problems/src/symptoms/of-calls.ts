@@ -5,20 +5,20 @@
 import type { CallReport, Waiting } from '@muster/contracts';
 import {
   type Calls,
-  selectOutageReports,
   countFailuresOrStreak,
+  CURRENT_FIGURES_MS,
   FAILURES_MIN,
+  findCommonestFailure,
   GROWN_TIMES,
   isAwaitedHandler,
-  ORDINARY_SHARE,
   measureTroubleMs,
-  SLOW_FROM,
-  SLOW_WINDOW,
+  ORDINARY_SHARE,
+  selectOutageReports,
+  SERVER_FINE_BELOW_TIMES,
   STREAK_EXPLAINS_MS,
   sumBy,
   type Target,
   WINDOW_MS,
-  findCommonestFailure,
 } from '@muster/reports';
 import { hasWaited } from '../input/errors.js';
 import { type Facts, getFreshReport, convertToUnixMs } from '../input/facts.js';
@@ -171,11 +171,11 @@ function blocksHandler({ from, to, n, old, overdue, slow, failures }: Calls, fac
  */
 function isQueuedInOwnPool({ from, to, n, ms, old, poolMs = 0, failures }: Calls, { reports }: Facts): boolean {
   if (reports === undefined || old || failures || poolMs <= ms) return false;
-  const usualLoad = reports.baselines.get(from.service)?.load.sumUsualBefore(reports.nowMs - SLOW_WINDOW.ms / 2);
+  const usualLoad = reports.baselines.get(from.service)?.load.sumUsualBefore(reports.nowMs - CURRENT_FIGURES_MS);
   const usualCalls = usualLoad?.uses?.find((use) => use.to === to);
   if (usualLoad === undefined || !usualCalls?.n) return false;
   const rateGrowth = n / WINDOW_MS / (usualCalls.n / usualLoad.spanMs);
-  const isAboutAsQuick = ms < (SLOW_FROM.lax.times * usualCalls.ms) / usualCalls.n;
+  const isAboutAsQuick = ms < (SERVER_FINE_BELOW_TIMES * usualCalls.ms) / usualCalls.n;
   return rateGrowth >= GROWN_TIMES || (rateGrowth >= 1 && isAboutAsQuick);
 }
 

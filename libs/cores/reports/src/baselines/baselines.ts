@@ -9,7 +9,7 @@ import type { StoredErrorSeries } from '../caught-errors/error-series.js';
 import type { StoredFlows } from '../flows/service-flows.js';
 import { type Ended, Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
 import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
-import { CLEAR_SHARE, REPORT_FRESH_MS, SLOW_WINDOW } from '../policy.js';
+import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy.js';
 import { computeAgeMs } from '../starts.js';
 import { Series } from './series.js';
 import { findReplaced, WaitingSeries } from './series-limit.js';
@@ -92,8 +92,7 @@ interface Process extends Source {
 export const BASELINE_LIMITS = { processes: 3000, series: 50_000, ofService: 400, ofAllProcesses: 200_000 };
 /** An unused series is kept for eight days, so that a weekly job keeps its baseline. */
 const KEPT_MS = 8 * 86_400_000;
-/** An agent sends its histograms in turns, and has sent every changed histogram within this time. */
-const ROUND_MS = 60_000;
+const SWEEP_EVERY_MS = 60_000;
 
 export class Baselines {
   readonly services = new Map<string, ServiceBaselines>();
@@ -111,7 +110,7 @@ export class Baselines {
    * Takes a heartbeat. `knownMs` is the time since this coordinator received the first heartbeat of the same process.
    */
   take(beat: Beat, knownMs: number, nowMs: number): void {
-    if (nowMs - this.sweptAtMs >= ROUND_MS) this.sweep(nowMs);
+    if (nowMs - this.sweptAtMs >= SWEEP_EVERY_MS) this.sweep(nowMs);
     const source = this.findOrAddProcess(beat, knownMs, nowMs);
     if (source === undefined) return;
     source.lastSeenMs = nowMs;
@@ -201,7 +200,7 @@ export class Baselines {
     if (last !== undefined && hasBegunAgain(histogram, last)) return undefined;
 
     const elapsedMs = nowMs - (last?.atMs ?? source.firstSeenMs);
-    const increment = buildIncrement(series, histogram, last, Math.min(SLOW_WINDOW.ms, Math.max(1000, elapsedMs)));
+    const increment = buildIncrement(series, histogram, last, Math.min(HISTOGRAM_ROUND_MS, Math.max(1000, elapsedMs)));
     applyIncrement(source, series, increment, histogram.status, nowMs);
     return increment;
   }
@@ -281,7 +280,7 @@ export class Baselines {
     this.sweptAtMs = nowMs;
     const runningServices = new Set<ServiceBaselines>();
     for (const [nodeId, source] of this.processes) {
-      if (nowMs - source.lastSeenMs > 2 * ROUND_MS) {
+      if (nowMs - source.lastSeenMs > 2 * HISTOGRAM_ROUND_MS) {
         this.processes.delete(nodeId);
         this.sweptIncarnations.set(nodeId, source.incarnation);
       } else {
@@ -332,7 +331,8 @@ function takeUsage(source: Process, { results, vitals }: Beat, nowMs: number): v
   source.usage = usage;
   const totals = subtractUsages(usage, lastUsage, calls);
   const isFailing = calls.some(({ overdue }) => overdue) || vitals.errorRate > CLEAR_SHARE;
-  source.baselines.load.take({ source, atMs: nowMs, totals, isPending: !isFailing && totals.spanMs < SLOW_WINDOW.ms });
+  const mayBeLearned = !isFailing && totals.spanMs < LOAD_SAMPLE.spanMaxMs;
+  source.baselines.load.take({ source, atMs: nowMs, totals, isPending: mayBeLearned });
 }
 
 /** Each interval counts once, although a process may repeat its last report while it is blocked. */

@@ -3,7 +3,7 @@
  * of all its processes.
  */
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { GROWN_TIMES, HALF_LIFE_MS, PEAK_WEIGHT, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
+import { GROWN_TIMES, HALF_LIFE_MS, LOAD_SAMPLE, PEAK_WEIGHT, SLOW_INTERVALS } from '../policy.js';
 import type { Sample } from './slow-periods.js';
 import { learn, noTotals, sumTotals, type Totals } from './totals.js';
 
@@ -27,7 +27,7 @@ export class Load {
   take(sample: Sample): void {
     const { samples } = this;
     samples.push(sample);
-    const expiredCount = samples.findIndex(({ atMs }) => sample.atMs - atMs < SLOW_WINDOW.ms);
+    const expiredCount = samples.findIndex(({ atMs }) => sample.atMs - atMs < LOAD_SAMPLE.heldMs);
     for (const expired of samples.splice(0, expiredCount)) {
       if (expired.isPending) this.learnSample(expired);
     }

@@ -5,7 +5,15 @@
 import { ServiceErrors } from '../caught-errors/service-errors.js';
 import { ServiceFlows } from '../flows/service-flows.js';
 import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
-import { DRASTIC, HELD_BACK, LEARNED_MS, REPORT_FRESH_MS, SLOW_FROM, SLOW_INTERVALS, SLOW_WINDOW } from '../policy.js';
+import {
+  DRASTIC,
+  HELD_BACK,
+  HOSTS_REVIEW_MS,
+  LEARNED_MS,
+  REPORT_FRESH_MS,
+  SLOW_FROM,
+  SLOW_INTERVALS,
+} from '../policy.js';
 import { detectExternalHosts, type IsExternal } from './external-hosts.js';
 import { Load } from './load.js';
 import { isLongPoll } from './long-polls.js';
@@ -74,7 +82,7 @@ export class ServiceBaselines {
 
   reviewHosts(nowMs: number): void {
     const { series, hostsReview } = this;
-    const everyMs = series.size === hostsReview.seriesCount ? SLOW_WINDOW.ms : REVIEW_EVERY_MS;
+    const everyMs = series.size === hostsReview.seriesCount ? HOSTS_REVIEW_MS : REVIEW_EVERY_MS;
     if (nowMs - hostsReview.atMs < everyMs) return;
     this.hostsReview = { atMs: nowMs, seriesCount: series.size };
     this.isExternal = detectExternalHosts([...series.values()], nowMs);
