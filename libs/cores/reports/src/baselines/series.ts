@@ -1,13 +1,12 @@
 /**
  * This file decides whether one series is slow. A series is one route, handler, job or call target of a service.
  *
- * An ordinary sample is learned at once, and becomes part of the usual durations. When a sample looks slow, the
- * series starts to keep its samples. Each review then looks for a slow period in the kept samples (`detect`), and
- * describes that period (`conclude`). Samples of a slow period are never learned, unless the slowdown lasts long
- * enough to be accepted.
+ * When a sample looks slow, the series starts to keep its samples. Each review then looks for a slow period in the kept
+ * samples (`detect`), and describes that period (`conclude`). The series only says what it finds. The life cycle says
+ * what becomes of the samples, and `advance` carries that out.
  */
 import { computeKeptShare } from '../learning/fading-sum.js';
-import { type Finding, LifeCycle } from '../learning/life-cycle.js';
+import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js';
 import { Outcomes } from '../outcomes/outcomes.js';
 import {
   ACCEPTED_AFTER_MS,
@@ -87,7 +86,7 @@ export class Series {
   samples: Sample[] = [];
   slow: SlowWork | null = null;
   outcomes: Outcomes;
-  /** The life cycle exists only while `slow` is set, because most series are never slow. */
+  /** The life cycle exists only while it holds samples back, because most series are never slow. */
   private lifeCycle: LifeCycle | undefined;
   private suspectAtMs = -Infinity;
   private levelSinceMs = 0;
@@ -111,8 +110,9 @@ export class Series {
    * True if the slowdown has lasted long enough to be a problem. From then on, lower thresholds
    * keep the slowdown going.
    */
-  get isOpen(): boolean {
-    return this.lifeCycle?.isOpen === true;
+  get isEstablished(): boolean {
+    const { slow } = this;
+    return slow !== null && slow.lastedMs >= Math.max(SLOW_LASTING_MS.own, slow.level.lastingMs);
   }
 
   /**
@@ -128,16 +128,17 @@ export class Series {
     if (isSlow || mayBeOutlier || isDuringSlowdown) this.suspectAtMs = atMs;
     if (this.suspectAtMs === atMs || this.samples.length > 0) this.samples.push(sample);
 
+    const finding = this.judgeLooks(isSlow);
+    const isOrdinary = finding === 'usual' && sample.isPending;
+    // The start of a process says nothing about its usual durations.
     const isSlowWarmUp = isSlow && atMs - source.firstWorkMs < WARM_MS;
-    if (isDuringSlowdown || isSlowWarmUp) sample.isPending = false;
-    const isOrdinary = !isSlow && sample.isPending;
-    if (isColdStart(sample) && !isJob(this.name)) sample.isPending = false;
-    if (isOrdinary) this.learnSample(sample);
+    if (isSlowWarmUp || (isColdStart(sample) && !isJob(this.name))) sample.isPending = false;
+    this.advance(finding, [sample]);
     return isOrdinary;
   }
 
   /**
-   * Removes old samples, and adds those that were not part of a slowdown to the baseline. `countMax` is the highest
+   * Removes old samples, which count as usual if no slowdown has followed them. `countMax` is the highest
    * number of samples to keep. `oldCountMax` is the highest number of latest samples that may stay beyond the usual
    * minute, so that a quiet route can still be judged.
    */
@@ -151,11 +152,17 @@ export class Series {
       return isSourceRecent && countFromHere <= countMax && nowMs - atMs < ageMaxMs;
     });
     const isSuspicionOver = (samples[firstKept]?.atMs ?? Infinity) > this.suspectAtMs;
-    for (const sample of samples.splice(0, isSuspicionOver ? samples.length : firstKept)) this.learnSample(sample);
+    const expired = samples.splice(0, isSuspicionOver ? samples.length : firstKept);
+    if (expired.length > 0) this.advance(this.judgeLooks(false), expired);
+  }
+
+  /** Tells a call target that its service is slow, so that the kept calls belong to the trouble of that service. */
+  explainBySlowService(): void {
+    this.advance('explained', this.samples);
   }
 
   judgeSamples(level: Level, margins: Margins, usual = this.usual): Judged[] {
-    return judge(this.samples, computeLimitMs(usual, level, margins, this.isOpen));
+    return judge(this.samples, computeLimitMs(usual, level, margins, this.isEstablished));
   }
 
   /**
@@ -180,17 +187,36 @@ export class Series {
   conclude(detection: Detection | null, margins: Margins, nowMs: number): boolean {
     const slow = detection && this.followSlowdown(detection, margins, nowMs);
     this.slow = slow;
-    if (slow === null) {
-      this.lifeCycle = undefined;
-      return false;
+    if (slow !== null) return this.advance('trouble', this.samples, nowMs - slow.sinceMs) === 'accept';
+    if (this.isInTrouble) this.advance('usual', this.samples);
+    return false;
+  }
+
+  private get isInTrouble(): boolean {
+    return this.lifeCycle?.isOpen === true;
+  }
+
+  /** Samples that look ordinary are still doubtful during a slowdown, because only a review can end the slowdown. */
+  private judgeLooks(isSlow: boolean): Finding {
+    return isSlow || this.isInTrouble ? 'doubtful' : 'usual';
+  }
+
+  /**
+   * Gives the life cycle a finding about some samples, and does with those samples what it answers. Nothing else
+   * changes the usual durations. `troubleMs` is the age of the slowdown, if the finding is trouble.
+   */
+  private advance(finding: Finding, samples: readonly Sample[], troubleMs?: number): Action {
+    const lifeCycle = this.lifeCycle ?? new LifeCycle();
+    const elapsedMs = troubleMs === undefined ? 0 : troubleMs - lifeCycle.lastedMs;
+    const action = lifeCycle.advance(finding, elapsedMs, ACCEPTED_AFTER_MS);
+    this.lifeCycle = action === 'hold' ? lifeCycle : undefined;
+    if (action === 'hold') return action;
+    for (const sample of samples) {
+      if (action === 'learn' && sample.isPending) this.learnSample(sample);
+      sample.isPending = false;
     }
-    const finding = judgeSlowdown(slow, nowMs);
-    // A slowdown that moves to another level must last again before it is open, but keeps its age.
-    const lifeCycle = this.lifeCycle === undefined || finding === 'doubtful' ? new LifeCycle() : this.lifeCycle;
-    this.lifeCycle = lifeCycle;
-    const action = lifeCycle.advance(finding, nowMs - slow.sinceMs - lifeCycle.lastedMs, ACCEPTED_AFTER_MS);
-    if (action === 'accept') this.accept(slow);
-    return action === 'accept';
+    if (action === 'accept' && this.slow !== null) this.accept(this.slow);
+    return action;
   }
 
   /** Makes the durations of the slowdown the usual ones. */
@@ -201,7 +227,6 @@ export class Series {
     this.usual = sumTotals([slow.now]);
     this.samples = [];
     this.slow = null;
-    this.lifeCycle = undefined;
   }
 
   /**
@@ -227,10 +252,11 @@ export class Series {
   }
 
   private detectInGroups(groups: readonly Judged[][], level: Level, usual = this.usual): Detection | null {
-    const isOpen = this.isOpen && level === this.slow?.level;
-    const periods = groups.flatMap((group) => findSlowPeriod(group, level, isOpen) ?? []);
-    // A period with a slow median is never learned, even if the period is too short to be reported.
-    if (level === MEDIAN) excludeFromLearning(periods.flatMap(({ judged }) => judged));
+    const isEstablished = this.isEstablished && level === this.slow?.level;
+    const periods = groups.flatMap((group) => findSlowPeriod(group, level, isEstablished) ?? []);
+    // A period with a slow median is a burst or the start of a slowdown, so it is not usual even if it is short.
+    const hasNewSlowMedian = level === MEDIAN && periods.length > 0 && !this.isInTrouble;
+    if (hasNewSlowMedian) this.advance('explained', listSamples(periods.map(({ judged }) => judged)));
     const startsMs = periods.filter(({ isLasting }) => isLasting).flatMap(({ judged }) => judged[0]?.sample.atMs ?? []);
     return startsMs.length === 0 ? null : { level, usual, fromMs: Math.min(...startsMs) };
   }
@@ -264,7 +290,6 @@ export class Series {
     const slowSamples = judged.filter((entry) => isSlowPart([entry], level)).map(({ sample }) => sample);
     const lastMs = slowSamples.at(-1)?.atMs ?? -Infinity;
     if (nowMs - lastMs > SLOW_IDLE_MS) return null;
-    excludeFromLearning(judged);
     // The first samples are left out of the figures, because they also contain requests from before the slowdown began.
     const settledMs = Math.min(fromMs + SLOW_INTERVALS.ms, lastMs - SLOW_INTERVALS.ms);
     const settled = judged.filter(({ sample }) => sample.atMs >= settledMs && sample.atMs <= lastMs);
@@ -295,30 +320,18 @@ export class Series {
   private updateLastedMs({ level, fromMs }: Detection, slowSamples: readonly Sample[], lastMs: number): number {
     const previous = this.slow;
     const continuesLevel = previous !== null && previous.level.share >= level.share;
-    const keepsStart = continuesLevel && (level !== MEDIAN || this.isOpen);
+    const keepsStart = continuesLevel && (level !== MEDIAN || this.isEstablished);
     this.levelSinceMs = keepsStart ? Math.min(fromMs, this.levelSinceMs) : fromMs;
     const oldestAgeMs = slowSamples.reduce((most, { atMs, source }) => Math.max(most, atMs - source.firstWorkMs), 0);
     const lastedMs = Math.min(lastMs - this.levelSinceMs, oldestAgeMs);
     return Math.max(continuesLevel ? previous.lastedMs : 0, lastedMs);
   }
 
-  private learnSample(sample: Sample): void {
-    if (!sample.isPending) return;
-    const { totals, atMs } = sample;
-    sample.isPending = false;
+  private learnSample({ totals, atMs }: Sample): void {
     const trafficMs = Math.min(totals.spanMs, Math.max(0, atMs - this.learnedAtMs));
     learn(this.usual, totals, computeKeptShare(trafficMs, HALF_LIFE_MS.durations));
     this.learnedAtMs = Math.max(this.learnedAtMs, atMs);
   }
-}
-
-/**
- * A slowdown is trouble once it has lasted long enough at its level. One that is old enough to be accepted counts too,
- * because the processes of a service may all be too short-lived for a slowdown to last.
- */
-function judgeSlowdown({ level, lastedMs, sinceMs }: SlowWork, nowMs: number): Finding {
-  const hasLasted = lastedMs >= Math.max(SLOW_LASTING_MS.own, level.lastingMs);
-  return hasLasted || nowMs - sinceMs >= ACCEPTED_AFTER_MS ? 'trouble' : 'doubtful';
 }
 
 /**
@@ -328,10 +341,6 @@ function judgeSlowdown({ level, lastedMs, sinceMs }: SlowWork, nowMs: number): F
 const isColdStart = ({ atMs, source, totals }: Sample): boolean =>
   atMs - source.firstWorkMs < COLD_START.withinMs && totals.ms > COLD_START.meanMs * totals.n;
 
-function excludeFromLearning(judged: readonly Judged[]): void {
-  for (const { sample } of judged) sample.isPending = false;
-}
-
 const sumSamples = (samples: readonly Sample[]): Totals => sumTotals(samples.map(({ totals }) => totals));
 
 const listNodeIds = (samples: readonly Sample[]): string[] =>
@@ -339,7 +348,7 @@ const listNodeIds = (samples: readonly Sample[]): string[] =>
 
 const computeSlowShare = (judged: readonly Judged[]): number => countSlowWork(judged) / countWork(judged);
 
-const listSamples = (groups: readonly Judged[][]): Sample[] => groups.flat().map(({ sample }) => sample);
+const listSamples = (groups: readonly (readonly Judged[])[]): Sample[] => groups.flat().map(({ sample }) => sample);
 
 /**
  * Separates the samples of the slow members from those of the healthy members (peers). A member is healthy if its share

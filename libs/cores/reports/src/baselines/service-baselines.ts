@@ -131,9 +131,6 @@ export class ServiceBaselines {
 
   private excludeSlowdownFromLearning(): void {
     this.load.exclude(Math.min(...this.slow.map(({ sinceMs }) => sinceMs)));
-    for (const series of this.suspects) {
-      if (!series.isTarget) continue;
-      for (const sample of series.samples) sample.isPending = false;
-    }
+    for (const series of this.suspects) if (series.isTarget) series.explainBySlowService();
   }
 }

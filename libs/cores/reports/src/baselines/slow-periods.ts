@@ -35,8 +35,8 @@ export interface Sample {
   readonly atMs: number;
   readonly totals: Totals;
   /**
-   * True while the sample is still waiting to be learned. The flag is cleared when the sample is learned, or when the
-   * sample turns out to belong to an incident and so must never be learned.
+   * True while the sample may still be learned. It is false from the start for work that failed or that started a
+   * process, and is cleared once the sample has been learned or discarded.
    */
   isPending: boolean;
 }
@@ -57,20 +57,20 @@ export interface SlowPeriod<T> {
 export const [MEDIAN] = LEVELS;
 
 /**
- * Returns the duration above which a request is slow. While a slowdown is open, only a part of the margins is added.
+ * Returns the duration above which a request is slow. An established slowdown needs only a part of the margins.
  */
-export function addMargins(usualMs: number, { times, moreMs }: Margins, isOpen = false): number {
+export function addMargins(usualMs: number, { times, moreMs }: Margins, isEstablished = false): number {
   const marginMs = Math.max((times - 1) * usualMs, moreMs);
-  return usualMs + (isOpen ? SLOW_UNTIL : 1) * marginMs;
+  return usualMs + (isEstablished ? SLOW_UNTIL : 1) * marginMs;
 }
 
 /**
  * Returns the duration above which a request is slow at the given level, or Infinity while the baseline
  * has too few requests.
  */
-export function computeLimitMs(usual: Totals, level: Level, margins: Margins, isOpen = false): number {
+export function computeLimitMs(usual: Totals, level: Level, margins: Margins, isEstablished = false): number {
   if (usual.n < level.learnedMin) return Infinity;
-  const withMarginsMs = addMargins(exceededMs(usual, level.share), margins, isOpen);
+  const withMarginsMs = addMargins(exceededMs(usual, level.share), margins, isEstablished);
   const rarelyExceededMs = exceededMs(usual, level.usualShare);
   return Math.max(withMarginsMs, rarelyExceededMs);
 }
@@ -104,17 +104,17 @@ const hasFullShare = (judged: readonly Judged[], { share }: Level): boolean =>
 export function findSlowPeriod<T extends Judged>(
   samples: readonly T[],
   level: Level,
-  isOpen: boolean,
+  isEstablished: boolean,
 ): SlowPeriod<T> | null {
-  const countMin = isOpen ? SLOW_COUNT.until : SLOW_COUNT.from;
+  const countMin = isEstablished ? SLOW_COUNT.until : SLOW_COUNT.from;
   if (countSlowWork(samples) < countMin) return null;
   const intervals = groupIntoIntervals(samples);
   const isSlowAt = intervals.map((interval) => isSlowPart(interval, level));
-  const isTolerated = (index: number): boolean => isOpen && isSlowAt[index - 1] === true;
+  const isTolerated = (index: number): boolean => isEstablished && isSlowAt[index - 1] === true;
   const lastFastIndex = isSlowAt.findLastIndex((isSlow, index) => !isSlow && !isTolerated(index));
   // To open a slowdown of the median, at least half of the requests in every interval must be slow. Otherwise the many
   // requests of one burst could make the intervals around the burst count as slow too.
-  const needsFullShare = level === MEDIAN && !isOpen;
+  const needsFullShare = level === MEDIAN && !isEstablished;
   const lastWeakIndex = needsFullShare ? intervals.findLastIndex((interval) => !hasFullShare(interval, level)) : -1;
   const slowIntervals = intervals.filter(
     (_, index) => index > Math.max(lastFastIndex, lastWeakIndex) && isSlowAt[index],
@@ -124,9 +124,9 @@ export function findSlowPeriod<T extends Judged>(
   const isSlowEnough = needsFullShare ? hasFullShare : isSlowPart;
   const firstSlowIndex = judged.findIndex((entry) => isSlowEnough([entry], level));
   judged.splice(0, firstSlowIndex);
-  const hasEnoughSlowWork = countSlowWork(judged) >= countMin && (isOpen || hasFullShare(judged, level));
+  const hasEnoughSlowWork = countSlowWork(judged) >= countMin && (isEstablished || hasFullShare(judged, level));
   if (!hasEnoughSlowWork) return null;
-  return { judged, isLasting: isOpen || slowIntervals.length >= SLOW_INTERVALS.count };
+  return { judged, isLasting: isEstablished || slowIntervals.length >= SLOW_INTERVALS.count };
 }
 
 function groupIntoIntervals<T extends Judged>(samples: readonly T[]): T[][] {

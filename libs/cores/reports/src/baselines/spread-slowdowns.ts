@@ -43,12 +43,12 @@ export function detectAcrossRoutes(routes: readonly Series[], review: Review): M
     )
     .filter(({ sample }) => nowMs - sample.atMs < SLOW_WINDOW.ms)
     .sort((a, b) => a.sample.atMs - b.sample.atMs);
-  const isOpen = routes.some((series) => series.isOpen && series.slow?.level === MEDIAN);
+  const isEstablished = routes.some((series) => series.isEstablished && series.slow?.level === MEDIAN);
 
-  const ofService = detectInGroup(judged, 'service', isOpen, load);
+  const ofService = detectInGroup(judged, 'service', isEstablished, load);
   if (ofService !== undefined) return new Map(ofService);
   return new Map(
-    groupBySource(judged, isPresent).flatMap((group) => detectInGroup(group, 'member', isOpen, load) ?? []),
+    groupBySource(judged, isPresent).flatMap((group) => detectInGroup(group, 'member', isEstablished, load) ?? []),
   );
 }
 
@@ -60,10 +60,10 @@ export function detectAcrossRoutes(routes: readonly Series[], review: Review): M
 function detectInGroup(
   group: readonly JudgedOnRoute[],
   scope: 'service' | 'member',
-  isOpen: boolean,
+  isEstablished: boolean,
   load: Load,
 ): [Series, Detection][] | undefined {
-  const { judged = [], isLasting } = findSlowPeriod(group, MEDIAN, isOpen) ?? {};
+  const { judged = [], isLasting } = findSlowPeriod(group, MEDIAN, isEstablished) ?? {};
   const first = judged[0]?.sample;
   if (first === undefined || !isLasting) return undefined;
   const allWork = load.sumSince(first.atMs, scope === 'member' ? new Set([first.source.nodeId]) : undefined);
@@ -74,7 +74,7 @@ function detectInGroup(
   return [...judgedByRoute]
     .filter(([, routeSamples]) => isStillSlow(routeSamples))
     .map(([series, routeSamples]) => {
-      const fromMs = series.isOpen ? sharedStartMs : Math.max(sharedStartMs, findLastFastMs(routeSamples));
+      const fromMs = series.isEstablished ? sharedStartMs : Math.max(sharedStartMs, findLastFastMs(routeSamples));
       return [series, { level: MEDIAN, usual: series.usual, fromMs }];
     });
 }
