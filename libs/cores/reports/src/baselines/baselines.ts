@@ -92,6 +92,11 @@ interface Process extends Source {
 export const BASELINE_LIMITS = { processes: 3000, series: 50_000, ofService: 400, ofAllProcesses: 200_000 };
 /** An unused series is kept for eight days, so that a weekly job keeps its baseline. */
 const KEPT_MS = 8 * 86_400_000;
+/**
+ * A service without series may still have learned its flows and errors, so it is kept as long as a series. The limit on
+ * series does not cover such services, so only this many are kept while they do not run.
+ */
+export const STOPPED_WITHOUT_SERIES_MAX = 1000;
 const SWEEP_EVERY_MS = 60_000;
 
 export class Baselines {
@@ -114,6 +119,7 @@ export class Baselines {
     const source = this.findOrAddProcess(beat, knownMs, nowMs);
     if (source === undefined) return;
     source.lastSeenMs = nowMs;
+    source.baselines.ranAtMs = nowMs;
     takeUsage(source, beat, nowMs);
     for (const histogram of beat.results?.durations ?? []) {
       const increment = this.takeHistogram(source, histogram, nowMs);
@@ -165,6 +171,7 @@ export class Baselines {
 
   restore(stored: StoredBaselines, nowMs: number): void {
     const baselines = this.findOrAddService(stored.service);
+    baselines.ranAtMs = nowMs;
     baselines.learnedMs = stored.learnedMs;
     baselines.load.usual = sumTotals([stored.load]);
     baselines.outcomes = new ServiceOutcomes(baselines.series, stored.outcomes);
@@ -274,7 +281,7 @@ export class Baselines {
     return series;
   }
 
-  /** Drops silent processes and unused series, and counts again how much of the memory limits is in use. */
+  /** Drops silent processes, unused series and stopped services, and counts again how much of the limits is in use. */
   private sweep(nowMs: number): void {
     this.counts = { series: 0, ofAllProcesses: 0 };
     this.sweptAtMs = nowMs;
@@ -290,6 +297,7 @@ export class Baselines {
       source.waiting?.expire(nowMs);
       this.counts.ofAllProcesses += source.histograms.size + (source.waiting?.size ?? 0);
     }
+    const stoppedWithoutSeries: [string, ServiceBaselines][] = [];
     for (const [service, baselines] of this.services) {
       const { series } = baselines;
       for (const { name, usedAtMs } of series.values()) {
@@ -299,7 +307,11 @@ export class Baselines {
       baselines.errors.expire(nowMs);
       if (runningServices.has(baselines)) continue;
       baselines.review(nowMs, 0);
-      if (series.size === 0) this.services.delete(service);
+      if (series.size === 0) stoppedWithoutSeries.push([service, baselines]);
+    }
+    const latestFirst = stoppedWithoutSeries.sort(([, a], [, b]) => b.ranAtMs - a.ranAtMs);
+    for (const [rank, [service, { ranAtMs }]] of latestFirst.entries()) {
+      if (rank >= STOPPED_WITHOUT_SERIES_MAX || nowMs - ranAtMs > KEPT_MS) this.services.delete(service);
     }
   }
 }

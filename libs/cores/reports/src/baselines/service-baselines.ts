@@ -43,6 +43,8 @@ export class ServiceBaselines {
   learnedMs = 0;
   slow: readonly SlowWork[] = [];
   acceptedAtMs = -Infinity;
+  /** This is the last time at which the service is known to have been running. */
+  ranAtMs = -Infinity;
   private setting = { incarnation: 0, value: '' };
   /**
    * This set holds the routes, handlers, jobs and call targets that keep their samples because some durations have
