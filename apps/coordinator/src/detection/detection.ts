@@ -122,8 +122,9 @@ export class Detection {
   /** Takes a batch with the newest beat of each node. `partition` is null unless it came from the bus. */
   received(beats: readonly NewestBeat[], lane: Lane, partition: number | null): void {
     if (beats.length === 0) return;
-    const nowMs = this.options.timers.nowMs();
-    for (const { beat } of beats) this.options.problemInputs.take({ kind: 'beat', nowMs, beat });
+    const { timers, problemInputs } = this.options;
+    const [nowMs, nowUnixMs] = [timers.nowMs(), Math.round(timers.nowUnixMs())];
+    for (const { beat } of beats) problemInputs.take({ kind: 'beat', nowMs, nowUnixMs, beat });
     this.noteSurroundings();
     this.runner.give({ kind: 'beats', beats, lane, partition });
   }

@@ -21,7 +21,7 @@ test('baselines without outcomes, as release 1.2 writes them, open whole', async
   expect(await restored(OLD)).toMatchObject([OLD]);
 });
 
-test('the usual outcomes, errors and flows survive a restart', async () => {
+test('the usual outcomes, errors, flows and jobs survive a restart', async () => {
   const period = { count: 100, failed: 2, ms: 30_000 };
   const failures = { usual: period, held: [period], risenMs: 1, errors: [4_000_000_000], toldShare: 0.05 };
   const all = { failures, answers: { ms: 1, succeeded: 2, redirected: 3, refused: 4, failed: 5, stray: 6 } };
@@ -32,6 +32,12 @@ test('the usual outcomes, errors and flows survive a restart', async () => {
     inputs: [{ input: 'topic placed', taken: 50, ms: 90_000, flowedMs: 90_000 }],
     topics: [{ topic: 'paid', sources, steadyMs: 90_000, mayBeBatch: false, longestGap: 3 }],
   };
-  const stored = { ...OLD, series: [{ ...series, outcomes: all }], outcomes, errors, flows };
+  const times = { seenAtUnixMs: 9, firstStartUnixMs: 1, startedAtUnixMs: 5, dueAtUnixMs: 7 };
+  const [ended, learned] = [
+    { atUnixMs: 6, tookMs: 1, isFailed: true },
+    { stretches: [[1, 5] as const], pausesMs: [4] },
+  ];
+  const jobs = [{ name: 'job A.b', ...times, ended, isMissed: true, learned }];
+  const stored = { ...OLD, series: [{ ...series, outcomes: all }], outcomes, errors, flows, jobs };
   expect(await restored(stored)).toEqual([stored]);
 });

@@ -51,6 +51,17 @@ const flowsSchema = z.object({
     }),
   ),
 });
+const unixMs = z.number();
+const jobSchema = z.object({
+  name,
+  seenAtUnixMs: unixMs,
+  firstStartUnixMs: unixMs.optional(),
+  startedAtUnixMs: unixMs.optional(),
+  ended: z.object({ atUnixMs: unixMs, tookMs: sum, isFailed: z.boolean() }).optional(),
+  dueAtUnixMs: unixMs.optional(),
+  isMissed: z.boolean(),
+  learned: z.object({ stretches: z.array(z.tuple([unixMs, unixMs])), pausesMs: z.array(sum) }).optional(),
+});
 const lineSchema = z.object({
   service: serviceSchema,
   learnedMs: sum,
@@ -59,6 +70,7 @@ const lineSchema = z.object({
   outcomes: z.object({ all: outcomesSchema, hosts: failuresSchema, traffic: trafficSchema }).optional(),
   errors: z.array(errorSeriesSchema).optional(),
   flows: flowsSchema.optional(),
+  jobs: z.array(jobSchema).optional(),
 });
 
 const rounded = (_: string, value: unknown): unknown =>

@@ -103,6 +103,17 @@ const usual: Beat = {
       outputs: [{ topic: 'paid', of: 'handler Payments.pay', n: 8 }],
       isTruncated: true,
     },
+    jobs: [
+      {
+        of: 'job Invoices.send',
+        ageMs: 9,
+        runs: 2,
+        startedMs: 1,
+        isRunning: true,
+        ended: { agoMs: 3, tookMs: 2, isFailed: false },
+        schedule: { dueInMs: -1, nextInMs: 4, isInterval: true },
+      },
+    ],
     backlogs: [
       {
         group: 'billing',

@@ -189,6 +189,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     operations,
     errors,
     flows,
+    jobs,
     backlogs,
     peers,
     isEjected,
@@ -218,6 +219,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (errorsRead === null) return null;
   const flowsRead = flows === undefined ? undefined : readFlows(flows);
   if (flowsRead === null) return null;
+  const jobsRead = jobs === undefined ? undefined : readList(jobs, 16, readJobsItem);
+  if (jobsRead === null) return null;
   const backlogsRead = backlogs === undefined ? undefined : readList(backlogs, 8, readBacklogsItem);
   if (backlogsRead === null) return null;
   const peersRead = peers === undefined ? undefined : readOtherPeers(peers);
@@ -238,6 +241,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (operationsRead !== undefined) result.operations = operationsRead;
   if (errorsRead !== undefined) result.errors = errorsRead;
   if (flowsRead !== undefined) result.flows = flowsRead;
+  if (jobsRead !== undefined) result.jobs = jobsRead;
   if (backlogsRead !== undefined) result.backlogs = backlogsRead;
   if (peersRead !== undefined) result.peers = peersRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
@@ -337,6 +341,58 @@ function readGrowth(
     forMs,
     records,
     handled,
+  };
+  return result;
+}
+
+function readJobsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['jobs']>[number] | null {
+  if (!isFields(json)) return null;
+  const { of, ageMs, runs, startedMs, isRunning, ended, schedule } = json;
+  if (!isText(of, 1, 200)) return null;
+  if (!isNumber(ageMs, 0, Infinity)) return null;
+  if (!isWhole(runs, 0, Infinity)) return null;
+  if (startedMs !== undefined && !isNumber(startedMs, 0, Infinity)) return null;
+  if (isRunning !== undefined && !(typeof isRunning === 'boolean')) return null;
+  const endedRead = ended === undefined ? undefined : readEnded(ended);
+  if (endedRead === null) return null;
+  const scheduleRead = schedule === undefined ? undefined : readSchedule(schedule);
+  if (scheduleRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['jobs']>[number] = { of, ageMs, runs };
+  if (startedMs !== undefined) result.startedMs = startedMs;
+  if (isRunning !== undefined) result.isRunning = isRunning;
+  if (endedRead !== undefined) result.ended = endedRead;
+  if (scheduleRead !== undefined) result.schedule = scheduleRead;
+  return result;
+}
+
+function readSchedule(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['jobs']>[number]['schedule']> | null {
+  if (!isFields(json)) return null;
+  const { dueInMs, nextInMs, isInterval } = json;
+  if (!isNumber(dueInMs, -Infinity, Infinity)) return null;
+  if (!isNumber(nextInMs, 0, Infinity)) return null;
+  if (isInterval !== undefined && !(typeof isInterval === 'boolean')) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['jobs']>[number]['schedule']> = {
+    dueInMs,
+    nextInMs,
+  };
+  if (isInterval !== undefined) result.isInterval = isInterval;
+  return result;
+}
+
+function readEnded(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['jobs']>[number]['ended']> | null {
+  if (!isFields(json)) return null;
+  const { agoMs, tookMs, isFailed } = json;
+  if (!isNumber(agoMs, 0, Infinity)) return null;
+  if (!isNumber(tookMs, 0, Infinity)) return null;
+  if (!(typeof isFailed === 'boolean')) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['jobs']>[number]['ended']> = {
+    agoMs,
+    tookMs,
+    isFailed,
   };
   return result;
 }

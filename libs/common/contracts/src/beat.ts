@@ -20,6 +20,7 @@ import {
   urlSchema,
   zoneSchema,
 } from './identity.js';
+import { JOB_REPORTS_MAX, jobReportSchema } from './jobs.js';
 import { peersSchema } from './peers.js';
 import { hotFunctionSchema, threadPoolSchema } from './strain.js';
 import { topicFlowsSchema } from './topic-flows.js';
@@ -129,6 +130,8 @@ export const resultsSchema = z.object({
   errors: errorCountsSchema.optional(),
   /** Every 5 s while a process with a Kafka client has work, or sends. */
   flows: topicFlowsSchema.optional(),
+  /** Its scheduled jobs, every 5 s and when one starts after a pause. Agents up to 1.4 send none. */
+  jobs: z.array(jobReportSchema).max(JOB_REPORTS_MAX).optional(),
   /** The Kafka consumers that are behind. Absent: none, or an agent that does not measure that. */
   backlogs: z.array(backlogSchema).max(BACKLOGS_MAX).optional(),
   /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */

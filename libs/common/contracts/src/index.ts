@@ -314,6 +314,7 @@ export * from './dependencies.js';
 export * from './environment.js';
 export * from './backlogs.js';
 export * from './error-counts.js';
+export * from './jobs.js';
 export * from './topic-flows.js';
 export * from './exits.js';
 export * from './traffic.js';

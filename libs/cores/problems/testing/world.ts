@@ -104,6 +104,7 @@ export class World extends MemoryLeader {
         this.take({
           kind: 'beat',
           nowMs: nowUnixMs,
+          nowUnixMs,
           beat: { ...this.members.get(nodeId), ...usual, ...fields } as Beat,
         });
       this.tick({ nowMs: nowUnixMs, nowUnixMs, facts: { ...this.facts, members: [...this.members.values()] } });

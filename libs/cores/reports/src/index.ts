@@ -31,6 +31,7 @@ export { identifyError } from './caught-errors/error-series.js';
 export { type CaughtError, isUnplanned, rankError } from './caught-errors/service-errors.js';
 export { findTopicOfInput } from './flows/period.js';
 export type { DryTopic } from './flows/topic-flow.js';
+export type { MissedJob } from './jobs/job.js';
 export { isOtherRelease, identifyTrack } from './releases.js';
 export { isOfRollout, type Rollout } from './rollouts.js';
 export { listSubscribedDestinations } from './destinations.js';

@@ -6,6 +6,7 @@
  * makes the number unnecessary.
  */
 export * from './loss-policy.js';
+export * from './job-policy.js';
 export * from './slowdown-policy.js';
 
 // The following numbers decide when calls and routes count as failing.

@@ -34,7 +34,8 @@ export class Reports {
   private readonly crashes = new CrashSeries();
   private readonly deploymentsByService = new Map<string, Deployments>();
 
-  takeBeat(beat: Beat, nowMs: number): void {
+  /** `nowUnixMs` is needed only for a heartbeat of a service with scheduled jobs. */
+  takeBeat(beat: Beat, nowMs: number, nowUnixMs?: number): void {
     const known = this.receivedByNode.get(beat.nodeId);
     const isNewProcess = known === undefined || known.incarnation < beat.incarnation;
     const received = isNewProcess ? this.beginProcess(beat, known, nowMs) : known;
@@ -49,6 +50,7 @@ export class Reports {
     if (!isBlocked && beat.results !== undefined) received.deployments.recentChanges.take(beat.results, nowMs);
     updateState(received, beat, nowMs);
     this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
+    if (nowUnixMs !== undefined) this.baselines.takeJobs(beat, nowUnixMs);
     updateRecentWork(received, beat, nowMs);
     if (!isBlocked) updateFigures(received, beat, nowMs);
   }

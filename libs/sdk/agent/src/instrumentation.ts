@@ -21,8 +21,10 @@ import { ErrorTable } from './observe/error-table.js';
 import { FlowTable } from './observe/flow-table.js';
 import { failingOwnCalls, takeOwnWork } from './observe/own-work.js';
 import { PeersSchedule } from './observe/peers-schedule.js';
+import { scheduledJobs } from './observe/scheduled-jobs.js';
 import { subscriptions } from './observe/subscriptions.js';
 import { Tasks } from './observe/tasks.js';
+import { shownWork } from './observe/work-names.js';
 import type { AgentOptions } from './options/options.js';
 import { Readiness } from './requests/readiness.js';
 import { Requests } from './requests/requests.js';
@@ -109,6 +111,7 @@ export class Instrumentation {
         ...(table?.durations.take(nowMs()) ?? takeOwnWork(this.agent, nowMs())),
       ],
       subscriptions: Tasks.current === requests.tasks ? subscriptions() : '',
+      jobs: Tasks.current === requests.tasks ? scheduledJobs.take(shownWork) : [],
       calls: safely(() => this.details?.addTo(calls, nowMs())) ?? calls,
     }).filter(([, { length }]) => length > 0);
     const isEjected = this.readiness?.isEjected;

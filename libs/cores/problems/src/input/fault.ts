@@ -97,12 +97,13 @@ const FAULTS = {
   'descriptors-used-up': { repair: 'client' },
   recovering: {},
 
-  // The following faults are those of consumer groups, and of jobs under a lease.
+  // The following faults are those of consumer groups, and of jobs.
   'consumer-stuck': { repair: 'consumer' },
   evicted: { repair: 'consumer', released: 'evicted', explains: 'consumer-stuck' },
   'group-unowned': { repair: 'members' },
   'records-lost': { repair: 'retention' },
   'runs-fail': { repair: 'job' },
+  'run-missed': { repair: 'schedule', released: 'job' },
 
   // The following faults are slowdowns, named after where the added time is spent.
   slow: { released: 'slow' },

@@ -140,10 +140,11 @@ export const CAUSE_TRAITS = {
   limit: USUAL,
   shortage: { ...USUAL, listedAs: 'members' },
 
-  // These causes lie in consumers, or in jobs under a lease.
+  // These causes lie in consumers, or in jobs.
   unconsumed: { ...USUAL, verdict: { kind: 'too-few', fault: 'unconsumed' } },
   group: USUAL,
   job: USUAL,
+  missed: USUAL,
 
   // These causes limit what Muster itself can observe.
   bus: { ...USUAL, verdict: { kind: 'bus', fault: undefined } },

@@ -39,6 +39,8 @@ export const HARMS = [
   'errors-caught',
   /** A service no longer sends what it used to send for its input. That may be intended. */
   'output-stopped',
+  /** A scheduled job no longer runs. It may have been stopped on purpose. */
+  'job-missed',
   /** A route or handler gets no more work. It may have been retired. */
   'route-unused',
   /** One small public service gets no requests. Its team may have retired it on purpose. */

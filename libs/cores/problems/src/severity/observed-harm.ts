@@ -82,6 +82,7 @@ function findLostShare(symptom: Symptom, facts: Facts): number {
       ? computeTallyShare(symptom.caught.tally)
       : 0;
   if (symptom.kind === 'rise') return symptom.rise.steadyShare;
+  if (symptom.kind === 'missed') return symptom.job.share;
   if (symptom.kind === 'dry') return symptom.dry.share;
   if (symptom.kind === 'unused') return symptom.loss.share;
   return symptom.kind === 'absent' ? symptom.absence.share : 0;
@@ -134,6 +135,8 @@ function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom>, facts: Facts)
       return assessSlowWork(symptom, facts);
     case 'unused':
       return 'route-unused';
+    case 'missed':
+      return 'job-missed';
     case 'caught':
       return assessCaught(symptom);
     case 'dry':

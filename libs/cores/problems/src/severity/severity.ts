@@ -115,5 +115,6 @@ function findOwner(key: string, symptoms: readonly Symptom[], { topology }: Cont
   const group = symptoms.find((symptom) => symptom.kind === 'group')?.group;
   if (group !== undefined) return topology.findConsumer(group);
   const [first] = symptoms;
-  return topology.findServiceByKey(key) ?? (first?.kind === 'job' ? topology.getService(first.job.service) : undefined);
+  const isOfJob = first?.kind === 'job' || first?.kind === 'missed';
+  return topology.findServiceByKey(key) ?? (isOfJob ? topology.getService(first.job.service) : undefined);
 }

@@ -26,7 +26,8 @@ export interface Tick extends ReviewContext {
 
 /** Every input is plain data, so that it can be recorded and replayed. */
 export type Input =
-  | { readonly kind: 'beat'; readonly nowMs: number; readonly beat: Beat }
+  /** Recordings up to release 1.4 lack the wall time, which only scheduled jobs need. */
+  | { readonly kind: 'beat'; readonly nowMs: number; readonly nowUnixMs?: number; readonly beat: Beat }
   | { readonly kind: 'exit'; readonly nowMs: number; readonly exit: ExitReport }
   | { readonly kind: 'pod'; readonly pod: PodReport }
   /** This input restores the baselines that the coordinator had learned before its restart. */
@@ -70,7 +71,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
     case 'tick':
       return evaluate(state, input);
     case 'beat':
-      state.reports.takeBeat(input.beat, input.nowMs);
+      state.reports.takeBeat(input.beat, input.nowMs, input.nowUnixMs);
       break;
     case 'exit':
       state.reports.takeExit(input.exit, input.nowMs);

@@ -1,7 +1,7 @@
-/** Finds jobs and scripts under a lease whose runs keep failing. */
+/** Finds jobs and scripts under a lease whose runs keep failing, and scheduled jobs that have missed their time. */
 import type { Facts, Script } from '../input/facts.js';
-import type { Context } from '../topology/topology.js';
-import type { JobSymptom } from './symptom.js';
+import type { Context, Service } from '../topology/topology.js';
+import type { JobSymptom, MissedSymptom } from './symptom.js';
 
 /**
  * A new leader hears of every job and script within these times. A script reports only when it runs, perhaps weekly.
@@ -20,6 +20,16 @@ export function findJobSymptoms({ facts }: Context): JobSymptom[] {
     if (failure === null) return [];
     return { kind: 'job', key, job: { ...job, failure }, isMaterial: true, sinceUnixMs: facts.nowUnixMs };
   });
+}
+
+export function findMissedSymptoms({ name: service }: Service, { facts }: Context): MissedSymptom[] {
+  return (facts.reports?.baselines.get(service)?.jobs.listMissed(facts.nowUnixMs) ?? []).map((missed) => ({
+    kind: 'missed',
+    key: `job/${service}/${missed.name.replace(/^job /, '')}`,
+    job: { ...missed, service },
+    isMaterial: true,
+    sinceUnixMs: Math.round(missed.dueAtUnixMs),
+  }));
 }
 
 /**

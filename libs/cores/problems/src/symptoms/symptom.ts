@@ -6,6 +6,7 @@ import type {
   Crashes,
   DryTopic,
   Loss,
+  MissedJob,
   LostTraffic,
   Rejection,
   Rise,
@@ -265,6 +266,12 @@ export interface JobSymptom extends Base {
   readonly job: (Job | Script) & { readonly failure: NonNullable<Job['failure']> };
 }
 
+/** A scheduled job has missed its time. It has a key of its own, because it may stay so while other trouble comes and goes. */
+export interface MissedSymptom extends Base {
+  readonly kind: 'missed';
+  readonly job: MissedJob & { readonly service: string };
+}
+
 /** Muster itself cannot see the whole cluster, because its bus or a watched Kafka is away, or because it is behind. */
 export type OwnSymptom = Base &
   (
@@ -295,6 +302,7 @@ export type Symptom =
   | SlowSymptom
   | GroupSymptom
   | JobSymptom
+  | MissedSymptom
   | OwnSymptom;
 
 export type SymptomOf<K extends Symptom['kind']> = Extract<Symptom, { readonly kind: K }>;

@@ -6,7 +6,7 @@ import { findCallSymptoms, findClientSymptoms } from './of-calls.js';
 import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
 import { findExternalSymptoms } from './of-external-hosts.js';
 import { findCaughtSymptoms } from './of-hidden.js';
-import { findJobSymptoms } from './of-jobs.js';
+import { findJobSymptoms, findMissedSymptoms } from './of-jobs.js';
 import { findAbsenceSymptoms, findDrySymptoms, findRejectionSymptoms, findUnusedSymptoms } from './of-losses.js';
 import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
 import { findMusterSymptoms } from './of-muster.js';
@@ -30,6 +30,7 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findUnusedSymptoms,
   findCaughtSymptoms,
   findDrySymptoms,
+  findMissedSymptoms,
 ];
 
 export function findSymptoms(context: Context): Symptom[] {

@@ -1,5 +1,5 @@
 /** Prints what each stage has found in one evaluation, for `muster replay --explain`. */
-import { formatCount, formatMs, formatNames, formatShare, plain } from '@muster/explain';
+import { formatCount, formatMs, formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
 import { classifyFailure, countFailuresOrStreak } from '@muster/reports';
 import { computeMeanDurationMs } from '../links/added-time.js';
 import type { Cause } from '../links/cause.js';
@@ -176,6 +176,8 @@ function formatSymptom(symptom: Symptom): string {
       return `it needs ${formatCount(symptom.service.needed ?? 0, 'member')}`;
     case 'group':
       return symptom.condition;
+    case 'missed':
+      return `${symptom.job.name} is ${formatSeconds(symptom.job.sinceMs)} late`;
     case 'job':
       return `${formatCount(symptom.job.failure.count, 'failed run')}`;
     case 'bus':

@@ -40,6 +40,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'errors-caught': (name) => `${name} reports success, but its results may be wrong.`,
   'output-stopped': (name) => `Consumers of the output of ${name} get nothing. That may be intended.`,
   'route-unused': (name, { route = '' }) => `Nothing reaches ${formatWork(route)} in ${name}. That may be intended.`,
+  'job-missed': () => 'The work of this job is not getting done.',
   'less-traffic': (name) => `Users cannot reach ${name}, unless it was retired on purpose.`,
   lag: (name) => `Messages for ${name} are being processed late.`,
   slow: (name) => `${name} is slower than usual, but still completes its work.`,

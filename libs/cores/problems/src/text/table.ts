@@ -7,6 +7,7 @@ import { wordCaller, wordThreadPool } from './of-callers.js';
 import * as consumers from './of-consumers.js';
 import { wordCaught, wordDry } from './of-hidden.js';
 import * as losses from './of-losses.js';
+import { wordMissedJob } from './of-missed-jobs.js';
 import * as members from './of-members.js';
 import * as muster from './of-muster.js';
 import * as outcomes from './of-outcomes.js';
@@ -45,6 +46,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   rejected: losses.wordRejection,
   caught: wordCaught,
   dry: wordDry,
+  missed: wordMissedJob,
   unused: losses.wordUnused,
   absent: losses.wordAbsence,
   external: outcomes.wordExternalHosts,

@@ -43,3 +43,9 @@ export const judgeJob: Judge<'job'> = ({ symptoms }) => {
     members: isScript(symptom) ? [] : [{ nodeId: failure.nodeId }],
   };
 };
+
+export const judgeMissedJob: Judge<'missed'> = ({ symptoms: [symptom] }) => ({
+  kind: 'failing',
+  fault: 'run-missed',
+  service: symptom?.job.service,
+});

@@ -1,5 +1,6 @@
 /** Holds the examples in which members are lost or unwell, and those in which consumers, jobs or Muster itself fail. */
 import type { Facts } from '../../src/index.js';
+import { stopSchedule } from '../scheduled-world.js';
 import { CRASH, groupIn, SILENCE } from '../world.js';
 import { BUG, DB, type Example, inShop, type Shop, works } from './example.js';
 
@@ -109,6 +110,7 @@ export const OF_CONSUMERS: readonly Example[] = [
     const job = { service: 'billing', name: 'send-invoices', failure, isWell: false, holder: 'billing-1' };
     see(shop, { jobs: [{ ...job, hasFitCandidate: false }] });
   }),
+  { kind: 'missed', situation: 'The timer of a scheduled job has died.', play: stopSchedule },
 ];
 
 export const OF_MUSTER: readonly Example[] = [

@@ -7,6 +7,7 @@ import type { Beat, Histogram, Results, Usage } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import type { StoredErrorSeries } from '../caught-errors/error-series.js';
 import type { StoredFlows } from '../flows/service-flows.js';
+import type { StoredJob } from '../jobs/job.js';
 import { type Ended, Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
 import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
 import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy.js';
@@ -40,11 +41,13 @@ export interface StoredBaselines {
   /** The following fields are optional, because releases up to 1.3 neither write nor read them. */
   readonly errors?: readonly StoredErrorSeries[] | undefined;
   readonly flows?: StoredFlows | undefined;
+  /** This field is optional, because releases up to 1.4 neither write nor read it. */
+  readonly jobs?: readonly StoredJob[] | undefined;
 }
 
 export type BaselinesView = Pick<
   ServiceBaselines,
-  'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'errors' | 'flows' | 'isExternal'
+  'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'errors' | 'flows' | 'jobs' | 'isExternal'
 >;
 
 /**
@@ -132,6 +135,13 @@ export class Baselines {
     source.baselines.review(nowMs, beat.intervalMs);
   }
 
+  /** Takes the scheduled jobs of a heartbeat that `take` has had. A blocked process only repeats its old reports. */
+  takeJobs({ service, results, state, mainLagMs }: Beat, nowUnixMs: number): void {
+    const baselines = this.services.get(service);
+    if (baselines === undefined || mainLagMs > 0) return;
+    baselines.jobs.takeBeat(results?.jobs ?? [], state === 'running', nowUnixMs);
+  }
+
   forget(nodeIds: readonly string[]): void {
     for (const nodeId of nodeIds) {
       this.processes.delete(nodeId);
@@ -165,6 +175,7 @@ export class Baselines {
         outcomes: baselines.outcomes.stored,
         errors: baselines.errors.stored,
         flows: baselines.flows.stored,
+        jobs: baselines.jobs.stored,
       };
     }
   }
@@ -177,6 +188,7 @@ export class Baselines {
     baselines.outcomes = new ServiceOutcomes(baselines.series, stored.outcomes);
     baselines.errors.restore(stored.errors ?? [], nowMs);
     if (stored.flows !== undefined) baselines.flows.restore(stored.flows);
+    baselines.jobs.restore(stored.jobs ?? []);
     for (const { name, idleMs, usual, outcomes } of stored.series) {
       const series = this.findOrAddSeries(baselines, name, nowMs - idleMs);
       if (series === undefined) continue;
@@ -229,8 +241,8 @@ export class Baselines {
     const { nodeId, incarnation, service, tags, results } = beat;
     const known = this.processes.get(nodeId);
     if (known?.incarnation === incarnation) return known;
-    const { usage, durations, errors, flows, backlogs } = results ?? {};
-    const hasMeasurements = (usage ?? durations ?? errors ?? flows ?? backlogs) !== undefined;
+    const { usage, durations, errors, flows, backlogs, jobs } = results ?? {};
+    const hasMeasurements = (usage ?? durations ?? errors ?? flows ?? backlogs ?? jobs) !== undefined;
     const hasRoom = known !== undefined || this.processes.size < BASELINE_LIMITS.processes;
     if (!hasMeasurements || !hasRoom) return undefined;
     const wasSwept = this.sweptIncarnations.get(nodeId) === incarnation;

@@ -4,6 +4,7 @@
  */
 import { ServiceErrors } from '../caught-errors/service-errors.js';
 import { ServiceFlows } from '../flows/service-flows.js';
+import { ServiceJobs } from '../jobs/service-jobs.js';
 import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
 import {
   DRASTIC,
@@ -37,6 +38,7 @@ export class ServiceBaselines {
   outcomes = new ServiceOutcomes(this.series);
   readonly errors = new ServiceErrors();
   readonly flows = new ServiceFlows();
+  readonly jobs = new ServiceJobs();
   /** This function tells whether a URL is an external host. It is undefined if the service has no external hosts. */
   isExternal: IsExternal | undefined;
   /** This is the total time during which the service has had ordinary traffic to learn from. */

@@ -1,11 +1,34 @@
 /** The methods that `@nestjs/schedule` runs. It catches their errors, so the hook lies inside its `try`. */
 import { isEnabled } from '../hooks/disabled.js';
-import { before, fieldsOf, type Method, oncePerPrototype, safely } from '../hooks/guards.js';
+import { after, before, fieldsOf, type Method, oncePerPrototype, safely } from '../hooks/guards.js';
+import { type Schedule, type ScheduledJob, scheduledJobs } from '../observe/scheduled-jobs.js';
 import { noteSchedule } from '../observe/subscriptions.js';
 import { Tasks } from '../observe/tasks.js';
 import type { Integration } from './integration.js';
 
+/** A job of the package `cron`. Before version 4, `isActive` is called `running`. */
+interface CronJob {
+  readonly cronTime: { readonly realDate?: boolean };
+  readonly isActive?: boolean;
+  readonly running?: boolean;
+  nextDate(): unknown;
+}
+
+interface Entry {
+  readonly target: unknown;
+  readonly ref?: unknown;
+  readonly timeout?: number;
+  readonly options?: { readonly disabled?: boolean; readonly initialDelay?: number };
+}
+
+type Kind = 'cronJobs' | 'intervals';
+
+interface Orchestrator extends Readonly<Record<Kind, Readonly<Record<string, Entry>>>> {
+  readonly schedulerRegistry: Readonly<Record<Kind, ReadonlyMap<string, unknown>>>;
+}
+
 interface Explorer {
+  readonly schedulerOrchestrator: Orchestrator;
   readonly metadataAccessor: { getSchedulerType(method: unknown): unknown };
 }
 
@@ -14,24 +37,75 @@ const TIMEOUT = 2;
 /** A job that has never succeeded hangs after this time, if its schedule has started it so often. */
 const NEVER_ENDS = { afterMs: 300_000, runs: 4 };
 
-function observed(method: Method, name: string): Method {
+function observed(method: Method, name: string, job: ScheduledJob | undefined): Method {
   const rule = { name, limitMs: Infinity };
   let runCount = 0;
   return function (...args) {
     if (++runCount === NEVER_ENDS.runs) rule.limitMs = NEVER_ENDS.afterMs;
+    const end = job?.begin();
     const task = safely(() => Tasks.current?.begin(rule));
-    return task === undefined ? method.apply(this, args) : task.runAwaited(() => method.apply(this, args));
+    if (task === undefined) {
+      end?.(false);
+      return method.apply(this, args);
+    }
+    return task.runAwaited(() => method.apply(this, args), {
+      succeeded() {
+        end?.(false);
+        task.succeeded();
+      },
+      failed(error) {
+        end?.(true);
+        task.failed(error);
+      },
+    });
+  };
+}
+
+/** A program may give a cron job another time, which is then another object. */
+const scheduleOfTime = new WeakMap<object, Schedule>();
+
+function readCron({ ref, options }: Entry, hasRun: boolean): Schedule | undefined {
+  const cron = ref as CronJob;
+  const awaitsStart = Boolean(options?.disabled || options?.initialDelay) && !(cron.isActive ?? cron.running);
+  const runsOnce = cron.cronTime.realDate === true;
+  if (runsOnce || (awaitsStart && !hasRun)) return undefined;
+  if (!scheduleOfTime.has(cron.cronTime))
+    scheduleOfTime.set(cron.cronTime, { measureNextInMs: () => Number(cron.nextDate()) - Date.now() });
+  return scheduleOfTime.get(cron.cronTime);
+}
+
+/** Reads the schedule from the scheduler's own entry for `target`, which gets its timer when the application starts. */
+function followSchedule(job: ScheduledJob, orchestrator: Orchestrator, target: unknown): void {
+  let interval: Schedule | undefined;
+  job.findSchedule = () => {
+    for (const kind of ['cronJobs', 'intervals'] as const) {
+      const [key = '', entry] = Object.entries(orchestrator[kind]).find(([, other]) => other.target === target) ?? [];
+      if (entry?.ref === undefined) continue;
+      // A timer that the program has put in the place of this one runs code that is not observed.
+      const isReplaced = (orchestrator.schedulerRegistry[kind].get(key) ?? entry.ref) !== entry.ref;
+      if (isReplaced) return undefined;
+      if (kind === 'cronJobs') return readCron(entry, job.runs > 0);
+      return (interval ??= { everyMs: Math.max(1, Number(entry.timeout)) });
+    }
+    return undefined;
   };
 }
 
 const patch = oncePerPrototype((prototype) => {
   // Another decorator may have replaced the method with a function of any name.
   let key: unknown;
-  before(prototype, 'lookupSchedulers', (_, args) => (key = args[1]));
+  let job: ScheduledJob | undefined;
+  before(prototype, 'lookupSchedulers', (_, args) => ([key, job] = [args[1], undefined]));
   before(prototype, 'wrapFunctionInTryCatchBlocks', (explorer: Explorer, args) => {
     const [method, instance] = args as [Method, object];
-    args[0] = observed(method, `job ${instance.constructor.name}.${String(key)}`);
-    if (explorer.metadataAccessor.getSchedulerType(method) !== TIMEOUT) noteSchedule();
+    const name = `job ${instance.constructor.name}.${String(key)}`;
+    const repeats = explorer.metadataAccessor.getSchedulerType(method) !== TIMEOUT;
+    job = repeats ? scheduledJobs.declare(name) : undefined;
+    args[0] = observed(method, name, job);
+    if (repeats) noteSchedule();
+  });
+  after(prototype, 'wrapFunctionInTryCatchBlocks', (target: unknown, { schedulerOrchestrator }: Explorer) => {
+    if (job !== undefined) followSchedule(job, schedulerOrchestrator, target);
   });
 });
 

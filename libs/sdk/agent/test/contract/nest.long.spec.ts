@@ -71,6 +71,13 @@ describe.each([
     );
     expect(beat).toMatchObject({ nodeId: expect.stringMatching(/^shop-worker-/), results: { failed: 0 } });
     expect(troubleOf(program)).toEqual(['job Orders.fail']);
+    const { results } = await program.beat((later) => later.results?.jobs?.filter(({ runs }) => runs > 1).length === 3);
+    const dueInMs = expect.any(Number);
+    expect(Object.fromEntries(results?.jobs?.map((job) => [job.of, job]) ?? [])).toMatchObject({
+      'job Orders.fail': { ended: { isFailed: true }, schedule: { dueInMs } },
+      'job Orders.hang': { isRunning: true },
+      'job Orders.paid': { ended: { isFailed: false }, schedule: { dueInMs, isInterval: true } },
+    });
   });
 
   test('replies and the log of a failed job are the same without the agent', async () => {

@@ -1,0 +1,19 @@
+/** Words a scheduled job that has missed its time. */
+import { TimeZone } from '@muster/explain';
+import { formatWork } from '@muster/reports';
+import type { MissedSymptom } from '../symptoms/symptom.js';
+import type { Wording } from './words.js';
+
+/** A time is rounded, because one that is derived from an age may lie a moment before the full second. */
+const formatMoment = (unixMs: number): string =>
+  `${TimeZone.find('UTC')?.formatMoment(1000 * Math.round(unixMs / 1000))} UTC`;
+
+export const wordMissedJob: Wording<'missed'> = ({ symptoms }) => {
+  const { service, name, startedAtUnixMs, dueAtUnixMs, isDeclared } = (symptoms[0] as MissedSymptom).job;
+  const expectation = isDeclared ? 'By its schedule, it was due at' : 'Going by its earlier runs, it was expected by';
+  return {
+    title: `${service}: ${formatWork(name)} has missed its run`,
+    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, and no member has started it since.`,
+    advice: `Check whether ${service} has stopped the job's timer, or was restarting when it was due. A restart sets the timer again. This is resolved when the job runs, or when a release removes it.`,
+  };
+};
