@@ -18,7 +18,9 @@ import { ServiceBaselines, SLOWDOWNS_TAG } from './service-baselines.js';
 import type { Source } from './slow-periods.js';
 import {
   computeIncrease,
+  countEnded,
   hasBegunAgain,
+  type HistogramSums,
   subtractHistograms,
   subtractUsages,
   sumTotals,
@@ -68,7 +70,7 @@ export interface Increment {
  * Holds the last histogram that one process sent for one series. The object is flat and omits the name of the series to
  * save memory, because there can be 200,000 such objects.
  */
-interface LastHistogram extends Omit<Histogram, 'of'> {
+interface LastHistogram extends Omit<Histogram, 'of'>, HistogramSums {
   readonly atMs: number;
 }
 
@@ -211,12 +213,14 @@ export class Baselines {
     // An unchanged histogram is ignored, because a blocked process repeats its last report.
     if (last?.n === histogram.n && last.untimed === histogram.untimed) return undefined;
     const { from, n, ms, busyMs, failed, redirected, refused, untimed, uses } = histogram;
-    source.histograms.set(series, { from, n, ms, busyMs, failed, redirected, refused, untimed, uses, atMs: nowMs });
+    const endedCount = countEnded(histogram);
+    const current = { from, n, ms, busyMs, failed, redirected, refused, untimed, uses, endedCount, atMs: nowMs };
+    source.histograms.set(series, current);
     // A first histogram is not counted if it covers an unknown time. That is so if the start of the process was not
     // seen, and if the series may have waited for its place.
     if (last === undefined && (source.firstWorkMs === -Infinity || isFull || source.waiting)) return undefined;
     // An agent begins a histogram again when a route gets its place back. The old one cannot be subtracted from it.
-    if (last !== undefined && hasBegunAgain(histogram, last)) return undefined;
+    if (last !== undefined && hasBegunAgain(current, last)) return undefined;
 
     const elapsedMs = nowMs - (last?.atMs ?? source.firstSeenMs);
     const increment = buildIncrement(series, histogram, last, Math.min(HISTOGRAM_ROUND_MS, Math.max(1000, elapsedMs)));

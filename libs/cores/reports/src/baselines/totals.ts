@@ -29,12 +29,16 @@ export interface Totals extends Record<(typeof FIELDS)[number], number> {
   uses: Use[] | undefined;
 }
 
+/** `endedCount` is the result of `countEnded`. It is kept, because reading the buckets again is slow. */
+export type HistogramSums = Record<'ms' | 'endedCount', number>;
+
 type ReportedUse = NonNullable<Histogram['uses']>[number];
 
 /**
  * Totals list at most this many targets. When a further target is added, the target with the fewest calls is dropped.
  */
 const USES_MAX = 32;
+const NO_COUNTS: readonly number[] = Array.from({ length: BUCKETS.count }, () => 0);
 
 export const createUse = (to: string): Use => ({ to, n: 0, ms: 0, poolMs: 0, waitMs: 0 });
 
@@ -69,9 +73,9 @@ export function addTotals(sum: Totals, added: Totals, weight = 1): Totals {
   sum.runQueueMs += weight * added.runQueueMs;
   sum.gcMs += weight * added.gcMs;
   if (sum.counts.length < added.counts.length) sum.counts = added.counts.map((_, bucket) => sum.counts[bucket] ?? 0);
-  added.counts.forEach((count, bucket) => {
-    sum.counts[bucket] = (sum.counts[bucket] ?? 0) + weight * count;
-  });
+  const { counts } = sum;
+  for (let bucket = 0; bucket < added.counts.length; bucket++)
+    counts[bucket] = (counts[bucket] ?? 0) + weight * (added.counts[bucket] ?? 0);
   if (added.uses !== undefined) sum.uses = addUses(sum.uses ?? [], added.uses, weight);
   return sum;
 }
@@ -112,8 +116,8 @@ export const countEnded = ({ n, untimed = 0 }: Pick<Histogram, 'n' | 'untimed'>)
   n.split(',').reduce((sum, count) => sum + computeIncrease(Number(count)), untimed);
 
 /** True if a sum of the histogram has fallen, which happens only when the agent has begun that histogram again. */
-export const hasBegunAgain = (current: Histogram, previous: Omit<Histogram, 'of'>): boolean =>
-  current.ms < previous.ms || countEnded(current) < countEnded(previous);
+export const hasBegunAgain = (current: HistogramSums, previous: HistogramSums): boolean =>
+  current.ms < previous.ms || current.endedCount < previous.endedCount;
 
 /**
  * Returns the totals of what has ended between two histograms of one process. Without a previous histogram, the totals
@@ -147,11 +151,13 @@ function subtractBuckets(current: Histogram, previous: Omit<Histogram, 'of'> | u
   const currentCounts = current.n.split(',', BUCKETS.count - current.from);
   const previousCounts = previous?.n.split(',') ?? [];
   const previousFrom = previous?.from ?? 0;
-  return Array.from({ length: current.from + currentCounts.length }, (_, bucket) => {
-    if (bucket < current.from) return 0;
-    const previousCount = Number(previousCounts[bucket - previousFrom] ?? 0);
-    return computeIncrease(Number(currentCounts[bucket - current.from]), previousCount);
-  });
+  // A plain loop is used for speed, because this runs for every histogram of every heartbeat.
+  const counts = NO_COUNTS.slice(0, current.from + currentCounts.length);
+  for (let bucket = current.from; bucket < counts.length; bucket++) {
+    const previousCount = bucket < previousFrom ? 0 : Number(previousCounts[bucket - previousFrom] ?? 0);
+    counts[bucket] = computeIncrease(Number(currentCounts[bucket - current.from]), previousCount);
+  }
+  return counts;
 }
 
 const readWaitMs = (use: ReportedUse | undefined): number => use?.waitMs ?? (use?.ms ?? 0) + (use?.poolMs ?? 0);
