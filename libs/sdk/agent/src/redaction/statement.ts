@@ -1,5 +1,5 @@
 /** Cuts the statement at a frame out of its source. It counts brackets and parses nothing, so it suits any dialect. Pure. */
-import type { Excerpt } from '../runtime/source-files.js';
+import type { Excerpt } from '../runtime/bundle.js';
 
 /** A message is often built just before it is thrown or logged, so these lines count as part of the statement. */
 const LINES_BEFORE = 2;

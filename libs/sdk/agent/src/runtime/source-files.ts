@@ -1,7 +1,8 @@
 /** Reads the program's own source files, and keeps a bounded amount of them. Nothing that is read here leaves the process. */
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, type Stats, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { safely } from '../hooks/guards.js';
+import { Bundle, type Excerpt, findLineStart } from './bundle.js';
 import { monoMs } from './mono-clock.js';
 import { pathOfFrame } from './own-files.js';
 
@@ -11,26 +12,19 @@ interface Place {
   readonly column?: number;
 }
 
-/** A text, and the position in it at which a frame stands. */
-export interface Excerpt {
-  readonly text: string;
-  readonly at: number;
-}
-
 /** A larger file is a bundle, of which only the part around a frame is kept. */
 const WHOLE_BYTES_MAX = 256_000;
-const EXCERPT_BYTES = 32_000;
 /** Reading blocks the application, so this much is read in a minute at most. */
 const READ_BYTES_MAX = 32_000_000;
 const READ_PERIOD_MS = 60_000;
-const KEPT_MAX = { characters: 2_000_000, entries: 1000 };
+const KEPT_MAX = { characters: 2_000_000, entries: 1000, bundles: 32 };
 const SOURCE_FILE = /(?:\.[cm]?[jt]sx?|[/\\][\w-]+)$/;
 const RELATIVE_IMPORT = /(?:\bfrom |\brequire\()["'](\.\.?(?:\/[^"'\n]{0,200})?)["']/g;
 const IMPORTS_MAX = 24;
-const LINE_FEED = 10;
 
 const kept = new Map<string, Excerpt | undefined>();
 let keptCharacters = 0;
+const bundles = new Map<string, { readonly bundle: Bundle; readonly version: string }>();
 const period = { endsAtMs: -Infinity, readBytes: 0 };
 
 /** The source around a frame. Undefined if its file cannot be read. */
@@ -46,8 +40,10 @@ export function readAround({ file, line, column = 1 }: Place): Excerpt | undefin
 /** Undefined for a bundle, and for a file that cannot be read. */
 export const readWhole = (path: string): string | undefined =>
   remember(path, () => {
-    const bytes = readBytes(path, WHOLE_BYTES_MAX);
-    return bytes && { text: bytes.toString(), at: 0 };
+    const stats = findSource(path, WHOLE_BYTES_MAX);
+    if (stats === undefined) return undefined;
+    countRead(stats.size);
+    return { text: readFileSync(path, 'utf8'), at: 0 };
   })?.text;
 
 /** The given files, and then those that they import by a relative path, the nearest first. */
@@ -84,33 +80,25 @@ function remember(key: string, read: () => Excerpt | undefined): Excerpt | undef
   return excerpt;
 }
 
-function readBytes(path: string, bytesMax: number): Buffer | undefined {
+function countRead(byteCount: number): void {
+  period.readBytes += byteCount;
+}
+
+function findSource(path: string, bytesMax: number): Stats | undefined {
   const stats = SOURCE_FILE.test(path) ? statSync(path, { throwIfNoEntry: false }) : undefined;
-  if (!stats?.isFile() || stats.size > bytesMax) return undefined;
-  period.readBytes += stats.size;
-  return readFileSync(path);
+  return stats?.isFile() && stats.size <= bytesMax ? stats : undefined;
 }
 
+/** A bundle that has been replaced on disk is scanned again, because its lines have moved. */
 function readExcerpt(path: string, line: number, column: number): Excerpt | undefined {
-  const bytes = readBytes(path, READ_BYTES_MAX);
-  if (bytes === undefined) return undefined;
-  let lineStart = 0;
-  for (let passed = 1; passed < line; passed++) {
-    lineStart = bytes.indexOf(LINE_FEED, lineStart) + 1;
-    if (lineStart === 0) return undefined;
-  }
-  // A column counts characters, and each of them has up to three bytes.
-  const lead = bytes.toString('utf8', lineStart, lineStart + 3 * column).slice(0, column - 1);
-  const at = lineStart + Buffer.byteLength(lead);
-  const before = bytes.toString('utf8', Math.max(0, at - EXCERPT_BYTES), at);
-  return { text: before + bytes.toString('utf8', at, at + EXCERPT_BYTES), at: before.length };
-}
-
-function findLineStart(text: string, line: number): number {
-  let start = 0;
-  for (let passed = 1; passed < line; passed++) {
-    start = text.indexOf('\n', start) + 1;
-    if (start === 0) return text.length;
-  }
-  return start;
+  const stats = findSource(path, READ_BYTES_MAX);
+  if (stats === undefined) return undefined;
+  const version = [stats.ino, stats.size, stats.mtimeMs].join();
+  const known = bundles.get(path);
+  const bundle = known?.version === version ? known.bundle : new Bundle(path, countRead);
+  bundles.delete(path);
+  bundles.set(path, { bundle, version });
+  const [leastRecent = ''] = bundles.keys();
+  if (bundles.size > KEPT_MAX.bundles) bundles.delete(leastRecent);
+  return bundle.readAround({ line, column });
 }

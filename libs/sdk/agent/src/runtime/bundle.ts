@@ -1,0 +1,112 @@
+/**
+ * Reads the text around a line and column of a large file. The file is scanned at most once, and only as far as needed.
+ * The scan leaves a mark after each chunk, so that any later place costs one chunk and its excerpt.
+ */
+import { closeSync, openSync, readSync } from 'node:fs';
+
+/** A text, and the position in it at which a frame stands. */
+export interface Excerpt {
+  readonly text: string;
+  readonly at: number;
+}
+
+/** Lines and columns count from 1, and a column counts UTF-16 units, as in a stack. */
+interface Position {
+  readonly line: number;
+  readonly column: number;
+}
+
+/** A mark has a column too, because a minified bundle is one long line. */
+interface Mark extends Position {
+  readonly offset: number;
+}
+
+type ReadRange = (offset: number, length: number) => Buffer;
+
+const CHUNK_BYTES = 64_000;
+/** An excerpt has this many bytes on each side of its place. */
+const EXCERPT_BYTES = CHUNK_BYTES / 2;
+const CHARACTER_BYTES_MAX = 4;
+const START: Mark = { offset: 0, line: 1, column: 1 };
+
+export class Bundle {
+  private readonly marks = [START];
+
+  constructor(
+    private readonly path: string,
+    private readonly onRead: (byteCount: number) => void,
+  ) {}
+
+  /** Returns undefined if the file has no such line, and throws if the file cannot be read. */
+  readAround(place: Position): Excerpt | undefined {
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+    const file = openSync(this.path, 'r');
+    const read: ReadRange = (offset, length) => {
+      const byteCount = readSync(file, buffer, 0, length, offset);
+      this.onRead(byteCount);
+      return buffer.subarray(0, byteCount);
+    };
+    try {
+      const offset = this.findOffset(place, read);
+      if (offset === undefined) return undefined;
+      const leadBytes = Math.min(offset, EXCERPT_BYTES);
+      const before = read(offset - leadBytes, leadBytes).toString();
+      return { text: before + read(offset, EXCERPT_BYTES).toString(), at: before.length };
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  private findOffset(place: Position, read: ReadRange): number | undefined {
+    const { marks } = this;
+    let mark = marks.filter((known) => !isAfter(known, place)).at(-1) ?? START;
+    for (;;) {
+      const bytes = read(mark.offset, CHUNK_BYTES);
+      const isLast = bytes.length < CHUNK_BYTES;
+      const length = isLast ? bytes.length : findLastCharacterStart(bytes);
+      const text = bytes.toString('utf8', 0, length);
+      const next = { ...moveOver(mark, text), offset: mark.offset + length };
+      if (!isLast && mark === marks.at(-1)) marks.push(next);
+      if (isLast && next.line < place.line) return undefined;
+      if (isLast || isAfter(next, place)) return mark.offset + countBytesBefore(place, mark, text);
+      mark = next;
+    }
+  }
+}
+
+/** Returns the index at which a line begins, or the length of the text if it has no such line. */
+export function findLineStart(text: string, line: number): number {
+  let start = 0;
+  for (let passed = 1; passed < line; passed++) {
+    start = text.indexOf('\n', start) + 1;
+    if (start === 0) return text.length;
+  }
+  return start;
+}
+
+const isAfter = (a: Position, b: Position): boolean => (a.line === b.line ? a.column > b.column : a.line > b.line);
+
+/** A chunk ends before its last character, because the bytes of that character may be incomplete. */
+function findLastCharacterStart(bytes: Buffer): number {
+  const isContinuation = (index: number): boolean => ((bytes[index] ?? 0) & 0xc0) === 0x80;
+  let start = bytes.length - 1;
+  while (isContinuation(start) && bytes.length - start < CHARACTER_BYTES_MAX) start--;
+  return start;
+}
+
+/** Returns the position behind a text that begins at `from`. */
+function moveOver(from: Position, text: string): Position {
+  let { line } = from;
+  let lineStart = 1 - from.column;
+  for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', end + 1)) {
+    line++;
+    lineStart = end + 1;
+  }
+  return { line, column: text.length - lineStart + 1 };
+}
+
+/** `text` begins at `from`, and holds the place. */
+function countBytesBefore(place: Position, from: Position, text: string): number {
+  const lineStart = place.line === from.line ? 1 - from.column : findLineStart(text, place.line - from.line + 1);
+  return Buffer.byteLength(text.slice(0, lineStart + place.column - 1));
+}
