@@ -60,6 +60,15 @@ describe('successes that vanish', () => {
     expect(world.sent).toEqual([]);
   });
 
+  test('a sixth of a busy route that is refused is sent, even if a burst came just before', () => {
+    const world = shop({ 'GET /a': { 200: 40 }, 'GET /b': { 200: 10 } }, 1200);
+    world.change('shop', { 'GET /a': { 200: 80 } });
+    world.run(15, 5);
+    world.change('shop', { 'GET /a': { 200: 33, 404: 7 } });
+    world.run(330, 5);
+    expect(titles(world)).toEqual(['warning: shop: GET /a returns 404 for some requests']);
+  });
+
   test('missing successes are not seen in the ten seconds in which a token is renewed', () => {
     const world = shop({ 'GET /a': { 200: 20 } });
     world.change('shop', { 'GET /a': { 401: 20 } });
@@ -139,6 +148,24 @@ describe('the share of failures', () => {
     world.run(360, 30);
     expect(world.sent.at(2)).toBe('opened service/shop');
     expect(world.open).toMatchObject([{ severity: 'critical' }]);
+  });
+
+  test.each([0.5, 5, 50])(
+    'a new error in a sixth of %d requests a second is sent soon after its twentieth failure',
+    (perSecond) => {
+      const world = shop({ 'GET /a': failing(0, perSecond), 'GET /b': { 200: 100 } }, 1200);
+      world.change('shop', { 'GET /a': failing(1 / 6, perSecond) });
+      world.run(75 + 160 / perSecond, 5);
+      expect(world.sent).toEqual(['opened service/shop']);
+      expect(world.open).toMatchObject([{ severity: 'warning' }]);
+    },
+  );
+
+  test('a new error in as many additional requests is not taken for lost work', () => {
+    const world = shop({ 'GET /a': failing(0, 30) }, 1200);
+    world.change('shop', { 'GET /a': { 200: 30, 500: 3.5, failure: bug('a (a.js:1)') } });
+    world.run(150, 5);
+    expect(world.sent).toEqual([]);
   });
 
   test('a share of failures is found to rise where each route has too few requests', () => {
@@ -326,6 +353,24 @@ describe('the share of failures', () => {
     world.change('shop', { 'GET /old': { 500: 1, failure: bug('old') } });
     world.run(240, 5);
     expect(titles(world)).toEqual(['critical: shop: GET /old returns 500']);
+  });
+
+  test('the retries of one client do not page on a rare route that was first used a moment ago', () => {
+    const world = shop({ 'GET /a': { 200: 4 } }, 90);
+    world.change('shop', { 'GET /old': { 200: 0.4 } });
+    world.run(10);
+    world.change('shop', { 'GET /old': { 200: 0.04, 500: 0.5, failure: bug('old') } });
+    world.run(60);
+    expect(sentOf(world)).toEqual(['opened warning service/shop']);
+  });
+
+  test('a busy route that was first used a moment ago pages when it breaks', () => {
+    const world = shop({ 'GET /a': { 200: 40 } }, 90);
+    world.change('shop', { 'GET /new': { 200: 1.5 } });
+    world.run(20);
+    world.change('shop', { 'GET /new': { 500: 1.5, failure: bug('new') } });
+    world.run(30);
+    expect(titles(world)).toEqual(['critical: shop: GET /new returns 500']);
   });
 
   test('a share of failures is not taken for a lasting one while one client retries on a quiet route every half hour', () => {

@@ -87,7 +87,7 @@ export type { Loss, Rejection } from './losses/loss.js';
 export { computeGrownShare } from './learning/chance.js';
 export type { Rise } from './outcomes/failure-share.js';
 export { exceedsCount, haveOtherShares, isMostBeyondChance } from './learning/chance.js';
-export { computeTallyShare } from './outcomes/plateau.js';
+export { computeTallyShare } from './learning/plateau.js';
 export { type Outcomes } from './outcomes/outcomes.js';
 export type { LostTraffic } from './losses/traffic.js';
 export { POD_TICK_MS, type PodAnswer, type PodLookup, PodLookups } from './pod-lookups.js';

@@ -109,7 +109,7 @@ export const RISE = { times: 2, harmlessTimes: 3, more: 0.02, from: 8, until: 3,
  * These limits decide whether the failures of a route may be just the retries of one client.
  * - `countMax`: one client causes at most this many failures in 10 s. If the route usually has more successes than this
  *   in 10 s, one client is only a small part of its traffic, and retries are ruled out too.
- * - `historyMs`: the route must have been watched for this long, because the rate of a quiet route takes time to show.
+ * - `historyMs`: the service must have been watched for this long, because the rate of a quiet route takes time to show.
  * - `briefMs`: one round of retries ends within this time.
  * - `lastingMs`: a client gives up within this time.
  */

@@ -34,7 +34,8 @@ export function findRiseSymptoms(service: Service, context: Context): RiseSympto
     if (rise?.isLasting) return rise;
     const isFollowed = isRequest(route) && (past.isReported(key, route) || isBlamed(route));
     const ongoing = isFollowed ? findOngoingFailures(route, outcomes, serviceOutcomes) : undefined;
-    return ongoing ?? findPartOfServiceRise(route, outcomes, serviceRise) ?? rise;
+    const ofLoss = isRequest(route) && outcomes.failedWork?.isLasting ? outcomes.failures.ongoing : undefined;
+    return ongoing ?? ofLoss ?? findPartOfServiceRise(route, outcomes, serviceRise) ?? rise;
   };
   const mustCheckAllRoutes = serviceRise !== undefined || past.open.has(key) || blamedRoutes.length > 0;
   const candidates = mustCheckAllRoutes ? [...baselines.series.values()] : baselines.outcomes.unusual;

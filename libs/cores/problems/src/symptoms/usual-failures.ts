@@ -31,12 +31,13 @@ export function compareWithUsual(
   const route = reports[0]?.route ?? '';
   const baselines = facts.reports?.baselines.get(name);
   const outcomes = baselines?.series.get(route)?.outcomes;
-  if (outcomes === undefined || reports.some(isAtStandstill)) return { isUsual: false, isOnTop: false };
+  if (baselines === undefined || outcomes === undefined || reports.some(isAtStandstill))
+    return { isUsual: false, isOnTop: false };
 
   const lastFailureAgoMs = Math.min(...reports.map(({ failures }) => failures.lastMs));
   const lastedMs = past.measureLastingMs(`failing/${key}/${route}`) - lastFailureAgoMs;
   const isBrief = lastedMs < RETRIES.briefMs;
-  const isOnTop = reports.every(isThrownByRoute) && outcomes.isOnTop(figures, isBrief);
+  const isOnTop = reports.every(isThrownByRoute) && outcomes.isOnTop(figures, isBrief, baselines.outcomes.workedMs);
   // Extra failures are tolerated for a while, because a retrying client soon gives up. A known error is tolerated for
   // longer than a new error, and nothing is tolerated while the service has an open problem.
   const isKnownError = reports.every(({ failures }) => outcomes.failures.isKnown(failures));
@@ -47,7 +48,7 @@ export function compareWithUsual(
   // share of the whole service.
   const isUsualForService =
     isInTotals(route) &&
-    baselines?.outcomes.all.failures.isUsual(figures) === true &&
+    baselines.outcomes.all.failures.isUsual(figures) &&
     !outcomes.failures.hasOutgrown(ORDINARY_SHARE);
   return { isUsual: mayBeRetries || isUsualForService || outcomes.failures.isUsual(figures), isOnTop };
 }

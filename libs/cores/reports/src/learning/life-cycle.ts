@@ -1,7 +1,7 @@
 /**
  * This file holds the life cycle that all detectors share. A detector says what it finds in its latest observations,
- * and the life cycle says what becomes of them. It alone decides when something is learned, so no detector can learn
- * trouble as usual before that trouble is accepted.
+ * and the life cycle says what becomes of them. While trouble is open it never answers `learn`, so a detector that
+ * follows it cannot learn trouble as usual before that trouble is accepted.
  *
  * ```text
  * calm ──doubtful──▶ held ──trouble──▶ open ──lasts long enough──▶ accepted

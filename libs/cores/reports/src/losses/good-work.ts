@@ -104,7 +104,10 @@ export class GoodWork implements Sibling {
     if (this.rejections?.isOpen) return this.judgeAnswers(step);
     addAnswers(gap, step);
     const action = this.judgeArrivals(step);
-    if (action === 'hold') return this.followGap();
+    if (action === 'hold') {
+      if (this.isAbandoned) this.forgetGap();
+      return false;
+    }
     if (action === 'accept') this.acceptQuiet();
     const isAccepted = action === 'learn' ? this.judgeAnswers(gap) : action === 'accept';
     this.endGap(action === 'discard');
@@ -122,19 +125,23 @@ export class GoodWork implements Sibling {
     return (this.absence ??= new Absence()).advance({ ms: answers.ms, good, expected }, this.absenceRules);
   }
 
+  private get isWholeService(): boolean {
+    return this.company === undefined;
+  }
+
   private get absenceRules(): AbsenceRules {
     const acceptedAfterMs = this.isStray ? Infinity : STEADY.historyMs;
     return {
       share: VANISHED.share,
       lastingMs: VANISHED.successesMs,
       acceptedAfterMs,
-      judge: (gap) => this.judgeGap(gap),
+      judge: (gap) => this.settleGap(gap),
     };
   }
 
   private get rejectionRules(): RejectionRules {
     return {
-      partMs: this.company === undefined ? REPLACED.doubtfulMs : REPLACED.partMs,
+      partMs: this.isWholeService ? REPLACED.doubtfulMs : REPLACED.partMs,
       hasMoved: (lostPerMs) => this.hasMoved(lostPerMs),
       areAdditional: (rejectedPerMs) => this.additionalPerMs >= rejectedPerMs / 2,
     };
@@ -164,8 +171,11 @@ export class GoodWork implements Sibling {
     this.longestPauseMs = Math.max(pauseMs, keptShare * this.longestPauseMs);
   }
 
-  /** Decides why the work is missing: it is rejected before its route, it has stopped, or the traffic has fallen. */
-  private judgeGap(arrivals: Readonly<Arrivals>): Finding {
+  /**
+   * Decides why the work is missing, and keeps the answer. Work that is rejected before its route is marked as stray.
+   * Work that has stopped is trouble. Traffic that has only fallen becomes the usual.
+   */
+  private settleGap(arrivals: Readonly<Arrivals>): Finding {
     this.isStray = this.isReplacedByStrays(arrivals);
     if (this.isStray) return 'trouble';
     const finding = this.judgeUse(arrivals);
@@ -226,14 +236,14 @@ export class GoodWork implements Sibling {
   }
 
   /** Later strays may have nothing to do with this route, so its loss is forgotten once they have long been rare. */
-  private followGap(): boolean {
+  private get isAbandoned(): boolean {
     if (!this.absence?.isOpen || !this.isStray) return false;
-    const isAbandoned =
-      this.gap.ms >= DORMANT_MS && this.countAddedStrays() < STEADY.share * this.expectGood(this.gap.ms);
-    if (!isAbandoned) return false;
+    return this.gap.ms >= DORMANT_MS && this.countAddedStrays() < STEADY.share * this.expectGood(this.gap.ms);
+  }
+
+  private forgetGap(): void {
     this.acceptQuiet();
     this.endGap(false);
-    return false;
   }
 
   private acceptQuiet(): void {

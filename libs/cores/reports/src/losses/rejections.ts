@@ -172,8 +172,9 @@ export class Rejections {
 
   private judgeSize({ rejected, isTotal, variation }: Replacement): Finding {
     const { held, stretch, usual } = this;
+    // Traffic that has lately varied may dip as far by itself, so a small loss must then outlast such a dip.
     const isWithinVariation = this.share < Math.min(REPLACED.familiarShare, 2 * variation);
-    if (isWithinVariation) return held.ms < REPLACED.additionalMs ? 'doubtful' : this.restartTest();
+    if (isWithinVariation && held.ms < REPLACED.additionalMs) return 'doubtful';
     // The first answers may be from before the onset, so those since the last change may show a total loss sooner.
     const latest = stretch.sumLatest(VANISHED.successesMs, 0);
     const isTotalLately = latest.ms >= VANISHED.successesMs && weighReplacement(latest, usual).isTotal;

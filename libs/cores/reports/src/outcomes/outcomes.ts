@@ -4,8 +4,10 @@
  * the measure of lost good work.
  */
 import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
-import { HANDFUL, MANY_FAILURES, RETRIES } from '../policy.js';
+import { HANDFUL, LAST_FAILURE_MS, MANY_FAILURES, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
+import { measureFailedWork } from '../losses/failed-work.js';
+import type { Loss } from '../losses/loss.js';
 import { type Company, GoodWork } from '../losses/good-work.js';
 import type { Steadiness } from '../losses/steadiness.js';
 import { type AnswerCounts, type Answers, createAnswers } from '../losses/usual-answers.js';
@@ -61,22 +63,38 @@ export class Outcomes {
   }
 
   /**
+   * Describes the good work that a new error fails at present. A usual error is left to `failures.rise`, which takes
+   * minutes, because the share of such an error drifts.
+   */
+  get failedWork(): Loss | undefined {
+    const { failures, goodWork } = this;
+    const { sinceChange } = failures;
+    if (goodWork === undefined || sinceChange.failed === 0) return undefined;
+    const loss = measureFailedWork(sinceChange, failures.usualShare, goodWork.expectGood(sinceChange.ms));
+    const error = loss && failures.leading;
+    return error && !failures.isKnown(error) && failures.isFailingWithin(LAST_FAILURE_MS.from) ? loss : undefined;
+  }
+
+  /**
    * True if a few failures come in addition to the usual number of successes, as the retries of one client do. Unless
    * the failures are brief (`isBrief`), the route must also be getting far more requests than it usually gets.
+   * `serviceMs` is the time for which the service has had work.
    */
-  isOnTop(reports: readonly Figures[], isBrief: boolean): boolean {
+  isOnTop(reports: readonly Figures[], isBrief: boolean, serviceMs: number): boolean {
     const { goodWork } = this;
-    if (goodWork === undefined || goodWork.usual.counts.ms < RETRIES.historyMs) return false;
+    if (goodWork === undefined || serviceMs < RETRIES.historyMs) return false;
+    // A rare route is first seen late. The time before that counts too, as a time in which it had no work.
+    const { usual } = goodWork;
+    const goodPerMs = usual.countGood(usual.counts) / Math.max(usual.counts.ms, RETRIES.historyMs);
     const count = sumBy(reports, ({ n }) => n);
     const failed = sumBy(reports, ({ failures }) => failures?.failed);
-    const expected = goodWork.expectGood(WINDOW_MS);
+    const expected = goodPerMs * WINDOW_MS;
     const isTooMuchForOneClient = Math.max(expected, failed) > RETRIES.countMax;
     if (expected === 0 || isTooMuchForOneClient || this.hasLastingFailures()) return false;
 
     const looksLikeRetries = isBrief || isFarBelow(expected, Math.max(HANDFUL, count));
     const hasUsualSuccesses = !fallsShort(count - failed, expected);
-    const expectedDuringStreak =
-      count > failed ? 0 : goodWork.expectGood(findShortestStreakMs(reports, goodWork.quietMs));
+    const expectedDuringStreak = count > failed ? 0 : goodPerMs * findShortestStreakMs(reports, goodWork.quietMs);
     return looksLikeRetries && hasUsualSuccesses && !fallsShort(0, expectedDuringStreak);
   }
 

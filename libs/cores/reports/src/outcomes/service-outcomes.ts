@@ -163,7 +163,8 @@ export class ServiceOutcomes implements Company {
       const { outcomes } = series;
       const isAccepted = outcomes.advance(step.stray > 0 && !isRequest(series.name) ? ofOthers : ofRoutes, this);
       if (isAccepted) this.acceptedAtMs = nowMs;
-      if (outcomes.failures.rise ?? outcomes.goodWork?.rejection ?? outcomes.goodWork?.absent) unusual.push(series);
+      const { failures, failedWork, goodWork } = outcomes;
+      if (failures.rise ?? failedWork ?? goodWork?.rejection ?? goodWork?.absent) unusual.push(series);
     }
     this.unusual = unusual;
     for (const [status, count] of countByStatus)

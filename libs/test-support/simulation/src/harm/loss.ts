@@ -28,7 +28,7 @@ export interface Loss {
 }
 
 /** None is near three quarters, so chance never decides whether a refusal counts as that of a part. */
-export const SHARES = [0.1, 0.25, 1 / 3, 0.5, 0.9, 1];
+export const SHARES = [0.1, 0.16, 0.25, 1 / 3, 0.5, 0.9, 1];
 
 export const listPresentForms = (system: System): Form[] => [
   'failure',

@@ -29,9 +29,11 @@ export interface Truth extends Period {
 
 export const CALM_SECONDS = 1200;
 /** Heartbeats are rare while nothing happens, because they are most of the cost of a play. */
-const STEP_SECONDS = { calm: 40, calmWithManySeries: 10, usual: 5, afterChange: 2 };
+const STEP_SECONDS = { calm: 40, calmAndShort: 10, usual: 5, afterChange: 2 };
 /** Steps are shorter for this long before second 0, and after each change. */
 const CLOSE_SECONDS = { before: 40, after: 30 };
+/** A shorter step still gets the last long report of some members, which looks like a burst. It fades in this time. */
+const SETTLING_SECONDS = 160;
 /** A heartbeat holds this many histograms of work, so with more series a long step would delay their turns. */
 const HISTOGRAMS_IN_BEAT = 16;
 
@@ -57,8 +59,9 @@ export class Play {
     this.cluster = new Cluster(system, this.now, onBeat);
     this.demands = system.operations.map((operation) => new Demand(system, operation, this.now));
     this.random = new SeededRandom(system.seed).fork('extras');
-    const calmStep = STEP_SECONDS[system.operations.length > HISTOGRAMS_IN_BEAT ? 'calmWithManySeries' : 'calm'];
-    while (this.now < -CLOSE_SECONDS.before) this.advance(calmStep);
+    const calmStep = STEP_SECONDS[system.operations.length > HISTOGRAMS_IN_BEAT ? 'calmAndShort' : 'calm'];
+    while (this.now < -CLOSE_SECONDS.before - SETTLING_SECONDS) this.advance(calmStep);
+    while (this.now < -CLOSE_SECONDS.before) this.advance(STEP_SECONDS.calmAndShort);
     this.runUntil(0);
   }
 

@@ -21,7 +21,7 @@ const PLAIN_SECONDS_MAX = 120;
 export const checkDisguise: Property = (seed, random) => {
   const system = generateSystem(seed, random);
   const forms = listPresentForms(system).filter((form) => form !== 'failure' || system.isWrapping);
-  const loss = drawLoss(random, system, forms, 0.25);
+  const loss = drawLoss(random, system, forms, 0.16);
   const plain = new Play({ ...system, isWrapping: false }).lose({ ...loss, form: 'failure', evidence: undefined });
   const pagedAt = plain.runUntil(PLAIN_SECONDS_MAX, isPaged).findSentAt('page');
   if (pagedAt === Infinity) return { plays: [plain], isApplied: false };

@@ -5,7 +5,7 @@
  */
 import { WINDOW_MS } from '../failing.js';
 import { PERIOD, RISE, SHARE_CHANGED_FROM } from '../policy.js';
-import { compareShares, findChange, sumTallies } from '../learning/chance.js';
+import { compareShares, findChange, sumTallies } from './chance.js';
 
 /** A period counts the requests or calls that ended in `ms` milliseconds, and how many of them failed. */
 export type Period = Record<'count' | 'failed' | 'ms', number>;
