@@ -45,6 +45,17 @@ describe.each([
     expect(world.open).toHaveLength(1);
   });
 
+  test('a step that stops sending in a dip of its input is sent once the input is back', () => {
+    const world = saga({}, 600);
+    setPaid(world, 0);
+    world.change('payments', PAY, { rate: 1.5 });
+    world.run(300, 5);
+    expect(world.sent).toEqual([]);
+    world.change('payments', PAY, { rate: 5 });
+    world.run(120, 5);
+    expect(titles(world)).toEqual(['warning: payments has stopped sending to the topic paid']);
+  });
+
   test('the release of the step is named', () => {
     const world = saga();
     world.deploy('payments', '1.1.0');

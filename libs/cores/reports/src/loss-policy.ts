@@ -82,8 +82,16 @@ export const UNUSED = {
  * - `sentMin`: a ratio rests on at least this many records once there are so many, because a few give it only by chance.
  * - `lastingMs`: the records must be missing for this long, which is longer than a rebalance or a rolling restart.
  * - `timesLongestGap`: the gap must exceed every recent harmless gap by this factor, so that batches raise no alarm.
+ * - `dipMs`: input that has fallen together with the records may return for this long. After that it is a quiet time.
  */
-export const DRY = { periodMs: 14_000, steadyMs: 80_000, sentMin: 200, lastingMs: 42_000, timesLongestGap: 3 };
+export const DRY = {
+  periodMs: 14_000,
+  steadyMs: 80_000,
+  sentMin: 200,
+  lastingMs: 42_000,
+  timesLongestGap: 3,
+  dipMs: 1_800_000,
+};
 /** An outage stays one until its share has fallen to this part of the limit, so that its page does not come and go. */
 export const OUTAGE_KEPT = 0.8;
 /** A share of rejections is roughly known from `least` pieces of work, and well from `most`. */

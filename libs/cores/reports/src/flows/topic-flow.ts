@@ -53,6 +53,12 @@ export interface DryTopic extends Loss {
 /** Further inputs of one topic are not learned. */
 const SOURCES_MAX = 16;
 
+/** This many records were usually sent in each millisecond, before the input changed at `sinceMs`. */
+interface RateBefore {
+  readonly sinceMs: number;
+  readonly usualRate: number;
+}
+
 class Gap {
   ms = 0;
   readonly taken = new Map<string, number>();
@@ -82,7 +88,9 @@ export class TopicFlow {
   private gap: Gap | undefined;
   /** While the topic is dry, this covers the time since it was last checked whether its records go elsewhere. */
   private latest: Gap | undefined;
-  private surge: { readonly sinceMs: number; readonly usualRate: number } | undefined;
+  private surge: RateBefore | undefined;
+  /** This exists from a fall of the input that came with a gap, until records flow again. */
+  private dip: RateBefore | undefined;
 
   constructor(readonly state: FlowState) {}
 
@@ -142,15 +150,23 @@ export class TopicFlow {
     const { steadyMs, mayBeBatch, longestGap } = this.state;
     if (this.expect(gap.taken) < DRY.timesLongestGap * longestGap) return 'doubtful';
     const isSteady = steadyMs >= (mayBeBatch ? STEADY.historyMs : DRY.steadyMs);
-    const isQuiet = this.isInputQuiet(gap);
+    const hasFallen = this.hasInputFallen(gap);
+    const isQuiet = hasFallen || this.mayInputHaveStopped(gap);
     if (isSteady && !isQuiet && !this.hasSwitched(gap)) return 'trouble';
+    // A fault may begin in a short dip of the input, so the ratio is kept until the input has had time to return.
+    const usualRate = this.expect(gap.usuallyTaken) / gap.ms;
+    const dip = isSteady && hasFallen ? (this.dip ??= { sinceMs: gap.sinceMs, usualRate }) : undefined;
+    if (dip !== undefined && gap.sinceMs - dip.sinceMs < DRY.dipMs) return 'explained';
     this.forgetRatio(mayBeBatch || !isQuiet);
     return 'explained';
   }
 
+  private hasInputFallen({ taken, usuallyTaken, ms }: Gap): boolean {
+    return this.expect(taken) < Math.max(this.expect(usuallyTaken), (this.dip?.usualRate ?? 0) * ms) / 2;
+  }
+
   /** If it is not known which input the records are sent for, any input that has stopped may explain the gap. */
-  private isInputQuiet({ taken, usuallyTaken }: Gap): boolean {
-    if (this.expect(taken) < this.expect(usuallyTaken) / 2) return true;
+  private mayInputHaveStopped({ taken, usuallyTaken }: Gap): boolean {
     const hasStopped = ([input, usual]: [string, number]): boolean =>
       usual >= FAILURES_MIN && isFarBelow(taken.get(input) ?? 0, usual);
     return this.state.sources.some(({ input }) => input === ANY_INPUT) && [...usuallyTaken].some(hasStopped);
@@ -167,7 +183,10 @@ export class TopicFlow {
     const { state } = this;
     const missedEarlier = this.expect(gap.taken) - this.expect(step.taken);
     state.longestGap = Math.max(missedEarlier, state.longestGap * computeKeptShare(gap.ms, HALF_LIFE_MS.durations));
-    if (step.sentCount > 0) state.steadyMs += step.ms;
+    if (step.sentCount > 0) {
+      state.steadyMs += step.ms;
+      this.dip = undefined;
+    }
     for (const input of gap.sent.keys()) {
       const isNew = state.sources.every((source) => source.input !== input);
       if (isNew && state.sources.length < SOURCES_MAX)
@@ -200,6 +219,7 @@ export class TopicFlow {
   /** The gap has shown that the ratio does not hold. */
   private forgetRatio(mayBeBatch: boolean): void {
     Object.assign(this.state, { sources: [], steadyMs: 0, mayBeBatch });
+    this.dip = undefined;
   }
 
   private endGap(): void {
