@@ -8,6 +8,7 @@ import { type Action, type Finding, LifeCycle } from '../learning/life-cycle.js'
 import {
   DORMANT_MS,
   FAILURES_MIN,
+  GROWN_TIMES,
   HARM_ACCEPTED_AFTER_MS,
   REPLACED,
   SHARE_CHANGED_FROM,
@@ -149,11 +150,21 @@ export class Rejections {
     const isInDip = this.hasSameRate() && this.heldShare >= (1 + REPLACED.sameRate) * this.additional.share;
     const isKnownAsAdditional = isInDip || this.rules.areAdditional(replacement.rejected / held.ms);
     if (isKnownAsAdditional && !replacement.isTotal) return this.restartTest();
-    // Each new start of the test is a further chance for a false alarm, so each takes more evidence.
-    const evidenceMin = REPLACED.evidence + Math.log(1 + this.additionalMs / REPLACED.partMs);
-    const isReplaced = replacement.isTotal || replacement.isRetried || replacement.evidence >= evidenceMin;
+    const isReplaced = replacement.isTotal || replacement.isRetried || replacement.evidence >= this.evidenceMin;
     if (isReplaced && replacement.hasGrown && this.isStillReplaced()) return this.judgeSize(replacement);
     return this.judgeAsAdditional(replacement);
+  }
+
+  private get evidenceMin(): number {
+    // Rejections that have risen and fallen with a burst belong to the usual requests, so the counts need only agree.
+    const rejectedPerMs = this.usual.countRejected(this.held) / this.held.ms;
+    if (this.hasSameShare() && GROWN_TIMES * rejectedPerMs <= this.additional.perMs) return 0;
+    // Each new start of the test is a further chance for a false alarm, so each takes more evidence.
+    return REPLACED.evidence + Math.log(1 + this.additionalMs / REPLACED.partMs);
+  }
+
+  private hasSameShare(): boolean {
+    return this.additionalMs > 0 && Math.abs(this.heldShare / this.additional.share - 1) <= REPLACED.sameRate / 2;
   }
 
   private hasSameRate(): boolean {
@@ -180,8 +191,7 @@ export class Rejections {
     const isTotalLately = latest.ms >= VANISHED.successesMs && weighReplacement(latest, usual).isTotal;
     const partMs = this.share < REPLACED.familiarShare ? REPLACED.doubtfulMs : this.rules.partMs;
     // Rejections that have kept their share through a burst have been this same loss all along.
-    const hasSameShare = Math.abs(this.heldShare / this.additional.share - 1) <= REPLACED.sameRate / 2;
-    const lastedMs = held.ms + (hasSameShare ? this.additionalMs : 0);
+    const lastedMs = held.ms + (this.hasSameShare() ? this.additionalMs : 0);
     const hasLasted = isTotal || isTotalLately || (lastedMs >= partMs && this.reportCount >= REPLACED.reports);
     return hasLasted && Math.round(rejected) >= REPLACED.count ? 'trouble' : 'doubtful';
   }

@@ -69,7 +69,8 @@ export class Outcomes {
   get failedWork(): Loss | undefined {
     const { failures, goodWork } = this;
     const { sinceChange } = failures;
-    if (goodWork === undefined || sinceChange.failed === 0) return undefined;
+    const hasUsualShare = failures.state.usual.count > 0;
+    if (goodWork === undefined || sinceChange.failed === 0 || !hasUsualShare) return undefined;
     const loss = measureFailedWork(sinceChange, failures.usualShare, goodWork.expectGood(sinceChange.ms));
     const error = loss && failures.leading;
     return error && !failures.isKnown(error) && failures.isFailingWithin(LAST_FAILURE_MS.from) ? loss : undefined;
