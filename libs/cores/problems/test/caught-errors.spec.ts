@@ -210,3 +210,29 @@ describe('a message about refusals', () => {
     expect(refuse(1)).toMatch(/were rejected\.(?!.*error)/i);
   });
 });
+
+describe('the figures of a caught error', () => {
+  /** Lets the error hit these shares of the work in turn, for one report each, and returns what the problem says. */
+  function readFigures(shares: readonly number[]): { seconds: number; share: number } {
+    const world = calm({ [HANDLER]: { rate: 100 } });
+    for (const share of shares) {
+      world.change('stock', HANDLER, { errors: [{ ...LINE, share }] });
+      world.run(5);
+    }
+    const figures = /last (\d+) s.* for ([\d,]+) of ([\d,]+)/.exec(world.open[0]?.reason ?? '') ?? [];
+    const [, seconds = NaN, hit = NaN, count = NaN] = figures.map((text) => Number(text.replaceAll(',', '')));
+    return { seconds, share: hit / count };
+  }
+
+  test.each([
+    [0.2, 21],
+    [0.6, 23],
+    [1, 25],
+  ])('leave out the work before the onset, if the first report has the share %d', (first, seconds) => {
+    expect(readFigures([first, 1, 1, 1, 1])).toEqual({ seconds, share: 1 });
+  });
+
+  test('keep the work that has gone well since the onset', () => {
+    expect(readFigures([0.7, 0.7, 0.7, 0.7, 0.7]).share).toBeCloseTo(0.7, 1);
+  });
+});

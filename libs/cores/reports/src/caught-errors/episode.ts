@@ -27,13 +27,31 @@ export class Episode {
   private recent = { count: 0, failed: 0, ms: 0 };
   /** This tally covers the work since it was last checked whether the error has ended. */
   private latest = { count: 0, failed: 0 };
+  /** This tally covers the reports up to the first in which most work met the error. The onset lies within them. */
+  private readonly opening = { count: 0, failed: 0, ms: 0 };
+  private isOnsetPast = false;
   private reportsWithError = 0;
 
   constructor(
     public error: CountedError,
     readonly before: Before,
-    readonly sinceMs: number,
+    private readonly beganMs: number,
   ) {}
+
+  /**
+   * Returns the figures from the onset of the error. The opening reports also count work from before the onset, so only
+   * as much of their work is kept as their errors stand for at the later share.
+   */
+  get sinceOnset(): { readonly tally: Tally; readonly sinceMs: number } {
+    const { total, opening, beganMs } = this;
+    const later = { count: total.count - opening.count, failed: total.failed - opening.failed };
+    const impliedCount = later.failed > 0 ? Math.round((opening.failed * later.count) / later.failed) : Infinity;
+    const countBefore = Math.max(0, opening.count - impliedCount);
+    return {
+      tally: { count: total.count - countBefore, failed: total.failed },
+      sinceMs: beganMs + (opening.ms * countBefore) / Math.max(1, opening.count),
+    };
+  }
 
   /**
    * Takes one report. `error` is undefined if none of this work has met the error. The episode is over unless the
@@ -44,6 +62,8 @@ export class Episode {
     const isRecentFull = this.recent.count >= CAUGHT.recent.count && this.recent.ms >= CAUGHT.recent.ms;
     addFading(this.recent, added, isRecentFull ? 1 / 2 : 1);
     addFading(this.total, added);
+    if (!this.isOnsetPast) addFading(this.opening, added);
+    this.isOnsetPast ||= added.failed > added.count / 2;
     if (error !== undefined) {
       // A report has no message while its samples differ, so the message of an earlier report stays.
       this.error = { ...this.error, ...error };

@@ -96,8 +96,8 @@ export class ServiceErrors {
     for (const series of this.unusual)
       for (const [nodeId, { episodes, reportedAtMs }] of series.tracks) {
         if (nowMs - reportedAtMs > CAUGHT.silentMs) continue;
-        for (const [id, { error, total, before, sinceMs, lifeCycle }] of episodes) {
-          const figures = { tally: { ...total }, usualShare: before.share, sinceMs };
+        for (const [id, { error, sinceOnset, before, lifeCycle }] of episodes) {
+          const figures = { ...sinceOnset, usualShare: before.share };
           const isKnownFault = series.isKnownFault(id, nowMs);
           caught.push({
             nodeId,
