@@ -66,7 +66,11 @@ test.each([
 );
 
 test.each<[string, Partial<Results> & { rate: number }, string]>([
-  ['whose callers stay well', { rate: 10, calls: [refused(CACHE)] }, 'warning: Muster sees no failing requests.'],
+  [
+    'whose callers stay well',
+    { rate: 10, calls: [refused(CACHE)] },
+    'warning: Calls from shop are failing, but Muster sees no harm from that to its own requests or jobs.',
+  ],
   [
     'whose callers show no work',
     { rate: 0, calls: [refused(CACHE)] },
@@ -95,7 +99,7 @@ test.each<[string, Partial<Results> & { rate: number }, string]>([
   [
     'that is the cache of a consumer',
     { rate: 10, subscriptions: 'abc123', calls: [refused(CACHE), { to: KAFKA, n: 1, ms: 1 }] },
-    'warning: Muster sees no failing requests.',
+    'warning: Calls from shop are failing, but Muster sees no harm from that to its own requests or jobs.',
   ],
 ])('the severity follows from the harm when a server %s', (_, results, expected) => {
   world.add('shop', 1);
@@ -151,7 +155,7 @@ describe('the tag paging', () => {
   test('the tag paging=always also pages for a server that fails without failing any work', () => {
     world.add('shop', 1, { tags: { paging: 'always' } });
     expect(serve({ 'shop-1': { rate: 10, calls: [refused(CACHE)] } })).toEqual([
-      'critical: Muster sees no failing requests.',
+      'critical: Calls from shop are failing, but Muster sees no harm from that to its own requests or jobs.',
     ]);
   });
 });

@@ -1,6 +1,6 @@
 /** Says in one sentence what users suffer, or that Muster sees no harm. */
 import { formatNames, formatSeconds, formatShare, plain } from '@muster/explain';
-import { ALL_ROUTES, formatWork, USELESS_MS } from '@muster/reports';
+import { ALL_ROUTES, formatWork, isDestination, USELESS_MS } from '@muster/reports';
 import { extractKeyName } from '../input/facts.js';
 import { findPresentShare, type Harm, type HarmKind } from '../severity/harm.js';
 import type { RatedIncident } from '../severity/severity.js';
@@ -47,7 +47,7 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'reserve-lost': formatReserveLost,
   'not-known': formatUnobserved,
   'less-seen': () => 'Monitoring is degraded, so failures may be reported late or missed.',
-  none: () => 'Muster sees no failing requests.',
+  none: () => 'Muster sees no harm to users so far.',
 };
 
 function formatRejected(name: string, { route }: Harm, symptoms: readonly Symptom[]): string {
@@ -77,8 +77,30 @@ function formatFailingShare(name: string, harm: Harm, symptoms: readonly Symptom
   return format(onNew.failed / onNew.count, `requests ${where} on ${nameRollout(version.rollout)}`);
 }
 
+/**
+ * Words an incident that has done no harm. Its details may still count failed calls or messages, so the sentence
+ * admits those first.
+ */
+function formatHarmless({ symptoms, recovering }: RatedIncident): string | undefined {
+  const listNames = (parties: readonly { readonly key: string }[]): string[] => [
+    ...new Set(parties.map(({ key }) => extractKeyName(key))),
+  ];
+  if (recovering.length > 0) return `Some work in ${formatNames(listNames(recovering))} may still be failing.`;
+  const calls = filterByKind('calls', symptoms);
+  const failing = [...calls.filter(({ failed }) => failed > 0), ...filterByKind('external', symptoms)];
+  const callers = listNames(failing.length > 0 ? failing : calls);
+  if (callers.length === 0) return undefined;
+  const areMessages = calls.length > 0 && calls.every((symptom) => symptom.calls.every(({ to }) => isDestination(to)));
+  const trouble = failing.length > 0 ? 'are failing' : 'are not getting through';
+  const ownWork = `${callers.length > 1 ? 'their' : 'its'} own requests or jobs`;
+  return `${areMessages ? 'Messages' : 'Calls'} from ${formatNames(callers)} ${trouble}, but Muster sees no harm from that to ${ownWork}.`;
+}
+
 /** Names all services that have no member left, because naming one would suggest that the others work. */
-export function formatIncidentImpact({ harm, ratings, symptoms }: RatedIncident): string {
+export function formatIncidentImpact(incident: RatedIncident): string {
+  const { harm, ratings, symptoms } = incident;
+  const harmless = harm.kind === 'none' ? formatHarmless(incident) : undefined;
+  if (harmless !== undefined) return plain(harmless);
   const unserved = [...ratings.values()].filter((rating) => rating.harm.kind === 'no-member');
   if (harm.kind !== 'no-member' || unserved.length < 2) return formatImpact(harm, symptoms);
   const names = unserved.map((rating) => extractKeyName(rating.harm.key));

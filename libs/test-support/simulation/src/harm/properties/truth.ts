@@ -16,7 +16,7 @@ const WINDOW_SECONDS = 10;
 /** Finds `33% of` and `failed 12 of its last 40`. A usual share and the slowest part are no claims about the loss. */
 const SHARE =
   /(?<!usually |usually under |slowest |happened to )\b(\d+)%|\b([\d,]+) of (?:its last |the last )?([\d,]+)\b(?! (?:\w+ )?member)/g;
-const NOTHING_FAILS = /sees no failing/;
+const NOTHING_FAILS = /sees no harm/;
 /** This is true of a gateway that always answers 200. */
 const ALL_SUCCEED = /still return success|reports success/;
 
