@@ -181,3 +181,19 @@ describe('a caught error', () => {
     expect(meet({ 200: 4 })).toContain('The requests still return success.');
   });
 });
+
+test('an upstream that cuts each download after its status 200 is blamed, and not the route that passes it on', () => {
+  const FILES = 'http://files:80';
+  const world = new AnsweringWorld({
+    shop: { 'GET /home': { 200: 20 }, 'GET /download': { 200: 5 }, [FILES]: { 200: 5 } },
+  });
+  world.run(60);
+  world.change('shop', {
+    'GET /download': { 500: 5, failure: { class: 'connect', code: 'broken', via: FILES } },
+    [FILES]: { 500: 5, failure: { class: 'connect', code: 'ECONNRESET', error: 'Error: aborted' } },
+  });
+  world.run(30);
+  expect(world.open).toMatchObject([
+    { severity: 'critical', title: 'HTTP server at files:80 is dropping connections' },
+  ]);
+});
