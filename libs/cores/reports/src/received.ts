@@ -222,6 +222,7 @@ export function buildReport(received: Received, nowMs: number): Report {
     errors: readIfRecent(received.errors, nowMs),
     threadPool: received.strain.readThreadPool(nowMs),
     hotFunction: received.strain.readHotFunction(nowMs),
+    hasStoppedStalling: received.strain.hasStoppedStalling(nowMs),
     jumps: received.jumps,
     requests: countRequests(received),
     refusedCount: countRecentRefusals(received),

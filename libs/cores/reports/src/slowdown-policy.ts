@@ -23,6 +23,8 @@ export const HELD_BACK = { times: 3, moreMs: 5 };
  * durations exceed the usual by those smaller margins.
  */
 export const SLOW_UNTIL = 0.5;
+/** A slowdown has eased once its mean duration has fallen by this factor. A steady one varies by far less. */
+export const EASED_TIMES = 3;
 /**
  * These values say how much traffic a baseline must have learned before it can show a slowdown. `drastic` is the time
  * needed for a drastic slowdown. `usable` is the time needed for any other slowdown. That time is less than a minute,

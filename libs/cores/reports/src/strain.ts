@@ -7,8 +7,10 @@ export class Strain {
   /** Each reading has a shorter wait than the one before it, so the first is the longest wait in the window. */
   private poolReadings: Recent<ThreadPool>[] = [];
   private hotFunction: Recent<HotFunction> | undefined;
+  private blockedAtMs: number | undefined;
 
-  take({ threadPool, hotFunction }: Beat, nowMs: number): void {
+  take({ threadPool, hotFunction, mainLagMs }: Beat, nowMs: number): void {
+    if (mainLagMs > 0) this.blockedAtMs = nowMs;
     if (hotFunction !== undefined) this.hotFunction = { value: hotFunction, atMs: nowMs };
     if (threadPool === undefined) return;
     const longer = this.poolReadings.filter(
@@ -23,6 +25,10 @@ export class Strain {
    */
   readThreadPool(nowMs: number): ThreadPool | undefined {
     return this.poolReadings.find(({ atMs }) => nowMs - atMs <= WINDOW_MS)?.value;
+  }
+
+  hasStoppedStalling(nowMs: number): boolean {
+    return this.blockedAtMs !== undefined && nowMs - this.blockedAtMs > WINDOW_MS;
   }
 
   readHotFunction(nowMs: number): HotFunction | undefined {

@@ -51,6 +51,8 @@ export interface Report {
   readonly threadPool: ThreadPool | undefined;
   /** This function has recently kept the saturated event loop busiest. The field is undefined without a sample. */
   readonly hotFunction: HotFunction | undefined;
+  /** True if the event loop was blocked earlier, and has not been blocked in the last 10 s. */
+  readonly hasStoppedStalling: boolean;
   readonly jumps: Pick<CallJumps, 'findJump'> | undefined;
   /** Counts the requests that the process has handled in about the last 10 s. */
   readonly requests: Tally & { readonly status: number | undefined };

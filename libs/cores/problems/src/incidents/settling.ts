@@ -55,10 +55,11 @@ const WAIT_RULES: readonly WaitRule[] = [
 export function isSettled(cause: Cause, materialSymptoms: readonly Symptom[], graph: Graph, context: Context): boolean {
   const { facts, past } = context;
   if (cause.kind === 'slow' && materialSymptoms.every((symptom) => symptom.kind === 'slow'))
-    return isKnownToBeSlow(cause, past) || materialSymptoms.some((symptom) => hasLasted(symptom, cause, graph));
+    return isSlowdownSettled(cause, materialSymptoms, graph, past);
   if (past.open.has(cause.key)) return true;
   // A gateway or command line that has no reports evaluates only once, so it cannot wait.
   if (facts.reports === undefined) return true;
+  if (materialSymptoms.length > 0 && materialSymptoms.every((symptom) => isStoppedRise(symptom, facts))) return false;
   const waitMs = findWaitMs({ ...context, cause, materialSymptoms, graph });
   if (waitMs === 0) return true;
   const hasWaited = past.measureLastingMs(`cause/${cause.key}`) >= waitMs;
@@ -160,6 +161,16 @@ function haveFailuresEnded(symptoms: readonly Symptom[]): boolean {
   return work.length > 0 && !work.some(({ failures }) => failures.streak > 0 || failures.lastMs < SETTLING_MS);
 }
 
+/**
+ * Returns true for a rise after whose last failure too much work has succeeded for it to be going on. A rise is judged
+ * over minutes, so its proof may be complete only after its repair.
+ */
+function isStoppedRise(symptom: Symptom, { reports }: Facts): boolean {
+  if (symptom.kind !== 'rise') return false;
+  const series = reports?.baselines.get(symptom.service.name)?.series.get(symptom.route);
+  return series?.outcomes.failures.isFailingWithin(Infinity) === false;
+}
+
 /** Returns true if the symptom cannot be an after-effect of a failure elsewhere. */
 function isNewFault(symptom: Symptom, facts: Facts): boolean {
   if (symptom.kind === 'crash') return !mayBeOfServer(symptom.crash);
@@ -179,6 +190,13 @@ function isOwnLoss({ member, condition }: MemberSymptom, { reports }: Facts): bo
   if (!lastWords) return true;
   const hasExitedDeliberately = reports?.crashes.some((crash) => crash.nodeId === member.nodeId && crash.isDeliberate);
   return !parseMention(lastWords).isOfConnection && !hasExitedDeliberately;
+}
+
+/** Work that is quick again opens no problem. It does keep one open, because one quick report proves no repair. */
+function isSlowdownSettled(cause: SlowCause, symptoms: readonly SlowSymptom[], graph: Graph, past: Past): boolean {
+  if (isKnownToBeSlow(cause, past)) return true;
+  const isOpen = past.open.has(cause.key);
+  return symptoms.some((symptom) => (isOpen || !symptom.work?.hasEnded) && hasLasted(symptom, cause, graph));
 }
 
 /**

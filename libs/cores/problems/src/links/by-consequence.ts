@@ -23,6 +23,8 @@ const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = [
 const hasCondition = (symptom: Symptom, ...conditions: Condition[]): boolean =>
   symptom.kind === 'member' && conditions.includes(symptom.condition);
 
+const isPresentTrouble = ({ isMaterial, hasEnded }: Symptom): boolean => isMaterial && !hasEnded;
+
 const isLoss = (symptom: Symptom): boolean =>
   symptom.kind === 'crash' || hasCondition(symptom, 'down', 'damped', 'stalls');
 
@@ -34,7 +36,7 @@ function isVague(symptom: Symptom): boolean {
 }
 
 export function explainByConsequence(graph: Graph): void {
-  const material = graph.symptoms.filter(({ isMaterial }) => isMaterial);
+  const material = graph.symptoms.filter(isPresentTrouble);
   const materialByKey = Map.groupBy(material, ({ key }) => key);
   for (const symptom of graph.symptoms.filter(graph.isUnlinked)) {
     const origin = findOrigin(symptom, materialByKey.get(symptom.key) ?? [], graph);
@@ -49,7 +51,7 @@ export function explainByConsequence(graph: Graph): void {
 function findOrigin(symptom: Symptom, inService: readonly Symptom[], graph: Graph): Symptom | undefined {
   if (symptom.kind === 'shortage') return findOriginOfShortage(inService);
   if (!('member' in symptom)) return undefined;
-  const onMember = graph.listMemberSymptoms(symptom.member.nodeId).filter(({ isMaterial }) => isMaterial);
+  const onMember = graph.listMemberSymptoms(symptom.member.nodeId).filter(isPresentTrouble);
   if (symptom.kind === 'limit') return onMember.find((other) => hasCondition(other, 'down', 'damped'));
   const limit = onMember.find(({ kind }) => kind === 'limit');
   if (symptom.kind === 'member') return findOriginOfCondition(symptom, inService, limit);

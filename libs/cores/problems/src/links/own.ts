@@ -55,6 +55,8 @@ function findOrdinaryErrors(unexplained: readonly Symptom[], explained: Readonly
 
 /** True if the symptom only remains from a problem that has recently harmed its service, and so is not a new fault. */
 function isLeftOver(symptom: Symptom, graph: Graph, { past, topology }: Context): boolean {
+  // Trouble that has stopped is blamed only if others still suffer from it, as when a mark keeps requests from a member.
+  if (symptom.hasEnded && graph.listLinksInto(symptom).length === 0) return true;
   const harmingKey = past.harmed.get(symptom.key)?.by;
   if (harmingKey === undefined) return false;
   if (symptom.kind === 'work' && graph.isUnlinked(symptom)) {

@@ -1,14 +1,16 @@
 /** Finds members that are lost, unhealthy or too few, versions that fail, and processes that crash or near a limit. */
 import { roleOf } from '@muster/membership';
 import { type Crashes, isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
-import { type Facts, findLatest, convertToUnixMs, type Watched } from '../input/facts.js';
+import { type Facts, findLatest, convertToUnixMs, getFreshReport, type Watched } from '../input/facts.js';
 import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
 import { listRollouts } from '../topology/rollouts.js';
 import type { Context, Service } from '../topology/topology.js';
 import type { CrashSymptom, LimitSymptom, MemberSymptom, ShortageSymptom, VersionSymptom } from './symptom.js';
 
-type Judgement = Pick<MemberSymptom, 'condition' | 'isMaterial' | 'isLeftOver'> & { readonly sinceUnixMs?: number };
+type Judgement = Pick<MemberSymptom, 'condition' | 'isMaterial' | 'isLeftOver' | 'hasEnded'> & {
+  readonly sinceUnixMs?: number;
+};
 
 export function findMemberSymptoms(service: Service, context: Context): (MemberSymptom | LimitSymptom)[] {
   const { key, expected } = service;
@@ -34,7 +36,7 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   const { status, marks } = member;
   if (marks.includes('damped')) {
     const isFrozen = status === 'SUSPECT' && readLossKind(member) === 'frozen';
-    return { condition: isFrozen ? 'stalls' : 'damped', isMaterial: true };
+    return isFrozen ? judgeStallingMember(member, key, context) : { condition: 'damped', isMaterial: true };
   }
   if (status === 'DOWN') return { condition: 'down', isMaterial: true };
   // The failure mark of a stuck consumer is ignored here, because the consumer group gets a symptom for that.
@@ -51,6 +53,16 @@ function judgeMember(member: Watched, key: string, context: Context): Judgement 
   }
   // A member that is only suspected of being down cannot open a problem, but does keep an open problem open.
   return status === 'SUSPECT' ? { condition: 'suspect', isMaterial: past.open.has(key) } : undefined;
+}
+
+/**
+ * The mark of a member outlasts its stalls by a minute or more. Once they have stopped, the mark keeps a problem open,
+ * but is no new cause. A problem about the stalls themselves keeps its cause, because they may only pause.
+ */
+function judgeStallingMember(member: Watched, key: string, { facts, past }: Context): Judgement {
+  const hasStopped = getFreshReport(member, facts)?.hasStoppedStalling === true;
+  const isReported = past.findProblem(key)?.faultKind === 'stalls';
+  return { condition: 'stalls', isMaterial: true, hasEnded: hasStopped && !isReported };
 }
 
 function judgeReturnedMember({ changedAtUnixMs, failedAtUnixMs }: Watched, key: string, { past }: Context): Judgement {

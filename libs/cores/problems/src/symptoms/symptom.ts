@@ -30,6 +30,8 @@ interface Base {
    * True if the failures have ended, and the member is only still marked as failing or still has a low health score.
    */
   readonly isLeftOver?: boolean;
+  /** True if later reports show that the trouble has stopped. The symptom then only keeps an open problem open. */
+  readonly hasEnded?: boolean;
 }
 
 interface OfService extends Base {

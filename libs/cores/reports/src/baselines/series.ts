@@ -25,6 +25,7 @@ import {
 import { isJob, isRequest, isTarget } from '../routes.js';
 import {
   addMargins,
+  areMostQuickAgain,
   computeLimitMs,
   countSlowWork,
   countWork,
@@ -34,6 +35,7 @@ import {
   isSlowPart,
   judge,
   type Judged,
+  keepSinceEasing,
   type Level,
   type Margins,
   MEDIAN,
@@ -48,6 +50,8 @@ export interface SlowWork {
   readonly sinceMs: number;
   /** This is the time at which a slow request, message or job was last reported. */
   readonly lastMs: number;
+  /** True if the latest reports of most slow members are no longer slow. */
+  readonly hasEnded: boolean;
   /**
    * This is how long the route has been slow at its current level (median, slowest 10% or slowest 1%), up to the latest
    * slow sample. The value is capped at the age of the oldest slow process, so that the cold starts of several
@@ -293,7 +297,8 @@ export class Series {
     // The first samples are left out of the figures, because they also contain requests from before the slowdown began.
     const settledMs = Math.min(fromMs + SLOW_INTERVALS.ms, lastMs - SLOW_INTERVALS.ms);
     const settled = judged.filter(({ sample }) => sample.atMs >= settledMs && sample.atMs <= lastMs);
-    const { ofSlowMembers, ofPeers } = separatePeers(settled);
+    const { ofSlowMembers, ofPeers } = separatePeers(level === MEDIAN ? keepSinceEasing(settled) : settled);
+    const nodeIds = listNodeIds(ofSlowMembers);
     const previous = this.slow;
     const sinceMs = previous?.sinceMs ?? fromMs;
     return {
@@ -301,13 +306,14 @@ export class Series {
       level,
       sinceMs,
       lastMs,
+      hasEnded: areMostQuickAgain(judged, new Set(nodeIds), level),
       lastedMs: this.updateLastedMs(detection, slowSamples, lastMs),
       isSinceStart:
         previous?.isSinceStart ?? ofSlowMembers.every(({ source }) => sinceMs - source.firstWorkMs < WARM_MS / 2),
       now: sumSamples(ofSlowMembers),
       usual,
       isAgainstPeers: usual !== this.usual,
-      nodeIds: listNodeIds(ofSlowMembers),
+      nodeIds,
       peerIds: listNodeIds(ofPeers),
     };
   }

@@ -4,7 +4,7 @@
  * the run of slow intervals that ends with the newest sample.
  */
 import { sumBy } from '../failing.js';
-import { LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy.js';
+import { EASED_TIMES, HANDFUL, LEVELS, SLOW_COUNT, SLOW_INTERVALS, SLOW_UNTIL } from '../policy.js';
 import { countAbove, exceededMs, type Totals } from './totals.js';
 
 /** A level says which share of the requests must be slow: half of them, the slowest 10%, or the slowest 1%. */
@@ -128,6 +128,28 @@ export function findSlowPeriod<T extends Judged>(
   if (!hasEnoughSlowWork) return null;
   return { judged, isLasting: isEstablished || slowIntervals.length >= SLOW_INTERVALS.count };
 }
+
+/** True if the latest sample of most of these members has too few slow requests for the level. */
+export function areMostQuickAgain(judged: readonly Judged[], nodeIds: ReadonlySet<string>, level: Level): boolean {
+  const members = groupBySource(judged.filter(({ sample }) => nodeIds.has(sample.source.nodeId)));
+  return members.filter((samples) => !hasFullShare(samples.slice(-1), level)).length > members.length / 2;
+}
+
+/**
+ * Leaves out the samples from before a slowdown has eased to a fraction of its durations. One of its causes has then
+ * been repaired, and the figures of that cause must not be blamed on the one that remains.
+ */
+export function keepSinceEasing(judged: readonly Judged[]): readonly Judged[] {
+  const latest = groupIntoIntervals(judged).at(-1) ?? [];
+  if (countSlowWork(latest) < SLOW_COUNT.from || !hasFullShare(latest, MEDIAN)) return judged;
+  const limitMs = EASED_TIMES * computeMeanMs(latest);
+  const isFarWorse = (entry: Judged): boolean => entry.slowCount >= HANDFUL && computeMeanMs([entry]) > limitMs;
+  // A member that is still far slower than the others shows that nothing has been repaired.
+  return latest.some(isFarWorse) ? judged : judged.slice(judged.findLastIndex(isFarWorse) + 1);
+}
+
+const computeMeanMs = (judged: readonly Judged[]): number =>
+  sumBy(judged, ({ sample }) => sample.totals.ms) / countWork(judged);
 
 function groupIntoIntervals<T extends Judged>(samples: readonly T[]): T[][] {
   const newestMs = samples.at(-1)?.sample.atMs ?? 0;
