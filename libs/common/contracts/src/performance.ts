@@ -1,5 +1,6 @@
 /** What `GET /cluster/performance` answers: how a service or dependency has done. See `docs/guides/page.md`. */
 import { z } from 'zod';
+import { jobStatusSchema } from './jobs.js';
 
 const amount = z.number().min(0);
 const unixMs = z.int().min(0);
@@ -134,6 +135,8 @@ export const performanceSchema = z.object({
   calls: z.array(performanceRowSchema),
   /** The ten that take the most time. Absent: none, or a release up to 1.2. */
   operations: z.array(operationRowSchema).optional(),
+  /** The scheduled jobs of a service as they are now, missed ones first. Absent: none, or a release up to 1.4. */
+  jobs: z.array(jobStatusSchema).optional(),
   /** The latest first. */
   errors: z.array(errorKindSchema),
   rollouts: z.array(rolloutMarkSchema),

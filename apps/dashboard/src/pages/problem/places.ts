@@ -16,8 +16,10 @@ export function logsOf({ key, nodeIds: [nodeId], service, openedAtUnixMs: around
 }
 
 /** `logs`: the first of `logsOf` that has records. */
-export function placesOf({ key, kafka }: Problem, logs: LogsPlace | null): Place[] {
-  const places = placesOfKey(key, kafka);
+export function placesOf({ key, kafka, fault, service }: Problem, logs: LogsPlace | null): Place[] {
+  // A scheduled job is listed on the page of its service. Only one under a lease has no fault.
+  const isScheduledJob = key.startsWith('job/') && fault === 'job';
+  const places = placesOfKey(isScheduledJob ? `service/${service}` : key, kafka);
   if (logs === null) return places;
   const log: Place = [logsLink(logs), `The log of ${logs.nodeId ?? logs.service} when it started`];
   // The cause of the trouble of a service or a job is most often in the log of its member.

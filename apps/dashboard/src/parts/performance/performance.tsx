@@ -17,6 +17,7 @@ import { Section } from '../page.js';
 import { Shape } from '../shape.js';
 import { formatDayAndMinute, Moment } from '../time.js';
 import { Charts } from './charts.js';
+import { Jobs } from './jobs.js';
 import { Operations } from './operations.js';
 import styles from './performance.module.css';
 import { coveredMinutesOf, hasFigures, performancePlotsOf } from './plots.js';
@@ -128,6 +129,7 @@ function Tables({
         hrefOf={({ name }) => withRow(name)}
         chosen={params.get('row')}
       />
+      {of.jobs && <Jobs jobs={of.jobs} />}
       <Rows title={`Its calls${span}`} rows={calls} hrefOf={({ key }) => key && subjectLink(key, String(range))} />
       {operations && <Operations title={`Operations${span}`} rows={operations} />}
     </>

@@ -92,5 +92,5 @@ export function keepSnapshot({ snapshots }: PerformanceHistory, problem: Problem
   const id = buildSnapshotId(problem);
   const rows = figures.rows.slice(0, ROWS_MAX);
   const calls = figures.calls.slice(0, ROWS_MAX);
-  snapshots.set(id, { id, performance: { ...figures, rows, calls, errors: [] } });
+  snapshots.set(id, { id, performance: { ...figures, rows, calls, errors: [], jobs: undefined } });
 }

@@ -98,11 +98,18 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
     })),
     calls: buildRows(callParts, seconds, labelTarget),
     ...buildOperationRows(yield* readTable(series, nameOperationsTable(key), chart), waitingOperations, seconds),
+    ...(subject.isService && reachesPresent && listJobs(subject.id, facts)),
     errors: listErrorsInRange(errors, chart),
     rollouts: rollouts.filter(({ atUnixMs }) => atUnixMs >= chart.fromUnixMs && atUnixMs < untilUnixMs),
     lastRollout: lastRollout === undefined ? null : yield* compareVersions(series, key, lastRollout),
     unobserved: describeGaps(subject, figures, facts),
   };
+}
+
+function listJobs(service: string, { reports }: PerformanceFacts): Pick<Performance, 'jobs'> {
+  const jobs = reports.baselines.get(service)?.jobs.list() ?? [];
+  jobs.sort((a, b) => Number(b.isMissed) - Number(a.isMissed) || a.name.localeCompare(b.name));
+  return jobs.length === 0 ? {} : { jobs };
 }
 
 function createChart(series: TimeSeries, key: string, requested: Range): Chart {

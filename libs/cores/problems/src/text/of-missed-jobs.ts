@@ -10,10 +10,11 @@ const formatMoment = (unixMs: number): string =>
 
 export const wordMissedJob: Wording<'missed'> = ({ symptoms }) => {
   const { service, name, startedAtUnixMs, dueAtUnixMs, isDeclared } = (symptoms[0] as MissedSymptom).job;
-  const expectation = isDeclared ? 'By its schedule, it was due at' : 'Going by its earlier runs, it was expected by';
+  // An agent asks its scheduler some seconds after a run, so a very frequent job may have been due a little earlier.
+  const expectation = isDeclared ? 'Its schedule demands the next run by' : 'Its earlier runs suggest the next one by';
   return {
     title: `${service}: ${formatWork(name)} has missed its run`,
-    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, and no member has started it since.`,
+    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, but no member has started it.`,
     advice: `Check whether ${service} has stopped the job's timer, or was restarting when it was due. A restart sets the timer again. This is resolved when the job runs, or when a release removes it.`,
   };
 };
