@@ -37,7 +37,7 @@ export class Plateau {
    * The oldest step comes first. Consecutive steps without failures are merged, so a route that never fails
    * has only one step.
    */
-  private readonly steps: Period[] = [];
+  private readonly steps: Period[] = [this.total];
   /**
    * After the share of failures has fallen, this much time at the start of the plateau is ignored. Members report at
    * different times, so those first seconds still contain failures from before the fall.
@@ -48,13 +48,14 @@ export class Plateau {
     const { steps } = this;
     this.append(step);
     if (step.count === 0) return;
+    if (steps.length === 1) return this.forgetOldest();
     const beforeChange = steps.splice(0, findChange(steps, SHARE_CHANGED_FROM));
     if (beforeChange.length > 0) {
       const hasFallen = computeTallyShare(sumTallies(beforeChange)) > computeTallyShare(sumTallies(steps));
       this.ignoredStartMs = hasFallen ? WINDOW_MS : 0;
     }
     if (steps.length > STEPS_MAX) this.mergeMostSimilar();
-    this.total = sumPeriods(steps);
+    this.total = this.sumSteps();
     this.forgetOldest();
   }
 
@@ -75,13 +76,18 @@ export class Plateau {
     return worst;
   }
 
+  /** A single step is its own total, which saves memory for each series that never fails. */
+  private sumSteps(): Period {
+    return this.steps.length === 1 ? (this.steps[0] as Period) : sumPeriods(this.steps);
+  }
+
   private append(step: Period): void {
     const { steps } = this;
-    const last = steps.at(-1);
-    const canMerge = last !== undefined && (step.count === 0 || last.failed + step.failed === 0);
+    const last = steps.at(-1) ?? createPeriod();
+    const canMerge = step.count === 0 || last.failed + step.failed === 0 || last.ms === 0;
     if (canMerge) steps[steps.length - 1] = addPeriods(last, step);
     else steps.push(step);
-    this.total = addPeriods(this.total, step);
+    this.total = this.sumSteps();
   }
 
   private mergeMostSimilar(): void {
@@ -107,6 +113,6 @@ export class Plateau {
     this.ignoredStartMs = 0;
     if (surplusShare >= 1) steps.shift();
     else steps[0] = addPeriods(oldest, oldest, -surplusShare);
-    this.total = sumPeriods(steps);
+    this.total = this.sumSteps();
   }
 }

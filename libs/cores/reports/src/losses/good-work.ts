@@ -24,15 +24,16 @@ import { computeRejectedShare } from './replacement.js';
 import { createSteadiness, expectBeside, learnUse, type Steadiness } from './steadiness.js';
 import { type Sibling, Takeover } from './takeover.js';
 import {
-  addAnswers,
   type AnswerCounts,
   type Answers,
   countEnded,
   createAnswers,
+  sumAnswers,
   UsualAnswers,
 } from './usual-answers.js';
 
-const NO_ANSWERS = createAnswers();
+/** All series without a gap share this object, which saves memory. */
+const NO_ANSWERS: Readonly<Answers> = createAnswers();
 
 /** Holds what a route or handler must know of the rest of its service. */
 export interface Company {
@@ -55,7 +56,7 @@ export class GoodWork implements Sibling {
   /** This exists only during a gap that is longer than the usual pauses between reports, which saves memory. */
   private absence: Absence | undefined;
   /** These answers have come since the work last arrived at about its usual rate. */
-  private readonly gap = createAnswers();
+  private gap: Readonly<Answers> = NO_ANSWERS;
   /** True if the open absence comes with rejections that belong to no route. */
   private isStray = false;
   /** This is the time since the series was last used, counting only the time in which the rest of its service was. */
@@ -97,19 +98,18 @@ export class GoodWork implements Sibling {
 
   /** `company` is undefined for a whole service. Returns true if a loss has just been accepted as usual. */
   advance(step: Answers, company: Company | undefined): boolean {
-    const { gap } = this;
     this.company = company;
     this.noteUse(step);
     // During a rejection, work that stays away is part of that trouble.
     if (this.rejections?.isOpen) return this.judgeAnswers(step);
-    addAnswers(gap, step);
+    this.gap = this.gap === NO_ANSWERS ? step : sumAnswers([this.gap, step]);
     const action = this.judgeArrivals(step);
     if (action === 'hold') {
       if (this.isAbandoned) this.forgetGap();
       return false;
     }
     if (action === 'accept') this.acceptQuiet();
-    const isAccepted = action === 'learn' ? this.judgeAnswers(gap) : action === 'accept';
+    const isAccepted = action === 'learn' ? this.judgeAnswers(this.gap) : action === 'accept';
     this.endGap(action === 'discard');
     return isAccepted;
   }
@@ -254,7 +254,7 @@ export class GoodWork implements Sibling {
   }
 
   private endGap(wasTrouble: boolean): void {
-    addAnswers(this.gap, NO_ANSWERS, 0);
+    this.gap = NO_ANSWERS;
     this.absence = undefined;
     if (wasTrouble) this.quietMs = 0;
     this.isStray = false;

@@ -6,16 +6,10 @@ import { findChange } from '../learning/chance.js';
 import { addFading } from '../learning/fading-sum.js';
 import { SHARE_COUNT } from '../policy.js';
 import { tallyRejections } from './replacement.js';
-import { type Answers, countEnded, createAnswers, type UsualAnswers } from './usual-answers.js';
+import { type Answers, countEnded, createAnswers, sumAnswers, type UsualAnswers } from './usual-answers.js';
 
 /** Beyond this number, the two smallest neighbours are merged, so that old steps become coarse. */
 const STEPS_MAX = 12;
-
-export function sumAnswers(steps: readonly Answers[]): Answers {
-  const sum = createAnswers();
-  for (const step of steps) addFading(sum, step);
-  return sum;
-}
 
 export class Stretch {
   total = createAnswers();

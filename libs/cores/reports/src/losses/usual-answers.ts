@@ -34,9 +34,15 @@ function addCounts(sum: AnswerCounts, added: AnswerCounts, keptShare: number): v
   sum.stray = keptShare * sum.stray + added.stray;
 }
 
-export function addAnswers(sum: Answers, added: Answers, keptShare = 1): void {
+function addAnswers(sum: Answers, added: Answers, keptShare = 1): void {
   addCounts(sum, added, keptShare);
   sum.ofService = keptShare * sum.ofService + added.ofService;
+}
+
+export function sumAnswers(steps: readonly Answers[]): Answers {
+  const sum = createAnswers();
+  for (const step of steps) addAnswers(sum, step);
+  return sum;
 }
 
 export const countEnded = ({ succeeded, redirected, refused, failed }: AnswerCounts): number =>
