@@ -13,6 +13,8 @@ interface Log {
   readonly partition: number;
   /** When each record came. */
   readonly cameAtS: number[];
+  /** Where the records of an open transaction begin. */
+  openFrom?: number;
   position: number;
   fetchedUntil: number;
   due: number;
@@ -47,9 +49,10 @@ class Member {
   }
 
   private fetch(log: Log): void {
-    log.fetchedUntil = Math.min(log.cameAtS.length, log.position + FETCHED_MAX);
+    log.fetchedUntil = Math.min(log.openFrom ?? log.cameAtS.length, log.position + FETCHED_MAX);
     if (this.client === 'port') return;
     const work = this.judge.partition('orders', log.partition);
+    work.noteStableEnd(log.openFrom ?? log.cameAtS.length, log.cameAtS.length);
     work.fetched(log.cameAtS.length, this.client === 'batches' ? log.position : -1);
     work.partitionCount = this.partitionCount;
   }
@@ -182,6 +185,27 @@ describe.each(SEEDS)('history %i', (seed) => {
     group.run(seconds, () => times * fullRate * between(0.8, 1.2));
     group.run(2 * seconds * times, usual);
     expect(group.warning).toBeUndefined();
+  });
+
+  describe('with transactions on one partition', () => {
+    /** `load` is the share of a member's time that their records need. */
+    function commitEvery(seconds: number, load: number): Group {
+      const { group, perSecond } = generate(seed, CLIENTS[seed % 2]);
+      const log = group.logs[0]!;
+      while (group.nowS < 900) {
+        log.openFrom = log.cameAtS.length;
+        group.run(seconds, (partition) => (partition === 0 ? load * perSecond : 0.01));
+      }
+      return group;
+    }
+
+    test('records do not wait for the consumer until they are committed', () => {
+      expect(commitEvery(75 + 5 * seed, 0.2).warning).toBeUndefined();
+    });
+
+    test('a consumer that lags behind the committed records is reported', () => {
+      expect(commitEvery(20 + seed, 2).warning?.backlog).toMatchObject({ partition: 0, isExcessive: true });
+    });
   });
 
   test('a wait that keeps growing is reported, is not overstated, and blames no partition', () => {

@@ -52,6 +52,8 @@ export class PartitionWork {
   /** The first offset that the repetition has not reached. */
   private unreached = -1;
   private isEndNew = false;
+  /** Where the records of an open transaction begin, if the consumer must not read those. */
+  private stableEnd = Infinity;
 
   constructor(
     readonly topic: string,
@@ -62,10 +64,22 @@ export class PartitionWork {
     return this.offset < 0 ? 0 : Math.max(0, this.endOffset - this.offset);
   }
 
+  get hasOpenTransaction(): boolean {
+    return this.stableEnd !== Infinity;
+  }
+
+  /**
+   * The client reads only committed records, and has learnt the last stable offset. If that is below the high
+   * watermark, every end offset is cut off there until the next call, because later records wait for their producer.
+   */
+  noteStableEnd(stableEnd: number, highWatermark: number): void {
+    this.stableEnd = stableEnd >= 0 && stableEnd < highWatermark ? stableEnd : Infinity;
+  }
+
   /** The client has just learnt the end offset. A negative one means that it does not know. */
   fetched(endOffset: number, fromOffset = -1): void {
     if (!(endOffset >= 0)) return;
-    this.seenEnd = endOffset;
+    this.seenEnd = Math.min(endOffset, this.stableEnd);
     this.isEndNew = true;
     if (this.firstOffset < 0 && fromOffset >= 0) this.firstOffset = fromOffset;
   }
@@ -73,8 +87,8 @@ export class PartitionWork {
   /** The end offset that came with a record or a batch. It may be from an old fetch, so only a higher one is news. */
   noteEnd(endOffset: number): void {
     if (!(endOffset >= 0)) return;
-    this.endOffset = endOffset;
-    if (endOffset > this.seenEnd) this.fetched(endOffset);
+    this.endOffset = Math.min(endOffset, this.stableEnd);
+    if (this.endOffset > this.seenEnd) this.fetched(endOffset);
   }
 
   /** Returns -1 if the client has learnt no end offset since the last call. */

@@ -8,7 +8,7 @@ import { Consumer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
 import { recorder } from '../../testing/agents.js';
 import { listBacklogs } from './backlogs.js';
-import { followFetches } from './kafkajs-fetches.js';
+import { followFetches, followStableEnds } from './kafkajs-fetches.js';
 import { onUnobservedLag } from './unobserved-lag.js';
 import { Watches } from './watches.js';
 
@@ -76,6 +76,7 @@ const CLIENTS: Record<string, Start> = {
   kafkajs(topic, handle) {
     const { Kafka } = require('kafkajs') as typeof kafkajs;
     followFetches(require('kafkajs/src/consumer/consumerGroup.js'));
+    followStableEnds(require('kafkajs/src/broker/index.js'));
     return run(new Kafka(client).consumer({ groupId: topic, maxWaitTimeInMs: 300 }), topic, handle, {
       fromBeginning: true,
     });
@@ -130,6 +131,42 @@ else
           LIMIT_MS,
         );
       } finally {
+        await Promise.all([stop(), admin.disconnect(), producer.disconnect()]);
+      }
+    },
+    3 * LIMIT_MS,
+  );
+
+if (brokers[0] !== '')
+  test.each(Object.entries(CLIENTS))(
+    'a consumer of %s times the records of a transaction from its commit',
+    async (_, start) => {
+      const topic = `stable-${randomUUID().replaceAll(/[\d-]/g, '')}`;
+      const kafka = new kafkajs.Kafka(client);
+      const admin = kafka.admin();
+      const producer = kafka.producer({ transactionalId: topic, idempotent: true, maxInFlightRequests: 1 });
+      await admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false });
+      await eventually('a leader', () => admin.fetchTopicOffsets(topic).catch(() => null), Boolean);
+      await producer.connect();
+      async function write(count: number): Promise<kafkajs.Transaction> {
+        const transaction = await producer.transaction();
+        await transaction.send({ topic, messages: Array<kafkajs.Message>(count).fill({ value: 'a' }) });
+        return transaction;
+      }
+      await (await write(1)).commit();
+      const open = await write(400);
+      let [handled, handlerMs] = [0, 50];
+      const stop = await start(topic, () => sleep(handlerMs).then(() => void handled++));
+      try {
+        await until('it has handled the committed record', () => handled === 1, LIMIT_MS);
+        const openedAtMs = performance.now();
+        await until('the transaction has been open for long', () => performance.now() - openedAtMs > 10_000, LIMIT_MS);
+        const committedAtMs = performance.now();
+        await open.commit();
+        const behind = await until('it is behind the committed records', () => backlogOf(topic), LIMIT_MS);
+        expect(behind.waitMs).toBeLessThanOrEqual(performance.now() - committedAtMs + 1000);
+      } finally {
+        handlerMs = 0;
         await Promise.all([stop(), admin.disconnect(), producer.disconnect()]);
       }
     },

@@ -23,7 +23,7 @@ type Offset = string | number | bigint;
 
 export interface RecordPlace extends TopicPartition {
   readonly offset: Offset;
-  /** The high watermark of the partition, if the client reports it. */
+  /** Where the partition ends: its last stable offset if only committed records are read, or else its high watermark. */
   readonly endOffset?: Offset | undefined;
 }
 

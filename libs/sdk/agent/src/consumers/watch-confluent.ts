@@ -3,11 +3,10 @@
  * polled.
  */
 import type { TopicPartition } from '@muster/contracts';
-import { safely } from '../hooks/guards.js';
 import { ANSWER_MS_MAX, BrokerCheck } from './broker-check.js';
+import { ConfluentEnds, type InternalClient } from './confluent-ends.js';
 import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConfluentConsumer, ConsumerWatch, WatchableConsumer } from './port.js';
-import { noteLagUnobserved } from './unobserved-lag.js';
 import type { Watch } from './watch.js';
 
 interface Consumer extends ConfluentConsumer {
@@ -15,7 +14,7 @@ interface Consumer extends ConfluentConsumer {
   committed(partitions: readonly TopicPartition[], timeoutMs: number): Promise<unknown>;
   run: (config?: RunConfig) => Promise<void>;
   disconnect: () => Promise<void>;
-  _getInternalClient?(): { getWatermarkOffsets?(topic: string, partition: number): { highOffset?: number } } | null;
+  _getInternalClient?(): InternalClient | null;
 }
 
 /** Each end offset costs a call into native code, so they are read at one poll in four. */
@@ -39,11 +38,13 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
     if (some.length > 0) await consumer.committed(some, ANSWER_MS_MAX);
     return 'answering';
   });
+  const ends = new ConfluentEnds(watch);
   let polls = 0;
   watch.beforeLook = () => {
     const held = heldBy(consumer);
     judge.assigned(held);
-    if (watch.verdict.state !== 'idle' && ++polls % POLLS_PER_READING === 0) readEndOffsets(consumer, held, watch);
+    const mayLag = watch.verdict.state !== 'idle' || ends.hasDoubt;
+    if (mayLag && ++polls % POLLS_PER_READING === 0) ends.read(consumer._getInternalClient?.(), held);
     judge.paused(placesIn(consumer.paused()));
     if (judge.needsBrokerCheck) brokers.ask();
   };
@@ -59,16 +60,6 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
       watch.close();
     },
   };
-}
-
-/** librdkafka fetches ahead in a thread of its own, and keeps the end offsets of its latest fetch. No broker is asked. */
-function readEndOffsets(consumer: Consumer, held: readonly TopicPartition[], watch: Watch): void {
-  for (const { topic, partition } of held) {
-    const client = consumer._getInternalClient?.();
-    if (client?.getWatermarkOffsets === undefined) return noteLagUnobserved(watch, 'its client shows no end offsets');
-    const offsets = safely(() => client.getWatermarkOffsets?.(topic, partition));
-    watch.judge.findHeld(topic, partition)?.fetched(offsets?.highOffset ?? -1);
-  }
 }
 
 function heldBy(consumer: Consumer): readonly TopicPartition[] {

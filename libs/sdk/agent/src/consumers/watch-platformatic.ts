@@ -4,8 +4,9 @@
  */
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
-import { before, type Method, safely, type Undo } from '../hooks/guards.js';
+import { before, type Fields, fieldsOf, type Method, safely, type Undo } from '../hooks/guards.js';
 import { ANSWER_MS_MAX } from './broker-check.js';
+import { READ_COMMITTED } from './kafkajs-fetches.js';
 import { placesIn } from './kafkajs-handlers.js';
 import type { ConsumerWatch, PlatformaticConsumer, WatchableConsumer } from './port.js';
 import { StreamReading } from './stream-reading.js';
@@ -17,11 +18,16 @@ type Consumed = (error: unknown, stream?: Readable) => void;
 type Topics<Partition> = readonly { readonly topicId: string; readonly partitions: readonly Partition[] }[];
 
 interface FetchRequest {
+  readonly isolationLevel?: number;
   readonly topics: Topics<{ readonly partition: number; readonly fetchOffset: bigint }>;
 }
 
 interface FetchResponse {
-  readonly responses: Topics<{ readonly partitionIndex: number; readonly highWatermark: bigint }>;
+  readonly responses: Topics<{
+    readonly partitionIndex: number;
+    readonly highWatermark: bigint;
+    readonly lastStableOffset?: bigint;
+  }>;
 }
 
 interface Consumer extends PlatformaticConsumer, EventEmitter {
@@ -93,16 +99,28 @@ function followFetches(consumer: Consumer, watch: Watch): Undo {
 
 function noteEndOffsets(consumer: Consumer, request: FetchRequest, { responses }: FetchResponse, watch: Watch): void {
   if (!('currentMetadata' in consumer)) return noteLagUnobserved(watch, 'its client shows no end offsets');
+  const isolationLevel = request.isolationLevel ?? readOptions(consumer).isolationLevel;
   for (const [topic, { id, partitionsCount }] of consumer.currentMetadata?.topics ?? []) {
-    const ends = new Map(listPartitions(responses, id).map((it) => [it.partitionIndex, Number(it.highWatermark)]));
+    const ends = new Map(listPartitions(responses, id).map((it) => [it.partitionIndex, it]));
     for (const { partition, fetchOffset } of listPartitions(request.topics, id)) {
       const work = watch.judge.findHeld(topic, partition);
       if (work === undefined) continue;
+      const end = ends.get(partition);
+      if (end !== undefined && isolationLevel === READ_COMMITTED)
+        work.noteStableEnd(Number(end.lastStableOffset), Number(end.highWatermark));
       // In a fetch session, brokers leave out the partitions in which nothing has changed.
-      work.fetched(ends.get(partition) ?? Math.max(work.seenEnd, Number(fetchOffset)), Number(fetchOffset));
+      work.fetched(Number(end?.highWatermark ?? Math.max(work.seenEnd, Number(fetchOffset))), Number(fetchOffset));
       work.partitionCount = partitionsCount;
     }
   }
+}
+
+/** The client keeps its options under a symbol that it does not export. */
+function readOptions(consumer: Consumer): Fields {
+  const key = Object.getOwnPropertySymbols(consumer).find(
+    ({ description }) => description === 'plt.kafka.base.options',
+  );
+  return fieldsOf(key && Reflect.get(consumer, key));
 }
 
 const listPartitions = <Partition>(topics: Topics<Partition>, id: string): Partition[] =>

@@ -13,7 +13,7 @@ import {
   followPlatformatic,
   type KafkaJsClient,
 } from './kafka-sends.js';
-import { followFetches } from '../consumers/kafkajs-fetches.js';
+import { followFetches, followStableEnds } from '../consumers/kafkajs-fetches.js';
 import type { WatchableConsumer } from '../consumers/port.js';
 import { configs } from '../consumers/watch-kafkajs.js';
 import { isEnabled } from '../hooks/disabled.js';
@@ -112,6 +112,7 @@ export const kafkajs: Integration = {
   majors: [1, 2],
   patches: {
     'src/consumer/consumerGroup.js': followFetches,
+    'src/broker/index.js': followStableEnds,
     'src/cluster/brokerPool.js': followMetadata,
     'src/network/connection.js': followKafkaJsAnswers,
     'index.js'(exports) {
