@@ -15,6 +15,7 @@ const failures = {
   at: 'a.js:1',
   handled: { source: 'log', error: 'Error: locked', at: 'a.js:2', isByTime: true },
   topic: 'paid',
+  isRefusal: true,
   broker: 'kafka-2:9092',
 };
 const usual: Beat = {

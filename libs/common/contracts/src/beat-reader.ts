@@ -811,7 +811,21 @@ function readRoutesItem(json: unknown): NonNullable<NonNullable<Beat['results']>
 
 function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] | null {
   if (!isFields(json)) return null;
-  const { failed, streak, streakMs, lastMs, code, class: className, via, error, at, handled, topic, broker } = json;
+  const {
+    failed,
+    streak,
+    streakMs,
+    lastMs,
+    code,
+    class: className,
+    via,
+    error,
+    at,
+    handled,
+    topic,
+    isRefusal,
+    broker,
+  } = json;
   if (!isWhole(failed, 0, Infinity)) return null;
   if (!isWhole(streak, 0, Infinity)) return null;
   if (!isNumber(streakMs, 0, Infinity)) return null;
@@ -824,6 +838,7 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
   const handledRead = handled === undefined ? undefined : readHandled(handled);
   if (handledRead === null) return null;
   if (topic !== undefined && !isText(topic, 0, 256)) return null;
+  if (isRefusal !== undefined && !(typeof isRefusal === 'boolean')) return null;
   if (broker !== undefined && !isText(broker, 0, 280)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] = {
     failed,
@@ -838,6 +853,7 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
   if (at !== undefined) result.at = at;
   if (handledRead !== undefined) result.handled = handledRead;
   if (topic !== undefined) result.topic = topic;
+  if (isRefusal !== undefined) result.isRefusal = isRefusal;
   if (broker !== undefined) result.broker = broker;
   return result;
 }

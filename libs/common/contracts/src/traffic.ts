@@ -101,6 +101,8 @@ export const failuresSchema = z.object({
    * sends that wait while later ones succeed.
    */
   topic: z.string().max(256).optional(),
+  /** Only with `topic`: the code is the error code with which a broker has answered. Agents up to 1.4 do not say so. */
+  isRefusal: z.boolean().optional(),
   /** Only with the code `broker-silent`: the `HOST:PORT` of the one Kafka broker that does not answer. */
   broker: z.string().max(TARGET_LENGTH_MAX).optional(),
 });

@@ -307,6 +307,14 @@ const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
     /^a consumer is stuck.*: its client has no codec/,
     'Register that codec in CompressionCodecs of kafkajs. A restart will fail on the same records.',
   ],
+  [
+    /^a consumer is stuck.*: Kafka returns (?:TOPIC|GROUP)_AUTHORIZATION_FAILED/,
+    'Give its Kafka user the Read permission on its topics and on its group, then restart it.',
+  ],
+  [
+    /^a consumer is stuck.*: Kafka returns /,
+    "Look up Kafka's error code in the details, and correct the setting of the consumer or topic that it concerns. Then restart the consumer.",
+  ],
   [/^a consumer is stuck/, 'Check its logs for an error of its Kafka client, then restart it.'],
   [/^(it fails )?the check /, 'Check the dependency that the failing health check tests.'],
   [

@@ -56,6 +56,13 @@ test.each([
   ['MESSAGE_TOO_LARGE', 'Records for the topic paid are too large for Kafka', 'max.message.bytes', OF_TOPIC],
   ['LEADER_NOT_AVAILABLE', 'A partition of the topic paid has no leader in Kafka', '--unavailable-partitions', KAFKA],
   ['NOT_ENOUGH_REPLICAS', 'Kafka has too few in-sync replicas of the topic paid', 'min.insync.replicas', KAFKA],
+  ['INVALID_RECORD', 'Kafka rejects the records for the topic paid as invalid', 'a key', OF_TOPIC],
+  ['ERR_INVALID_RECORD', 'Kafka rejects the records for the topic paid as invalid', 'a key', OF_TOPIC],
+  ['ERR_INVALID_MSG', 'Kafka rejects the records for the topic paid as corrupt', 'codec', OF_TOPIC],
+  ['INVALID_TIMESTAMP', 'Kafka rejects the timestamps of the records for the topic paid', 'clock', OF_TOPIC],
+  ['INVALID_TOPIC_EXCEPTION', 'Kafka does not accept the name of the topic paid', '249', OF_TOPIC],
+  ['PRODUCER_FENCED', 'Kafka has fenced off the producer of shop for the topic paid', 'transactional id', OF_TOPIC],
+  ['KAFKA_STORAGE_ERROR', 'Kafka cannot write the topic paid to its disk', 'disks', KAFKA],
 ])('%s for a minority of the sends reads "%s"', (code, title, step, name) => {
   const world = play(refused(code));
   expect(world.sent).toEqual([`opened ${KEY}`]);
@@ -70,6 +77,31 @@ test.each([
     },
   ]);
   expect(JSON.stringify(world.messages)).not.toMatch(/not responding|every broker/);
+});
+
+const KAFKAS_CODES = [
+  ...['POLICY_VIOLATION', 'UNSUPPORTED_COMPRESSION_TYPE', 'CORRUPT_MESSAGE', 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
+  ...['CLUSTER', 'GROUP', 'TRANSACTIONAL_ID'].map((resource) => `${resource}_AUTHORIZATION_FAILED`),
+  ...['NOT_LEADER_OR_FOLLOWER', 'REQUEST_TIMED_OUT', 'NOT_COORDINATOR', 'UNKNOWN_SERVER_ERROR', 'KAFKA_ERROR_300'],
+];
+
+test.each(KAFKAS_CODES.flatMap((code) => [code, `ERR_${code}`]))(
+  'the answer %s is named with its topic, and neither all brokers nor the network are blamed',
+  (code) => {
+    const world = play(refused(code, { isRefusal: true }));
+    expect(world.open).toMatchObject([
+      {
+        title: expect.stringContaining('the topic paid'),
+        reason: expect.stringContaining(`returns ${code} for the topic paid`),
+      },
+    ]);
+    expect(JSON.stringify(world.messages)).not.toMatch(/not responding|every broker|network/);
+  },
+);
+
+test('an error of the client is not taken for an answer of Kafka', () => {
+  const world = play(refused('KafkaJSRequestTimeoutError', { class: 'timeout', failed: 6 }));
+  expect(world.open).toMatchObject([{ reason: expect.not.stringContaining('for the topic paid, which') }]);
 });
 
 test("a missing right keeps the fault `auth` where Confluent's client reports it", () => {

@@ -11,7 +11,7 @@ import {
   startSecuredKafka,
 } from '@muster/test-servers';
 import { eventually } from '@muster/testing';
-import kafkajs, { type Admin, type ITopicConfig } from 'kafkajs';
+import kafkajs, { type AclEntry, type Admin, type ITopicConfig } from 'kafkajs';
 import { type Preloaded, preloadFixture } from '../testing/preloaded.js';
 
 const LONG_MS = 240_000;
@@ -30,6 +30,16 @@ const CLIENTS = {
     const producer = new Producer({ clientId: 'shop', bootstrapBrokers: brokers, ...(login && { tls: {}, sasl: { ...login, mechanism: 'PLAIN' } }) });
     const send = (topic, value) => producer.send({ acks: -1, messages: [{ topic, value }] });`,
 };
+
+/** Each reads the topic `read`, and keeps running when its consumer has ended. */
+const READERS = [
+  `const consumer = new (require('kafkajs').Kafka)({ brokers, logLevel: 0, ssl: true, sasl: { ...login, mechanism: 'plain' } }).consumer({ groupId: 'first' });
+    await consumer.subscribe({ topic: 'read' });
+    await consumer.run({ eachMessage: async () => {} });`,
+  `import { Consumer } from '@platformatic/kafka';
+    const consumer = new Consumer({ clientId: 'shop', groupId: 'second', bootstrapBrokers: brokers, tls: {}, sasl: { ...login, mechanism: 'PLAIN' } });
+    (await consumer.consume({ topics: ['read'] })).on('data', () => {}).on('error', () => {});`,
+];
 
 /** Starts one program for each client. One send in six goes to `topic`, and the others go to `well`. */
 async function startSenders(broker: string, topic: string, env: NodeJS.ProcessEnv = {}): Promise<Preloaded[]> {
@@ -86,20 +96,19 @@ const createTopics = (broker: string, topics: ITopicConfig[]): Promise<boolean> 
 describe('on one broker with access control', () => {
   let kafka: SecuredKafka;
 
-  const allowWrites = (resourceName: string): Promise<boolean> => {
-    const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
-    const resource = {
-      resourceType: AclResourceTypes.TOPIC,
-      resourceName,
-      resourcePatternType: ResourcePatternTypes.LITERAL,
-    };
-    const right = {
-      principal: 'User:member',
-      host: '*',
-      operation: AclOperationTypes.WRITE,
-      permissionType: AclPermissionTypes.ALLOW,
-    };
-    return withAdmin(kafka.url, (admin) => admin.createAcls({ acl: [{ ...resource, ...right }] }));
+  const rightOn = (resourceType: number, resourceName: string, operation: number): AclEntry => ({
+    resourceType,
+    resourceName,
+    resourcePatternType: kafkajs.ResourcePatternTypes.LITERAL,
+    principal: 'User:member',
+    host: '*',
+    operation,
+    permissionType: kafkajs.AclPermissionTypes.ALLOW,
+  });
+
+  const allowWrites = (topic: string): Promise<boolean> => {
+    const acl = [rightOn(kafkajs.AclResourceTypes.TOPIC, topic, kafkajs.AclOperationTypes.WRITE)];
+    return withAdmin(kafka.url, (admin) => admin.createAcls({ acl }));
   };
 
   beforeAll(async () => {
@@ -107,7 +116,8 @@ describe('on one broker with access control', () => {
     if ('reason' in started) throw new Error(started.reason);
     kafka = started;
     const small = { topic: 'small', configEntries: [{ name: 'max.message.bytes', value: '200' }] };
-    await createTopics(kafka.url, [{ topic: 'well' }, { topic: 'private' }, small]);
+    const compacted = { topic: 'compacted', configEntries: [{ name: 'cleanup.policy', value: 'compact' }] };
+    await createTopics(kafka.url, [{ topic: 'well' }, { topic: 'private' }, small, compacted]);
     await allowWrites('well');
   }, LONG_MS);
   afterAll(() => kafka.stop(), LONG_MS);
@@ -142,6 +152,47 @@ describe('on one broker with access control', () => {
     'a topic whose records are too large is named',
     async () => {
       await expectStreaks(await startSenders(kafka.url, 'small'), { code: 'MESSAGE_TOO_LARGE', topic: 'small' });
+    },
+    LONG_MS,
+  );
+
+  test(
+    'a compacted topic that gets records without a key is named',
+    async () => {
+      const programs = await startSenders(kafka.url, 'compacted');
+      await expectStreaks(programs, { class: 'remote', code: 'INVALID_RECORD', topic: 'compacted', isRefusal: true });
+    },
+    LONG_MS,
+  );
+
+  test(
+    'a consumer that loses the right to read its topic says so',
+    async () => {
+      const { TOPIC, GROUP } = kafkajs.AclResourceTypes;
+      const { READ, DESCRIBE } = kafkajs.AclOperationTypes;
+      await createTopics(kafka.url, [{ topic: 'read' }]);
+      const toRead = rightOn(TOPIC, 'read', READ);
+      const acl = [toRead, rightOn(TOPIC, 'read', DESCRIBE), rightOn(GROUP, '*', READ)];
+      await withAdmin(kafka.url, (admin) => admin.createAcls({ acl }));
+      const env = {
+        LOGIN: JSON.stringify({ username: 'member', password: SECURED_USERS['member'] }),
+        NODE_EXTRA_CA_CERTS: kafka.authority.caFile,
+      };
+      const programs: Preloaded[] = [];
+      for (const reader of READERS) {
+        const main = `import { createServer } from 'node:http'; import { createRequire } from 'node:module';
+          const require = createRequire(import.meta.url), brokers = ['${kafka.saslUrl}'], login = JSON.parse(process.env.LOGIN);
+          createServer().listen(0, '127.0.0.1');
+          ${reader}`;
+        const program = await run({ 'main.mjs': main }, { env });
+        await program.beat(({ vitals }) => vitals.checks?.some(({ name }) => name.startsWith('consumes:')));
+        programs.push(program);
+      }
+      await withAdmin(kafka.url, (admin) => admin.deleteAcls({ filters: [toRead] }));
+      for (const program of programs) {
+        const { vitals } = await program.beat((beat) => beat.vitals.checks?.some(({ ok }) => !ok));
+        expect(JSON.stringify(vitals.checks)).toContain('Kafka returns TOPIC_AUTHORIZATION_FAILED for the topic read');
+      }
     },
     LONG_MS,
   );

@@ -121,10 +121,11 @@ export class ConsumerJudge {
     this.hasFetched = true;
   }
 
-  /** The consumer has stopped, and does not restart by itself. */
-  crashed(error: string, missingCodec?: string): void {
+  /** The consumer has stopped, and does not restart by itself. `refusal` words Kafka's answer behind the error. */
+  crashed(error: string, missingCodec?: string, refusal?: string): void {
     const fatal = this.held.find(({ failure }) => failure?.error === error);
-    this.crash = fatal === undefined ? error : `offset ${fatal.offset} of ${place(fatal)} has failed: ${error}`;
+    this.crash =
+      fatal === undefined ? (refusal ?? error) : `offset ${fatal.offset} of ${place(fatal)} has failed: ${error}`;
     this.lacksCodec = missingCodec !== undefined;
     if (this.lacksCodec) this.crash = `its client has no codec for records that are compressed with ${missingCodec}`;
   }

@@ -46,6 +46,10 @@ const FAULTS = {
   // Confluent's client reports a missing right with the class `auth`, and programs know it by that value.
   'topic-denied-auth': { repair: 'topic-rights', released: 'auth' },
   'record-too-large': { repair: 'record-size', released: 'unavailable' },
+  'record-refused': { repair: 'records', released: 'unavailable' },
+  'producer-refused': { repair: 'producer', released: 'unavailable' },
+  'topic-refused': { repair: 'topic-settings', released: 'unavailable' },
+  'broker-storage': { repair: 'server-disk', released: 'unavailable' },
   'no-leader': { repair: 'partition-leader', released: 'unavailable' },
   'too-few-replicas': { repair: 'replicas', released: 'unavailable' },
   'broker-silent': { repair: 'broker', released: 'unavailable' },

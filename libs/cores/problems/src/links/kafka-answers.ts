@@ -5,29 +5,43 @@
 import { type Calls, classifyFailure } from '@muster/reports';
 import type { BrokersCause } from './cause.js';
 
-/** The codes that begin with `ERR_` are the names that Confluent's client uses. The last two are the agent's own. */
+/**
+ * Lists the codes that need advice of their own. Confluent's client puts `ERR_` before Kafka's name of a code, so only
+ * its names that differ otherwise are listed. The last two codes are the agent's own.
+ */
 const CODES = {
   'topic-missing': [
     'UNKNOWN_TOPIC_OR_PARTITION',
+    'UNKNOWN_TOPIC_ID',
     'ERR_UNKNOWN_TOPIC_OR_PART',
-    'ERR_UNKNOWN_TOPIC_ID',
     'ERR__UNKNOWN_TOPIC',
     'ERR__UNKNOWN_PARTITION',
   ],
-  'topic-denied': ['TOPIC_AUTHORIZATION_FAILED', 'ERR_TOPIC_AUTHORIZATION_FAILED'],
-  'record-too-large': [
-    'MESSAGE_TOO_LARGE',
-    'RECORD_LIST_TOO_LARGE',
-    'ERR_MSG_SIZE_TOO_LARGE',
-    'ERR_RECORD_LIST_TOO_LARGE',
+  'topic-invalid': ['INVALID_TOPIC_EXCEPTION', 'ERR_TOPIC_EXCEPTION'],
+  'topic-denied': ['TOPIC_AUTHORIZATION_FAILED'],
+  'cluster-denied': ['CLUSTER_AUTHORIZATION_FAILED'],
+  'group-denied': ['GROUP_AUTHORIZATION_FAILED'],
+  'transaction-denied': ['TRANSACTIONAL_ID_AUTHORIZATION_FAILED'],
+  'record-too-large': ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'ERR_MSG_SIZE_TOO_LARGE'],
+  'record-invalid': ['INVALID_RECORD'],
+  'record-corrupt': ['CORRUPT_MESSAGE', 'ERR_INVALID_MSG'],
+  'record-time': ['INVALID_TIMESTAMP'],
+  'record-codec': ['UNSUPPORTED_COMPRESSION_TYPE'],
+  policy: ['POLICY_VIOLATION'],
+  'producer-fenced': ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'ERR__FENCED'],
+  'producer-sequence': ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID', 'INVALID_PRODUCER_ID_MAPPING'],
+  // This kind takes every answer whose code is not listed.
+  refused: [],
+  'no-leader': ['LEADER_NOT_AVAILABLE'],
+  'leader-moved': [
+    'NOT_LEADER_OR_FOLLOWER',
+    'FENCED_LEADER_EPOCH',
+    'UNKNOWN_LEADER_EPOCH',
+    'ERR_NOT_LEADER_FOR_PARTITION',
   ],
-  'no-leader': ['LEADER_NOT_AVAILABLE', 'ERR_LEADER_NOT_AVAILABLE'],
-  'too-few-replicas': [
-    'NOT_ENOUGH_REPLICAS',
-    'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
-    'ERR_NOT_ENOUGH_REPLICAS',
-    'ERR_NOT_ENOUGH_REPLICAS_AFTER_APPEND',
-  ],
+  'too-few-replicas': ['NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'],
+  'slow-replicas': ['REQUEST_TIMED_OUT'],
+  storage: ['KAFKA_STORAGE_ERROR'],
   'broker-silent': ['broker-silent'],
   overtaken: ['overtaken'],
 };
@@ -45,15 +59,29 @@ export interface KafkaAnswer {
 }
 
 const KINDS = Object.keys(CODES) as KafkaAnswerKind[];
-/** A lost broker cannot be the reason for these answers. */
-export const KINDS_OF_TOPIC: ReadonlySet<KafkaAnswerKind> = new Set([
-  'topic-missing',
-  'topic-denied',
-  'record-too-large',
+/** These answers say that the brokers which hold a partition cannot serve it. */
+const KINDS_OF_BROKERS: ReadonlySet<KafkaAnswerKind> = new Set([
+  'no-leader',
+  'leader-moved',
+  'too-few-replicas',
+  'slow-replicas',
+  'storage',
+  'broker-silent',
+  'overtaken',
 ]);
+/** A healthy Kafka gives these answers, so a lost broker cannot be their reason. */
+export const KINDS_OF_TOPIC: ReadonlySet<KafkaAnswerKind> = new Set(
+  KINDS.filter((kind) => !KINDS_OF_BROKERS.has(kind)),
+);
 
-const findKind = ({ failures }: Calls): KafkaAnswerKind | undefined =>
-  failures?.topic === undefined ? undefined : KINDS.find((kind) => CODES[kind].includes(failures.code));
+const KINDS_BY_CODE = new Map(KINDS.flatMap((kind) => CODES[kind].map((code) => [code, kind] as const)));
+
+function findKind({ failures }: Calls): KafkaAnswerKind | undefined {
+  if (failures?.topic === undefined) return undefined;
+  const { code, isRefusal } = failures;
+  const listed = KINDS_BY_CODE.get(code) ?? KINDS_BY_CODE.get(code.replace(/^ERR_/, ''));
+  return listed ?? (isRefusal ? 'refused' : undefined);
+}
 
 const isUnconnected = ({ failures }: Calls): boolean =>
   failures !== undefined && classifyFailure(failures) === 'connect';

@@ -15,7 +15,7 @@ import {
 import { extractKeyName, convertToUnixMs, type Watched } from '../input/facts.js';
 import type { Fault } from '../input/fault.js';
 import type { CauseOf } from '../links/cause.js';
-import { type KafkaAnswer, KINDS_OF_TOPIC, listKafkaAnswers } from '../links/kafka-answers.js';
+import { type KafkaAnswer, type KafkaAnswerKind, KINDS_OF_TOPIC, listKafkaAnswers } from '../links/kafka-answers.js';
 import type { CallsSymptom, CrashSymptom } from '../symptoms/symptom.js';
 import {
   blameAbsentMember,
@@ -107,9 +107,34 @@ export const judgeBrokers: Judge<'brokers'> = (cause, context) => {
   return { ...judgeServer(first, context), ...ofPart, kind: cause.isBus ? 'bus' : 'failing', culprit: 'source' };
 };
 
+const FAULTS_BY_KAFKA_ANSWER: Readonly<Record<KafkaAnswerKind, Fault>> = {
+  'topic-missing': 'topic-missing',
+  'topic-invalid': 'topic-missing',
+  'topic-denied': 'topic-denied',
+  'cluster-denied': 'topic-denied',
+  'group-denied': 'topic-denied',
+  'transaction-denied': 'topic-denied',
+  'record-too-large': 'record-too-large',
+  'record-invalid': 'record-refused',
+  'record-corrupt': 'record-refused',
+  'record-time': 'record-refused',
+  'record-codec': 'record-refused',
+  policy: 'topic-refused',
+  'producer-fenced': 'producer-refused',
+  'producer-sequence': 'producer-refused',
+  refused: 'topic-refused',
+  'no-leader': 'no-leader',
+  'leader-moved': 'no-leader',
+  'too-few-replicas': 'too-few-replicas',
+  'slow-replicas': 'too-few-replicas',
+  storage: 'broker-storage',
+  'broker-silent': 'broker-silent',
+  overtaken: 'unresponsive',
+};
+
 function findKafkaFault({ kind, calls }: KafkaAnswer): Fault {
-  if (kind === 'overtaken') return 'unresponsive';
-  return kind === 'topic-denied' && findCommonestFailure(calls)?.class === 'auth' ? 'topic-denied-auth' : kind;
+  const fault = FAULTS_BY_KAFKA_ANSWER[kind];
+  return fault === 'topic-denied' && findCommonestFailure(calls)?.class === 'auth' ? 'topic-denied-auth' : fault;
 }
 
 /**

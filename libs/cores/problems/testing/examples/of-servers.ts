@@ -21,7 +21,7 @@ function lockTable(shop: Shop): void {
 }
 
 const refuseSends = (code: string) => (shop: Shop) =>
-  shop.failOn('orders', 'POST /orders', fails(KAFKA, { code, topic: 'order-placed' }));
+  shop.failOn('orders', 'POST /orders', fails(KAFKA, { code, topic: 'order-placed', isRefusal: true }));
 
 function stopEgressProxy(): World {
   const world = new NetworkedWorld();
@@ -76,6 +76,8 @@ export const OF_SERVERS: readonly Example[] = [
   }),
   inShop('brokers', 'A Kafka topic has been deleted.', refuseSends('UNKNOWN_TOPIC_OR_PARTITION')),
   inShop('brokers', 'A producer has lost its right to write to a topic.', refuseSends('TOPIC_AUTHORIZATION_FAILED')),
+  inShop('brokers', 'A topic has become compacted, and its producer sends no keys.', refuseSends('INVALID_RECORD')),
+  inShop('brokers', 'Kafka gives an answer for which Muster has no advice.', refuseSends('INVALID_REQUIRED_ACKS')),
   inShop('virtual-hosts', 'An object store fails for two buckets.', (shop) => {
     const calls = ['invoices', 'receipts'].map((bucket) => fails(`https://${bucket}.s3.example.com:443`));
     shop.failOn('billing', 'GET /invoices', ...calls);

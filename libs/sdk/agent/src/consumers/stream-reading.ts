@@ -5,6 +5,7 @@
 import type { Readable } from 'node:stream';
 import type { ConsumerJudge, PartitionWork } from '@muster/consumption';
 import { safely } from '../hooks/guards.js';
+import { describeRefusal } from '../observe/kafka-refusals.js';
 import type { RecordPlace } from './port.js';
 import { errorText } from './error-text.js';
 
@@ -71,4 +72,6 @@ export class StreamReading {
 
 /** Node aborts a stream when a `for await` over it is left. */
 const faultOf = (error: unknown): string =>
-  (Object(error) as Error).name === 'AbortError' ? 'the loop that read its stream has ended' : errorText(error);
+  (Object(error) as Error).name === 'AbortError'
+    ? 'the loop that read its stream has ended'
+    : (describeRefusal(error) ?? errorText(error));

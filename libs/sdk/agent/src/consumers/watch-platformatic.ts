@@ -5,6 +5,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { before, type Fields, fieldsOf, type Method, safely, type Undo } from '../hooks/guards.js';
+import { findRefusal, noteRefusedTopic, unwrapKafkaError } from '../observe/kafka-refusals.js';
 import { ANSWER_MS_MAX } from './broker-check.js';
 import { READ_COMMITTED } from './kafkajs-fetches.js';
 import { placesIn } from './kafkajs-handlers.js';
@@ -25,6 +26,7 @@ interface FetchRequest {
 interface FetchResponse {
   readonly responses: Topics<{
     readonly partitionIndex: number;
+    readonly errorCode: number;
     readonly highWatermark: bigint;
     readonly lastStableOffset?: bigint;
   }>;
@@ -90,11 +92,21 @@ function followFetches(consumer: Consumer, watch: Watch): Undo {
     const callback = args[1] as Method | undefined;
     if (typeof callback !== 'function') return;
     args[1] = function (this: unknown, ...results: unknown[]) {
-      if (!results[0])
-        safely(() => noteEndOffsets(consumer, args[0] as FetchRequest, results[1] as FetchResponse, watch));
+      if (results[0]) safely(() => noteRefusedFetch(consumer, results[0]));
+      else safely(() => noteEndOffsets(consumer, args[0] as FetchRequest, results[1] as FetchResponse, watch));
       return callback.apply(this, results);
     };
   });
+}
+
+/** The answer to a fetch has only the ids of its topics, which the consumer's metadata turns into names. */
+function noteRefusedFetch(consumer: Consumer, error: unknown): void {
+  const { responses = [] } = fieldsOf(unwrapKafkaError(error).find(({ response }) => response)?.response);
+  for (const [topic, { id }] of consumer.currentMetadata?.topics ?? []) {
+    const partitions = listPartitions(responses as FetchResponse['responses'], id);
+    const [refusal] = partitions.flatMap(({ errorCode }) => findRefusal(errorCode) ?? []);
+    if (refusal !== undefined) return noteRefusedTopic(error, { topic, refusal });
+  }
 }
 
 function noteEndOffsets(consumer: Consumer, request: FetchRequest, { responses }: FetchResponse, watch: Watch): void {

@@ -9,7 +9,7 @@ import { memoized } from '../hooks/memoized.js';
 import { addressOf } from '../observe/call-table.js';
 import { classIn, type Failure, failureOf } from '../observe/failure.js';
 import { FlowTable } from '../observe/flow-table.js';
-import { findRefusalBehind, type Refusal } from '../observe/kafka-refusals.js';
+import { findRefusal, type Refusal } from '../observe/kafka-refusals.js';
 import { beginSend } from './kafka-sends.js';
 import { noteUnobserved } from './unobserved.js';
 
@@ -42,18 +42,16 @@ export function failureOfConfluent(error: unknown): Failure {
   return name === undefined ? failureOf(error) : { class: classIn(CLASSES, name) ?? 'remote', code: name, error };
 }
 
-/** librdkafka has codes of its own for a topic or partition that Kafka's metadata lacks. */
-const MISSING_TOPIC_CODES: ReadonlySet<string> = new Set([
-  'ERR__UNKNOWN_TOPIC',
-  'ERR__UNKNOWN_PARTITION',
-  'ERR_UNKNOWN_TOPIC_ID',
-]);
+/** librdkafka has codes of its own for a topic or partition that Kafka's metadata lacks, and for a fenced producer. */
+const RENAMED_ANSWERS: ReadonlySet<string> = new Set(['ERR__UNKNOWN_TOPIC', 'ERR__UNKNOWN_PARTITION', 'ERR__FENCED']);
 
 /** The refusal keeps librdkafka's name of the error, which is the one that the application logs. */
-function findRefusalOfConfluent({ code, error }: Failure): Refusal | undefined {
-  if (MISSING_TOPIC_CODES.has(code)) return { code, isOfPartition: false };
-  const refusal = findRefusalBehind(error);
-  return refusal && { ...refusal, code };
+export function findRefusalOfConfluent({ code, error }: Failure): Refusal | undefined {
+  if (RENAMED_ANSWERS.has(code)) return { code, isOfPartition: false, isOrdinary: false };
+  const number = fieldsOf(error).code;
+  // The client gives Kafka's code -1 also to errors of its own that have no other code.
+  const refusal = Number(number) > 0 ? findRefusal(number) : undefined;
+  return refusal && { ...refusal, code: errorNames.get(number) ?? refusal.code };
 }
 
 export const readFirstBroker = memoized((brokers): string | undefined => {

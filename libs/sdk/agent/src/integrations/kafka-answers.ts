@@ -1,10 +1,10 @@
 /**
- * Reads the brokers' answers to the requests behind a send, which kafkajs and `@platformatic/kafka` hide while they
+ * Reads the brokers' answers to the requests behind a send or a fetch, which kafkajs and `@platformatic/kafka` hide while they
  * retry. Only names of topics and error codes are read.
  */
 import { before, type Fields, fieldsOf, type Method, onChannel, safely, type Undo } from '../hooks/guards.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
-import { findRefusal } from '../observe/kafka-refusals.js';
+import { findRefusal, noteRefusedTopic, type Refusal, type RefusedTopic } from '../observe/kafka-refusals.js';
 
 interface Connection {
   readonly host: string;
@@ -23,9 +23,12 @@ interface Layout {
 /** These are the keys of the two APIs that a send uses. */
 const PRODUCE = 0;
 const METADATA = 3;
+/** A broker may hold a fetch for long, and its answer says nothing about the sends to that topic. */
+const FETCH = 1;
 
 const KAFKAJS_LAYOUTS = new Map<unknown, Layout>([
   [PRODUCE, { topics: 'topics', name: 'topicName', partitions: 'partitions', partitionError: 'errorCode' }],
+  [FETCH, { topics: 'responses', name: 'topicName', partitions: 'partitions', partitionError: 'errorCode' }],
   [
     METADATA,
     {
@@ -47,29 +50,47 @@ const PLATFORMATIC_LAYOUTS = new Map<unknown, Layout>([
 
 const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? (value as Fields[]) : []);
 
-function noteRefusals(broker: string, response: unknown, layout: Layout): void {
+/** Lists each topic that the response refuses. Ordinary answers are left out, because the client goes on after them. */
+function listRefusedTopics(response: unknown, layout: Layout): RefusedTopic[] {
+  const refused: RefusedTopic[] = [];
   for (const topic of listOf(fieldsOf(response)[layout.topics])) {
-    let refusal = layout.topicError === undefined ? undefined : findRefusal(topic[layout.topicError]);
-    for (const partition of listOf(topic[layout.partitions])) refusal ??= findRefusal(partition[layout.partitionError]);
-    if (refusal !== undefined) CallTable.current?.brokerRefused(broker, String(topic[layout.name]), refusal);
+    let refusal = layout.topicError === undefined ? undefined : findLastingRefusal(topic[layout.topicError]);
+    for (const partition of listOf(topic[layout.partitions]))
+      refusal ??= findLastingRefusal(partition[layout.partitionError]);
+    if (refusal !== undefined) refused.push({ topic: String(topic[layout.name]), refusal });
   }
+  return refused;
+}
+
+function findLastingRefusal(errorCode: unknown): Refusal | undefined {
+  const refusal = findRefusal(errorCode);
+  return refusal?.isOrdinary ? undefined : refusal;
+}
+
+function noteRefusedSends(broker: string, refused: readonly RefusedTopic[]): void {
+  for (const { topic, refusal } of refused) CallTable.current?.brokerRefused(broker, topic, refusal);
 }
 
 /** The error that kafkajs makes of a response names no topic, so the response is read just before it is parsed. */
 export function followKafkaJsAnswers({ prototype }: { readonly prototype: object }): void {
   before(prototype, 'send', ({ host, port }: Connection, args) => {
     const protocol = fieldsOf(args[0]);
-    const layout = KAFKAJS_LAYOUTS.get(fieldsOf(protocol.request).apiKey);
+    const { apiKey } = fieldsOf(protocol.request);
+    const layout = KAFKAJS_LAYOUTS.get(apiKey);
     const table = CallTable.current;
     if (layout === undefined || table === null) return;
     const broker = addressOf(host, port);
     const response = fieldsOf(protocol.response);
     const parse = (decoded: unknown): unknown => {
-      safely(() => noteRefusals(broker, decoded, layout));
-      return (response.parse as Method)(decoded);
+      const refused = safely(() => listRefusedTopics(decoded, layout)) ?? [];
+      if (apiKey !== FETCH) safely(() => noteRefusedSends(broker, refused));
+      const parsing = (response.parse as Method)(decoded);
+      const [first] = refused;
+      if (first !== undefined) Promise.resolve(parsing).catch((error: unknown) => noteRefusedTopic(error, first));
+      return parsing;
     };
     args[0] = { ...protocol, response: { ...response, parse } };
-    table.brokerAsked(broker);
+    if (apiKey !== FETCH) table.brokerAsked(broker);
   });
 }
 
@@ -92,7 +113,9 @@ export function followPlatformaticAnswers(): Undo {
     const broker = addressOf(connection.host, connection.port);
     CallTable.current?.brokerResponded(broker);
     const layout = PLATFORMATIC_LAYOUTS.get(apiKey);
-    if (layout !== undefined) noteRefusals(broker, response, layout);
+    const refused = layout === undefined ? [] : listRefusedTopics(response, layout);
+    noteRefusedSends(broker, refused);
+    if (refused[0] !== undefined) noteRefusedTopic(error, refused[0]);
   });
   return () => {
     undoRequests();

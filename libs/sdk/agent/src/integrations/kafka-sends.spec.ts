@@ -20,7 +20,8 @@ afterEach(() => void (CallTable.current = null));
 const send = (topic: string): Outcome => beginSend(FIRST, { topic, messages: [{}] }, failureOf) as Outcome;
 const refuse = (topic: string, errorCode: number, broker = FIRST): void =>
   table.brokerRefused(broker, topic, findRefusal(errorCode) as Refusal);
-const gaveUp = (code: number): Error => new Error('gave up', { cause: Object.assign(new Error('refused'), { code }) });
+const gaveUp = (code: number): Error =>
+  new Error('gave up', { cause: Object.assign(new Error('refused'), { name: 'KafkaJSProtocolError', code }) });
 const report = (): CallReport => callReportSchema.parse(table.report().find(({ to }) => to === `kafka://${FIRST}`));
 
 function repeat(seconds: number, eachSecond: () => void): void {
@@ -55,6 +56,7 @@ test('sends that the client still retries have the answer of Kafka, until one to
     class: 'remote',
     code: 'UNKNOWN_TOPIC_OR_PARTITION',
     topic: 'paid',
+    isRefusal: true,
   });
   for (const outcome of retried) outcome.succeeded();
   expect(report().failures).toBeUndefined();

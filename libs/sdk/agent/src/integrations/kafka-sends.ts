@@ -117,8 +117,11 @@ export function beginSend(
       const failure = classify(error);
       if (failure.class === 'local') return failure;
       const refusal = findRefusal?.(failure);
-      if (refusal !== undefined && topic !== undefined) topics.noteRefusal(topic, refusal, failure.class);
-      return topics.explainFailure(send, failure);
+      if (refusal === undefined || topic === undefined) return topics.explainFailure(send, failure);
+      // A broker that reports a timeout has answered, so that is no timeout of the call.
+      const failureClass = failure.class === 'auth' ? 'auth' : 'remote';
+      topics.noteRefusal(topic, refusal, failureClass);
+      return topics.explainFailure(send, { ...failure, class: failureClass });
     },
   });
   return {

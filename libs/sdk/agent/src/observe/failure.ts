@@ -20,6 +20,7 @@ export interface Failure {
   readonly step?: CallStep | undefined;
   readonly via?: string | undefined;
   readonly topic?: string | undefined;
+  readonly isRefusal?: boolean;
 }
 
 /** Of Node, undici, axios and Muster's client. */

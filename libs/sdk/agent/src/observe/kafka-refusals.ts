@@ -1,29 +1,89 @@
-/** The error codes of Kafka's protocol with which a broker refuses the records for one topic. */
-import { fieldsOf } from '../hooks/guards.js';
-import { causesOf } from './failure.js';
+/** What the error code in a broker's answer means for a client. Every code is an answer, also one without a name here. */
+import { type Fields, fieldsOf } from '../hooks/guards.js';
+import { KAFKA_ERROR_NAMES } from './kafka-error-names.js';
+import { shownTopic } from './work-names.js';
 
 export interface Refusal {
-  /** Kafka's own name of the error code. */
+  /** Kafka's own name of the error code, or `KAFKA_ERROR_` and its number. */
   readonly code: string;
   /** If true, the refusal concerns one partition, so sends to other partitions of the topic may still succeed. */
   readonly isOfPartition: boolean;
+  /** If true, it is an ordinary answer that the client retries, so it counts only if the client gives up. */
+  readonly isOrdinary: boolean;
 }
 
-/** `NOT_LEADER_OR_FOLLOWER` is left out, because it is the ordinary answer whenever a leader moves. */
-const REFUSALS = new Map<unknown, Refusal>([
-  [3, { code: 'UNKNOWN_TOPIC_OR_PARTITION', isOfPartition: false }],
-  [5, { code: 'LEADER_NOT_AVAILABLE', isOfPartition: true }],
-  [10, { code: 'MESSAGE_TOO_LARGE', isOfPartition: false }],
-  [18, { code: 'RECORD_LIST_TOO_LARGE', isOfPartition: false }],
-  [19, { code: 'NOT_ENOUGH_REPLICAS', isOfPartition: true }],
-  [20, { code: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', isOfPartition: true }],
-  [29, { code: 'TOPIC_AUTHORIZATION_FAILED', isOfPartition: false }],
+/** Brokers give these answers while a leader or a coordinator moves, or is still busy with an earlier request. */
+const ORDINARY: ReadonlySet<string> = new Set([
+  'NOT_LEADER_OR_FOLLOWER',
+  'FENCED_LEADER_EPOCH',
+  'UNKNOWN_LEADER_EPOCH',
+  'REPLICA_NOT_AVAILABLE',
+  'OFFSET_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE',
+  'NOT_COORDINATOR',
+  'NOT_CONTROLLER',
+  'CONCURRENT_TRANSACTIONS',
 ]);
+/** These answers say that the brokers which hold one partition cannot serve it. */
+const OF_PARTITION: ReadonlySet<string> = new Set([
+  'LEADER_NOT_AVAILABLE',
+  'BROKER_NOT_AVAILABLE',
+  'LISTENER_NOT_FOUND',
+  'NOT_ENOUGH_REPLICAS',
+  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+  'REQUEST_TIMED_OUT',
+  'NETWORK_EXCEPTION',
+  'KAFKA_STORAGE_ERROR',
+]);
+/** Clients use numbers below this one for errors of their own. */
+const UNKNOWN_SERVER_ERROR = -1;
+const WRAPPERS_MAX = 8;
 
-export const findRefusal = (errorCode: unknown): Refusal | undefined => REFUSALS.get(errorCode);
+export function findRefusal(errorCode: unknown): Refusal | undefined {
+  if (errorCode === 0 || typeof errorCode !== 'number') return undefined;
+  if (!Number.isSafeInteger(errorCode) || errorCode < UNKNOWN_SERVER_ERROR) return undefined;
+  const code = KAFKA_ERROR_NAMES[errorCode] ?? `KAFKA_ERROR_${errorCode}`;
+  const isOrdinary = ORDINARY.has(code);
+  return { code, isOfPartition: isOrdinary || OF_PARTITION.has(code), isOrdinary };
+}
 
-/** The errors of kafkajs and of Confluent's client have Kafka's number as their code. */
+/**
+ * Lists an error and those that it wraps, the outermost first. `@platformatic/kafka` collects the errors of all
+ * attempts, of which only the last one is followed, because the client has got past the others.
+ */
+export function unwrapKafkaError(error: unknown): Fields[] {
+  const all: Fields[] = [];
+  for (let inner = error; typeof inner === 'object' && inner !== null && all.length < WRAPPERS_MAX;) {
+    const fields = fieldsOf(inner);
+    all.push(fields);
+    inner = Array.isArray(fields.errors) ? (fields.errors as unknown[]).at(-1) : fields.cause;
+  }
+  return all;
+}
+
+/** Returns the answer with which a call of kafkajs or of `@platformatic/kafka` has ended. */
 export const findRefusalBehind = (error: unknown): Refusal | undefined =>
-  causesOf(error)
-    .map((cause) => findRefusal(fieldsOf(cause).code))
+  unwrapKafkaError(error)
+    .map(({ name, code, apiCode }) => findRefusal(name === 'KafkaJSProtocolError' ? code : apiCode))
     .findLast((refusal) => refusal !== undefined);
+
+export interface RefusedTopic {
+  readonly topic: string;
+  readonly refusal: Refusal;
+}
+
+const refusedTopics = new WeakMap<object, RefusedTopic>();
+
+/** The error that a client makes of an answer names no topic, so the topic is kept for as long as that error lives. */
+export function noteRefusedTopic(error: unknown, refused: RefusedTopic): void {
+  if (typeof error === 'object' && error !== null) refusedTopics.set(error, refused);
+}
+
+/** Returns a phrase such as "Kafka returns INVALID_RECORD for the topic paid", if an answer is behind the error. */
+export function describeRefusal(error: unknown): string | undefined {
+  const [refused] = unwrapKafkaError(error).flatMap((inner) => refusedTopics.get(inner) ?? []);
+  if (refused !== undefined) return `Kafka returns ${refused.refusal.code} for the topic ${shownTopic(refused.topic)}`;
+  const refusal = findRefusalBehind(error);
+  return refusal && `Kafka returns ${refusal.code}`;
+}

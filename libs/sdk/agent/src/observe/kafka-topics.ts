@@ -90,12 +90,12 @@ export class KafkaTopics {
 
   /** Counts a failed send against the topic that Kafka has refused, if any, and returns its failure with that answer. */
   explainFailure(send: Send, failure: Failure): Failure {
-    const topic = this.findRefusedTopic(send, failure);
+    const topic = this.findRefusedTopic(send, failure) ?? this.noteLastAnswer(send, failure);
     const streak = topic?.streak;
     if (topic === undefined || streak === undefined || this.followsFromLostBroker(streak))
       return { ...failure, topic: send.topics[0]?.name };
     streak.failed += 1;
-    return { ...failure, class: streak.class, code: streak.code, topic: topic.name };
+    return { ...failure, class: streak.class, code: streak.code, topic: topic.name, isRefusal: true };
   }
 
   /** Returns the report with the failures of the part that fails: a topic, or one broker of several. */
@@ -115,6 +115,17 @@ export class KafkaTopics {
     const code = findRefusalBehind(failure.error)?.code;
     const hasSameAnswer = (topic: Topic): boolean => isRefusedMeanwhile(topic) && topic.streak?.code === code;
     return topics.find(isRefusedMeanwhile) ?? [...this.byName.values()].find(hasSameAnswer);
+  }
+
+  /**
+   * Notes an answer that shows only in the error with which the send has ended: an ordinary one on which the client has
+   * given up, or one to another request, such as that which adds a partition to a transaction.
+   */
+  private noteLastAnswer({ topics: [topic] }: Send, failure: Failure): Topic | undefined {
+    const refusal = findRefusalBehind(failure.error);
+    if (topic === undefined || refusal === undefined) return undefined;
+    this.noteRefusal(topic.name, refusal);
+    return topic;
   }
 
   /** A partition loses its leader or its replicas when their broker is lost, and that broker is then the cause. */
@@ -137,7 +148,8 @@ export class KafkaTopics {
       const isOutnumbered = report.failures?.code !== streak.code && (report.failures?.failed ?? 0) > count;
       if (isIsolated || isOutnumbered || streakMs <= (oldest?.streakMs ?? -1)) continue;
       const lastMs = Math.round(nowMs - streak.lastAtMs);
-      oldest = { streak: count, streakMs, lastMs, class: streak.class, code: streak.code, topic: topic.name };
+      const answer = { class: streak.class, code: streak.code, topic: topic.name, isRefusal: true };
+      oldest = { streak: count, streakMs, lastMs, ...answer };
     }
     return oldest;
   }

@@ -10,7 +10,8 @@ export interface WindowFigures {
   readonly failures?: Failures;
 }
 
-type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic'> & Pick<Failure, 'step'>;
+type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic' | 'isRefusal'> &
+  Pick<Failure, 'step'>;
 
 interface Bucket {
   readonly second: number;
@@ -99,7 +100,7 @@ export class ResultWindow {
   }
 
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
-  private describe({ class: known, code, error, via, topic, step }: Failure): Described {
+  private describe({ class: known, code, error, via, topic, isRefusal, step }: Failure): Described {
     const at = this.originOf?.(error);
     const gather = this.originOf === undefined ? gatherCallEvidence : gatherEvidence;
     // The agent's own codes, such as `abandoned`, are plain words. In the code of an error, a plain word may be data.
@@ -114,6 +115,7 @@ export class ResultWindow {
       ...(error !== undefined && { error: this.hasMessages ? text() : errorClassOf(error) }),
       ...(at && { at }),
       ...(topic !== undefined && { topic: topic.slice(0, 256) }),
+      ...(isRefusal && { isRefusal }),
     };
   }
 }
