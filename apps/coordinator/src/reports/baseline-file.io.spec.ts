@@ -31,6 +31,7 @@ test('the usual outcomes, errors, flows and jobs survive a restart', async () =>
   const flows = {
     inputs: [{ input: 'topic placed', taken: 50, ms: 90_000, flowedMs: 90_000 }],
     topics: [{ topic: 'paid', sources, steadyMs: 90_000, mayBeBatch: false, longestGap: 3 }],
+    deadLetters: [{ from: 'placed', failures }],
   };
   const times = { seenAtUnixMs: 9, firstStartUnixMs: 1, startedAtUnixMs: 5, dueAtUnixMs: 7 };
   const [ended, learned] = [

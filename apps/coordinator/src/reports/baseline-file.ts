@@ -50,6 +50,7 @@ const flowsSchema = z.object({
       longestGap: sum,
     }),
   ),
+  deadLetters: z.array(z.object({ from: name, failures: failuresSchema })).optional(),
 });
 const unixMs = z.number();
 const jobSchema = z.object({

@@ -100,8 +100,8 @@ const usual: Beat = {
     flows: {
       upMs: 9,
       spanMs: 9,
-      inputs: [{ of: 'handler Payments.pay', topic: 'placed', n: 9 }],
-      outputs: [{ topic: 'paid', of: 'handler Payments.pay', n: 8 }],
+      inputs: [{ of: 'handler Payments.pay', topic: 'placed', n: 9, failed: 1, withError: 3 }],
+      outputs: [{ topic: 'paid', of: 'handler Payments.pay', n: 8, afterError: 2 }],
       isTruncated: true,
     },
     jobs: [

@@ -419,23 +419,29 @@ function readFlows(json: unknown): NonNullable<NonNullable<Beat['results']>['flo
 
 function readOutputsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['flows']>['outputs'][number] | null {
   if (!isFields(json)) return null;
-  const { topic, of, n } = json;
+  const { topic, of, n, afterError } = json;
   if (!isText(topic, 1, 249)) return null;
   if (of !== undefined && !isText(of, 0, 200)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
+  if (afterError !== undefined && !isWhole(afterError, 0, Infinity)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['flows']>['outputs'][number] = { topic, n };
   if (of !== undefined) result.of = of;
+  if (afterError !== undefined) result.afterError = afterError;
   return result;
 }
 
 function readInputsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['flows']>['inputs'][number] | null {
   if (!isFields(json)) return null;
-  const { of, topic, n } = json;
+  const { of, topic, n, failed, withError } = json;
   if (!isText(of, 1, 200)) return null;
   if (topic !== undefined && !isText(topic, 1, 249)) return null;
   if (!isWhole(n, 0, Infinity)) return null;
+  if (failed !== undefined && !isWhole(failed, 0, Infinity)) return null;
+  if (withError !== undefined && !isWhole(withError, 0, Infinity)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['flows']>['inputs'][number] = { of, n };
   if (topic !== undefined) result.topic = topic;
+  if (failed !== undefined) result.failed = failed;
+  if (withError !== undefined) result.withError = withError;
   return result;
 }
 

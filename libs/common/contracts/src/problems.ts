@@ -149,7 +149,7 @@ export const problemSchema = z.object({
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `address`, `auth`, `overload`, `timeout`,
    * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed`, `rejected`,
-   * `no-traffic`, `caught-errors`, `writes-lost`, `dry-topic` or `other`.
+   * `no-traffic`, `caught-errors`, `writes-lost`, `dry-topic`, `dead-letters` or `other`.
    * Where Kubernetes reports it, `down` becomes `oom-killed` or `pod-evicted`.
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */

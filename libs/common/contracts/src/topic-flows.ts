@@ -20,6 +20,10 @@ export const flowInputSchema = z.object({
   topic: topic.optional(),
   /** Its requests, records or runs that have ended well. */
   n: count,
+  /** The records of a topic on which the handler has failed. They are no part of `n`. Absent: none, or not known. */
+  failed: count.optional(),
+  /** Its records that have met an error, whether or not they then failed. Absent: none, or not known. */
+  withError: count.optional(),
 });
 export type FlowInput = z.infer<typeof flowInputSchema>;
 
@@ -29,6 +33,8 @@ export const flowOutputSchema = z.object({
   of: z.string().max(ROUTE_LENGTH_MAX).optional(),
   /** The records that were given to the producer, whether or not Kafka took them. */
   n: count,
+  /** The part of `n` that was sent by a topic's handler that has met an error. Absent: none, or not known. */
+  afterError: count.optional(),
 });
 export type FlowOutput = z.infer<typeof flowOutputSchema>;
 

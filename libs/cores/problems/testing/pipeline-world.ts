@@ -9,6 +9,8 @@ export interface Step {
   /** Maps each topic to the share of the work that sends a record to it. */
   sends?: Record<string, number>;
   errors?: readonly (Omit<CountedError, 'n'> & { share: number; onlyOn?: string })[];
+  /** This share of the records meets the error, and goes to that topic instead of those in `sends`. */
+  passesOn?: { topic: string; share: number; error: Omit<CountedError, 'n'> };
   /** With this field, the step is an operation on that database. */
   to?: string;
 }
@@ -24,7 +26,10 @@ export class PipelineWorld extends World {
   readonly results: Record<string, Partial<Results>> = {};
   /** If false, the agents do not know for which work they send, as before Node 24. */
   hasContext = true;
+  /** If true, the errors come one heartbeat after the flows of the same work. */
+  areErrorsLate = false;
   second = 0;
+  private readonly lateErrors = new Map<string, Results['errors']>();
 
   constructor(
     services: Record<string, Record<string, Step>>,
@@ -58,6 +63,11 @@ export class PipelineWorld extends World {
         for (const [index, nodeId] of this.listRunning(service).entries()) {
           const isDue = (this.second + index) % REPORT_SECONDS < stepSeconds;
           const results = { count: 1, failed: 0, ...this.results[service], ...(isDue && this.count(service, nodeId)) };
+          if (this.areErrorsLate) {
+            const earlier = this.lateErrors.get(nodeId);
+            this.lateErrors.set(nodeId, results.errors);
+            results.errors = earlier;
+          }
           const seq = 1 + (this.nowUnixMs - this.members.get(nodeId)!.changedAtUnixMs) / 1000;
           this.report(nodeId, { intervalMs: 1000 * stepSeconds, seq, results });
         }
@@ -78,17 +88,21 @@ export class PipelineWorld extends World {
     const counts: ErrorCount[] = [];
     const inputs: FlowInput[] = [];
     const outputs: FlowOutput[] = [];
-    for (const [of, { rate, topic, sends = {}, errors = [], to }] of Object.entries(this.steps[service]!)) {
+    for (const [of, { rate, topic, sends = {}, errors = [], passesOn, to }] of Object.entries(this.steps[service]!)) {
       const n = this.drawArrivals((REPORT_SECONDS * rate) / this.listRunning(service).length);
       if (n === 0) continue;
       const met = errors.map(({ share, onlyOn = nodeId, ...error }) => ({
         ...error,
         n: onlyOn === nodeId ? this.drawPart(n, share) : 0,
       }));
+      const withError = this.drawPart(n, passesOn?.share ?? 0);
+      if (passesOn) met.push({ ...passesOn.error, n: withError });
       if (of !== TIMER) counts.push({ of, to, n, errors: met.filter((error) => error.n > 0) });
-      if (of !== TIMER && to === undefined) inputs.push({ of, topic, n });
+      if (of !== TIMER && to === undefined) inputs.push({ of, topic, n, ...(withError > 0 && { withError }) });
+      const owner = this.hasContext && { of };
+      if (passesOn) outputs.push({ topic: passesOn.topic, n: withError, afterError: withError, ...owner });
       for (const [sentTo, share] of Object.entries(sends))
-        outputs.push({ topic: sentTo, n: this.drawPart(n, share), ...(this.hasContext && { of }) });
+        outputs.push({ topic: sentTo, n: this.drawPart(n - withError, share), ...owner });
     }
     const interval = { upMs: 1000 * this.second, spanMs: 1000 * REPORT_SECONDS };
     const flows = { ...interval, inputs, outputs: outputs.filter(({ n }) => n > 0) };

@@ -83,6 +83,7 @@ export {
   keepCallsToSameServers,
 } from './failing.js';
 export { classifyFailure, isConnectionLost, containsFailureMessage } from './legacy.js';
+export type { DeadLetterLoss } from './flows/dead-letters.js';
 export type { Loss, Rejection } from './losses/loss.js';
 export { computeGrownShare } from './learning/chance.js';
 export type { Rise } from './outcomes/failure-share.js';

@@ -99,6 +99,9 @@ function sumCounts(beats: readonly Beat[], prefix: string): Record<string, numbe
   for (const { flows, errors } of beats.map(({ results }) => results ?? { flows: undefined, errors: undefined })) {
     for (const { of, topic, n } of flows?.inputs ?? []) add(`${of} reads ${topic ?? 'requests'}`, n);
     for (const { of, topic, n } of flows?.outputs ?? []) add(`${of || 'no work'} sends ${topic}`, n);
+    for (const { of, withError } of flows?.inputs ?? []) if (withError) add(`${of} reads with an error`, withError);
+    for (const { of, topic, afterError } of flows?.outputs ?? [])
+      if (afterError) add(`${of} sends ${topic} with an error`, afterError);
     for (const { of, errors: kinds = [] } of errors?.counts ?? [])
       for (const { source, name, n } of kinds) add(`${of} meets ${source} ${name}`, n);
   }
@@ -152,6 +155,11 @@ else {
       // Order 12 logs it too, but what work logs beside a failed call is left to the report of that call.
       [`${handler} meets log RangeError`]: RECORDS / 3 - 1,
       'no work sends audit': 2,
+      // Every third order logs an error, and a send of every fourth fails. That is half of the orders.
+      [`${handler} reads with an error`]: RECORDS / 2,
+      [`${handler} sends paid with an error`]: (3 * RECORDS) / 2,
+      [`${handler} sends mails with an error`]: RECORDS / 2,
+      [`${handler} sends images with an error`]: RECORDS / 4,
     });
     const { beats } = program.coordinator;
     const calls = beats.flatMap(({ results }) => results?.calls ?? []).filter(({ to }) => to.startsWith('kafka://'));

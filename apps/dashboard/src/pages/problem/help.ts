@@ -6,7 +6,7 @@ export const SECTIONS = [
   [/^(host|zone|check) |silence/, 'many-fail-together'],
   [/^(cluster|kafka) /, 'muster-itself-is-unwell'],
   [/^group|unconsumed| evicted/, 'messages-pile-up'],
-  [/caught-errors|writes-lost|dry-topic/, 'work-ends-well-and-goes-wrong'],
+  [/caught-errors|writes-lost|dry-topic|dead-letters/, 'work-ends-well-and-goes-wrong'],
   [/thread|time-limit|call-surge/, 'the-caller-is-at-fault'],
   [/version|address/, 'a-rollout-went-wrong'],
   [/pool/, 'a-pool-is-exhausted'],

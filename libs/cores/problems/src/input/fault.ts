@@ -81,6 +81,7 @@ const FAULTS = {
   // The following faults fail no work, so they show only in what the work has met or left undone.
   'caught-errors': { repair: 'code', released: 'caught-errors' },
   'writes-lost': { repair: 'writes', released: 'writes-lost' },
+  'dead-letters': { repair: 'code', released: 'dead-letters' },
   'dry-topic': { repair: 'flow', released: 'dry-topic' },
 
   // The following faults are those of members.

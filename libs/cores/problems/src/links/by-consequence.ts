@@ -18,6 +18,7 @@ const UNRELATED_TO_HEALTH: readonly Symptom['kind'][] = [
   'unused',
   'caught',
   'dry',
+  'dead-letters',
 ];
 
 const hasCondition = (symptom: Symptom, ...conditions: Condition[]): boolean =>

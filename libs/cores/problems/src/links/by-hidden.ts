@@ -1,9 +1,10 @@
-/** Explains caught errors and dry topics by other trouble of the same service, so that one fault stays one problem. */
+/** Explains caught errors, dead letters and dry topics by other trouble of the same service, so that one fault stays one problem. */
 import {
   type CallsSymptom,
   type CaughtSymptom,
   type DrySymptom,
   filterByKind,
+  isErrorOfHandler,
   type Symptom,
 } from '../symptoms/symptom.js';
 import type { Context } from '../topology/topology.js';
@@ -66,6 +67,22 @@ function findFailuresBehindWrite(write: CaughtSymptom, graph: Graph): Symptom[] 
   return inService.filter((other) => ['work', 'rejected'].includes(other.kind) && beganTogether(write, other));
 }
 
+/**
+ * Dead letters follow from whatever explains the errors of their handler. Without such a reason they are the cause
+ * themselves, because they say the most: the handler, its error, and where the records are now.
+ */
+export function explainDeadLetters(graph: Graph): void {
+  for (const dead of graph.listUnlinked('dead-letters')) {
+    const ofHandler = graph.listSymptomsAt(dead.key).filter((symptom) => isErrorOfHandler(symptom, dead));
+    const explained = ofHandler.filter((symptom) => !graph.isUnlinked(symptom));
+    graph.link(dead, explained, 'same-work');
+    // An agent leaves out an error that the report of a failing target has already.
+    if (graph.isUnlinked(dead) && (dead.loss.error?.isCallFailure ?? true))
+      graph.link(dead, findFailingCalls(dead, graph), 'inferred');
+    for (const symptom of ofHandler.filter(graph.isUnlinked)) graph.link(symptom, [dead], 'same-work');
+  }
+}
+
 /** A service that catches a new error, or whose calls fail, has no result to send. */
 export function explainDryTopics(graph: Graph): void {
   for (const dry of graph.listUnlinked('dry')) {
@@ -75,7 +92,9 @@ export function explainDryTopics(graph: Graph): void {
   }
 }
 
-const findErrorsBehind = (dry: DrySymptom, graph: Graph): CaughtSymptom[] =>
-  filterByKind('caught', graph.listSymptomsAt(dry.key)).filter(
-    (caught) => (caught.isMaterial || !graph.isUnlinked(caught)) && beganTogether(dry, caught),
+function findErrorsBehind(dry: DrySymptom, graph: Graph): Symptom[] {
+  const inService = graph.listSymptomsAt(dry.key);
+  return [...filterByKind('caught', inService), ...filterByKind('dead-letters', inService)].filter(
+    (errors) => (errors.isMaterial || !graph.isUnlinked(errors)) && beganTogether(dry, errors),
   );
+}

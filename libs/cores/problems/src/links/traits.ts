@@ -117,6 +117,12 @@ export const CAUSE_TRAITS = {
   rejected: { ...USUAL, listedAs: 'from-evidence' },
   caught: { ...USUAL, symptomKind: 'caught', listedAs: 'from-evidence' },
   dry: { ...USUAL, symptomKind: 'dry', verdict: { kind: 'failing', fault: 'dry-topic' }, listedAs: 'from-evidence' },
+  'dead-letters': {
+    ...USUAL,
+    symptomKind: 'dead-letters',
+    verdict: { kind: 'failing', fault: 'dead-letters' },
+    listedAs: 'from-evidence',
+  },
   unused: {
     ...USUAL,
     symptomKind: 'unused',

@@ -22,6 +22,8 @@ export const HARMS = [
   'messages-lost',
   /** Work ends well without writing to its database, so nobody repeats that work. */
   'writes-lost',
+  /** A handler passes many records to a topic on which nothing succeeds. */
+  'records-given-up',
   'consumers-stopped',
   'job-undone',
   'below-minimum',
@@ -35,6 +37,8 @@ export const HARMS = [
   'some-rejected',
   /** Some requests are answered with 4xx while the service's calls fail. */
   'some-refused',
+  /** A handler passes a few records to another topic, or the handler of that topic succeeds. */
+  'records-passed-on',
   /** Work ends well, but most of it meets a new error. */
   'errors-caught',
   /** A service no longer sends what it used to send for its input. That may be intended. */

@@ -24,6 +24,7 @@ import {
   type AbsentSymptom,
   type CallsSymptom,
   type CaughtSymptom,
+  type DeadLettersSymptom,
   type GroupSymptom,
   type LimitSymptom,
   type MemberSymptom,
@@ -39,6 +40,7 @@ import { COORDINATOR, type Context, type Service } from '../topology/topology.js
 import { estimateRouteShare, measureFailedShares } from './failed-share.js';
 import { findWorstHarm, type Harm, type HarmKind } from './harm.js';
 import { isOutage } from './lost-work.js';
+import { assessDeadLetters, omitPassedOnErrors } from './dead-letters.js';
 import { assessRejection } from './rejected-work.js';
 import { assessUnfailedWork } from './unfailed-work.js';
 
@@ -51,10 +53,12 @@ const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
 };
 
 /** Returns the worst harm that the symptoms show. All symptoms must have the given key. */
-export function assessHarm(key: string, symptoms: readonly Symptom[], context: Context, wasCritical: boolean): Harm {
+export function assessHarm(key: string, shown: readonly Symptom[], context: Context, wasCritical: boolean): Harm {
+  const symptoms = omitPassedOnErrors(shown);
   const shares = measureFailedShares(key, symptoms, context);
   const harms = omitNoticedWrites(symptoms).map((symptom): Harm => {
     if (symptom.kind === 'rejected') return assessRejection(symptom, context.facts, wasCritical);
+    if (symptom.kind === 'dead-letters') return assessDeadLetters(symptom, context.facts, wasCritical);
     const kind = assessSymptom(symptom, context.facts);
     return {
       key,
@@ -113,7 +117,7 @@ function assessRoute(symptoms: readonly WorkSymptom[]): Harm {
   return { key, route, kind, lostShare: count < HANDFUL ? 0 : ofSeries };
 }
 
-function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom>, facts: Facts): HarmKind {
+function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSymptom>, facts: Facts): HarmKind {
   switch (symptom.kind) {
     case 'bus':
       return 'blind';

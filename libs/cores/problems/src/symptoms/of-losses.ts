@@ -1,6 +1,6 @@
 /**
  * Finds the symptoms of good work that is lost without a failure: work that is rejected instead, a route that is no
- * longer used, a topic to which nothing is sent any more, and a service whose traffic has stopped.
+ * longer used, a topic to which nothing is sent any more, dead letters, and a service whose traffic has stopped.
  */
 import {
   type BaselinesView,
@@ -17,7 +17,14 @@ import {
 } from '@muster/reports';
 import { getFreshReport, convertToUnixMs, type Facts } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
-import { type AbsentSymptom, ANY_ROUTE, type DrySymptom, type RejectedSymptom, type UnusedSymptom } from './symptom.js';
+import {
+  type AbsentSymptom,
+  ANY_ROUTE,
+  type DeadLettersSymptom,
+  type DrySymptom,
+  type RejectedSymptom,
+  type UnusedSymptom,
+} from './symptom.js';
 
 /**
  * At most this many routes of a service get a symptom of one kind, because a few routes are enough to find the cause.
@@ -118,6 +125,20 @@ export function findDrySymptoms(service: Service, { facts }: Context): DrySympto
       return { kind: 'dry', key: service.key, service, dry, isMaterial: true, sinceUnixMs };
     })
     .sort((a, b) => b.dry.expected - a.dry.expected);
+}
+
+export function findDeadLetterSymptoms(service: Service, { facts, topology }: Context): DeadLettersSymptom[] {
+  const losses = findBaselines(service, facts)?.flows.listDeadLetters(facts.reports?.nowMs ?? 0) ?? [];
+  return losses
+    .sort((a, b) => b.passedOn - a.passedOn)
+    .slice(0, ROUTES_MAX)
+    .map((loss) => {
+      const readers = topology.services.filter((reader) => findBaselines(reader, facts)?.flows.reads(loss.to));
+      const isRetried = readers.some((reader) => findBaselines(reader, facts)?.flows.failsOn(loss.to) === false);
+      const sinceUnixMs = convertToUnixMs(loss.sinceMs, facts);
+      const isMaterial = loss.isLasting;
+      return { kind: 'dead-letters', key: service.key, service, loss, readers, isRetried, isMaterial, sinceUnixMs };
+    });
 }
 
 /**

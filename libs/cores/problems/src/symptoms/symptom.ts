@@ -4,6 +4,7 @@ import type {
   Calls,
   CaughtError,
   Crashes,
+  DeadLetterLoss,
   DryTopic,
   Loss,
   MissedJob,
@@ -104,6 +105,16 @@ export interface CaughtSymptom extends OfMember {
 export interface DrySymptom extends OfService {
   readonly kind: 'dry';
   readonly dry: DryTopic;
+}
+
+/** A handler meets an error in more records than usual, and passes them on to another topic. */
+export interface DeadLettersSymptom extends OfService {
+  readonly kind: 'dead-letters';
+  readonly loss: DeadLetterLoss;
+  /** These services read the receiving topic. */
+  readonly readers: readonly Service[];
+  /** True if one of them does not fail on those records, as with a topic for retries. */
+  readonly isRetried: boolean;
 }
 
 /** A route or handler gets no more work, while the rest of its service does and nothing has taken its place. */
@@ -288,6 +299,7 @@ export type Symptom =
   | RejectedSymptom
   | CaughtSymptom
   | DrySymptom
+  | DeadLettersSymptom
   | UnusedSymptom
   | AbsentSymptom
   | ExternalSymptom
@@ -323,3 +335,9 @@ export const listMembersWithSymptoms = (symptoms: readonly OfMember[]): Watched[
  */
 export const isSlowness = (symptom: Symptom): boolean =>
   symptom.kind === 'slow' || (symptom.kind === 'group' && symptom.condition === 'lags');
+
+/** True if the symptom shows the errors of the handler that has the dead letters. Both must be of one service. */
+export function isErrorOfHandler(symptom: Symptom, { loss: { handler, error } }: DeadLettersSymptom): boolean {
+  if (symptom.kind === 'work' || symptom.kind === 'rise') return symptom.route === handler;
+  return symptom.kind === 'caught' && [handler, error?.operation].includes(symptom.caught.of);
+}

@@ -7,7 +7,13 @@ import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
 import { findExternalSymptoms } from './of-external-hosts.js';
 import { findCaughtSymptoms } from './of-hidden.js';
 import { findJobSymptoms, findMissedSymptoms } from './of-jobs.js';
-import { findAbsenceSymptoms, findDrySymptoms, findRejectionSymptoms, findUnusedSymptoms } from './of-losses.js';
+import {
+  findAbsenceSymptoms,
+  findDeadLetterSymptoms,
+  findDrySymptoms,
+  findRejectionSymptoms,
+  findUnusedSymptoms,
+} from './of-losses.js';
 import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
 import { findMusterSymptoms } from './of-muster.js';
 import { findRiseSymptoms } from './of-rises.js';
@@ -30,6 +36,7 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findUnusedSymptoms,
   findCaughtSymptoms,
   findDrySymptoms,
+  findDeadLetterSymptoms,
   findMissedSymptoms,
 ];
 

@@ -88,6 +88,8 @@ function wordEffect(victim: Victim, failedShare: number | undefined, facts: Fact
 }
 
 function formatHidden({ symptoms }: Victim): string | undefined {
+  const [dead] = filterByKind('dead-letters', symptoms);
+  if (dead) return plain(`passes records of ${dead.loss.from} on to ${dead.loss.to}`);
   const caught = filterByKind('caught', symptoms);
   const lost = caught.find(losesWrites);
   if (lost) return plain(`${lost.caught.of} catches the error, and its writes are lost`);

@@ -150,6 +150,8 @@ function formatSymptom(symptom: Symptom): string {
       const { of, counted: error, tally } = symptom.caught;
       return `${of} on ${symptom.member.nodeId}, ${tally.failed} of ${tally.count} meet ${error.code ?? (error.name || 'a logged line')} from ${error.via ?? error.source}`;
     }
+    case 'dead-letters':
+      return `${symptom.loss.passedOn} of ${symptom.loss.count} records of ${symptom.loss.from} go to ${symptom.loss.to}`;
     case 'dry':
       return `${symptom.dry.good} of the usual ${Math.round(symptom.dry.expected)} records go to ${symptom.dry.topic}`;
     case 'dependency':

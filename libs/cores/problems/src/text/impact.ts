@@ -29,6 +29,8 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'too-slow': (name) => `Many requests or jobs in ${name} take over ${formatSeconds(USELESS_MS)}.`,
   'messages-lost': (name) => `Messages from ${name} are not being delivered.`,
   'writes-lost': (name) => `${name} reports success, but its database writes are lost.`,
+  'records-given-up': formatPassedOn,
+  'records-passed-on': formatPassedOn,
   'consumers-stopped': (name) => `Messages for ${name} are not being processed.`,
   'job-undone': () => 'The job is not getting done.',
   'below-minimum': (name) => `${name} has fewer members than it needs.`,
@@ -55,6 +57,14 @@ function formatRejected(name: string, { route }: Harm, symptoms: readonly Sympto
   const where = `${route ? `${formatWork(route)} in ` : ''}${name}`;
   if (rejected === undefined) return `Requests to ${where} that used to succeed now return 4xx.`;
   return `${formatRejectedPart(rejected)} to ${where} that used to succeed now return ${formatAnswer(rejected)}.`;
+}
+
+function formatPassedOn(name: string, { route }: Harm, symptoms: readonly Symptom[]): string {
+  const dead = filterByKind('dead-letters', symptoms).find(({ loss }) => loss.handler === route);
+  if (dead === undefined) return `${name} passes records on to another topic, instead of processing them.`;
+  const { passedOn, count, from, to } = dead.loss;
+  const fate = dead.isRetried ? `take a detour through ${to}` : `end up in ${to}, unprocessed`;
+  return `${formatShare(passedOn / count)} of the records that ${name} reads from ${from} ${fate}.`;
 }
 
 /** A member that is near a limit still reports its requests, so only other trouble can hide failures. */

@@ -14,6 +14,7 @@ import { formatPassedOn } from './addresses.js';
 import { type AffectedWords, wordAffected } from './affected.js';
 import { formatWhatChanged, listDeployments } from './changes.js';
 import { formatIncidentImpact } from './impact.js';
+import { formatDeadLettersTitle } from './of-dead-letters.js';
 import { formatCaughtTitle, formatDryTitle } from './of-hidden.js';
 import { formatRejectionTitle, formatUnusedTitle } from './of-losses.js';
 import { formatRiseTitle } from './of-outcomes.js';
@@ -91,6 +92,8 @@ function formatOtherSubject(subject: Exclude<SymptomSubject, { kind: 'cause' }>,
       return formatCaughtTitle(subject.symptoms);
     case 'unused':
       return formatUnusedTitle(subject.symptom);
+    case 'dead-letters':
+      return formatDeadLettersTitle(subject.symptom);
     case 'dry':
       return formatDryTitle(subject.symptom);
     case 'origins':

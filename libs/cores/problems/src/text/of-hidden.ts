@@ -126,13 +126,13 @@ function listServices(topic: string | undefined, role: 'reads' | 'sendsTo', cont
 }
 
 /** A release of the service that produces the input may have changed the records, so the text mentions it too. */
-export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
+export function describeSenders(
+  topic: string | undefined,
+  reader: Service,
+  context: WordingContext,
+): { readonly releases: string[]; readonly timeline: ReturnType<typeof listDeployments> } {
   const { facts } = context;
-  const [leading, ...others] = symptoms as [DrySymptom, ...DrySymptom[]];
-  const { topic, input, good: sent, expected } = leading.dry;
-  const inputTopic = findTopicOfInput(input);
-  const readers = listServices(topic, 'reads', context).map(({ name }) => name);
-  const producers = listServices(inputTopic, 'sendsTo', context).filter((producer) => producer !== service);
+  const producers = listServices(topic, 'sendsTo', context).filter((producer) => producer !== reader);
   const releases = producers.flatMap(({ name }) =>
     listRecentRollouts(name, facts)
       .slice(0, 1)
@@ -141,6 +141,17 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
           `${name}, which sends that input, began to roll out ${nameRollout(rollout)} ${formatSeconds(rollout.agoMs)} ago.`,
       ),
   );
+  const timeline = producers.flatMap((producer) => listDeployments(producer, facts));
+  return { releases: releases.slice(0, 2), timeline: timeline.slice(0, 2) };
+}
+
+export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
+  const { facts } = context;
+  const [leading, ...others] = symptoms as [DrySymptom, ...DrySymptom[]];
+  const { topic, input, good: sent, expected } = leading.dry;
+  const inputTopic = findTopicOfInput(input);
+  const readers = listServices(topic, 'reads', context).map(({ name }) => name);
+  const { releases, timeline } = describeSenders(inputTopic, service, context);
   const time = formatSeconds(facts.nowUnixMs - leading.sinceUnixMs);
   const sentRecords = sent === 0 ? 'no record' : `only ${formatCount(sent, 'record')}`;
   const example = inputTopic === undefined ? 'request' : `record of ${inputTopic}`;
@@ -157,9 +168,8 @@ export const wordDry: Wording<'dry'> = ({ service, symptoms }, context) => {
   const ofChain = joinSentences(
     others.length > 0 && `It has also stopped sending to ${formatNames(others.map(({ dry }) => dry.topic))}.`,
     readers.length > 0 && `${formatNames(readers)} ${chooseVerb(readers.length, 'reads', 'read')} ${topic}.`,
-    ...releases.slice(0, 2),
+    ...releases,
     formatChangesAtOnset(service, leading.sinceUnixMs, context),
   );
-  const timeline = producers.flatMap((producer) => listDeployments(producer, facts)).slice(0, 2);
   return { ...words, reason: joinSentences(words.reason, plain(ofChain)), timeline };
 };

@@ -16,7 +16,7 @@ import { adviseOnPlace, chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
 import type { Wording } from './words.js';
 
-function formatUsualShare({ usualShare, isFromStart }: Rise): string {
+export function formatUsualShare({ usualShare, isFromStart }: Pick<Rise, 'usualShare' | 'isFromStart'>): string {
   if (isFromStart) return 'as since it was first seen';
   if (usualShare === 0) return 'usually none';
   return `usually ${usualShare < 0.01 ? 'under 1%' : formatShare(usualShare)}`;

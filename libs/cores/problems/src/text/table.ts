@@ -5,6 +5,7 @@ import { wordRecovery } from './affected.js';
 import { wordBrokers } from './of-brokers.js';
 import { wordCaller, wordThreadPool } from './of-callers.js';
 import * as consumers from './of-consumers.js';
+import { wordDeadLetters } from './of-dead-letters.js';
 import { wordCaught, wordDry } from './of-hidden.js';
 import * as losses from './of-losses.js';
 import { wordMissedJob } from './of-missed-jobs.js';
@@ -46,6 +47,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   rejected: losses.wordRejection,
   caught: wordCaught,
   dry: wordDry,
+  'dead-letters': wordDeadLetters,
   missed: wordMissedJob,
   unused: losses.wordUnused,
   absent: losses.wordAbsence,

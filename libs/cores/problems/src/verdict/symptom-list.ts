@@ -43,6 +43,10 @@ const LIST_RULES: { readonly [Kind in KindsFromEvidence<'listedAs'>]: ListRule<K
       buildSymptom(identifyError(symptoms[0].caught.counted), { kind: 'caught', symptoms }),
     ),
   dry: (cause) => cause.symptoms.map((symptom) => buildSymptom(`dry,${symptom.dry.topic}`, { kind: 'dry', symptom })),
+  'dead-letters': (cause) =>
+    cause.symptoms.map((symptom) =>
+      buildSymptom(`dead-letters,${symptom.loss.from}`, { kind: 'dead-letters', symptom }),
+    ),
   unused: (cause) =>
     cause.symptoms.map((symptom) => buildSymptom(`unused,${symptom.route}`, { kind: 'unused', symptom })),
   client: (cause) =>

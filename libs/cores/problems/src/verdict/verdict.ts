@@ -15,6 +15,7 @@ import type { CauseKind } from '../links/traits.js';
 import type {
   CallsSymptom,
   CaughtSymptom,
+  DeadLettersSymptom,
   DrySymptom,
   RejectedSymptom,
   RiseSymptom,
@@ -91,6 +92,7 @@ export type SymptomSubject =
   | { readonly kind: 'rejection'; readonly symptom: RejectedSymptom }
   | { readonly kind: 'caught'; readonly symptoms: readonly [CaughtSymptom, ...CaughtSymptom[]] }
   | { readonly kind: 'unused'; readonly symptom: UnusedSymptom }
+  | { readonly kind: 'dead-letters'; readonly symptom: DeadLettersSymptom }
   | { readonly kind: 'dry'; readonly symptom: DrySymptom }
   | { readonly kind: 'origins' };
 

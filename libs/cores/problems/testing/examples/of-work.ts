@@ -70,6 +70,18 @@ function skipRecords(): World {
   return world;
 }
 
+function passOnRecords(): World {
+  const world = new PipelineWorld({
+    payments: { [HANDLER]: { rate: 5, topic: 'order-placed', sends: { 'order-paid': 1 } } },
+  });
+  world.run(110);
+  const message = "Cannot read properties of undefined (reading 'cents')";
+  const error = { source: 'log', name: 'TypeError', message, at: 'charge (payments.ts:27)' };
+  world.change('payments', HANDLER, { passesOn: { topic: 'order-placed.dlq', share: 1 / 3, error } });
+  world.run(60);
+  return world;
+}
+
 const slowDown = (changed: Piece) => (): World => {
   const world = new TimedWorld();
   const usual = { route: 'GET /products', calls: [{ to: DB, n: 2, ms: 5 }] };
@@ -130,6 +142,7 @@ export const OF_WORK: readonly Example[] = [
   },
   { kind: 'caught', situation: 'A handler catches a failing write, and goes on.', play: loseWrites },
   { kind: 'dry', situation: 'A consumer skips every record, because a field was renamed.', play: skipRecords },
+  { kind: 'dead-letters', situation: 'A sender leaves out a field in every third record.', play: passOnRecords },
   { kind: 'slow', situation: 'The database is slow.', play: slowDown({ calls: [{ to: DB, n: 2, ms: 400 }] }) },
   { kind: 'slow', situation: 'A route queries in a loop.', play: slowDown({ calls: [{ to: DB, n: 200, ms: 5 }] }) },
   { kind: 'slow', situation: 'A route computes for much longer than before.', play: slowDown({ cpuMs: 600 }) },

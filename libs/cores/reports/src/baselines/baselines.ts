@@ -369,6 +369,7 @@ function takeIntervals({ nodeId, baselines, reportedUpMs }: Process, { results }
   if (errors !== undefined && errors.upMs > reportedUpMs.errors) {
     reportedUpMs.errors = errors.upMs;
     baselines.errors.take(nodeId, errors, nowMs);
+    baselines.flows.takeErrors(errors);
   }
   if (flows !== undefined && flows.upMs > reportedUpMs.flows) {
     reportedUpMs.flows = flows.upMs;

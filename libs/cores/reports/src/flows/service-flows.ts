@@ -1,11 +1,13 @@
 /**
  * This file collects what the members of one service take in and send to Kafka, in periods. It learns the usual rate of
- * each input, and has each topic judged.
+ * each input, and has each topic and the dead letters of each handler judged.
  */
-import type { TopicFlows } from '@muster/contracts';
+import type { ErrorCounts, TopicFlows } from '@muster/contracts';
 import { computeKeptShare } from '../learning/fading-sum.js';
 import { DRY, HALF_LIFE_MS, HANDFUL, LAST_FAILURE_MS, SINCE_START_MS, SURGE_TIMES } from '../policy.js';
-import { findTopicOfInput, INPUTS_MAX, Period, TOPICS_MAX } from './period.js';
+import { type DeadLetterLoss, DeadLetters, type StoredDeadLetters } from './dead-letters.js';
+import { listPassedOn } from './passed-on.js';
+import { ANY_INPUT, findTopicOfInput, INPUTS_MAX, nameTopicInput, Period, TOPICS_MAX } from './period.js';
 import { type DryTopic, type FlowState, TopicFlow } from './topic-flow.js';
 
 /** Holds the learned counts of one input. They fade, so that the usual rate follows the time of day. */
@@ -20,6 +22,8 @@ interface Input {
 export interface StoredFlows {
   readonly inputs: readonly Input[];
   readonly topics: readonly FlowState[];
+  /** This field is optional, because releases up to 1.4 neither write nor read it. */
+  readonly deadLetters?: readonly StoredDeadLetters[] | undefined;
 }
 
 const copyState = (state: FlowState): FlowState => ({
@@ -31,17 +35,22 @@ export class ServiceFlows {
   acceptedAtMs = -Infinity;
   private readonly inputs = new Map<string, Input>();
   private readonly topics = new Map<string, TopicFlow>();
+  /** Has an entry for each input that is a topic. */
+  private readonly deadLetters = new Map<string, DeadLetters>();
   private period = new Period();
   private periodSinceMs: number | undefined;
   private newest: { readonly incarnation: number; readonly release: string } | undefined;
 
   get stored(): StoredFlows | undefined {
-    if (this.topics.size === 0) return undefined;
+    if (this.topics.size + this.deadLetters.size === 0) return undefined;
     const inputs = Array.from(this.inputs.values(), (input) => ({ ...input }));
-    return { inputs, topics: Array.from(this.topics.values(), ({ state }) => copyState(state)) };
+    const topics = Array.from(this.topics.values(), ({ state }) => copyState(state));
+    return { inputs, topics, deadLetters: Array.from(this.deadLetters.values(), ({ stored }) => stored) };
   }
 
-  restore({ inputs, topics }: StoredFlows): void {
+  restore({ inputs, topics, deadLetters = [] }: StoredFlows): void {
+    for (const { from, failures } of deadLetters.slice(0, INPUTS_MAX))
+      this.deadLetters.set(nameTopicInput(from), new DeadLetters(from, failures));
     for (const input of inputs.slice(0, INPUTS_MAX)) this.inputs.set(input.input, { ...input });
     for (const state of topics.slice(0, TOPICS_MAX)) this.topics.set(state.topic, new TopicFlow(copyState(state)));
   }
@@ -55,6 +64,11 @@ export class ServiceFlows {
       for (const input of this.inputs.values()) input.flowedMs = 0;
   }
 
+  /** An agent reports its errors and its flows in turns of their own, so they may come in different heartbeats. */
+  takeErrors({ counts }: ErrorCounts): void {
+    if (this.deadLetters.size > 0) for (const count of counts) this.period.addErrors(count);
+  }
+
   take(flows: TopicFlows, nowMs: number): void {
     this.period.add(flows);
     const elapsedMs = nowMs - (this.periodSinceMs ??= nowMs - flows.spanMs);
@@ -66,10 +80,23 @@ export class ServiceFlows {
     this.periodSinceMs = nowMs;
   }
 
-  /** A topic is not listed while the service has long had no input, because nothing is missing then. */
   listDry(nowMs: number): DryTopic[] {
-    if (nowMs - (this.periodSinceMs ?? -Infinity) > LAST_FAILURE_MS.until) return [];
-    return [...this.topics.values()].flatMap((flow) => flow.findLoss(nowMs) ?? []);
+    return this.isIdle(nowMs) ? [] : [...this.topics.values()].flatMap((flow) => flow.findLoss(nowMs) ?? []);
+  }
+
+  listDeadLetters(nowMs: number): DeadLetterLoss[] {
+    return this.isIdle(nowMs) ? [] : [...this.deadLetters.values()].flatMap(({ loss }) => loss ?? []);
+  }
+
+  /** True if most of the latest records of that topic have met an error in this service. */
+  failsOn(topic: string): boolean {
+    return this.deadLetters.get(nameTopicInput(topic))?.isFailing === true;
+  }
+
+  /** Returns how many requests and records the service usually finishes in `ms` milliseconds. */
+  expectWork(ms: number): number {
+    const all = this.inputs.get(ANY_INPUT);
+    return all === undefined ? 0 : (all.taken * ms) / all.ms;
   }
 
   sendsTo(topic: string): boolean {
@@ -77,10 +104,36 @@ export class ServiceFlows {
   }
 
   reads(topic: string): boolean {
-    return [...this.inputs.keys()].some((input) => findTopicOfInput(input) === topic);
+    return this.inputs.has(nameTopicInput(topic)) || this.deadLetters.has(nameTopicInput(topic));
+  }
+
+  /** No loss is listed while the service has long had no input, because nothing is missing then. */
+  private isIdle(nowMs: number): boolean {
+    return nowMs - (this.periodSinceMs ?? -Infinity) > LAST_FAILURE_MS.until;
+  }
+
+  private judgeDeadLetters(period: Period, nowMs: number): void {
+    const { deadLetters } = this;
+    const passedOn = listPassedOn(period, {
+      findRatio: (topic, input) => this.topics.get(topic)?.findRatio(input) ?? 0,
+      isKnown: (input) => deadLetters.has(input),
+    });
+    for (const { topic, countedFor, count } of passedOn) period.removeSent(topic, countedFor, count);
+    for (const input of period.handled.keys()) {
+      if (deadLetters.has(input)) continue;
+      // A handler that `learnInputs` has dropped as the quietest makes room for a new one.
+      if (deadLetters.size >= INPUTS_MAX)
+        deadLetters.delete([...deadLetters.keys()].find((known) => !this.inputs.has(known)) ?? '');
+      if (deadLetters.size < INPUTS_MAX) deadLetters.set(input, new DeadLetters(findTopicOfInput(input) ?? ''));
+    }
+    for (const [input, ofHandler] of deadLetters) {
+      const own = passedOn.filter((sends) => sends.input === input);
+      if (ofHandler.advance(period, own)) this.acceptedAtMs = nowMs;
+    }
   }
 
   private judge(period: Period, nowMs: number): void {
+    this.judgeDeadLetters(period, nowMs);
     for (const topic of period.sent.keys()) this.addTopic(topic, period);
     const usuallyTaken = new Map(
       Array.from(this.inputs, ([input, { taken, ms }]) => [input, (taken / ms) * period.ms]),

@@ -130,6 +130,11 @@ export class TopicFlow {
     return action === 'accept' ? 'accepted' : undefined;
   }
 
+  /** Returns how many records are usually sent to this topic for each request or record of that input. */
+  findRatio(input: string): number {
+    return this.expect(new Map([[input, 1]]));
+  }
+
   /** Returns how many records would usually be sent for that input, to this topic or to any. */
   private expect(taken: ReadonlyMap<string, number>, field: 'sent' | 'sentAnywhere' = 'sent'): number {
     return sumBy(this.state.sources, (source) =>

@@ -76,6 +76,16 @@ export class Plateau {
     return worst;
   }
 
+  /**
+   * Leaves out the first step if it is no longer than `stepMsMax`, and the later steps hold enough work. The share may
+   * have changed in the middle of that step, so it understates a rise.
+   */
+  sumAfterOnset(stepMsMax: number): Period {
+    const [first = createPeriod(), ...later] = this.steps;
+    const afterOnset = sumPeriods(later);
+    return first.ms <= stepMsMax && afterOnset.count >= PERIOD.count ? afterOnset : this.total;
+  }
+
   /** A single step is its own total, which saves memory for each series that never fails. */
   private sumSteps(): Period {
     return this.steps.length === 1 ? (this.steps[0] as Period) : sumPeriods(this.steps);

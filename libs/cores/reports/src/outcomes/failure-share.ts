@@ -159,6 +159,10 @@ export class FailureShare implements UsualShare {
     return this.plateau.total;
   }
 
+  sumAfterOnset(stepMsMax: number): Period {
+    return this.plateau.sumAfterOnset(stepMsMax);
+  }
+
   /** True if nothing has failed since the share of failures last fell. */
   get isCalm(): boolean {
     return this.plateau.findExcess(0).failed === 0;

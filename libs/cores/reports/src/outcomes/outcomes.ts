@@ -6,7 +6,7 @@
 import { type Figures, sumBy, WINDOW_MS } from '../failing.js';
 import { HANDFUL, LAST_FAILURE_MS, MANY_FAILURES, RETRIES } from '../policy.js';
 import { isJob, isTarget } from '../routes.js';
-import { measureFailedWork } from '../losses/failed-work.js';
+import { measureAddedFailures, replacesGoodWork } from '../losses/failed-work.js';
 import type { Loss } from '../losses/loss.js';
 import { type Company, GoodWork } from '../losses/good-work.js';
 import type { Steadiness } from '../losses/steadiness.js';
@@ -71,8 +71,9 @@ export class Outcomes {
     const { sinceChange } = failures;
     const hasUsualShare = failures.state.usual.count > 0;
     if (goodWork === undefined || sinceChange.failed === 0 || !hasUsualShare) return undefined;
-    const loss = measureFailedWork(sinceChange, failures.usualShare, goodWork.expectGood(sinceChange.ms));
-    const error = loss && failures.leading;
+    const loss = measureAddedFailures(sinceChange, failures.usualShare);
+    if (loss === undefined || !replacesGoodWork(loss, goodWork.expectGood(loss.sinceMs))) return undefined;
+    const error = failures.leading;
     return error && !failures.isKnown(error) && failures.isFailingWithin(LAST_FAILURE_MS.from) ? loss : undefined;
   }
 

@@ -43,6 +43,7 @@ export class ErrorTable {
   addError(met: MetError, work: Work | undefined, nowMs: number): void {
     if (work === undefined && hasContext()) return this.countFailedWrites([met], nowMs);
     if (work === undefined) this.releaseUnowned(nowMs);
+    else work.hasMetError = true;
     const errors = work === undefined ? this.unowned : (work.errors ??= []);
     if (errors.length >= ERRORS_OF_WORK_MAX || isRepetition(met, errors)) return;
     errors.push(met);
@@ -76,6 +77,12 @@ export class ErrorTable {
   /** The errors of work that has failed are reported with its failure. */
   addFailedWork(work: Work, nowMs: number): void {
     this.takeErrorsOf(work, nowMs);
+    work.hasMetError = true;
+  }
+
+  /** Without a context, only the time says that a send follows an error. */
+  hasJustMetError(nowMs: number): boolean {
+    return nowMs - this.unownedAtMs <= JUST_BEFORE_MS;
   }
 
   /** Nothing between two turns. `show` gives the name under which a route may leave the process. */
@@ -101,6 +108,7 @@ export class ErrorTable {
     this.releaseUnowned(nowMs);
     const own = work.errors ?? [];
     const near = this.unownedAtMs >= work.startedMs ? this.unowned.splice(0) : [];
+    work.hasMetError ||= near.length > 0;
     const errors = [...near, ...own.filter((met) => !isRepetition(met, near))];
     return errors.length === 0 ? undefined : errors;
   }

@@ -1,6 +1,7 @@
 /** Counts what the process takes in, and the Kafka records that it sends for each input. Its memory is bounded. */
 import { FLOW_INPUTS_MAX, FLOW_OUTPUTS_MAX, type FlowInput, type FlowOutput, type TopicFlows } from '@muster/contracts';
 import { hasContext, startingWork } from './context.js';
+import { ErrorTable } from './error-table.js';
 import { shownTopic } from './work-names.js';
 import type { Work } from './work.js';
 
@@ -12,8 +13,13 @@ const COUNTED_MAX = 256;
  * so the send belongs to finished work only if that work began this recently.
  */
 const AFTER_START_MS = 10_000;
-/** Further topics of one request are counted as sent outside of any work. */
+/** Further topics of one request are counted as sent outside of any work, and those of a record as sent without an error. */
 const TOPICS_OF_REQUEST_MAX = 16;
+
+type Input = Record<'n' | 'failed' | 'withError', number> & { readonly topic: string | undefined };
+type Output = Record<'n' | 'afterError', number>;
+
+const isRecordWithError = ({ topic, hasMetError }: Work): boolean => topic !== undefined && hasMetError;
 
 let hasKafkaClient = false;
 
@@ -23,9 +29,9 @@ export const noteKafkaClient = (): void => void (hasKafkaClient = true);
 export class FlowTable {
   /** The one in which the hooks of Kafka's producers count. */
   static current: FlowTable | null = null;
-  private readonly inputs = new Map<string, { n: number; readonly topic: string | undefined }>();
+  private readonly inputs = new Map<string, Input>();
   /** By input, and then by topic. */
-  private readonly outputs = new Map<string, Map<string, number>>();
+  private readonly outputs = new Map<string, Map<string, Output>>();
   private readonly sendingInputs = new Set<string>();
   private outputCount = 0;
   private takenAtMs: number;
@@ -38,22 +44,26 @@ export class FlowTable {
   addSent(topic: string, records: number): void {
     const work = startingWork();
     const isOutside = work === undefined || (work.isOver && this.nowMs() - work.startedMs > AFTER_START_MS);
-    if (isOutside) return this.addOutput('', topic, records);
-    if (work.name !== undefined || work.isOver) return this.addOutput(work.name ?? '', topic, records);
-    // A request learns its route when it ends.
+    if (isOutside) return this.addOutput('', topic, records, ErrorTable.current?.hasJustMetError(performance.now()));
+    // A request learns its route only when it ends, and a record's handler may log its error after the send.
+    const waitsForEnd = !work.isOver && (work.name === undefined || work.topic !== undefined);
+    if (!waitsForEnd) return this.addOutput(work.name ?? '', topic, records, isRecordWithError(work));
     const sent = (work.sent ??= new Map<string, number>());
     if (sent.size < TOPICS_OF_REQUEST_MAX || sent.has(topic)) sent.set(topic, (sent.get(topic) ?? 0) + records);
-    else this.addOutput('', topic, records);
+    else this.addOutput(work.name ?? '', topic, records);
   }
 
   addWork(name: string, work: Work, hasEndedWell: boolean): void {
     if (!hasKafkaClient) return;
-    for (const [topic, records] of work.sent ?? []) this.addOutput(name, topic, records);
+    const hasError = isRecordWithError(work);
+    for (const [topic, records] of work.sent ?? []) this.addOutput(name, topic, records, hasError);
     work.sent = undefined;
-    if (!hasEndedWell) return;
-    const input = this.inputs.get(name);
-    if (input !== undefined) input.n += work.records;
-    else if (this.inputs.size < COUNTED_MAX) this.inputs.set(name, { n: work.records, topic: work.topic });
+    if (!hasEndedWell && work.topic === undefined) return;
+    let input = this.inputs.get(name);
+    if (input === undefined && this.inputs.size >= COUNTED_MAX) return;
+    if (input === undefined) this.inputs.set(name, (input = { n: 0, failed: 0, withError: 0, topic: work.topic }));
+    input[hasEndedWell ? 'n' : 'failed'] += work.records;
+    if (hasError) input.withError += work.records;
   }
 
   /** Nothing between two turns. `show` gives the name under which a route may leave the process. */
@@ -79,12 +89,15 @@ export class FlowTable {
     };
   }
 
-  private addOutput(input: string, topic: string, records: number): void {
+  private addOutput(input: string, topic: string, records: number, isAfterError = false): void {
     let byTopic = this.outputs.get(input);
     const counted = byTopic?.get(topic);
     if (counted === undefined && ++this.outputCount > COUNTED_MAX) return;
-    if (byTopic === undefined) this.outputs.set(input, (byTopic = new Map<string, number>()));
-    byTopic.set(topic, (counted ?? 0) + records);
+    if (byTopic === undefined) this.outputs.set(input, (byTopic = new Map<string, Output>()));
+    const output = counted ?? { n: 0, afterError: 0 };
+    output.n += records;
+    if (isAfterError) output.afterError += records;
+    if (counted === undefined) byTopic.set(topic, output);
     if (counted === undefined && this.sendingInputs.size < COUNTED_MAX) this.sendingInputs.add(input);
   }
 
@@ -93,14 +106,25 @@ export class FlowTable {
     return [...this.inputs]
       .sort(([nameA, a], [nameB, b]) => sends(nameB) - sends(nameA) || b.n - a.n)
       .slice(0, FLOW_INPUTS_MAX)
-      .map(([name, { n, topic }]) => ({ of: show(name), ...(topic && { topic: shownTopic(topic) }), n }));
+      .map(([name, { n, failed, withError, topic }]) => ({
+        of: show(name),
+        ...(topic && { topic: shownTopic(topic) }),
+        n,
+        ...(failed > 0 && { failed }),
+        ...(withError > 0 && { withError }),
+      }));
   }
 
   private listOutputs(show: (route: string) => string): FlowOutput[] {
     return [...this.outputs]
       .flatMap(([input, byTopic]) => {
         const owner = hasContext() ? { of: input && show(input) } : {};
-        return Array.from(byTopic, ([topic, n]) => ({ topic: shownTopic(topic), ...owner, n }));
+        return Array.from(byTopic, ([topic, { n, afterError }]) => ({
+          topic: shownTopic(topic),
+          ...owner,
+          n,
+          ...(afterError > 0 && { afterError }),
+        }));
       })
       .filter(({ topic }) => topic !== '')
       .sort((a, b) => b.n - a.n);

@@ -124,8 +124,8 @@ export class RouteTable {
     work.name = name;
     route.durations.addWork(work, nowMs, false);
     route.durations.statuses.add(status);
-    FlowTable.current?.addWork(name, work, status < 400);
     this.errors.addWork(route.errors, work, status, nowMs);
+    FlowTable.current?.addWork(name, work, status < 400);
     route.newestMs = Math.max(route.newestMs, work.startedMs);
     for (const { target, failure, hasRecovered } of work.uses)
       if (failure !== undefined && !hasRecovered) (route.survivedAtMs ??= new WeakMap()).set(target, nowMs);
@@ -137,8 +137,8 @@ export class RouteTable {
     if (failure.class !== 'timeout') work.isTimed = false;
     work.name = name;
     durations.addWork(work, nowMs, true);
-    FlowTable.current?.addWork(name, work, false);
     this.errors.addFailedWork(work, nowMs);
+    FlowTable.current?.addWork(name, work, false);
     const isOptional = (target: Target): boolean => nowMs - (survivedAtMs?.get(target) ?? -Infinity) < OPTIONAL_MS;
     const origin =
       safely(() => blameThrottling(failure.error, nowMs) ?? work.originOf(failure, nowMs, isOptional)) ??

@@ -20,7 +20,7 @@ export class Work {
   /** The Kafka topic that it has read, and how many records of it. */
   topic: string | undefined;
   records = 1;
-  /** The records that it has sent to each topic, while it has no name. */
+  /** The records that it has sent to each topic, if they are counted only at its end. */
   sent: Map<string, number> | undefined;
   /** For how long the event loop has run its own code. */
   selfMs = 0;
@@ -33,6 +33,8 @@ export class Work {
   isWarning = false;
   /** The first errors that it has met. */
   errors: MetError[] | undefined;
+  /** It has met an error or has failed. This outlasts its end, because a filter may then still send. */
+  hasMetError = false;
   /** The database to which it has last written. */
   writesTo: string | undefined;
 

@@ -6,7 +6,7 @@
  * calls do harm, and which failing work is still unexplained.
  */
 import { explainByCalls } from '../by-calls.js';
-import { explainCaughtErrors, explainDryTopics } from '../by-hidden.js';
+import { explainCaughtErrors, explainDeadLetters, explainDryTopics } from '../by-hidden.js';
 import { explainAbsentTraffic, explainRejections, explainRises } from '../by-outcomes.js';
 import { explainMissingReplies, explainStuckGroups, explainUnfedGroups } from '../by-topics.js';
 import type { Phase } from '../graph.js';
@@ -17,8 +17,9 @@ export const FAILING_WORK: Phase = [
   explainRejections,
   explainRises,
   explainAbsentTraffic,
-  // Dry topics must come after caught errors, because they use the links of those errors.
+  // Dead letters and dry topics must come after caught errors, because they use the links of those errors.
   explainCaughtErrors,
+  explainDeadLetters,
   explainDryTopics,
   explainMissingReplies,
   // Stuck groups must come after `explainByCalls`, because they use its links from message handlers to calls.

@@ -1,0 +1,51 @@
+/** Words the records that a handler passes on to another topic after an error. */
+import { asSentence, formatCount, formatNames, formatNumber, formatSeconds, formatShare, plain } from '@muster/explain';
+import { formatFailure, formatWork } from '@muster/reports';
+import { type DeadLettersSymptom, filterByKind } from '../symptoms/symptom.js';
+import { findRolloutAtOnset } from '../topology/rollouts.js';
+import { formatChangesAtOnset } from './at-onset.js';
+import { describeSenders, formatCountedError } from './of-hidden.js';
+import { formatUsualShare } from './of-outcomes.js';
+import { joinSentences } from './phrases.js';
+import { mentionRollout } from './rollouts.js';
+import type { Wording } from './words.js';
+
+export const formatDeadLettersTitle = ({ service, loss }: DeadLettersSymptom): string =>
+  plain(`${service.name} is failing on records of ${loss.from}, and passing them to ${loss.to}`);
+
+function formatReaders({ loss: { to }, readers, isRetried }: DeadLettersSymptom): string {
+  if (readers.length === 0) return `Muster sees no member read ${to}.`;
+  const names = formatNames(readers.map(({ name }) => name));
+  return isRetried
+    ? `In ${names}, the handler of ${to} is not failing.`
+    : `In ${names}, the handler of ${to} meets errors too.`;
+}
+
+export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptoms }, context) => {
+  const { facts, incident } = context;
+  const [leading, ...others] = symptoms as [DeadLettersSymptom, ...DeadLettersSymptom[]];
+  const { handler, from, to, error, count, passedOn, countedMs, usualShare } = leading.loss;
+  const thrown = filterByKind('work', incident.symptoms).find((work) => work.key === key && work.route === handler);
+  const errorText = error ? formatCountedError(error) : thrown && formatFailure(thrown.failures);
+  const place = error?.at ?? thrown?.failures.at;
+  const counts = `${formatNumber(passedOn)} of ${formatCount(count, 'record')}`;
+  const usual = formatUsualShare({ usualShare: usualShare ?? 0, isFromStart: usualShare === undefined });
+  const senders = describeSenders(from, service, context);
+  const ofHandler = {
+    title: formatDeadLettersTitle(leading),
+    reason: plain(
+      joinSentences(
+        `In the last ${formatSeconds(countedMs)}, ${formatWork(handler)} met an error in ${counts}, and sent them to ${to}: ${formatShare(passedOn / count)}, ${usual}.`,
+        errorText !== undefined && asSentence(`most frequent error: ${errorText}`),
+        formatReaders(leading),
+        others.length > 0 && `The same happens to records of ${formatNames(others.map(({ loss }) => loss.from))}.`,
+      ),
+    ),
+    advice: plain(
+      `Compare a recent record in ${to} with what ${service.name} expects${place ? ` at ${place}` : ''}, and fix the handler or the sender.${leading.isRetried ? '' : ` Then replay the records in ${to}.`}`,
+    ),
+  };
+  const words = mentionRollout(ofHandler, findRolloutAtOnset(service.name, service.expected, [leading], facts));
+  const atOnset = joinSentences(...senders.releases, formatChangesAtOnset(service, leading.sinceUnixMs, context));
+  return { ...words, reason: joinSentences(words.reason, plain(atOnset)), timeline: senders.timeline };
+};
