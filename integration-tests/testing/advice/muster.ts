@@ -1,11 +1,11 @@
-import { formatForgetCommand, formatRemovePeerCommand, formatWhyCommand } from '@muster/reports';
+import { formatForgetCommand, formatRemovePeerCommand, formatResolveCommand, formatWhyCommand } from '@muster/reports';
 import { CoordinatorGroup, programOf, SECRET } from '@muster/test-cluster';
 import { eventually } from '@muster/testing';
 import { pasteIntoShell, stopAfterTest, type Suite } from './suite.js';
 
 export const MUSTER: Suite = {
-  title: 'muster explains a member, and removes and forgets a lost one',
-  commands: ['muster-why', 'muster-forget', 'muster-remove-peer'],
+  title: 'muster explains a member, resolves a crash at start, and removes and forgets a lost one',
+  commands: ['muster-why', 'muster-forget', 'muster-resolve', 'muster-remove-peer'],
   async run(copy) {
     const group = stopAfterTest(await CoordinatorGroup.start({ count: 3, isApart: false }));
     const leader = await group.leader(60_000);
@@ -19,6 +19,16 @@ export const MUSTER: Suite = {
       'the member is explained',
       () => run(why),
       (output) => output.includes('HEALTHY'),
+      60_000,
+    );
+    const crash = { nodeId: 'tax-1', service: 'tax', incarnation: 1, isAtStart: true, cause: 'exit', code: 1 };
+    const headers = { 'content-type': 'application/json', authorization: `Bearer ${SECRET}` };
+    await fetch(`${leader.url}/cluster/exits`, { method: 'POST', headers, body: JSON.stringify(crash) });
+    const [resolve] = copy(formatResolveCommand('service/tax'));
+    await eventually(
+      'the crash is resolved',
+      () => run(`${resolve} 2>&1 || true`),
+      (output) => output.includes('is resolved'),
       60_000,
     );
     lost.kill();

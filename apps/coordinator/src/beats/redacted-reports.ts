@@ -1,6 +1,6 @@
 /** Agents of release 1.1.0 let private values through in errors, so a coordinator redacts what it receives. */
 import { redactStored } from '@muster/base';
-import type { Beat, ExitReport, Failures } from '@muster/contracts';
+import type { Beat, Ending, Failures } from '@muster/contracts';
 
 /** The limit in `failuresSchema`. */
 const ERROR_LENGTH_MAX = 256;
@@ -28,7 +28,7 @@ export function redactedBeat(beat: Beat): Beat {
   };
 }
 
-export const redactedExit = (report: ExitReport): ExitReport => ({
+export const redactedExit = <T extends Ending>(report: T): T => ({
   ...report,
   ...(report.error !== undefined && { error: redactStored(report.error) }),
   ...(report.stderr !== undefined && { stderr: redactStored(report.stderr) }),

@@ -31,6 +31,10 @@ export class ProblemTracker {
     return { ...state, open: state.open.map(shown), closed: state.closed.map(shown) };
   }
 
+  get stored(): ProblemState {
+    return this.options.store.state;
+  }
+
   write(edits: readonly ProblemEdit[]): Promise<boolean> {
     return this.options.store.write(edits);
   }
@@ -47,13 +51,13 @@ export class ProblemTracker {
     this.isWriting = false;
   }
 
-  /** Like `write`, but fails while `take` writes, because that changes silences too. Logs `note` on success. */
-  async writeSilence(edits: readonly ProblemEdit[], note: object): Promise<boolean> {
+  /** Like `write`, but fails while `take` writes, because that changes the same records. Logs `text` on success. */
+  async writeOrder(edits: readonly ProblemEdit[], note: object, text: string): Promise<boolean> {
     if (this.isWriting) return false;
     this.isWriting = true;
     const isWritten = await this.write(edits);
     this.isWriting = false;
-    if (isWritten) this.options.logger.info(note, 'an operator has changed a silence');
+    if (isWritten) this.options.logger.info(note, text);
     return isWritten;
   }
 

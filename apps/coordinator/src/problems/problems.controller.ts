@@ -1,9 +1,10 @@
-/** Operator routes that silence a problem, erase its texts or send a test notification. Any coordinator accepts them. */
+/** Operator routes that silence or resolve a problem, erase its texts or send a test notification. Any coordinator accepts them. */
 import { TIMERS, type Timers } from '@muster/base';
 import {
   type ActionAuthor,
   ApiEraseTexts,
   ApiMute,
+  ApiResolve,
   ApiSilence,
   ApiUnsilence,
   authorName,
@@ -12,13 +13,27 @@ import {
   Incoming,
   parseEraseTextsRequest,
   parseMuteRequest,
+  parseResolveRequest,
   parseSilenceRequest,
   parseUnsilenceRequest,
   parseTestNotificationRequest,
   actionReason,
 } from '@muster/cluster-api';
-import type { EraseTextsResult, MuteResult, SilenceResult, TestNotificationResult } from '@muster/contracts';
-import { beginSilence, changeMute, endSilence, type ProblemState, type Silencing } from '@muster/problems';
+import type {
+  EraseTextsResult,
+  MuteResult,
+  ResolveResult,
+  SilenceResult,
+  TestNotificationResult,
+} from '@muster/contracts';
+import {
+  beginSilence,
+  changeMute,
+  endSilence,
+  type ProblemState,
+  resolveProblem,
+  type Silencing,
+} from '@muster/problems';
 import { Access, Allow, AppError, SMALL_BODY_BYTES, speaksFor } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
@@ -33,6 +48,9 @@ const REMAINS = [
   'Names of services, queues, jobs and hosts stay in problems. /metrics keeps them and those of routes until each coordinator restarts, and Prometheus for its retention.',
   'Backups of data folders, and notifications that were sent, are unchanged. Delete them where they are.',
 ];
+
+const RESOLVED = 'an operator has resolved a problem';
+const SILENCED = 'an operator has changed a silence';
 
 const REFUSALS = {
   invalid: { code: 'ORDER_INVALID', statusCode: 400 },
@@ -79,6 +97,24 @@ export class ProblemsController {
     const by = authorName(claimed, this.authorOf(request));
     const end = (state: ProblemState): Silencing => endSilence(state, id, this.clock.nowUnixMs());
     return this.atLeader.perform(request, () => this.setSilence(end, { action: 'end', by, reason }));
+  }
+
+  @Post('problems/resolve')
+  @Allow('operator-or-gateway', SMALL_BODY_BYTES)
+  @HttpCode(200)
+  @ApiResolve()
+  resolve(@Incoming() request: ClusterRequest): Promise<ResolveResult> {
+    const { key, ...given } = parseResolveRequest(request.body);
+    const reason = actionReason('resolve', given, this.authorOf(request));
+    return this.atLeader.perform(request, async () => {
+      if (!this.watch.leads) throw new NotNow('this coordinator has not caught up with the log yet');
+      const { agreed } = this.watch;
+      const outcome = resolveProblem(agreed.stored, key, this.clock.nowUnixMs());
+      if ('refusal' in outcome) throw new AppError('CONFLICT', outcome.refusal, { statusCode: 409 });
+      const note = { problem: key, reason };
+      if (outcome.edits.length === 0 || (await agreed.writeOrder(outcome.edits, note, RESOLVED))) return { key };
+      throw new NotNow('the resolution was not agreed on');
+    });
   }
 
   @Post('problems/erase-texts')
@@ -136,7 +172,8 @@ export class ProblemsController {
       throw new AppError(code, outcome.message, { statusCode });
     }
     const { id, kind, key, hosts } = outcome.result.silence;
-    if (await agreed.writeSilence(outcome.edits, { ...note, id, kind, problem: key, hosts })) return outcome.result;
+    if (await agreed.writeOrder(outcome.edits, { ...note, id, kind, problem: key, hosts }, SILENCED))
+      return outcome.result;
     throw new NotNow('the silence was not agreed on');
   }
 
@@ -147,7 +184,8 @@ export class ProblemsController {
     if ('refused' in outcome) throw refused(outcome.message);
     if (outcome.edits.length === 0) return outcome.result;
     // A mute is idempotent, so a retry is safe.
-    if (await agreed.writeSilence(outcome.edits, { kind: 'mute', problem: key, forMs, reason })) return outcome.result;
+    if (await agreed.writeOrder(outcome.edits, { kind: 'mute', problem: key, forMs, reason }, SILENCED))
+      return outcome.result;
     throw new NotNow('the mute was not agreed on');
   }
 }

@@ -63,6 +63,26 @@ const jobSchema = z.object({
   isMissed: z.boolean(),
   learned: z.object({ stretches: z.array(z.tuple([unixMs, unixMs])), pausesMs: z.array(sum) }).optional(),
 });
+const programSchema = z.object({
+  name,
+  isCertain: z.boolean(),
+  isScheduled: z.boolean(),
+  mainFile: z.string().optional(),
+  wellFromUnixMs: unixMs.optional(),
+  release: z.string().optional(),
+  firstOfRelease: z.array(z.boolean()),
+  failed: z
+    .object({
+      count: sum,
+      firstAtUnixMs: unixMs,
+      atUnixMs: unixMs,
+      nodeId: z.string(),
+      lastWords: z.string(),
+      paging: z.string().optional(),
+    })
+    .optional(),
+  job: jobSchema,
+});
 const lineSchema = z.object({
   service: serviceSchema,
   learnedMs: sum,
@@ -72,6 +92,7 @@ const lineSchema = z.object({
   errors: z.array(errorSeriesSchema).optional(),
   flows: flowsSchema.optional(),
   jobs: z.array(jobSchema).optional(),
+  programs: z.object({ programs: z.array(programSchema), crashedAtStart: name.optional() }).optional(),
 });
 
 const rounded = (_: string, value: unknown): unknown =>

@@ -1,7 +1,7 @@
-/** Takes the last words of processes. Agents send them to every coordinator, as they do heartbeats. */
+/** Takes the last words of processes, and the runs of jobs. Agents send them to every coordinator, as they do heartbeats. */
 import { TIMERS, type Timers } from '@muster/base';
 import { type ClusterRequest, Incoming } from '@muster/cluster-api';
-import { describeIssues, exitReportSchema } from '@muster/contracts';
+import { describeIssues, exitReportSchema, runReportSchema } from '@muster/contracts';
 import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation } from '@nestjs/swagger';
@@ -9,16 +9,16 @@ import { redactedExit } from '../beats/redacted-reports.js';
 import { Detection } from '../detection/detection.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
 
-@Controller('cluster/exits')
+@Controller('cluster')
 export class ExitsController {
   constructor(
     private readonly inputs: ProblemInputs,
     private readonly detection: Detection,
     private readonly access: Access,
-    @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs'>,
+    @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs' | 'nowUnixMs'>,
   ) {}
 
-  @Post()
+  @Post('exits')
   @Allow('agent', SMALL_BODY_BYTES)
   @HttpCode(204)
   @ApiOperation({ operationId: 'reportExit', summary: 'For agents: why a process ends. It changes no status.' })
@@ -29,7 +29,26 @@ export class ExitsController {
     if (error !== undefined)
       throw new AppError('QUERY_INVALID', `the body is no exit report: ${describeIssues(error)}`, { statusCode: 400 });
     this.access.check('agent', headers.authorization, [data]);
-    this.inputs.take({ kind: 'exit', nowMs: this.timers.nowMs(), exit: redactedExit(data) });
+    this.inputs.take({ kind: 'exit', ...this.readClocks(), exit: redactedExit(data) });
     this.detection.exitReported(data);
+  }
+
+  @Post('runs')
+  @Allow('agent', SMALL_BODY_BYTES)
+  @HttpCode(204)
+  @ApiOperation({ operationId: 'reportRun', summary: 'For agents: the run of a program that is meant to end.' })
+  @ApiJsonBody(runReportSchema)
+  @ApiNoContentResponse({ description: 'this coordinator has the report' })
+  reportRun(@Incoming() { body, headers }: ClusterRequest): void {
+    const { data, error } = runReportSchema.safeParse(body);
+    if (error !== undefined)
+      throw new AppError('QUERY_INVALID', `the body is no run report: ${describeIssues(error)}`, { statusCode: 400 });
+    this.access.check('agent', headers.authorization, [data]);
+    const run = { ...data, ending: data.ending && redactedExit(data.ending) };
+    this.inputs.take({ kind: 'run', ...this.readClocks(), run });
+  }
+
+  private readClocks(): Record<'nowMs' | 'nowUnixMs', number> {
+    return { nowMs: this.timers.nowMs(), nowUnixMs: this.timers.nowUnixMs() };
   }
 }

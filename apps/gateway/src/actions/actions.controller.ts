@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
   ApiEraseTexts,
+  ApiResolve,
   ApiMute,
   ApiSilence,
   ApiUnsilence,
@@ -91,6 +92,13 @@ export class ActionsController {
   @Allow('operator', SMALL_BODY_BYTES)
   @ApiUnsilence()
   unsilence(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
+  @Post('problems/resolve')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiResolve()
+  resolve(@Req() request: Request, @Res() reply: Reply): Promise<void> {
     return this.forward(request, reply);
   }
 

@@ -1,4 +1,4 @@
-/** The body of `POST /cluster/exits`: how a process has ended. See `docs/guides/crashes.md`. */
+/** The bodies of `POST /cluster/exits` and `/cluster/runs`: how a process has ended, and how the run of a job goes. */
 import { z } from 'zod';
 import { environmentSchema } from './environment.js';
 import { incarnationSchema, nodeIdSchema, serviceSchema, tagsSchema } from './identity.js';
@@ -26,6 +26,20 @@ export const endingSchema = z.object({
 });
 export type Ending = z.infer<typeof endingSchema>;
 
+/** A process as one run of a program that is meant to end. */
+export const runSchema = z.object({
+  job: z.string().regex(/^[\w.-]{1,63}$/),
+  /** The time since the process started. */
+  ageMs: z.number().min(0),
+  /**
+   * Why it may be a run. It is one for certain if it is `scheduled`, in the pod of a CronJob, or `declared` by a setting.
+   * Any other process has neither listened nor consumed: a `script` shows no sign of a service, a `named` one has
+   * `MUSTER_SERVICE`, and a `server` has loaded a framework or is what `package.json` starts. More may be added.
+   */
+  evidence: z.string().min(1).max(32),
+});
+export type Run = z.infer<typeof runSchema>;
+
 export const exitReportSchema = endingSchema.extend({
   nodeId: nodeIdSchema,
   service: serviceSchema,
@@ -37,5 +51,19 @@ export const exitReportSchema = endingSchema.extend({
   /** The process ended before its first heartbeat. */
   isAtStart: z.boolean(),
   environment: environmentSchema.optional(),
+  /** Only for a process that ended at its start, and may have been a run. Agents up to 1.4 send none. */
+  run: runSchema.optional(),
 });
 export type ExitReport = z.infer<typeof exitReportSchema>;
+
+/** A run reports at its start, every few seconds, and at its end. Each report is complete. */
+export const runReportSchema = exitReportSchema
+  .pick({ nodeId: true, service: true, incarnation: true, version: true, tags: true })
+  .extend({
+    run: runSchema,
+    /** `withdrawn`: the process has turned out to be no run. */
+    state: z.enum(['running', 'ended', 'withdrawn']),
+    /** Only in the state `ended`. It has a `signal` if the process was asked to stop, whatever its exit code is. */
+    ending: endingSchema.optional(),
+  });
+export type RunReport = z.infer<typeof runReportSchema>;

@@ -256,6 +256,12 @@ export const muteResultSchema = z.object({
 });
 export type MuteResult = z.infer<typeof muteResultSchema>;
 
+export const resolveRequestSchema = operatorRequestSchema.extend({ key: problemKeySchema });
+export type ResolveRequest = z.input<typeof resolveRequestSchema>;
+
+export const resolveResultSchema = z.object({ key: z.string() });
+export type ResolveResult = z.infer<typeof resolveResultSchema>;
+
 export const eraseTextsRequestSchema = operatorRequestSchema.extend({
   /** Null: every problem. */
   key: problemKeySchema.nullable(),

@@ -41,3 +41,4 @@ export { beginSilence, endSilence, listedSilences, type Silencing } from './sile
 export { changeMute } from './silences/mutes.js';
 export { problemHistory } from './state/past-problems.js';
 export { aliasesOf } from './topology/identities.js';
+export { resolveProblem } from './state/resolution.js';

@@ -14,6 +14,8 @@ interface Series extends Omit<Crashes, 'firstAgoMs' | 'lastAgoMs'> {
   readonly firstAtMs: number;
   readonly lastAtMs: number;
   readonly start: Start | undefined;
+  /** This is the job of which the process may have been a run. */
+  readonly job: string | undefined;
 }
 
 interface CrashDetails {
@@ -53,6 +55,7 @@ export class CrashSeries {
       version,
       tags: readExitTags(report),
       start,
+      job: report.run?.job,
       isDeliberate: isDeliberateExit(report),
       class: report.class,
       via: report.via,
@@ -76,6 +79,13 @@ export class CrashSeries {
     else this.seriesByNode.delete(key);
   }
 
+  /** Ends the startup crashes of a program that has since had a good run, on whatever node. */
+  endCrashesOfJob(service: string, job: string): void {
+    for (const [key, series] of this.seriesByNode) {
+      if (series.service === service && series.job === job) this.seriesByNode.delete(key);
+    }
+  }
+
   expire(nowMs: number): void {
     for (const [key, { lastAtMs }] of this.seriesByNode) {
       if (this.seriesByNode.size <= SERIES_MAX && nowMs - lastAtMs < CRASH_SERIES_GAP_MS) return;
@@ -85,7 +95,7 @@ export class CrashSeries {
 
   list(nowMs: number): Crashes[] {
     return Array.from(this.seriesByNode.values(), (series) => {
-      const { firstAtMs, lastAtMs, start: _, ...crashes } = series;
+      const { firstAtMs, lastAtMs, start: _start, job: _job, ...crashes } = series;
       return { ...crashes, firstAgoMs: nowMs - firstAtMs, lastAgoMs: nowMs - lastAtMs };
     });
   }

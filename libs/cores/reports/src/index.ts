@@ -32,6 +32,7 @@ export { type CaughtError, isUnplanned, rankError } from './caught-errors/servic
 export { findTopicOfInput } from './flows/period.js';
 export type { DryTopic } from './flows/topic-flow.js';
 export type { MissedJob } from './jobs/job.js';
+export type { FailedProgram } from './jobs/program.js';
 export { isOtherRelease, identifyTrack } from './releases.js';
 export { isOfRollout, type Rollout } from './rollouts.js';
 export { listSubscribedDestinations } from './destinations.js';
@@ -58,6 +59,7 @@ export {
   formatDescribeTopicCommand,
   formatDnsPodsCommand,
   formatForgetCommand,
+  formatResolveCommand,
   formatLeaderlessCommand,
   formatLookupCommand,
   formatRemovePeerCommand,

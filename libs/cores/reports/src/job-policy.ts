@@ -51,3 +51,26 @@ export const JOB_CALENDAR = {
 };
 /** This share of its runs must fit a schedule. The rest may have been started by hand, or lost in an outage. */
 export const JOB_FITTING_SHARE = 0.75;
+
+// The following numbers are about programs that are meant to end.
+
+/** A run reports every 5 s from a thread of its own. After this long without a report, it counts as killed. */
+export const RUN_SILENT_MS = 25_000;
+/**
+ * A single failed run waits `beginsMs` for a retry, which Kubernetes starts after 10 s. If one has begun by then, the
+ * failure waits for its result, until `endsMs` have passed.
+ */
+export const RUN_RETRY = { beginsMs: 20_000, endsMs: 15 * MINUTE_MS };
+/**
+ * A failure can open a problem for this long. After that only the stored problem stands for it, so that a coordinator
+ * that has missed the next good run does not page for an old failure when it becomes the leader.
+ */
+export const RUN_FAILURE_KEPT_MS = 30 * MINUTE_MS;
+/** For the same reason, the missed run of a program can open a problem only for this long after it was due. */
+export const RUN_MISS_OPENS_MS = JOB_LATE.learned.mostMs + RUN_FAILURE_KEPT_MS;
+/** A retry may seem to start this much before the failure that it follows, because reports take time to arrive. */
+export const RUN_CLOCK_SLACK_MS = 500;
+/** Nothing tells a removed program from one that is no longer started, so its miss ends after this time. */
+export const PROGRAM_MISSED_MS = 8 * DAY_MS;
+/** A program runs with deployments, and not by a schedule, if `share` of its last `count` runs had a new release. */
+export const RELEASE_RUNS = { count: 8, share: 0.5 };

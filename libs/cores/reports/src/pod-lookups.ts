@@ -55,7 +55,7 @@ const TEARDOWN_MS = 3000;
 const POD_NAME = /^[a-z\d](?:[a-z\d.-]{0,251}[a-z\d])?$/;
 
 /** Extracts the start time of a process from its incarnation number, whose format ADR 004 describes. */
-const readBootUnixMs = (incarnation: number): number => Math.floor(incarnation / 1024);
+export const readBootUnixMs = (incarnation: number): number => Math.floor(incarnation / 1024);
 
 export class PodLookups {
   private lookups = new Map<PodProcess, PodLookup>();

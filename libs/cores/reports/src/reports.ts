@@ -3,12 +3,13 @@
  * coordinator, passes them to the parts that learn from them, and gives rules a view of the result. It does not judge
  * whether a member is alive. The caller supplies the monotonic time.
  */
-import type { Beat, ExitReport } from '@muster/contracts';
+import type { Beat, ExitReport, RunReport } from '@muster/contracts';
 import { withLastWords } from '@muster/explain';
 import type { Command, SingleCommand } from '@muster/membership';
 import { Baselines } from './baselines/baselines.js';
 import { CrashSeries } from './crash-series.js';
 import { Deployments } from './deployments.js';
+import { isGoodRun } from './jobs/program.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
 import { LOOP_FROM } from './policy.js';
@@ -28,11 +29,14 @@ export interface PodReport extends Process {
   readonly facts: PodFacts;
 }
 
+const JUDGE_PROGRAMS_EVERY_MS = 1000;
+
 export class Reports {
   readonly baselines = new Baselines();
   private readonly receivedByNode = new Map<string, Received>();
   private readonly crashes = new CrashSeries();
   private readonly deploymentsByService = new Map<string, Deployments>();
+  private programsJudgedAtUnixMs = -Infinity;
 
   /** `nowUnixMs` is needed only for a heartbeat of a service with scheduled jobs. */
   takeBeat(beat: Beat, nowMs: number, nowUnixMs?: number): void {
@@ -50,12 +54,25 @@ export class Reports {
     if (!isBlocked && beat.results !== undefined) received.deployments.recentChanges.take(beat.results, nowMs);
     updateState(received, beat, nowMs);
     this.baselines.take(beat, nowMs - received.firstAtMs, nowMs);
-    if (nowUnixMs !== undefined) this.baselines.takeJobs(beat, nowUnixMs);
+    if (nowUnixMs !== undefined) {
+      this.baselines.takeJobs(beat, nowUnixMs);
+      this.judgePrograms(nowUnixMs);
+    }
     updateRecentWork(received, beat, nowMs);
     if (!isBlocked) updateFigures(received, beat, nowMs);
   }
 
-  takeExit(report: ExitReport, nowMs: number): void {
+  /** `nowUnixMs` is needed only for a process that may have been the run of a job. */
+  takeExit(report: ExitReport, nowMs: number, nowUnixMs?: number): void {
+    if (report.isAtStart && nowUnixMs !== undefined) {
+      const { service, run } = report;
+      const programs = this.baselines.touchPrograms(service, nowMs);
+      if (run !== undefined && programs.isRun(report, this.listMainFiles(service)))
+        return this.takeRun({ ...report, run, state: 'ended', ending: report }, nowMs, nowUnixMs);
+      // The process may have reported as a run before it showed signs of a server.
+      if (run !== undefined) programs.take({ ...report, run, state: 'withdrawn' }, nowMs, nowUnixMs);
+      programs.noteCrashAtStart(report);
+    }
     const lastWords = formatEnding(report);
     const received = this.findReceived(report);
     if (received !== undefined) received.lastWords = lastWords;
@@ -69,6 +86,18 @@ export class Reports {
     if (isOwnCrashLoop) this.deploymentsByService.get(report.service)?.rejectRelease(readExitTags(report));
   }
 
+  takeRun(report: RunReport, nowMs: number, nowUnixMs: number): void {
+    this.baselines.touchPrograms(report.service, nowMs).take(report, nowMs, nowUnixMs);
+    if (isGoodRun(report)) this.crashes.endCrashesOfJob(report.service, report.run.job);
+  }
+
+  /** Lets time pass for the programs that are meant to end. Every heartbeat does that, so that followers judge too. */
+  judgePrograms(nowUnixMs: number): void {
+    if (Math.abs(nowUnixMs - this.programsJudgedAtUnixMs) < JUDGE_PROGRAMS_EVERY_MS) return;
+    this.programsJudgedAtUnixMs = nowUnixMs;
+    for (const { programs } of this.baselines.services.values()) programs.judge(nowUnixMs);
+  }
+
   /** Returns the results in the latest heartbeat of a process, or undefined if those results are stale. */
   resultsOf(member: Process, nowMs: number): Beat['results'] {
     const received = this.findReceived(member);
@@ -77,8 +106,8 @@ export class Reports {
 
   takePod({ nodeId, incarnation, facts }: PodReport): void {
     const received = this.receivedByNode.get(nodeId);
-    for (const pod of [received?.pod, received?.earlierPod]) {
-      if (pod?.incarnation === incarnation) pod.facts = facts;
+    for (const pod of [received?.pod, received?.earlierPod, ...this.listFailedRunPods()]) {
+      if (pod?.nodeId === nodeId && pod.incarnation === incarnation) pod.facts = facts;
     }
   }
 
@@ -101,7 +130,7 @@ export class Reports {
 
   /** Lists the processes that ran in pods and have ended, so that `PodLookups` can ask Kubernetes why they ended. */
   podEnds(findMember: (nodeId: string) => ProcessStatus | undefined): PodEnd[] {
-    const ends: PodEnd[] = [];
+    const ends: PodEnd[] = this.listFailedRunPods().map((pod) => ({ of: pod, hasLeft: false }));
     for (const { pod, earlierPod, incarnation } of this.receivedByNode.values()) {
       if (earlierPod !== undefined) ends.push({ of: earlierPod, hasLeft: false, successor: incarnation });
       if (pod === undefined) continue;
@@ -164,6 +193,17 @@ export class Reports {
         ? inferLastWords(received, command.failure === 'crashed')
         : isUnnoticedRestart && received.earlierLastWords;
     return lastWords ? { ...command, reason: withLastWords(command.reason, lastWords) } : command;
+  }
+
+  private listFailedRunPods(): PodProcess[] {
+    const all = [...this.baselines.services.values()].flatMap(({ programs }) => programs.all);
+    return all.flatMap(({ failedPod }) => failedPod ?? []);
+  }
+
+  private listMainFiles(service: string): (string | undefined)[] {
+    const ofService = this.deploymentsByService.get(service);
+    const members = [...this.receivedByNode.values()].filter(({ deployments }) => deployments === ofService);
+    return members.map(({ start }) => start.tags['muster-program']);
   }
 
   private findReceived({ nodeId, incarnation }: Process): Received | undefined {

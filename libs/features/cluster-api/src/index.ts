@@ -4,6 +4,7 @@ export {
   holderOf,
   isCarriedOut,
   parseEraseTextsRequest,
+  parseResolveRequest,
   parseTestNotificationRequest,
   parseMuteRequest,
   parseSilenceRequest,
@@ -21,6 +22,7 @@ export { ClusterReads } from './http/cluster-reads.js';
 export { ClusterController } from './http/cluster.controller.js';
 export {
   ApiEraseTexts,
+  ApiResolve,
   ApiMute,
   ApiSilence,
   ApiUnsilence,

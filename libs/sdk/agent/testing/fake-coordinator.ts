@@ -11,6 +11,8 @@ import {
   decodeAgentMessage,
   type ExitReport,
   exitReportSchema,
+  type RunReport,
+  runReportSchema,
   LANE_PATH,
   LANE_PROTOCOL,
 } from '@muster/contracts';
@@ -20,6 +22,7 @@ type Answers = 'well' | 'with-another-protocol' | 'with-a-page' | 'nothing' | 'n
 
 export class FakeCoordinator {
   readonly beats: Beat[] = [];
+  readonly runs: RunReport[] = [];
   readonly exits: ExitReport[] = [];
   readonly hellos: { readonly nodeId: string; readonly incarnation: number }[] = [];
   readonly probed: Extract<AgentMessage, { kind: 'probed' }>[] = [];
@@ -49,6 +52,10 @@ export class FakeCoordinator {
             servedBy: 'fake',
             coordinators: (fake.group ?? [fake]).map(({ url }) => ({ httpUrl: url })),
           }),
+        );
+      if (request.url === '/cluster/runs')
+        return void json(request).then(
+          (body) => fake.runs.push(runReportSchema.parse(body)) && response.writeHead(204).end(),
         );
       if (request.url !== '/cluster/exits') return void response.end('{"hello":1}');
       void json(request).then((body) => fake.exits.push(exitReportSchema.parse(body)) && response.writeHead(204).end());

@@ -1,4 +1,4 @@
-/** Declares `muster problems`, `replay`, `mute`, `unmute`, `erase-texts` and `notify test`. Each is loaded only when it runs. */
+/** Declares `muster problems`, `replay`, `mute`, `unmute`, `resolve`, `erase-texts` and `notify test`. Each is loaded only when it runs. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -104,6 +104,16 @@ function declareActions(program: Command, context: CliContext, done: (code: Exit
       done(await runMute(context, { ...clusterOptionsOf(flags), key, forMs: 0, reason: '' }));
     },
   );
+  withClusterOptions(
+    program
+      .command('resolve')
+      .description('end the problem of a failed or missed run, or of a crash at start')
+      .argument('<key>', 'a key as `problems` shows it, such as job/billing/invoices')
+      .option('--reason <text>', "reason for the coordinator's log", text(256), ''),
+  ).action(async (key: string, flags: ClusterFlags & { readonly reason: string }) => {
+    const { runResolve } = await import('./resolve.js');
+    done(await runResolve(context, { ...clusterOptionsOf(flags), key, reason: flags.reason }));
+  });
   withClusterOptions(
     program
       .command('erase-texts')

@@ -2,7 +2,7 @@
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { jsonIn, messageOf, redactStored } from '@muster/base';
-import { beatSchema, exitReportSchema, recordingPageSchema } from '@muster/contracts';
+import { beatSchema, exitReportSchema, runReportSchema, recordingPageSchema } from '@muster/contracts';
 import { plain } from '@muster/explain';
 import { type Header, type Line, RECORDING_FORMAT, Replay, type ReplayResult } from '@muster/problems';
 import { CliError, EXIT } from '../../exit-codes.js';
@@ -58,6 +58,8 @@ function fieldFaultOf(line: Line): string {
 
 function isValid(line: Line): boolean {
   if (line.kind === 'beat' || line.kind === 'exit') return Number.isFinite(line.nowMs) && fieldFaultOf(line) === '';
+  if (line.kind === 'run')
+    return Number.isFinite(line.nowMs + line.nowUnixMs) && runReportSchema.safeParse(line.run).success;
   if (line.kind === 'tick') return Number.isFinite(line.nowMs) && line.nowUnixMs > 0 && line.nowUnixMs < UNIX_MS_MAX;
   return ['pod', 'forget', 'election', 'dropped', 'end'].includes(line.kind);
 }

@@ -14,6 +14,7 @@ const EXAMPLES = `
 Examples:
   muster run -- npm run start:dev                             a Node program: the agent is loaded into it
   muster run --service web --port 8000 --check /health --tag expose=true -- python3 app.py
+  muster run --job invoices -- python3 invoices.py             a program that is meant to end
   muster run --service postgres --port 5432 --scheme tcp      without a command: watches a port beside it
 
 The program is the command and all processes that it starts. muster run ends with the exit code of the command,
@@ -27,6 +28,21 @@ function tag(given: string, before: Readonly<Record<string, string>> = {}): Reco
   return { ...before, [name]: value };
 }
 
+function jobName(given: string): string {
+  if (/^[\w.-]{1,63}$/.test(given)) return given;
+  throw new InvalidArgumentError('Use up to 63 letters, digits, -, _ and dots.');
+}
+
+/** Resolves with the exit code of the wrapped program, which need not be one of `EXIT`. */
+async function runAsAsked(context: CliContext, flags: PreloadFlags, command: readonly string[]): Promise<number> {
+  const { findJob, runJob } = await import('./run-job.js');
+  const job = flags.preload === true ? undefined : findJob(context, flags);
+  if (job !== undefined) return runJob(context, flags, command, job);
+  return flags.service === undefined || flags.preload === true
+    ? (await import('./run-preloaded.js')).runPreloaded(context, flags, command)
+    : (await import('./run.js')).runProgram(context, flags as RunFlags, command);
+}
+
 export function declareRun(program: Command, context: CliContext, done: (code: ExitCode) => void): void {
   const run = program
     .command('run')
@@ -34,6 +50,7 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
     .usage('[options] [-- command...]')
     .argument('[command...]', 'the program and its arguments, after --')
     .option('--service <name>', 'watch it from outside, as this service: lower-case letters, digits and -')
+    .option('--job <name>', 'it is meant to end: report its run, and join nothing (default: MUSTER_JOB)', jobName)
     .option('--preload', 'load the agent into its Node processes (default without --service)')
     .option('--port <port>', 'where it takes requests (default: it takes none)', count(1, 65_535))
     .addOption(
@@ -67,12 +84,6 @@ export function declareRun(program: Command, context: CliContext, done: (code: E
     .addHelpText('after', EXAMPLES)
     .action(async (command: string[], _: unknown, called: Command) => {
       requireAfterDashes(called, command);
-      const flags = called.optsWithGlobals<PreloadFlags>();
-      const code =
-        flags.service === undefined || flags.preload === true
-          ? await (await import('./run-preloaded.js')).runPreloaded(context, flags, command)
-          : await (await import('./run.js')).runProgram(context, flags as RunFlags, command);
-      // This is the wrapped program's exit code, which need not be one of `EXIT`.
-      done(code as ExitCode);
+      done((await runAsAsked(context, called.optsWithGlobals<PreloadFlags>(), command)) as ExitCode);
     });
 }

@@ -1,8 +1,8 @@
 /** What `muster run` is to do, from its options, the environment and the local cluster. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { AgentOptions } from '@muster/agent';
-import { isSwitchedOff, urlHost } from '@muster/base';
+import { Agent, type AgentOptions } from '@muster/agent';
+import { isSwitchedOff, messageOf, urlHost } from '@muster/base';
 import { ConfigError, coordinatorSource, loadConfig, savedText, sections, variableOf } from '@muster/config';
 import { isCheckUrl } from '@muster/contracts';
 import { bindHostFor, hostTowards, isHost, plainHost } from '@muster/net';
@@ -42,9 +42,34 @@ const CHECK_MS = { least: 100, most: 3_600_000 };
 
 const usage = (message: string): CliError => new CliError(EXIT.usage, message);
 
+/** The options that say who reports, and to whom. */
+export function reporterOf(context: CliContext, flags: Partial<RunFlags> & Pick<RunFlags, 'service'>): AgentOptions {
+  const { env } = context;
+  return {
+    service: flags.service,
+    nodeId: flags.nodeId ?? variableOf(env, 'MUSTER_NODE_ID') ?? undefined,
+    tags: flags.tag,
+    coordinators: coordinatorSource(coordinatorsOf(context, flags)),
+    token: tokenOf(context, flags),
+    tls: tlsOf(context, flags),
+    errorMessages: isSwitchedOff(variableOf(env, 'MUSTER_ERROR_MESSAGES')) ? false : flags.errorMessages,
+    // This process does nothing that could block its loop.
+    worker: false,
+  };
+}
+
+/** The agent checks its options. A fault should show before the program starts, not when it is ready. */
+export function requireValid(options: AgentOptions): void {
+  try {
+    new Agent({ ...options, logger: false, vitalsOf: false }).stop();
+  } catch (error) {
+    throw usage(messageOf(error));
+  }
+}
+
 export async function planOf(context: CliContext, flags: RunFlags): Promise<RunPlan> {
   const { env } = context;
-  const { service, port, scheme, checkInterval = 1000, checkTimeout = 2000, leaveDelay = 500 } = flags;
+  const { port, scheme, checkInterval = 1000, checkTimeout = 2000, leaveDelay = 500 } = flags;
   if ([checkInterval, checkTimeout].some((ms) => ms < CHECK_MS.least || ms > CHECK_MS.most))
     throw usage('--check-interval and --check-timeout must lie between 0.1s and 1h');
   const coordinators = coordinatorsOf(context, flags);
@@ -57,22 +82,14 @@ export async function planOf(context: CliContext, flags: RunFlags): Promise<RunP
   const urls = (flags.check ?? (address === null ? [] : [`tcp://${at}`])).map((given) => checkUrlOf(given, address));
   return {
     agent: {
-      service,
-      nodeId: flags.nodeId ?? variableOf(env, 'MUSTER_NODE_ID') ?? undefined,
+      ...reporterOf(context, flags),
       zone: flags.zone ?? zoneOf(context),
-      tags: flags.tag,
       ...(address !== null && (scheme === 'tcp' ? { rpcUrl: address } : { httpUrl: address })),
       probe: {
         host: bindHostFor(host),
         advertiseHost: host,
         port: probePortOf(context, flags),
       },
-      coordinators: coordinatorSource(coordinators),
-      token: tokenOf(context, flags),
-      tls: tlsOf(context, flags),
-      errorMessages: isSwitchedOff(variableOf(env, 'MUSTER_ERROR_MESSAGES')) ? false : flags.errorMessages,
-      // This process does nothing that could block its loop.
-      worker: false,
     },
     address,
     checks: urls.map((url, index) => ({

@@ -6,7 +6,7 @@ import { CliError, EXIT } from '../../exit-codes.js';
 import { coordinatorsOf, tlsOf } from '../../options/coordinator-connection.js';
 import type { RunFlags } from './plan.js';
 
-export type PreloadFlags = Partial<RunFlags> & { readonly preload?: boolean };
+export type PreloadFlags = Partial<RunFlags> & { readonly preload?: boolean; readonly job?: string };
 
 const usage = (message: string): CliError => new CliError(EXIT.usage, message);
 
@@ -21,6 +21,7 @@ export function preloadEnvironment(context: CliContext, flags: PreloadFlags, opt
     NODE_OPTIONS: `${env['NODE_OPTIONS'] ?? ''} ${option}`.trim(),
     MUSTER_CLUSTER_COORDINATORS: isNamed && coordinatorsOf(context, flags).join(),
     MUSTER_SERVICE: flags.service,
+    MUSTER_JOB: flags.job,
     MUSTER_LISTEN_PORT: flags.port?.toString(),
     MUSTER_NODE_ID: flags.nodeId,
     MUSTER_NODE_ZONE: flags.zone,

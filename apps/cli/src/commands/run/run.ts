@@ -1,7 +1,6 @@
 /** `muster run`: runs any program as a member, or watches a port beside it. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { Agent, countOomKills, preloads } from '@muster/agent';
-import { messageOf } from '@muster/base';
+import { countOomKills, preloads } from '@muster/agent';
 import type { Ending } from '@muster/contracts';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
@@ -10,7 +9,7 @@ import { OTHER_SIGNALS, STOP_SIGNALS, type StopSignal } from '../../process-tree
 import { StderrTail } from '../../process-tree/stderr-tail.js';
 import { type ProgramOptions, WrappedProgram } from '../../process-tree/wrapped-program.js';
 import { endingOf } from './ending.js';
-import { planOf, type RunFlags, type RunPlan } from './plan.js';
+import { planOf, requireValid, type RunFlags, type RunPlan } from './plan.js';
 import { ProgramMember } from './program-member.js';
 import { readProgramSource } from './program-source.js';
 
@@ -26,22 +25,13 @@ export async function runProgram(context: CliContext, flags: RunFlags, command: 
     throw new CliError(EXIT.usage, 'name a program after --, or a --port to watch');
   if (command.length > 0) leaveProcessOne();
   const plan = await planOf(context, flags);
-  requireValid(plan);
+  requireValid(plan.agent);
   const say = (line: string): void => context.terminal.complain(`muster run: ${line}`);
   // A preload in the program's own NODE_OPTIONS would make a second member.
   const env = preloads.passiveIn(context.env);
   return command.length === 0
     ? watch(plan, say, context.stopRequested)
     : wrap(plan, { command, cwd: context.cwd, env, stopTimeoutMs: flags.stopTimeout, say });
-}
-
-/** The agent checks its options. A fault should show before the program starts, not when it is ready. */
-function requireValid({ agent }: RunPlan): void {
-  try {
-    new Agent({ ...agent, logger: false, vitalsOf: false }).stop();
-  } catch (error) {
-    throw new CliError(EXIT.usage, messageOf(error));
-  }
 }
 
 async function watch(plan: RunPlan, say: (line: string) => void, stopRequested: AbortSignal): Promise<number> {

@@ -107,7 +107,8 @@ export function* performanceOf(query: PerformanceQuery, facts: PerformanceFacts)
 }
 
 function listJobs(service: string, { reports }: PerformanceFacts): Pick<Performance, 'jobs'> {
-  const jobs = reports.baselines.get(service)?.jobs.list() ?? [];
+  const baselines = reports.baselines.get(service);
+  const jobs = baselines === undefined ? [] : [...baselines.jobs.list(), ...baselines.programs.list()];
   jobs.sort((a, b) => Number(b.isMissed) - Number(a.isMissed) || a.name.localeCompare(b.name));
   return jobs.length === 0 ? {} : { jobs };
 }

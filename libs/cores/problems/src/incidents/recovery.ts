@@ -11,7 +11,7 @@ import { isHiddenFault } from '../input/fault.js';
 import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys } from '../input/past.js';
 import type { Graph } from '../links/graph.js';
 import { isGroupUnjudged } from '../symptoms/of-consumers.js';
-import { isJobUnjudged } from '../symptoms/of-jobs.js';
+import { isJobUnjudged, isUnmended } from '../symptoms/of-jobs.js';
 import { type CallsSymptom, isSlowness, type Symptom } from '../symptoms/symptom.js';
 import { listRollouts } from '../topology/rollouts.js';
 import type { Context } from '../topology/topology.js';
@@ -127,7 +127,7 @@ function acceptNewLevel({ problem, facts }: Situation): Fate | undefined {
 
 /** A problem stays as it is while Muster lacks the data to tell whether the problem is over. */
 function keepUnjudged(situation: Situation): Fate | undefined {
-  return isUnjudged(situation) ? { kind: 'unknown' } : undefined;
+  return isUnmended(situation.problem, situation) || isUnjudged(situation) ? { kind: 'unknown' } : undefined;
 }
 
 /** A problem stays open while services that it harmed still have symptoms. */
@@ -194,7 +194,7 @@ function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts
 function isUnjudged({ problem, facts, topology }: Situation): boolean {
   const { key, service } = problem;
   if (key.startsWith('group/')) return isGroupUnjudged(key, facts);
-  if (/^(?:job|script)\//.test(key)) return isJobUnjudged(key, facts);
+  if (/^(?:job|script)\//.test(key)) return problem.faultKind !== 'run-failed' && isJobUnjudged(key, facts);
   const { all: members = [], servingCount = 0 } = service === undefined ? {} : topology.getService(service);
   // A process that hangs in its shutdown reports no more failures, although it serves nobody.
   if (servingCount === 0 && members.some(({ status }) => status === 'LEAVING')) return true;

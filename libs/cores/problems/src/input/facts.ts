@@ -42,6 +42,8 @@ export interface Facts {
   readonly members: readonly Watched[];
   /** The figures that members send in their heartbeats. The field is absent outside of a coordinator. */
   readonly reports?: ReportsView;
+  /** Maps a key to the time at which its latest stored problem ended. */
+  readonly endedAtUnixMs?: ReadonlyMap<string, number>;
   readonly brakes: readonly Brake[];
   /** The Kafka consumer groups, or null while the groups are not known. */
   readonly groups: readonly ConsumerGroup[] | null;
@@ -68,6 +70,10 @@ export function getFreshReport(member: Watched, { reports }: Pick<Facts, 'report
   const report = isGone ? undefined : reports?.findReport(member);
   return report?.isStale === false ? report : undefined;
 }
+
+/** True if a problem with that key has ended after that time, so that what happened then has been dealt with. */
+export const isDealtWith = (key: string, atUnixMs: number, { endedAtUnixMs }: Facts): boolean =>
+  atUnixMs <= (endedAtUnixMs?.get(key) ?? -Infinity);
 
 export const buildServiceKey = (name: string): string => `service/${name}`;
 export const buildConsumerGroupKey = ({ group }: ConsumerGroup): string => `group/${group}`;

@@ -108,6 +108,7 @@ const FAULTS = {
   'group-unowned': { repair: 'members' },
   'records-lost': { repair: 'retention' },
   'runs-fail': { repair: 'job' },
+  'run-failed': { repair: 'job', released: 'job' },
   'run-missed': { repair: 'schedule', released: 'job' },
 
   // The following faults are slowdowns, named after where the added time is spent.

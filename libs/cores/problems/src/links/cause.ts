@@ -211,7 +211,7 @@ export type PlainKind =
   | 'absent'
   | 'external';
 /** Lists the kinds of symptoms that belong to no service, and become their own cause if nothing else explains them. */
-export type LoneKind = 'group' | 'job' | 'missed' | 'bus' | 'kafka' | 'backlog';
+export type LoneKind = 'group' | 'job' | 'run' | 'missed' | 'bus' | 'kafka' | 'backlog';
 
 type CauseWithEvidence =
   | ServerCause

@@ -150,6 +150,7 @@ export const CAUSE_TRAITS = {
   unconsumed: { ...USUAL, verdict: { kind: 'too-few', fault: 'unconsumed' } },
   group: USUAL,
   job: USUAL,
+  run: USUAL,
   missed: USUAL,
 
   // These causes limit what Muster itself can observe.

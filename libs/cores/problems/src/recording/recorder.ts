@@ -84,7 +84,7 @@ export class Recorder {
   /** Records one input of `step`. `edits` are the edits that `step` has returned for that input. */
   take(input: Input, edits: readonly ProblemEdit[]): void {
     if ('nowMs' in input) this.advanceTime(input.nowMs);
-    if (input.kind === 'beat' || input.kind === 'exit') return this.takeReport(input);
+    if (input.kind === 'beat' || input.kind === 'exit' || input.kind === 'run') return this.takeReport(input);
     // After an election, the next tick is recorded in full, because another leader may
     // have changed the stored problems.
     if (input.kind === 'election') this.tickEncoder = new TickEncoder(this.redact);
@@ -118,10 +118,13 @@ export class Recorder {
     return later[0]?.id === id + 1 ? later : [];
   }
 
-  private takeReport(input: Extract<Input, { kind: 'beat' | 'exit' }>): void {
+  private takeReport(input: Extract<Input, { kind: 'beat' | 'exit' | 'run' }>): void {
     const { currentSecond } = this;
-    const isLifecycle = input.kind === 'exit' || input.beat.seq === 1 || input.beat.state === 'left';
-    const allowedShare = isLifecycle || reportsTrouble(input.beat) ? 1 : ORDINARY_SHARE;
+    const isLifecycle =
+      input.kind === 'beat'
+        ? input.beat.seq === 1 || input.beat.state === 'left'
+        : input.kind === 'exit' || input.run.state !== 'running';
+    const allowedShare = isLifecycle || (input.kind === 'beat' && reportsTrouble(input.beat)) ? 1 : ORDINARY_SHARE;
     if (currentSecond.length >= allowedShare * this.limits.lengthPerSecond) {
       currentSecond.droppedCount += 1;
       return;

@@ -139,6 +139,8 @@ function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSy
       return assessSlowWork(symptom, facts);
     case 'unused':
       return 'route-unused';
+    case 'run':
+      return 'job-undone';
     case 'missed':
       return 'job-missed';
     case 'caught':

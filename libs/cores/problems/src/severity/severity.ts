@@ -18,8 +18,8 @@ import { presumeHarms, presumeUntriedStillFails } from './presumed-harm.js';
 /** A team sets this tag to `never` or `always`, to override whether harm to its service pages. */
 const PAGING_TAG = 'paging';
 
-export function chooseSeverity({ kind }: Pick<Harm, 'kind'>, service?: Service): Severity {
-  const paging = readNewestTag(service?.all ?? [], PAGING_TAG).toLowerCase();
+export function chooseSeverity({ kind }: Pick<Harm, 'kind'>, service?: Service, ofRun?: string): Severity {
+  const paging = (ofRun?.trim() ?? readNewestTag(service?.all ?? [], PAGING_TAG)).toLowerCase();
   if (paging === 'always') return 'critical';
   if (paging === 'never') return 'warning';
   return isWorseHarm('unobserved', kind) ? 'warning' : 'critical';
@@ -87,8 +87,10 @@ function rateSufferers(causes: readonly Cause[], symptoms: readonly Symptom[], c
   }
   const ratings = new Map<string, Rating>();
   for (const [key, harm] of harms) {
-    const owner = findOwner(key, symptomsByKey.get(key) ?? [], context);
-    ratings.set(key, { harm, severity: chooseSeverity(harm, owner) });
+    const own = symptomsByKey.get(key) ?? [];
+    // A program that is meant to end is no member, so its run carries the tag.
+    const pagingOfRun = own.find((symptom) => symptom.kind === 'run')?.job.paging;
+    ratings.set(key, { harm, severity: chooseSeverity(harm, findOwner(key, own, context), pagingOfRun) });
   }
   return ratings;
 }
@@ -115,6 +117,6 @@ function findOwner(key: string, symptoms: readonly Symptom[], { topology }: Cont
   const group = symptoms.find((symptom) => symptom.kind === 'group')?.group;
   if (group !== undefined) return topology.findConsumer(group);
   const [first] = symptoms;
-  const isOfJob = first?.kind === 'job' || first?.kind === 'missed';
+  const isOfJob = first?.kind === 'job' || first?.kind === 'run' || first?.kind === 'missed';
   return topology.findServiceByKey(key) ?? (isOfJob ? topology.getService(first.job.service) : undefined);
 }

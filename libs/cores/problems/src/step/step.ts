@@ -3,7 +3,7 @@
  *
  * Coordinators, the simulation, tests and replays all run this same loop, so they reach the same verdicts.
  */
-import type { Beat, ExitReport, Problem } from '@muster/contracts';
+import type { Beat, ExitReport, Problem, RunReport } from '@muster/contracts';
 import { type PodReport, Reports, type StoredBaselines } from '@muster/reports';
 import type { Facts } from '../input/facts.js';
 import { rememberClosingWarnings } from '../silences/recurring.js';
@@ -12,6 +12,7 @@ import type { TrackedProblem } from '../state/conditions.js';
 import { buildHistoryEdits } from '../state/past-problems.js';
 import { edited, type ProblemEdit, type ProblemState } from '../state/problem-state.js';
 import { redacted } from '../state/quoted-texts.js';
+import { mapEnds } from '../state/resolution.js';
 import { type Findings, review, type ReviewContext, withPresent } from '../state/review.js';
 import type { Stages } from '../text/explanation.js';
 import { diagnose, NOTHING_CARRIED } from './diagnose.js';
@@ -20,15 +21,16 @@ import { diagnose, NOTHING_CARRIED } from './diagnose.js';
 export interface Tick extends ReviewContext {
   readonly kind: 'tick';
   readonly nowMs: number;
-  readonly facts: Omit<Facts, 'reports' | 'nowUnixMs'>;
+  readonly facts: Omit<Facts, 'reports' | 'nowUnixMs' | 'endedAtUnixMs'>;
   readonly stored: ProblemState;
 }
 
 /** Every input is plain data, so that it can be recorded and replayed. */
 export type Input =
-  /** Recordings up to release 1.4 lack the wall time, which only scheduled jobs need. */
+  /** Recordings up to release 1.4 lack the wall time, which only jobs need. */
   | { readonly kind: 'beat'; readonly nowMs: number; readonly nowUnixMs?: number; readonly beat: Beat }
-  | { readonly kind: 'exit'; readonly nowMs: number; readonly exit: ExitReport }
+  | { readonly kind: 'exit'; readonly nowMs: number; readonly nowUnixMs?: number; readonly exit: ExitReport }
+  | { readonly kind: 'run'; readonly nowMs: number; readonly nowUnixMs: number; readonly run: RunReport }
   | { readonly kind: 'pod'; readonly pod: PodReport }
   /** This input restores the baselines that the coordinator had learned before its restart. */
   | { readonly kind: 'baselines'; readonly nowMs: number; readonly stored: StoredBaselines }
@@ -74,7 +76,10 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
       state.reports.takeBeat(input.beat, input.nowMs, input.nowUnixMs);
       break;
     case 'exit':
-      state.reports.takeExit(input.exit, input.nowMs);
+      state.reports.takeExit(input.exit, input.nowMs, input.nowUnixMs);
+      break;
+    case 'run':
+      state.reports.takeRun(input.run, input.nowMs, input.nowUnixMs);
       break;
     case 'pod':
       state.reports.takePod(input.pod);
@@ -96,7 +101,8 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
 
 function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const { stored, nowUnixMs, nowMs } = tick;
-  const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs) };
+  state.reports.judgePrograms(nowUnixMs);
+  const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs), endedAtUnixMs: mapEnds(stored) };
   const { carried, stages, ...findings } = diagnose(facts, withPresent(stored, state.present).open, state.carried);
   state.carried = carried;
   state.onStages?.(stages);

@@ -1,7 +1,9 @@
-/** Finds jobs and scripts under a lease whose runs keep failing, and scheduled jobs that have missed their time. */
-import type { Facts, Script } from '../input/facts.js';
-import type { Context, Service } from '../topology/topology.js';
-import type { JobSymptom, MissedSymptom } from './symptom.js';
+/** Finds jobs, scripts and programs whose runs fail, and those that have missed their time. */
+import { RUN_MISS_OPENS_MS } from '@muster/reports';
+import { type Facts, isDealtWith, type Script } from '../input/facts.js';
+import type { JudgedProblem } from '../input/past.js';
+import type { Context } from '../topology/topology.js';
+import type { JobSymptom, MissedSymptom, RunSymptom } from './symptom.js';
 
 /**
  * A new leader hears of every job and script within these times. A script reports only when it runs, perhaps weekly.
@@ -22,14 +24,44 @@ export function findJobSymptoms({ facts }: Context): JobSymptom[] {
   });
 }
 
-export function findMissedSymptoms({ name: service }: Service, { facts }: Context): MissedSymptom[] {
-  return (facts.reports?.baselines.get(service)?.jobs.listMissed(facts.nowUnixMs) ?? []).map((missed) => ({
-    kind: 'missed',
-    key: `job/${service}/${missed.name.replace(/^job /, '')}`,
-    job: { ...missed, service },
-    isMaterial: true,
-    sinceUnixMs: Math.round(missed.dueAtUnixMs),
-  }));
+const buildJobKey = (service: string, name: string): string => `job/${service}/${name.replace(/^job /, '')}`;
+
+/** A failure that a retry may still make up for opens no problem, but keeps one open. */
+export function findRunSymptoms({ facts, past }: Context): RunSymptom[] {
+  return [...(facts.reports?.baselines ?? [])].flatMap(([service, { programs }]) =>
+    programs.listFailed(facts.nowUnixMs).flatMap((failed): RunSymptom | [] => {
+      const key = buildJobKey(service, failed.name);
+      const isReported = past.findProblem(key)?.faultKind === 'run-failed';
+      if (isDealtWith(key, failed.atUnixMs, facts) || (failed.awaitsRetry && !isReported)) return [];
+      const sinceUnixMs = Math.round(failed.firstAtUnixMs);
+      return { kind: 'run', key, job: { ...failed, service }, isMaterial: true, sinceUnixMs };
+    }),
+  );
+}
+
+export function findMissedSymptoms({ facts, past }: Context): MissedSymptom[] {
+  const { nowUnixMs, reports } = facts;
+  return [...(reports?.baselines ?? [])].flatMap(([service, { jobs, programs }]) =>
+    [...jobs.listMissed(nowUnixMs), ...programs.listMissed(nowUnixMs)].flatMap((missed): MissedSymptom | [] => {
+      const key = buildJobKey(service, missed.name);
+      const isOld = missed.isProgram === true && missed.sinceMs > RUN_MISS_OPENS_MS && !past.open.has(key);
+      if (isOld || isDealtWith(key, missed.dueAtUnixMs, facts)) return [];
+      const sinceUnixMs = Math.round(missed.dueAtUnixMs);
+      return { kind: 'missed', key, job: { ...missed, service }, isMaterial: true, sinceUnixMs };
+    }),
+  );
+}
+
+/**
+ * True if a failed run, or a crash at start, has been followed by no good run and by no member that serves. This rests
+ * on the stored problem, so it also holds for a leader that has never heard of the failure.
+ */
+export function isUnmended({ key, service = '', faultKind, openedAtUnixMs }: JudgedProblem, context: Context): boolean {
+  const programs = context.facts.reports?.baselines.get(service)?.programs;
+  if (faultKind === 'run-failed')
+    return programs?.isMended(key.slice(key.lastIndexOf('/') + 1), openedAtUnixMs) !== true;
+  if (faultKind !== 'start' || context.topology.getService(service).servingCount > 0) return false;
+  return programs?.isStartMended(openedAtUnixMs) !== true;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Finds members that are lost, unhealthy or too few, versions that fail, and processes that crash or near a limit. */
 import { roleOf } from '@muster/membership';
 import { type Crashes, isOfRollout, LOOP_FROM, LOOP_OVER_AFTER, NEAR_MS, QUICK_RETURN_MS } from '@muster/reports';
-import { type Facts, findLatest, convertToUnixMs, getFreshReport, type Watched } from '../input/facts.js';
+import { type Facts, findLatest, convertToUnixMs, getFreshReport, isDealtWith, type Watched } from '../input/facts.js';
 import { isBack, isScoredForFailures, readLastWords, readLossKind } from '../input/prose.js';
 import { isExcused } from '../topology/members.js';
 import { listRollouts } from '../topology/rollouts.js';
@@ -126,7 +126,8 @@ export function findCrashSymptoms({ facts, topology }: Context): CrashSymptom[] 
     const { lastAgoMs, gapMs, isAtStart, count, firstAgoMs } = crash;
     const loopOverAfterMs = Math.max(LOOP_OVER_AFTER.leastMs, LOOP_OVER_AFTER.timesGap * gapMs);
     const isOngoing = service.servingCount === 0 || lastAgoMs < loopOverAfterMs;
-    const isMaterial = isOngoing && (isAtStart || count >= LOOP_FROM);
+    const isResolved = isAtStart && isDealtWith(service.key, convertToUnixMs(lastAgoMs, facts), facts);
+    const isMaterial = isOngoing && !isResolved && (isAtStart || count >= LOOP_FROM);
     return {
       kind: 'crash',
       key: service.key,

@@ -6,6 +6,7 @@ import type {
   Crashes,
   DeadLetterLoss,
   DryTopic,
+  FailedProgram,
   Loss,
   MissedJob,
   LostTraffic,
@@ -279,6 +280,12 @@ export interface JobSymptom extends Base {
   readonly job: (Job | Script) & { readonly failure: NonNullable<Job['failure']> };
 }
 
+/** The latest run of a program that is meant to end has failed. */
+export interface RunSymptom extends Base {
+  readonly kind: 'run';
+  readonly job: FailedProgram & { readonly service: string };
+}
+
 /** A scheduled job has missed its time. It has a key of its own, because it may stay so while other trouble comes and goes. */
 export interface MissedSymptom extends Base {
   readonly kind: 'missed';
@@ -316,6 +323,7 @@ export type Symptom =
   | SlowSymptom
   | GroupSymptom
   | JobSymptom
+  | RunSymptom
   | MissedSymptom
   | OwnSymptom;
 

@@ -6,7 +6,7 @@ import { findCallSymptoms, findClientSymptoms } from './of-calls.js';
 import { findGroupSymptoms, findUnconsumedSymptoms } from './of-consumers.js';
 import { findExternalSymptoms } from './of-external-hosts.js';
 import { findCaughtSymptoms } from './of-hidden.js';
-import { findJobSymptoms, findMissedSymptoms } from './of-jobs.js';
+import { findJobSymptoms, findMissedSymptoms, findRunSymptoms } from './of-jobs.js';
 import {
   findAbsenceSymptoms,
   findDeadLetterSymptoms,
@@ -37,7 +37,6 @@ const SERVICE_FINDERS: readonly ((service: Service, context: Context) => readonl
   findCaughtSymptoms,
   findDrySymptoms,
   findDeadLetterSymptoms,
-  findMissedSymptoms,
 ];
 
 export function findSymptoms(context: Context): Symptom[] {
@@ -53,6 +52,8 @@ export function findSymptoms(context: Context): Symptom[] {
     ...callSymptoms,
     ...findExternalSymptoms(filterByKind('calls', callSymptoms), context),
     ...findJobSymptoms(context),
+    ...findRunSymptoms(context),
+    ...findMissedSymptoms(context),
     ...findMusterSymptoms(context),
   ];
 }

@@ -180,6 +180,8 @@ function formatSymptom(symptom: Symptom): string {
       return symptom.condition;
     case 'missed':
       return `${symptom.job.name} is ${formatSeconds(symptom.job.sinceMs)} late`;
+    case 'run':
+      return formatCount(symptom.job.count, 'failed run');
     case 'job':
       return `${formatCount(symptom.job.failure.count, 'failed run')}`;
     case 'bus':

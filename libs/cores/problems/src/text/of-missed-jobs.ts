@@ -1,6 +1,6 @@
 /** Words a scheduled job that has missed its time. */
 import { TimeZone } from '@muster/explain';
-import { formatWork } from '@muster/reports';
+import { formatResolveCommand, formatWork } from '@muster/reports';
 import type { MissedSymptom } from '../symptoms/symptom.js';
 import type { Wording } from './words.js';
 
@@ -8,13 +8,15 @@ import type { Wording } from './words.js';
 const formatMoment = (unixMs: number): string =>
   `${TimeZone.find('UTC')?.formatMoment(1000 * Math.round(unixMs / 1000))} UTC`;
 
-export const wordMissedJob: Wording<'missed'> = ({ symptoms }) => {
-  const { service, name, startedAtUnixMs, dueAtUnixMs, isDeclared } = (symptoms[0] as MissedSymptom).job;
+export const wordMissedJob: Wording<'missed'> = ({ key, symptoms }) => {
+  const { service, name, startedAtUnixMs, dueAtUnixMs, isDeclared, isProgram } = (symptoms[0] as MissedSymptom).job;
   // An agent asks its scheduler some seconds after a run, so a very frequent job may have been due a little earlier.
   const expectation = isDeclared ? 'Its schedule demands the next run by' : 'Its earlier runs suggest the next one by';
   return {
     title: `${service}: ${formatWork(name)} has missed its run`,
-    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, but no member has started it.`,
-    advice: `Check whether ${service} has stopped the job's timer, or was restarting when it was due. A restart sets the timer again. This is resolved when the job runs, or when a release removes it.`,
+    reason: `It last ran at ${formatMoment(startedAtUnixMs)}. ${expectation} ${formatMoment(dueAtUnixMs)}, but ${isProgram ? 'none has begun' : 'no member has started it'}.`,
+    advice: isProgram
+      ? `Check what starts the job, such as its CronJob, and whether its process can start. The next run resolves this. If the job was removed, run ${formatResolveCommand(key)}`
+      : `Check whether ${service} has stopped the job's timer, or was restarting when it was due. A restart sets the timer again. This is resolved when the job runs, or when a release removes it.`,
   };
 };

@@ -9,6 +9,7 @@ import { wordDeadLetters } from './of-dead-letters.js';
 import { wordCaught, wordDry } from './of-hidden.js';
 import * as losses from './of-losses.js';
 import { wordMissedJob } from './of-missed-jobs.js';
+import { wordFailedRun } from './of-runs.js';
 import * as members from './of-members.js';
 import * as muster from './of-muster.js';
 import * as outcomes from './of-outcomes.js';
@@ -48,6 +49,7 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   caught: wordCaught,
   dry: wordDry,
   'dead-letters': wordDeadLetters,
+  run: wordFailedRun,
   missed: wordMissedJob,
   unused: losses.wordUnused,
   absent: losses.wordAbsence,

@@ -5,6 +5,7 @@ import { formatNames } from '@muster/explain';
 type Entry = Omit<TimelineEntry, 'atUnixMs'>;
 
 export const OVER: Entry = { kind: 'over', text: 'Resolved' };
+export const RESOLVED_BY_OPERATOR: Entry = { kind: 'over', text: 'Resolved by an operator' };
 export const ACCEPTED: Entry = { kind: 'accepted', text: 'Accepted as the new normal, because it has lasted' };
 export const RETURNED: Entry = { kind: 'returned', text: 'The problem came back' };
 export const IMPROVED: Entry = { kind: 'improved', text: 'Downgraded to a warning' };

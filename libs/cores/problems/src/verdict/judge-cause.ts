@@ -3,7 +3,7 @@ import type { Cause } from '../links/cause.js';
 import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
 import { listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
 import { judgeCaller, judgeThreadPool } from './of-callers.js';
-import { judgeGroup, judgeJob, judgeMissedJob, judgeWatchedKafka } from './of-consumers.js';
+import { judgeGroup, judgeFailedRun, judgeJob, judgeMissedJob, judgeWatchedKafka } from './of-consumers.js';
 import { judgeCaught } from './of-hidden.js';
 import * as members from './of-members.js';
 import { judgeSlowdown } from './of-slowdowns.js';
@@ -64,6 +64,7 @@ const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } =
   shortage: members.judgeShortage,
   group: judgeGroup,
   job: judgeJob,
+  run: judgeFailedRun,
   missed: judgeMissedJob,
   kafka: judgeWatchedKafka,
   recovery: judgeRecovery,

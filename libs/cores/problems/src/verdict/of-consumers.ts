@@ -44,6 +44,12 @@ export const judgeJob: Judge<'job'> = ({ symptoms }) => {
   };
 };
 
+export const judgeFailedRun: Judge<'run'> = ({ symptoms: [symptom] }) => ({
+  kind: 'failing',
+  fault: 'run-failed',
+  service: symptom?.job.service,
+});
+
 export const judgeMissedJob: Judge<'missed'> = ({ symptoms: [symptom] }) => ({
   kind: 'failing',
   fault: 'run-missed',

@@ -1,5 +1,6 @@
 /** Holds the examples in which members are lost or unwell, and those in which consumers, jobs or Muster itself fail. */
 import type { Facts } from '../../src/index.js';
+import { failRun } from '../program-world.js';
 import { stopSchedule } from '../scheduled-world.js';
 import { CRASH, groupIn, SILENCE } from '../world.js';
 import { BUG, DB, type Example, inShop, type Shop, works } from './example.js';
@@ -110,6 +111,7 @@ export const OF_CONSUMERS: readonly Example[] = [
     const job = { service: 'billing', name: 'send-invoices', failure, isWell: false, holder: 'billing-1' };
     see(shop, { jobs: [{ ...job, hasFitCandidate: false }] });
   }),
+  { kind: 'run', situation: 'The run of a CronJob fails, and no retry follows.', play: failRun },
   { kind: 'missed', situation: 'The timer of a scheduled job has died.', play: stopSchedule },
 ];
 

@@ -8,6 +8,7 @@ import { releaseIn } from '@muster/membership';
 import type { StoredErrorSeries } from '../caught-errors/error-series.js';
 import type { StoredFlows } from '../flows/service-flows.js';
 import type { StoredJob } from '../jobs/job.js';
+import type { ServicePrograms, StoredPrograms } from '../jobs/service-programs.js';
 import { type Ended, Outcomes, type StoredOutcomes } from '../outcomes/outcomes.js';
 import { OTHER_TARGETS, ServiceOutcomes, type StoredServiceOutcomes } from '../outcomes/service-outcomes.js';
 import { CLEAR_SHARE, HISTOGRAM_ROUND_MS, LOAD_SAMPLE, REPORT_FRESH_MS } from '../policy.js';
@@ -43,13 +44,24 @@ export interface StoredBaselines {
   /** The following fields are optional, because releases up to 1.3 neither write nor read them. */
   readonly errors?: readonly StoredErrorSeries[] | undefined;
   readonly flows?: StoredFlows | undefined;
-  /** This field is optional, because releases up to 1.4 neither write nor read it. */
+  /** The following fields are optional, because releases up to 1.4 neither write nor read them. */
   readonly jobs?: readonly StoredJob[] | undefined;
+  readonly programs?: StoredPrograms | undefined;
 }
 
 export type BaselinesView = Pick<
   ServiceBaselines,
-  'slow' | 'isOff' | 'acceptedAtMs' | 'load' | 'series' | 'outcomes' | 'errors' | 'flows' | 'jobs' | 'isExternal'
+  | 'slow'
+  | 'isOff'
+  | 'acceptedAtMs'
+  | 'load'
+  | 'series'
+  | 'outcomes'
+  | 'errors'
+  | 'flows'
+  | 'jobs'
+  | 'programs'
+  | 'isExternal'
 >;
 
 /**
@@ -138,10 +150,19 @@ export class Baselines {
   }
 
   /** Takes the scheduled jobs of a heartbeat that `take` has had. A blocked process only repeats its old reports. */
-  takeJobs({ service, results, state, mainLagMs }: Beat, nowUnixMs: number): void {
+  takeJobs(beat: Beat, nowUnixMs: number): void {
+    const { service, results, state, mainLagMs } = beat;
     const baselines = this.services.get(service);
     if (baselines === undefined || mainLagMs > 0) return;
     baselines.jobs.takeBeat(results?.jobs ?? [], state === 'running', nowUnixMs);
+    baselines.programs.takeBeat(beat, nowUnixMs);
+  }
+
+  /** Returns the programs of a service of which a process has just reported. The service needs no member. */
+  touchPrograms(service: string, nowMs: number): ServicePrograms {
+    const baselines = this.findOrAddService(service);
+    baselines.ranAtMs = nowMs;
+    return baselines.programs;
   }
 
   forget(nodeIds: readonly string[]): void {
@@ -178,6 +199,7 @@ export class Baselines {
         errors: baselines.errors.stored,
         flows: baselines.flows.stored,
         jobs: baselines.jobs.stored,
+        programs: baselines.programs.stored,
       };
     }
   }
@@ -191,6 +213,7 @@ export class Baselines {
     baselines.errors.restore(stored.errors ?? [], nowMs);
     if (stored.flows !== undefined) baselines.flows.restore(stored.flows);
     baselines.jobs.restore(stored.jobs ?? []);
+    if (stored.programs !== undefined) baselines.programs.restore(stored.programs);
     for (const { name, idleMs, usual, outcomes } of stored.series) {
       const series = this.findOrAddSeries(baselines, name, nowMs - idleMs);
       if (series === undefined) continue;
@@ -326,8 +349,10 @@ export class Baselines {
       if (series.size === 0) stoppedWithoutSeries.push([service, baselines]);
     }
     const latestFirst = stoppedWithoutSeries.sort(([, a], [, b]) => b.ranAtMs - a.ranAtMs);
-    for (const [rank, [service, { ranAtMs }]] of latestFirst.entries()) {
-      if (rank >= STOPPED_WITHOUT_SERIES_MAX || nowMs - ranAtMs > KEPT_MS) this.services.delete(service);
+    for (const [rank, [service, { ranAtMs, programs }]] of latestFirst.entries()) {
+      // A program that is meant to end may pause for longer, and is forgotten by a rule of its own.
+      const isGone = nowMs - ranAtMs > KEPT_MS && programs.size === 0;
+      if (rank >= STOPPED_WITHOUT_SERIES_MAX || isGone) this.services.delete(service);
     }
   }
 }

@@ -5,6 +5,7 @@
 import { ServiceErrors } from '../caught-errors/service-errors.js';
 import { ServiceFlows } from '../flows/service-flows.js';
 import { ServiceJobs } from '../jobs/service-jobs.js';
+import { ServicePrograms } from '../jobs/service-programs.js';
 import { ServiceOutcomes } from '../outcomes/service-outcomes.js';
 import {
   DRASTIC,
@@ -39,6 +40,7 @@ export class ServiceBaselines {
   readonly errors = new ServiceErrors();
   readonly flows = new ServiceFlows();
   readonly jobs = new ServiceJobs();
+  readonly programs = new ServicePrograms();
   /** This function tells whether a URL is an external host. It is undefined if the service has no external hosts. */
   isExternal: IsExternal | undefined;
   /** This is the total time during which the service has had ordinary traffic to learn from. */

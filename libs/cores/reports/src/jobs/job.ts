@@ -14,6 +14,8 @@ export interface MissedJob extends Loss {
   readonly startedAtUnixMs: number;
   readonly dueAtUnixMs: number;
   readonly isDeclared: boolean;
+  /** True if each run is a process of its own. */
+  readonly isProgram?: boolean;
 }
 
 interface JobState {

@@ -45,10 +45,7 @@ export class ServiceJobs {
     if (isRunning && this.size > 0) this.retireUndeclared(nowUnixMs);
   }
 
-  /**
-   * Takes one report, and returns its job unless the service has too many. The job needs no living member: whoever
-   * reports the runs of a program that ends must only call `judge` on it regularly.
-   */
+  /** Takes one report, and returns its job unless the service has too many. */
   take(report: JobReport, nowUnixMs: number): Job | undefined {
     const job = this.jobs.get(report.of) ?? this.add(report.of, nowUnixMs);
     if (job === undefined) return undefined;

@@ -32,6 +32,7 @@ export const COMMANDS = {
   'dns-lookup': 'getent hosts -- {host}',
   'muster-why': 'muster why {nodeId}',
   'muster-forget': 'muster forget {nodeId}',
+  'muster-resolve': 'muster resolve {key}',
   'muster-remove-peer': 'muster raft peers remove {nodeId}',
 } as const;
 
@@ -40,6 +41,7 @@ export type CommandName = keyof typeof COMMANDS;
 /** These commands change the cluster, and all others only read. */
 const CHANGING_COMMANDS: ReadonlySet<CommandName | undefined> = new Set([
   'muster-forget',
+  'muster-resolve',
   'muster-remove-peer',
 ] as const);
 
@@ -92,6 +94,7 @@ export const formatLookupCommand = (host: string): string => formatCommand('dns-
 
 export const formatWhyCommand = (nodeId: string): string => formatCommand('muster-why', { nodeId });
 
+export const formatResolveCommand = (key: string): string => formatCommand('muster-resolve', { key });
 export const formatForgetCommand = (nodeId: string): string => formatCommand('muster-forget', { nodeId });
 
 export const formatRemovePeerCommand = (nodeId = 'NAME'): string => formatCommand('muster-remove-peer', { nodeId });

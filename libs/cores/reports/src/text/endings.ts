@@ -22,6 +22,10 @@ interface LastSeen {
 const SIGNALS: Readonly<Record<number, string>> = { 134: 'SIGABRT', 137: 'SIGKILL', 139: 'SIGSEGV', 143: 'SIGTERM' };
 const MIB = 2 ** 20;
 
+/** These are the last words of a run that has fallen silent. */
+export const SILENT_RUN =
+  'it stopped reporting before its end, so it was probably killed: for lack of memory, or at a deadline';
+
 export function formatEnding(ending: Ending): string {
   const output = ending.stderr ? `, after writing: ${ending.stderr}` : '';
   return plain(`${formatCause(ending)}${output}`);

@@ -3,6 +3,8 @@ import {
   describeIssues,
   type EraseTextsRequest,
   eraseTextsRequestSchema,
+  type ResolveRequest,
+  resolveRequestSchema,
   type MuteRequest,
   muteRequestSchema,
   type OperatorAction,
@@ -64,7 +66,7 @@ export const authorName = (claimed: string, { person, token }: ActionAuthor): st
  * because any web page can make a browser send a request without one.
  */
 export function actionReason(
-  action: OperatorAction | 'mute' | 'erase',
+  action: OperatorAction | 'mute' | 'erase' | 'resolve',
   body: unknown,
   author: ActionAuthor = {},
 ): string {
@@ -83,7 +85,7 @@ export function actionReason(
     );
   const { reason } = parsed.data;
   const by = authorName(parsed.data.by, author);
-  const done = { ...PAST_TENSE, mute: 'muted', erase: 'erased' }[action];
+  const done = { ...PAST_TENSE, mute: 'muted', erase: 'erased', resolve: 'resolved' }[action];
   return `${done} by ${by === '' ? 'an operator' : by}${reason === '' ? '' : `: ${reason}`}`;
 }
 
@@ -118,6 +120,12 @@ export function parseUnsilenceRequest(body: unknown): UnsilenceRequest {
   const parsed = unsilenceRequestSchema.safeParse(body);
   if (parsed.success) return parsed.data;
   throw invalid(`${describeIssues(parsed.error)}: the body is JSON such as {"id":"5f3a9c01"}`);
+}
+
+export function parseResolveRequest(body: unknown): Required<ResolveRequest> {
+  const parsed = resolveRequestSchema.safeParse(body);
+  if (parsed.success) return parsed.data;
+  throw invalid(`${describeIssues(parsed.error)}: the body is JSON such as {"key":"job/billing/invoices"}`);
 }
 
 export function parseEraseTextsRequest(body: unknown): Required<EraseTextsRequest> {

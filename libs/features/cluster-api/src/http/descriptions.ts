@@ -9,6 +9,8 @@ import {
   unsilenceRequestSchema,
   eraseTextsRequestSchema,
   eraseTextsResultSchema,
+  resolveRequestSchema,
+  resolveResultSchema,
   type OperatorAction,
   operatorRequestSchema,
   operatorResultSchema,
@@ -128,6 +130,21 @@ export const ApiUnsilence = (): MethodDecorator =>
     ApiRefusals({
       400: 'The body is invalid.',
       409: 'No silence has this id, or the cluster lacks coordinators or state version 3.',
+      503: 'No leader answers.',
+    }),
+  );
+
+export const ApiResolve = (): MethodDecorator =>
+  applyDecorators(
+    ApiOperation({
+      operationId: 'resolveProblem',
+      summary: 'Resolves the problem of a failed or missed run, or of a crash at start.',
+    }),
+    ApiJsonBody(resolveRequestSchema),
+    ApiOkResponse({ description: 'the problem is over', standardSchema: resolveResultSchema }),
+    ApiRefusals({
+      400: 'The body is invalid.',
+      409: 'No such problem is open, or the cluster has no coordinators.',
       503: 'No leader answers.',
     }),
   );

@@ -39,7 +39,7 @@ const EXIT_MS_MAX = 2000;
 const LEAVE_MS_MAX = 500;
 
 /** The event loop of an exiting process runs no more, so a worker sends the report while this thread waits. */
-export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null): void {
+export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null, waitMs = EXIT_MS_MAX): void {
   if (delivery.coordinators.length === 0 && delivery.seeds === undefined) return;
   if (worker === null && missingPermissions().length > 0) return;
   const job: ExitJob = { kind: 'exit', ...delivery, done: new Int32Array(new SharedArrayBuffer(4)) };
@@ -48,7 +48,7 @@ export function sendExitAndWait(delivery: ExitDelivery, worker: Worker | null): 
       .on('error', () => undefined)
       .unref();
   else worker.postMessage(job);
-  Atomics.wait(job.done, 0, 0, EXIT_MS_MAX);
+  Atomics.wait(job.done, 0, 0, waitMs);
 }
 
 export class EngineHost {

@@ -1,11 +1,11 @@
-/** Reports to every coordinator how a process has ended. */
+/** Reports to every coordinator how a process has ended, or how the run of a job goes. */
 import { withinMs } from '@muster/base';
-import type { ExitReport } from '@muster/contracts';
+import type { ExitReport, RunReport } from '@muster/contracts';
 import { bearer, ClientTls, type ClientTlsOptions, exchange } from '@muster/net';
 import { discover, type Seeds } from '../lane/discovery.js';
 
-export interface ExitDelivery {
-  readonly report: ExitReport;
+export interface ExitDelivery<Report = ExitReport | RunReport> {
+  readonly report: Report;
   /** Base URLs, each with a slash at its end. */
   readonly coordinators: readonly string[];
   /** Queried if no coordinator is known yet. */
@@ -20,6 +20,12 @@ export interface ExitJob extends ExitDelivery {
   readonly done: Int32Array;
 }
 
+/** The order for a worker thread to report a run until it gets an `ExitJob`. */
+export interface RunJob extends ExitDelivery<RunReport> {
+  readonly kind: 'run';
+}
+
+const RUN_REPORT_EVERY_MS = 5000;
 const ANSWER_MS_MAX = 500;
 /** How long the others are waited for, once one coordinator has answered. */
 const OTHERS_MS_MAX = 100;
@@ -29,7 +35,7 @@ export async function sendExit({ report, coordinators, seeds, token, tls }: Exit
   const isKnown = coordinators.length > 0 || seeds === undefined;
   const urls = isKnown ? coordinators : (await discover(seeds, { token, tls, timeoutMs: ANSWER_MS_MAX })).urls;
   const answers = urls.map(async (url) =>
-    exchange(new URL('cluster/exits', url), {
+    exchange(new URL('state' in report ? 'cluster/runs' : 'cluster/exits', url), {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...bearer(token) },
       body: JSON.stringify(report),
@@ -40,4 +46,15 @@ export async function sendExit({ report, coordinators, seeds, token, tls }: Exit
   );
   await Promise.any(answers).catch(() => undefined);
   await withinMs(Promise.allSettled(answers), OTHERS_MS_MAX);
+}
+
+/** Reports now and every few seconds that this process still runs. Returns a function that ends the reports. */
+export function keepReportingRun({ report, ...destination }: ExitDelivery<RunReport>): () => void {
+  const send = (): void => {
+    const run = { ...report.run, ageMs: Math.round(1000 * process.uptime()) };
+    void sendExit({ ...destination, report: { ...report, run } });
+  };
+  const timer = setInterval(send, RUN_REPORT_EVERY_MS).unref();
+  send();
+  return () => clearInterval(timer);
 }

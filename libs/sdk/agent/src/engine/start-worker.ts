@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { markOwn } from '@muster/net';
 import type { EngineSetup } from './messages.js';
 import { requirePermissions } from './permissions.js';
-import type { ExitJob } from './send-exit.js';
+import type { ExitJob, RunJob } from './send-exit.js';
 import { IS_PROGRAM_TEXT, WORKER_PROGRAM } from './worker-program.js';
 
 /** Far more than an engine uses (about 5 MB); a leak in it ends the worker and not the service. */
@@ -12,7 +12,7 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 
 const NETWORK_OPTION =
   /(?<!\S)--(?:dns-result-order[= ]\w+|no-network-family-autoselection|tls-m(?:in|ax)-v1\.\d)(?!\S)/g;
 
-export function startWorker(workerData: EngineSetup | ExitJob): Worker {
+export function startWorker(workerData: EngineSetup | ExitJob | RunJob): Worker {
   requirePermissions();
   const NODE_OPTIONS = process.env['NODE_OPTIONS']?.match(NETWORK_OPTION)?.join(' ') ?? '';
   const worker = new Worker(WORKER_PROGRAM, {

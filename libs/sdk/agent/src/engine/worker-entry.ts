@@ -1,16 +1,22 @@
-/** The agent's thread: it runs the engine, and sends the last words of the process. Nothing but the wiring. */
+/** The agent's thread: it runs the engine, or reports the run of a job, and sends the last words of the process. Nothing but the wiring. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { Engine } from './engine.js';
 import { type EngineSetup, type ToEngine, wake } from './messages.js';
-import { type ExitJob, sendExit } from './send-exit.js';
+import { type ExitJob, keepReportingRun, type RunJob, sendExit } from './send-exit.js';
 
 async function deliver(job: ExitJob): Promise<void> {
   await sendExit(job);
   wake(job.done);
 }
 
-const given = workerData as EngineSetup | ExitJob;
-if ('kind' in given) void deliver(given);
+const given = workerData as EngineSetup | ExitJob | RunJob;
+if ('kind' in given && given.kind === 'run') {
+  const stop = keepReportingRun(given);
+  parentPort?.once('message', (job: ExitJob) => {
+    stop();
+    void deliver(job);
+  });
+} else if ('kind' in given) void deliver(given);
 else {
   const engine = new Engine(given, (message) => parentPort?.postMessage(message));
   parentPort?.on('message', (message: ToEngine | ExitJob) => {

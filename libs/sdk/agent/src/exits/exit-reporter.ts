@@ -20,7 +20,7 @@ export interface ExitingMember
 function deliveryOf(
   { state, coordinators, token, options, tags, ...identity }: ExitingMember,
   ending: Ending,
-): ExitDelivery | null {
+): ExitDelivery<ExitReport> | null {
   const isAtStart = state === 'idle' || state === 'starting';
   if (isAtStart ? ending.code === 0 : state !== 'running') return null;
   const origin = { version: tags['version'], tags: originIn(tags) };

@@ -2,7 +2,6 @@
  * Reports why this process ends. It only listens to events that change nothing: there is no handler for exceptions,
  * rejections or signals, so the process prints and exits as it would without an agent.
  */
-import { hostname } from 'node:os';
 import { errorClassOf } from '@muster/base';
 import type { Ending } from '@muster/contracts';
 import { sendExitAndWait } from '../engine/engine-host.js';
@@ -10,16 +9,13 @@ import { quoteError } from '../redaction/error-texts.js';
 import { formatFrames, framesOf } from '../runtime/frames.js';
 import { safely, type Undo } from '../hooks/guards.js';
 import { onProcess } from '../hooks/process-events.js';
-import { ownEnvironment } from '../identity/environment.js';
-import { defaultNodeId, incarnationAt } from '../identity/incarnation.js';
 import { monoMs } from '../runtime/mono-clock.js';
 import { classOf } from '../observe/failure.js';
 import { describeHandled, handledSince } from '../observe/handled-errors.js';
 import { originOf } from '../observe/origins.js';
-import { type AgentOptions, coordinatorUrl } from '../options/options.js';
-import { announceAgent, seedsIn } from '../identity/preloaded.js';
-import { originIn, originTagsOf } from '../identity/origin.js';
-import { versionOf } from '../identity/version.js';
+import type { AgentOptions } from '../options/options.js';
+import { announceAgent } from '../identity/preloaded.js';
+import { failedStartOf, senderOf } from './sender.js';
 
 interface Reporter {
   readonly hasMessages: boolean;
@@ -87,23 +83,5 @@ export function reportFailedStart(options: AgentOptions): void {
 /** For a process that exits before it has an agent. The exit code 0 counts only after a failed call. */
 export function sendFailedStart(options: AgentOptions, ending: Ending): void {
   if (ending.code === 0 && ending.via === undefined) return;
-  const { service, coordinators, token, tls } = options;
-  const version = versionOf(options);
-  const delivery = {
-    report: {
-      nodeId: options.nodeId ?? defaultNodeId(service, hostname()),
-      service,
-      incarnation: incarnationAt(Date.now(), Math.random()),
-      version,
-      tags: originIn({ ...originTagsOf(options, version), ...options.tags }),
-      isAtStart: true,
-      environment: safely(ownEnvironment),
-      ...ending,
-    },
-    coordinators: typeof coordinators === 'function' ? [] : coordinators.map(coordinatorUrl),
-    seeds: seedsIn(options),
-    token: (typeof token === 'function' ? token() : token)?.trim(),
-    tls,
-  };
-  sendExitAndWait(delivery, null);
+  sendExitAndWait(failedStartOf(senderOf(options), ending), null);
 }

@@ -1,7 +1,14 @@
 /** What other processes need to know of the preload. */
-import type { Environment } from '../identity/variables.js';
+import { hostname } from 'node:os';
+import type { Ending } from '@muster/contracts';
+import { keepReportingRun, sendExit } from '../engine/send-exit.js';
+import { findDeclaredJob, type JobIdentity } from '../exits/job-names.js';
+import { runDeliveryOf, senderOfRun } from '../exits/run-reports.js';
+import { type Environment, valueOf } from '../identity/variables.js';
+import type { Seeds } from '../lane/discovery.js';
+import type { AgentOptions } from '../options/options.js';
 import { type Invocation, readProgram } from './read-program.js';
-import { PARENT_VARIABLE, parentMark, serviceOf } from './settings.js';
+import { PARENT_VARIABLE, parentMark, seedsOf, serviceOf, tagsIn } from './settings.js';
 import { askPreload, CAN_ASK_PRELOADS } from './status.js';
 
 /** Made for `muster run` and `muster doctor`. A member does not need it. */
@@ -15,4 +22,23 @@ export const preloads = {
   },
   /** The environment for a program whose parent is the member. */
   passiveIn: (env: Environment): Environment => ({ ...env, [PARENT_VARIABLE]: parentMark(env) }),
+};
+
+/** Made for `muster run`. A member does not need it. */
+export const runs = {
+  /** The job of which this process is a run, by `MUSTER_JOB` or by its pod. */
+  findJob: (env: Environment): JobIdentity | undefined => findDeclaredJob(env, hostname()),
+  /** The service of a job that nothing else names. */
+  nameService: ({ job }: JobIdentity): string => serviceOf({}, { name: job }) ?? 'jobs',
+  readSeeds: seedsOf,
+  readTags: (env: Environment): Record<string, string> => tagsIn(valueOf(env, 'MUSTER_NODE_TAGS')),
+  /** Reports this process as a run. Returns a function that reports its end, and never rejects. */
+  begin(options: AgentOptions, identity: JobIdentity, seeds: Seeds): (ending: Ending) => Promise<void> {
+    const sender = { ...senderOfRun(options), coordinators: [], seeds };
+    const stop = keepReportingRun(runDeliveryOf(sender, identity, { state: 'running' }));
+    return (ending) => {
+      stop();
+      return sendExit(runDeliveryOf(sender, identity, { state: 'ended', ending }));
+    };
+  },
 };

@@ -1,6 +1,6 @@
 /**
  * Waits until a process shows that it is a service, by a port, a consumer or a schedule, and then makes it a member.
- * The environment is read as late as possible, because dotenv and pm2 fill it after the preload has run.
+ * Until then it may be the run of a job, which never joins. The environment is read as late as possible, because dotenv and pm2 fill it after the preload has run.
  */
 import cluster from 'node:cluster';
 import { writeSync } from 'node:fs';
@@ -27,6 +27,7 @@ import { agentOptionsOf } from './agent-options.js';
 import { EarlyCalls } from './early-calls.js';
 import { chosenOf, type Endpoint, hostOf } from './endpoints.js';
 import { Member } from './member.js';
+import { OwnRun, type Signs } from './own-run.js';
 import type { Program } from './program.js';
 import { observeServers, observeUnopenedServers } from './servers.js';
 import { PARENT_VARIABLE, parentMark, serviceOf, type Settings, settingsOf } from './settings.js';
@@ -38,6 +39,8 @@ import { summaryOf } from './summary.js';
 const HTTP_MS_MAX = 1000;
 /** The further time for one that has made a server. A hybrid application of NestJS may never open that. */
 const SERVER_MS_MAX = 4000;
+/** A process that has not joined by then may be a run. A shorter run is reported only at its end. */
+const RUN_AFTER_MS = 1000;
 /** A parent that waits for its child synchronously cannot answer. */
 const PARENT_MS_MAX = 200;
 const CHILD = 'the process that started it stands for it: give it another MUSTER_SERVICE to make it a member';
@@ -57,15 +60,19 @@ export class Preload {
   private earlyCalls: EarlyCalls | undefined;
   private endpoints: Endpoint[] = [];
   private endpoint: Endpoint | undefined;
+  private isRun = false;
   private unopenedCount = 0;
   /** The start line has said that it has no port. */
   private isAddressOwed = false;
   private knownSettings: Settings | undefined;
   private member: Member | undefined;
   private ownHost: string | undefined;
-  private readonly seen = { service: false, nest: false, consumer: false };
+  private readonly seen = { service: false, port: false, nest: false, consumer: false };
+  private readonly run: OwnRun;
 
-  constructor(private readonly program: Program) {}
+  constructor(private readonly program: Program) {
+    this.run = new OwnRun(program, () => this.readSigns());
+  }
 
   start(): void {
     const { program } = this;
@@ -83,6 +90,8 @@ export class Preload {
     this.earlyCalls = new EarlyCalls(() => variable('MUSTER_ERROR_MESSAGES') !== 'false');
     this.undo.push(
       () => void this.earlyCalls?.handOver(),
+      () => this.run.withdraw(),
+      ...this.run.observeStops(),
       reportLastWords({
         get hasMessages() {
           return variable('MUSTER_ERROR_MESSAGES') !== 'false';
@@ -90,7 +99,7 @@ export class Preload {
         report: (ending) => this.endedAtStart(ending),
       }),
       observeServers(
-        () => (this.seen.service = true),
+        () => this.triesToListen(),
         (endpoint) => this.attempt(() => this.listening(endpoint)),
       ),
       ...observeUnopenedServers((by) => (this.unopenedCount += by)),
@@ -98,10 +107,34 @@ export class Preload {
       onSubscription(() => this.state === 'waiting' && queueMicrotask(() => this.attempt(() => this.subscribed()))),
       onConsumer((consumer) => this.attempt(() => this.consumerMade(consumer))),
       onChannel(OWN_AGENTS, () => this.giveWay(OWN_AGENT)),
-      before(cluster, 'fork', () => this.giveWay(PRIMARY)),
+      before(cluster, 'fork', () => this.run.declared ?? this.giveWay(PRIMARY)),
     );
     this.observeLibraries();
     if (variable('MUSTER_JOIN') === 'start' && program.kind === 'application') this.joinIn(HTTP_MS_MAX);
+    // A declared run reports at once, because it may block its event loop until it is killed.
+    if (this.isDeclaredRun()) safely(() => this.run.begin());
+    setTimeout(() => safely(() => this.beginRun()), RUN_AFTER_MS).unref();
+  }
+
+  /** The run of a declared job never joins, even if it listens or consumes. It stands for its child processes. */
+  private isDeclaredRun(): boolean {
+    const { declared } = this.run;
+    if (declared === undefined || this.state !== 'waiting') return this.isRun;
+    this.markChildren();
+    this.note('passive', `it is a run of the job ${declared.job}`);
+    return (this.isRun = true);
+  }
+
+  /** By now dotenv may have given the settings. */
+  private beginRun(): void {
+    if (this.isDeclaredRun() || !this.isForbidden()) this.run.begin();
+  }
+
+  private readSigns(): Signs {
+    const { seen, program, state } = this;
+    if (seen.port || seen.consumer || state !== 'waiting' || isRunByHand()) return 'none';
+    if (seen.service || program.isEntry) return 'server';
+    return this.isService() ? 'named' : 'script';
   }
 
   private get settings(): Settings {
@@ -138,6 +171,11 @@ export class Preload {
     });
   }
 
+  private triesToListen(): void {
+    this.seen.service = this.seen.port = true;
+    if (!this.isRun) this.run.withdraw();
+  }
+
   private listening(endpoint: Endpoint): void {
     this.endpoints = [...this.endpoints.filter(({ isOpen }) => isOpen), endpoint];
     const { listenPort } = this.settings;
@@ -171,6 +209,7 @@ export class Preload {
 
   private async join(): Promise<void> {
     if (this.state !== 'waiting') return;
+    this.run.withdraw();
     const { host, seeds, service } = this.settings;
     requirePermissions();
     this.note('joining', 'it is connecting to the cluster');
@@ -185,6 +224,7 @@ export class Preload {
 
   private makeMember(): Member | undefined {
     if (this.state === 'passive') return undefined;
+    this.run.withdraw();
     return (this.member ??= new Member({
       settings: this.settings,
       calls: this.earlyCalls?.handOver(),
@@ -239,8 +279,17 @@ export class Preload {
     if (this.state === 'failing') return;
     // A program may log that it cannot connect, and then exit with any code.
     const failure = ending.cause === 'exit' ? this.earlyCalls?.unanswered() : undefined;
-    if (this.isService() && !this.isForbidden())
-      sendFailedStart(agentOptionsOf(this.settings), { ...ending, ...failure });
+    if (this.isDeclaredRun()) return this.endRun(ending, failure);
+    if (this.isForbidden() || this.run.end(ending, failure)) return;
+    if (this.isService()) sendFailedStart(agentOptionsOf(this.settings), { ...ending, ...failure });
+  }
+
+  private endRun(ending: Ending, failure: Partial<Ending> | undefined): void {
+    try {
+      this.run.end(ending, failure);
+    } catch (error) {
+      writeSync(2, `muster: this run is not reported: ${messageOf(error)}\n`);
+    }
   }
 
   /** A worker may crash before it shows what it is, so its name has to tell. A script in its shell inherits that name. */
@@ -263,6 +312,7 @@ export class Preload {
     if (reason === OWN_AGENT) this.markChildren();
     if (reason === PRIMARY) delete process.env[PARENT_VARIABLE];
     this.note('passive', reason);
+    this.isRun = false;
     this.member?.leave();
     this.member = undefined;
     for (const undo of this.undo.splice(0).reverse()) undo();
@@ -270,7 +320,7 @@ export class Preload {
 
   /** No fault of ours or of the settings reaches the application. */
   private attempt(step: () => unknown): void {
-    if (this.isForbidden()) return;
+    if (this.isDeclaredRun() || this.isForbidden()) return;
     new Promise((resolve) => resolve(step())).catch((error: unknown) =>
       this.print('failing', `not joining: ${messageOf(error)}`),
     );

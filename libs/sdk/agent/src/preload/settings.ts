@@ -7,8 +7,11 @@ import type { Program } from './program.js';
 
 /** Marks child processes whose parent is the member. No MUSTER_ prefix, because services refuse unknown ones. */
 export const PARENT_VARIABLE = '_MUSTER_PARENT';
-/** The value of `PARENT_VARIABLE`. It does not match in a child that was given another `MUSTER_SERVICE`. */
-export const parentMark = (env: Environment): string => `service=${valueOf(env, 'MUSTER_SERVICE') ?? ''}`;
+/** The value of `PARENT_VARIABLE`. It does not match in a child that was given another `MUSTER_SERVICE` or `MUSTER_JOB`. */
+export function parentMark(env: Environment): string {
+  const job = valueOf(env, 'MUSTER_JOB');
+  return `service=${valueOf(env, 'MUSTER_SERVICE') ?? ''}${job === undefined ? '' : `,job=${job}`}`;
+}
 
 export interface Settings {
   readonly service: string;
@@ -76,7 +79,7 @@ export function settingsOf(env: Environment, program: Pick<Program, 'name' | 've
   };
 }
 
-function seedsOf(env: Environment): Seeds {
+export function seedsOf(env: Environment): Seeds {
   const isComplete = valueOf(env, 'MUSTER_CLUSTER_COORDINATORS') !== undefined;
   const name = isComplete ? 'MUSTER_CLUSTER_COORDINATORS' : 'MUSTER_URL';
   const urls = (valueOf(env, name) ?? '')
@@ -89,7 +92,7 @@ function seedsOf(env: Environment): Seeds {
   throw new Error(`${name} holds '${wrong.replace(/^.*@/, '')}', which is no address: write it as http://host:port`);
 }
 
-function tagsIn(text: string | undefined): Record<string, string> {
+export function tagsIn(text: string | undefined): Record<string, string> {
   const pairs = pairsIn(text);
   if (pairs.every((pair) => pair.length === 2)) return Object.fromEntries(pairs) as Record<string, string>;
   throw new Error(`MUSTER_NODE_TAGS is '${text}': write it as key=value,key=value`);

@@ -1,0 +1,16 @@
+/** Words the failed runs of a program that is meant to end. */
+import { formatNumber } from '@muster/explain';
+import { formatResolveCommand } from '@muster/reports';
+import type { RunSymptom } from '../symptoms/symptom.js';
+import { quoteStored } from './phrases.js';
+import type { Wording } from './words.js';
+
+export const wordFailedRun: Wording<'run'> = ({ key, symptoms }) => {
+  const { service, name, count, nodeId, lastWords } = (symptoms[0] as RunSymptom).job;
+  const runs = count === 1 ? 'A run has failed' : `${formatNumber(count)} runs in a row have failed, the last one`;
+  return {
+    title: `${service}: the job ${name} has failed`,
+    reason: `${runs} on ${nodeId}. ${quoteStored(lastWords)}`,
+    advice: `Fix the error in the details, and run the job again. A good run resolves this. If none will follow, run ${formatResolveCommand(key)}`,
+  };
+};

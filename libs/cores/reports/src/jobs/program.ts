@@ -1,0 +1,225 @@
+/**
+ * This file follows the runs of one program that is meant to end, and decides whether it has failed. `Job` learns its
+ * schedule from the same runs. Its times are wall times of this coordinator.
+ */
+import type { JobReport, JobStatus, RunReport } from '@muster/contracts';
+import { releaseIn } from '@muster/membership';
+import { type PodProcess, readBootUnixMs } from '../pod-lookups.js';
+import {
+  JOB_KEPT_MS,
+  PROGRAM_MISSED_MS,
+  RELEASE_RUNS,
+  RUN_CLOCK_SLACK_MS,
+  RUN_FAILURE_KEPT_MS,
+  RUN_RETRY,
+  RUN_SILENT_MS,
+} from '../policy.js';
+import { addPodToLastWords, formatEnding, SILENT_RUN } from '../text/endings.js';
+import { Job, type MissedJob, type StoredJob } from './job.js';
+
+/** These runs of a program have failed in a row. */
+export interface FailedRuns {
+  readonly count: number;
+  readonly firstAtUnixMs: number;
+  /** This field and the following ones are about the latest of the runs. */
+  readonly atUnixMs: number;
+  readonly nodeId: string;
+  readonly lastWords: string;
+  /** This is the value of its tag `paging`. */
+  readonly paging?: string | undefined;
+}
+
+export interface FailedProgram extends FailedRuns {
+  readonly name: string;
+  /** True while a retry may still make up for the failure. */
+  readonly awaitsRetry: boolean;
+}
+
+interface ProgramState {
+  readonly name: string;
+  /** True if a setting or its pod says that it is a job. Otherwise it may yet turn out to be a server. */
+  isCertain: boolean;
+  isScheduled: boolean;
+  mainFile?: string | undefined;
+  /** The latest good run began at this time. */
+  wellFromUnixMs?: number | undefined;
+  release?: string | undefined;
+  /** Says for each of the latest runs whether it was the first of its release. */
+  firstOfRelease: readonly boolean[];
+  failed?: FailedRuns | undefined;
+}
+
+export interface StoredProgram extends Readonly<ProgramState> {
+  readonly job: StoredJob;
+}
+
+interface Run {
+  readonly report: RunReport;
+  readonly startUnixMs: number;
+  readonly seenAtUnixMs: number;
+  readonly pod: PodProcess | undefined;
+}
+
+/** This many parallel runs are watched, and this many ended ones are told apart from their late reports. */
+const RUNS_MAX = 32;
+
+export const isCertainJob = ({ evidence }: RunReport['run']): boolean =>
+  evidence === 'declared' || evidence === 'scheduled';
+
+/** A run that was asked to stop has not finished its work, even if it exits with 0. */
+export const isGoodRun = ({ ending }: RunReport): boolean => ending?.code === 0 && ending.signal === undefined;
+
+function describePod({ nodeId, service, incarnation, tags, run }: RunReport, nowMs: number): PodProcess | undefined {
+  if (tags?.['namespace'] === undefined) return undefined;
+  const lastBeatUnixMs = readBootUnixMs(incarnation) + run.ageMs;
+  return { nodeId, service, incarnation, tags, lastBeatUnixMs, lastBeatAtMs: nowMs };
+}
+
+export class Program {
+  private readonly state: ProgramState;
+  private readonly job: Job;
+  private readonly running = new Map<number, Run>();
+  private ended: number[] = [];
+  private watched = { fromUnixMs: 0, untilUnixMs: 0 };
+  /** This is the pod of the latest failed run. Kubernetes may know better why that run has ended. */
+  failedPod: PodProcess | undefined;
+
+  constructor({ job, ...state }: StoredProgram) {
+    this.state = state;
+    // A run that ends while Muster restarts is never reported, so no break counts as watched, however short it is.
+    this.job = new Job({ ...job, seenAtUnixMs: 0 });
+  }
+
+  static named(name: string): Program {
+    const job = { name: `job ${name}`, seenAtUnixMs: 0, isMissed: false };
+    return new Program({ name, isCertain: false, isScheduled: false, firstOfRelease: [], job });
+  }
+
+  get stored(): StoredProgram {
+    return { ...this.state, job: this.job.stored };
+  }
+
+  get status(): JobStatus {
+    return { ...this.job.status, isRunning: this.running.size > 0 };
+  }
+
+  /** True if there is proof that it is meant to end. */
+  get isKnown(): boolean {
+    return this.state.isCertain || this.state.wellFromUnixMs !== undefined;
+  }
+
+  /** True if a good run has begun after that time. A run beside a failed one does other work, and mends nothing. */
+  isWellSince(unixMs: number): boolean {
+    return (this.state.wellFromUnixMs ?? -Infinity) >= unixMs - RUN_CLOCK_SLACK_MS;
+  }
+
+  isForgotten(nowUnixMs: number): boolean {
+    return this.running.size === 0 && nowUnixMs - (this.job.status.startedAtUnixMs ?? 0) > JOB_KEPT_MS;
+  }
+
+  findFailure(nowUnixMs: number): FailedProgram | undefined {
+    const { name, failed } = this.state;
+    if (failed === undefined) return undefined;
+    const agoMs = nowUnixMs - failed.atUnixMs;
+    const isRetrying = [...this.running.values()].some(({ startUnixMs }) => {
+      const pauseMs = startUnixMs - failed.atUnixMs;
+      return pauseMs >= -RUN_CLOCK_SLACK_MS && pauseMs < RUN_RETRY.beginsMs;
+    });
+    const awaitsRetry = failed.count === 1 && agoMs < (isRetrying ? RUN_RETRY.endsMs : RUN_RETRY.beginsMs);
+    const lastWords = addPodToLastWords(failed.lastWords, this.failedPod?.facts) ?? failed.lastWords;
+    return { ...failed, name, lastWords, awaitsRetry };
+  }
+
+  /** A program whose last run has failed has the worse problem already. */
+  findMiss(nowUnixMs: number): MissedJob | undefined {
+    const missed = this.job.findMiss(nowUnixMs);
+    return missed === undefined || this.job.status.ended?.isFailed ? undefined : { ...missed, isProgram: true };
+  }
+
+  take(report: RunReport, nowMs: number, nowUnixMs: number): void {
+    const { incarnation, state, ending } = report;
+    if (this.ended.includes(incarnation)) return;
+    if (state === 'withdrawn') return this.close(incarnation);
+    const startUnixMs = this.running.get(incarnation)?.startUnixMs ?? this.begin(report, nowUnixMs);
+    const run = { report, startUnixMs, seenAtUnixMs: nowUnixMs, pod: describePod(report, nowMs) };
+    if (ending !== undefined) this.end(run, isGoodRun(report) ? undefined : formatEnding(ending), nowUnixMs);
+    else if (this.running.has(incarnation) || this.running.size < RUNS_MAX) this.running.set(incarnation, run);
+  }
+
+  /** A new member with the same main file shows that the program is a server, which has crashed at its start before. */
+  isServedBy(mainFile: string | undefined, startUnixMs: number): boolean {
+    const { isCertain, mainFile: own } = this.state;
+    const { ended } = this.job.status;
+    const hasFailedBefore = ended?.isFailed === true && startUnixMs >= ended.atUnixMs - RUN_CLOCK_SLACK_MS;
+    return !isCertain && own === mainFile && hasFailedBefore;
+  }
+
+  /** Call this about once a second. */
+  judge(nowUnixMs: number): void {
+    const { state, job } = this;
+    this.endSilentRuns(nowUnixMs);
+    if (nowUnixMs - (state.failed?.atUnixMs ?? nowUnixMs) > RUN_FAILURE_KEPT_MS) state.failed = undefined;
+    const starts = Array.from(this.running.values(), ({ startUnixMs }) => startUnixMs);
+    if (starts.length > 0) this.tellJob(Math.max(...starts), nowUnixMs);
+    const isRemoved = (job.findMiss(nowUnixMs)?.sinceMs ?? 0) > PROGRAM_MISSED_MS;
+    if (isRemoved || this.runsWithReleases) job.retire();
+    else job.judge(nowUnixMs);
+  }
+
+  /** A migration runs once for each release, so it has no schedule, however regular the deployments are. */
+  private get runsWithReleases(): boolean {
+    const { isScheduled, firstOfRelease } = this.state;
+    return !isScheduled && firstOfRelease.filter(Boolean).length >= RELEASE_RUNS.share * RELEASE_RUNS.count;
+  }
+
+  /** Returns the time at which the run has started. */
+  private begin({ run, version, tags = {} }: RunReport, nowUnixMs: number): number {
+    const { state } = this;
+    const release = [version, releaseIn(tags)].join();
+    state.firstOfRelease = [...state.firstOfRelease, release !== state.release].slice(-RELEASE_RUNS.count);
+    state.release = release;
+    state.mainFile = tags['muster-program'];
+    state.isCertain ||= isCertainJob(run);
+    state.isScheduled ||= run.evidence === 'scheduled';
+    return nowUnixMs - run.ageMs;
+  }
+
+  /** `lastWords` is undefined for a good run. */
+  private end(run: Run, lastWords: string | undefined, nowUnixMs: number): void {
+    const { state } = this;
+    const { report, startUnixMs, seenAtUnixMs: atUnixMs } = run;
+    const isFailed = lastWords !== undefined;
+    this.close(report.incarnation);
+    this.tellJob(startUnixMs, nowUnixMs, { agoMs: nowUnixMs - atUnixMs, tookMs: atUnixMs - startUnixMs, isFailed });
+    if (!isFailed) {
+      state.wellFromUnixMs = Math.max(startUnixMs, state.wellFromUnixMs ?? 0);
+      if (this.isWellSince(state.failed?.atUnixMs ?? 0)) state.failed = this.failedPod = undefined;
+    } else if (!this.isWellSince(atUnixMs + RUN_CLOCK_SLACK_MS)) {
+      const { count = 0, firstAtUnixMs = atUnixMs } = state.failed ?? {};
+      const { nodeId, tags } = report;
+      state.failed = { count: count + 1, firstAtUnixMs, atUnixMs, nodeId, lastWords, paging: tags?.['paging'] };
+      this.failedPod = run.pod;
+    }
+  }
+
+  private close(incarnation: number): void {
+    this.running.delete(incarnation);
+    this.ended = [...this.ended, incarnation].slice(-RUNS_MAX);
+  }
+
+  private tellJob(startUnixMs: number, nowUnixMs: number, ended?: JobReport['ended']): void {
+    const ageMs = nowUnixMs - startUnixMs;
+    const isRunning = ended === undefined;
+    this.job.take({ of: this.job.status.name, ageMs, runs: 1, startedMs: ageMs, isRunning, ended }, nowUnixMs);
+  }
+
+  /** A killed process says nothing. Its silence counts only for the time in which this coordinator was listening. */
+  private endSilentRuns(nowUnixMs: number): void {
+    const wasAway = nowUnixMs - this.watched.untilUnixMs > RUN_SILENT_MS / 2;
+    this.watched = { fromUnixMs: wasAway ? nowUnixMs : this.watched.fromUnixMs, untilUnixMs: nowUnixMs };
+    for (const run of this.running.values()) {
+      const silentMs = nowUnixMs - Math.max(run.seenAtUnixMs, this.watched.fromUnixMs);
+      if (silentMs >= RUN_SILENT_MS) this.end(run, SILENT_RUN, nowUnixMs);
+    }
+  }
+}

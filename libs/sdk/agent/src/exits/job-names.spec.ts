@@ -1,0 +1,27 @@
+import { findDeclaredJob, nameJobAfterFile } from './job-names.js';
+
+const IN_POD = { KUBERNETES_SERVICE_HOST: '10.96.0.1' };
+
+test.each([
+  ['send-invoices-29984580-x7k2p', IN_POD, { job: 'send-invoices', evidence: 'scheduled' }],
+  ['shards-30000000-12', IN_POD, { job: 'shards', evidence: 'scheduled' }],
+  ['nightly-29984580-x7k2p', { ...IN_POD, MUSTER_JOB: 'tax' }, { job: 'tax', evidence: 'scheduled' }],
+  ['laptop', { MUSTER_JOB: 'close books/EU' }, { job: 'close-books-EU', evidence: 'declared' }],
+  ['billing-56789456-x7k2p', IN_POD, undefined],
+  ['billing-x7k2p', IN_POD, undefined],
+  ['billing-0', IN_POD, undefined],
+  ['nightly-29984580-x7k2p', {}, undefined],
+  ['nightly-29984580-x7k2p', { ...IN_POD, MUSTER_JOIN: 'start' }, undefined],
+])('the host %s with %j runs the job %j', (hostName, env, job) => {
+  expect(findDeclaredJob(env, hostName)).toEqual(job);
+});
+
+test.each([
+  ['dist/invoices.js', 'invoices'],
+  ['dist/invoices/main.js', 'invoices'],
+  ['dist/main.js', 'main'],
+  ['index.mjs', 'index'],
+  ['C:\\app\\send mails.js', 'send-mails'],
+])('%s is the job %s', (file, name) => {
+  expect(nameJobAfterFile(file)).toBe(name);
+});
