@@ -317,6 +317,13 @@ describe.each([
     }
   });
 
+  test("a service's token reports no run of another service", async () => {
+    const headers = { ...bearer('billing'), 'content-type': 'application/json' };
+    const run = { job: 'tax', ageMs: 1, evidence: 'declared' };
+    const body = JSON.stringify({ nodeId: 'new-1', service: 'shop', incarnation: 1, run, state: 'running' });
+    expect((await fetch(`${urls.coordinator}/cluster/runs`, { method: 'POST', headers, body })).status).toBe(403);
+  });
+
   test("a service's token acts for no member of another service through Consul's API", async () => {
     const put = async (role: string, path: string, body: object = {}): Promise<number> => {
       const headers = { 'x-consul-token': tokenOf(role), 'content-type': 'application/json' };

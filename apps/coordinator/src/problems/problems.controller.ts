@@ -52,6 +52,11 @@ const REMAINS = [
 const RESOLVED = 'an operator has resolved a problem';
 const SILENCED = 'an operator has changed a silence';
 
+const NOT_RESOLVED = {
+  'not-open': 'no problem with that key is open: `muster problems` lists the keys',
+  'not-resolvable': 'only a failed or missed run, or a crash at start, can be resolved: mute any other problem',
+};
+
 const REFUSALS = {
   invalid: { code: 'ORDER_INVALID', statusCode: 400 },
   conflict: { code: 'CONFLICT', statusCode: 409 },
@@ -110,7 +115,7 @@ export class ProblemsController {
       if (!this.watch.leads) throw new NotNow('this coordinator has not caught up with the log yet');
       const { agreed } = this.watch;
       const outcome = resolveProblem(agreed.stored, key, this.clock.nowUnixMs());
-      if ('refusal' in outcome) throw new AppError('CONFLICT', outcome.refusal, { statusCode: 409 });
+      if ('refusal' in outcome) throw new AppError('CONFLICT', NOT_RESOLVED[outcome.refusal], { statusCode: 409 });
       const note = { problem: key, reason };
       if (outcome.edits.length === 0 || (await agreed.writeOrder(outcome.edits, note, RESOLVED))) return { key };
       throw new NotNow('the resolution was not agreed on');

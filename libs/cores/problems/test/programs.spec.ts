@@ -18,9 +18,9 @@ function knowJob(evidence: string): ProgramWorld {
   return world;
 }
 
-function runRegularly(world: ProgramWorld, count: number, before = (_: number): unknown => null): void {
+function runRegularly(world: ProgramWorld, count: number, before?: (run: number) => unknown): void {
   for (let run = 0; run < count; run++) {
-    before(run);
+    before?.(run);
     world.play(GOOD);
     world.run(120, 40);
   }
@@ -116,9 +116,8 @@ describe('a run that is killed', () => {
     world.tags = { namespace: 'shop' };
     world.play(undefined, 10);
     world.run(21);
-    const [{ nodeId = '', incarnation = 0 } = {}] = world.reports.podEnds(() => undefined).map(({ of }) => of);
     const facts = { node: 'a', image: 'b', exitCode: 137, isOomKilled: true, eviction: undefined, isFinal: true };
-    world.take({ kind: 'pod', pod: { nodeId, incarnation, facts } });
+    for (const { of } of world.reports.podEnds(() => undefined)) world.take({ kind: 'pod', pod: { ...of, facts } });
     world.run(10);
     expect(world.open[0]?.reason).toContain('OOM');
   });
@@ -218,7 +217,7 @@ test('an operator cannot resolve a service that is down', () => {
   const world = new ProgramWorld();
   world.set(world.add('billing', 1), 'DOWN');
   world.run(30);
-  expect(() => resolve(world, SERVICE)).toThrow('mute any other problem');
+  expect(() => resolve(world, SERVICE)).toThrow('not-resolvable');
 });
 
 describe('a program that has run regularly', () => {

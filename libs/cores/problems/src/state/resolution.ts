@@ -8,15 +8,15 @@ import { addToTimeline } from './timeline.js';
 
 const RESOLVABLE_FAULTS: readonly (string | undefined)[] = ['run-failed', 'run-missed', 'start'];
 
-export type Resolution = { readonly edits: readonly ProblemEdit[] } | { readonly refusal: string };
+export type Resolution =
+  | { readonly edits: readonly ProblemEdit[] }
+  | { readonly refusal: 'not-open' | 'not-resolvable' };
 
 export function resolveProblem({ open }: ProblemState, key: string, nowUnixMs: number): Resolution {
   const problem = open.find((candidate) => candidate.key === key);
-  if (problem === undefined || problem.partOf !== undefined)
-    return { refusal: 'no problem with that key is open: `muster problems` lists the keys' };
+  if (problem === undefined || problem.partOf !== undefined) return { refusal: 'not-open' };
   if (problem.closedAtUnixMs !== undefined) return { edits: [] };
-  if (!RESOLVABLE_FAULTS.includes(problem.faultKind))
-    return { refusal: 'only a failed or missed run, or a crash at start, can be resolved: mute any other problem' };
+  if (!RESOLVABLE_FAULTS.includes(problem.faultKind)) return { refusal: 'not-resolvable' };
   const atUnixMs = Math.max(nowUnixMs, problem.openedAtUnixMs);
   const over = addToTimeline({ ...problem, closedAtUnixMs: atUnixMs }, [{ atUnixMs, ...RESOLVED_BY_OPERATOR }]);
   return { edits: [{ kind: 'put', problem: over }] };
