@@ -16,6 +16,7 @@ const failures = {
   handled: { source: 'log', error: 'Error: locked', at: 'a.js:2', isByTime: true },
   topic: 'paid',
   isRefusal: true,
+  sentBy: 'handler of topic placed',
   broker: 'kafka-2:9092',
 };
 const usual: Beat = {

@@ -830,6 +830,7 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
     handled,
     topic,
     isRefusal,
+    sentBy,
     broker,
   } = json;
   if (!isWhole(failed, 0, Infinity)) return null;
@@ -845,6 +846,7 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
   if (handledRead === null) return null;
   if (topic !== undefined && !isText(topic, 0, 256)) return null;
   if (isRefusal !== undefined && !(typeof isRefusal === 'boolean')) return null;
+  if (sentBy !== undefined && !isText(sentBy, 0, 200)) return null;
   if (broker !== undefined && !isText(broker, 0, 280)) return null;
   const result: NonNullable<NonNullable<Beat['results']>['routes']>[number]['failures'] = {
     failed,
@@ -860,6 +862,7 @@ function readFailures(json: unknown): NonNullable<NonNullable<Beat['results']>['
   if (handledRead !== undefined) result.handled = handledRead;
   if (topic !== undefined) result.topic = topic;
   if (isRefusal !== undefined) result.isRefusal = isRefusal;
+  if (sentBy !== undefined) result.sentBy = sentBy;
   if (broker !== undefined) result.broker = broker;
   return result;
 }

@@ -17,6 +17,9 @@ export const endingSchema = z.object({
   /** The `FailureClass` of that error, and the target of the call or connection on which it arose. Absent: not known. */
   class: failuresSchema.shape.class,
   via: failuresSchema.shape.via,
+  /** Only if that error is Kafka's refusal of a send: the topic of that send, and the handler that made it. */
+  topic: failuresSchema.shape.topic,
+  sentBy: failuresSchema.shape.sentBy,
   /** Only for an `exit` with a code other than 0. */
   handled: failuresSchema.shape.handled,
   /** The top of the stack: `rateOf (tax.ts:41), from bill (billing.ts:7)`. */

@@ -103,6 +103,8 @@ export const failuresSchema = z.object({
   topic: z.string().max(256).optional(),
   /** Only with `topic`: the code is the error code with which a broker has answered. Agents up to 1.4 do not say so. */
   isRefusal: z.boolean().optional(),
+  /** Only with `isRefusal`: the handler of a topic that has made the latest refused send. Not known before Node 24. */
+  sentBy: z.string().max(ROUTE_LENGTH_MAX).optional(),
   /** Only with the code `broker-silent`: the `HOST:PORT` of the one Kafka broker that does not answer. */
   broker: z.string().max(TARGET_LENGTH_MAX).optional(),
 });

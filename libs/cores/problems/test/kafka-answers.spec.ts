@@ -99,6 +99,11 @@ test.each(KAFKAS_CODES.flatMap((code) => [code, `ERR_${code}`]))(
   },
 );
 
+test('the handler whose replies are too large is named', () => {
+  const world = play(refused('MESSAGE_TOO_LARGE', { isRefusal: true, sentBy: 'handler of topic report' }));
+  expect(world.open[0]?.reason).toContain('They come from the handler for topic report.');
+});
+
 test('an error of the client is not taken for an answer of Kafka', () => {
   const world = play(refused('KafkaJSRequestTimeoutError', { class: 'timeout', failed: 6 }));
   expect(world.open).toMatchObject([{ reason: expect.not.stringContaining('for the topic paid, which') }]);

@@ -5,6 +5,7 @@ import {
   formatDescribeTopicCommand,
   formatLeaderlessCommand,
   formatTopicAclsCommand,
+  formatWork,
   listCallingServices,
   sumBy,
 } from '@muster/reports';
@@ -156,6 +157,8 @@ function wordAnswer({ kind, calls, topics, brokers }: KafkaAnswer, { servers: [f
   const codes = [...new Set(calls.flatMap(({ failures }) => failures?.code ?? []))].map(plain);
   // Confluent's client gives this code also for a record above its own limit, which it never sends.
   const refuser = codes.includes('ERR_MSG_SIZE_TOO_LARGE') ? `Kafka at ${place}, or its client,` : `Kafka at ${place}`;
+  const handlers = [...new Set(calls.flatMap(({ failures }) => failures?.sentBy ?? []))].map(formatWork);
+  const ofHandlers = handlers.length > 0 && `They come from ${plain(formatNames(handlers))}.`;
   return WORDS_BY_KIND[kind]({
     topics: topicsPhrase,
     topic: topics[0] ?? '',
@@ -164,7 +167,10 @@ function wordAnswer({ kind, calls, topics, brokers }: KafkaAnswer, { servers: [f
     place,
     sends,
     codes: formatNames(codes),
-    refusal: `${refuser} returns ${formatNames(codes)} for ${topicsPhrase}, which has failed or blocked ${sends}.`,
+    refusal: joinSentences(
+      `${refuser} returns ${formatNames(codes)} for ${topicsPhrase}, which has failed or blocked ${sends}.`,
+      ofHandlers,
+    ),
   });
 }
 

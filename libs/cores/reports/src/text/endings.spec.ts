@@ -35,3 +35,10 @@ test('if memory grew while the event loop was blocked, the last words name the m
   const seen = { lastWords: undefined, warning: undefined, blockedAt: 'a.js:1', memory: 0, stallGrowth };
   expect(inferLastWords(seen, true)).toMatch(/^it probably ran out of heap: its memory grew by 300 MiB.* at a.js:1$/);
 });
+
+test('a crash on a send that Kafka has refused names the topic and the handler', () => {
+  const ending = { cause: 'rejection', error: 'KafkaJSProtocolError: too large', topic: 'report.reply' };
+  expect(formatEnding({ ...ending, sentBy: 'handler of topic report', frames: 'send (a.js:1)' })).toBe(
+    'it ended on an unhandled KafkaJSProtocolError: too large, with which Kafka refused a send of the handler for topic report to the topic report.reply, at send (a.js:1)',
+  );
+});

@@ -5,6 +5,7 @@ import { formatTargetName } from '../addresses.js';
 import type { PodFacts } from '../pod.js';
 import { MEMORY_FULL } from '../policy.js';
 import { formatHandled } from './handled.js';
+import { formatWork } from './targets.js';
 
 /** Holds what is known about the end of a process from its exit report and from its last heartbeats. */
 interface LastSeen {
@@ -31,8 +32,16 @@ export function formatEnding(ending: Ending): string {
   return plain(`${formatCause(ending)}${output}`);
 }
 
-function formatCause({ cause, code, signal, error = 'error', frames, via, handled }: Ending): string {
-  const thrown = frames ? `${error}, at ${frames}` : error;
+/** The refusal stands before the stack frames, because long last words are cut at their end. */
+function formatThrown({ error = 'error', frames, topic, sentBy }: Ending): string {
+  const sender = sentBy === undefined ? 'a send' : `a send of ${formatWork(sentBy)}`;
+  const refused = topic === undefined ? error : `${error}, with which Kafka refused ${sender} to the topic ${topic}`;
+  return frames ? `${refused}, at ${frames}` : refused;
+}
+
+function formatCause(ending: Ending): string {
+  const { cause, code, signal, error = 'error', via, handled } = ending;
+  const thrown = formatThrown(ending);
   if (cause === 'exception') return `it ended on an uncaught ${thrown}`;
   if (cause === 'rejection') return `it ended on an unhandled ${thrown}`;
   if (cause === 'heap') return "it reached V8's heap limit";

@@ -13,6 +13,7 @@ import { monoMs } from '../runtime/mono-clock.js';
 import { classOf } from '../observe/failure.js';
 import { describeHandled, handledSince } from '../observe/handled-errors.js';
 import { originOf } from '../observe/origins.js';
+import { shownTopic } from '../observe/work-names.js';
 import type { AgentOptions } from '../options/options.js';
 import { announceAgent } from '../identity/preloaded.js';
 import { failedStartOf, senderOf } from './sender.js';
@@ -53,9 +54,11 @@ function endingOf(code: number, { hasMessages }: Reporter): Ending {
   };
 }
 
-function linkOf(error: unknown): Pick<Ending, 'class' | 'via'> {
+function linkOf(error: unknown): Pick<Ending, 'class' | 'via' | 'topic' | 'sentBy'> {
   const { target, failure } = originOf(error) ?? {};
-  return { class: failure?.class ?? classOf(error), via: target?.isIgnored === false ? target.url : undefined };
+  const via = target?.isIgnored === false ? target.url : undefined;
+  const refusal = failure?.isRefusal && { topic: shownTopic(failure.topic ?? ''), sentBy: failure.sentBy };
+  return { class: failure?.class ?? classOf(error), via, ...refusal };
 }
 
 /** Replaces the previous reporter. */

@@ -4,9 +4,11 @@ import { before, follow, type Outcome, safely } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import { clusters } from '../observe/clusters.js';
+import { currentWork } from '../observe/context.js';
 import { type Failure, failureOf } from '../observe/failure.js';
 import { FlowTable } from '../observe/flow-table.js';
 import type { Refusal } from '../observe/kafka-refusals.js';
+import { shownWork } from '../observe/work-names.js';
 import { countRecordsByTopic } from './kafka-records.js';
 
 export interface KafkaJsClient {
@@ -112,16 +114,19 @@ export function beginSend(
   target.topic = topic;
   const topics = table.topicsOf(target);
   const send = topics.begin(counts.keys());
+  const work = currentWork();
+  const handler = work?.topic === undefined ? undefined : work.name;
   const call = table.begin('kafka', address, {
     failureOf(error) {
       const failure = classify(error);
       if (failure.class === 'local') return failure;
+      const sentBy = handler && shownWork(handler);
       const refusal = findRefusal?.(failure);
-      if (refusal === undefined || topic === undefined) return topics.explainFailure(send, failure);
+      if (refusal === undefined || topic === undefined) return topics.explainFailure(send, failure, sentBy);
       // A broker that reports a timeout has answered, so that is no timeout of the call.
       const failureClass = failure.class === 'auth' ? 'auth' : 'remote';
       topics.noteRefusal(topic, refusal, failureClass);
-      return topics.explainFailure(send, { ...failure, class: failureClass });
+      return topics.explainFailure(send, { ...failure, class: failureClass }, sentBy);
     },
   });
   return {

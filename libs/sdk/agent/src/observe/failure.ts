@@ -21,6 +21,7 @@ export interface Failure {
   readonly via?: string | undefined;
   readonly topic?: string | undefined;
   readonly isRefusal?: boolean;
+  readonly sentBy?: string | undefined;
 }
 
 /** Of Node, undici, axios and Muster's client. */

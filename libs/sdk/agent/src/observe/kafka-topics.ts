@@ -19,6 +19,8 @@ interface Streak extends Refusal {
   readonly lastAtMs: number;
   /** The sends that have ended with it. */
   failed: number;
+  /** The handler that made the latest of those sends. */
+  sentBy: string | undefined;
 }
 
 interface Topic {
@@ -84,18 +86,26 @@ export class KafkaTopics {
     const nowMs = this.nowMs();
     const { streak } = topic;
     const goesOn = streak !== undefined && nowMs - streak.lastAtMs < KEPT_MS;
-    const { sinceMs, failed } = goesOn ? streak : { sinceMs: nowMs, failed: 0 };
-    topic.streak = { ...refusal, class: failureClass, sinceMs, failed, lastAtMs: nowMs };
+    const { sinceMs, failed, sentBy } = goesOn ? streak : { sinceMs: nowMs, failed: 0, sentBy: undefined };
+    topic.streak = { ...refusal, class: failureClass, sinceMs, failed, sentBy, lastAtMs: nowMs };
   }
 
   /** Counts a failed send against the topic that Kafka has refused, if any, and returns its failure with that answer. */
-  explainFailure(send: Send, failure: Failure): Failure {
+  explainFailure(send: Send, failure: Failure, sentBy?: string): Failure {
     const topic = this.findRefusedTopic(send, failure) ?? this.noteLastAnswer(send, failure);
     const streak = topic?.streak;
     if (topic === undefined || streak === undefined || this.followsFromLostBroker(streak))
       return { ...failure, topic: send.topics[0]?.name };
     streak.failed += 1;
-    return { ...failure, class: streak.class, code: streak.code, topic: topic.name, isRefusal: true };
+    if (send.topics.includes(topic)) streak.sentBy = sentBy;
+    return {
+      ...failure,
+      class: streak.class,
+      code: streak.code,
+      topic: topic.name,
+      isRefusal: true,
+      sentBy: streak.sentBy,
+    };
   }
 
   /** Returns the report with the failures of the part that fails: a topic, or one broker of several. */
@@ -149,7 +159,7 @@ export class KafkaTopics {
       if (isIsolated || isOutnumbered || streakMs <= (oldest?.streakMs ?? -1)) continue;
       const lastMs = Math.round(nowMs - streak.lastAtMs);
       const answer = { class: streak.class, code: streak.code, topic: topic.name, isRefusal: true };
-      oldest = { streak: count, streakMs, lastMs, ...answer };
+      oldest = { streak: count, streakMs, lastMs, ...answer, ...(streak.sentBy && { sentBy: streak.sentBy }) };
     }
     return oldest;
   }

@@ -10,7 +10,7 @@ export interface WindowFigures {
   readonly failures?: Failures;
 }
 
-type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic' | 'isRefusal'> &
+type Described = Pick<Failures, 'class' | 'code' | 'error' | 'via' | 'at' | 'topic' | 'isRefusal' | 'sentBy'> &
   Pick<Failure, 'step'>;
 
 interface Bucket {
@@ -100,7 +100,7 @@ export class ResultWindow {
   }
 
   /** Coordinators refuse a whole heartbeat for one text that is too long. */
-  private describe({ class: known, code, error, via, topic, isRefusal, step }: Failure): Described {
+  private describe({ class: known, code, error, via, topic, isRefusal, sentBy, step }: Failure): Described {
     const at = this.originOf?.(error);
     const gather = this.originOf === undefined ? gatherCallEvidence : gatherEvidence;
     // The agent's own codes, such as `abandoned`, are plain words. In the code of an error, a plain word may be data.
@@ -116,6 +116,7 @@ export class ResultWindow {
       ...(at && { at }),
       ...(topic !== undefined && { topic: topic.slice(0, 256) }),
       ...(isRefusal && { isRefusal }),
+      ...(sentBy !== undefined && { sentBy }),
     };
   }
 }
