@@ -79,6 +79,12 @@ else
       await write('commit', 9);
       expect(await firstFrom(2)).toEqual({ offset: 6, isRecord: true });
 
+      // The records of an open transaction lie beyond the end.
+      const open = await producer.transaction();
+      await open.send({ topic, messages: [{ value: 'c', partition: 0 }] });
+      expect((await read())?.partitions[0]?.log).toEqual({ start: 0, end: 9 });
+      await open.abort();
+
       // Many groups at once, and one by one as older brokers want it.
       const offset = 2 ** 32 + 2 ** 31 + 5;
       await consumer.commitOffsets([{ topic, partition: 0, offset: String(offset), metadata: 'm'.repeat(300) }]);

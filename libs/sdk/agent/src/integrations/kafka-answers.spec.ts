@@ -79,8 +79,8 @@ describe.each([
   test('every code but the ordinary ones is reported while the client still retries', async () => {
     for (const [number, name] of codes) {
       const failures = await play(() => (send(), answer(number)));
-      if (ORDINARY.includes(number)) expect(failures).toBeUndefined();
-      else expect(failures).toMatchObject(refusal(name));
+      const expected = ORDINARY.includes(number) ? undefined : expect.objectContaining(refusal(name));
+      expect(failures).toEqual(expected);
     }
   });
 
