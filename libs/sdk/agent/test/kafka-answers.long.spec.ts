@@ -157,6 +157,31 @@ describe('on one broker with access control', () => {
   );
 
   test(
+    'a crash on a reply that is too large names its topic and its handler',
+    async () => {
+      await createTopics(kafka.url, [{ topic: 'asked' }]);
+      const main = `const kafka = new (require('kafkajs').Kafka)({ brokers: ['${kafka.url}'], logLevel: 0 });
+        const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'reports' })];
+        const reply = () => producer.send({ topic: 'small', messages: [{ value: Buffer.alloc(500) }] });
+        (async () => {
+          await producer.connect();
+          await producer.send({ topic: 'asked', messages: [{ value: 'a' }] });
+          await consumer.subscribe({ topic: 'asked', fromBeginning: true });
+          await consumer.run({ eachMessage: async () => void setImmediate(reply) });
+        })();`;
+      const { coordinator } = await run({ 'main.cjs': main });
+      const [ending] = await eventually(
+        'its exit report',
+        () => coordinator.exits,
+        ({ length }) => length > 0,
+        60_000,
+      );
+      expect(ending).toMatchObject({ cause: 'rejection', topic: 'small', sentBy: 'handler of topic asked' });
+    },
+    LONG_MS,
+  );
+
+  test(
     'a compacted topic that gets records without a key is named',
     async () => {
       const programs = await startSenders(kafka.url, 'compacted');

@@ -4,7 +4,7 @@ import { before, follow, type Outcome, safely } from '../hooks/guards.js';
 import { memoized } from '../hooks/memoized.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import { clusters } from '../observe/clusters.js';
-import { currentWork } from '../observe/context.js';
+import { startingWork } from '../observe/context.js';
 import { type Failure, failureOf } from '../observe/failure.js';
 import { FlowTable } from '../observe/flow-table.js';
 import type { Refusal } from '../observe/kafka-refusals.js';
@@ -114,7 +114,8 @@ export function beginSend(
   target.topic = topic;
   const topics = table.topicsOf(target);
   const send = topics.begin(counts.keys());
-  const work = currentWork();
+  // NestJS sends a reply after its handler has ended, so work that is over counts too.
+  const work = startingWork();
   const handler = work?.topic === undefined ? undefined : work.name;
   const call = table.begin('kafka', address, {
     failureOf(error) {
