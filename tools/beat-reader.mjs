@@ -66,7 +66,7 @@ function ruleOf(name, schema, type) {
   if (schema.properties !== undefined) return { read: `${reader(capital(name), schema, type)}(${name})` };
   if (schema.type !== 'array' || schema.minItems !== undefined) return { holds: condition(name, schema) };
   const readItem =
-    schema.items.type === 'string'
+    schema.items.type !== 'object'
       ? `(one) => (${condition('one', schema.items)} ? one : null)`
       : reader(`${capital(name)}Item`, schema.items, `${type}[number]`);
   return { read: `readList(${name}, ${schema.maxItems ?? 'Infinity'}, ${readItem})` };

@@ -116,6 +116,16 @@ const usual: Beat = {
         schedule: { dueInMs: -1, nextInMs: 4, isInterval: true },
       },
     ],
+    assignments: [
+      {
+        group: 'billing',
+        kafka: 'MkU3OEVBNTcwNTJENDM2Qg',
+        sessionMs: 30_000,
+        isJoining: true,
+        isTruncated: true,
+        topics: [{ topic: 'placed', held: [0, 2], partitionCount: 4, handled: 90 }],
+      },
+    ],
     backlogs: [
       {
         group: 'billing',
@@ -138,6 +148,7 @@ const usual: Beat = {
     calls: [
       {
         to: 'postgres://db:5432',
+        destination: { name: 'seats.confirm', isTopic: true },
         peer: 'db:5432',
         n: 9,
         ms: 1.5,

@@ -191,6 +191,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
     flows,
     jobs,
     backlogs,
+    assignments,
     peers,
     isEjected,
   } = json;
@@ -223,6 +224,8 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (jobsRead === null) return null;
   const backlogsRead = backlogs === undefined ? undefined : readList(backlogs, 8, readBacklogsItem);
   if (backlogsRead === null) return null;
+  const assignmentsRead = assignments === undefined ? undefined : readList(assignments, 32, readAssignmentsItem);
+  if (assignmentsRead === null) return null;
   const peersRead = peers === undefined ? undefined : readOtherPeers(peers);
   if (peersRead === null) return null;
   if (isEjected !== undefined && !(typeof isEjected === 'boolean')) return null;
@@ -243,6 +246,7 @@ export function readResults(json: unknown): NonNullable<Beat['results']> | null 
   if (flowsRead !== undefined) result.flows = flowsRead;
   if (jobsRead !== undefined) result.jobs = jobsRead;
   if (backlogsRead !== undefined) result.backlogs = backlogsRead;
+  if (assignmentsRead !== undefined) result.assignments = assignmentsRead;
   if (peersRead !== undefined) result.peers = peersRead;
   if (isEjected !== undefined) result.isEjected = isEjected;
   return result;
@@ -286,6 +290,46 @@ function readOutboundItem(
   if (host !== undefined) result.host = host;
   if (cluster !== undefined) result.cluster = cluster;
   if (proxy !== undefined) result.proxy = proxy;
+  return result;
+}
+
+function readAssignmentsItem(json: unknown): NonNullable<NonNullable<Beat['results']>['assignments']>[number] | null {
+  if (!isFields(json)) return null;
+  const { group, kafka, sessionMs, isJoining, isTruncated, topics } = json;
+  if (!isText(group, 1, 64)) return null;
+  if (kafka !== undefined && !isText(kafka, 1, 64)) return null;
+  if (!isWhole(sessionMs, 0, Infinity)) return null;
+  if (isJoining !== undefined && !(typeof isJoining === 'boolean')) return null;
+  if (isTruncated !== undefined && !(typeof isTruncated === 'boolean')) return null;
+  const topicsRead = readList(topics, 128, readTopicsItem);
+  if (topicsRead === null) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['assignments']>[number] = {
+    group,
+    sessionMs,
+    topics: topicsRead,
+  };
+  if (kafka !== undefined) result.kafka = kafka;
+  if (isJoining !== undefined) result.isJoining = isJoining;
+  if (isTruncated !== undefined) result.isTruncated = isTruncated;
+  return result;
+}
+
+function readTopicsItem(
+  json: unknown,
+): NonNullable<NonNullable<Beat['results']>['assignments']>[number]['topics'][number] | null {
+  if (!isFields(json)) return null;
+  const { topic, held, partitionCount, handled } = json;
+  if (!isText(topic, 1, 249)) return null;
+  const heldRead = readList(held, 2048, (one) => (isWhole(one, 0, Infinity) ? one : null));
+  if (heldRead === null) return null;
+  if (partitionCount !== undefined && !isWhole(partitionCount, 1, 10000)) return null;
+  if (!isWhole(handled, 0, Infinity)) return null;
+  const result: NonNullable<NonNullable<Beat['results']>['assignments']>[number]['topics'][number] = {
+    topic,
+    held: heldRead,
+    handled,
+  };
+  if (partitionCount !== undefined) result.partitionCount = partitionCount;
   return result;
 }
 
@@ -570,6 +614,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   const {
     to,
     peer,
+    destination,
     n,
     ms,
     old,
@@ -588,6 +633,8 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   } = json;
   if (!isText(to, 1, 280)) return null;
   if (peer !== undefined && !isText(peer, 0, 280)) return null;
+  const destinationRead = destination === undefined ? undefined : readDestination(destination);
+  if (destinationRead === null) return null;
   if (!isWhole(n, 0, Infinity)) return null;
   if (!isNumber(ms, 0, Infinity)) return null;
   if (old !== undefined && !(typeof old === 'boolean')) return null;
@@ -610,6 +657,7 @@ function readCallsItem(json: unknown): NonNullable<NonNullable<Beat['results']>[
   if (holdersRead === null) return null;
   const result: NonNullable<NonNullable<Beat['results']>['calls']>[number] = { to, n, ms };
   if (peer !== undefined) result.peer = peer;
+  if (destinationRead !== undefined) result.destination = destinationRead;
   if (old !== undefined) result.old = old;
   if (poolMs !== undefined) result.poolMs = poolMs;
   if (overdue !== undefined) result.overdue = overdue;
@@ -700,6 +748,20 @@ function readLocal(
   const result: NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['local']> = {};
   if (overdue !== undefined) result.overdue = overdue;
   if (failuresRead !== undefined) result.failures = failuresRead;
+  return result;
+}
+
+function readDestination(
+  json: unknown,
+): NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['destination']> | null {
+  if (!isFields(json)) return null;
+  const { name, isTopic } = json;
+  if (!isText(name, 1, 256)) return null;
+  if (!(typeof isTopic === 'boolean')) return null;
+  const result: NonNullable<NonNullable<NonNullable<Beat['results']>['calls']>[number]['destination']> = {
+    name,
+    isTopic,
+  };
   return result;
 }
 

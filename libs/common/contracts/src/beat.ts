@@ -5,6 +5,7 @@
  * judged by the receiver's own clock.
  */
 import { z } from 'zod';
+import { ASSIGNMENT_LIMITS, assignmentSchema } from './assignments.js';
 import { BACKLOGS_MAX, backlogSchema } from './backlogs.js';
 import { environmentSchema } from './environment.js';
 import { errorCountsSchema } from './error-counts.js';
@@ -134,6 +135,8 @@ export const resultsSchema = z.object({
   jobs: z.array(jobReportSchema).max(JOB_REPORTS_MAX).optional(),
   /** The Kafka consumers that are behind. Absent: none, or an agent that does not measure that. */
   backlogs: z.array(backlogSchema).max(BACKLOGS_MAX).optional(),
+  /** What its Kafka consumers hold, on a change and every 5 s. Empty: it has none. Agents up to 1.4 send none. */
+  assignments: z.array(assignmentSchema).max(ASSIGNMENT_LIMITS.consumers).optional(),
   /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */
   peers: peersSchema.optional(),
   /** Whether it fails its readiness probe because it is an outlier. Absent: its agent answers no such probe. */

@@ -79,7 +79,8 @@ export const failuresSchema = z.object({
   lastMs: durationMs,
   /**
    * The commonest failure: a code such as `ECONNREFUSED` or `57P01`, an HTTP status such as `503`, or the class of an
-   * error. For routes also `hung`, `abandoned`, `broken`, `graphql`, `streamed` and `unsubscribed`.
+   * error. For routes also `hung`, `abandoned`, `broken`, `graphql`, `streamed` and `unsubscribed`. For messages
+   * that could not get a reply and were not sent: `no-reply-partition` and `no-reply-subscription`.
    */
   code: z.string().min(1).max(64),
   /** A `FailureClass`; more may be added. Agents up to 1.1 send none. */
@@ -164,6 +165,11 @@ export const callReportSchema = z.object({
   to: z.string().min(1).max(TARGET_LENGTH_MAX),
   /** For messages that pass no broker: the `HOST:PORT` of their receiver. */
   peer: z.string().max(TARGET_LENGTH_MAX).optional(),
+  /**
+   * While messages that await a reply fail or are overdue: the masked name of their pattern, and whether that is a Kafka
+   * topic. Agents up to 1.4 send none.
+   */
+  destination: z.object({ name: z.string().min(1).max(256), isTopic: z.boolean() }).optional(),
   /** Calls that ended in the window, failed ones included. For `tcp`: connections. */
   n: count,
   /** Mean duration of those calls. */

@@ -39,6 +39,7 @@ export class ConsumerJudge {
   private held: PartitionWork[] = [];
   /** Partitions that were taken away while a record of theirs kept failing. */
   private readonly lost = new Set<PartitionWork>();
+  private readonly handledByTopic = new Map<string, number>();
   private readonly handler: StallTolerance;
   private readonly fetching: StallTolerance;
   private readonly lag = new LagMeter();
@@ -176,6 +177,11 @@ export class ConsumerJudge {
     return backlog && { group: groupInCheck(this.group), ...backlog };
   }
 
+  /** Counts the records of a topic that the consumer has handled up to the last poll. */
+  countHandled(topic: string): number {
+    return this.handledByTopic.get(topic) ?? 0;
+  }
+
   private timeLag(passedMs: number, wasSuspended: boolean): void {
     const isHeldUp = this.verdict.state === 'stuck' || this.verdict.state === 'waiting';
     if (wasSuspended || isHeldUp || this.isJoining || this.graceMs > 0) this.lag.interrupt();
@@ -214,6 +220,7 @@ export class ConsumerJudge {
   private timeWork(work: PartitionWork, passedMs: number, nowMs: number): void {
     if (work.handled > 0) {
       if (this.graceMs === 0) this.learn(work, nowMs);
+      this.handledByTopic.set(work.topic, this.countHandled(work.topic) + work.handled);
       work.handled = work.stillMs = this.idleMs = 0;
     }
     if (work.inHand > 0) work.stillMs += passedMs;

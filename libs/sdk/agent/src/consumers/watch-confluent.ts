@@ -3,8 +3,10 @@
  * polled.
  */
 import type { TopicPartition } from '@muster/contracts';
+import { safely } from '../hooks/guards.js';
 import { ANSWER_MS_MAX, BrokerCheck } from './broker-check.js';
 import { ConfluentEnds, type InternalClient } from './confluent-ends.js';
+import { followHolding } from './confluent-holding.js';
 import { placesIn, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
 import type { ConfluentConsumer, ConsumerWatch, WatchableConsumer } from './port.js';
 import type { Watch } from './watch.js';
@@ -50,6 +52,7 @@ export function watchConfluent(consumer: Consumer, watch: Watch): ConsumerWatch 
   };
   const { run, disconnect } = consumer;
   consumer.run = async (config = {}) => {
+    safely(() => (watch.readHolding = followHolding(consumer._getInternalClient?.(), () => heldBy(consumer))));
     await run.call(consumer, watchedHandlers(config, judge));
     watch.begin(group);
   };

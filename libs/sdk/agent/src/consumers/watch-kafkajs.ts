@@ -6,6 +6,7 @@ import { describeRefusal } from '../observe/kafka-refusals.js';
 import { BrokerCheck } from './broker-check.js';
 import { judgesByMemberId } from './kafkajs-fetches.js';
 import { placesIn, placesOf, type RunConfig, watchedHandlers } from './kafkajs-handlers.js';
+import { holdingsByMemberId, KafkaJsHolding } from './kafkajs-holding.js';
 import type { ConsumerWatch, KafkaJsConsumer, WatchableConsumer } from './port.js';
 import { errorText } from './error-text.js';
 import type { Watch } from './watch.js';
@@ -75,6 +76,7 @@ class KafkaJsWatch implements ConsumerWatch {
   /** Null when the consumer ran before it was watched: then only whole batches are seen. */
   private config: RunConfig | null = null;
   private fetchingAs: string | null = null;
+  private readonly holding = new KafkaJsHolding();
   private readonly brokers: BrokerCheck;
 
   constructor(
@@ -103,8 +105,14 @@ class KafkaJsWatch implements ConsumerWatch {
 
   private takeFetchesOf(memberId: string | null): void {
     if (memberId === this.fetchingAs) return;
-    if (this.fetchingAs !== null) judgesByMemberId.delete(this.fetchingAs);
-    if (memberId !== null) judgesByMemberId.set(memberId, this.watch.judge);
+    if (this.fetchingAs !== null) {
+      judgesByMemberId.delete(this.fetchingAs);
+      holdingsByMemberId.delete(this.fetchingAs);
+    }
+    if (memberId !== null) {
+      judgesByMemberId.set(memberId, this.watch.judge);
+      holdingsByMemberId.set(memberId, this.holding);
+    }
     this.fetchingAs = memberId;
   }
 
@@ -135,6 +143,7 @@ class KafkaJsWatch implements ConsumerWatch {
       watch.memberId = memberId;
     };
     let hasStopped = false;
+    watch.readHolding = () => this.holding.read(hasStopped);
     this.on('heartbeat', belongs);
     this.on('group_join', (joined) => {
       judge.assigned(Object.entries(joined.memberAssignment).flatMap(([topic, held]) => placesOf(topic, held)));

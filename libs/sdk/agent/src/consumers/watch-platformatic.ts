@@ -5,6 +5,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { before, type Fields, fieldsOf, type Method, safely, type Undo } from '../hooks/guards.js';
+import { underSymbol } from '../hooks/symbols.js';
 import { findRefusal, noteRefusedTopic, unwrapKafkaError } from '../observe/kafka-refusals.js';
 import { ANSWER_MS_MAX } from './broker-check.js';
 import { READ_COMMITTED } from './kafkajs-fetches.js';
@@ -36,7 +37,12 @@ interface Consumer extends PlatformaticConsumer, EventEmitter {
   readonly assignments: Parameters<typeof placesIn>[0] | null;
   readonly streamsCount: number;
   readonly closed: boolean;
-  readonly currentMetadata?: { readonly topics: ReadonlyMap<string, { id: string; partitionsCount: number }> };
+  readonly topics: { readonly current: readonly string[] };
+  isActive?(): boolean;
+  readonly currentMetadata?: {
+    readonly id?: unknown;
+    readonly topics: ReadonlyMap<string, { id: string; partitionsCount: number }>;
+  };
   consume: (options: unknown, callback?: Consumed) => Promise<Readable> | undefined;
 }
 
@@ -49,6 +55,7 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
   const readings = new Set<StreamReading>();
   const heartbeats = followHeartbeats(consumer);
   const unfollowFetches = followFetches(consumer, watch);
+  const unfollowHolding = followHolding(consumer, watch);
   const noteMemberId = (): void => void (watch.memberId = consumer.memberId === '' ? null : consumer.memberId);
   const follow = (stream: Readable): Readable => {
     const reading = new StreamReading(stream, judge, (fault) => {
@@ -81,9 +88,26 @@ export function watchPlatformatic(consumer: Consumer, watch: Watch): ConsumerWat
       consumer.consume = consume;
       heartbeats.stop();
       unfollowFetches();
+      unfollowHolding();
       watch.close();
     },
   };
+}
+
+/** The client keeps its old assignment during a rebalance, but is not active then. */
+function followHolding(consumer: Consumer, watch: Watch): Undo {
+  let { sessionTimeout } = fieldsOf(underSymbol(consumer, 'plt.kafka.base.options'));
+  watch.readHolding = () => ({
+    kafka: consumer.currentMetadata?.id,
+    sessionMs: sessionTimeout,
+    isJoining: consumer.isActive?.() === false || consumer.assignments === null,
+    subscribed: consumer.topics.current,
+    held: placesIn(consumer.assignments ?? []),
+    countPartitions: (topic) => consumer.currentMetadata?.topics.get(topic)?.partitionsCount,
+  });
+  return before(consumer, 'joinGroup', (_, [options]) => {
+    sessionTimeout = fieldsOf(options).sessionTimeout ?? sessionTimeout;
+  });
 }
 
 /** Streams fetch through the consumer's public method, with a callback. They stop fetching while their buffer is full. */

@@ -1,7 +1,7 @@
 /** The timer and the check of one watched consumer. Both exist only between `begin` and `rest`. */
 import { inspect } from 'node:util';
 import { checkOf, ConsumerJudge, type ConsumerVerdict, type FetchWatch, POLL_INSIDE_MS } from '@muster/consumption';
-import type { Logger } from '@muster/contracts';
+import type { Logger, TopicPartition } from '@muster/contracts';
 import { safely } from '../hooks/guards.js';
 import type { CheckFunction } from '../vitals/checks.js';
 import type { ConsumerStatus, WatchOptions } from './port.js';
@@ -11,6 +11,17 @@ export interface Enrolment {
   sendMemberId(isWanted: boolean): void;
   sendAtOnce?(): void;
   withdraw(): void;
+}
+
+/** What a client shows of its place in its group. The values come from the library, so they are checked before use. */
+export interface Holding {
+  /** The id of the Kafka cluster. */
+  readonly kafka?: unknown;
+  readonly sessionMs: unknown;
+  readonly isJoining: boolean;
+  readonly subscribed: readonly string[];
+  readonly held: readonly TopicPartition[];
+  readonly countPartitions: (topic: string) => number | undefined;
 }
 
 const LIVENESS_GRACE_MS = 30_000;
@@ -28,6 +39,8 @@ export class Watch {
   verdict: ConsumerVerdict = { state: 'joining' };
   /** Called before each evaluation, to report state for which the client emits no events. */
   beforeLook: () => void = () => undefined;
+  /** Gives undefined for a client that does not show what it holds. */
+  readHolding: () => Holding | undefined = () => undefined;
   private joinedAs: string | null = null;
   private timer: NodeJS.Timeout | undefined;
   private enrolment: Enrolment | null = null;

@@ -112,7 +112,7 @@ export class HeartbeatRouter {
   private withMissed(beat: Beat): Beat {
     const missed = this.missed?.seq === beat.seq - 1 ? this.missed.results : undefined;
     if (missed === undefined) return beat;
-    const { usage, durations, peers, operations, errors, flows } = missed;
+    const { usage, durations, peers, operations, errors, flows, assignments } = missed;
     return {
       ...beat,
       results: {
@@ -122,6 +122,7 @@ export class HeartbeatRouter {
         ...(operations && { operations }),
         ...(errors && { errors }),
         ...(flows && { flows }),
+        ...(assignments && { assignments }),
         ...(beat.results ?? missed),
       },
     };

@@ -9,6 +9,7 @@ import {
   UNREACHED_MAX,
   urlSchema,
 } from '@muster/contracts';
+import { AssignmentSchedule } from '../consumers/assignments.js';
 import { listBacklogs } from '../consumers/backlogs.js';
 import { markAt } from '../engine/main-watch.js';
 import type { MainFacts } from '../engine/messages.js';
@@ -33,6 +34,7 @@ export class MainFactsSource {
   faulted: () => readonly Faulted[] = () => [];
   private readonly delay: LoopDelay;
   private readonly environment = new EnvironmentSchedule(() => this.readEnvironment());
+  private readonly assignments: AssignmentSchedule;
   private isUrlReported = false;
 
   constructor(
@@ -41,6 +43,7 @@ export class MainFactsSource {
     shared?: SharedCounters,
   ) {
     this.checks = new Checks(options.errorMessages !== false);
+    this.assignments = new AssignmentSchedule(options.watchConsumers !== false);
     this.delay = new LoopDelay((dueMs, idleMs) => {
       shared?.set('mainMark', markAt(dueMs));
       shared?.set('mainIdleMs', markAt(idleMs));
@@ -54,7 +57,12 @@ export class MainFactsSource {
     const checks = this.checks.results();
     const observed = this.instrumentation.traffic(this.checks.links());
     const backlogs = safely(() => listBacklogs(checks));
-    const traffic = backlogs === undefined ? observed : { ...observed, backlogs };
+    const assignments = safely(() => this.assignments.take(checks, performance.now()));
+    const ofConsumers = (backlogs ?? assignments) && {
+      ...(backlogs && { backlogs }),
+      ...(assignments && { assignments }),
+    };
+    const traffic = ofConsumers === undefined ? observed : { ...observed, ...ofConsumers };
     const eventLoopDelayMs = this.delay.take(lateMs);
     return {
       ...this.known(),

@@ -14,6 +14,7 @@ import {
   type KafkaJsClient,
 } from './kafka-sends.js';
 import { followFetches, followStableEnds } from '../consumers/kafkajs-fetches.js';
+import { followJoins } from '../consumers/kafkajs-holding.js';
 import type { WatchableConsumer } from '../consumers/port.js';
 import { configs } from '../consumers/watch-kafkajs.js';
 import { isEnabled } from '../hooks/disabled.js';
@@ -111,7 +112,10 @@ export const kafkajs: Integration = {
   module: 'kafkajs',
   majors: [1, 2],
   patches: {
-    'src/consumer/consumerGroup.js': followFetches,
+    'src/consumer/consumerGroup.js'(exports) {
+      followFetches(exports);
+      followJoins(exports);
+    },
     'src/broker/index.js': followStableEnds,
     'src/cluster/brokerPool.js': followMetadata,
     'src/network/connection.js': followKafkaJsAnswers,

@@ -1,14 +1,25 @@
 /** `send()` and `emit()` of NestJS on any transport, as calls to their pattern. Payloads are never read. */
 import { pathToFileURL } from 'node:url';
 import { isEnabled } from '../hooks/disabled.js';
-import { after, before, type Fields, fieldsOf, oncePerClass, oncePerPrototype, safely, wrap } from '../hooks/guards.js';
+import {
+  after,
+  before,
+  type Fields,
+  fieldsOf,
+  type Method,
+  oncePerClass,
+  oncePerPrototype,
+  safely,
+  wrap,
+} from '../hooks/guards.js';
 import { prototypeOf } from '../hooks/libraries.js';
 import { addressOf, CallTable } from '../observe/call-table.js';
 import type { Call, CallRule } from '../observe/call.js';
-import { classOf, failureOf } from '../observe/failure.js';
+import { classOf, type Failure, failureOf } from '../observe/failure.js';
 import { noteKafkaClient } from '../observe/flow-table.js';
 import { originOf } from '../observe/origins.js';
 import type { Transport } from '../observe/target.js';
+import { shownTopic } from '../observe/work-names.js';
 import type { Integration } from './integration.js';
 
 export interface Observer {
@@ -47,9 +58,9 @@ const followClose = oncePerClass((prototype) => {
 });
 
 /** Any other reply is a deliberate refusal by an `RpcException`. */
-const MESSAGE: CallRule = {
+const MESSAGE = {
   hasShortLimits: true,
-  failureOf(error) {
+  failureOf(error: unknown): Failure | undefined {
     const { message = error, statusCode, status, getError, getStatus } = fieldsOf(error);
     // The program may also have closed the client of its transport, such as Kafka's producer.
     if (isClosing || originOf(error)?.failure.class === 'local') return failureOf(error, 'local');
@@ -58,7 +69,23 @@ const MESSAGE: CallRule = {
     const isFault = FAULTS.test(String(message)) || Number(statusCode ?? status) >= 500;
     return isFault ? { class: 'remote', code: '500', error } : undefined;
   },
-};
+} satisfies CallRule;
+
+/**
+ * `ClientKafka` refuses to send a request whose reply it could not read. It throws the same error whether the program
+ * has not subscribed to the reply topic, or the group has had no partition of that topic left for this client.
+ */
+function failureOfRequest(error: unknown, client: Fields, pattern: unknown): Failure | undefined {
+  if (!(error instanceof Error) || error.constructor.name !== 'InvalidKafkaClientTopicException')
+    return MESSAGE.failureOf(error);
+  const { responsePatterns } = client;
+  const isSubscribed = Array.isArray(responsePatterns) && responsePatterns.includes(findReplyTopic(client, pattern));
+  return { class: 'local', code: isSubscribed ? 'no-reply-partition' : 'no-reply-subscription', error };
+}
+
+/** A subclass of the client may name its reply topics in its own way. */
+const findReplyTopic = (client: Fields, pattern: unknown): unknown =>
+  safely(() => (client.getResponsePatternName as Method).call(client, pattern));
 
 /** The order of an object's keys does not matter. */
 export const destinationOf = (pattern: unknown): string =>
@@ -83,10 +110,25 @@ function transportOf(client: Fields): Transport {
   return { brokers };
 }
 
-function begin(client: Fields, pattern: unknown): Call | undefined {
+function begin(client: Fields, pattern: unknown, rule: CallRule = MESSAGE): Call | undefined {
   followClose(client);
   if (!transports.has(client)) transports.set(client, transportOf(client));
-  return CallTable.current?.send(destinationOf(pattern), transports.get(client) ?? {}, MESSAGE);
+  return CallTable.current?.send(destinationOf(pattern), transports.get(client) ?? {}, rule);
+}
+
+const isKafka = (client: unknown): boolean => fieldsOf(client).subscribeToResponseOf !== undefined;
+
+/** Begins a message that awaits a reply. Its pattern is named, so that a coordinator can say which one nobody reads. */
+function beginRequest(client: Fields, pattern: unknown): Call | undefined {
+  const isTopic = isKafka(client);
+  const rule = isTopic
+    ? { ...MESSAGE, failureOf: (error: unknown) => failureOfRequest(error, client, pattern) }
+    : MESSAGE;
+  const call = begin(client, pattern, rule);
+  if (call === undefined || call.target.destination !== undefined) return call;
+  const name = shownTopic(destinationOf(pattern).replaceAll(/(?<=^|=)nest /g, ''));
+  if (name !== '') call.target.destination = { name, isTopic };
+  return call;
 }
 
 /** The call ends with the first reply. A caller that unsubscribes before it has given up. */
@@ -102,7 +144,7 @@ function subscribed(stream: Stream, call: Call, to?: Observer): unknown {
 
 /** `ClientKafka` may load kafkajs only at its first message. */
 function noteIfKafka(client: unknown): void {
-  if (fieldsOf(client).subscribeToResponseOf !== undefined) noteKafkaClient();
+  if (isKafka(client)) noteKafkaClient();
 }
 
 const patch = oncePerPrototype((prototype) => {
@@ -116,7 +158,7 @@ const patch = oncePerPrototype((prototype) => {
         const stream = send.apply(this, args) as Stream;
         if (CallTable.current === null || args[1] === undefined || args[1] === null) return stream;
         return new (stream.constructor as StreamClass)((to) => {
-          const call = safely(() => begin(fieldsOf(this), args[0]));
+          const call = safely(() => beginRequest(fieldsOf(this), args[0]));
           return call === undefined ? stream.subscribe(to) : subscribed(stream, call, to);
         });
       },

@@ -26,6 +26,8 @@ let hasKafkaClient = false;
 /** A process with a Kafka client reports its input also while it sends nothing, because that may be the fault. */
 export const noteKafkaClient = (): void => void (hasKafkaClient = true);
 
+export const usesKafka = (): boolean => hasKafkaClient;
+
 export class FlowTable {
   /** The one in which the hooks of Kafka's producers count. */
   static current: FlowTable | null = null;

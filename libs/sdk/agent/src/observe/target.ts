@@ -53,6 +53,8 @@ export class Target {
   operations: OperationTable | undefined;
   /** Only a destination has one. */
   transport: Transport | undefined;
+  /** Only a destination whose messages await a reply has one. */
+  destination: CallReport['destination'];
   /** Its broker, if that has been in trouble since then. The broker is to blame in its place. */
   troubledBroker: ((sinceMs: number) => Target | undefined) | undefined;
   /** The `HOST:PORT` of its forward proxy. */
@@ -173,8 +175,10 @@ export class Target {
       ...(failures && { failures }),
     };
     const step = this.stepOfMost(figures.failures?.failed, nowMs);
+    const isTroubled = overdue > 0 || (figures.failures ?? failures) !== undefined;
     return {
       to: this.url,
+      ...(isTroubled && this.destination && { destination: this.destination }),
       ...(this.transport?.peer !== undefined && { peer: this.transport.peer }),
       ...figures,
       ...(figures.n > 0 && nowMs - this.results.usedAtMs >= OLD_MS && { old: true }),

@@ -1,0 +1,46 @@
+/** Reads what a consumer of Confluent's client holds, from the client behind its KafkaJS interface. No broker is asked. */
+import type { TopicPartition } from '@muster/contracts';
+import { fieldsOf } from '../hooks/guards.js';
+import type { Holding } from './watch.js';
+
+interface Metadata {
+  readonly topics?: readonly { readonly name: string; readonly partitions: readonly unknown[] }[];
+}
+
+interface InnerClient {
+  readonly globalConfig?: Readonly<Record<string, unknown>>;
+  /** The client fetches that of all topics when it connects, and keeps it. */
+  readonly _metadata?: Metadata;
+  subscription(): readonly string[];
+  on(event: 'rebalance', listener: (error: unknown) => void): unknown;
+}
+
+const ASSIGN_PARTITIONS = -175;
+const DEFAULT_SESSION_MS = 45_000;
+const REGEX_PREFIX = '^';
+
+const countsByMetadata = new WeakMap<Metadata, ReadonlyMap<string, number>>();
+
+function countPartitions(metadata: Metadata | undefined, topic: string): number | undefined {
+  if (metadata === undefined) return undefined;
+  if (!countsByMetadata.has(metadata))
+    countsByMetadata.set(metadata, new Map(metadata.topics?.map(({ name, partitions }) => [name, partitions.length])));
+  return countsByMetadata.get(metadata)?.get(topic);
+}
+
+/**
+ * Call it before the consumer runs. An empty assignment may be final or part of a rebalance, and only the client's
+ * events tell which.
+ */
+export function followHolding(inner: unknown, listHeld: () => readonly TopicPartition[]): () => Holding {
+  const client = inner as InnerClient;
+  let isJoining = true;
+  client.on('rebalance', (error) => void (isJoining = fieldsOf(error).code !== ASSIGN_PARTITIONS));
+  return () => ({
+    sessionMs: Number(client.globalConfig?.['session.timeout.ms'] ?? DEFAULT_SESSION_MS),
+    isJoining,
+    subscribed: client.subscription().filter((topic) => !topic.startsWith(REGEX_PREFIX)),
+    held: listHeld(),
+    countPartitions: (topic) => countPartitions(client._metadata, topic),
+  });
+}
