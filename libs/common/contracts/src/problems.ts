@@ -43,7 +43,10 @@ export function problemKeyFault(key: string): string | null {
   if (kind === 'cluster' && !CLUSTER_PROBLEMS.includes(name))
     return `the problems of the cluster are ${CLUSTER_PROBLEMS.map((one) => `cluster/${one}`).join(', ')}`;
   if (kind === 'service' || kind === 'zone') return nameFault(kind, name);
-  if (kind === 'dependency' && !/^(?!127\.0\.0\.1:|\[::1\])[a-z\d_.:[\]-]+:\d+$|^\/|^dns$/.test(name))
+  if (
+    kind === 'dependency' &&
+    !/^(?!127\.0\.0\.1:|\[::1\])[a-z\d_.:[\]-]+:\d+$|^\/|^dns$|^(?:topic|pattern):./.test(name)
+  )
     return 'the key of a dependency is dependency/HOST:PORT, with the address as `muster services` shows it';
   if (kind !== 'job' && kind !== 'script') return null;
   const [, service, lease = ''] = /^([^/]*)\/(.+)$/s.exec(name) ?? [];
@@ -149,7 +152,8 @@ export const problemSchema = z.object({
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `address`, `auth`, `overload`, `timeout`,
    * `schema`, `pool`, `local`, `disk`, `bug`, `starved`, `evicted`, `down`, `start`, `job`, `unconsumed`, `rejected`,
-   * `no-traffic`, `caught-errors`, `writes-lost`, `dry-topic`, `dead-letters` or `other`.
+   * `no-traffic`, `caught-errors`, `writes-lost`, `dry-topic`, `dead-letters`,
+   * `partitions-unheld`, `no-subscriber` or `other`.
    * Where Kubernetes reports it, `down` becomes `oom-killed` or `pod-evicted`.
    * A slowdown has `slow-` and where its time goes, such as `slow-target`. More may be added. Absent: not known.
    */

@@ -2,6 +2,7 @@
  * This file finds the service that receives the messages sent to a destination, which is a message pattern or a queue.
  * A sender reports only the destination, so the receiver is found from the subscriptions that members report.
  */
+import type { CallReport } from '@muster/contracts';
 import { isServing } from '@muster/explain';
 import { DESTINATION, type Member } from './addresses.js';
 import type { Report, ReportsView } from './view.js';
@@ -28,6 +29,13 @@ interface Subscriptions {
 export const listSubscribedDestinations = (report: Report | undefined): string[] =>
   (report?.subscriptions.match(/.{6}/g) ?? []).map((digest) => `${DESTINATION}://${digest}`);
 
+/** True if the member has a handler for the destination, or any Kafka consumer that subscribes to its topic. */
+export function isReaderOf({ to, destination }: CallReport, report: Report | undefined): boolean {
+  if (listSubscribedDestinations(report).includes(to)) return true;
+  const seats = destination?.isTopic ? [...(report?.seats?.byGroup.values() ?? [])] : [];
+  return seats.some(({ topics }) => topics.has(destination?.name ?? ''));
+}
+
 export function findReceivers(members: readonly Member[], reports: ReportsView): Receivers {
   const subscriptions = collectSubscriptions(members, reports);
   const byDestination = new Map<string, string>();
@@ -48,11 +56,13 @@ function collectSubscriptions(members: readonly Member[], reports: ReportsView):
   const presentServices = new Set<string>();
   const healthyServices = new Set<string>();
   const parsedLists = new Set<string>();
+  const namedTopics = new Map<string, CallReport>();
   for (const member of members) {
     const { service } = member;
     const report = reports.findReport(member);
-    for (const { to, peer } of report?.calls ?? []) {
-      if (peer !== undefined) peerByDestination.set(to, `tcp://${peer}`);
+    for (const call of report?.calls ?? []) {
+      if (call.peer !== undefined) peerByDestination.set(call.to, `tcp://${call.peer}`);
+      if (call.destination?.isTopic) namedTopics.set(call.to, call);
     }
     if (!report?.subscriptions) continue;
     if (member.status !== 'LEFT') presentServices.add(service);
@@ -63,6 +73,13 @@ function collectSubscriptions(members: readonly Member[], reports: ReportsView):
     for (const url of listSubscribedDestinations(report)) {
       servicesByDestination.set(url, (servicesByDestination.get(url) ?? new Set<string>()).add(service));
     }
+  }
+  // A consumer without a handler of NestJS may answer too. It is known only by the topics in its assignments.
+  for (const [url, call] of namedTopics) {
+    const readers = servicesByDestination.has(url)
+      ? []
+      : members.filter((member) => isReaderOf(call, reports.findReport(member)));
+    if (readers.length > 0) servicesByDestination.set(url, new Set(readers.map(({ service }) => service)));
   }
   return { servicesByDestination, peerByDestination, presentServices, healthyServices };
 }

@@ -132,3 +132,6 @@ export { BUCKETS } from './durations.js';
 export { OTHER_TARGETS } from './outcomes/service-outcomes.js';
 export { addMargins } from './baselines/slow-periods.js';
 export { describeDependencyGaps, describeServiceGaps } from './text/unobserved.js';
+export { type Destination, isSubscribed, listUnreadTargets } from './unread-destinations.js';
+export type { CoverageFacts } from './partitions/coverage.js';
+export { estimateLostRate, type Gap, type TopicGap } from './partitions/group-coverage.js';

@@ -4,6 +4,7 @@ import { CallJumps } from './call-jumps.js';
 import type { Deployments } from './deployments.js';
 import { Durations } from './durations.js';
 import { OwnStreaks } from './own-streaks.js';
+import { type Seats, updateSeats } from './partitions/seats.js';
 import type { PodProcess } from './pod-lookups.js';
 import { MARK_LASTS_MS, REPORT_FRESH_MS, WARNING_MS } from './policy.js';
 import { keepNewer, readIfRecent, type RecentOf } from './recent-work.js';
@@ -34,6 +35,7 @@ export interface Received {
   /** These calls come from the most recent heartbeat that listed calls. */
   lastCalls: readonly CallReport[] | undefined;
   peers: Peers | undefined;
+  seats: Seats | undefined;
   lastRoutes: { readonly routes: readonly RouteReport[]; readonly atMs: number } | undefined;
   /** This field is set only while routes fail. */
   streaks: OwnStreaks | undefined;
@@ -82,6 +84,7 @@ export function createReceived(
     results: undefined,
     lastCalls: earlier?.lastCalls,
     peers: earlier?.peers,
+    seats: undefined,
     lastRoutes: undefined,
     streaks: undefined,
     nearLimits: undefined,
@@ -137,6 +140,7 @@ export function updateFigures(received: Received, beat: Beat, nowMs: number): vo
   if (received.nearLimits === undefined) received.nearSinceMs = nowMs;
   received.nearLimits = beat.nearLimits;
   received.results = results;
+  received.seats = updateSeats(received.seats, beat, nowMs);
   if (results !== undefined) {
     sampleTotals(received, results, nowMs);
     updateWorkAndCalls(received, results, beat, nowMs);
@@ -215,6 +219,7 @@ export function buildReport(received: Received, nowMs: number): Report {
     unmatched: results?.unmatched ?? 0,
     failedChecks: results?.failedChecks ?? NONE,
     subscriptions: results?.subscriptions ?? '',
+    seats: received.seats,
     peers: received.peers,
     durations: received.durations,
     operations: readIfRecent(received.operations, nowMs),

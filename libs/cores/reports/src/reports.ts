@@ -10,6 +10,8 @@ import { Baselines } from './baselines/baselines.js';
 import { CrashSeries } from './crash-series.js';
 import { Deployments } from './deployments.js';
 import { isGoodRun } from './jobs/program.js';
+import { Coverage } from './partitions/coverage.js';
+import type { Seats } from './partitions/seats.js';
 import type { PodFacts } from './pod.js';
 import type { PodEnd, PodProcess } from './pod-lookups.js';
 import { LOOP_FROM } from './policy.js';
@@ -33,6 +35,7 @@ const JUDGE_PROGRAMS_EVERY_MS = 1000;
 
 export class Reports {
   readonly baselines = new Baselines();
+  coverage = new Coverage();
   private readonly receivedByNode = new Map<string, Received>();
   private readonly crashes = new CrashSeries();
   private readonly deploymentsByService = new Map<string, Deployments>();
@@ -104,6 +107,15 @@ export class Reports {
     return received !== undefined && nowMs <= received.freshUntilMs ? received.results : undefined;
   }
 
+  findSeats(member: Process): Seats | undefined {
+    return this.findReceived(member)?.seats;
+  }
+
+  /** Call it after an election, because only the leader follows the groups, and what it knew earlier may be outdated. */
+  forgetCoverage(): void {
+    this.coverage = new Coverage();
+  }
+
   takePod({ nodeId, incarnation, facts }: PodReport): void {
     const received = this.receivedByNode.get(nodeId);
     for (const pod of [received?.pod, received?.earlierPod, ...this.listFailedRunPods()]) {
@@ -167,6 +179,7 @@ export class Reports {
         const series = crashes.find(node);
         return series?.isAtStart ? series.start : receivedByNode.get(node.nodeId)?.start;
       },
+      coverage: this.coverage,
       baselines: this.baselines.services,
       nowMs,
       crashes: crashes.list(nowMs),

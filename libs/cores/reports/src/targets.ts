@@ -123,10 +123,11 @@ function collectTargets({ members, reports }: TargetFacts, identify: Identify | 
  * Copies a call report field by field rather than with a spread. All copies then have the same shape in V8, which makes
  * loops over thousands of copies much faster.
  */
-function copyCalls(from: Member, call: CallReport, server: Calls['server']): Calls {
+export function copyCalls(from: Member, call: CallReport, server: Calls['server']): Calls {
   return {
     from,
     to: call.to,
+    destination: call.destination,
     n: call.n,
     ms: call.ms,
     old: call.old,

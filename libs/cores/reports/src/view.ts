@@ -18,6 +18,8 @@ import type { BaselinesView } from './baselines/baselines.js';
 import type { CallJumps } from './call-jumps.js';
 import type { DeploymentsView } from './deployments.js';
 import type { Durations } from './durations.js';
+import type { CoverageView } from './partitions/coverage.js';
+import type { Seats } from './partitions/seats.js';
 import type { PodFacts } from './pod.js';
 import type { RecentChangesView } from './recent-changes.js';
 import type { ReleaseRecords, Rollout } from './rollouts.js';
@@ -35,6 +37,8 @@ export interface Report {
   readonly unmatched: number;
   readonly failedChecks: readonly Readonly<Record<'name' | 'via', string>>[];
   readonly subscriptions: string;
+  /** Says what the Kafka consumers of the process hold. The field is undefined if its agent does not report that. */
+  readonly seats?: Seats | undefined;
   /**
    * The peers are the addresses that the process calls and gets requests from. Until a process has reported its own
    * peers, this field holds the peers of the previous process on the same node.
@@ -126,6 +130,8 @@ export interface ReportsView {
   /** Returns the latest process of a node, even if that process crashed during startup. */
   findLatestStart(node: Pick<Beat, 'service' | 'nodeId'>): Readonly<Start> | undefined;
   readonly crashes: readonly Crashes[];
+  /** Says which partitions no member holds. Only the leader knows that. */
+  readonly coverage: CoverageView;
   /** Maps each service to its baselines. All times in the baselines use the same monotonic clock as `nowMs`. */
   readonly baselines: ReadonlyMap<string, BaselinesView>;
   readonly nowMs: number;

@@ -5,7 +5,7 @@ import type { Problem } from '@muster/contracts';
 export const SECTIONS = [
   [/^(host|zone|check) |silence/, 'many-fail-together'],
   [/^(cluster|kafka) /, 'muster-itself-is-unwell'],
-  [/^group|unconsumed| evicted/, 'messages-pile-up'],
+  [/^group|unconsumed|no-subscriber| evicted/, 'messages-pile-up'],
   [/caught-errors|writes-lost|dry-topic|dead-letters/, 'work-ends-well-and-goes-wrong'],
   [/thread|time-limit|call-surge/, 'the-caller-is-at-fault'],
   [/version|address/, 'a-rollout-went-wrong'],

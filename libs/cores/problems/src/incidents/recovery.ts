@@ -12,6 +12,7 @@ import { type AffectedVerdict, isSlowdown, type JudgedProblem, listConcernedKeys
 import type { Graph } from '../links/graph.js';
 import { isGroupUnjudged } from '../symptoms/of-consumers.js';
 import { isJobUnjudged, isUnmended } from '../symptoms/of-jobs.js';
+import { isOfUnheldPartitions } from '../symptoms/of-partitions.js';
 import { type CallsSymptom, isSlowness, type Symptom } from '../symptoms/symptom.js';
 import { listRollouts } from '../topology/rollouts.js';
 import type { Context } from '../topology/topology.js';
@@ -182,6 +183,8 @@ function buildRecoveryIncident(problem: JudgedProblem, recovering: readonly Affe
 
 function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts): boolean {
   if (reports === undefined) return false;
+  if (isOfUnheldPartitions(problem))
+    return reports.nowMs - reports.coverage.findAcceptedAtMs(problem.group ?? '') < JUST_ACCEPTED_MS;
   const baselines = key.startsWith('service/') ? reports.baselines.get(extractKeyName(key)) : undefined;
   const usualOutcomes = problem.kind === 'failing' ? baselines?.outcomes : undefined;
   const rollouts = problem.cause?.kind === 'version' ? listRollouts(extractKeyName(key), reports) : [];
@@ -193,6 +196,7 @@ function wasJustAccepted(key: string, problem: JudgedProblem, { reports }: Facts
 
 function isUnjudged({ problem, facts, topology }: Situation): boolean {
   const { key, service } = problem;
+  if (isOfUnheldPartitions(problem)) return facts.reports?.coverage.isUnjudged(problem.group ?? '') ?? true;
   if (key.startsWith('group/')) return isGroupUnjudged(key, facts);
   if (/^(?:job|script)\//.test(key)) return problem.faultKind !== 'run-failed' && isJobUnjudged(key, facts);
   const { all: members = [], servingCount = 0 } = service === undefined ? {} : topology.getService(service);

@@ -140,7 +140,8 @@ function waitForUnknownCause({ cause }: NewCause): number | undefined {
  */
 function isAfterIncident({ cause, materialSymptoms, past: { harmed, open } }: NewCause): boolean {
   // A receiver that works off its backlog looks well, while the messages of its senders still time out.
-  if (cause.kind === 'messages' && cause.symptoms.every(({ key }) => harmed.has(key))) return true;
+  const awaitsReplies = cause.kind === 'messages' || cause.kind === 'unread';
+  if (awaitsReplies && cause.symptoms.every(({ key }) => harmed.has(key))) return true;
   if (cause.symptoms.some(({ isMaterial }) => isMaterial)) return harmed.has(cause.key);
   const wasHarmed = ({ kind, key }: Symptom): boolean => kind !== 'calls' && (harmed.has(key) || open.has(key));
   return materialSymptoms.length > 0 && materialSymptoms.every(wasHarmed);

@@ -76,7 +76,7 @@ export const isDealtWith = (key: string, atUnixMs: number, { endedAtUnixMs }: Fa
   atUnixMs <= (endedAtUnixMs?.get(key) ?? -Infinity);
 
 export const buildServiceKey = (name: string): string => `service/${name}`;
-export const buildConsumerGroupKey = ({ group }: ConsumerGroup): string => `group/${group}`;
+export const buildConsumerGroupKey = ({ group }: Pick<ConsumerGroup, 'group'>): string => `group/${group}`;
 export const MAJORITY_KEY = 'cluster/majority';
 export const BUS_KEY = 'cluster/bus';
 export const DNS_KEY = 'dependency/dns';

@@ -106,6 +106,8 @@ const FAULTS = {
   'consumer-stuck': { repair: 'consumer' },
   evicted: { repair: 'consumer', released: 'evicted', explains: 'consumer-stuck' },
   'group-unowned': { repair: 'members' },
+  'partitions-unheld': { repair: 'group-id', released: 'partitions-unheld' },
+  'no-subscriber': { repair: 'subscription', released: 'no-subscriber' },
   'records-lost': { repair: 'retention' },
   'runs-fail': { repair: 'job' },
   'run-failed': { repair: 'job', released: 'job' },

@@ -219,8 +219,8 @@ function waitsForOtherTarget(route: Breakdown, whole: Breakdown): boolean {
 }
 
 /**
- * Returns a failure that explains the slow work: its calls fail in DNS, at a proxy or by the caller's own fault, their
- * dependency fails, or the thread pool that it waits for is blamed for failures too.
+ * Returns a failure that explains the slow work: its calls fail in DNS, at a proxy or by the caller's own fault, no
+ * member reads their topic, their dependency fails, or the thread pool that it waits for is blamed for failures too.
  */
 function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph: Graph): Symptom | undefined {
   if (breakdown.fault === 'threads')
@@ -228,7 +228,7 @@ function findFailureAtTarget({ symptom, key, breakdown }: JudgedSlowdown, graph:
   const explainedCalls = filterByKind('calls', graph.listSymptomsAt(symptom.key)).find(
     (calls) =>
       calls.target.key === breakdown.wait?.target.key &&
-      ['shared-step', 'caller'].includes(graph.listLinksFrom(calls)[0]?.basis ?? ''),
+      ['shared-step', 'caller', 'topic'].includes(graph.listLinksFrom(calls)[0]?.basis ?? ''),
   );
   return explainedCalls ?? filterByKind('dependency', graph.listMaterialAt(key))[0];
 }

@@ -44,7 +44,10 @@ export function explainByCallee(graph: Graph, { topology, past }: Context): void
   for (const [target, callers] of groupNotableCalls(graph)) {
     if (target.service === null) continue;
     const callee = topology.getService(target.service);
-    const groups = stoppedGroups.filter(({ group }) => topology.findConsumer(group) === callee);
+    const groups = [
+      ...stoppedGroups.filter(({ group }) => topology.findConsumer(group) === callee),
+      ...filterByKind('unheld', graph.symptoms).filter(({ reader }) => reader === callee),
+    ];
     for (const calls of callers) {
       const trouble = findCalleeTrouble(calls, callers, callee, graph, groups);
       // A slowdown counts only once it has a problem, because the first figures of a new one often mislead.
@@ -64,7 +67,8 @@ function findSlowHandlers(calls: CallsSymptom, callee: Service, graph: Graph): S
 
 /**
  * Returns the symptoms of a called service that explain the failing `calls` of one caller. `callers` holds the failing
- * calls of all callers, and `stoppedGroups` holds the service's consumer groups that make no progress.
+ * calls of all callers, and `stoppedGroups` holds the service's consumer groups that make no progress or
+ * have lost partitions.
  */
 export function findCalleeTrouble(
   calls: CallsSymptom,

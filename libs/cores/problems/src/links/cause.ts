@@ -3,7 +3,7 @@
  *
  * The kinds themselves are the rows of `traits.ts`. A kind that this file does not name is a `ServiceCause`.
  */
-import type { Address, Calls, NewAddress, Rollout, Target } from '@muster/reports';
+import type { Address, Calls, Destination, NewAddress, Rollout, Target } from '@muster/reports';
 import type { Watched } from '../input/facts.js';
 import type { JudgedProblem } from '../input/past.js';
 import type {
@@ -96,6 +96,14 @@ export type CalleeKind =
   /** Only one calling service sees the failures, so its connection is blamed. */
   | 'connection';
 export type CalleeCause<Kind extends CalleeKind> = ServiceCause<Kind, CallsSymptom> & { readonly target: Target };
+
+/** Describes topics or patterns on which messages wait for a reply, and to which no member subscribes. */
+export interface UnreadCause extends BaseCause<'unread', CallsSymptom> {
+  readonly target: Target;
+  readonly destinations: readonly Destination[];
+  /** Holds the service whose earlier members subscribed, if there is one. */
+  readonly formerReader: Service | undefined;
+}
 
 /** Describes a service whose work or calls wait for a thread of its full pool. */
 export interface ThreadPoolCause extends ServiceCause<'thread-pool'> {
@@ -211,7 +219,7 @@ export type PlainKind =
   | 'absent'
   | 'external';
 /** Lists the kinds of symptoms that belong to no service, and become their own cause if nothing else explains them. */
-export type LoneKind = 'group' | 'job' | 'run' | 'missed' | 'bus' | 'kafka' | 'backlog';
+export type LoneKind = 'group' | 'unheld' | 'job' | 'run' | 'missed' | 'bus' | 'kafka' | 'backlog';
 
 type CauseWithEvidence =
   | ServerCause
@@ -221,6 +229,7 @@ type CauseWithEvidence =
   | BaseCause<'dns', CallsSymptom>
   | BaseCause<'egress', CallsSymptom>
   | { [Kind in CalleeKind]: CalleeCause<Kind> }[CalleeKind]
+  | UnreadCause
   | ThreadPoolCause
   | CallerCause
   | ZoneCause

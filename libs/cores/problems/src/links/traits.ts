@@ -149,6 +149,8 @@ export const CAUSE_TRAITS = {
   // These causes lie in consumers, or in jobs.
   unconsumed: { ...USUAL, verdict: { kind: 'too-few', fault: 'unconsumed' } },
   group: USUAL,
+  unheld: USUAL,
+  unread: { ...USUAL, settleMs: SETTLING_MS },
   job: USUAL,
   run: USUAL,
   missed: USUAL,

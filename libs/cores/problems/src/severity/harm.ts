@@ -25,6 +25,8 @@ export const HARMS = [
   /** A handler passes many records to a topic on which nothing succeeds. */
   'records-given-up',
   'consumers-stopped',
+  /** The records of some partitions reach no member of their consumer group. */
+  'records-unread',
   'job-undone',
   'below-minimum',
   /**
@@ -33,6 +35,8 @@ export const HARMS = [
    */
   'unobserved',
   'some-fail',
+  /** Some partitions reach no member of their group, but they hold few of its records. */
+  'some-unread',
   /** Some work that used to succeed is now rejected, or the rejections may be intended. */
   'some-rejected',
   /** Some requests are answered with 4xx while the service's calls fail. */

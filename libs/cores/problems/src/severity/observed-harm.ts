@@ -32,6 +32,7 @@ import {
   type RejectedSymptom,
   type SlowSymptom,
   type Symptom,
+  type UnheldSymptom,
   type WorkSymptom,
 } from '../symptoms/symptom.js';
 import { isPeer, isServing } from '../topology/members.js';
@@ -43,6 +44,7 @@ import { isOutage } from './lost-work.js';
 import { assessDeadLetters, omitPassedOnErrors } from './dead-letters.js';
 import { assessRejection } from './rejected-work.js';
 import { assessUnfailedWork } from './unfailed-work.js';
+import { assessUnheldPartitions } from './unheld-partitions.js';
 
 const HARMS_OF_GROUPS: Readonly<Record<GroupSymptom['condition'], HarmKind>> = {
   stuck: 'consumers-stopped',
@@ -59,6 +61,7 @@ export function assessHarm(key: string, shown: readonly Symptom[], context: Cont
   const harms = omitNoticedWrites(symptoms).map((symptom): Harm => {
     if (symptom.kind === 'rejected') return assessRejection(symptom, context.facts, wasCritical);
     if (symptom.kind === 'dead-letters') return assessDeadLetters(symptom, context.facts, wasCritical);
+    if (symptom.kind === 'unheld') return assessUnheldPartitions(symptom, context.facts, wasCritical);
     const kind = assessSymptom(symptom, context.facts);
     return {
       key,
@@ -117,7 +120,7 @@ function assessRoute(symptoms: readonly WorkSymptom[]): Harm {
   return { key, route, kind, lostShare: count < HANDFUL ? 0 : ofSeries };
 }
 
-function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSymptom>, facts: Facts): HarmKind {
+function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSymptom | UnheldSymptom>, facts: Facts): HarmKind {
   switch (symptom.kind) {
     case 'bus':
       return 'blind';

@@ -117,6 +117,7 @@ function findOwner(key: string, symptoms: readonly Symptom[], { topology }: Cont
   const group = symptoms.find((symptom) => symptom.kind === 'group')?.group;
   if (group !== undefined) return topology.findConsumer(group);
   const [first] = symptoms;
+  if (first?.kind === 'unheld') return first.reader;
   const isOfJob = first?.kind === 'job' || first?.kind === 'run' || first?.kind === 'missed';
   return topology.findServiceByKey(key) ?? (isOfJob ? topology.getService(first.job.service) : undefined);
 }

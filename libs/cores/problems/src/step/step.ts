@@ -15,6 +15,7 @@ import { redacted } from '../state/quoted-texts.js';
 import { mapEnds } from '../state/resolution.js';
 import { type Findings, review, type ReviewContext, withPresent } from '../state/review.js';
 import type { Stages } from '../text/explanation.js';
+import { collectCoverageFacts } from './coverage-facts.js';
 import { diagnose, NOTHING_CARRIED } from './diagnose.js';
 
 /** A tick asks for one evaluation of the problems. Only the leading coordinator sends ticks. */
@@ -91,6 +92,7 @@ export function step(state: StepState, input: Input): readonly ProblemEdit[] {
       state.reports.forget(input.nodeIds);
       break;
     case 'election':
+      state.reports.forgetCoverage();
       state.carried = NOTHING_CARRIED;
       state.present = [];
       state.foundAtUnixMs = new Map();
@@ -103,7 +105,9 @@ function evaluate(state: StepState, tick: Tick): readonly ProblemEdit[] {
   const { stored, nowUnixMs, nowMs } = tick;
   state.reports.judgePrograms(nowUnixMs);
   const facts = { ...tick.facts, nowUnixMs, reports: state.reports.view(nowMs), endedAtUnixMs: mapEnds(stored) };
-  const { carried, stages, ...findings } = diagnose(facts, withPresent(stored, state.present).open, state.carried);
+  const { open } = withPresent(stored, state.present);
+  state.reports.coverage.advance(collectCoverageFacts(facts, state.reports, open), nowMs);
+  const { carried, stages, ...findings } = diagnose(facts, open, state.carried);
   state.carried = carried;
   state.onStages?.(stages);
   const before = { state: stored, present: state.present, nowUnixMs };

@@ -11,6 +11,7 @@ import {
   findCommonestFailure,
   GROWN_TIMES,
   isAwaitedHandler,
+  isDestination,
   measureTroubleMs,
   ORDINARY_SHARE,
   selectOutageReports,
@@ -73,7 +74,7 @@ function findDependencySymptoms(callSymptoms: readonly CallsSymptom[], { facts, 
   const rank = (target: Target): number =>
     (canHaveProblem(target) ? 4 : 0) + (target.scheme.startsWith('http') ? 0 : 2) + (past.open.has(target.key) ? 1 : 0);
   return [...new Set(callSymptoms.map(({ target }) => target))]
-    .filter(({ service }) => service === null)
+    .filter(({ service, place }) => service === null && !isDestination(place))
     .sort((a, b) => rank(b) - rank(a))
     .map((target, position): DependencySymptom => {
       const { key, failing } = target;
@@ -131,7 +132,7 @@ function findCallerSymptoms(target: Target, context: Context): CallsSymptom[] {
       missingReplies,
       isWaiting: isBlocking || missesReplies || waitedCount >= Math.max(FAILURES_MIN, ORDINARY_SHARE * count),
       isUnconnected: failed > slow && UNCONNECTED_CODE.test(findCommonestFailure(calls)?.code ?? ''),
-      isMaterial: isFailing && target.service !== null && hasRecentTrouble,
+      isMaterial: isFailing && (target.service !== null || missesReplies) && hasRecentTrouble,
       sinceUnixMs: convertToUnixMs(measureTroubleMs(calls), facts),
     };
   });

@@ -7,6 +7,7 @@ import type {
   DeadLetterLoss,
   DryTopic,
   FailedProgram,
+  Gap,
   Loss,
   MissedJob,
   LostTraffic,
@@ -274,6 +275,14 @@ export interface GroupSymptom extends Base {
   readonly group: ConsumerGroup;
 }
 
+/** The members of a consumer group used to hold all partitions of their topics, and no longer do. */
+export interface UnheldSymptom extends Base {
+  readonly kind: 'unheld';
+  readonly gap: Gap;
+  /** The service that should read those partitions. */
+  readonly reader: Service;
+}
+
 /** The runs of a job or script under a lease keep failing. */
 export interface JobSymptom extends Base {
   readonly kind: 'job';
@@ -322,6 +331,7 @@ export type Symptom =
   | UnconsumedSymptom
   | SlowSymptom
   | GroupSymptom
+  | UnheldSymptom
   | JobSymptom
   | RunSymptom
   | MissedSymptom

@@ -16,6 +16,7 @@ import {
 } from './of-losses.js';
 import { findCrashSymptoms, findMemberSymptoms, findShortageSymptoms, findVersionSymptoms } from './of-members.js';
 import { findMusterSymptoms } from './of-muster.js';
+import { findUnheldSymptoms } from './of-partitions.js';
 import { findRiseSymptoms } from './of-rises.js';
 import { findSlowSymptoms } from './of-slow-work.js';
 import { findHandlerSymptoms, findWorkSymptoms } from './of-work.js';
@@ -45,6 +46,7 @@ export function findSymptoms(context: Context): Symptom[] {
     ...findCrashSymptoms(context),
     ...findUnconsumedSymptoms(context),
     ...findGroupSymptoms(context),
+    ...findUnheldSymptoms(context),
   ];
   const callSymptoms = findCallSymptoms(context, symptoms);
   return [

@@ -178,6 +178,8 @@ function formatSymptom(symptom: Symptom): string {
       return `it needs ${formatCount(symptom.service.needed ?? 0, 'member')}`;
     case 'group':
       return symptom.condition;
+    case 'unheld':
+      return symptom.gap.topics.map(({ topic, partitions }) => `${topic} ${partitions.join()}`).join('; ');
     case 'missed':
       return `${symptom.job.name} is ${formatSeconds(symptom.job.sinceMs)} late`;
     case 'run':

@@ -11,6 +11,8 @@ import { chooseWorkNoun } from './phrases.js';
 
 const formatUnobserved = (name: string): string => `Unknown, because Muster sees none of the work of ${name}.`;
 
+const formatUnread = (name: string): string => `The records in these partitions reach no member of ${name}.`;
+
 const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: readonly Symptom[]) => string>> = {
   blind: () => 'Monitoring is impaired, so other failures may go unnoticed.',
   'no-member': (name) => `${name} has no working member left to take over.`,
@@ -32,6 +34,8 @@ const IMPACTS: Readonly<Record<HarmKind, (name: string, harm: Harm, symptoms: re
   'records-given-up': formatPassedOn,
   'records-passed-on': formatPassedOn,
   'consumers-stopped': (name) => `Messages for ${name} are not being processed.`,
+  'records-unread': formatUnread,
+  'some-unread': formatUnread,
   'job-undone': () => 'The job is not getting done.',
   'below-minimum': (name) => `${name} has fewer members than it needs.`,
   unobserved: formatUnobserved,

@@ -28,6 +28,7 @@ import { findSharedRollout, findSuspectedRollout } from '../topology/rollouts.js
 import type { Context, Service } from '../topology/topology.js';
 import { isBlamedRoute, listFailingClients } from '../verdict/of-work.js';
 import { formatBusiestCode, formatCommonestOperation, formatConnectionHolder, wordStall } from './operations.js';
+import { wordMissingReplyPartition } from './of-partitions.js';
 import { attributeSentence, chooseWorkNoun, formatMembersTitle, joinSentences, listNodeIds } from './phrases.js';
 import { adviseOnRelease, formatOnRelease, mentionRollout } from './rollouts.js';
 import { formatHotFunction } from './strain.js';
@@ -283,7 +284,7 @@ export const wordClient: Wording<'client'> = (cause, context) => {
   const fault = classifyClientFault({ failures });
   const via = clients[0]?.to;
   const count = sumBy(clients, (client) => client.overdue + countFailuresOrStreak(client.failures));
-  const words = {
+  const words = wordMissingReplyPartition(clients, context.facts) ?? {
     title: `${service.name} ${CLIENT_FAULTS[fault].state} ${formatTargetName(via ?? '')}`,
     reason: joinSentences(
       `${formatCount(count, 'call')} on ${formatNames(listNodeIds(members))} ${CLIENT_FAULTS[fault].outcome}.`,

@@ -13,6 +13,7 @@ import { wordFailedRun } from './of-runs.js';
 import * as members from './of-members.js';
 import * as muster from './of-muster.js';
 import * as outcomes from './of-outcomes.js';
+import { wordUnheld, wordUnread } from './of-partitions.js';
 import * as places from './of-places.js';
 import { wordSlowdown } from './of-slowdowns.js';
 import * as steps from './of-steps.js';
@@ -67,6 +68,8 @@ const WORDINGS: { readonly [Kind in CauseKind]: Wording<Kind> } = {
   shortage: members.wordShortage,
   unconsumed: consumers.wordUnconsumed,
   group: consumers.wordGroup,
+  unheld: wordUnheld,
+  unread: wordUnread,
   job: consumers.wordJob,
   bus: muster.wordBus,
   kafka: muster.wordWatchedKafka,

@@ -3,7 +3,7 @@
  * service behind each consumer group. Anything that must visit every call of every member is computed on first use.
  */
 import type { ConsumerGroup } from '@muster/contracts';
-import { type Calls, buildDependencyKey, type Target, listCallTargets } from '@muster/reports';
+import { type Calls, buildDependencyKey, type Target, listCallTargets, listUnreadTargets } from '@muster/reports';
 import { type Facts, buildConsumerGroupKey, extractKeyName, buildServiceKey, type Watched } from '../input/facts.js';
 import type { Past } from '../input/past.js';
 import { Identities } from './identities.js';
@@ -181,6 +181,7 @@ export class Topology {
       reports === undefined
         ? []
         : listCallTargets({ members, reports, open: this.past.open }, this.identities.identify);
+    if (reports !== undefined) targets.push(...listUnreadTargets(members, reports, targets));
     const byUrl = new Map<string, Map<string, Target>>();
     for (const target of targets)
       for (const calls of [target.calls, target.excused])

@@ -3,7 +3,7 @@ import type { Cause } from '../links/cause.js';
 import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
 import { listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
 import { judgeCaller, judgeThreadPool } from './of-callers.js';
-import { judgeGroup, judgeFailedRun, judgeJob, judgeMissedJob, judgeWatchedKafka } from './of-consumers.js';
+import { judgeGroup, judgeFailedRun, judgeJob, judgeMissedJob, judgeUnheld, judgeUnread, judgeWatchedKafka } from './of-consumers.js';
 import { judgeCaught } from './of-hidden.js';
 import * as members from './of-members.js';
 import { judgeSlowdown } from './of-slowdowns.js';
@@ -63,6 +63,8 @@ const JUDGES: { readonly [Kind in KindsFromEvidence<'verdict'>]: Judge<Kind> } =
   limit: members.judgeLimit,
   shortage: members.judgeShortage,
   group: judgeGroup,
+  unheld: judgeUnheld,
+  unread: judgeUnread,
   job: judgeJob,
   run: judgeFailedRun,
   missed: judgeMissedJob,

@@ -1,8 +1,9 @@
 /** Judges the causes that lie in consumer groups, in the Kafka that holds them, and in jobs under a lease. */
+import { listCallingServices } from '@muster/reports';
 import type { Fault } from '../input/fault.js';
 import { isHandlerTooSlow } from '../input/prose.js';
-import type { GroupSymptom, JobSymptom } from '../symptoms/symptom.js';
-import { blameGroup } from './suspects.js';
+import type { GroupSymptom, JobSymptom, UnheldSymptom } from '../symptoms/symptom.js';
+import { blameDestinations, blameGroup, blameService } from './suspects.js';
 import type { Judge } from './verdict.js';
 
 function findGroupFault({ condition, group }: GroupSymptom): Fault {
@@ -21,6 +22,25 @@ export const judgeGroup: Judge<'group'> = ({ symptoms }) => {
     group,
     kafka: kafka ?? undefined,
     members: reasons.flatMap(({ nodeId }) => (nodeId === null ? [] : { nodeId })),
+  };
+};
+
+/** The members are well, so none is named. The problem would otherwise grow when their service is scaled up. */
+export const judgeUnheld: Judge<'unheld'> = ({ symptoms }) => {
+  const { gap, reader } = symptoms[0] as UnheldSymptom;
+  const { group } = gap;
+  return { kind: 'failing', fault: 'partitions-unheld', suspect: blameGroup(group), group, service: reader.name };
+};
+
+/** Without a former reader, the problem goes to the sender, whose team knows who should answer. */
+export const judgeUnread: Judge<'unread'> = ({ destinations, target, formerReader }) => {
+  const senders = listCallingServices(target.failing);
+  return {
+    kind: 'failing',
+    fault: 'no-subscriber',
+    suspect: formerReader ? blameService(formerReader.name) : blameDestinations(destinations),
+    service: formerReader?.name ?? (senders.length === 1 ? senders[0] : undefined),
+    members: formerReader ? [] : target.failing.map(({ from }) => from),
   };
 };
 

@@ -9,6 +9,7 @@ import {
   type Address,
   formatAddressName,
   chooseCallNouns,
+  type Destination,
   findProductName,
   type Rollout,
   type Target,
@@ -28,6 +29,18 @@ export const blameServer = (address: Address): Suspect => ({
 export const blameTopics = (topics: readonly string[], address: Address): Suspect => ({
   ...blameServer(address),
   name: `the ${topics.length === 1 ? 'topic' : 'topics'} ${formatNames(topics.map(plain))} in ${formatAddressName(address)}`,
+});
+
+/** Returns a name such as `the topic orders.get`. */
+export function nameDestinations(destinations: readonly Destination[]): string {
+  const noun = destinations.every(({ isTopic }) => isTopic) ? 'topic' : 'pattern';
+  const names = destinations.map(({ name }) => plain(name)).sort();
+  return `the ${noun}${names.length === 1 ? '' : 's'} ${formatNames(names)}`;
+}
+
+export const blameDestinations = (destinations: readonly Destination[]): Suspect => ({
+  kind: 'dependency',
+  name: nameDestinations(destinations),
 });
 
 export const blameEgressProxy = (place: string): Suspect => ({

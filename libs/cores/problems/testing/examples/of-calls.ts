@@ -1,10 +1,11 @@
 /** Holds the examples in which the calls between services fail, or a caller is at fault. */
 import { CallingWorld, type Outcome } from '../calling-world.js';
 import type { World } from '../world.js';
-import { DB, type Example, fails, inShop, ORDERS, REFUSED, type Shop, TIMEOUT, works } from './example.js';
+import { DB, type Example, fails, failures, inShop, ORDERS, REFUSED, type Shop, TIMEOUT, works } from './example.js';
 
 const PRICES = 'http://prices:80';
 const PATTERN = 'msg-dest://abc123';
+const destination = { name: 'orders.create.v2', isTopic: true };
 const NOT_LISTENING = { ...REFUSED, error: 'Error: connect ECONNREFUSED 10.0.0.7:80' };
 
 /** Plays a service that calls `prices` well for a while, and then as `breakIt` says. */
@@ -41,6 +42,16 @@ export const OF_CALLS: readonly Example[] = [
     8,
   ),
   inShop('messages', 'Messages get no reply, although no handler fails.', (shop) => sendWithoutReply(shop, [])),
+  inShop('unread', 'Requests go to a new topic, which their receiver does not read yet.', (shop) =>
+    shop.failOn('web', 'POST /checkout', fails(PATTERN, TIMEOUT, { destination })),
+  ),
+  inShop('client', 'There are more NestJS clients than partitions for their replies.', (shop) => {
+    const local = { failures: failures({ class: 'local', code: 'no-reply-partition' }) };
+    shop.show('orders', { subscriptions: 'abc123', calls: [works(DB)] });
+    shop.failRoute('web-2', 'POST /checkout', { class: 'local', via: PATTERN }, [
+      { to: PATTERN, destination, n: 0, ms: 0, local },
+    ]);
+  }),
   inShop('handler', 'A message handler waits for a promise that never settles.', (shop) =>
     sendWithoutReply(shop, [{ route: 'handler OrdersController.create', via: '' }]),
   ),

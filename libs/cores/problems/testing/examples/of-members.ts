@@ -1,5 +1,6 @@
 /** Holds the examples in which members are lost or unwell, and those in which consumers, jobs or Muster itself fail. */
 import type { Facts } from '../../src/index.js';
+import { GroupedWorld } from '../grouped-world.js';
 import { failRun } from '../program-world.js';
 import { stopSchedule } from '../scheduled-world.js';
 import { CRASH, groupIn, SILENCE } from '../world.js';
@@ -103,9 +104,19 @@ export const OF_MEMBERS: readonly Example[] = [
   ),
 ];
 
+function admitStranger(): GroupedWorld {
+  const world = new GroupedWorld();
+  world.start();
+  world.run(90);
+  world.start({ agent: 'none' });
+  world.run(45);
+  return world;
+}
+
 export const OF_CONSUMERS: readonly Example[] = [
   inShop('group', 'A consumer fails on one record again and again.', poisonPartition),
   inShop('unconsumed', 'The workers of a queue were stopped.', stopConsumer, 70),
+  { kind: 'unheld', situation: 'A staging copy without an agent has joined a consumer group.', play: admitStranger },
   inShop('job', 'A job under a lease keeps failing.', (shop) => {
     const failure = { nodeId: 'billing-1', count: 3, error: 'Error: template invoice.hbs not found' };
     const job = { service: 'billing', name: 'send-invoices', failure, isWell: false, holder: 'billing-1' };

@@ -8,6 +8,7 @@
 import { explainByCalls } from '../by-calls.js';
 import { explainCaughtErrors, explainDeadLetters, explainDryTopics } from '../by-hidden.js';
 import { explainAbsentTraffic, explainRejections, explainRises } from '../by-outcomes.js';
+import { explainUnreadDestinations } from '../by-subscriptions.js';
 import { explainMissingReplies, explainStuckGroups, explainUnfedGroups } from '../by-topics.js';
 import type { Phase } from '../graph.js';
 
@@ -21,6 +22,7 @@ export const FAILING_WORK: Phase = [
   explainCaughtErrors,
   explainDeadLetters,
   explainDryTopics,
+  explainUnreadDestinations,
   explainMissingReplies,
   // Stuck groups must come after `explainByCalls`, because they use its links from message handlers to calls.
   explainStuckGroups,

@@ -1,0 +1,110 @@
+/**
+ * This file follows every consumer group in which members report their partitions. Only the leader does that, because
+ * it takes the membership to tell a process that has ended from one whose heartbeats are lost.
+ */
+import { COVERAGE_LIMITS, VACANT } from '../partition-policy.js';
+import type { Holder } from './census.js';
+import { type Gap, GroupCoverage } from './group-coverage.js';
+import type { Seats } from './seats.js';
+
+/** A process that is not known to have ended. */
+export interface LivingProcess extends Pick<Holder, 'nodeId' | 'incarnation' | 'service'> {
+  readonly servesHttp: boolean;
+  /** The field is undefined if the process has never reported its consumers. */
+  readonly seats: Seats | undefined;
+}
+
+export interface CoverageFacts {
+  readonly processes: readonly LivingProcess[];
+  /** Lists the groups with the nodes whose checks say that they consume there, as agents of all releases do. */
+  readonly groups: readonly { readonly group: string; readonly members: readonly string[] }[];
+  /** Maps each group that has an open problem about its partitions to the age of that problem. */
+  readonly openForMs: ReadonlyMap<string, number>;
+}
+
+export type CoverageView = Pick<Coverage, 'listGaps' | 'isUnjudged' | 'findAcceptedAtMs'>;
+
+/** Time counts only while it is observed, so a pause of the coordinator makes no gap last. */
+const STEP_MS_MAX = 10_000;
+
+export class Coverage {
+  private readonly groups = new Map<string, GroupCoverage>();
+  private advancedAtMs: number | undefined;
+  private watchedMs = 0;
+
+  advance(facts: CoverageFacts, nowMs: number): void {
+    const ms = Math.min(STEP_MS_MAX, nowMs - (this.advancedAtMs ?? nowMs - 1));
+    if (ms <= 0) return;
+    this.advancedAtMs = nowMs;
+    this.watchedMs += ms;
+    const holdersByGroup = this.collectHolders(facts);
+    for (const [id, coverage] of this.groups) {
+      const holders = holdersByGroup.get(id) ?? [];
+      coverage.advance(holders, () => mayHaveOtherHolder(holders, facts, nowMs), ms, nowMs);
+      if (coverage.vacantMs >= VACANT.keptMs) this.groups.delete(id);
+    }
+  }
+
+  listGaps(): Gap[] {
+    return [...this.groups.values()].flatMap((coverage) => coverage.readGap() ?? []);
+  }
+
+  /** True if it is too early to say that the members of a group with this name hold their partitions again. */
+  isUnjudged(group: string): boolean {
+    const namesakes = this.listNamesakes(group);
+    return namesakes.length === 0 ? this.watchedMs < VACANT.openMs : namesakes.some(({ isOpen }) => isOpen);
+  }
+
+  findAcceptedAtMs(group: string): number {
+    return Math.max(...this.listNamesakes(group).map(({ acceptedAtMs }) => acceptedAtMs));
+  }
+
+  private listNamesakes(name: string): GroupCoverage[] {
+    return [...this.groups.values()].filter(({ group }) => group === name);
+  }
+
+  private collectHolders({ processes, openForMs }: CoverageFacts): Map<string, (Holder & LivingProcess)[]> {
+    const holdersByGroup = new Map<string, (Holder & LivingProcess)[]>();
+    for (const process of processes) {
+      const { seats } = process;
+      if (seats === undefined) continue;
+      for (const [id, seat] of seats.byGroup) {
+        if (!holdersByGroup.has(id)) holdersByGroup.set(id, []);
+        holdersByGroup.get(id)?.push({ ...process, seats, seat });
+        if (this.groups.has(id) || !this.makeRoom()) continue;
+        const isOfEarlierLeader = this.watchedMs < VACANT.openMs;
+        this.groups.set(id, new GroupCoverage(seat.group, isOfEarlierLeader ? openForMs.get(seat.group) : undefined));
+      }
+    }
+    return holdersByGroup;
+  }
+
+  /** At the limit, a group without members makes room. Programs that take a new group id at each start leave many. */
+  private makeRoom(): boolean {
+    if (this.groups.size < COVERAGE_LIMITS.groups) return true;
+    for (const [id, { vacantMs }] of this.groups) if (vacantMs > 0) return this.groups.delete(id);
+    return false;
+  }
+}
+
+/**
+ * True if some process could be in the group without being one of its holders. That is a process which
+ * - says so in a check and reports no assignment there, as an older agent does,
+ * - has a seat in a group of that name, while its Kafka or that of the holders is unknown, or
+ * - is of the same service and kind as a holder, and has not said lately what it consumes.
+ */
+function mayHaveOtherHolder(
+  holders: readonly (Holder & LivingProcess)[],
+  facts: CoverageFacts,
+  nowMs: number,
+): boolean {
+  const { group, kafka } = (holders[0] as Holder).seat;
+  const checking = new Set(facts.groups.flatMap((known) => (known.group === group ? known.members : [])));
+  const kinds = new Set(holders.map(({ service, servesHttp }) => `${service} ${servesHttp}`));
+  return facts.processes.some(({ nodeId, service, servesHttp, seats }) => {
+    const namesakes = [...(seats?.byGroup.values() ?? [])].filter((seat) => seat.group === group);
+    if (namesakes.length > 0) return namesakes.some((seat) => (seat.kafka === undefined) !== (kafka === undefined));
+    const isSilent = seats === undefined || nowMs > seats.freshUntilMs;
+    return checking.has(nodeId) || (isSilent && kinds.has(`${service} ${servesHttp}`));
+  });
+}

@@ -1,0 +1,45 @@
+/**
+ * This file finds the topics and patterns on which messages wait for a reply, although no member subscribes to them.
+ * Their senders name them only while replies are missing.
+ */
+import type { CallReport } from '@muster/contracts';
+import { DESTINATION, type Member } from './addresses.js';
+import { isReaderOf } from './destinations.js';
+import { copyCalls, type Target } from './targets.js';
+import type { ReportsView } from './view.js';
+
+export type Destination = NonNullable<CallReport['destination']>;
+
+/** True if a member that has not left subscribes to the destination of these messages. It may be down. */
+export function isSubscribed(calls: CallReport, members: readonly Member[], reports: ReportsView): boolean {
+  const isPresent = ({ status, isReplaced }: Member): boolean => status !== 'LEFT' && isReplaced !== true;
+  return members.some((member) => isPresent(member) && isReaderOf(calls, reports.findReport(member)));
+}
+
+/** An error reply shows that somebody reads, so only messages that wait or time out count. */
+const awaitsNamedReply = ({ destination, overdue, failures }: CallReport): boolean =>
+  destination !== undefined && (overdue !== undefined || failures?.class === 'timeout');
+
+/** Makes a target of each such destination that is not among the `known` targets through a former receiver. */
+export function listUnreadTargets(
+  members: readonly Member[],
+  reports: ReportsView,
+  known: readonly Target[],
+): Target[] {
+  const named = members.flatMap((member) => {
+    const isGone = member.status === 'LEFT' || member.status === 'DOWN' || member.isReplaced === true;
+    const report = isGone ? undefined : reports.findReport(member);
+    const calls = report?.isStale === false ? report.calls.filter(awaitsNamedReply) : [];
+    return calls.map((call) => copyCalls(member, call, undefined));
+  });
+  if (named.length === 0) return [];
+  const resolved = new Set(known.flatMap(({ calls, excused }) => [...calls, ...excused].map(({ to }) => to)));
+  return [...Map.groupBy(named, ({ to }) => to)].flatMap(([url, calls]): Target | [] => {
+    const [first] = calls;
+    if (first?.destination === undefined || resolved.has(url) || isSubscribed(first, members, reports)) return [];
+    const { name, isTopic } = first.destination;
+    const kind = isTopic ? 'topic' : 'pattern';
+    const naming = { key: `dependency/${kind}:${name}`, name: `the ${kind} ${name}`, scheme: DESTINATION, place: url };
+    return { ...naming, service: null, calls, excused: [], failing: [] };
+  });
+}
