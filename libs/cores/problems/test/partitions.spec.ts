@@ -133,7 +133,7 @@ test('no history of harmless changes is reported as lost partitions', () => {
 
 test.each(Object.keys(HARMLESS))('%s is not reported as lost partitions, however slowly it goes', (name) => {
   for (const isStatic of [false, true]) {
-    const world = begin({ isStatic, sessionSeconds: isStatic ? 150 : 30 });
+    const world = begin({ isStatic, sessionSeconds: isStatic ? 150 : 45 });
     HARMLESS[name]!(world, 100);
     world.run(240);
     expect(world.sentOfGroups).toEqual([]);

@@ -65,12 +65,12 @@ export class Coverage {
 
   private collectHolders({ processes, openForMs }: CoverageFacts): Map<string, (Holder & LivingProcess)[]> {
     const holdersByGroup = new Map<string, (Holder & LivingProcess)[]>();
-    for (const process of processes) {
-      const { seats } = process;
+    for (const living of processes) {
+      const { seats } = living;
       if (seats === undefined) continue;
       for (const [id, seat] of seats.byGroup) {
         if (!holdersByGroup.has(id)) holdersByGroup.set(id, []);
-        holdersByGroup.get(id)?.push({ ...process, seats, seat });
+        holdersByGroup.get(id)?.push({ ...living, seats, seat });
         if (this.groups.has(id) || !this.makeRoom()) continue;
         const isOfEarlierLeader = this.watchedMs < VACANT.openMs;
         this.groups.set(id, new GroupCoverage(seat.group, isOfEarlierLeader ? openForMs.get(seat.group) : undefined));

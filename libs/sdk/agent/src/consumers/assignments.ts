@@ -52,7 +52,7 @@ export function listAssignments(checks: readonly CheckResult[]): Assignment[] {
   const assignments: Assignment[] = [];
   for (const [watch, checkName] of checkNamesByWatch) {
     if (watch.judge.group === '' || !checks.some(({ name }) => name === checkName)) continue;
-    const holding = safely(() => watch.readHolding());
+    const holding = safely(() => watch.readHolding?.());
     if (holding !== undefined) assignments.push(buildAssignment(watch, holding, room));
   }
   return assignments.slice(0, ASSIGNMENT_LIMITS.consumers);

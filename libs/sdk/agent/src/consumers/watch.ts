@@ -39,8 +39,8 @@ export class Watch {
   verdict: ConsumerVerdict = { state: 'joining' };
   /** Called before each evaluation, to report state for which the client emits no events. */
   beforeLook: () => void = () => undefined;
-  /** Gives undefined for a client that does not show what it holds. */
-  readHolding: () => Holding | undefined = () => undefined;
+  /** Absent for a client that does not show what it holds. */
+  readHolding?: () => Holding | undefined;
   private joinedAs: string | null = null;
   private timer: NodeJS.Timeout | undefined;
   private enrolment: Enrolment | null = null;
