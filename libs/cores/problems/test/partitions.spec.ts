@@ -140,6 +140,15 @@ test.each(Object.keys(HARMLESS))('%s is not reported as lost partitions, however
   }
 });
 
+test('the partitions that Kafka keeps for an ended member with an older agent are not reported', () => {
+  const world = begin({ sessionSeconds: 150 });
+  const older = world.start({ agent: 'older', sessionSeconds: 150 });
+  world.run(30);
+  world.stop(older, 'exits');
+  world.run(300);
+  expect(world.sent).toEqual([]);
+});
+
 test('a group that has always had a consumer without an agent stays silent, also when that consumer pauses', () => {
   fc.assert(
     fc.property(setups, fc.constantFrom(5, 100, 400), (setup, pauseSeconds) => {

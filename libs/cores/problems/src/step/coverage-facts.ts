@@ -22,6 +22,13 @@ export function collectCoverageFacts(
       const { nodeId, incarnation, service, httpUrl } = member;
       return { nodeId, incarnation, service, servesHttp: httpUrl !== null, seats: reports.findSeats(member) };
     }),
+    unreportedEnds: members
+      .filter((member) => hasEnded(member) && reports.findSeats(member) === undefined)
+      .map(({ service, httpUrl, changedAtUnixMs }) => ({
+        service,
+        servesHttp: httpUrl !== null,
+        agoMs: nowUnixMs - changedAtUnixMs,
+      })),
     groups: groups ?? [],
     openForMs: new Map(
       open

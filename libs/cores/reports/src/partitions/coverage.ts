@@ -2,7 +2,7 @@
  * This file follows every consumer group in which members report their partitions. Only the leader does that, because
  * it takes the membership to tell a process that has ended from one whose heartbeats are lost.
  */
-import { COVERAGE_LIMITS, VACANT } from '../partition-policy.js';
+import { COVERAGE_LIMITS, DEPARTURE_MS_MIN, VACANT } from '../partition-policy.js';
 import type { Holder } from './census.js';
 import { type Gap, GroupCoverage } from './group-coverage.js';
 import type { Seats } from './seats.js';
@@ -14,8 +14,15 @@ export interface LivingProcess extends Pick<Holder, 'nodeId' | 'incarnation' | '
   readonly seats: Seats | undefined;
 }
 
+/** A service may have servers and workers, of which only one kind consumes. */
+type Kind = Pick<LivingProcess, 'service' | 'servesHttp'>;
+
+const identifyKind = ({ service, servesHttp }: Kind): string => `${service} ${servesHttp}`;
+
 export interface CoverageFacts {
   readonly processes: readonly LivingProcess[];
+  /** Lists the processes that have ended without ever reporting their consumers. */
+  readonly unreportedEnds: readonly (Kind & { readonly agoMs: number })[];
   /** Lists the groups with the nodes whose checks say that they consume there, as agents of all releases do. */
   readonly groups: readonly { readonly group: string; readonly members: readonly string[] }[];
   /** Maps each group that has an open problem about its partitions to the age of that problem. */
@@ -90,8 +97,9 @@ export class Coverage {
 /**
  * True if some process could be in the group without being one of its holders. That is a process which
  * - says so in a check and reports no assignment there, as an older agent does,
- * - has a seat in a group of that name, while its Kafka or that of the holders is unknown, or
- * - is of the same service and kind as a holder, and has not said lately what it consumes.
+ * - has a seat in a group of that name, while its Kafka or that of the holders is unknown,
+ * - is of the same service and kind as a holder, and has not said lately what it consumes, or
+ * - was such a process, and has ended so recently that Kafka may still keep its place.
  */
 function mayHaveOtherHolder(
   holders: readonly (Holder & LivingProcess)[],
@@ -100,11 +108,14 @@ function mayHaveOtherHolder(
 ): boolean {
   const { group, kafka } = (holders[0] as Holder).seat;
   const checking = new Set(facts.groups.flatMap((known) => (known.group === group ? known.members : [])));
-  const kinds = new Set(holders.map(({ service, servesHttp }) => `${service} ${servesHttp}`));
-  return facts.processes.some(({ nodeId, service, servesHttp, seats }) => {
+  const kinds = new Set(holders.map(identifyKind));
+  const keptMs = Math.max(DEPARTURE_MS_MIN, ...holders.map(({ seat }) => seat.sessionMs));
+  if (facts.unreportedEnds.some((end) => end.agoMs < keptMs && kinds.has(identifyKind(end)))) return true;
+  return facts.processes.some((living) => {
+    const { nodeId, seats } = living;
     const namesakes = [...(seats?.byGroup.values() ?? [])].filter((seat) => seat.group === group);
     if (namesakes.length > 0) return namesakes.some((seat) => (seat.kafka === undefined) !== (kafka === undefined));
     const isSilent = seats === undefined || nowMs > seats.freshUntilMs;
-    return checking.has(nodeId) || (isSilent && kinds.has(`${service} ${servesHttp}`));
+    return checking.has(nodeId) || (isSilent && kinds.has(identifyKind(living)));
   });
 }

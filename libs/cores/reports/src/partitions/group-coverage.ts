@@ -61,7 +61,7 @@ export class GroupCoverage {
   private sharedMs = 0;
   private gapMs = 0;
   private holders: readonly Holder[] = [];
-  /** Until this time, a consumer that has ended may still own partitions. */
+  /** Until this time, a consumer that has ended may still own partitions, or get some in a rebalance. */
   private reservedUntilMs = -Infinity;
   private found: Pick<Gap, 'topics' | 'services'> | undefined;
 
@@ -99,7 +99,6 @@ export class GroupCoverage {
     if (census.topics.size === 0) return this.conclude(census.isComplete ? 'explained' : this.doubt(), ms, nowMs);
     const isWhole = [...census.topics.values()].every(({ unheld }) => unheld.length === 0);
     if (isWhole) {
-      this.reservedUntilMs = -Infinity;
       // The rates of the moment are those of the trouble, if that has only just ended.
       if (!this.isOpen) this.learn(census, ms);
       return this.conclude('usual', ms, nowMs);
@@ -109,6 +108,9 @@ export class GroupCoverage {
   }
 
   private noteDepartures(holders: readonly Holder[], nowMs: number): void {
+    // A consumer may have ended just before this leader first saw the group.
+    if (this.reservedUntilMs === -Infinity)
+      this.reservedUntilMs = nowMs + Math.max(...holders.map(({ seat }) => seat.sessionMs));
     const present = new Map(holders.map(({ nodeId, incarnation }) => [nodeId, incarnation]));
     for (const { nodeId, incarnation, seat } of this.holders)
       if (present.get(nodeId) !== incarnation)
