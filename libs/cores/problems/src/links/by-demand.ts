@@ -8,7 +8,8 @@ import { beganTogether, excludeCycles, stopsUsers } from './by-outcomes.js';
 import type { Graph } from './graph.js';
 
 /** These symptoms can stop the work of a service that nobody is seen to call, because they hold up its messages. */
-const holdsUpMessages = ({ kind }: Symptom): boolean => ['dry', 'dead-letters', 'group', 'unheld', 'unconsumed'].includes(kind);
+const holdsUpMessages = ({ kind }: Symptom): boolean =>
+  ['dry', 'dead-letters', 'group', 'unheld', 'unconsumed'].includes(kind);
 
 export function explainUnusedRoutes(graph: Graph, context: Context): void {
   const material = graph.symptoms.filter(({ isMaterial }) => isMaterial);

@@ -120,7 +120,10 @@ function assessRoute(symptoms: readonly WorkSymptom[]): Harm {
   return { key, route, kind, lostShare: count < HANDFUL ? 0 : ofSeries };
 }
 
-function assessSymptom(symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSymptom | UnheldSymptom>, facts: Facts): HarmKind {
+function assessSymptom(
+  symptom: Exclude<Symptom, RejectedSymptom | DeadLettersSymptom | UnheldSymptom>,
+  facts: Facts,
+): HarmKind {
   switch (symptom.kind) {
     case 'bus':
       return 'blind';

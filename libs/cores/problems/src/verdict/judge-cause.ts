@@ -3,7 +3,15 @@ import type { Cause } from '../links/cause.js';
 import { type CauseKind, getTraits, type KindsFromEvidence } from '../links/traits.js';
 import { listMembersWithSymptoms, type Symptom } from '../symptoms/symptom.js';
 import { judgeCaller, judgeThreadPool } from './of-callers.js';
-import { judgeGroup, judgeFailedRun, judgeJob, judgeMissedJob, judgeUnheld, judgeUnread, judgeWatchedKafka } from './of-consumers.js';
+import {
+  judgeGroup,
+  judgeFailedRun,
+  judgeJob,
+  judgeMissedJob,
+  judgeUnheld,
+  judgeUnread,
+  judgeWatchedKafka,
+} from './of-consumers.js';
 import { judgeCaught } from './of-hidden.js';
 import * as members from './of-members.js';
 import { judgeSlowdown } from './of-slowdowns.js';
