@@ -79,8 +79,7 @@ describe.each([
   test('every code but the ordinary ones is reported while the client still retries', async () => {
     for (const [number, name] of codes) {
       const failures = await play(() => (send(), answer(number)));
-      const expected = ORDINARY.includes(number) ? undefined : expect.objectContaining(refusal(name));
-      expect(failures).toEqual(expected);
+      expect({ failures }).toMatchObject({ failures: ORDINARY.includes(number) ? undefined : refusal(name) });
     }
   });
 
