@@ -112,11 +112,11 @@ export {
 export {
   formatCallsBetween,
   formatFailure,
-  formatWork,
   formatTargetHeadline,
   chooseCallNouns,
   formatTargetSummary,
 } from './text/targets.js';
+export { formatWork } from './text/work.js';
 export { dependenciesOf } from './target-view.js';
 export {
   type Calls,

@@ -5,7 +5,7 @@ import { formatTargetName } from '../addresses.js';
 import type { PodFacts } from '../pod.js';
 import { MEMORY_FULL } from '../policy.js';
 import { formatHandled } from './handled.js';
-import { formatWork } from './targets.js';
+import { formatWork } from './work.js';
 
 /** Holds what is known about the end of a process from its exit report and from its last heartbeats. */
 interface LastSeen {

@@ -12,7 +12,8 @@ import { type Member, formatTargetName } from '../addresses.js';
 import { selectOutageReports, type Figures } from '../failing.js';
 import type { Report, ReportsView } from '../view.js';
 import { addPodToLastWords, formatNearLimit, formatPod } from './endings.js';
-import { formatFailure, formatWork } from './targets.js';
+import { formatFailure } from './targets.js';
+import { formatWork } from './work.js';
 
 const NAMED_MAX = 2;
 

@@ -86,10 +86,6 @@ export function chooseCallNouns({ scheme }: Pick<Target, 'scheme'>, calls: reado
   return findSystemByScheme(scheme)?.nouns ?? NOUNS_BY_SCHEME.get(scheme) ?? CALL_NOUNS;
 }
 
-/** Formats the name of a route for use inside a sentence, such as "the handler for queue mails". */
-export const formatWork = (route: string): string =>
-  route.replace(/^handler of /, 'the handler for ').replace(/^job /, 'the job ');
-
 /** Returns the subject of a title, such as "Queries from orders to PostgreSQL at db:5432". */
 export const formatCallsBetween = (callers: readonly string[], target: Target): string =>
   `${capital(chooseCallNouns(target)[1])} from ${formatNames(callers)} to ${target.name}`;
