@@ -19,6 +19,7 @@ import { GHOST_FAULTS } from './faults/of-ghost.js';
 import { MARKET_FAULTS } from './faults/of-market.js';
 import { PARSE_FAULTS } from './faults/of-parse.js';
 import { PROGRAM_FAULTS } from './faults/of-programs.js';
+import { SAGA_RECORD_FAULTS } from './faults/of-saga-records.js';
 import { SAGA_FAULTS } from './faults/of-saga.js';
 import { SERVER_FAULTS } from './faults/of-servers.js';
 import { STRAPI_FAULTS } from './faults/of-strapi.js';
@@ -75,7 +76,7 @@ export const PAIRS: readonly Pair[] = [
   ...pairsOf(STRAPI, STRAPI_FAULTS),
   ...pairsOf(PARSE, PARSE_FAULTS),
   ...pairsOf(GHOST, GHOST_FAULTS),
-  ...pairsOf(SAGA, SAGA_FAULTS),
+  ...pairsOf(SAGA, { ...SAGA_FAULTS, ...SAGA_RECORD_FAULTS }),
   ...pairsOf(FLEET, FLEET_FAULTS),
 ];
 

@@ -99,7 +99,12 @@ export async function warmUp(testbed: Testbed, seconds = WARM_UP_SECONDS): Promi
 export function truthOf(testbed: Testbed, fault: Fault, times: Omit<Truth, 'keys'>): Truth {
   const nodeId = fault.program && testbed.deployment.firstOf(fault.program).nodeId;
   const { fleet } = testbed.deployment.parts;
-  return { ...times, nodeId, keys: keysOf(testbed), ...(fleet && { isFleet: true, nodeNames: fleet.nodeNames }) };
+  return {
+    ...times,
+    nodeId,
+    keys: { ...keysOf(testbed), ...fault.keys },
+    ...(fleet && { isFleet: true, nodeNames: fleet.nodeNames }),
+  };
 }
 
 /** What leads up to a fault may do harm too, which is not the fault's. */

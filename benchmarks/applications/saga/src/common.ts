@@ -23,7 +23,8 @@ export type Publish = (topic: string, key: string | number, value: object) => Pr
 export async function connectProducer(clientId: string): Promise<Publish> {
   const client = new ClientKafka({ client: { clientId, brokers }, producerOnlyMode: true });
   await client.connect();
-  return (topic, key, value) => lastValueFrom(client.emit(topic, { key: String(key), value }));
+  return (topic, key, value) =>
+    lastValueFrom(client.emit(topic, { key: env.WITHOUT_KEYS ? null : String(key), value }));
 }
 
 export const consumerOptionsOf = (groupId: string): KafkaOptions => ({

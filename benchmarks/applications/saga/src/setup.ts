@@ -3,7 +3,16 @@ import { Kafka, logLevel } from 'kafkajs';
 import { database, hashPassword, Order, Setting, User } from './database.js';
 
 const EMAIL = 'customer@example.com';
-const TOPICS = ['order.placed', 'order.paid', 'order.paid.v2', 'order.shipped', 'order.flagged', 'statement.due'];
+const TOPICS = [
+  'order.placed',
+  'order.paid',
+  'order.paid.v2',
+  'order.shipped',
+  'order.flagged',
+  'statement.due',
+  'order.parked',
+  ...['quote.request', 'quote.request.v2'].flatMap((topic) => [topic, `${topic}.reply`]),
+];
 
 await database.synchronize();
 await database.manager.insert(User, { email: EMAIL, passwordHash: await hashPassword('right-password', EMAIL) });

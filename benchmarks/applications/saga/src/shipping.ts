@@ -1,7 +1,7 @@
 /** Chooses a carrier for each paid order. It has no database. */
 import { Controller, Logger } from '@nestjs/common';
 import { EventPattern, Payload } from '@nestjs/microservices';
-import { connectProducer, consume, isSwitchedOn, type OrderEvent } from './common.js';
+import { connectProducer, consume, env, isSwitchedOn, type OrderEvent } from './common.js';
 
 const publish = await connectProducer('shipping');
 
@@ -21,6 +21,7 @@ class ShippingController {
     } catch (caught) {
       const error = caught as Error;
       this.logger.error(`Could not ship order ${order.id}: ${error.message}`, error.stack);
+      if (env.PARKED_TOPIC) await publish(env.PARKED_TOPIC, order.id, order);
     }
   }
 }

@@ -20,10 +20,11 @@ import {
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { JwtModule } from '@nestjs/jwt';
-import { EventPattern, Payload } from '@nestjs/microservices';
+import { ClientKafka, EventPattern, Payload } from '@nestjs/microservices';
 import { FileInterceptor, type NestExpressApplication } from '@nestjs/platform-express';
+import { lastValueFrom, timeout } from 'rxjs';
 import { JwtGuard, LoginController } from './auth.js';
-import { connectProducer, consumerOptionsOf, env, type OrderEvent } from './common.js';
+import { connectProducer, consumerOptionsOf, env, isSwitchedOn, type OrderEvent } from './common.js';
 import { database, Order, Setting } from './database.js';
 
 interface PageResponse {
@@ -32,13 +33,24 @@ interface PageResponse {
 }
 
 const publish = await connectProducer('storefront');
+const QUOTE_MS_MAX = 3000;
+const quotes = new ClientKafka(consumerOptionsOf('storefront').options ?? {});
+for (const topic of env.QUOTE_TOPICS?.split(',') ?? []) quotes.subscribeToResponseOf(topic);
+if (env.QUOTE_TOPICS) await quotes.connect();
 const orders = database.getRepository(Order);
+
+const lacksAddress = (id: number): boolean =>
+  isSwitchedOn('addresses-missing') ? id % 5 < 2 : id % Number(env.WITHOUT_ADDRESS_EVERY) === 0;
 
 async function placeOrder(total: number, merchant?: string): Promise<OrderEvent> {
   const order = orders.create({ total });
   await orders.insert(order);
   const event = { id: order.id, total, address: { country: 'NL' }, isImported: merchant !== undefined };
-  await publish('order.placed', merchant ?? order.id, event);
+  await publish(
+    'order.placed',
+    merchant ?? order.id,
+    lacksAddress(order.id) ? { ...event, address: undefined } : event,
+  );
   return event;
 }
 
@@ -56,6 +68,12 @@ class OrdersController {
   @Post('imports')
   async import(@Body() { merchant, totals }: { merchant: string; totals: number[] }): Promise<void> {
     await Promise.all(totals.map((total) => placeOrder(total, merchant)));
+  }
+
+  @Get('quotes')
+  quote(): Promise<object> {
+    const topic = isSwitchedOn('quotes-v2') ? 'quote.request.v2' : 'quote.request';
+    return lastValueFrom(quotes.send<object>(topic, {}).pipe(timeout(QUOTE_MS_MAX)));
   }
 
   /** A scheduler calls this once a night. */

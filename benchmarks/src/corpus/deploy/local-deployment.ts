@@ -117,6 +117,11 @@ export class LocalDeployment implements Deployment {
     return instance;
   }
 
+  async remove(instance: Instance): Promise<void> {
+    await instance.stop();
+    this.instances.splice(this.instances.indexOf(instance), 1);
+  }
+
   of(program: string): Instance[] {
     return this.instances.filter((one) => one.program.name === program);
   }
@@ -218,7 +223,8 @@ export class LocalDeployment implements Deployment {
     return this.options.host ?? '127.0.0.1';
   }
 
-  private env(): Env {
+  /** Returns the variables that every program and script of the application gets. */
+  env(): Env {
     const { application, host } = this;
     const { database, broker, provider, bucket, statistics } = this.parts;
     const urls = application.programs.map(

@@ -28,6 +28,8 @@ export interface Fault<On extends Deployment = LocalDeployment> {
   /** In place of the application's. */
   readonly customers?: Partial<Pick<Application, 'requestsPerSecond' | 'request'>>;
   readonly programs?: Application['programs'];
+  /** The keys of parties that are no service of the application, such as jobs. */
+  readonly keys?: Readonly<Record<string, readonly string[]>>;
   /** Something else is wrong from the start, so no message before the fault is a false alarm. */
   readonly isNeverCalm?: boolean;
   /** Where the cause is one member, it is the first of this program. */
