@@ -168,6 +168,15 @@ describe('the share of failures', () => {
     expect(world.sent).toEqual([]);
   });
 
+  test('failures that were repaired just before all requests are refused are no longer named', () => {
+    const world = shop({ 'GET /a': failing(0) }, 600);
+    world.change('shop', { 'GET /a': failing(0.3) });
+    world.run(60);
+    world.change('shop', { 'GET /a': { 403: 5 } });
+    world.run(60);
+    expect(titles(world)).toEqual(['critical: shop returns 403 for all requests']);
+  });
+
   test('a share of failures is found to rise where each route has too few requests', () => {
     const routes = (share: number) =>
       Object.fromEntries(Array.from({ length: 20 }, (_, at) => [`GET /${at}`, failing(share, 0.25)]));

@@ -7,7 +7,9 @@ import {
   isRequest,
   isTarget,
   type Outcomes,
+  LAST_FAILURE_MS,
   type Rise,
+  VANISHED,
 } from '@muster/reports';
 import { convertToUnixMs } from '../input/facts.js';
 import type { Context, Service } from '../topology/topology.js';
@@ -43,7 +45,7 @@ export function findRiseSymptoms(service: Service, context: Context): RiseSympto
     .flatMap(({ name: route, outcomes }): RiseSymptom | [] => {
       const rise = isTarget(route) ? undefined : findRise(route, outcomes);
       const failures = outcomes.failures.leading;
-      if (rise === undefined || failures === undefined) return [];
+      if (rise === undefined || failures === undefined || isNowRejected(outcomes, serviceOutcomes)) return [];
       // A route on which most requests fail gets no symptom here. `of-work.ts` judges that route by the figures of the
       // last seconds, which show its recovery sooner.
       if (computeTallyShare(rise) > 1 / 2) return [];
@@ -52,6 +54,14 @@ export function findRiseSymptoms(service: Service, context: Context): RiseSympto
     })
     .sort((a, b) => b.rise.failed - a.rise.failed)
     .slice(0, ROUTES_MAX);
+}
+
+/** Rejections that replace nearly all work leave no successes to show that its failures have ended, so time must show it. */
+function isNowRejected(ofRoute: Outcomes, ofService: Outcomes): boolean {
+  const isRejected = [ofRoute, ofService].some(
+    ({ goodWork }) => (goodWork?.rejection?.share ?? 0) >= 1 - VANISHED.share,
+  );
+  return isRejected && !ofRoute.failures.isFailingWithin(LAST_FAILURE_MS.from);
 }
 
 /**
