@@ -77,7 +77,7 @@ export function explainDeadLetters(graph: Graph): void {
     const explained = ofHandler.filter((symptom) => !graph.isUnlinked(symptom));
     graph.link(dead, explained, 'same-work');
     // An agent leaves out an error that the report of a failing target has already.
-    if (graph.isUnlinked(dead) && (dead.loss.error?.isCallFailure ?? true))
+    if (graph.isUnlinked(dead) && (dead.loss.counted?.isCallFailure ?? true))
       graph.link(dead, findFailingCalls(dead, graph), 'inferred');
     for (const symptom of ofHandler.filter(graph.isUnlinked)) graph.link(symptom, [dead], 'same-work');
   }

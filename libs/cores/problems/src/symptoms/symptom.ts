@@ -355,7 +355,7 @@ export const isSlowness = (symptom: Symptom): boolean =>
   symptom.kind === 'slow' || (symptom.kind === 'group' && symptom.condition === 'lags');
 
 /** True if the symptom shows the errors of the handler that has the dead letters. Both must be of one service. */
-export function isErrorOfHandler(symptom: Symptom, { loss: { handler, error } }: DeadLettersSymptom): boolean {
+export function isErrorOfHandler(symptom: Symptom, { loss: { handler, counted } }: DeadLettersSymptom): boolean {
   if (symptom.kind === 'work' || symptom.kind === 'rise') return symptom.route === handler;
-  return symptom.kind === 'caught' && [handler, error?.operation].includes(symptom.caught.of);
+  return symptom.kind === 'caught' && [handler, counted?.operation].includes(symptom.caught.of);
 }

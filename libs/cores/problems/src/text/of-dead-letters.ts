@@ -24,7 +24,7 @@ function formatReaders({ loss: { to }, readers, isRetried }: DeadLettersSymptom)
 export const wordDeadLetters: Wording<'dead-letters'> = ({ key, service, symptoms }, context) => {
   const { facts, incident } = context;
   const [leading, ...others] = symptoms as [DeadLettersSymptom, ...DeadLettersSymptom[]];
-  const { handler, from, to, error, count, passedOn, countedMs, usualShare } = leading.loss;
+  const { handler, from, to, counted: error, count, passedOn, countedMs, usualShare } = leading.loss;
   const thrown = filterByKind('work', incident.symptoms).find((work) => work.key === key && work.route === handler);
   const errorText = error ? formatCountedError(error) : thrown && formatFailure(thrown.failures);
   const place = error?.at ?? thrown?.failures.at;

@@ -31,7 +31,7 @@ function identifySeriesAndError(symptom: Symptom, incidentKey: string): (string 
     return [symptom.route, identifyBug(symptom.failures), pickServer(symptom.failures)];
   if (symptom.kind === 'rejected') return [symptom.route, String(symptom.status)];
   if (symptom.kind === 'dead-letters')
-    return [symptom.loss.handler, symptom.loss.error && identifyError(symptom.loss.error)];
+    return [symptom.loss.handler, symptom.loss.counted && identifyError(symptom.loss.counted)];
   if (symptom.kind !== 'caught') return undefined;
   const { of, counted } = symptom.caught;
   return [of, identifyError(counted), pickServer(counted)];

@@ -20,8 +20,8 @@ export interface DeadLetterLoss extends Loss {
   readonly from: string;
   /** Most dead letters have lately gone to this topic. */
   readonly to: string;
-  /** It is undefined if the handler has failed, or if a call has. The reports of those have the error. */
-  readonly error: CountedError | undefined;
+  /** This is the error behind them. It is undefined if the handler or a call has failed, whose report has the error. */
+  readonly counted: CountedError | undefined;
   /** The counts cover this time. It leaves out the first period of the loss, which may have begun in its middle. */
   readonly countedMs: number;
   readonly count: number;
@@ -38,7 +38,7 @@ export interface StoredDeadLetters {
 export class DeadLetters {
   private readonly share: FailureShare;
   private readonly lately = { count: 0, withError: 0 };
-  private latest: Pick<DeadLetterLoss, 'handler' | 'to' | 'error'> | undefined;
+  private latest: Pick<DeadLetterLoss, 'handler' | 'to' | 'counted'> | undefined;
 
   constructor(
     private readonly from: string,
@@ -92,9 +92,9 @@ export class DeadLetters {
     const [most] = passedOn.toSorted((a, b) => b.count - a.count);
     if (handled !== undefined && most !== undefined) {
       // The errors of a few records may be reported in another period, so the last error then stays.
-      const kept = deadCount < HANDFUL ? this.latest?.error : undefined;
-      const error = findErrorBehind([...(errors.get(handled.name)?.values() ?? [])], deadCount) ?? kept;
-      this.latest = { handler: handled.name, to: most.topic, error };
+      const kept = deadCount < HANDFUL ? this.latest?.counted : undefined;
+      const counted = findErrorBehind([...(errors.get(handled.name)?.values() ?? [])], deadCount) ?? kept;
+      this.latest = { handler: handled.name, to: most.topic, counted };
     }
     return this.share.advance(count, deadCount, ms);
   }
