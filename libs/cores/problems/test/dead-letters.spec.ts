@@ -71,6 +71,15 @@ describe.each([true, false])('with context %s', (hasContext) => {
   });
 });
 
+test('a topic for retries is a warning while its consumer still waits before the first record', () => {
+  const world = start();
+  const topics = [{ topic: 'parked', held: [0], partitionCount: 1, handled: 0 }];
+  world.results['payments'] = { assignments: [{ group: 'retries', sessionMs: 30_000, topics }] };
+  world.change('payments', PAY, park(1 / 2));
+  world.run(120);
+  expect(titles(world)).toEqual([`warning: ${TITLE}`]);
+});
+
 test('a few dead letters are a warning after some minutes', () => {
   const world = start();
   world.change('payments', PAY, park(0.04));

@@ -127,14 +127,23 @@ export function findDrySymptoms(service: Service, { facts }: Context): DrySympto
     .sort((a, b) => b.dry.expected - a.dry.expected);
 }
 
+/** A handler of retries may wait before its first record, so the assignments count as well as the finished work. */
+function readsTopic(service: Service, topic: string, facts: Facts): boolean {
+  if (findBaselines(service, facts)?.flows.reads(topic)) return true;
+  const seats = service.expected.flatMap((member) => [
+    ...(getFreshReport(member, facts)?.seats?.byGroup.values() ?? []),
+  ]);
+  return seats.some(({ topics }) => topics.has(topic));
+}
+
 export function findDeadLetterSymptoms(service: Service, { facts, topology }: Context): DeadLettersSymptom[] {
   const losses = findBaselines(service, facts)?.flows.listDeadLetters(facts.reports?.nowMs ?? 0) ?? [];
   return losses
     .sort((a, b) => b.passedOn - a.passedOn)
     .slice(0, ROUTES_MAX)
     .map((loss) => {
-      const readers = topology.services.filter((reader) => findBaselines(reader, facts)?.flows.reads(loss.to));
-      const isRetried = readers.some((reader) => findBaselines(reader, facts)?.flows.failsOn(loss.to) === false);
+      const readers = topology.services.filter((reader) => readsTopic(reader, loss.to, facts));
+      const isRetried = readers.some((reader) => findBaselines(reader, facts)?.flows.failsOn(loss.to) !== true);
       const sinceUnixMs = convertToUnixMs(loss.sinceMs, facts);
       const isMaterial = loss.isLasting;
       return { kind: 'dead-letters', key: service.key, service, loss, readers, isRetried, isMaterial, sinceUnixMs };
