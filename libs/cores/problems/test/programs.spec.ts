@@ -181,6 +181,19 @@ describe.each([
   });
 });
 
+test('first runs that crash on their database are not resolved by time either', () => {
+  const world = new ProgramWorld('named');
+  for (let run = 0; run < 2; run++) {
+    world.play({ ...THROWN, class: 'connect', via: 'postgres://db:5432' });
+    world.run(10);
+  }
+  world.run(HOUR, 20);
+  expect(world.open).toMatchObject([{ key: 'dependency/db:5432', severity: 'critical' }]);
+  world.play(GOOD);
+  world.run(70);
+  expect(world.open).toEqual([]);
+});
+
 describe('a server that crashes at its start', () => {
   test('pages until a member serves, whatever its migration does', () => {
     const world = new ProgramWorld();

@@ -6,7 +6,8 @@ import { RESOLVED_BY_OPERATOR } from '../text/timeline.js';
 import type { ProblemEdit, ProblemState } from './problem-state.js';
 import { addToTimeline } from './timeline.js';
 
-const RESOLVABLE_FAULTS: readonly (string | undefined)[] = ['run-failed', 'run-missed', 'start'];
+/** The last of these is the fault of a server that is known only from the crashes that name it. */
+const RESOLVABLE_FAULTS: readonly (string | undefined)[] = ['run-failed', 'run-missed', 'start', 'connections-dropped'];
 
 export type Resolution =
   | { readonly edits: readonly ProblemEdit[] }

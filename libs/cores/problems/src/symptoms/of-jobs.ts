@@ -1,6 +1,6 @@
 /** Finds jobs, scripts and programs whose runs fail, and those that have missed their time. */
-import { RUN_MISS_OPENS_MS } from '@muster/reports';
-import { type Facts, isDealtWith, type Script } from '../input/facts.js';
+import { type BaselinesView, RUN_MISS_OPENS_MS } from '@muster/reports';
+import { extractKeyName, type Facts, isDealtWith, type Script } from '../input/facts.js';
 import type { JudgedProblem } from '../input/past.js';
 import type { Context } from '../topology/topology.js';
 import type { JobSymptom, MissedSymptom, RunSymptom } from './symptom.js';
@@ -56,12 +56,20 @@ export function findMissedSymptoms({ facts, past }: Context): MissedSymptom[] {
  * True if a failed run, or a crash at start, has been followed by no good run and by no member that serves. This rests
  * on the stored problem, so it also holds for a leader that has never heard of the failure.
  */
-export function isUnmended({ key, service = '', faultKind, openedAtUnixMs }: JudgedProblem, context: Context): boolean {
-  const programs = context.facts.reports?.baselines.get(service)?.programs;
-  if (faultKind === 'run-failed')
-    return programs?.isMended(key.slice(key.lastIndexOf('/') + 1), openedAtUnixMs) !== true;
-  if (faultKind !== 'start' || context.topology.getService(service).servingCount > 0) return false;
-  return programs?.isStartMended(openedAtUnixMs) !== true;
+export function isUnmended(problem: JudgedProblem, { facts, topology }: Context): boolean {
+  const { key, service = '', faultKind, openedAtUnixMs, affected = [] } = problem;
+  const findPrograms = (name: string): BaselinesView['programs'] | undefined =>
+    facts.reports?.baselines.get(name)?.programs;
+  const hasNotStarted = (name: string): boolean =>
+    topology.getService(name).servingCount === 0 && findPrograms(name)?.isStartMended(openedAtUnixMs) !== true;
+  const job = key.slice(key.lastIndexOf('/') + 1);
+  if (faultKind === 'run-failed') return findPrograms(service)?.isMended(job, openedAtUnixMs) !== true;
+  if (faultKind === 'start') return hasNotStarted(service);
+  // Crashes at start may be all that is known of a server. Nothing says that it is back until somebody calls it.
+  if (faultKind !== 'connections-dropped') return false;
+  const isCalled = topology.targets.some((target) => target.key === key && target.calls.length > 0);
+  const victims = affected.map((victim) => extractKeyName(victim.key));
+  return !isCalled && victims.some((name) => findPrograms(name)?.hasCrashedAtStart === true && hasNotStarted(name));
 }
 
 /**

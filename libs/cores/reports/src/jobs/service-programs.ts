@@ -34,6 +34,11 @@ export class ServicePrograms {
     return { programs: this.all.map(({ stored }) => stored), crashedAtStart };
   }
 
+  /** True if a process has crashed at its start, and no member has started since. */
+  get hasCrashedAtStart(): boolean {
+    return this.crashedAtStart !== undefined;
+  }
+
   get all(): Program[] {
     return [...this.programs.values()];
   }
@@ -102,6 +107,7 @@ export class ServicePrograms {
 
   /** A member shows that its program is no job, if that program has only been supposed to be one, and has failed. */
   takeBeat(beat: Beat, nowUnixMs: number): void {
+    if (beat.seq === 1) this.crashedAtStart = undefined;
     for (const [name, program] of this.programs) {
       if (!program.isServedBy(beat.tags['muster-program'], nowUnixMs - computeAgeMs(beat))) continue;
       this.programs.delete(name);

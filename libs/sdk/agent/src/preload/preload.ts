@@ -274,7 +274,7 @@ export class Preload {
     });
   }
 
-  /** A failing script must not be reported as a failing service. */
+  /** A failing script is reported as a failed run, and not as a failing service. */
   private endedAtStart(ending: Ending): void {
     if (this.state === 'failing') return;
     // A program may log that it cannot connect, and then exit with any code.
