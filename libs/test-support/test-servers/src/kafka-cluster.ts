@@ -90,6 +90,8 @@ export class KafkaCluster {
         'controller.listener.names': 'CONTROLLER',
         'log.dirs': join(program.folder, `data-${id}`),
         'offsets.topic.replication.factor': Math.min(3, hosts.length),
+        'transaction.state.log.replication.factor': Math.min(3, hosts.length),
+        'transaction.state.log.min.isr': Math.min(2, hosts.length),
         // The default does not fit into the small heap.
         'log.cleaner.dedupe.buffer.size': 16_777_216,
       });
