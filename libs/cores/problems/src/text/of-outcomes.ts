@@ -10,7 +10,7 @@ import {
 } from '@muster/reports';
 import { groupByRoute } from '../links/own-work.js';
 import { filterByKind, type RiseSymptom } from '../symptoms/symptom.js';
-import { findRolloutAtOnset } from '../topology/rollouts.js';
+import { findRolloutBeforeRise } from '../topology/rollouts.js';
 import { formatRoutes } from './of-work.js';
 import { adviseOnPlace, chooseWorkNoun, joinSentences } from './phrases.js';
 import { mentionRollout } from './rollouts.js';
@@ -54,7 +54,7 @@ export const wordRise: Wording<'rise'> = ({ key, symptoms, target }, { facts }) 
     reason: formatRises(rises),
     advice: adviseOnPlace(service.name, failures.at),
   };
-  return mentionRollout(words, findRolloutAtOnset(service.name, service.expected, symptoms, facts));
+  return mentionRollout(words, findRolloutBeforeRise(first, facts));
 };
 
 /** The text names no external host, because those hosts may belong to customers. */

@@ -4,10 +4,13 @@
 import type { RouteReport } from '@muster/contracts';
 import { releaseIn } from '@muster/membership';
 import {
+  AT_ONSET,
   type Crashes,
   isOfRollout,
+  PERIOD,
   RECENT_DEPLOYMENT_MS,
   type ReportsView,
+  type Rise,
   type Rollout,
   identifyTrack,
   SINCE_START_MS,
@@ -75,6 +78,24 @@ export function findRolloutAtOnset(
   );
   const troubleMs = facts.nowUnixMs - findEarliest(symptoms.map(({ sinceUnixMs }) => sinceUnixMs));
   return youngestMs - troubleMs <= SINCE_START_MS ? rollout : undefined;
+}
+
+/**
+ * Returns the rollout at the onset of a rise of failures, unless the failures were there before it. A rise is measured
+ * in periods, so it may seem to begin up to one period early.
+ */
+export function findRolloutBeforeRise(
+  { service, rise }: { readonly service: Service; readonly rise: Rise },
+  facts: Facts,
+): Rollout | undefined {
+  const rollout = findRolloutAtOnset(
+    service.name,
+    service.expected,
+    [{ sinceUnixMs: facts.nowUnixMs - rise.lastedMs }],
+    facts,
+  );
+  const earlierMs = rise.lastedMs - (rollout?.agoMs ?? 0);
+  return earlierMs <= PERIOD.ms + AT_ONSET.afterMs ? rollout : undefined;
 }
 
 /** Describes a release, the release that ran before it, and which of them came first. */

@@ -45,6 +45,8 @@ export interface Rise extends Readonly<Period> {
    */
   readonly isFromStart: boolean;
   readonly isLasting: boolean;
+  /** This is the time since the rise began. It exceeds `ms` once the oldest periods have been dropped. */
+  readonly lastedMs: number;
 }
 
 const ERRORS_MAX = 8;
@@ -113,8 +115,10 @@ export class FailureShare implements UsualShare {
     const { held, risenMs, usual } = this.state;
     if (held.length < RISE.until || this.sinceFailureMs > LAST_FAILURE_MS.until) return undefined;
     if (this.periods.countHighPeriods() < RISE.until) return undefined;
+    const total = sumPeriods(held);
     return {
-      ...sumPeriods(held),
+      ...total,
+      lastedMs: Math.max(total.ms, risenMs),
       usualShare: this.usualShare,
       steadyShare: computeSteadyShare(held, computeTallyShare(this.plateau.total)),
       latestShare: Math.min(...held.slice(-RISE.until).map(computeTallyShare)),
@@ -141,6 +145,7 @@ export class FailureShare implements UsualShare {
       count: Math.round(total.count),
       failed: Math.round(total.failed),
       ms: Math.round(total.ms),
+      lastedMs: Math.round(total.ms),
       usualShare: this.usualShare,
       steadyShare: share,
       latestShare: share,

@@ -44,7 +44,11 @@ describe('earlier trouble', () => {
 
   test('is not blamed on the next version', () => {
     const run = play(253, {}, last(10, REPAIR_DATABASE), last(60, bug(0.07)), last(300, { kind: 'release' }));
-    expect(listTitles(run)).toEqual(['shop: POST /checkout is failing more often than usual on the new version 1.1']);
+    expect(listTitles(run)).toEqual([
+      'shop: POST /checkout is failing more often than usual',
+      'shop: POST /checkout returns 500',
+    ]);
+    expect(listMessages(run)).toEqual(['opened warning service/shop']);
   });
 });
 
