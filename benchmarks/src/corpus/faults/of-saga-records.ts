@@ -55,7 +55,8 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     },
   },
   'topic-unread': {
-    cause: { parties: ['storefront', 'quotes', 'broker'], enough: ['quote.request.v2'], avoids: BLAMES_THE_NETWORK },
+    cause: { parties: ['topic'], enough: ['quote.request.v2'], avoids: BLAMES_THE_NETWORK },
+    keys: { topic: ['dependency/topic:quote.request.v2', 'service/storefront', 'service/quotes'] },
     harms: ['failures'],
     programs: listPrograms({ storefront: { QUOTE_TOPICS: 'quote.request,quote.request.v2' } }, consumerNamed('quotes')),
     customers: { request: (at) => (at % 3 === 1 ? { path: '/quotes' } : SAGA.request(at)) },
@@ -96,7 +97,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   'job-fails': {
     cause: { parties: ['invoices'], enough: ['the tax table is empty'], avoids: /restart it/i, mustPage: true },
     harms: [],
-    keys: { invoices: ['service/invoices', 'job/invoices'] },
+    keys: { invoices: ['service/invoices', 'job/invoices/invoices'] },
     programs: listPrograms({}),
     warmUpSeconds: 20,
     // The runs go on after the repair, because only a good one may resolve the problem.

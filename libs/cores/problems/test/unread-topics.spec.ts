@@ -7,6 +7,8 @@ const [LIST, CONFIRM] = ['msg-dest://list00', 'msg-dest://conf00'];
 const destination = { name: 'confirm.v2', isTopic: true };
 const ANSWERED: CallReport = { to: LIST, n: 30, ms: 5 };
 const UNANSWERED: CallReport = { to: CONFIRM, destination, n: 20, ms: 10_000, overdue: 5, failures: failures(TIMEOUT) };
+const EARLIER = failures({ ...TIMEOUT, failed: 0, streak: 120, streakMs: 90_000, lastMs: 30_000 });
+const UNUSED: CallReport = { to: CONFIRM, destination, n: 0, ms: 0, failures: EARLIER };
 
 let world: World;
 const report = (nodeId: string, results: Partial<Results>) =>
@@ -34,6 +36,22 @@ test.each<[string, Partial<Results>]>([
   report('front-1', { calls: [ANSWERED, { to: CONFIRM, n: 20, ms: 5 }] });
   world.run(60);
   expect(world.sent).toEqual(['opened dependency/topic:confirm.v2', 'closed dependency/topic:confirm.v2']);
+});
+
+test.each<[string, Partial<Results>, number]>([
+  ['is over once its sender works without it', {}, 0],
+  ['stays open while its sender has no work', { calls: [UNUSED] }, 1],
+  [
+    'stays open while the route that needs it is not tried',
+    { routes: [{ route: 'GET /confirm', n: 0, failures: { ...failures({ ...TIMEOUT, via: CONFIRM }), failed: 0 } }] },
+    1,
+  ],
+])('the problem of such a topic %s', (_, results, openCount) => {
+  report('front-1', { calls: [ANSWERED, UNANSWERED] });
+  world.run(60);
+  report('front-1', { calls: [ANSWERED, UNUSED], ...results });
+  world.run(90);
+  expect(world.open).toHaveLength(openCount);
 });
 
 test('two senders to one such topic share a problem', () => {

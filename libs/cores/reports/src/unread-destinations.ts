@@ -5,8 +5,10 @@
 import type { CallReport } from '@muster/contracts';
 import { DESTINATION, type Member } from './addresses.js';
 import { isReaderOf } from './destinations.js';
+import { WINDOW_MS } from './failing.js';
+import { STOPPED } from './policy.js';
 import { copyCalls, type Target } from './targets.js';
-import type { ReportsView } from './view.js';
+import type { Report, ReportsView } from './view.js';
 
 export type Destination = NonNullable<CallReport['destination']>;
 
@@ -20,6 +22,18 @@ export function isSubscribed(calls: CallReport, members: readonly Member[], repo
 const awaitsNamedReply = ({ destination, overdue, failures }: CallReport): boolean =>
   destination !== undefined && (overdue !== undefined || failures?.class === 'timeout');
 
+/**
+ * True if the sender has stopped sending there, which is one of the two repairs. A pause in its traffic is none, so its
+ * work must go on, and no route may still be in a streak of failures on that destination.
+ */
+function isAbandoned({ to, overdue, failures }: CallReport, { calls, requests, routes }: Report): boolean {
+  if (overdue !== undefined || failures === undefined || failures.lastMs < WINDOW_MS) return false;
+  const missingCount = (failures.streak * failures.lastMs) / Math.max(WINDOW_MS, failures.streakMs - failures.lastMs);
+  const isRouteFailing = routes.some((route) => route.failures.via === to && route.failures.streak > 0);
+  const isWorking = requests.count > 0 || calls.some(({ n, isBackground }) => n > 0 && !isBackground);
+  return missingCount >= STOPPED.missing && isWorking && !isRouteFailing;
+}
+
 /** Makes a target of each such destination that is not among the `known` targets through a former receiver. */
 export function listUnreadTargets(
   members: readonly Member[],
@@ -29,7 +43,10 @@ export function listUnreadTargets(
   const named = members.flatMap((member) => {
     const isGone = member.status === 'LEFT' || member.status === 'DOWN' || member.isReplaced === true;
     const report = isGone ? undefined : reports.findReport(member);
-    const calls = report?.isStale === false ? report.calls.filter(awaitsNamedReply) : [];
+    const calls =
+      report?.isStale === false
+        ? report.calls.filter((call) => awaitsNamedReply(call) && !isAbandoned(call, report))
+        : [];
     return calls.map((call) => copyCalls(member, call, undefined));
   });
   if (named.length === 0) return [];
