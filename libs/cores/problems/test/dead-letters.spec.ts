@@ -87,6 +87,14 @@ test('a few dead letters are a warning after some minutes', () => {
   expect(titles(world)).toEqual([`warning: ${TITLE}`]);
 });
 
+test('a few dead letters that go on are closed as accepted, and not as repaired', () => {
+  const world = start();
+  world.change('payments', PAY, park(0.06));
+  world.run(4500, 5);
+  expect(world.sent).toEqual(['opened service/payments', 'closed service/payments']);
+  expect(world.state.closed[0]?.timeline?.at(-1)?.kind).toBe('accepted');
+});
+
 test('dead letters that have always been there send nothing, also when they end', () => {
   const world = start(park(0.05));
   world.run(3600, 5);

@@ -143,7 +143,7 @@ export const toReleasedFault = (fault: Fault | undefined): string | undefined =>
 
 /** True for a fault that fails no work. Only figures over a longer time show such a fault. */
 export const isHiddenFault = (fault: string | undefined): boolean =>
-  fault === 'caught-errors' || fault === 'writes-lost' || fault === 'dry-topic';
+  fault === 'caught-errors' || fault === 'writes-lost' || fault === 'dry-topic' || fault === 'dead-letters';
 
 export const explainsCrash = (fault: string | undefined): boolean => findTraits(fault).explains === 'down';
 export const isExplanation = (fault: Fault | undefined): boolean => findTraits(fault).explains !== undefined;
