@@ -37,10 +37,10 @@ test(
 );
 
 test(
-  'a script that keeps failing is a problem that quotes no argument, until a run succeeds',
+  'a script that fails is a problem that quotes no argument, until a run succeeds',
   async () => {
     const isOpen = (): boolean => /\bsh ended with exit code 3/.test(cluster.muster('problems', '--json').out);
-    expect(await exitCodeOf(leased('report --failure-threshold 1', 'exit 3 # hunter2'))).toBe(3);
+    expect(await exitCodeOf(leased('report', 'exit 3 # hunter2'))).toBe(3);
     await eventually('it is a problem', isOpen);
     expect(cluster.muster('problems', '--json').out).not.toContain('hunter2');
     expect(await exitCodeOf(leased('report', 'true'))).toBe(0);

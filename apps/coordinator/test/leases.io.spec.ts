@@ -54,14 +54,15 @@ describe('with three coordinators', () => {
   }
 
   test(
-    'a waiter gets the lease when its holder crashes, and list and events say why',
+    'a waiter gets the lease when its holder reports its exit and ends, and list and events say why',
     async () => {
       const [a, b] = await Promise.all([member('crash-a'), member('crash-b')]);
       const first = await a.lease('nightly', LONG);
       const waiting = b.lease('nightly', LONG);
       expect(await b.tryLease('nightly')).toBeNull();
+      await a.reportExit({ cause: 'exit', code: 1 });
+      expect(first.signal.reason).toMatchObject({ code: 'LEASE_LOST' });
       a.stop();
-      expect(first.signal.reason).toMatchObject({ code: 'LEASE_STOPPED' });
       const second = await waiting;
       expect(second.token).toBeGreaterThan(first.token);
       const [follower] = trio.others(await trio.leader());
@@ -86,13 +87,13 @@ describe('with three coordinators', () => {
   );
 
   test.each([
-    ['has left', 'LEFT', {}, (agent: Agent) => agent.leave()],
-    ['has crashed, and has turned early freeing off', 'DOWN', { freeOnCrash: false }, (agent: Agent) => agent.stop()],
+    ['has left', 'LEFT', (agent: Agent) => agent.leave()],
+    ['refuses connections, and has reported no exit', 'DOWN', (agent: Agent) => agent.stop()],
   ] as const)(
     'a holder that %s keeps its lease',
-    async (_, status, options, end) => {
+    async (_, status, end) => {
       const holder = await member(`keeper-${status}`);
-      await holder.lease(status, { ...LONG, ...options });
+      await holder.lease(status, LONG);
       await end(holder);
       const leader = await trio.leader();
       await trio.until(leader, holder.nodeId, status);

@@ -55,14 +55,7 @@ async function harmedHolders(group: CoordinatorGroup, trials: number, conditions
   try {
     const variants = [ours, ...(await startPeers(stops, conditions))];
     printLine('leases: holders are killed');
-    // Our time depends on the detection of each crash. That of the others depends only on the age of the last renewal.
-    const killed = async (variant: Variant): Promise<number[]> => {
-      if (variant !== ours) return afterKill(variant, trials);
-      const seconds: number[] = [];
-      while (seconds.length < trials) seconds.push(...(await afterKill(ours, 1)));
-      return seconds;
-    };
-    const seconds = await Promise.all(variants.map(killed));
+    const seconds = await Promise.all(variants.map((variant) => afterKill(variant, trials)));
     printLine('leases: holders are stopped');
     const kept = await Promise.all(variants.map((variant) => keptThroughStop(variant, trials)));
     return variants.flatMap(({ label, peer }, at) => {

@@ -40,7 +40,7 @@ class Invoices implements OnApplicationBootstrap {
       service: 'invoices',
       // Without one, each process gets an id of its own.
       nodeId: process.env.NODE_ID,
-      // Coordinators prove a crash at this port, and then free the lease.
+      // Coordinators see at this port that the process has ended.
       probe: { host: '127.0.0.1' },
       coordinators,
     }),

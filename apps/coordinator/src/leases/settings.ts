@@ -2,8 +2,8 @@
 import { z } from 'zod';
 
 export const leases = z.strictObject({
-  freeOnCrash: z.boolean().default(true).meta({
-    doc: 'Frees a [lease](../guides/leases.md#when-a-holder-crashes) as soon as its holder is `crashed`. With false every lease lasts its time to live.',
+  freeOnCrash: z.boolean().default(false).meta({
+    doc: 'Frees a [lease](../guides/leases.md#when-a-holder-crashes) as soon as its holder is `crashed`, also if it has not reported its exit. A firewall can then give a lease two holders.',
   }),
   perServiceMax: z.int().min(0).max(20_000).default(2000).meta({
     doc: 'Maximum number of leases that one service holds; further ones are refused.',

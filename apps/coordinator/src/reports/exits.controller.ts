@@ -9,6 +9,7 @@ import { ApiNoContentResponse, ApiOperation } from '@nestjs/swagger';
 import { Cluster } from '../agreement/cluster.js';
 import { redactedExit } from '../beats/redacted-reports.js';
 import { Detection } from '../detection/detection.js';
+import { Leases } from '../leases/leases.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
 
 @Controller('cluster')
@@ -16,6 +17,7 @@ export class ExitsController {
   constructor(
     private readonly inputs: ProblemInputs,
     private readonly detection: Detection,
+    private readonly leases: Leases,
     private readonly cluster: Cluster,
     private readonly access: Access,
     @Inject(TIMERS) private readonly timers: Pick<Timers, 'nowMs' | 'nowUnixMs'>,
@@ -36,6 +38,7 @@ export class ExitsController {
     const service = member !== undefined && findOwnService(member) === data.service ? member.service : data.service;
     this.inputs.take({ kind: 'exit', ...this.readClocks(), exit: redactedExit({ ...data, service }) });
     this.detection.exitReported(data);
+    this.leases.keeper.exitReported(data);
   }
 
   @Post('runs')

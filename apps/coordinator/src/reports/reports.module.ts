@@ -8,6 +8,7 @@ import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs
 import { Cluster } from '../agreement/cluster.js';
 import type { CoordinatorConfig } from '../config.js';
 import { Detection } from '../detection/detection.js';
+import { LeasesModule } from '../leases/leases.module.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
 import { ReportStore } from './report-store.js';
 import { observeCalls } from './call-metrics.js';
@@ -20,6 +21,7 @@ import { observeLimits, observeWork } from './work-metrics.js';
 const FORGET_EVERY_MS = 10_000;
 
 @Module({
+  imports: [LeasesModule],
   controllers: [ExitsController],
   providers: [PerformanceViews, ReportStore, PodWatch, ReportViews],
   exports: [PerformanceViews, ReportViews],

@@ -33,7 +33,7 @@ export const candidateStatusSchema = z.object({
   impairment: z.enum(['check', 'drain', 'runs']).nullable(),
   /** The result of the runs under the current grant. `pending`: none has succeeded yet, and too few have failed. */
   runs: z.enum(['pending', 'ok', 'failing']),
-  /** Only with `failing`. */
+  /** With `failing`, and with `pending` after the failure of a job that runs rarely. */
   failure: jobFailureSchema.optional(),
 });
 export type CandidateStatus = z.infer<typeof candidateStatusSchema>;
@@ -44,6 +44,8 @@ export const runResultSchema = z.object({
   /** Null if the run has succeeded. */
   error: z.string().max(JOB_ERROR_LENGTH_MAX).nullable(),
   failureThreshold: z.int().min(1),
+  /** If the job runs rarely, its first failure is a problem already. */
+  reportsRareFailure: z.boolean().optional(),
 });
 export type RunResult = z.infer<typeof runResultSchema>;
 
@@ -58,7 +60,7 @@ export const leaseStepSchema = z.discriminatedUnion('kind', [
     requestId: id,
     use: leaseUseSchema.default('job'),
     ttlMs,
-    /** Time from the proof of the holder's crash until the lease is free. Null: only its time to live frees it. */
+    /** Time from the holder's proven exit until the lease is free. Null: only its time to live frees it. */
     afterCrashMs: durationMs.nullable().default(null),
     status,
   }),

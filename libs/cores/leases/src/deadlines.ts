@@ -7,6 +7,7 @@ import type { Holding, LeaderStep, LeaseChange } from './lease.js';
 import type { LeaseTable } from './lease-table.js';
 
 export interface DeadlineRules {
+  /** Whether the verdict `crashed` alone frees a lease. It proves nothing: a firewall also resets and refuses. */
   readonly freeOnCrash: boolean;
   readonly pauseMs: number;
 }
@@ -14,8 +15,10 @@ export interface DeadlineRules {
 interface Timed {
   readonly holding: Holding;
   readonly renewedMs: number;
-  /** Infinity unless the holder has crashed. */
+  /** Infinity unless the holder was declared crashed. */
   readonly crashedMs: number;
+  /** Infinity unless the holder itself has told this coordinator that its process ends. */
+  readonly exitReportedMs: number;
 }
 
 /** A lease that has gone without a renewal for this long has its remaining time written to the log. */
@@ -51,6 +54,12 @@ export class Deadlines {
       this.pause = pause && { index: pause.index, endMs: nowMs + this.rules.pauseMs };
   }
 
+  /** The lease still waits for the verdict `crashed`, because a process sends its report just before it ends. */
+  exitReported(token: number, nowMs: number): void {
+    const timed = this.timed.get(token);
+    if (timed !== undefined) this.keep({ ...timed, exitReportedMs: nowMs });
+  }
+
   endMsOf(token: number): number {
     const timed = this.timed.get(token);
     return timed === undefined ? Infinity : this.endMs(timed);
@@ -59,8 +68,7 @@ export class Deadlines {
   /** Whether a crash that was declared after `sinceMs` frees this lease. */
   isFreedByCrash(token: number, sinceMs: number): boolean {
     const timed = this.timed.get(token);
-    if (timed?.holding.state !== 'crashed' || timed.holding.afterCrashMs === null) return false;
-    return this.rules.freeOnCrash && timed.crashedMs > sinceMs;
+    return timed !== undefined && this.earlyEndMs(timed) < Infinity && timed.crashedMs > sinceMs;
   }
 
   /** What a leader should propose now. A step stays due until it is applied. */
@@ -81,18 +89,27 @@ export class Deadlines {
   }
 
   private note(holding: Holding, known: Timed | undefined, nowMs: number): void {
-    const timed = {
+    this.keep({
       holding,
       renewedMs: known?.holding.renewal === holding.renewal ? known.renewedMs : nowMs,
       crashedMs: holding.state === 'crashed' ? Math.min(known?.crashedMs ?? Infinity, nowMs) : Infinity,
-    };
-    this.timed.set(holding.token, timed);
+      exitReportedMs: known?.exitReportedMs ?? Infinity,
+    });
+  }
+
+  private keep(timed: Timed): void {
+    this.timed.set(timed.holding.token, timed);
     this.earliestMs = Math.min(this.earliestMs, this.dueMs(timed));
   }
 
-  private endMs({ holding: { ttlMs, afterCrashMs }, renewedMs, crashedMs }: Timed): number {
-    const earlyMs = this.rules.freeOnCrash && afterCrashMs !== null ? crashedMs + afterCrashMs : Infinity;
-    return Math.min(renewedMs + ttlMs, earlyMs);
+  private endMs(timed: Timed): number {
+    return Math.min(timed.renewedMs + timed.holding.ttlMs, this.earlyEndMs(timed));
+  }
+
+  /** Counts from the later of verdict and report, because a firewall may have caused the verdict long before the exit. */
+  private earlyEndMs({ holding: { afterCrashMs }, crashedMs, exitReportedMs }: Timed): number {
+    const endedMs = this.rules.freeOnCrash ? crashedMs : Math.max(crashedMs, exitReportedMs);
+    return afterCrashMs === null ? Infinity : endedMs + afterCrashMs;
   }
 
   private dueMs(timed: Timed): number {

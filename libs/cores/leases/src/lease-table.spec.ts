@@ -156,8 +156,8 @@ test.each([
   ['a suspicion, a leave or a new boot', 'lasts', { kind: 'transition', member, failure: null }],
   ['a new mark', 'lasts', { kind: 'updated', member }],
   ['the removal of its holder from the list', 'lasts', { kind: 'removed' }],
-])('after %s, a lease %s', (_, expected, change) => {
-  const it = new Ledger();
+])('with leases.freeOnCrash, after %s a lease %s', (_, expected, change) => {
+  const it = new Ledger({ freeOnCrash: true });
   it.apply([acquire('a')]);
   it.follow({ kind: 'brake' }, change);
   expect([it.holderAt(0), it.holderAt(29_999)]).toEqual(expected === 'lasts' ? ['a', 'a'] : [null, null]);

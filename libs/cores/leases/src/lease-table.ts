@@ -115,8 +115,8 @@ export class LeaseTable {
   }
 
   /**
-   * Takes the changes of the membership that one entry has made. Only `crashed` proves that a process has ended: after
-   * any other failure, and after a leave, the holder may still be at work.
+   * Takes the changes of the membership that one entry has made. Only `crashed` marks a holding, and `Deadlines` decides
+   * whether that frees it. After any other failure, and after a leave, the holder may still be at work.
    */
   followMembership(changes: readonly MembershipChange[]): readonly LeaseChange[] {
     this.changes = [];

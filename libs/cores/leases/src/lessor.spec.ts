@@ -16,20 +16,23 @@ describe('the end of a lease', () => {
   });
 
   test.each([
-    ['at once', {}, 0, 5000],
-    ['after the time that a job asks for', {}, 1000, 6000],
-    ['no earlier if the holder has turned that off', {}, null, 30_000],
-    ['no earlier if the cluster has turned that off', { freeOnCrash: false }, 0, 30_000],
-  ])('after a crash comes %s', (_, rules, afterCrashMs, endMs) => {
+    ['at once if the holder has reported its exit', {}, ['a', 1], 0, 5000],
+    ['after the time that a job asks for', {}, ['a', 1], 1000, 6000],
+    ['no earlier if the holder has turned that off', {}, ['a', 1], null, 30_000],
+    ['no earlier if another node has reported its exit', {}, ['b', 1], 0, 30_000],
+    ['no earlier if another process of its node has', {}, ['a', 2], 0, 30_000],
+    ['at once without its report if the cluster has turned that on', { freeOnCrash: true }, ['b', 1], 0, 5000],
+  ] as const)('after the verdict `crashed` comes %s', (_, rules, [nodeId, incarnation], afterCrashMs, endMs) => {
     const it = new Ledger(rules);
     it.apply([acquire('a', { afterCrashMs })]);
-    it.nowMs = 5000;
+    it.lessor.exitReported({ nodeId, incarnation }, 0);
+    expect(it.holderAt(5000)).toBe('a');
     it.crash('a');
     expect([it.lessor.due(endMs - 1), it.holderAt(endMs), it.lease?.last?.cause]).toEqual([[], null, 'crashed']);
   });
 
   test('is not moved by the crash of another process, nor by one that a renewal refutes', () => {
-    const it = new Ledger();
+    const it = new Ledger({ freeOnCrash: true });
     it.apply([acquire('a', { afterCrashMs: 1000 })]);
     it.crash('a', 2);
     it.crash('b');

@@ -1,5 +1,5 @@
 /** What one coordinator adds to the agreed table: its deadlines, and as leader the order of waiters and their status. */
-import type { LeaseRequest, LeaseResult, LeaseView } from '@muster/contracts';
+import type { ExitReport, LeaseRequest, LeaseResult, LeaseView } from '@muster/contracts';
 import { type DeadlineRules, Deadlines } from './deadlines.js';
 import { type HolderStep, keyOf, type LeaderStep, type Lease, type LeaseChange } from './lease.js';
 import { isHeldBy, type LeaseTable } from './lease-table.js';
@@ -63,6 +63,13 @@ export class Lessor {
       this.turns.granted(keyOf(lease), lease.holding.owner);
       this.succession.granted(lease);
     }
+  }
+
+  /** A process has reported its own exit, which no fault of the network can imitate. */
+  exitReported({ nodeId, incarnation }: Pick<ExitReport, 'nodeId' | 'incarnation'>, nowMs: number): void {
+    for (const { holding } of this.table().held())
+      if (holding.nodeId === nodeId && holding.incarnation === incarnation)
+        this.deadlines.exitReported(holding.token, nowMs);
   }
 
   /** Call when the leader changes. */

@@ -5,10 +5,11 @@
 import type { JobFailure, LeaseResult } from '@muster/contracts';
 import { type HolderStep, keyOf, type LeaseKey } from './lease.js';
 import { isHeldBy, type LeaseTable } from './lease-table.js';
+import { RARE_GAP_MS } from './run-history.js';
 import { DEFERRED, FIT_HEAD_START_MS } from './succession.js';
 
 export interface ScriptView extends LeaseKey {
-  /** Null until enough runs in a row have failed. `nodeId` ran the last of them. */
+  /** Null until enough runs in a row have failed, or one of a rare script. `nodeId` ran the last of them. */
   readonly failure: (JobFailure & { readonly nodeId: string }) | null;
   /** The last run has succeeded. */
   readonly isWell: boolean;
@@ -22,7 +23,8 @@ interface Host {
 
 interface Script {
   readonly view: ScriptView;
-  readonly failedCount: number;
+  /** From when on the failure in `view` is shown. */
+  readonly reportMs: number;
   readonly failureThreshold: number;
   /** The nodes whose last run has failed. */
   readonly hosts: Map<string, Host>;
@@ -33,7 +35,6 @@ interface Script {
 
 /** Longer than the pause of a weekly job. */
 const FAILURE_KEPT_MS = 8 * 86_400_000;
-const SUCCESS_KEPT_MS = 60_000;
 const SCRIPTS_MAX = 2000;
 const HOSTS_MAX = 100;
 
@@ -52,21 +53,23 @@ export class ScriptRuns {
     const key = keyOf(step);
     const known = this.scripts.get(key);
     if (known?.owner === owner || !isHeldBy(this.table().lease(step), owner)) return;
-    const { error, failureThreshold } = step.run;
+    const { error, failureThreshold, reportsRareFailure = false } = step.run;
     const hosts = known?.hosts ?? new Map<string, Host>();
     if (error === null) hosts.delete(nodeId);
     else if (hosts.has(nodeId) || hosts.size < HOSTS_MAX)
       hosts.set(nodeId, { failedCount: (hosts.get(nodeId)?.failedCount ?? 0) + 1 });
-    const failedCount = error === null ? 0 : (known?.failedCount ?? 0) + 1;
-    const failure = error === null || failedCount < failureThreshold ? null : { count: failedCount, error, nodeId };
+    const failure = error === null ? null : { count: (known?.view.failure?.count ?? 0) + 1, error, nodeId };
     const view = { service, name, failure, isWell: error === null };
+    let reportMs = Infinity;
+    if (failure !== null && failure.count >= failureThreshold) reportMs = nowMs;
+    else if (failure !== null && reportsRareFailure) reportMs = rareReportMsOf(known, nowMs);
     this.scripts.delete(key);
-    this.scripts.set(key, { view, failedCount, failureThreshold, hosts, owner, lastSeenMs: nowMs });
+    this.scripts.set(key, { view, reportMs, failureThreshold, hosts, owner, lastSeenMs: nowMs });
     const [oldest] = this.scripts;
     if (oldest === undefined || this.scripts.size <= SCRIPTS_MAX) return;
     const [oldestKey, dropped] = oldest;
     this.scripts.delete(oldestKey);
-    if (dropped.failedCount > 0) this.onFull(dropped.view.service);
+    if (dropped.view.failure !== null) this.onFull(dropped.view.service);
   }
 
   /** Gives other nodes a head start over one whose runs keep failing. Null if the step may go ahead. */
@@ -88,11 +91,19 @@ export class ScriptRuns {
   /** Forgets the scripts that no longer run, and lists the others. */
   sweep(nowMs: number): ScriptView[] {
     for (const [key, { hosts, lastSeenMs }] of this.scripts)
-      if (nowMs - lastSeenMs > (hosts.size > 0 ? FAILURE_KEPT_MS : SUCCESS_KEPT_MS)) this.scripts.delete(key);
-    return [...this.scripts.values()].map(({ view }) => view);
+      if (nowMs - lastSeenMs > (hosts.size > 0 ? FAILURE_KEPT_MS : RARE_GAP_MS)) this.scripts.delete(key);
+    return [...this.scripts.values()].map(({ view, reportMs }) =>
+      nowMs < reportMs ? { ...view, failure: null } : view,
+    );
   }
 
   clear(): void {
     this.scripts.clear();
   }
+}
+
+/** A failure is shown at once if no run came shortly before it, and otherwise if no success follows as shortly. */
+function rareReportMsOf(before: Script | undefined, nowMs: number): number {
+  if (before === undefined || nowMs - before.lastSeenMs >= RARE_GAP_MS) return nowMs;
+  return Math.min(before.reportMs, nowMs + RARE_GAP_MS);
 }

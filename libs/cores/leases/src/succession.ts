@@ -18,6 +18,8 @@ export interface JobView extends LeaseKey {
   readonly holder: string | null;
   /** Some candidate, which may be the holder, serves and is not impaired. */
   readonly hasFitCandidate: boolean;
+  /** The holder is not impaired, so it will not give way. */
+  readonly isHolderStaying: boolean;
 }
 
 interface Candidate {
@@ -128,8 +130,9 @@ export class Succession {
       for (const [nodeId, { lastSeenMs }] of candidates)
         if (nodeId !== holder && nowMs - lastSeenMs > FORGET_MS) candidates.delete(nodeId);
       const hasFitCandidate = this.fitCandidate(job, nowMs, 0) !== null;
+      const isHolderStaying = holder !== null && candidates.get(holder)?.impairment === null;
       if (candidates.size === 0 && nowMs - job.lastSeenMs > FORGET_MS) this.jobs.delete(key);
-      else views.push({ service, name, failure, isWell, holder, hasFitCandidate });
+      else views.push({ service, name, failure, isWell, holder, hasFitCandidate, isHolderStaying });
     }
     return views;
   }

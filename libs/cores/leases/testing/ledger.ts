@@ -42,7 +42,7 @@ export class Ledger {
   readonly lessor: Lessor;
 
   constructor(rules: Partial<DeadlineRules> = {}) {
-    this.lessor = new Lessor(() => this.table, { freeOnCrash: true, pauseMs: 30_000, ...rules }, 0);
+    this.lessor = new Lessor(() => this.table, { freeOnCrash: false, pauseMs: 30_000, ...rules }, 0);
     this.lessor.elected(0);
   }
 

@@ -35,6 +35,17 @@ test.each<[Partial<Job>, string, string]>([
   ]);
 });
 
+test('the first failure of a rare job promises no take-over', () => {
+  const failure = { nodeId: 'billing-1', count: 1, error: 'disk full' };
+  see([{ ...FAILING, failure, hasFitCandidate: true, isHolderStaying: true }], 10);
+  expect(world.open).toMatchObject([
+    {
+      title: "billing: the job 'invoices' has failed",
+      reason: 'A run has failed on billing-1, with "disk full". The next run will be there too.',
+    },
+  ]);
+});
+
 test.each<[string, Job[]]>([
   ['a run succeeds', [{ ...FAILING, failure: null, isWell: true }]],
   ['no instance has the job', []],

@@ -27,7 +27,7 @@ export class Rig {
     state: this.state,
     timers: this.timers,
     nowUnixMs: () => this.nowMs,
-    settings: { freeOnCrash: true, pauseMs: 0, perServiceMax: 500, totalMax: 500 },
+    settings: { freeOnCrash: false, pauseMs: 0, perServiceMax: 500, totalMax: 500 },
     serves: (_, nodeId) => !this.outOfService.has(nodeId),
     log: {
       leaderState: () => ({ isLeader: true, term: 1 }),
@@ -84,6 +84,12 @@ export class Rig {
 
   declareCrashed(nodeId: string): void {
     this.state.followMembership([{ kind: 'transition', member: { nodeId, incarnation: 1 }, failure: 'crashed' }]);
+  }
+
+  /** The process reports its exit, and is then declared crashed. */
+  exit(nodeId: string): void {
+    this.keeper.exitReported({ nodeId, incarnation: 1 });
+    this.declareCrashed(nodeId);
   }
 
   holderOf(name: string): string | null {

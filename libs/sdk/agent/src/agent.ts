@@ -234,6 +234,7 @@ export class Agent {
 
   /** Tells the coordinators how the program of `vitalsOf` has ended. Call it before `stop`. Never rejects. */
   reportExit(ending: Ending): Promise<void> {
+    this.leases.doubt('this agent has reported an exit');
     return reportExit(this.exiting(), ending);
   }
 

@@ -38,7 +38,7 @@ export function declareLeases(program: Command, context: CliContext, done: (code
     .option('--node-id <id>', 'the holder, as lists show it (default: MUSTER_NODE_ID, else SERVICE-HOSTNAME)')
     .option(
       '--failure-threshold <n>',
-      'this many failed runs in a row are a problem; 0: never (default: 3)',
+      'this many failed runs in a row are a problem; 0: never (default: 3, or 1 if runs are over 90 s apart)',
       count(0, 1_000_000),
     )
     .option('--with-daemons', 'hold the lease also for daemons that the command leaves behind')

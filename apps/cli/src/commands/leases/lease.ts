@@ -98,7 +98,7 @@ export async function runLease(
     withDaemons: flags.withDaemons ?? false,
     say,
   };
-  return runAndRelease(client, lease, flags.failureThreshold ?? FAILURE_THRESHOLD_DEFAULT, command, () =>
+  return runAndRelease(client, lease, flags.failureThreshold, command, () =>
     runUnder(lease, marginMsOf(terms.ttlMs) / 2, options),
   );
 }
@@ -107,10 +107,14 @@ export async function runLease(
 async function runAndRelease(
   client: LeaseClient,
   lease: Lease,
-  failureThreshold: number,
+  givenThreshold: number | undefined,
   [program]: readonly string[],
   run: () => Promise<Ended>,
 ): Promise<number> {
+  const counting = {
+    failureThreshold: givenThreshold ?? FAILURE_THRESHOLD_DEFAULT,
+    reportsRareFailure: givenThreshold === undefined,
+  };
   let error: string | null | undefined = `${program} could not be started`;
   try {
     const { code, wasStopped } = await run();
@@ -118,8 +122,8 @@ async function runAndRelease(
     else error = code === 0 ? null : `${program} ended with exit code ${code}`;
     return code;
   } finally {
-    if (error === undefined || failureThreshold === 0) await lease.release();
-    else await client.releaseAfter(lease, { error: error?.slice(-JOB_ERROR_LENGTH_MAX) ?? null, failureThreshold });
+    if (error === undefined || givenThreshold === 0) await lease.release();
+    else await client.releaseAfter(lease, { error: error?.slice(-JOB_ERROR_LENGTH_MAX) ?? null, ...counting });
   }
 }
 

@@ -28,13 +28,15 @@ export interface Job {
   readonly holder: string | null;
   /** True if at least one serving member could run the job. */
   readonly hasFitCandidate: boolean;
+  /** True if the holder will not give way. Recordings up to release 1.5 lack the field. */
+  readonly isHolderStaying?: boolean;
 }
 
 /**
  * A script is a job that starts a new process for each run. For a script, `isWell` says that its
  * last run has succeeded.
  */
-export type Script = Omit<Job, 'holder' | 'hasFitCandidate'>;
+export type Script = Omit<Job, 'holder' | 'hasFitCandidate' | 'isHolderStaying'>;
 
 /** Describes the start of the only coordinator of a cluster that has run before. */
 export interface Restart {

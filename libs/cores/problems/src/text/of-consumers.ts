@@ -130,6 +130,7 @@ function formatTakeover({ job }: JobSymptom): string {
   if (!('holder' in job)) return '';
   if (job.holder !== null && job.holder !== job.failure.nodeId)
     return `${job.holder} has the lease now, and no run has succeeded there yet.`;
+  if (job.isHolderStaying === true) return 'The next run will be there too.';
   return job.hasFitCandidate ? 'Another member will take it over.' : 'No other member can take it over.';
 }
 
@@ -140,7 +141,7 @@ export const wordJob: Wording<'job'> = ({ symptoms }) => {
   const runs = count === 1 ? 'A run has' : `${formatNumber(count)} runs in a row have`;
   const where = isScript(symptom) && count > 1 ? `, the last one on ${nodeId}` : ` on ${nodeId}`;
   return {
-    title: `${service}: the ${isScript(symptom) ? 'script' : 'job'} '${truncate(name, JOB_NAME_LENGTH_MAX)}' keeps failing`,
+    title: `${service}: the ${isScript(symptom) ? 'script' : 'job'} '${truncate(name, JOB_NAME_LENGTH_MAX)}' ${count === 1 ? 'has failed' : 'keeps failing'}`,
     reason: `${runs} failed${where}, with "${truncate(error, JOB_ERROR_LENGTH_MAX)}". ${formatTakeover(symptom)}`,
     advice: `Check the ${isScript(symptom) ? 'output of the command on' : 'logs of'} ${nodeId} for the error. This is resolved when a run succeeds.`,
   };

@@ -193,12 +193,49 @@ describe('a job whose runs keep failing', () => {
   });
 });
 
+describe('a job that runs rarely', () => {
+  const HOUR_MS = 3_600_000;
+
+  test('is reported at its first failure, and moves at its third', async () => {
+    await schedule('a', HOUR_MS / 10, diskFull);
+    await lead('b');
+    await rig.pass(HOUR_MS / 10 + 3000);
+    expect(rig.jobs).toMatchObject([{ failure: { count: 1, error: 'disk full' }, isHolderStaying: true }]);
+    await rig.pass(HOUR_MS / 10 + 20_000);
+    expect([holders, rig.jobs]).toMatchObject([['a'], [{ failure: { count: 2 } }]]);
+    await rig.pass(HOUR_MS / 10);
+    expect(holders).toEqual(['a', 'b']);
+  });
+
+  test('is reported also if it fails just after another run, until a run succeeds', async () => {
+    const leadership = await lead('a');
+    await leadership.run(() => undefined);
+    await expect(leadership.run(diskFull)).rejects.toThrow('disk full');
+    await rig.pass(102_000);
+    expect(rig.jobs).toMatchObject([{ failure: { count: 1 } }]);
+    await leadership.run(() => undefined);
+    await rig.pass(12_000);
+    expect(rig.jobs).toMatchObject([{ failure: null, isWell: true }]);
+  });
+
+  test.each([
+    ['runs every minute, and fails every other time', 60_000, {}],
+    ['has a threshold of its own', 120_000, { failureThreshold: 2 }],
+  ])('is not one that %s', async (_, everyMs, options) => {
+    let count = 0;
+    await schedule('a', everyMs, () => ++count % 2 === 1 && diskFull(), options);
+    await rig.pass(5 * everyMs);
+    const statuses = rig.requests.flatMap(({ steps }) => steps.map(({ status }) => status));
+    expect([count, statuses.filter((status) => status?.failure)]).toEqual([5, []]);
+  });
+});
+
 describe('a script whose runs are processes of their own', () => {
   /** As `muster lease --no-wait` does. False if the lease was taken. */
-  async function runOn(nodeId: string, error: string | null): Promise<boolean> {
+  async function runOn(nodeId: string, error: string | null, reportsRareFailure = false): Promise<boolean> {
     const client = rig.holder(nodeId);
     const lease = await client.tryLease('x');
-    if (lease !== null) await client.releaseAfter(lease, { error, failureThreshold: 2 });
+    if (lease !== null) await client.releaseAfter(lease, { error, failureThreshold: 2, reportsRareFailure });
     return lease !== null;
   }
   const scripts = (): unknown => rig.keeper.lessor.sweepScripts(rig.nowMs);
@@ -213,6 +250,17 @@ describe('a script whose runs are processes of their own', () => {
     expect(rig.commands.flatMap(({ steps }) => steps).filter((step) => 'run' in step)).toEqual([]);
   });
 
+  test.each([
+    ['at once after a long pause', 100_000, [1, 1]],
+    ['after a short pause only if no success follows', 60_000, [undefined, 1]],
+  ])('reports its first failure %s', async (_, pauseMs, counts) => {
+    await rig.result(runOn('a', null, true));
+    await rig.pass(pauseMs);
+    await rig.result(runOn('a', 'exit code 1', true));
+    const countAfter = (ms: number): unknown => rig.keeper.lessor.sweepScripts(rig.nowMs + ms)[0]?.failure?.count;
+    expect([countAfter(0), countAfter(90_000)]).toEqual(counts);
+  });
+
   test('is left to another node by one on which it keeps failing, which runs it if no other asks', async () => {
     for (const _ of [1, 2]) await rig.result(runOn('a', 'exit code 1'));
     const late = rig.timers.sleep(1100).then(() => runOn('b', null));
@@ -222,7 +270,7 @@ describe('a script whose runs are processes of their own', () => {
   });
 
   test.each([
-    [null, 60_000],
+    [null, 90_000],
     ['exit code 1', 8 * 86_400_000],
   ])('that ends with %s is forgotten after %d ms', async (error, keptMs) => {
     await rig.result(runOn('a', error));

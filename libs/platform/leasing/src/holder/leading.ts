@@ -24,6 +24,8 @@ export class Leading implements Leadership {
   private readonly history: RunHistory;
   private readonly underway = new Set<Promise<unknown>>();
   private usesRun = false;
+  /** The latest call of `run`, also while this instance did not lead; before the first one, the start. */
+  private calledMs: number;
   /** The latest lease for which this instance has given way. */
   private givenUp: Lease | null = null;
   /** The function may throw the error of a run again, which then counts once. */
@@ -41,11 +43,12 @@ export class Leading implements Leadership {
     readonly name: string,
     private readonly acquire: (signal: AbortSignal, candidate: Candidate) => Promise<HeldLease>,
     private readonly work: LeadFunction | undefined,
-    options: { readonly graceMs: number; readonly failureThreshold: number; readonly marginMs: number },
+    options: { readonly graceMs: number; readonly failureThreshold: number | undefined; readonly marginMs: number },
   ) {
     this.graceMs = options.graceMs;
     this.marginMs = Math.ceil(options.marginMs);
     this.history = new RunHistory(options.failureThreshold);
+    this.calledMs = channel.options.timers.nowMs();
     this.done = this.loop();
   }
 
@@ -55,7 +58,9 @@ export class Leading implements Leadership {
 
   async run<T>(job: (lease: Lease) => T): Promise<Awaited<T> | undefined> {
     if (typeof job !== 'function') throw new TypeError('the job is no function: write run((lease) => send(lease))');
-    this.usesRun = true;
+    const { timers } = this.channel.options;
+    const gapMs = timers.nowMs() - this.calledMs;
+    [this.usesRun, this.calledMs] = [true, timers.nowMs()];
     const { lease } = this;
     if (lease === null) return undefined;
     const ended = Promise.withResolvers<void>();
@@ -67,7 +72,10 @@ export class Leading implements Leadership {
       return result;
     } catch (error) {
       this.lastRunError = error;
-      if (!isInterrupted(error, lease)) this.failed(error);
+      if (!isInterrupted(error, lease)) {
+        this.failed(error);
+        this.history.scheduledRunFailed(gapMs, timers.nowMs());
+      }
       throw error;
     } finally {
       this.underway.delete(ended.promise);
@@ -89,9 +97,10 @@ export class Leading implements Leadership {
   }
 
   reportIfChanged(): void {
-    const { impairment, runs } = this.status();
-    if (this.reported === `${impairment} ${runs}`) return;
-    this.reported = `${impairment} ${runs}`;
+    const { impairment, runs, failure } = this.status();
+    const summary = `${impairment} ${runs} ${failure !== undefined}`;
+    if (this.reported === summary) return;
+    this.reported = summary;
     this.candidate.onChange();
   }
 

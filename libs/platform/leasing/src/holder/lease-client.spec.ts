@@ -87,9 +87,16 @@ describe('a holder', () => {
     expect(rig.requests.map(({ steps }) => steps.length)).toEqual([3, 3]);
   });
 
-  test('that was wrongly taken for crashed learns it at its next renewal', async () => {
+  test('that was wrongly taken for crashed keeps its lease', async () => {
     const lease = await rig.result(rig.holder('a').lease('x'));
     rig.declareCrashed('a');
+    await rig.pass(60_000);
+    expect([lease.signal.aborted, rig.holderOf('x')]).toEqual([false, 'a']);
+  });
+
+  test('whose exit was wrongly reported learns it at its next renewal', async () => {
+    const lease = await rig.result(rig.holder('a').lease('x'));
+    rig.exit('a');
     await rig.pass(11_000);
     expect(lease.signal.reason.message).toMatch(/took this process for crashed/);
   });
@@ -237,7 +244,7 @@ describe('lead', () => {
 test('a tick runs once, also if its runner crashes', async () => {
   const shouldRun = (nodeId: string) => rig.result(runCoordinatorOf(rig.holder(nodeId)).shouldRun('job:03:00', 30_000));
   expect(await shouldRun('a')).toBe(true);
-  rig.declareCrashed('a');
+  rig.exit('a');
   await rig.pass(20_000);
   expect(await shouldRun('b')).toBe(false);
   await rig.pass(10_000);

@@ -1,7 +1,7 @@
 /** Takes leases for one process, and ends them when it leaves or stops. */
 import { messageOf, withinMs } from '@muster/base';
 import type { LeaseStep, RunResult } from '@muster/contracts';
-import { FAILURE_THRESHOLD_DEFAULT, isStale, marginMsOf, quoted } from '@muster/leases';
+import { isStale, marginMsOf, quoted } from '@muster/leases';
 import type { Candidate } from './candidate.js';
 import { type Answered, Channel, type HolderOptions, TRYING_MS_MAX } from './channel.js';
 import { GrantWatch } from './grant-watch.js';
@@ -86,9 +86,9 @@ export class LeaseClient {
     if (work !== undefined && typeof work !== 'function')
       throw new TypeError('work is no function: write lead(name, work, options), or lead(name, undefined, options)');
     const terms = termsOf(name, 'lead', options, ['graceMs', 'failureThreshold']);
-    const { graceMs = 0, failureThreshold = FAILURE_THRESHOLD_DEFAULT } = options;
+    const { graceMs = 0, failureThreshold } = options;
     requireMs('graceMs', graceMs, 0);
-    requireCount('failureThreshold', failureThreshold);
+    if (failureThreshold !== undefined) requireCount('failureThreshold', failureThreshold);
     const acquire = (signal: AbortSignal, candidate: Candidate): Promise<HeldLease> =>
       this.waitFor(terms, signal, candidate);
     const leading = new Leading(this.channel, name, acquire, work, {

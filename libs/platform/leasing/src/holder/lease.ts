@@ -23,7 +23,7 @@ export interface LeaseOptions {
   readonly ttlMs?: number | undefined;
   /** Time after a release or a crash in which nobody gets the lease. Milliseconds. Default 0. */
   readonly keepMs?: number | undefined;
-  /** With false the lease lasts its full time even if this process is proven to have crashed. Default true. */
+  /** With false the lease lasts its full time even if this process reports its exit. Default true. */
   readonly freeOnCrash?: boolean | undefined;
 }
 
@@ -38,7 +38,10 @@ export interface LeadOptions extends LeaseOptions {
    * finish. Milliseconds. Default 0.
    */
   readonly graceMs?: number | undefined;
-  /** After this many failed runs in a row, the job is a problem and this instance gives way. Default 3. */
+  /**
+   * After this many failed runs in a row, the job is a problem and this instance gives way. Default 3, but a job that
+   * runs less often than every 90 s is a problem at its first failure.
+   */
   readonly failureThreshold?: number | undefined;
 }
 

@@ -23,19 +23,31 @@ test.each([
   [0, 'lost', null],
   [1000, 'lost', null],
   [null, 'renewed', 'a'],
-])('with afterCrashMs %s, a renewal that waits for its batch during a crash is %s', async (afterMs, kind, holder) => {
+])('with afterCrashMs %s, a renewal that waits for its batch during an exit is %s', async (afterMs, kind, holder) => {
   await holdBoth(afterMs);
   const answers = Promise.all([renew('a'), renew('b')]);
   await rig.pass(300);
-  rig.declareCrashed('a');
+  rig.exit('a');
   await rig.pass(1001);
   expect([rig.holderOf('a'), rig.holderOf('b')]).toEqual([holder, 'b']);
   expect(await answers).toMatchObject([[{ kind }], [{ kind: 'renewed' }]]);
 });
 
+test('a report of the exit that comes after the verdict starts the time of afterCrashMs', async () => {
+  await holdBoth(500);
+  rig.declareCrashed('a');
+  await rig.pass(1000);
+  expect(rig.holderOf('a')).toBe('a');
+  rig.keeper.exitReported({ nodeId: 'a', incarnation: 1 });
+  await rig.pass(499);
+  expect(rig.holderOf('a')).toBe('a');
+  await rig.pass(2);
+  expect([rig.holderOf('a'), rig.holderOf('b')]).toEqual([null, 'b']);
+});
+
 test('a renewal that arrives after the verdict refutes it', async () => {
   await holdBoth(5000);
-  rig.declareCrashed('a');
+  rig.exit('a');
   await rig.pass(300);
   expect(await rig.result(renew('a'))).toEqual([{ kind: 'renewed' }]);
   await rig.pass(20_000);

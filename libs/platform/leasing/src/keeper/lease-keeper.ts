@@ -1,6 +1,6 @@
 /** A coordinator's side of leases. As leader it proposes the steps of holders, and the end of leases whose time is up. */
 import type { Timers } from '@muster/base';
-import type { LeaseRequest, LeaseResult } from '@muster/contracts';
+import type { ExitReport, LeaseRequest, LeaseResult } from '@muster/contracts';
 import {
   type DeadlineRules,
   forLog,
@@ -83,6 +83,11 @@ export class LeaseKeeper {
     if (agreed === null) return null;
     const results = merged(screened, agreed);
     return steps.map((step, at) => this.lessor.advised(step, results[at] as LeaseResult, timers.nowMs()));
+  }
+
+  exitReported(exit: Pick<ExitReport, 'nodeId' | 'incarnation'>): void {
+    this.lessor.exitReported(exit, this.options.timers.nowMs());
+    this.arm();
   }
 
   close(): void {

@@ -7,7 +7,7 @@ import type { LeaseWorld } from './lease-world.js';
 
 const WALL_JUMP_MS_MAX = 3_600_000;
 const DROPPED_ENTRIES_MAX = 30;
-/** The verdicts that a running process may get. */
+/** The verdicts that a running process may get without a firewall. */
 const VERDICTS_ON_LIVING = [...FAILURE_CLASSES.filter((failure) => failure !== 'crashed'), null];
 /** No process stays away for longer. */
 export const AWAY_MS_MAX = 15_000;
@@ -20,6 +20,7 @@ export class LeaseFaults {
     holderKills: () => this.toHolder((holder) => this.replace(holder)),
     holderPauses: () => this.toHolder(({ life }) => life.host.pause(this.awayMs())),
     holderCuts: () => this.toHolder((holder) => this.cut(holder)),
+    firewalls: () => this.toHolder((holder) => this.reject(holder)),
     holderLeaves: () => this.toHolder((holder) => this.leave(holder)),
     impairments: () =>
       this.toHolder((holder) => holder.impair(oneOf(this.world.random, ['check', 'drain', null, null]))),
@@ -79,6 +80,7 @@ export class LeaseFaults {
     const { world } = this;
     const { random, clock } = world;
     if (!world.holders.has(holder)) return;
+    if (random.chance(0.5)) world.reportExit(holder, oneOf(random, [1, 1, 500]));
     world.kill(holder, oneOf(random, [20, 50, random.exponential(2000), Infinity]));
     clock.after(oneOf(random, [1, this.awayMs()]), () => world.employ(holder.nodeId));
   }
@@ -93,6 +95,18 @@ export class LeaseFaults {
     const untilMs = clock.nowMs() + this.awayMs();
     for (const way of random.sample(['requests', 'answers'] as const, 1 + random.nextInt(2)))
       link.cutUntilMs[way] = untilMs;
+  }
+
+  /**
+   * A firewall resets the lanes of a running holder and refuses the probes of it, so it is declared crashed. Its own
+   * requests pass, are dropped, or are refused too.
+   */
+  private reject(holder: LeaseHolder): void {
+    const { random, clock } = this.world;
+    clock.after(oneOf(random, [20, random.exponential(1000)]), () => this.world.declare(holder, 'crashed'));
+    const outgoing = oneOf(random, ['pass', 'dropped', 'refused']);
+    if (outgoing === 'dropped') this.cut(holder);
+    if (outgoing === 'refused') holder.link.refusedUntilMs = clock.nowMs() + this.awayMs();
   }
 
   private restart(coordinator: LeaseCoordinator): void {

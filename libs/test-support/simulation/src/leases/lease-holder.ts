@@ -21,6 +21,7 @@ export class LeaseHolder {
   /** Rounds that have begun and not ended. */
   busyCount = 0;
   killedMs = Infinity;
+  hasReportedExit = false;
   private impairment: 'check' | 'drain' | null = null;
 
   constructor(

@@ -15,10 +15,12 @@ type Handler<T> = (serving: Serving, coordinator: LeaseCoordinator) => Promise<T
 const LATE_MS_MEAN = 1200;
 // Made once, because a stack trace costs more than a simulated request.
 const SILENT = new Error('no answer in time');
+const REFUSED = new Error('connection refused');
 const UNAVAILABLE = new Error('the coordinator cannot answer now');
 
 export class LeaseLink implements LeaseTransport {
   readonly cutUntilMs = { requests: 0, answers: 0 };
+  refusedUntilMs = 0;
   private position: number;
 
   constructor(
@@ -81,6 +83,10 @@ export class LeaseLink implements LeaseTransport {
         if (serving === null) answer(null);
         else serving.life.receive(() => void handle(serving, coordinator).then(answer));
       };
+      if (world.clock.nowMs() < this.refusedUntilMs) {
+        timer.cancel();
+        return void life.wakeAfter(1, () => fail(REFUSED));
+      }
       this.carry('requests', arrive);
       if (!random.chance(settings.duplicates)) return;
       world.counts.add('duplicates');

@@ -7,6 +7,7 @@ import { DRIFT_MAX } from './lease-settings.js';
 interface Holder {
   readonly name: string;
   readonly killedMs: number;
+  readonly hasReportedExit: boolean;
 }
 
 /** A holder believes that it has the lease. */
@@ -98,7 +99,7 @@ export class LeaseMonitors {
 
   private lasts({ holder, afterCrashMs, isLive }: Claim): boolean {
     const { clock, settings } = this.world;
-    const keptMs = settings.freeOnCrash ? afterCrashMs * (1 - DRIFT_MAX) : Infinity;
+    const keptMs = holder.hasReportedExit || settings.freeOnCrash ? afterCrashMs * (1 - DRIFT_MAX) : Infinity;
     return clock.nowMs() < holder.killedMs + keptMs && isLive();
   }
 }

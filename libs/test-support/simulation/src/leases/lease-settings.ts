@@ -13,6 +13,7 @@ const FAULT_EVERY_MS = {
   holderKills: 6000,
   holderPauses: 6000,
   holderCuts: 8000,
+  firewalls: 8000,
   holderLeaves: 20_000,
   impairments: 5000,
   verdicts: 4000,
@@ -35,6 +36,7 @@ export interface LeaseSettings {
   readonly names: number;
   readonly forms: readonly Form[];
   readonly ttlsMs: readonly number[];
+  /** The setting `leases.freeOnCrash`. */
   readonly freeOnCrash: boolean;
   /** False: requests do not name the group that their sender knew, which the API allows. */
   readonly namesGroup: boolean;
@@ -54,13 +56,17 @@ export const oneOf = <T>(random: SeededRandom, items: readonly T[]): T => items[
 
 export function drawLeaseSettings(random: SeededRandom, coordinators?: number): LeaseSettings {
   const some = <T>(items: readonly T[]): T[] => random.sample(items, 1 + random.nextInt(items.length));
-  const faults = Object.entries(FAULT_EVERY_MS).filter(() => random.chance(0.6));
+  const freeOnCrash = random.chance(0.2);
+  // A cluster that believes every verdict `crashed` promises nothing behind a firewall.
+  const faults = Object.entries(FAULT_EVERY_MS).filter(
+    ([kind]) => random.chance(0.6) && !(freeOnCrash && kind === 'firewalls'),
+  );
   return {
     holders: 2 + random.nextInt(4),
     names: oneOf(random, [1, 1, 2]),
     forms: some(FORMS),
     ttlsMs: some([1000, 2000, 4000, TTL_MS_MAX]),
-    freeOnCrash: random.chance(0.85),
+    freeOnCrash,
     loss: oneOf(random, [0, 0.02, 0.2]),
     late: oneOf(random, [0, 0.05, 0.3]),
     duplicates: oneOf(random, [0, 0.05, 0.2]),

@@ -73,6 +73,17 @@ export class LeaseWorld {
     if (verdictMs < Infinity) clock.after(verdictMs, () => this.declare(holder, 'crashed'));
   }
 
+  /** The last act of a process. Each coordinator gets the report after a delay, unless it is lost. */
+  reportExit(holder: LeaseHolder, delayMsMean: number): void {
+    const { clock, random, settings } = this;
+    this.counts.add('exitReports');
+    holder.hasReportedExit = true;
+    for (const { serving } of this.coordinators.filter(() => !random.chance(settings.loss)))
+      clock.after(random.exponential(delayMsMean), () =>
+        serving?.life.receive(() => serving.keeper.exitReported(holder)),
+      );
+  }
+
   /** A transition of the holder as a member: to DOWN with that failure, or with null to any other status. */
   declare({ nodeId, incarnation }: LeaseHolder, failure: FailureClass | null): void {
     const changes = [{ kind: 'transition', member: { nodeId, incarnation }, failure }];

@@ -13,9 +13,11 @@ const CONTENDED = {
   holders: 4,
   names: 1,
   forms: ['lease', 'tryLease', 'lead'],
-  freeOnCrash: true,
+  freeOnCrash: false,
   namesGroup: true,
 } as const;
+
+const BEHIND_FIREWALLS = { ...CONTENDED, everyMs: { firewalls: 2000, holderKills: 8000, handOvers: 20_000 } };
 
 /** Fails at the first broken promise. Resolves with the sums of the counters. */
 async function run(seeds: number, settings: Partial<LeaseSettings> = {}): Promise<SeedResult['counts']> {
@@ -43,6 +45,12 @@ const CASES: readonly (readonly [string, number, Partial<LeaseSettings>, readonl
       everyMs: { holderCuts: 1500, holderPauses: 3000, verdicts: 2000 },
     },
     ['losses', 'holderCuts', 'holderPauses', 'verdicts'],
+  ],
+  [
+    'when firewalls reset and refuse the connections of running holders',
+    12,
+    BEHIND_FIREWALLS,
+    ['firewalls', 'exitReports', 'losses'],
   ],
   [
     'when impaired holders give way, and are cut off or paused in their grace period',
@@ -96,7 +104,7 @@ const CASES: readonly (readonly [string, number, Partial<LeaseSettings>, readonl
       awayMsMean: 300,
       everyMs: { holderKills: 700 },
     },
-    ['holderKills', 'ticks'],
+    ['holderKills', 'exitReports', 'ticks'],
   ],
   [
     'across recoveries, restores and new groups, with wall clocks that jump',
@@ -131,6 +139,14 @@ test(
   },
   LIMIT_MS,
 );
+
+test('with leases.freeOnCrash, the same firewalls give a lease two holders in most runs', async () => {
+  const settings = { ...BEHIND_FIREWALLS, freeOnCrash: true };
+  const found: string[] = [];
+  for (let seed = 1; seed <= 12; seed++)
+    found.push(...(await simulateLeases({ seed, minutes: 1, settings })).violations.slice(0, 1));
+  expect(found.filter((text) => /holds lease-0 while \S+ still does/.test(text)).length).toBeGreaterThan(6);
+});
 
 test('a seed determines its run', async () => {
   const hashOf = async (seed: number): Promise<string> => (await simulateLeases({ seed, minutes: 1 })).hash;

@@ -86,10 +86,12 @@ async function drill(world: LeaseWorld): Promise<void> {
   clock.after(TTL_MS_MAX + random.nextInt(TTL_MS_MAX / 3), () => log.elect());
   if (await until(world, 2.5 * TTL_MS_MAX, () => tokens.length > 1))
     return monitors.violate('a short pause or an election has ended a lease');
+  const isReported = random.chance(0.5);
+  if (isReported) world.reportExit(first, 1);
   world.kill(first, 50);
   // Elections do not begin the time to live anew.
   for (let at = 1; at <= 3; at++) clock.after((at * TTL_MS_MAX) / 4, () => log.elect());
-  const limitMs = TAKE_OVER_MS_MAX + (settings.freeOnCrash ? 0 : TTL_MS_MAX);
+  const limitMs = TAKE_OVER_MS_MAX + (isReported || settings.freeOnCrash ? 0 : TTL_MS_MAX);
   if (!(await until(world, limitMs, () => tokens.length > 1)))
     monitors.violate(`${limitMs} ms after a crash the waiter does not have the lease`);
 }
