@@ -28,6 +28,8 @@ export const FIFTH_RELEASE = 'd11fb2c7';
 export const SIXTH_RELEASE = '6da033b6';
 /** Release 1.4. */
 export const SEVENTH_RELEASE = '6ed1d30e';
+/** Release 1.5, from which a rolling upgrade works. */
+export const PREVIOUS_RELEASE = 'a5598281';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
 export async function pastRelease(commit = FIRST_RELEASE) {

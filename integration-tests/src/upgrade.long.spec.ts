@@ -16,6 +16,7 @@ import {
   FIRST_RELEASE,
   FOURTH_RELEASE,
   pastRelease,
+  PREVIOUS_RELEASE,
   SECOND_RELEASE,
   SEVENTH_RELEASE,
   SIXTH_RELEASE,
@@ -40,6 +41,7 @@ const RELEASES = [
   [FIFTH_RELEASE, 4, READS_UP_TO_4],
   [SIXTH_RELEASE, 4, READS_UP_TO_4],
   [SEVENTH_RELEASE, 5, null],
+  [PREVIOUS_RELEASE, 5, null],
 ] as const;
 
 let name = '';

@@ -63,7 +63,8 @@ export async function writeServer({ release, load, folder, work }) {
     const services = Object.fromEntries(
       Object.keys(ERRORS).map((name) => [name, service(name, { release, url, run, work })]),
     );
-    const quoting = (problems) => problems.filter(({ reason }) => /Failed query|Could not/.test(reason));
+    const quoting = (problems) =>
+      problems.filter(({ service, reason }) => service in ERRORS && reason.includes('at fail'));
     await until('four problems', 'problems', ({ problems }) => quoting(problems).length === 4);
     services.resets.kill('SIGUSR2');
     services.passwords.kill('SIGUSR2');

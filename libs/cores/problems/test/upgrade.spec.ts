@@ -20,8 +20,15 @@ interface Stored {
   readonly baselines: readonly StoredBaselines[];
 }
 
-const TEXT = readFileSync(new URL('../testdata/open-in-6ed1d30e.json', import.meta.url), 'utf8');
-const readStored = (name: Name): Stored => (JSON.parse(TEXT) as Record<Name, Stored>)[name];
+const COMMITS = ['6ed1d30e', 'a5598281'];
+const FAULTS = COMMITS.flatMap((commit) =>
+  (Object.keys(LASTING_FAULTS) as Name[]).map((name) => [name, commit] as const),
+);
+
+function readStored(name: Name, commit: string): Stored {
+  const text = readFileSync(new URL(`../testdata/open-in-${commit}.json`, import.meta.url), 'utf8');
+  return (JSON.parse(text) as Record<Name, Stored>)[name];
+}
 const listOpen = ({ open }: ProblemState) => open.map(({ key, openedAtUnixMs }) => ({ key, openedAtUnixMs }));
 
 function expectQuietTakeover(world: World, { state, sent }: Stored): void {
@@ -35,10 +42,10 @@ function expectQuietTakeover(world: World, { state, sent }: Stored): void {
   expect(listOpen(world.state)).toEqual(listOpen(state));
 }
 
-describe.each(Object.keys(LASTING_FAULTS) as Name[])('the problem of %s, which release 1.4 has sent,', (name) => {
+describe.each(FAULTS)('the problem of %s, which commit %s has sent,', (name, commit) => {
   test('stays open and is not sent again by a leader that has just started with the old baselines', () => {
     const { world, begin } = LASTING_FAULTS[name]();
-    const old = readStored(name);
+    const old = readStored(name, commit);
     world.nowUnixMs = old.nowUnixMs;
     for (const stored of old.baselines) world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored });
     begin();
@@ -48,28 +55,31 @@ describe.each(Object.keys(LASTING_FAULTS) as Name[])('the problem of %s, which r
   test('stays open and is not sent again by a leader that has seen it begin as a follower', () => {
     const fault = LASTING_FAULTS[name]();
     playUntilUpgrade(fault);
-    expectQuietTakeover(fault.world, readStored(name));
+    expectQuietTakeover(fault.world, readStored(name, commit));
   });
 });
 
-describe('a service that refuses all requests from the first second after the upgrade', () => {
-  const file = new URL('../../../../integration-tests/testdata/6ed1d30e/baselines.gz', import.meta.url);
-  const [, ...lines] = gunzipSync(readFileSync(file)).toString('utf8').split('\n');
+describe.each(COMMITS)(
+  'a service that refuses all requests from the first second after the upgrade from %s',
+  (commit) => {
+    const file = new URL(`../../../../integration-tests/testdata/${commit}/baselines.gz`, import.meta.url);
+    const [, ...lines] = gunzipSync(readFileSync(file)).toString('utf8').split('\n');
 
-  function refuseWith(baselines: readonly string[]): string[] {
-    const { world, begin } = LASTING_FAULTS['a service that refuses all requests']();
-    for (const line of baselines) world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored: JSON.parse(line) });
-    begin();
-    world.run(30);
-    return world.open.map(({ severity, title }) => `${severity}: ${title}`);
-  }
+    function refuseWith(baselines: readonly string[]): string[] {
+      const { world, begin } = LASTING_FAULTS['a service that refuses all requests']();
+      for (const line of baselines) world.take({ kind: 'baselines', nowMs: world.nowUnixMs, stored: JSON.parse(line) });
+      begin();
+      world.run(30);
+      return world.open.map(({ severity, title }) => `${severity}: ${title}`);
+    }
 
-  test('pages with the baselines of release 1.4, which have no steadiness', () => {
-    expect(lines.join()).not.toContain('steadiness');
-    expect(refuseWith(lines)).toEqual(['critical: shop returns 403 for all requests']);
-  });
+    test('pages with the stored baselines, also with those of release 1.4, which have no steadiness', () => {
+      expect(lines.join().includes('steadiness')).toBe(commit !== '6ed1d30e');
+      expect(refuseWith(lines)).toEqual(['critical: shop returns 403 for all requests']);
+    });
 
-  test('is not found without them', () => {
-    expect(refuseWith([])).toEqual([]);
-  });
-});
+    test('is not found without them', () => {
+      expect(refuseWith([])).toEqual([]);
+    });
+  },
+);

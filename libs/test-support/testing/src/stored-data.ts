@@ -18,6 +18,7 @@ export const STORED_SETS: readonly Format[] = [
   'd11fb2c7',
   '6da033b6',
   '6ed1d30e',
+  'a5598281',
 ];
 
 export const storedFile = (format: Format, name: string): string =>
