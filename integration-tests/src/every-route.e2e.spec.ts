@@ -1,9 +1,8 @@
 /** Walks every route that the running services say they have, as nobody and in each role. */
-import { request } from 'node:http';
 import { Service } from '@muster/test-cluster';
 import { eventually, freePort, Inbox, until } from '@muster/testing';
 import { GuardedCluster, TOKEN_ROLES, tokenOf } from '../testing/guarded-cluster.js';
-import { bearer, type Headers, type Route, routesThatShow } from '../testing/route-answers.js';
+import { bearer, type Headers, isRead, type Route, routesThatShow, statusOf } from '../testing/route-answers.js';
 import { repositoryFile } from './repository.js';
 
 interface Parameter {
@@ -41,7 +40,7 @@ const CALLER_ROLES: Readonly<Record<string, readonly string[]>> = {
   operator: ['operator'],
   'operator-or-gateway': ['operator'],
 };
-const OPEN_BY_DEFAULT = ['reader', 'agent-reader', 'reader-or-agent', 'poster', 'scraper'];
+const CAN_BE_OPENED = ['reader', 'agent-reader', 'reader-or-agent', 'poster', 'scraper'];
 /** All that may stay open when everything is closed. A route that states a wrong rule fails here. */
 const PUBLIC =
   /^\/($|(actuator\/)?health|docs|ui|dashboard|log(in|out)|api\/session$|api\/(fleet\/)?cluster\/(health$|sync\/)|raft\/(join|introduction)|(cluster\/discovery\/consul\/)?v1\/status\/(leader|peers)$)/;
@@ -50,33 +49,6 @@ const REFUSES_ITSELF = /^\/(api\/session|login\/oidc\/callback|raft\/.*)$/;
 
 const documentOf = async (url: string): Promise<ApiDocument> =>
   (await (await fetch(`${url}/docs-json`)).json()) as ApiDocument;
-const isRead = ({ method }: Route): boolean => method === 'GET' || method === 'HEAD';
-
-/** The default body is no JSON, so that an allowed request changes nothing. A number only announces so many bytes. */
-function statusOf(url: string, route: Route, headers: Headers, body: string | number = '{'): Promise<number> {
-  const path = route.path.replaceAll(/:\w+/g, 'x').replace('*', 'count');
-  const length = typeof body === 'number' ? body : body.length;
-  const more = {
-    ...(isRead(route) ? {} : { 'content-type': 'application/json', 'content-length': String(length) }),
-    ...(route.upgrade === undefined ? {} : { connection: 'Upgrade', upgrade: route.upgrade }),
-  };
-  return new Promise((resolve, reject) => {
-    const options = {
-      method: route.method,
-      headers: { ...headers, ...more },
-      agent: false,
-      signal: AbortSignal.timeout(30_000),
-    };
-    const sent = request(url + path, options).on('error', reject);
-    for (const event of ['response', 'upgrade'] as const)
-      sent.on(event, ({ statusCode = 0, socket }) => {
-        resolve(statusCode);
-        socket.destroy();
-      });
-    if (typeof body === 'number') sent.flushHeaders();
-    else sent.end(isRead(route) ? undefined : body);
-  });
-}
 
 /** Values for a parameter, each with whether its schema allows it. */
 function samplesOf({ schema }: Parameter): [value: string, isValid: boolean][] {
@@ -112,11 +84,8 @@ const secretsFor = ({ url }: Inbox): Record<string, string> => ({
 });
 
 describe.each([
-  ['open', {}],
-  [
-    'closed',
-    { MUSTER_ACCESS_OPEN_READS: 'false', MUSTER_ACCESS_OPEN_POSTS: 'false', MUSTER_ACCESS_OPEN_METRICS: 'false' },
-  ],
+  ['open', { MUSTER_ACCESS_OPEN_READS: 'true', MUSTER_ACCESS_OPEN_POSTS: 'true', MUSTER_ACCESS_OPEN_METRICS: 'true' }],
+  ['closed', {}],
 ])('with reads, posts and metrics %s', (mode, settings) => {
   const cluster = new GuardedCluster();
   const { urls } = cluster;
@@ -143,7 +112,7 @@ describe.each([
       const routes = (await documentOf(url))['x-muster-routes'];
       const wrong: string[] = [];
       for (const route of routes) {
-        const roles = mode === 'open' && OPEN_BY_DEFAULT.includes(route.allow) ? undefined : CALLER_ROLES[route.allow];
+        const roles = mode === 'open' && CAN_BE_OPENED.includes(route.allow) ? undefined : CALLER_ROLES[route.allow];
         if (mode === 'closed' && roles === undefined && !PUBLIC.test(route.path)) wrong.push(`${route.path} is open`);
         if (roles === undefined && REFUSES_ITSELF.test(route.path) && route.allow !== 'reader') continue;
         for (const [role, headers] of callers) {

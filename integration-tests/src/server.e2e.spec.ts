@@ -17,6 +17,8 @@ beforeAll(async () => {
   writeFileSync(join(server.home, 'roles'), `agent ${MUSTER_TOKEN}\n`);
   env = {
     MUSTER_ACCESS_ROLES_FILE: join(server.home, 'roles'),
+    MUSTER_ACCESS_OPEN_READS: 'true',
+    MUSTER_ACCESS_OPEN_METRICS: 'true',
     MUSTER_NOTIFY_WEBHOOK_URL: inbox.url,
     MUSTER_NOTIFY_WAIT_MS: '0',
     MUSTER_PROBLEMS_MIN_MEMBERS: 'mailer=1',
@@ -45,7 +47,7 @@ test('it has no members but its two parts and the service, and the health check 
 });
 
 test(
-  'its second port has the metrics of work, and asks for no token',
+  'its second port has the metrics of work',
   async () => {
     const [, url = ''] =
       /"httpUrl":"(.*?)"/.exec(await server.answers('/cluster/members/billing', '"httpUrl":"')) ?? [];

@@ -1,4 +1,5 @@
 /** Asks every route that a running service says it has, as nobody and in each role. */
+import { request } from 'node:http';
 import { TOKEN_ROLES, tokenOf } from './guarded-cluster.js';
 
 export interface Route {
@@ -11,6 +12,47 @@ export interface Route {
 export type Headers = Readonly<Record<string, string>>;
 
 export const bearer = (role: string): Headers => ({ authorization: `Bearer ${tokenOf(role)}` });
+
+export const isRead = ({ method }: Route): boolean => method === 'GET' || method === 'HEAD';
+
+/** The default body is no JSON, so that an allowed request changes nothing. A number only announces so many bytes. */
+export function statusOf(
+  url: string,
+  route: Route,
+  headers: Headers,
+  body: string | number = '{',
+  localAddress?: string,
+): Promise<number> {
+  const path = route.path.replaceAll(/:\w+/g, 'x').replace('*', 'count');
+  const length = typeof body === 'number' ? body : body.length;
+  const more = {
+    ...(isRead(route) ? {} : { 'content-type': 'application/json', 'content-length': String(length) }),
+    ...(route.upgrade === undefined ? {} : { connection: 'Upgrade', upgrade: route.upgrade }),
+  };
+  return new Promise((resolve, reject) => {
+    const options = {
+      method: route.method,
+      headers: { ...headers, ...more },
+      agent: false,
+      localAddress,
+      signal: AbortSignal.timeout(30_000),
+    };
+    const sent = request(url + path, options).on('error', reject);
+    for (const event of ['response', 'upgrade'] as const)
+      sent.on(event, ({ statusCode = 0, socket }) => {
+        resolve(statusCode);
+        socket.destroy();
+      });
+    if (typeof body === 'number') sent.flushHeaders();
+    else sent.end(isRead(route) ? undefined : body);
+  });
+}
+
+export async function routesOf(url: string): Promise<readonly Route[]> {
+  const answer = await fetch(`${url}/docs-json`);
+  if (!answer.ok) throw new Error(`${url}/docs-json answers ${answer.status}`);
+  return ((await answer.json()) as { 'x-muster-routes': readonly Route[] })['x-muster-routes'];
+}
 
 /** Headers and body of an answer; of a stream, its first piece. */
 async function answerOf(url: string, { method, path }: Route, headers: Headers): Promise<string> {
@@ -32,8 +74,7 @@ async function answerOf(url: string, { method, path }: Route, headers: Headers):
 
 /** `PATH ROLE` for each answer that matches. */
 export async function routesThatShow(url: string, pattern: RegExp): Promise<string[]> {
-  const document = (await (await fetch(`${url}/docs-json`)).json()) as { 'x-muster-routes': readonly Route[] };
-  const routes = document['x-muster-routes'].filter(
+  const routes = (await routesOf(url)).filter(
     ({ upgrade, method }) => upgrade === undefined && !['HEAD', 'TRACE'].includes(method),
   );
   const shown: string[] = [];

@@ -1,6 +1,8 @@
 /** The coordinator as a service that `runService` or a test can start. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { MESSAGE_BUS } from '@muster/messaging';
-import { Access, AGENT_LANE, type ServiceDefinition, tokenGate } from '@muster/service-host';
+import { Access, AGENT_LANE, refuseLockOut, type ServiceDefinition, tokenGate } from '@muster/service-host';
 import type { MicroserviceOptions } from '@nestjs/microservices';
 import { AppModule } from './app.module.js';
 import { heartbeatStrategy } from './beats/bus-reading.js';
@@ -19,8 +21,12 @@ export const coordinatorService = (
   env,
   service: 'coordinator',
   schema: coordinatorSchema,
-  build: () => AppModule.forRoot(outside),
-  gate: (app, { access }) => ({ ...tokenGate(app.get(Access), access), outside: [AGENT_LANE] }),
+  build: (config, { nodeId }) => {
+    const folder = join(config.node.dataDir, nodeId);
+    refuseLockOut(config, { modeFile: join(folder, 'access'), hasRun: existsSync(join(folder, 'raft.sqlite')) });
+    return AppModule.forRoot(outside);
+  },
+  gate: (app, config, host) => ({ ...tokenGate(app.get(Access), config, host), outside: [AGENT_LANE] }),
   configure: (app, { coordinator: { stateBytesMax, beatPartitions } }, host) => {
     const operators = app.get(Operators);
     keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => operators.check({ headers }) });

@@ -20,13 +20,14 @@ const [AGENT, N1, VIEWER, OPERATOR, GATEWAY] = ['agent', 'agent-n1', 'viewer', '
 const folder = mkdtempSync(join(tmpdir(), 'muster-access-'));
 const rolesFile = join(folder, 'roles');
 const ROLES = `agent ${AGENT}\nagent:n1 ${N1}\nviewer ${VIEWER}\noperator ${OPERATOR}\n`;
+const TOKENS_AND_OPEN_READS = { MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_ACCESS_OPEN_READS: 'true' };
 const timers = useVirtualTime();
 beforeEach(() => writeFileSync(rolesFile, ROLES));
 afterEach(endAll);
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function closed() {
-  const app = await start(undefined, { MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_CLUSTER_SECRET: SECRET });
+  const app = await start(undefined, { ...TOKENS_AND_OPEN_READS, MUSTER_CLUSTER_SECRET: SECRET });
   const post = async (path: string, token: string | undefined, body: unknown = {}) =>
     app.json(path, {
       method: 'POST',
@@ -39,7 +40,7 @@ async function closed() {
   return { ...app, post };
 }
 
-test('orders are given by operators and by who knows the secret; everybody reads', async () => {
+test('orders are given by operators and by who knows the secret', async () => {
   const { post, bus, until: becomes, status } = await closed();
   beating({ nodeId: 'n1' }, overBus(bus));
   await becomes('n1', 'HEALTHY');
@@ -290,8 +291,8 @@ test.each([
 });
 
 test.each([
-  ['listens beyond its machine without tokens', { MUSTER_HTTP_HOST: '0.0.0.0' }, true],
-  ['has tokens', { MUSTER_HTTP_HOST: '0.0.0.0', MUSTER_ACCESS_ROLES_FILE: rolesFile }, false],
+  ['runs open beyond its machine', { MUSTER_HTTP_HOST: '0.0.0.0', MUSTER_ACCESS_OPEN: 'true' }, true],
+  ['has tokens', { MUSTER_HTTP_HOST: '0.0.0.0', ...TOKENS_AND_OPEN_READS }, false],
   ['listens on this machine alone', {}, false],
 ])('a coordinator that %s says whether others can change members', async (_, env, isExposed) => {
   const { status, service } = await start(undefined, env as Record<string, string>);

@@ -140,7 +140,7 @@ function serve(nodeId: string, behind: Behind, options: Required<FleetOptions>):
     service: 'coordinator',
     schema: coordinatorSchema,
     build,
-    gate: (app, config) => tokenGate(app.get(Access), config.access),
+    gate: (app, config, host) => tokenGate(app.get(Access), config, host),
     configure: (app) =>
       keepRawBodies(app, { stateBytesMax, mayRestore: (headers) => app.get(Operators).check({ headers }) }),
   });

@@ -28,7 +28,6 @@ export function closedTo(people: Readonly<Record<string, 'viewer' | 'operator'>>
   return {
     env: {
       MUSTER_ACCOUNTS_USERS_FILE: users,
-      MUSTER_ACCESS_OPEN_READS: 'false',
       MUSTER_ACCESS_ROLES_FILE: tokens,
       MUSTER_ACCESS_TOKEN: 'token-of-this-gateway-alone',
     },

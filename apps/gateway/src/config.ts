@@ -2,7 +2,7 @@
 import { httpSection, sections } from '@muster/config';
 import { z } from 'zod';
 import { discovery } from './discovery/settings.js';
-import { accounts, oidc, sessions } from './sign-in/settings.js';
+import { oidc, sessions } from './sign-in/settings.js';
 
 export const GATEWAY_PORT_DEFAULT = 8080;
 
@@ -168,7 +168,7 @@ export const gatewaySchema = z.strictObject({
   discovery,
   redis,
   sessions,
-  accounts,
+  accounts: sections.accounts,
   oidc,
 });
 export type GatewayConfig = z.output<typeof gatewaySchema>;

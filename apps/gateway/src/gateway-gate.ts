@@ -4,10 +4,12 @@ import {
   type Admission,
   admitsAsAgent,
   AGENT_LANE,
+  type AnonymousCheck,
   AppError,
   type Entry,
+  type Exceptions,
   type Gate,
-  type Openness,
+  isOpenedBy,
   roleFor,
   type StatedRoute,
 } from '@muster/service-host';
@@ -19,16 +21,28 @@ import { BUILT_IN_ROUTES } from './routes/route.js';
 export interface GateParts {
   readonly access: Access;
   readonly callers: Callers;
-  readonly openness: Openness;
+  readonly exceptions: Exceptions;
+  readonly whyNotAnonymous: AnonymousCheck;
   /** Whether there are users, API keys or a provider now. */
   readonly hasSignIn: () => boolean;
   /** True for a gateway that keeps the members itself. */
   readonly takesLanes: boolean;
 }
 
-export function gatewayGate({ access, callers, openness, hasSignIn, takesLanes }: GateParts): Gate {
-  const admitCaller = async (role: 'viewer' | 'writer' | 'operator', entry: Entry): Promise<Admission> => {
+export function gatewayGate({ access, callers, exceptions, whyNotAnonymous, hasSignIn, takesLanes }: GateParts): Gate {
+  const needsCredential = ({ allow }: Entry): boolean => {
+    if (!access.isOpen) return !isOpenedBy(exceptions, allow);
+    // Without tokens, people still sign in for actions. Viewer routes need no sign-in while nobody can sign in.
+    return roleFor(allow) === 'operator' || (allow === 'viewer' && hasSignIn());
+  };
+  /** `unknown` is the refusal for a caller without a credential. Default: a request to sign in. */
+  const admitCaller = async (
+    role: 'viewer' | 'writer' | 'operator',
+    entry: Entry,
+    unknown?: AppError,
+  ): Promise<Admission> => {
     const caller = await callers.caller(entry.request, { isUse: !entry.isRecheck });
+    if (caller === undefined && unknown !== undefined) return { refusal: unknown };
     const body = whyNotAllowed(role, caller);
     const refusal = body === null ? null : new AppError(body.code, body.message, { statusCode: body.statusCode });
     return { refusal, caller: caller?.name };
@@ -37,13 +51,16 @@ export function gatewayGate({ access, callers, openness, hasSignIn, takesLanes }
     outside: [...PROXIED, ...(takesLanes ? [AGENT_LANE] : [])],
     admit: (entry) => {
       const { allow, path, request } = entry;
-      const role = roleFor(allow, openness);
-      // Viewer routes stay open if the gateway has neither tokens nor sign-in, since nobody could authenticate.
-      if (role === null || (allow === 'viewer' && access.isOpen && !hasSignIn())) return null;
+      const asAnonymous = needsCredential(entry) ? undefined : whyNotAnonymous(allow, request);
+      if (asAnonymous === null) return null;
       takeConsulToken(path, request);
       if (admitsAsAgent(allow, access, request.headers.authorization)) return null;
-      if (role === 'agent' || role === 'metrics') return { refusal: access.why(role, request.headers.authorization) };
-      return admitCaller(role, entry);
+      const role = roleFor(allow);
+      if (role === 'agent' || role === 'metrics')
+        return { refusal: access.isOpen ? (asAnonymous ?? null) : access.why(role, request.headers.authorization) };
+      // Where people can sign in, a stranger is told to do that.
+      const canSignIn = asAnonymous?.code === 'LOCAL_ONLY' && hasSignIn();
+      return admitCaller(role, entry, canSignIn ? undefined : asAnonymous);
     },
   };
 }

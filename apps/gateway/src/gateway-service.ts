@@ -1,6 +1,7 @@
 /** The gateway as a service that `runService` or a test can start. */
 import { holdNodeId } from '@muster/agent';
-import { Access, type ServiceDefinition } from '@muster/service-host';
+import { Access, anonymousCheck, type ServiceDefinition } from '@muster/service-host';
+import { refuseGatewayLockOut } from './backend/open-access.js';
 import { backendPlace } from './backend-place.js';
 import { type GatewayConfig, gatewaySchema } from './config.js';
 import { DataPath } from './data-path/data-path.js';
@@ -17,14 +18,18 @@ export const gatewayService = (
   service: 'gateway',
   schema: gatewaySchema,
   holdNodeId,
-  build: (config) => GatewayModule.forRoot(config),
+  build: (config) => {
+    if (backendPlace(config) !== null) refuseGatewayLockOut(config);
+    return GatewayModule.forRoot(config);
+  },
   front: (app) => app.get(DataPath).handlers(),
-  gate: (app, config) => {
+  gate: (app, config, { service, logger }) => {
     const { callers, hasUsers, provider } = app.get(SignIn).options;
     return gatewayGate({
       access: app.get(Access),
       callers,
-      openness: config.access,
+      exceptions: config.access,
+      whyNotAnonymous: anonymousCheck(config, service, logger),
       hasSignIn: () => provider !== null || hasUsers(),
       takesLanes: backendPlace(config) !== null,
     });

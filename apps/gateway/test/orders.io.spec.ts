@@ -136,7 +136,7 @@ test('on the machine itself nobody has to sign in, and the gateway lends its tok
 });
 
 test('where reading is closed, people who are signed in read, also what only coordinators know', async () => {
-  const base = await gateway({ MUSTER_ACCESS_OPEN_READS: 'false' });
+  const base = await gateway({ MUSTER_ACCESS_OPEN_METRICS: 'true' });
   const { browser } = await signedIn(base, 'bob');
   const why = '/cluster/members/orders-1/why';
   for (const path of ['/cluster/status', why]) {

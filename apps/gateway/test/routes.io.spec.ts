@@ -76,12 +76,11 @@ test('a gateway does not start with routes that make no sense, and says where', 
   );
 });
 
-test('a token of the file with roles signs a caller in, and the file may be missing where reading is open', async () => {
+test('a token of the file with roles signs a caller in, and a missing file stops the start', async () => {
   const rolesFile = join(folder, 'roles');
-  const missing = await gateway({ MUSTER_ACCESS_ROLES_FILE: rolesFile });
-  expect((await ask(missing, '/svc/shop/')).status).toBe(401);
+  await expect(gateway({ MUSTER_ACCESS_ROLES_FILE: rolesFile })).rejects.toThrow('access.rolesFile');
   writeFileSync(rolesFile, 'viewer the-token-of-a-viewer\n');
-  const running = await gateway({ MUSTER_ACCESS_ROLES_FILE: rolesFile });
+  const running = await gateway({ MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_ACCESS_OPEN_READS: 'true' });
   const headers = { authorization: 'Bearer the-token-of-a-viewer' };
   expect([(await ask(running, '/svc/shop/')).status, (await ask(running, '/svc/shop/', { headers })).status]).toEqual([
     401, 200,

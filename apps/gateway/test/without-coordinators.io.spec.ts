@@ -158,7 +158,11 @@ test('B4, B5, B6, C1, C3: the fleet answers on both paths, and data written at o
 test('where tokens are set they guard beats, orders and the fleet, and balancers need none', async () => {
   const rolesFile = join(folder, 'roles');
   writeFileSync(rolesFile, 'agent an-agents-own-token\nviewer a-viewers-own-token\noperator an-operators-token\n');
-  const one = await gateway('gateway-1', { MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_TOKEN: 'an-agents-own-token' });
+  const one = await gateway('gateway-1', {
+    MUSTER_ACCESS_ROLES_FILE: rolesFile,
+    MUSTER_ACCESS_OPEN_READS: 'true',
+    MUSTER_TOKEN: 'an-agents-own-token',
+  });
   await member('stranger', [one]);
   await member('a', [one], { token: 'an-agents-own-token' });
   await until('a is there', isShown(one, 'a', 'HEALTHY'));
@@ -190,7 +194,11 @@ const BEYOND_LOOPBACK = { MUSTER_HTTP_HOST: '0.0.0.0', MUSTER_NODE_ADVERTISE_HOS
 test('the token of an agent opens its service by tag beyond loopback, and speaks for no other node', async () => {
   const [rolesFile, token] = [join(folder, 'roles'), 'the-token-of-the-shop'];
   writeFileSync(rolesFile, `agent:shop-* ${token}\nviewer a-viewers-own-token\n`);
-  const one = await gateway('gateway-1', { ...BEYOND_LOOPBACK, MUSTER_ACCESS_ROLES_FILE: rolesFile });
+  const one = await gateway('gateway-1', {
+    ...BEYOND_LOOPBACK,
+    MUSTER_ACCESS_ROLES_FILE: rolesFile,
+    MUSTER_ACCESS_OPEN_READS: 'true',
+  });
   await member('shop-1', [one], { service: 'shop', tags: { expose: 'true' }, token });
   await eventually(
     'the shop answers',
@@ -213,7 +221,7 @@ test('the token of an agent opens its service by tag beyond loopback, and speaks
 });
 
 test('a gateway that takes heartbeats from anybody says so, and believes no tag', async () => {
-  const one = await gateway('gateway-1', BEYOND_LOOPBACK);
+  const one = await gateway('gateway-1', { ...BEYOND_LOOPBACK, MUSTER_ACCESS_OPEN: 'true' });
   await until('it is a member', isShown(one, 'gateway-1', 'HEALTHY'));
   expect(await read(one, '/cluster/status')).toMatchObject({ isExposed: true });
   expect(await read(one, '/cluster/members/gateway-1')).not.toHaveProperty('isAuthenticated');

@@ -52,6 +52,7 @@ export class ProxyUnderTest {
       callers,
       sessionCookie: 'muster-session',
       isLocal,
+      proxies: ['127.0.0.1'],
       // Long timeouts tolerate a stalled machine. Tests of timeouts set their own.
       limits: {
         connectTimeoutMs: 30_000,

@@ -195,6 +195,7 @@ function envOf(nodeId: string, around: Surroundings): Record<string, string> {
     MUSTER_NODE_ADVERTISE_HOST: addressOf(nodeId),
     MUSTER_NODE_PROBE_PORT: String(PROBE_PORT),
     MUSTER_HTTP_PORT: String(PORT),
+    MUSTER_ACCESS_OPEN: 'true',
     MUSTER_BUS_URL: `kafka://${brokers.join()}`,
     MUSTER_CLUSTER_COORDINATORS: coordinators.join(),
     MUSTER_DATABASE_URL: databaseUrl,

@@ -28,7 +28,7 @@ export function readSecret(home: string): string | null {
 export function secretOf(home: string): string {
   const known = readSecret(home);
   if (known !== null) return known;
-  mkdirSync(home, { recursive: true });
+  mkdirSync(home, { recursive: true, mode: 0o700 });
   const file = secretFileOf(home);
   const made = `${file}.${process.pid}`;
   rmSync(file, { force: true });

@@ -34,7 +34,7 @@ const SOCKET_PATH_BYTES_MAX = 100;
 export function socketFolder(home: string): { readonly folder: string; remove(): void } {
   const inside = join(home, 'run');
   const isShort = Buffer.byteLength(join(inside, 'control.sock')) <= SOCKET_PATH_BYTES_MAX;
-  if (isShort) mkdirSync(inside, { recursive: true });
+  if (isShort) mkdirSync(inside, { recursive: true, mode: 0o700 });
   const folder = isShort ? inside : mkdtempSync(join(tmpdir(), 'muster-'));
   chmodSync(folder, 0o700);
   return { folder, remove: () => rmSync(folder, { recursive: true, force: true }) };

@@ -8,7 +8,7 @@ const TAIL_BYTES = 16 * 1024;
 
 /** Opened for appending, which is what makes cutting it while a child writes safe. */
 export function openLog(file: string, mode: 'fresh' | 'append'): number {
-  mkdirSync(dirname(file), { recursive: true });
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   if (mode === 'fresh') closeSync(openSync(file, 'w'));
   return openSync(file, 'a');
 }

@@ -74,7 +74,7 @@ const isRow = (row: Partial<ProcessRow> | null): boolean =>
   (row.startToken === null || typeof row.startToken === 'string');
 
 export function writeState(home: string, state: ClusterState): void {
-  mkdirSync(home, { recursive: true });
+  mkdirSync(home, { recursive: true, mode: 0o700 });
   const file = stateFileOf(home);
   writeFileSync(`${file}.new`, `${JSON.stringify(state, null, 2)}\n`);
   renameSync(`${file}.new`, file);

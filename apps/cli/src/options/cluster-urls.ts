@@ -4,6 +4,7 @@ import { withScheme } from '@muster/net';
 import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
 import { COORDINATOR_COUNT, coordinatorUrlsAt, gatewayUrlAt } from '../local-cluster/cluster-plan.js';
+import { SERVER_PORT, serverAt } from '../local-cluster/running-servers.js';
 import { findHome, readState, stateFileOf } from '../local-cluster/state-file.js';
 import { quoted } from '../terminal/quoted.js';
 import { asCalledHere } from '../terminal/terminal.js';
@@ -18,9 +19,12 @@ export interface ClusterOptions {
 
 /**
  * In order of precedence: `--url`, `MUSTER_URL`, the local cluster, `MUSTER_CLUSTER_COORDINATORS` (as set in a
- * service's container), and the default ports of a gateway and the coordinators.
+ * service's container), a server on the default port, and the default ports of a gateway and the coordinators.
  */
-export function urlsFor(context: CliContext, options: ClusterOptions): readonly string[] {
+export function urlsFor(
+  context: Pick<CliContext, 'env' | 'cwd'>,
+  options: Pick<ClusterOptions, 'url' | 'data'>,
+): readonly string[] {
   if (options.url.length > 0) return options.url.map((url) => usableUrl(url, '--url'));
   const named = options.data === undefined ? urlsIn(context, 'MUSTER_URL') : [];
   if (named.length > 0) return named;
@@ -31,11 +35,14 @@ export function urlsFor(context: CliContext, options: ClusterOptions): readonly 
   if (options.data !== undefined)
     throw new CliError(EXIT.noCluster, `no local cluster is running there (there is no ${stateFileOf(home)})`);
   const coordinators = urlsIn(context, 'MUSTER_CLUSTER_COORDINATORS');
-  return coordinators.length > 0 ? coordinators : [gatewayUrlAt(0), ...coordinatorUrlsAt(0, COORDINATOR_COUNT)];
+  if (coordinators.length > 0) return coordinators;
+  return (
+    serverAt(context.env, SERVER_PORT)?.state.urls ?? [gatewayUrlAt(0), ...coordinatorUrlsAt(0, COORDINATOR_COUNT)]
+  );
 }
 
 /** Drops a `dns+` prefix: any one of the name's addresses can answer for the cluster. */
-function urlsIn({ env }: CliContext, variable: string): readonly string[] {
+function urlsIn({ env }: Pick<CliContext, 'env'>, variable: string): readonly string[] {
   const args = (variableOf(env, variable) ?? '').split(/[\s,"']+/).filter((arg) => arg !== '');
   return args.map((arg) => usableUrl(withScheme(arg.replace(/^dns\+/, '')), variable));
 }

@@ -7,6 +7,10 @@ import type { CliContext } from '../context.js';
 import { CliError, EXIT } from '../exit-codes.js';
 import { readSecret } from '../local-cluster/cluster-secret.js';
 import { findHome } from '../local-cluster/state-file.js';
+import { type ClusterOptions, urlsFor } from './cluster-urls.js';
+import { localTokenFile } from './local-token.js';
+
+type Place = Pick<ClusterOptions, 'url' | 'data'>;
 
 export interface SecretOptions {
   /** File with the secret of the cluster. */
@@ -20,19 +24,27 @@ export interface TokenOptions {
 }
 
 /** The token from `--token-file`, else from `MUSTER_TOKEN`; null if there is none. */
-export function tokenFor({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, { tokenFile }: TokenOptions): string | null {
+export function givenToken({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>, { tokenFile }: TokenOptions): string | null {
   if (tokenFile !== undefined) return fileText(cwd, '--token-file', tokenFile);
   return variableOf(env, 'MUSTER_TOKEN');
+}
+
+/** The given token, else the operator's token of the local server that the command asks; null if there is none. */
+export function tokenFor(context: Pick<CliContext, 'env' | 'cwd'>, options: TokenOptions & Place): string | null {
+  const given = givenToken(context, options);
+  if (given !== null) return given;
+  const file = localTokenFile(context, { urls: urlsFor(context, options), data: options.data }, 'operator');
+  return file === undefined ? null : fileText(context.cwd, "the server's token", file);
 }
 
 /**
  * The credential for changing the Raft group; null if there is none. Options take precedence over the environment, and
  * within each the cluster secret over a token. The local cluster's secret comes last.
  */
-export function secretFor(context: CliContext, options: SecretOptions & TokenOptions): string | null {
+export function secretFor(context: CliContext, options: SecretOptions & TokenOptions & Place): string | null {
   const { env, cwd } = context;
   if (options.secretFile !== undefined) return firstSecret(fileText(cwd, '--secret-file', options.secretFile));
-  if (options.tokenFile !== undefined) return tokenFor(context, options);
+  if (options.tokenFile !== undefined) return givenToken(context, options);
   const file = variableOf(env, 'MUSTER_CLUSTER_SECRET_FILE');
   if (file !== null) return firstSecret(fileText(cwd, 'MUSTER_CLUSTER_SECRET_FILE', file));
   return (

@@ -274,14 +274,11 @@ function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {
   return [wrong('access', text, TOKEN_REMEDY)];
 }
 
-function ofAccess({ isExposed, isLoopbackOnly }: ClusterStatus): Finding[] {
+/** Open access is no failure, because it takes a setting that says so. */
+function ofAccess({ isExposed }: ClusterStatus): Finding[] {
   if (isExposed !== true) return ok('access', 'other machines cannot perform operator actions without credentials');
-  if (isLoopbackOnly !== true)
-    return [
-      wrong('access', 'anyone who can reach the cluster can change members', 'set tokens: docs/operating/security.md'),
-    ];
-  const text = 'open to the host and its containers only: the ports of coordinators are published on loopback';
+  const text = 'open by access.open: anyone who reaches the ports can read, and change members';
   return [
-    { topic: 'access', state: 'ok', text, remedy: 'set tokens before you publish them: docs/operating/security.md' },
+    { topic: 'access', state: 'ok', text, remedy: 'keep others away, or set tokens: docs/operating/security.md' },
   ];
 }

@@ -1,9 +1,8 @@
 /** The tokens that this gateway accepts. */
-import { Access, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
+import { Access, accessOf, SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Module } from '@nestjs/common';
 import type { GatewayConfig } from '../config.js';
-import { reportForwarded } from './forwarded.js';
-import { gatewayAccess, reportOwnToken } from './gateway-access.js';
+import { reportOwnToken } from './own-token.js';
 
 @Module({
   providers: [
@@ -11,9 +10,8 @@ import { gatewayAccess, reportOwnToken } from './gateway-access.js';
       provide: Access,
       inject: [SERVICE_CONFIG, SERVICE_HOST],
       useFactory: (config: GatewayConfig, host: ServiceHost) => {
-        const access = gatewayAccess(config, host.logger);
+        const access = accessOf(config, host.logger);
         reportOwnToken(config.access, access, host);
-        reportForwarded(config, host);
         return access;
       },
     },

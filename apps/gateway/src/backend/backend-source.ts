@@ -58,7 +58,7 @@ export async function backendSource({ config, host, access, place }: BackendSour
     brake: config.brake,
     quorumDoubtMs: config.gateway.quorumDoubtMs,
     checksTokens: !access.isOpen,
-    isExposed: reportOpenAccess(config, host, access),
+    isExposed: reportOpenAccess(config, host),
     onDuplicateId: () => duplicates.inc(),
     onFull: (service) => limits.refuse('gateway-members', service),
     logger,

@@ -1,19 +1,23 @@
-/** A gateway without coordinators takes heartbeats itself. This reports when it takes them from anybody. */
-import { type Access, isLoopback, type ServiceHost } from '@muster/service-host';
+/** A gateway without coordinators takes heartbeats itself, so its mode of access decides who can be a member. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { accessModeOf } from '@muster/config';
+import { isLoopback, refuseLockOut, type ServiceHost } from '@muster/service-host';
 import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
 
-const WARNING =
-  'whoever reaches this port can send heartbeats in the name of any member: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1 (docs/operating/security.md)';
+/** What a gateway without coordinators keeps in its data folder, by the kind of its backend. */
+const STORES = ['cluster-alone.db', 'cluster.db', 'cluster', 'sessions.db', 'sessions', 'sign-outs.db'];
 
-/** Returns whether the gateway is exposed. */
-export function reportOpenAccess(
-  { http, tls }: GatewayConfig,
-  { logger, metrics }: ServiceHost,
-  access: Access,
-): boolean {
-  const isExposed = access.isOpen && tls.clientCerts !== 'require' && !isLoopback(http.host);
-  if (isExposed) logger.warn({ host: http.host }, WARNING);
+export function refuseGatewayLockOut(config: GatewayConfig): void {
+  const { dataDir } = config.node;
+  const hasRun = STORES.some((name) => existsSync(join(dataDir, name)));
+  refuseLockOut(config, { modeFile: join(dataDir, 'gateway-access'), hasRun });
+}
+
+/** Returns whether the gateway takes heartbeats from anybody. */
+export function reportOpenAccess(config: GatewayConfig, { metrics }: ServiceHost): boolean {
+  const isExposed = accessModeOf(config) === 'open' && !isLoopback(config.http.host);
   new Gauge({
     name: 'gateway_exposed',
     help: '1 if this gateway takes heartbeats from other machines without a token or certificate.',

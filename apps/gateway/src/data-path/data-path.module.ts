@@ -61,7 +61,7 @@ const PARTS = [SERVICE_CONFIG, SERVICE_HOST, MEMBERSHIP_VIEW, RouteSource, Reach
         { shared }: ProxyThreads,
       ) =>
         new Proxy({
-          ...proxySettings(config),
+          ...proxySettings(config, logger),
           routes,
           callers,
           shared,

@@ -1,8 +1,9 @@
 /** The options of a proxy that follow from the configuration. They are the same in every thread. */
 import { availableParallelism } from 'node:os';
 import { tokenSource } from '@muster/config';
+import type { Logger } from '@muster/contracts';
 import { ClientTls } from '@muster/net';
-import { isLoopback, ownNamesOf } from '@muster/service-host';
+import { anonymousCheck, isLoopback, ownNamesOf } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
 import { connectorFor } from '../connector.js';
 import { sessionCookieOf } from '../sign-in/credential-reader.js';
@@ -14,7 +15,11 @@ export const threadCountOf = ({ threads, connectionsPerMember }: GatewayConfig['
 
 export function proxySettings(
   config: GatewayConfig,
-): Pick<ProxyOptions, 'isLocal' | 'limits' | 'connect' | 'zone' | 'token' | 'sessionCookie' | 'proxies' | 'ownNames'> {
+  logger: Logger,
+): Pick<
+  ProxyOptions,
+  'isLocal' | 'limits' | 'connect' | 'zone' | 'token' | 'sessionCookie' | 'proxies' | 'ownNames' | 'whyNotAnonymous'
+> {
   const { gateway } = config;
   return {
     isLocal: isLoopback(config.http.host),
@@ -27,6 +32,7 @@ export function proxySettings(
     sessionCookie: sessionCookieOf(config),
     proxies: config.accounts.proxies,
     ownNames: ownNamesOf(config),
+    whyNotAnonymous: anonymousCheck(config, 'gateway', logger),
     token: tokenSource(config.access),
     zone: config.node.zone,
   };

@@ -7,13 +7,20 @@ import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
 import { listStandIns, listTakenNames, nameMembers } from '@muster/membership';
 import type { Finding } from '@muster/routing';
-import { AppError, errorResponse, liftRequestTimeout, whileAllowed, whyForeign } from '@muster/service-host';
+import {
+  type AnonymousCheck,
+  AppError,
+  errorResponse,
+  liftRequestTimeout,
+  whileAllowed,
+  whyForeign,
+} from '@muster/service-host';
 import type { Registry } from 'prom-client';
 import type { Caller, Callers } from '../access/caller.js';
 import { forwardedFilter } from '../access/forwarded.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { withoutOwnCookies } from '../access/own-cookies.js';
-import type { Route } from '../routes/route.js';
+import { closedTo, type Route } from '../routes/route.js';
 import { NO_TEAM_NAMES, type RouteTable } from '../routes/route-table.js';
 import type { RouteSource } from '../routes/route-source.js';
 import { signInFor } from '../sign-in/next-target.js';
@@ -50,6 +57,8 @@ export interface ProxyOptions extends SenderOptions {
   readonly proxies?: readonly string[];
   /** Host names under which browsers reach the gateway. Default: none. */
   readonly ownNames?: readonly string[];
+  /** Decides about callers of the built-in routes who have no credential. Default: all are admitted. */
+  readonly whyNotAnonymous?: AnonymousCheck;
   /** The gateway's own token. */
   readonly token?: () => string | undefined;
   readonly limits: SenderLimits &
@@ -94,7 +103,7 @@ export class Proxy {
   private resolved: { readonly of: RouteTable; readonly table: RouteTable } | undefined;
 
   constructor(private readonly options: ProxyOptions) {
-    this.dropForeignForwarded = forwardedFilter(options.proxies ?? []);
+    this.dropForeignForwarded = forwardedFilter(options.proxies ?? [], options.logger);
     this.sender = new Sender(options, () => this.metrics);
     this.metrics = new ProxyMetrics(options.metrics, {
       inflight: () => this.requests.count + this.streams.count,
@@ -211,7 +220,7 @@ export class Proxy {
 
   /** Never rejects: nobody would be there to catch it. */
   private async pass(
-    { route, path }: { readonly route: Route; readonly path: string },
+    { route: matched, path }: { readonly route: Route; readonly path: string },
     request: IncomingMessage,
     response: ServerResponse,
     upgrade: Upgrade | null,
@@ -220,11 +229,13 @@ export class Proxy {
     response.on('error', ignore);
     let place = null as FairLimit | null;
     const startedMs = performance.now();
+    const { route, ifUnknown } = this.narrow(matched, request);
     const { service } = route;
     try {
       // Await only if the caller needs a lookup, so that most requests continue synchronously.
       const callerLookup = route.allow === 'anyone' ? undefined : this.options.callers.caller(request);
       const caller = callerLookup instanceof Promise ? await callerLookup : callerLookup;
+      if (caller === undefined && ifUnknown !== null) return refuse(response, errorResponse(ifUnknown).body);
       const refusal = this.whyRefused(route, request, caller) ?? (upgrade === null ? null : this.whyNoUpgrade());
       const location = refusal?.statusCode === 401 ? signInFor(request) : null;
       if (location !== null) return void response.writeHead(303, { location, 'cache-control': 'no-store' }).end();
@@ -278,6 +289,14 @@ export class Proxy {
         this.metrics.seconds.observe({ service }, (performance.now() - startedMs) / 1000);
       }
     }
+  }
+
+  /** An open built-in route is closed to a request that needs a credential. `ifUnknown` is its refusal without one. */
+  private narrow(route: Route, request: IncomingMessage): { route: Route; ifUnknown: AppError | null } {
+    const { allow, audience } = route;
+    if (allow !== 'anyone' || audience === undefined) return { route, ifUnknown: null };
+    const ifUnknown = this.options.whyNotAnonymous?.(audience, request) ?? null;
+    return { route: ifUnknown === null ? route : { ...route, allow: closedTo(audience) }, ifUnknown };
   }
 
   /**

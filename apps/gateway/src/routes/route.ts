@@ -1,7 +1,7 @@
 /** What a route says: which paths go to which service, how, and for whom. */
 import type { OwnService } from '@muster/contracts';
 import type { RetryPolicy, TagRule } from '@muster/routing';
-import { type Openness, roleFor, SMALL_BODY_BYTES } from '@muster/service-host';
+import { type Exceptions, isOpenedBy, SMALL_BODY_BYTES } from '@muster/service-host';
 
 /** `anyone` needs no credential; `signed-in`: any caller that is known. */
 export type Allowed = 'anyone' | 'signed-in' | 'viewer' | 'writer' | 'operator';
@@ -19,6 +19,8 @@ export interface Route extends RetryPolicy, TagRule {
   readonly service: string;
   readonly allow: Allowed;
   readonly isBuiltIn?: boolean;
+  /** Of a built-in route. If `allow` is `anyone`, this decides which callers need no credential. */
+  readonly audience?: 'reader' | 'poster';
   /** Set by the route table if `service` is one of Muster's own services, and not a team's of the same name. */
   readonly ownService?: OwnService;
   /** Only members with the `expose` tag get requests. */
@@ -68,15 +70,18 @@ export const BUILT_IN_ROUTES: readonly BuiltInRoute[] = [
   },
 ];
 
-export const builtInRoutes = (openness: Openness): readonly Route[] =>
-  BUILT_IN_ROUTES.map(({ audience, ...route }) => ({
+export const builtInRoutes = (access: Exceptions & { readonly rolesFile?: string | undefined }): readonly Route[] =>
+  BUILT_IN_ROUTES.map((route) => ({
     ...route,
     isBuiltIn: true,
-    allow: roleFor(audience, openness) === null ? 'anyone' : audience === 'reader' ? 'viewer' : 'writer',
+    allow: access.rolesFile === undefined || isOpenedBy(access, route.audience) ? 'anyone' : closedTo(route.audience),
   }));
 
+/** Who may call a built-in route that is not open. */
+export const closedTo = (audience: BuiltInRoute['audience']): Allowed => (audience === 'reader' ? 'viewer' : 'writer');
+
 /** The built-in routes under the default settings. */
-export const DEFAULT_ROUTES = builtInRoutes({ openReads: true });
+export const DEFAULT_ROUTES = builtInRoutes({});
 
 /** Prefix of the services that are exposed by tag: `/svc/NAME/…`. */
 export const TAGGED_PREFIX = '/svc';

@@ -1,4 +1,4 @@
-/** The settings of sign-in: where sessions and users are kept, and an OpenID Connect provider. */
+/** The settings of sign-in: where sessions are kept, and an OpenID Connect provider. */
 import { z } from 'zod';
 
 const HOUR_MS = 3_600_000;
@@ -46,17 +46,6 @@ export const sessions = z.strictObject({
   sessionDir: z.string().min(1).optional().meta({
     doc: 'Folder for sessions in files.',
     defaultDoc: '`<node.dataDir>/sessions`',
-  }),
-});
-
-export const accounts = z.strictObject({
-  usersFile: z.string().min(1).optional().meta({
-    doc: 'File of users, written by `muster user` and reloaded when it changes. See [sign-in](../guides/sign-in.md).',
-    defaultDoc: '`<node.dataDir>/users`',
-  }),
-  proxies: z.array(z.string().min(1)).max(64).default([]).meta({
-    doc: 'Addresses and networks of trusted proxies in front of the gateways, such as `10.0.0.0/8`. Only their forwarded headers count: for sign-in attempts per client, for sticky routes, and for your services. If empty, your services get those of every caller.',
-    range: 'at most 64',
   }),
 });
 

@@ -4,9 +4,8 @@
  */
 import { ownerOfKey } from '@muster/accounts';
 import type { Logger } from '@muster/contracts';
-import { isLoopback } from '@muster/service-host';
+import { accessOf, isLoopback } from '@muster/service-host';
 import { anyOf, type Callers } from '../access/caller.js';
-import { gatewayAccess } from '../access/gateway-access.js';
 import { TokenCallers } from '../access/token-callers.js';
 import type { GatewayConfig } from '../config.js';
 import { CredentialReader, sessionCookieOf } from '../sign-in/credential-reader.js';
@@ -17,7 +16,7 @@ import type { MainThread } from './protocol.js';
 const UNLOGGED: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 export function threadCallers(config: GatewayConfig, signedIn: MainThread['signedIn']): Callers {
-  const tokens = new TokenCallers({ access: gatewayAccess(config, UNLOGGED), isLocal: isLoopback(config.http.host) });
+  const tokens = new TokenCallers({ access: accessOf(config, UNLOGGED), isLocal: isLoopback(config.http.host) });
   const users = new UsersSource(usersFileOf(config), UNLOGGED);
   const credentialReader = new CredentialReader(sessionCookieOf(config), (key) => ownerOfKey(users.users, key));
   const people: Callers = {

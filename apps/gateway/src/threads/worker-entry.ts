@@ -26,7 +26,7 @@ async function serve(main: Main, { config, env, identity, shared }: ThreadSetup)
   const routes = { table: new RouteTable([], builtInRoutes(config.access)), close: () => {} };
   let viewAsOfMs = Number.NEGATIVE_INFINITY;
   const proxy = new Proxy({
-    ...proxySettings(config),
+    ...proxySettings(config, logger),
     routes,
     shared,
     callers: threadCallers(config, (lookup) => main.ask('signedIn', lookup)),

@@ -95,7 +95,7 @@ export class SqliteViewCache implements ViewCache {
 }
 
 function openDatabase(file: string): DatabaseSync {
-  mkdirSync(dirname(file), { recursive: true });
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const database = new DatabaseSync(file, { timeout: BUSY_MS });
   try {
     // The view is rebuilt in a second, so losing the last write in a power cut costs nothing. A damaged file would fail

@@ -1,4 +1,4 @@
-/** Access settings: the tokens that a service accepts, and the one that it sends to others. */
+/** Access settings: the tokens that a service accepts, the one that it sends to others, and a gateway's users. */
 import { z } from 'zod';
 import { ConfigError } from './config-error.js';
 import { WatchedText } from './watched-text.js';
@@ -7,20 +7,21 @@ const TOKEN_CHARACTERS_MIN = 16;
 
 export const access = z.strictObject({
   rolesFile: z.string().min(1).optional().meta({
-    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. Without it no token is required. Reading needs one only if `access.openReads` is false. See [security](../operating/security.md).',
+    doc: 'File of accepted tokens, with a role and a token per line; reloaded when it changes. With it, everything but health and signing in needs a token. Without it, a service serves only its own machine. See [security](../operating/security.md).',
   }),
-  openReads: z.boolean().default(true).meta({
-    doc: 'Whether members, events, history and log records can be read without a token. Set it at every service. False requires `access.rolesFile`.',
+  open: z.boolean().optional().meta({
+    doc: 'True serves other machines without tokens; `access.rolesFile` overrules it. False confirms that a data folder which ran open is to be closed.',
   }),
-  openPosts: z.boolean().default(true).meta({
-    doc: 'Whether log records can be posted without a token. Set it at gateways and producers. False requires `access.rolesFile`.',
+  openReads: z.boolean().default(false).meta({
+    doc: 'Lets anybody read members, problems, history and log records. Set it at every service.',
   }),
-  openMetrics: z.boolean().default(true).meta({
-    doc: 'Whether `/metrics` can be read without a token. It names services, routes, queues and hosts. Set it at every service. False requires `access.rolesFile`, and a token with the role `metrics` or `viewer`.',
+  openPosts: z.boolean().default(false).meta({
+    doc: 'Lets anybody post log records. Set it at gateways and producers.',
   }),
-  publishedOn: z.string().min(1).optional().meta({
-    doc: 'For a coordinator in a container: the address of the host on which its port is published. On a loopback address, `muster doctor` reports open access as a note instead of a problem. It changes no access rule.',
+  openMetrics: z.boolean().default(false).meta({
+    doc: 'Lets anybody read `/metrics`, which names services, routes, queues and hosts. Set it at every service.',
   }),
+  publishedOn: z.string().min(1).optional().meta({ doc: 'Has no effect on access.' }),
   token: z
     .string()
     .regex(/^\S+$/, 'must have no blanks in it')
@@ -34,6 +35,17 @@ export const access = z.strictObject({
     }),
   tokenFile: z.string().min(1).optional().meta({
     doc: 'File that contains the token instead; reloaded when it changes.',
+  }),
+});
+
+export const accounts = z.strictObject({
+  usersFile: z.string().min(1).optional().meta({
+    doc: 'File of users, written by `muster user` and reloaded when it changes. See [sign-in](../guides/sign-in.md).',
+    defaultDoc: '`<node.dataDir>/users`',
+  }),
+  proxies: z.array(z.string().min(1)).max(64).default(['127.0.0.1', '::1']).meta({
+    doc: 'Addresses and networks of trusted proxies in front of the gateways, such as `10.0.0.0/8`. Only their forwarded headers count: for sign-in attempts per client, for sticky routes, and for your services.',
+    range: 'at most 64',
   }),
 });
 

@@ -1,4 +1,12 @@
 export { didYouMean } from './did-you-mean.js';
+export {
+  type AccessMode,
+  accessModeOf,
+  type AccessModeSettings,
+  readAccessMode,
+  writeAccessMode,
+} from './access-mode.js';
+export { closeEmptyFolder, makePrivateFolder } from './private-folder.js';
 export { tokenSource } from './access-section.js';
 export { clusterSecrets, type ClusterSecretsOptions } from './cluster-secrets.js';
 export { coordinatorAddresses, coordinatorSource, type Lookup } from '@muster/net';

@@ -5,7 +5,7 @@
  */
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { access } from './access-section.js';
+import { access, accounts } from './access-section.js';
 import { cluster } from './cluster-section.js';
 import { gossip } from './gossip-section.js';
 import { kafka } from './kafka-section.js';
@@ -265,7 +265,7 @@ export const httpSection = (defaultPort: number) =>
       .max(32)
       .default([])
       .meta({
-        doc: 'Further host names under which people open this service in a browser without HTTPS. Pages reached by another name can read, and change nothing. Addresses, names without a dot, the host name and `node.advertiseHost` need no entry.',
+        doc: 'Further host names under which this service is called without HTTPS. Under any other name it refuses reads without a credential, and changes from browsers. See [browsers](../operating/security.md#browsers).',
         range: 'at most 32',
       }),
     idleConnectionsMax: z.int().min(16).max(1_000_000).default(2048).meta({
@@ -278,6 +278,7 @@ export const httpSection = (defaultPort: number) =>
 
 export const sections = {
   access,
+  accounts,
   cluster,
   node,
   bus,

@@ -18,7 +18,7 @@ export function editUsers(path: string, edit: (text: string) => string): Promise
 }
 
 async function editAlone(path: string, edit: (text: string) => string): Promise<void> {
-  await mkdir(dirname(path), { recursive: true });
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const lock = new FileLock(`${path}.lock`, LOCK_MS);
   try {
     if (!lock.take()) throw new Error(`another process is changing ${path}: try again`);

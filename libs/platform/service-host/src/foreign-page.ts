@@ -36,11 +36,17 @@ export function whyForeign(request: PageRequest, ownNames: readonly string[]): s
   const hosts = [header('host'), header('x-forwarded-host')];
   if (origin !== undefined && !isOwnPage && !hosts.some((host) => isOriginOf(origin, host)))
     return `it comes from a web page of another origin${named(origin)}`;
-  const name = hostNameOf(header('host'));
-  // A name that its owner points at our address makes a foreign page look like ours (DNS rebinding).
-  if (name === null || !isOurs(name, ownNames))
-    return `a browser sent it to '${(header('host') ?? '').slice(0, 100)}', which is no name of this service: open it by its address, or add the name to http.names`;
-  return null;
+  return whyForeignHost(header('host') ?? '', ownNames);
+}
+
+/**
+ * Null if `host` names this service. A name that its owner points at our address makes a foreign page look like ours
+ * (DNS rebinding), and lets it read.
+ */
+export function whyForeignHost(host: string, ownNames: readonly string[]): string | null {
+  const name = hostNameOf(host);
+  if (name !== null && isOurs(name, ownNames)) return null;
+  return `the request was sent to '${host.slice(0, 100)}', which is no name of this service: call it by its address, or add the name to http.names`;
 }
 
 const named = (origin: string | undefined): string => (origin === undefined ? '' : `, ${origin.slice(0, 100)}`);
@@ -54,13 +60,16 @@ function isOriginOf(origin: string, host: string | undefined): boolean {
 }
 
 /** In lower case, without port, brackets and final dot. */
-function hostNameOf(host: string | undefined): string | null {
-  const url = `http://${host ?? ''}`;
+function hostNameOf(host: string): string | null {
+  const url = `http://${host}`;
   return URL.canParse(url) ? plain(new URL(url).hostname) : null;
 }
 
 const plain = (name: string): string => name.toLowerCase().replaceAll(/^\[|\]$|\.$/g, '');
 
-/** An outsider can rebind neither an IP address nor a name without a dot. */
+/** The public DNS has none of these endings. */
+const PRIVATE_NAME = /\.(?:localhost|internal|svc|cluster\.local)$/;
+
+/** An outsider can rebind neither an IP address, nor a name without a dot, nor a private name. */
 const isOurs = (name: string, ownNames: readonly string[]): boolean =>
-  isIP(name) !== 0 || !name.includes('.') || name.endsWith('.localhost') || ownNames.some((own) => plain(own) === name);
+  isIP(name) !== 0 || !name.includes('.') || PRIVATE_NAME.test(name) || ownNames.some((own) => plain(own) === name);

@@ -10,9 +10,10 @@ import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { listenHost, pathOf, systemTimers, type Tracer, unmappedIp } from '@muster/base';
 import type { TlsFiles } from '@muster/config';
-import type { Logger } from '@muster/contracts';
+import { LANE_PATH, type Logger } from '@muster/contracts';
 import { traceRequest } from '@muster/telemetry';
 import { Counter, Histogram } from 'prom-client';
+import type { AppError } from './app-error.js';
 import { IDLE_CONNECTIONS_MAX, IdleConnections } from './bodies/idle-connections.js';
 import { answerClientError, isUnfinished } from './client-errors.js';
 import { errorResponse } from './error-response.js';
@@ -37,6 +38,8 @@ export interface FrontIdentity extends SelfIdentity {
   readonly tracer?: Tracer | undefined;
   /** Host names under which the service is reached, beside addresses. */
   readonly ownNames: readonly string[];
+  /** Null admits a request for a direct lane. Default: all are admitted. */
+  readonly whyNoLane?: (request: IncomingMessage) => AppError | null;
 }
 
 /** For a service that speaks HTTPS. */
@@ -368,7 +371,10 @@ export class HttpFront {
     const uncertified = this.tls === null ? null : whyUncertified(socket, this.tls.clientCerts);
     if (uncertified !== null) return (response) => refuseUncertified(response, uncertified);
     const foreign = whyForeign({ method, headers, isUpgrade }, this.identity?.ownNames ?? []);
-    return foreign === null || this.admitsForeign(request) ? null : (response) => refuseForeign(response, foreign);
+    if (foreign !== null && !this.admitsForeign(request)) return (response) => refuseForeign(response, foreign);
+    const isLane = isUpgrade && pathOf(request.url ?? '/') === LANE_PATH;
+    const refusal = isLane ? (this.identity?.whyNoLane?.(request) ?? null) : null;
+    return refusal === null ? null : (response) => refuseLane(response, refusal);
   }
 
   /** An exception in the data path fails one request, not the whole process. */
@@ -408,6 +414,12 @@ const refuseForeign = (response: ServerResponse, reason: string): void =>
   json(response, 403, { statusCode: 403, code: 'FOREIGN_PAGE', message: `nothing was done: ${reason}` });
 
 /** Agents read no body, so the status text gives the reason. */
+function refuseLane(response: ServerResponse, refusal: AppError): void {
+  response.statusMessage = 'Local Only';
+  json(response, 403, errorResponse(refusal).body);
+}
+
+/** The status text is for agents too. */
 function refuseUncertified(response: ServerResponse, message: string): void {
   response.statusMessage = 'Certificate Required';
   json(response, 403, { statusCode: 403, code: 'CERTIFICATE_REQUIRED', message });

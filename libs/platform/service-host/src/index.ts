@@ -1,15 +1,20 @@
 export { Access, type AccessOptions } from './access/access.js';
-export { accessOf, closedBy } from './access/access-of.js';
+export { accessOf } from './access/access-of.js';
+export { type AnonymousCheck, anonymousCheck } from './access/anonymous.js';
+export { refuseLockOut } from './access/lock-out.js';
 export { type Admission, type Entry, type Gate } from './access/gate.js';
 export {
   AGENT_LANE,
   Allow,
   type Audience,
   BEATS_BODY_BYTES,
+  type Exceptions,
+  isOpenedBy,
+  roleFor,
   SMALL_BODY_BYTES,
   type StatedRoute,
 } from './access/route-rule.js';
-export { admitsAsAgent, dataGate, type Openness, roleFor, speaksFor, tokenGate } from './access/token-gate.js';
+export { admitsAsAgent, dataGate, speaksFor, tokenGate } from './access/token-gate.js';
 export {
   type MemberClaim,
   coordinatorToken,

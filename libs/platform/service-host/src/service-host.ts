@@ -15,9 +15,13 @@ export interface HostedConfig {
     readonly names?: readonly string[] | undefined;
     readonly idleConnectionsMax?: number | undefined;
   };
-  readonly node: { readonly id?: string | undefined; readonly advertiseHost?: string | undefined };
+  readonly node: {
+    readonly id?: string | undefined;
+    readonly advertiseHost?: string | undefined;
+    readonly dataDir?: string;
+  };
   readonly access?: AccessConfig['access'];
-  readonly cluster?: AccessConfig['cluster'];
+  readonly cluster?: AccessConfig['cluster'] & { readonly coordinators?: readonly string[] };
   readonly tls?: Partial<TlsSettings> | undefined;
   readonly log: { readonly level: string; readonly format: 'json' | 'pretty' };
 }
@@ -49,11 +53,12 @@ export function httpUrlOf(config: HostedConfig, port: number): string {
   return `${scheme}://${urlHost(host)}:${port}`;
 }
 
-/** Host names under which browsers may reach the service; IP addresses are always allowed. */
-export const ownNamesOf = ({ http, node }: HostedConfig): string[] => [
+/** Host names under which callers may reach the service; IP addresses are always allowed. */
+export const ownNamesOf = ({ http, node, cluster }: HostedConfig): string[] => [
   hostname(),
   ...(node.advertiseHost === undefined ? [] : [node.advertiseHost]),
   ...(http.names ?? []),
+  ...(cluster?.coordinators ?? []).flatMap((url) => URL.parse(url.replace(/^dns\+/, ''))?.hostname ?? []),
 ];
 
 export const isLoopback = (host: string): boolean => host === 'localhost' || host === '::1' || host.startsWith('127.');

@@ -8,7 +8,7 @@
 import type { IncomingMessage, RequestListener } from 'node:http';
 import { createRequire } from 'node:module';
 import { type Timers, timersIn } from '@muster/base';
-import { type ConfigSchema, loadConfig, type TlsFiles, tlsFilesOf } from '@muster/config';
+import { closeEmptyFolder, type ConfigSchema, loadConfig, type TlsFiles, tlsFilesOf } from '@muster/config';
 import {
   createMetrics,
   exposeReadiness,
@@ -24,7 +24,7 @@ import type { Logger as PinoLogger } from 'pino';
 import { Counter } from 'prom-client';
 import { enforce, type Gate } from './access/gate.js';
 import { StatedRoutes } from './access/stated-routes.js';
-import { exposeOpenness, metricsGate } from './access/token-gate.js';
+import { laneGate, metricsGate } from './access/token-gate.js';
 import { AppErrorFilter, type Reply } from './app-error.filter.js';
 import { holdBodies } from './bodies/held-bodies.js';
 import { errorResponse } from './error-response.js';
@@ -100,6 +100,7 @@ const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
 export async function startService<C extends HostedConfig>(definition: ServiceDefinition<C>): Promise<RunningService> {
   const config = loadConfig(definition.schema, { env: definition.env });
+  if (config.node.dataDir !== undefined) closeEmptyFolder(config.node.dataDir);
   const tls = tlsFilesOf(config.tls ?? {});
   const front = new HttpFront(definition.requestsEndMs, frontTls(config, tls), config.http.idleConnectionsMax);
   const port = await front.listen(config.http.host, config.http.port).catch((error: unknown) => {
@@ -151,7 +152,8 @@ async function startBehind<C extends HostedConfig>(
   const host: ServiceHost = { ...identity, httpUrl: httpUrlOf(config, port), health, tracer: tracing?.tracer };
   exposeReadiness(host.metrics, health);
   const unwatch = tls === null ? undefined : watchCertificates(tls, { metrics, logger });
-  front.identify({ ...host, ownNames: ownNamesOf(config), whyNotScrape: metricsGate(config, host) });
+  const gates = { whyNotScrape: metricsGate(config, host), whyNoLane: laneGate(config, host) };
+  front.identify({ ...host, ownNames: ownNamesOf(config), ...gates });
   const module = await definition.build(config, host);
   const imports = [HostModule.forRoot(host, config, definition.env), module];
   const app = await createApp(front, { module: HostModule, imports }, host, timersIn(definition));
@@ -189,7 +191,6 @@ async function addRoutes<C extends HostedConfig>(
   const routes = new StatedRoutes(app, config);
   const gate = definition.gate?.(app, config, host);
   if (gate !== undefined) enforce(app, gate, host.logger);
-  if (config.access !== undefined) exposeOpenness(host, config.access);
   serveApiDocs(app, host, routes.all, async (document) => {
     await definition.describeApi?.(document);
     if (definition.isSheddable !== undefined) describeShedding(document, definition.isSheddable);

@@ -213,6 +213,7 @@ export class CoordinatorGroup {
       MUSTER_NODE_ADVERTISE_HOST: hostname,
       MUSTER_HTTP_HOST: this.options.isApart ? '0.0.0.0' : hostname,
       MUSTER_HTTP_PORT: port,
+      ...(this.options.isApart && { MUSTER_ACCESS_OPEN: 'true' }),
       MUSTER_RAFT_HOST: this.options.isApart ? '0.0.0.0' : hostname,
       MUSTER_RAFT_PORT: String(seat.raftPort),
       MUSTER_BUS_URL: this.busUrl,

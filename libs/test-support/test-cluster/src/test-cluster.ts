@@ -148,6 +148,7 @@ export class TestCluster {
         MUSTER_NODE_ADVERTISE_HOST: address,
         MUSTER_HTTP_HOST: isApart ? '0.0.0.0' : address,
         MUSTER_HTTP_PORT: String(port),
+        ...(isApart && { MUSTER_ACCESS_OPEN: 'true' }),
         MUSTER_BUS_URL: busUrl,
         MUSTER_CLUSTER_COORDINATORS: `http://${address}:${coordinatorPort}`,
         MUSTER_LOG_LEVEL: 'warn',

@@ -13,6 +13,8 @@ export class TestServer {
   readonly url: string;
   /** The checkout whose `muster` is run from now on. */
   build = ROOT;
+  /** The token with which it is read. */
+  token: string | null = null;
   private readonly started: Service[] = [];
 
   private constructor(readonly port: number) {
@@ -50,7 +52,8 @@ export class TestServer {
   }
 
   async read(path: string): Promise<string> {
-    return (await fetch(this.url + path, { signal: AbortSignal.timeout(10_000) })).text();
+    const headers: Record<string, string> = this.token === null ? {} : { authorization: `Bearer ${this.token}` };
+    return (await fetch(this.url + path, { headers, signal: AbortSignal.timeout(10_000) })).text();
   }
 
   answers(path: string, text: string): Promise<string> {

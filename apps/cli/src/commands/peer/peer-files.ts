@@ -18,7 +18,7 @@ const fileOf = (folder: string, name: string): string => join(folder, `${name}.j
 
 /** Records the current process as a peer. */
 export function writePeer(folder: string, name: string, url: string): void {
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
   const peer: PeerFile = { name, pid: process.pid, startToken: startTokenOf(process.pid) ?? '', url };
   const file = fileOf(folder, name);
   writeFileSync(`${file}.new`, `${JSON.stringify(peer)}\n`);

@@ -1,7 +1,8 @@
 /** Takes the data folder of a server for this process. */
-import { mkdirSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '@muster/base';
+import { makePrivateFolder } from '@muster/config';
 import { FileLock } from '@muster/sqlite-files';
 import { CliError, EXIT } from '../../exit-codes.js';
 import { removeSockets } from '../../local-cluster/control-socket.js';
@@ -14,7 +15,7 @@ import type { ServerSettings } from './settings.js';
 export async function takeFolder({ home, number }: ServerSettings): Promise<FileLock> {
   const lock = new FileLock(join(home, 'server.lock'));
   try {
-    mkdirSync(home, { recursive: true });
+    makePrivateFolder(home);
     const before = readState(home);
     if (!lock.take() || (before !== null && isSameProcess(before.up)))
       throw new CliError(

@@ -1,7 +1,14 @@
 import { planServer } from './plan.js';
 import { type ServerFlags, serverSettings } from './settings.js';
 
-const place = { secret: 'a-secret-of-the-cluster', busSocket: '/bus', hostname: 'box', programOf: String };
+const place = {
+  secret: 'a-secret-of-the-cluster',
+  busSocket: '/bus',
+  hostname: 'box',
+  address: '10.0.0.5',
+  ownRolesFile: null,
+  programOf: String,
+};
 const plan = (env: Record<string, string>, flags: Partial<ServerFlags> = {}) =>
   planServer(serverSettings({ env, cwd: '/' }, { number: 1, ...flags }), place);
 const THREE = { MUSTER_CLUSTER_COORDINATORS: 'http://a:8081,http://b:8081,http://c:8081' };

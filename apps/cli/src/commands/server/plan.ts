@@ -10,12 +10,18 @@ export interface ServerPlace {
   readonly secret: string;
   readonly busSocket: string;
   readonly hostname: string;
+  /** An address at which other machines reach this one; undefined if it has none. */
+  readonly address: string | undefined;
+  /** The file of roles that the server has made; null if it does not use one. */
+  readonly ownRolesFile: string | null;
   readonly programOf: Programs['pathOf'];
 }
 
 type Part = ProcessSpec & { readonly httpUrl: string };
 
 export interface ServerPlan {
+  /** The address of the page for people and services. */
+  readonly publicUrl: string;
   readonly gateway: Part;
   readonly coordinator: Part;
 }
@@ -23,7 +29,8 @@ export interface ServerPlan {
 export function planServer(settings: ServerSettings, place: ServerPlace): ServerPlan {
   const { config, host, port, isAlone, kafka } = settings;
   const { access, bus, cluster, node, tls } = config;
-  const here = urlHost(['::', '0.0.0.0'].includes(host) ? '127.0.0.1' : host);
+  const isEveryAddress = ['::', '0.0.0.0'].includes(host);
+  const here = urlHost(isEveryAddress ? '127.0.0.1' : host);
   // A certificate names the announced host.
   const announced = urlHost(node.advertiseHost ?? (isLoopback(host) ? host : place.hostname));
   const origin = tls.certFile === undefined ? `http://${here}` : `https://${announced}`;
@@ -45,6 +52,7 @@ export function planServer(settings: ServerSettings, place: ServerPlace): Server
         ...(bus.url === undefined && { MUSTER_BUS_URL: `embedded:${place.busSocket}` }),
         ...(isAlone && { MUSTER_CLUSTER_COORDINATORS: `${origin}:${port + 1}` }),
         ...((cluster.secret ?? cluster.secretFile) === undefined && { MUSTER_CLUSTER_SECRET: place.secret }),
+        ...(place.ownRolesFile !== null && { MUSTER_ACCESS_ROLES_FILE: place.ownRolesFile }),
         ...env,
       },
       readiness: { kind: 'http', url: `${isLoopback(here) ? `http://${here}` : origin}:${at}/health/ready` },
@@ -52,8 +60,12 @@ export function planServer(settings: ServerSettings, place: ServerPlace): Server
       stopStage: role === 'gateway' ? 1 : 0,
     };
   };
-  const needsToken = access.rolesFile !== undefined && (access.token ?? access.tokenFile) === undefined;
+  const hasOwnToken = (access.token ?? access.tokenFile) !== undefined;
+  const needsToken = place.ownRolesFile !== null || (access.rolesFile !== undefined && !hasOwnToken);
+  // Other machines may be unable to resolve the name of this one.
+  const fromOutside = `http://${urlHost(node.advertiseHost ?? place.address ?? place.hostname)}`;
   return {
+    publicUrl: `${isEveryAddress && tls.certFile === undefined ? fromOutside : origin}:${port}`,
     gateway: part('gateway', port, {
       // Both parts get the same settings, and only one can have these ports.
       MUSTER_NODE_PROBE_PORT: '0',

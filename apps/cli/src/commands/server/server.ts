@@ -2,7 +2,7 @@
  * `muster server`: a coordinator and a gateway as children, and the embedded bus in this process (ADR 029). A part that
  * ends takes the others with it, so that whoever runs the server restarts one thing.
  */
-import { hostname } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '@muster/base';
 import { clusterSecrets, ConfigError } from '@muster/config';
@@ -16,10 +16,13 @@ import { LocalCluster, formatExit } from '../../local-cluster/local-cluster.js';
 import { whyNotFree } from '../../local-cluster/ports.js';
 import { startTokenOf } from '../../local-cluster/process-identity.js';
 import { programsAt } from '../../local-cluster/programs.js';
+import { linkServer } from '../../local-cluster/running-servers.js';
+import { tokenFileOf } from '../../local-cluster/server-tokens.js';
 import { removeState, writeState } from '../../local-cluster/state-file.js';
 import { controlHandler } from '../local/up-control.js';
 import { takeFolder } from './data-folder.js';
 import { planServer, type ServerPlan } from './plan.js';
+import { prepareAccess } from './prepare-access.js';
 import { type ServerFlags, type ServerSettings, serverSettings } from './settings.js';
 import { summaryOf } from './summary.js';
 
@@ -39,6 +42,8 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
     releases.push(() => removeState(home));
     await refuseTakenPorts(settings);
     const secret = clusterSecrets(config.cluster)()[0] ?? secretOf(home);
+    const access = await prepareAccess(settings, secret, context.ask !== null);
+    releases.push(linkServer(context.env, settings.port, home));
     const sockets = socketFolder(home);
     releases.push(() => sockets.remove());
     const busSocket = join(sockets.folder, 'bus.sock');
@@ -47,8 +52,11 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
       releases.push(() => broker.close());
     }
     if (stopRequested.aborted) return EXIT.ok;
-    const plan = planServer(settings, { secret, busSocket, hostname: hostname(), programOf: programs.pathOf });
-    return await supervise(context, settings, plan, join(sockets.folder, 'control.sock'));
+    const ownRolesFile = access.kind === 'own' ? tokenFileOf(home, 'roles') : null;
+    const machine = { hostname: hostname(), address: findAddress() };
+    const plan = planServer(settings, { ...machine, secret, busSocket, ownRolesFile, programOf: programs.pathOf });
+    const summary = summaryOf(settings, plan, access);
+    return await supervise(context, settings, { ...plan, summary }, join(sockets.folder, 'control.sock'));
   } catch (error) {
     if (error instanceof ConfigError) throw new CliError(EXIT.usage, error.problems.join('\n'));
     throw error instanceof CliError ? error : new CliError(EXIT.failed, messageOf(error), { cause: error });
@@ -56,6 +64,11 @@ export async function runServer(context: CliContext, flags: ServerFlags): Promis
     for (const release of releases.toReversed()) await release();
   }
 }
+
+const findAddress = (): string | undefined =>
+  Object.values(networkInterfaces())
+    .flat()
+    .find((found) => found?.family === 'IPv4' && !found.internal)?.address;
 
 async function refuseTakenPorts({ host, port }: ServerSettings): Promise<void> {
   // A machine without IPv6 refuses `::`, where the services fall back to IPv4.
@@ -68,7 +81,7 @@ async function refuseTakenPorts({ host, port }: ServerSettings): Promise<void> {
 async function supervise(
   context: CliContext,
   settings: ServerSettings,
-  { gateway, coordinator }: ServerPlan,
+  { gateway, coordinator, summary }: ServerPlan & { readonly summary: readonly string[] },
   controlSocket: string,
 ): Promise<ExitCode> {
   // Resolves with the fault, or with null for a requested stop.
@@ -109,7 +122,7 @@ async function supervise(
   const started = cluster.start().catch((error: unknown) => end(messageOf(error)));
   const isReady = await Promise.race([ended.then(() => false), started.then(() => true)]);
   clearTimeout(late);
-  if (isReady) context.terminal.print(...summaryOf(settings, gateway.httpUrl));
+  if (isReady) context.terminal.print(...summary);
   const fault = await ended;
   await cluster.stop(context.stopAtOnce, () => undefined);
   await control.close();

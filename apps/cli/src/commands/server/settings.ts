@@ -5,6 +5,7 @@ import { isHost, plainHost } from '@muster/net';
 import { z } from 'zod';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT } from '../../exit-codes.js';
+import { SERVER_PORT } from '../../local-cluster/running-servers.js';
 import { DEFAULT_HOME } from '../../local-cluster/state-file.js';
 
 export interface ServerFlags {
@@ -35,10 +36,11 @@ export interface ServerSettings {
 const unset = z.string().min(1).optional().meta({ doc: 'The server chooses the default.' });
 const schema = z.strictObject({
   access: sections.access,
+  accounts: sections.accounts,
   cluster: sections.cluster,
   tls: sections.tls,
   node: sections.node.extend({ dataDir: unset }),
-  http: httpSection(8080).extend({ host: unset }),
+  http: httpSection(SERVER_PORT).extend({ host: unset }),
   bus: sections.bus.extend({ url: unset }),
 });
 

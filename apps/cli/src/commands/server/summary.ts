@@ -1,19 +1,35 @@
 /** What a server prints once it is ready. Pure. */
-import { isLoopback } from '@muster/net';
+import { dirname } from 'node:path';
+import { tokenFileOf } from '../../local-cluster/server-tokens.js';
+import type { ServerPlan } from './plan.js';
+import { FIRST_USER, type PreparedAccess } from './prepare-access.js';
 import type { ServerSettings } from './settings.js';
 
-export function summaryOf({ config, host, port, home, kafka }: ServerSettings, url: string): string[] {
-  const { access, tls } = config;
-  const isLocal = isLoopback(host);
-  const isGuarded = access.rolesFile !== undefined || tls.clientCerts === 'require';
-  const fromOutside = isLocal ? url : `${new URL(url).protocol}//THIS-HOST:${port}`;
-  const open = `anyone who can reach port ${port + 1} can change members: keep others away, or set access.rolesFile`;
+export function summaryOf(
+  { port, home, kafka }: ServerSettings,
+  { publicUrl }: ServerPlan,
+  { kind, agentToken, hasPassword }: PreparedAccess,
+): string[] {
+  const tokens = {
+    local: '',
+    given: '',
+    open: ` MUSTER_TOKEN=${agentToken}`,
+    own: ` MUSTER_TOKEN=${agentToken ?? `<the file ${tokenFileOf(home, 'agent')}>`}`,
+  };
+  const access = {
+    local: 'this machine only; see docs/basics/install.md to let others in',
+    given: 'by the tokens or certificates of your settings',
+    open: 'OPEN to all who reach it; once your services have the token, start with MUSTER_ACCESS_OPEN=false',
+    own: `by the tokens in ${dirname(tokenFileOf(home, 'roles'))}`,
+  };
   return [
     'Muster is ready.',
-    `  page      ${url}`,
-    `  services  MUSTER_URL=${fromOutside}; they also connect to port ${port + 1}`,
+    `  page      ${publicUrl}`,
+    ...(hasPassword ? [`  sign in   as ${FIRST_USER}, with the password in ${tokenFileOf(home, 'password')}`] : []),
+    `  services  MUSTER_URL=${publicUrl}${tokens[kind]}`,
+    `            they also connect to port ${port + 1}`,
     ...(kafka === null ? [] : [`  Kafka     ${kafka}`]),
     `  data      ${home}`,
-    `  access    ${isLocal ? 'this machine only; --host :: opens it' : isGuarded ? 'changes need credentials' : open}`,
+    `  access    ${access[kind]}`,
   ];
 }

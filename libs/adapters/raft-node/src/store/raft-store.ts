@@ -73,7 +73,7 @@ export class RaftStore {
     let database: DatabaseSync | null = null;
     try {
       refuseNewer(path, stateVersionMax);
-      mkdirSync(dirname(path), { recursive: true });
+      mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       database = new DatabaseSync(path);
       // The first write takes the lock and keeps it. FULL makes a commit durable before it returns, even in WAL mode.
       // Without `fullfsync`, a sync on macOS reaches only the disk's cache.

@@ -244,7 +244,7 @@ export class SqliteStore implements SharedStore {
 }
 
 function openDatabase(file: string): DatabaseSync {
-  mkdirSync(dirname(file), { recursive: true });
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   const journal = journalFor(dirname(file));
   const database = new DatabaseSync(file, { timeout: BUSY_MS });
   try {

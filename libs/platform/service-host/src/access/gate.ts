@@ -5,7 +5,7 @@ import { FORWARDED_HEADER, type Logger } from '@muster/contracts';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { AppError } from '../app-error.js';
 import { errorResponse } from '../error-response.js';
-import { type Audience, isRead, ruleIn, type StatedRoute } from './route-rule.js';
+import { type GuardedAudience, isRead, ruleIn, type StatedRoute } from './route-rule.js';
 import { whileAllowed } from './while-allowed.js';
 
 export interface Admission {
@@ -18,7 +18,7 @@ export interface Admission {
 }
 
 export interface Entry {
-  readonly allow: Audience;
+  readonly allow: GuardedAudience;
   /** The matched pattern, so that no spelling of a path matters. */
   readonly path: string;
   readonly request: IncomingMessage;
@@ -28,7 +28,7 @@ export interface Entry {
 
 /** How a service identifies its callers. */
 export interface Gate {
-  /** Null if the settings leave this route open to everybody. */
+  /** Null if the caller needs no credential. */
   admit(entry: Entry): Admission | null | Promise<Admission>;
   /** The routes of the raw and upgrade handlers, which check their callers themselves. */
   readonly outside?: readonly StatedRoute[];

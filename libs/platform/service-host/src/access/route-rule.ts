@@ -1,27 +1,63 @@
 /** What every route states about itself: who may call it, and how large its body may be. */
 import { LANE_PATH, LANE_PROTOCOL } from '@muster/contracts';
 import { RouteConfig } from '@nestjs/platform-fastify';
+import type { Role } from './tokens.js';
 
-/** Who may call a route. Where a service has no tokens, its gate decides what remains of a rule. */
+/** Who may call a route. A service without tokens admits its own machine instead. */
 export type Audience =
   | 'anyone'
   /** The handler checks a signature made with the secret of the cluster. */
   | 'signed'
-  /** Anyone while `access.openReads` is true, otherwise a viewer. */
+  | GuardedAudience;
+
+/** The audiences that a gate checks. */
+export type GuardedAudience =
+  /** A viewer; anyone under `access.openReads`. */
   | 'reader'
-  /** Anyone while `access.openReads` is true, otherwise an agent. */
+  /** An agent; anyone under `access.openReads`. */
   | 'agent-reader'
-  /** Anyone while `access.openReads` is true, otherwise a viewer or an agent. */
+  /** A viewer or an agent; anyone under `access.openReads`. */
   | 'reader-or-agent'
-  /** Anyone while `access.openMetrics` is true, otherwise the role `metrics`. */
+  /** The role `metrics`; anyone under `access.openMetrics`. */
   | 'scraper'
-  /** Anyone while `access.openPosts` is true, otherwise a writer. */
+  /** A writer; anyone under `access.openPosts`. */
   | 'poster'
   | 'viewer'
   | 'agent'
   | 'operator'
   /** An operator, or a gateway that names the person for whom it speaks. */
   | 'operator-or-gateway';
+
+/** The settings that open a kind of route to everybody. */
+export interface Exceptions {
+  readonly openReads?: boolean;
+  readonly openPosts?: boolean;
+  readonly openMetrics?: boolean;
+}
+
+type Requirement = { readonly role: Exclude<Role, 'gateway'>; readonly unless?: keyof Exceptions };
+
+const REQUIREMENTS: Readonly<Record<GuardedAudience, Requirement>> = {
+  reader: { role: 'viewer', unless: 'openReads' },
+  'agent-reader': { role: 'agent', unless: 'openReads' },
+  'reader-or-agent': { role: 'viewer', unless: 'openReads' },
+  scraper: { role: 'metrics', unless: 'openMetrics' },
+  poster: { role: 'writer', unless: 'openPosts' },
+  viewer: { role: 'viewer' },
+  agent: { role: 'agent' },
+  operator: { role: 'operator' },
+  'operator-or-gateway': { role: 'operator' },
+};
+
+export const roleFor = (allow: GuardedAudience): Requirement['role'] => REQUIREMENTS[allow].role;
+
+/** Whether one of the exceptions can open such a route. */
+export const canBeOpened = (allow: GuardedAudience): boolean => REQUIREMENTS[allow].unless !== undefined;
+
+export function isOpenedBy(exceptions: Exceptions, allow: GuardedAudience): boolean {
+  const { unless } = REQUIREMENTS[allow];
+  return unless !== undefined && exceptions[unless] === true;
+}
 
 /** Bytes, > 0; or a function that reads them from the configuration of the service. */
 export type BodyLimit = number | ((config: never) => number);

@@ -63,24 +63,18 @@ test('a service that has neither gate nor closed route is not refused for its ow
   await service.close();
 });
 
-test.each([
-  ['has no token file', undefined, 200],
-  ['cannot read its token file', '/nonexistent/roles', 403],
-])('a consumer with closed reads that %s starts, and refuses other machines', async (_, rolesFile, here) => {
-  const config = { access: { openReads: false, rolesFile }, cluster: {} };
-  const service = await start(Stated, { gate: (_app, _config, host) => dataGate(config, host) });
-  const url = `http://127.0.0.1:${service.port}/records`;
-  expect((await fetch(url, { headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(403);
-  expect((await fetch(url)).status).toBe(here);
-  await service.close();
+test('a consumer that cannot read its token file does not start', async () => {
+  const access = { rolesFile: '/nonexistent/roles' };
+  const started = start(Stated, { gate: (_app, config, host) => dataGate({ ...config, access }, host) });
+  await expect(started).rejects.toThrow('access.rolesFile');
 });
 
 test("a missing or wrong pass is blamed on the gateway's token, if the gateway's caller has the role", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-roles-'));
   const rolesFile = join(folder, 'roles');
   writeFileSync(rolesFile, 'viewer a-token-of-this-test');
-  const config = { access: { openReads: false, rolesFile }, cluster: {} };
-  const service = await start(Stated, { gate: (_app, _config, host) => dataGate(config, host) });
+  const access = { rolesFile };
+  const service = await start(Stated, { gate: (_app, config, host) => dataGate({ ...config, access }, host) });
   const answer = async (headers: Record<string, string>): Promise<string> => {
     const response = await fetch(`http://127.0.0.1:${service.port}/records`, { headers });
     return `${response.status} ${await response.text()}`;

@@ -12,6 +12,7 @@ import { PortStream } from './port-stream.js';
 export interface Relayed {
   readonly port: MessagePort;
   readonly remoteAddress: string | undefined;
+  readonly localAddress: string | undefined;
   readonly tls: Pick<TLSSocket, 'encrypted' | 'authorized' | 'authorizationError'> | null;
   /** The client's certificate. Needed only to explain a refusal. */
   readonly certificate: object;
@@ -22,8 +23,8 @@ export type ToMain = (relayed: Relayed) => void;
 const KEEP_ALIVE_MS = 30_000;
 
 /** The main thread's end. */
-export const socketOf = ({ port, remoteAddress, tls, certificate }: Relayed): Duplex =>
-  Object.assign(new PortStream(port), { remoteAddress, ...tls, getPeerCertificate: () => certificate });
+export const socketOf = ({ port, remoteAddress, localAddress, tls, certificate }: Relayed): Duplex =>
+  Object.assign(new PortStream(port), { remoteAddress, localAddress, ...tls, getPeerCertificate: () => certificate });
 
 export function relayRequest(request: IncomingMessage, response: ServerResponse, toMain: ToMain): void {
   const stream = connect(request, toMain);
@@ -69,6 +70,7 @@ function connect({ socket }: IncomingMessage, toMain: ToMain): Duplex {
   toMain({
     port: port2,
     remoteAddress: socket.remoteAddress,
+    localAddress: socket.localAddress,
     tls: secure && { encrypted: true, authorized: secure.authorized, authorizationError: secure.authorizationError },
     certificate: (secure?.authorized === false ? secure.getPeerCertificate() : null) ?? {},
   });

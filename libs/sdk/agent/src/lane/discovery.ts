@@ -2,6 +2,7 @@
 import { jsonIn, messageOf } from '@muster/base';
 import { bearer, ClientTls, type ClientTlsOptions, coordinatorAddresses, exchange, isLoopback } from '@muster/net';
 import { fieldsOf } from '../hooks/guards.js';
+import { WHY_LOCAL_ONLY } from './lane-connection.js';
 
 export interface Seeds {
   /** Discovery starts from these base URLs, which may begin with `dns+`. */
@@ -79,6 +80,9 @@ async function besideGateway(
 /** Reads the answer of `seed` to `GET /cluster/coordinators`. Throws errors that tell the user what to change. */
 export function coordinatorsIn(seed: string, status: number, body: unknown): string[] {
   if (status === 401) throw new Error('it wants a token that it knows (401): set MUSTER_TOKEN');
+  const { code } = fieldsOf(body);
+  if (code === 'LOCAL_ONLY') throw new Error(WHY_LOCAL_ONLY);
+  if (code === 'FOREIGN_PAGE') throw new Error('it does not know this host name (403): add it to its http.names');
   if (status === 403)
     throw new Error('it does not name its coordinators to us (403): list them in MUSTER_CLUSTER_COORDINATORS');
   if (status >= 500) throw new Error(`it answers ${status}`);

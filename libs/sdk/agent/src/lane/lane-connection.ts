@@ -40,6 +40,10 @@ const UNSENT_BYTES_MAX = 64 * 1024;
 const KEEP_ALIVE_MS = 5000;
 /** A coordinator's 403 has this status text if the client certificate is missing or invalid. */
 const CERTIFICATE_REQUIRED = 'Certificate Required';
+/** The status text of a coordinator that has no tokens, and therefore refuses other machines. */
+const LOCAL_ONLY = 'Local Only';
+export const WHY_LOCAL_ONLY =
+  'it has no tokens, so it serves only its own machine (403): set access.rolesFile or access.open there';
 /** A token is sent only if it has just these characters, because Node throws on any other character in a header. */
 const SENDABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
@@ -154,6 +158,7 @@ function whyRefused({ statusCode, statusMessage }: IncomingMessage, token: strin
         return 'the token contains a line break or another character that HTTP does not allow (401)';
       return `it wants a token with the role agent, and ${token === undefined ? 'none is set' : 'does not know ours'} (401)`;
     case 403:
+      if (statusMessage === LOCAL_ONLY) return WHY_LOCAL_ONLY;
       return statusMessage === CERTIFICATE_REQUIRED
         ? 'it wants to see a certificate of an authority that it trusts: set tls.certFile and tls.keyFile, or the option tls of the agent'
         : 'our token does not permit that (403)';

@@ -26,9 +26,9 @@ export async function clusterNames(
     return (readState(findHome(context.cwd, data))?.processes ?? []).map(({ name }) => [name]);
   const namesOf = NAMES[placeholder];
   if (namesOf === undefined) return [];
-  const token = tokenFor(context, { tokenFile });
+  const token = tokenFor(context, { tokenFile, url: given.get('url') ?? [], data });
   const members = await Promise.any(
-    urlsFor(context, { url: given.get('url') ?? [], data, json: false }).map(async (url) => {
+    urlsFor(context, { url: given.get('url') ?? [], data }).map(async (url) => {
       const { body } = await getJson(`${url}/cluster/status`, ANSWER_MS_MAX, { token });
       return Object.values((body as ClusterStatus).membership);
     }),

@@ -1,22 +1,8 @@
-/**
- * The tokens that this gateway accepts. An unusable token file is fatal if reads, posts or metrics are closed. Otherwise it only
- * disables sign-in by token.
- */
-import { clusterSecrets, ConfigError, tokenSource } from '@muster/config';
-import type { Logger } from '@muster/contracts';
-import { Access, accessOf, closedBy, type Role, type ServiceHost } from '@muster/service-host';
+/** Checks the token that this gateway sends to producers and consumers. */
+import { tokenSource } from '@muster/config';
+import type { Access, Role, ServiceHost } from '@muster/service-host';
 import { Gauge } from 'prom-client';
 import type { GatewayConfig } from '../config.js';
-
-export function gatewayAccess(config: Pick<GatewayConfig, 'access' | 'cluster'>, logger: Logger): Access {
-  try {
-    return accessOf(config, logger);
-  } catch (error) {
-    if (!(error instanceof ConfigError) || closedBy(config.access) !== undefined) throw error;
-    logger.error({ problems: error.problems }, 'nobody can sign in at this gateway with a token');
-    return new Access({ tokens: () => [], secrets: clusterSecrets(config.cluster) });
-  }
-}
 
 /**
  * Reports roles that the gateway's own token lacks. Producers and consumers that require a token accept a forwarded
@@ -31,7 +17,7 @@ export function reportOwnToken(
     ...(settings.openReads ? [] : ['viewer' as const]),
     ...(settings.openPosts ? [] : ['writer' as const]),
   ];
-  if (needed.length === 0) return;
+  if (access.isOpen || needed.length === 0) return;
   const ownToken = tokenSource(settings);
   const lacks = (role: Role): boolean => ownToken() === undefined || access.why(role, `Bearer ${ownToken()}`) !== null;
   new Gauge({

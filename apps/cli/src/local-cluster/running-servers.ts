@@ -1,0 +1,50 @@
+/** Lets commands find a server of this user from any folder: each running server leaves a link to its data folder. */
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import type { CliContext } from '../context.js';
+import { isSameProcess } from './process-identity.js';
+import { type ClusterState, readState } from './state-file.js';
+
+type Environment = CliContext['env'];
+
+/** The default port of a server's page. */
+export const SERVER_PORT = 8080;
+
+export interface RunningServer {
+  readonly home: string;
+  readonly state: ClusterState;
+}
+
+const linkOf = (env: Environment, port: number): string =>
+  join(env['XDG_STATE_HOME'] || join(env['HOME'] || homedir(), '.local', 'state'), 'muster', `server-${port}`);
+
+/** Returns a function that removes the link. Without a writable home folder, commands need `--data`. */
+export function linkServer(env: Environment, port: number, home: string): () => void {
+  try {
+    const link = linkOf(env, port);
+    const remove = (): void => rmSync(link, { force: true });
+    mkdirSync(dirname(link), { recursive: true, mode: 0o700 });
+    remove();
+    symlinkSync(home, link);
+    return remove;
+  } catch {
+    return () => undefined;
+  }
+}
+
+/** Null unless the cluster in this folder runs. Another program may have taken the ports of one that has ended. */
+export function runningIn(home: string): RunningServer | null {
+  const state = readState(home);
+  return state !== null && isSameProcess(state.up) ? { home, state } : null;
+}
+
+/** The server whose page is on this port. */
+export function serverAt(env: Environment, port: number): RunningServer | null {
+  try {
+    return runningIn(linkOf(env, port));
+  } catch {
+    // A user without an entry in the system's list of users has no home folder.
+    return null;
+  }
+}

@@ -1,0 +1,53 @@
+/** Decides who is served without a credential, on a route for which the settings require no token. */
+import type { IncomingMessage } from 'node:http';
+import { networkInterfaces } from 'node:os';
+import { LogThrottle, unmappedIp } from '@muster/base';
+import { accessModeOf } from '@muster/config';
+import type { Logger } from '@muster/contracts';
+import { AppError } from '../app-error.js';
+import { whyForeignHost } from '../foreign-page.js';
+import { type HostedConfig, isLoopback, ownNamesOf } from '../service-host.js';
+import { type GuardedAudience, isOpenedBy, isRead } from './route-rule.js';
+
+/** Gives the refusal, or null if the request may go on. */
+export type AnonymousCheck = (allow: GuardedAudience, request: IncomingMessage) => AppError | null;
+
+export function anonymousCheck(config: HostedConfig, service: string, logger: Logger): AnonymousCheck {
+  const { access = {}, tls } = config;
+  const mode = accessModeOf({ access, tls });
+  const ownNames = ownNamesOf(config);
+  const throttle = new LogThrottle();
+  const localOnly = `this ${service} has no tokens, so it serves only its own machine: set access.rolesFile there, or access.open if everybody who reaches it is trusted (docs/operating/security.md)`;
+  const refuse = (code: string, message: string, { socket }: IncomingMessage): AppError => {
+    const address = unmappedIp(socket.remoteAddress);
+    const due = throttle.admit(code, performance.now());
+    if (due !== null) logger.warn({ address, ...due }, `a caller was refused: ${message}`);
+    return new AppError(code, message, { statusCode: 403 });
+  };
+  return (allow, request) => {
+    const { method = '', headers, socket } = request;
+    const isCertified = mode === 'certificates' && 'authorized' in socket && socket.authorized === true;
+    if (mode !== 'open' && !isCertified && !isOpenedBy(access, allow) && !isLocal(request))
+      return refuse('LOCAL_ONLY', localOnly, request);
+    // DNS rebinding fails over HTTPS. Changes and upgrades are checked for every route, by their `Origin`.
+    if (!isRead(method) || headers.upgrade !== undefined || 'encrypted' in socket) return null;
+    // A browser always names a host.
+    const foreign = headers.host ? whyForeignHost(headers.host, ownNames) : null;
+    return foreign === null ? null : refuse('FOREIGN_PAGE', foreign, request);
+  };
+}
+
+/** Whether the request comes from this machine, also if a proxy on this machine has passed it on. */
+export function isLocal({ socket, headers }: IncomingMessage): boolean {
+  const peer = unmappedIp(socket.remoteAddress);
+  const own = unmappedIp(socket.localAddress);
+  if (peer === undefined || own === undefined || headers.forwarded !== undefined) return false;
+  // A sidecar of a service mesh connects from a loopback address to that of the pod, on behalf of other machines.
+  if (peer !== own && !(isLoopback(peer) && isLoopback(own))) return false;
+  const clients = [headers['x-forwarded-for'] ?? [], headers['x-real-ip'] ?? []].flat();
+  return clients.flatMap((list) => list.split(',')).every((client) => isOwnAddress(unmappedIp(client.trim())));
+}
+
+const isOwnAddress = (client: string): boolean =>
+  isLoopback(client) ||
+  Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === client));
