@@ -156,7 +156,8 @@ export class LeaseHolder {
       runningCount += 1;
       await client.channel.options.timers.sleep(this.workMs(options), signal);
       runningCount -= 1;
-      if (signal.aborted && (signal.reason as Error).message.endsWith('was released'))
+      // After a recovery, the reason of a lost lease may also say that an earlier holder has released it.
+      if (signal.aborted && (signal.reason as Error).message === `the lease '${name}' was released`)
         monitors.violate(`${this.name} has released ${name} during a run`);
       if (random.chance(failing)) throw new Error('the run has failed');
     };
