@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort, Inbox, TestProcess, until } from '@muster/testing';
 import type { Deployment } from 'kubernetes-types/apps/v1.js';
+import type { Job } from 'kubernetes-types/batch/v1.js';
 import type { PodSpec, PodTemplateSpec } from 'kubernetes-types/core/v1.js';
 import type { NetworkPolicy } from 'kubernetes-types/networking/v1.js';
 import { parse, parseAllDocuments } from 'yaml';
@@ -14,7 +15,7 @@ import { repositoryFile } from './repository.js';
 interface Resource {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly annotations?: Record<string, string> };
   readonly data?: Record<string, string>;
   readonly spec?: object;
 }
@@ -57,6 +58,30 @@ function secretsOf({ containers, volumes = [] }: PodSpec): string[] {
   ];
 }
 
+const isHook = ({ metadata }: Resource): boolean =>
+  metadata.annotations?.['helm.sh/hook']?.startsWith('pre-install,pre-upgrade') === true;
+
+/** Runs the command of the Job against a stand-in for the API server, and returns the Secret that it writes. */
+async function secretAfterJob(all: Resource[], stored?: Resource, status = stored ? 200 : 404): Promise<Resource> {
+  const job = all.find(({ kind }) => kind === 'Job') as Job;
+  const { command = [], env = [] } = job.spec?.template.spec?.containers[0] ?? {};
+  const [api, folder] = [await Inbox.open(), mkdtempSync(join(tmpdir(), 'muster-job-'))];
+  try {
+    writeFileSync(join(folder, 'token'), 'of-the-account');
+    api.answer = (response) =>
+      response.writeHead(response.req.method === 'GET' ? status : 200).end(JSON.stringify(stored ?? {}));
+    const { SECRET, TOKENS } = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+    const variables = { SECRET, TOKENS, API_URL: api.url, API_FOLDER: folder, NAMESPACE: 'ops' };
+    const pod = new TestProcess(process.execPath, command.slice(1), { env: variables });
+    if (!(await pod.succeeds(30_000))) throw new Error(pod.output);
+    const written = api.at(`/api/v1/namespaces/ops/secrets${stored ? '/muster' : ''}`).at(-1);
+    return JSON.parse(written?.text ?? '') as Resource;
+  } finally {
+    await api.close();
+    rmSync(folder, { recursive: true });
+  }
+}
+
 const EVERYTHING = {
   producer: { enabled: true, nodeSelector: { pool: 'system' }, podAnnotations: { a: 'b' }, podLabels: { c: 'd' } },
   consumer: { enabled: true, extraEnv: [{ name: 'MUSTER_NODE_ZONE', value: 'rack-7' }] },
@@ -94,22 +119,18 @@ test('every resource of Kubernetes itself fits its schema', () => {
   expect(schemaErrors(builtIn)).toEqual([]);
 });
 
-test('closed metrics get a token with no other role, which the PodMonitor sends', () => {
-  const values = { config: { access: { openMetrics: false } }, monitoring: { podMonitor: { enabled: true } } };
-  const endpointsOf = (all: Resource[]): string => JSON.stringify(find(all, 'PodMonitor', 'muster'));
-  const closed = render(values);
-  const secret = find(closed, 'Secret', 'muster');
-  expect(decoded(secret, 'roles').split('\n')).toContain(`metrics ${decoded(secret, 'metrics-token')}`);
-  expect(endpointsOf(closed)).toContain('"authorization":{"credentials":{"name":"muster","key":"metrics-token"}}');
-  expect(endpointsOf(render({ ...values, secrets: { existingSecret: 'mine' } }))).toContain('"name":"mine"');
-  // Older releases refuse a file with that role.
-  expect(decoded(find(everything, 'Secret', 'muster'), 'roles')).not.toContain('metrics');
-  expect(endpointsOf(everything)).not.toContain('authorization');
+test('the PodMonitor sends the token for metrics, unless they are open', () => {
+  const monitorOf = (values: object): string =>
+    JSON.stringify(find(render({ ...values, monitoring: { podMonitor: { enabled: true } } }), 'PodMonitor', 'muster'));
+  expect(monitorOf({})).toContain('"authorization":{"credentials":{"name":"muster","key":"metrics-token"}}');
+  expect(monitorOf({ secrets: { existingSecret: 'mine' } })).toContain('"name":"mine"');
+  expect(monitorOf({ config: { access: { openMetrics: true } } })).not.toContain('authorization');
 });
 
 test.each([false, true])('only coordinators may get pods, and only where named (zoneFromNode: %s)', (zoneFromNode) => {
   const all = render({ zoneFromNode, podFacts: { namespaces: ['shop', '123'] } });
-  const ofKind = (wanted: string): Resource[] => all.filter(({ kind }) => kind === wanted);
+  const ofKind = (wanted: string): Resource[] =>
+    all.filter((resource) => resource.kind === wanted && !isHook(resource));
   const inBoth = (more: object): object[] => ['shop', '123'].map((namespace) => ({ metadata: { namespace }, ...more }));
   const account = { name: find(all, 'ServiceAccount', 'muster-coordinator').metadata.name };
   expect(schemaErrors(all)).toEqual([]);
@@ -137,12 +158,12 @@ test('a trial brings its own Kafka and Redis, and an installation that names the
 test.each([
   ['a trial', trial],
   ['everything', everything],
-])('in %s, pods set only variables that exist, and need only secrets that exist', (_, all) => {
+])('in %s, pods set only variables that exist, and need only secrets that exist', async (_, all) => {
   const pods = Object.values(templates(all)).flatMap((template) => template?.spec ?? []);
   const variables = pods.flatMap(({ containers }) => containers[0]?.env ?? []).map(({ name }) => name);
   const reference = read('docs/reference/configuration.md');
   expect(variables.filter((name) => name.startsWith('MUSTER_') && !reference.includes(`\`${name}\``))).toEqual([]);
-  const made = all
+  const made = [...all, await secretAfterJob(all)]
     .filter(({ kind }) => kind === 'Secret')
     .flatMap(({ metadata, data = {} }) => Object.keys(data).map((key) => `${metadata.name}/${key}`));
   const needed = pods.flatMap(secretsOf);
@@ -171,18 +192,45 @@ test('only the container that reads the zone gets a token for the API server', (
   }
 });
 
-test('each token has its line among the roles, and no two installations share one', () => {
-  const secret = find(everything, 'Secret', 'muster');
-  expect(decoded(secret, 'roles')).toContain(`agent,service:billing ${decoded(secret, 'billing-token')}\n`);
-  expect(decoded(secret, 'roles')).not.toMatch(/^agent /m);
-  expect(decoded(secret, 'operator-token')).not.toBe(decoded(find(trial, 'Secret', 'muster'), 'operator-token'));
+describe('the Job that makes the Secret', () => {
+  test('is the same at every rendering, and is done before any other resource exists', () => {
+    expect(render(EVERYTHING)).toEqual(everything);
+    const own = everything.filter(({ metadata }) => metadata.name.startsWith('muster-secret'));
+    expect(own.map(({ kind }) => kind).toSorted()).toEqual(['Job', 'Role', 'RoleBinding', 'ServiceAccount']);
+    expect(everything.filter(isHook)).toEqual(own);
+    expect(JSON.stringify(own)).not.toContain('priorityClassName');
+  });
+
+  test('gives each token its line among the roles, and no two installations the same one', async () => {
+    const secret = await secretAfterJob(everything);
+    expect(decoded(secret, 'roles')).toContain(`agent,service:billing ${decoded(secret, 'billing-token')}\n`);
+    expect(decoded(secret, 'roles').split('\n')).toContain(`metrics ${decoded(secret, 'metrics-token')}`);
+    expect(decoded(secret, 'roles')).not.toMatch(/^agent /m);
+    expect(decoded(secret, 'operator-token')).not.toBe(decoded(await secretAfterJob(trial), 'operator-token'));
+  });
+
+  test('keeps every value, adds what is missing, and withdraws a token that is no longer listed', async () => {
+    const first = await secretAfterJob(trial);
+    const { 'metrics-token': _metrics, 'agent-token': agent = '', roles = '', ...rest } = first.data ?? {};
+    const kept = { ...rest, 'their-token': Buffer.from('by hand').toString('base64') };
+    const second = await secretAfterJob(everything, { ...first, data: { ...kept, roles, 'agent-token': agent } });
+    const made = expect.any(String);
+    expect(second.data).toEqual({ ...kept, roles: made, 'metrics-token': made, 'billing-token': made });
+    expect(await secretAfterJob(everything, second)).toEqual(second);
+  });
+
+  test('writes nothing if it cannot read the Secret', async () => {
+    await expect(secretAfterJob(trial, undefined, 500)).rejects.toThrow(/GET .* answered with 500/);
+  });
 });
 
 test('with a Secret of your own, every rendering is the same, and all names follow the release', () => {
   const values = { secrets: { existingSecret: 'theirs' }, coordinator: { replicas: 1 } };
   const all = render(values, 'blue');
   expect(render(values, 'blue')).toEqual(all);
-  expect(all.filter(({ kind, metadata }) => kind === 'Secret' || !metadata.name.startsWith('blue'))).toEqual([]);
+  expect(
+    all.filter(({ kind, metadata }) => ['Secret', 'Job'].includes(kind) || !metadata.name.startsWith('blue')),
+  ).toEqual([]);
   expect(find(all, 'ConfigMap', 'blue').data).toEqual({
     MUSTER_CLUSTER_COORDINATORS: 'http://blue-coordinator-0.blue-coordinator:8081',
     KAFKA_BROKERS: 'blue-kafka:9092',
@@ -194,9 +242,10 @@ test('named receivers are kept in the Secret as JSON', () => {
   expect(parse(Buffer.from(stored, 'base64').toString())).toEqual(EVERYTHING.notifications.receivers);
 });
 
-test('an Ingress closes reading, and `config` and `extraEnv` have the last word', () => {
-  expect(parse(find(everything, 'ConfigMap', 'muster-files').data?.['muster.yaml'] ?? '')).toMatchObject({
-    access: { openReads: false, openPosts: true },
+test('an Ingress names the page and trusts no proxy unasked, and `config` and `extraEnv` have the last word', () => {
+  expect(parse(find(everything, 'ConfigMap', 'muster-files').data?.['muster.yaml'] ?? '')).toEqual({
+    access: { openPosts: true },
+    http: { names: ['muster.example'] },
     notify: { pageUrl: 'https://muster.example' },
     reap: { afterMs: 86_400_000 },
   });

@@ -110,9 +110,9 @@ notifications:
   existingSecret: ''
 
 secrets:
-  # Empty: the chart makes the Secret at the first install, and keeps it. Argo CD and `helm template` need your own.
+  # Empty: a Job makes the Secret at the first install, and keeps its values afterwards.
   existingSecret: ''
-  # Names and roles. Each gets the key NAME-token in the Secret; null removes one.
+  # Names and roles. Each gets the key NAME-token in the Secret; null removes one. Prometheus always gets metrics-token.
   tokens:
     operator: operator
     gateway: agent,viewer,writer,gateway,service:gateway
@@ -156,7 +156,7 @@ priority:
   create: false
   value: 1000000
 
-# With an Ingress, reading and posting need a sign-in or a token, unless `config.access` says otherwise.
+# List the pods of your ingress controller in `config.accounts.proxies`, or your services see its address and plain HTTP.
 ingress:
   enabled: false
   host: ''
@@ -177,7 +177,6 @@ networkPolicy:
 
 monitoring:
   # These two need the Prometheus Operator. `labels` are those by which your Prometheus selects them.
-  # With `config.access.openMetrics: false`, the Secret gets the key metrics-token, and the PodMonitor sends it.
   podMonitor: { enabled: false, interval: 5s, labels: {} }
   prometheusRule: { enabled: false, labels: {} }
   # A ConfigMap for the dashboard sidecar of Grafana.

@@ -9,8 +9,8 @@ import { oomKill, oomKillFailing, outlier } from './plain-service.js';
 export type Drill = (installation: Installation, image: string) => Promise<Harm | void>;
 
 export const OLD_RELEASE = '831d973a';
-/** That release knows neither the role `writer` nor `service:`. */
-const OLD_TOKENS = { gateway: 'agent,viewer,gateway', producer: 'agent', consumer: 'agent,viewer' };
+/** That release knows neither the roles `writer` and `metrics` nor `service:`. */
+const OLD_TOKENS = { gateway: 'agent,viewer,gateway', producer: 'agent', consumer: 'agent,viewer', metrics: 'viewer' };
 
 export async function installOld(installation: Installation, image: string): Promise<void> {
   const hello = await output('git', ['-C', repositoryFile('.'), 'show', `${OLD_RELEASE}:kubernetes/example/hello.mjs`]);

@@ -25,6 +25,10 @@ const MEMBERS = [
   ...SHOP,
 ];
 const COORDINATOR_PORT = 8081;
+/** In bash, because starting Node for each poll would load the coordinator that is judged. Fails unless it gets 200. */
+const READ = `exec 3<>/dev/tcp/127.0.0.1/${COORDINATOR_PORT} &&
+  printf 'GET %s HTTP/1.0\\r\\nAuthorization: Bearer %s\\r\\n\\r\\n' "$1" "$MUSTER_TOKEN" >&3 &&
+  read -t 10 -r _ status _ <&3 && [ "$status" = 200 ] && timeout 10 sed '1,/^\\r$/d' <&3`;
 const WITNESS = { name: 'witness', labels: { 'app.kubernetes.io/name': 'witness' } };
 const WITNESS_PORT = 9000;
 /** So that 30 pods fit on two cores. */
@@ -104,21 +108,23 @@ export class Installation {
     return this.namespace.read('witness', WITNESS_PORT, `/pause/${durationMs}`);
   }
 
+  /** Asks from inside the pod, which has the operator's token. The proxy of the API server passes no token on. */
+  private async read<T>(coordinator: string, path: string): Promise<T> {
+    const command = ['bash', '-c', READ, 'read', path];
+    return JSON.parse(await this.namespace.kubectl(['exec', coordinator, '--', ...command])) as T;
+  }
+
   raft(coordinator: string = COORDINATORS[0]): Promise<RaftStatus> {
-    return this.namespace.read(coordinator, COORDINATOR_PORT, '/raft/status');
+    return this.read(coordinator, '/raft/status');
   }
 
   status(): Promise<ClusterStatus> {
-    return this.namespace.read(COORDINATORS[0], COORDINATOR_PORT, '/cluster/status?consistency=linearizable');
+    return this.read(COORDINATORS[0], '/cluster/status?consistency=linearizable');
   }
 
   async openProblems(): Promise<string[]> {
     const path = '/cluster/problems';
-    const { problems } = await this.namespace.read<{ problems: { key: string }[] }>(
-      COORDINATORS[0],
-      COORDINATOR_PORT,
-      path,
-    );
+    const { problems } = await this.read<{ problems: { key: string }[] }>(COORDINATORS[0], path);
     return problems.map(({ key }) => key);
   }
 
@@ -137,7 +143,7 @@ export class Installation {
   /** Every change of a member's state after this index of the log, in order, and the index that they reach. */
   async changesSince(index: number): Promise<{ changes: Change[]; index: number }> {
     const path = `/cluster/events?format=json&limit=1000&since=${index}`;
-    const page = await this.namespace.read<EventPage>(COORDINATORS[0], COORDINATOR_PORT, path);
+    const page = await this.read<EventPage>(COORDINATORS[0], path);
     assert.equal(page.missingUpToIndex, null, 'events are missing, so verdicts cannot be judged');
     if (page.events.length === 0) return { changes: [], index };
     const changes = page.events.flatMap(({ data }) =>

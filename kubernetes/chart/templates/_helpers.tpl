@@ -76,20 +76,10 @@ http{{ if .Values.ingress.tlsSecret }}s{{ end }}://{{ .Values.ingress.host }}
 {{- define "muster.config" -}}
 {{- $config := dict }}
 {{- if .Values.ingress.enabled }}
-{{- $_ := set $config "access" (dict "openReads" false "openPosts" false) }}
 {{- $_ := set $config "http" (dict "names" (list .Values.ingress.host)) }}
 {{- $_ := set $config "notify" (dict "pageUrl" (include "muster.ingressUrl" .)) }}
 {{- end }}
-{{- if .Values.producer.enabled }}
-{{- $_ := set $config "producer" (dict "ratePerSecond" 0) }}
-{{- end }}
 {{- with mergeOverwrite $config (deepCopy .Values.config) }}{{ toYaml . }}{{ end }}
-{{- end }}
-
-{{/* The roles of the token with which Prometheus reads /metrics. Empty if it needs none. */}}
-{{- define "muster.metricsRoles" -}}
-{{- $isOpen := dig "access" "openMetrics" true (.Values.config | default dict) | toString | eq "true" }}
-{{- get (.Values.secrets.tokens | default dict) "metrics" | default ($isOpen | ternary "" "metrics") }}
 {{- end }}
 
 {{/* The secrets among the values, by their keys in the Secret RELEASE-values. Empty if there are none. */}}
@@ -111,8 +101,8 @@ readOnlyRootFilesystem: true
 capabilities: { drop: [ALL] }
 {{- end }}
 
-{{/* What all pods share. Takes the root context, and an id that replaces the default of 1000, or 0. */}}
-{{- define "muster.podBasics" -}}
+{{/* What all pods share but their priority. Takes the root context, and an id that replaces the default of 1000, or 0. */}}
+{{- define "muster.podSecurity" -}}
 {{- $values := (first .).Values -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -127,14 +117,19 @@ securityContext:
   {{- end }}
   {{- end }}
   seccompProfile: { type: RuntimeDefault }
-{{- with $values.priority.className }}
-priorityClassName: {{ quote . }}
-{{- end }}
 {{- with $values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
   - name: {{ quote . }}
   {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The same with the priority. */}}
+{{- define "muster.podBasics" -}}
+{{ include "muster.podSecurity" . }}
+{{- with (first .).Values.priority.className }}
+priorityClassName: {{ quote . }}
 {{- end }}
 {{- end }}
 

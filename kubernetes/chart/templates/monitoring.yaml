@@ -17,7 +17,7 @@ spec:
   podMetricsEndpoints:
     - port: http
       path: /metrics
-      {{- if include "muster.metricsRoles" . }}
+      {{- if ne (dig "access" "openMetrics" false (.Values.config | default dict) | toString) "true" }}
       authorization: { credentials: { name: {{ include "muster.secretName" . }}, key: metrics-token } }
       {{- end }}
       interval: {{ $monitoring.podMonitor.interval }}
