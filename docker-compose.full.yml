@@ -13,6 +13,8 @@ x-tool: &tool
   cap_drop: [ALL]
   security_opt: [no-new-privileges:true]
   logging: { driver: json-file, options: { max-size: 10m, max-file: '3' } }
+  # None of them has a log-in, and `secrets` fails if one is published beyond loopback unasked.
+  depends_on: { secrets: { condition: service_completed_successfully } }
 
 x-check: &check { interval: 5s, timeout: 3s, retries: 5, start_period: 120s }
 

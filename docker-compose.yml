@@ -1,7 +1,7 @@
 # Muster on real Kafka, PostgreSQL and Redis, watched by Prometheus and Grafana.
 #   docker compose up -d --build --wait     http://localhost:8080/cluster/status, http://localhost:3000 (admin/admin)
 #   docker compose up -d --scale producer=3
-#   docker compose run --rm secrets show    passwords and addresses, for programs outside of the containers
+#   docker compose run --rm secrets show    passwords, tokens and addresses, for programs outside of the containers
 name: muster
 
 x-bounded-logs: &bounded-logs
@@ -25,7 +25,19 @@ x-service: &service
   # A service that runs on this machine, outside of the containers, is reached under this name.
   extra_hosts: ['host.docker.internal:host-gateway']
 
+# The address of every published port, also of docker-compose.full.yml. Any other than loopback requires tokens.
+x-access: &access
+  BINDS: >-
+    GATEWAY_BIND=${GATEWAY_BIND:-127.0.0.1} COORDINATOR_HOST=${COORDINATOR_HOST:-127.0.0.1}
+    PRODUCER_BIND=${PRODUCER_BIND:-127.0.0.1} CONSUMER_BIND=${CONSUMER_BIND:-127.0.0.1}
+    KAFKA_BIND=${KAFKA_BIND:-127.0.0.1} POSTGRES_BIND=${POSTGRES_BIND:-127.0.0.1} REDIS_BIND=${REDIS_BIND:-127.0.0.1}
+    PROMETHEUS_BIND=${PROMETHEUS_BIND:-127.0.0.1} GRAFANA_BIND=${GRAFANA_BIND:-127.0.0.1}
+    JAEGER_BIND=${JAEGER_BIND:-127.0.0.1} LOKI_BIND=${LOKI_BIND:-127.0.0.1}
+    ALERTMANAGER_BIND=${ALERTMANAGER_BIND:-127.0.0.1}
+  REQUIRE_TOKENS: ${REQUIRE_TOKENS:-}
+
 x-environment: &environment
+  <<: *access
   KAFKA_BROKERS: kafka:9092
   MUSTER_CLUSTER_COORDINATORS: http://coordinator-1:8081,http://coordinator-2:8081,http://coordinator-3:8081
   MUSTER_LOG_LEVEL: ${MUSTER_LOG_LEVEL:-info}
@@ -62,7 +74,6 @@ x-coordinator-environment: &coordinator-environment
   MUSTER_NOTIFY_RECEIVERS:
   MUSTER_NOTIFY_LINKS:
   MUSTER_HTTP_PORT: 8081
-  MUSTER_ACCESS_PUBLISHED_ON: ${COORDINATOR_HOST:-127.0.0.1}
   MUSTER_RAFT_PORT: 7081
   MUSTER_RAFT_EXPECT: 3
   MUSTER_CLUSTER_SECRET_FILE: /run/muster/cluster/secret
@@ -77,7 +88,7 @@ x-coordinator: &coordinator
     secrets: { condition: service_completed_successfully }
 
 services:
-  # Makes what services share and nobody else may know, at the first start.
+  # Makes what services share and nobody else may know, at the first start. It fails if a port would give data away.
   secrets:
     <<: *service
     # Only here: compose labels an image with the service that builds it, and would recreate the containers of the others.
@@ -87,19 +98,24 @@ services:
     restart: 'no'
     healthcheck: { disable: true }
     environment:
+      <<: *access
+      PUBLISH_WITHOUT_LOGIN: ${PUBLISH_WITHOUT_LOGIN:-}
+      GRAFANA_PASSWORD: ${GRAFANA_PASSWORD:-admin}
       MUSTER_CLUSTER_SECRET: ${MUSTER_CLUSTER_SECRET:-}
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:-}
       REDIS_PASSWORD: ${REDIS_PASSWORD:-}
-      COORDINATORS_OUTSIDE: http://127.0.0.1:${COORDINATOR_1_PORT:-8381},http://127.0.0.1:${COORDINATOR_2_PORT:-8181},http://127.0.0.1:${COORDINATOR_3_PORT:-8281}
+      COORDINATORS_OUTSIDE: http://${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_1_PORT:-8381},http://${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_2_PORT:-8181},http://${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_3_PORT:-8281}
       KAFKA_OUTSIDE: ${KAFKA_BIND:-127.0.0.1}:${KAFKA_PORT:-9092}
       POSTGRES_OUTSIDE: 127.0.0.1:${POSTGRES_PORT:-5432}
-      GATEWAY_OUTSIDE: http://127.0.0.1:${GATEWAY_PORT:-8080}
+      GATEWAY_OUTSIDE: http://${GATEWAY_BIND:-127.0.0.1}:${GATEWAY_PORT:-8080}
       REDIS_OUTSIDE: 127.0.0.1:${REDIS_PORT:-6379}
     volumes:
       - cluster-secrets:/run/muster/cluster
       - gossip-secrets:/run/muster/gossip
       - database-secrets:/run/muster/database
       - redis-secrets:/run/muster/redis
+      - access-secrets:/run/muster/access
+      - metrics-secrets:/run/muster/metrics
       - accounts:/run/muster/accounts
       # Tells whether this stack is older than its secrets.
       - postgres-data:/old/postgres:ro
@@ -114,6 +130,7 @@ services:
         'coordinator-1-data:/var/lib/muster',
         'cluster-secrets:/run/muster/cluster:ro',
         'gossip-secrets:/run/muster/gossip:ro',
+        'access-secrets:/run/muster/access:ro',
       ]
 
   coordinator-2:
@@ -126,6 +143,7 @@ services:
         'coordinator-2-data:/var/lib/muster',
         'cluster-secrets:/run/muster/cluster:ro',
         'gossip-secrets:/run/muster/gossip:ro',
+        'access-secrets:/run/muster/access:ro',
       ]
 
   coordinator-3:
@@ -138,6 +156,7 @@ services:
         'coordinator-3-data:/var/lib/muster',
         'cluster-secrets:/run/muster/cluster:ro',
         'gossip-secrets:/run/muster/gossip:ro',
+        'access-secrets:/run/muster/access:ro',
       ]
 
   producer:
@@ -150,7 +169,7 @@ services:
       MUSTER_HTTP_PORT: 8082
       MUSTER_PRODUCER_RATE_PER_SECOND: ${MUSTER_PRODUCER_RATE_PER_SECOND:-5}
     deploy: { replicas: 2 }
-    volumes: ['gossip-secrets:/run/muster/gossip:ro']
+    volumes: ['gossip-secrets:/run/muster/gossip:ro', 'access-secrets:/run/muster/access:ro']
     depends_on:
       secrets: { condition: service_completed_successfully }
       kafka: { condition: service_healthy }
@@ -167,7 +186,12 @@ services:
       MUSTER_CONSUMER_NEW_LOGS_KEEP_HOURS: 72
       MUSTER_CONSUMER_LOGS_KEEP_HOURS: ${MUSTER_CONSUMER_LOGS_KEEP_HOURS:-}
     deploy: { replicas: 2 }
-    volumes: ['database-secrets:/run/muster/database:ro', 'gossip-secrets:/run/muster/gossip:ro']
+    volumes:
+      [
+        'database-secrets:/run/muster/database:ro',
+        'gossip-secrets:/run/muster/gossip:ro',
+        'access-secrets:/run/muster/access:ro',
+      ]
     depends_on:
       kafka: { condition: service_healthy }
       postgres: { condition: service_healthy }
@@ -185,7 +209,12 @@ services:
     deploy: { replicas: 2 }
     networks: { default: { aliases: [any-gateway] } }
     volumes:
-      ['redis-secrets:/run/muster/redis:ro', 'accounts:/run/muster/accounts', 'gossip-secrets:/run/muster/gossip:ro']
+      [
+        'redis-secrets:/run/muster/redis:ro',
+        'accounts:/run/muster/accounts',
+        'gossip-secrets:/run/muster/gossip:ro',
+        'access-secrets:/run/muster/access:ro',
+      ]
     depends_on:
       kafka: { condition: service_healthy }
       redis: { condition: service_healthy }
@@ -201,7 +230,7 @@ services:
     logging: *bounded-logs
     command: [haproxy, -f, /usr/local/etc/haproxy/haproxy.cfg, -f, /usr/local/etc/haproxy/members.cfg]
     ports:
-      - '${GATEWAY_PORT:-8080}:8080'
+      - '${GATEWAY_BIND:-127.0.0.1}:${GATEWAY_PORT:-8080}:8080'
       - '${COORDINATOR_HOST:-127.0.0.1}:${COORDINATOR_PORT:-8081}:8081'
       - '${PRODUCER_BIND:-127.0.0.1}:${PRODUCER_PORT:-8082}:8082'
       - '${CONSUMER_BIND:-127.0.0.1}:${CONSUMER_PORT:-8083}:8083'
@@ -254,6 +283,7 @@ services:
       KAFKA_HEAP_OPTS: -Xms256m -Xmx512m -XX:TieredStopAtLevel=1
     ports: ['${KAFKA_BIND:-127.0.0.1}:${KAFKA_PORT:-9092}:9094']
     volumes: ['kafka-data:/var/lib/kafka/data']
+    depends_on: { secrets: { condition: service_completed_successfully } }
     # The port opens when the broker serves; a check by Kafka's own tools would start a JVM every time.
     healthcheck:
       {
@@ -327,6 +357,15 @@ services:
     stop_grace_period: 20s
     mem_limit: 512m
     logging: *bounded-logs
+    # The token of PROMETHEUS_TOKEN_FILE comes before the one that `secrets` has made.
+    entrypoint:
+      - sh
+      - -c
+      - |
+        token=/etc/prometheus/token
+        if [ ! -s $$token ] && [ -s /run/muster/metrics/token ]; then token=/run/muster/metrics/token; fi
+        ln -sf $$token /prometheus/token && exec /bin/prometheus "$$@"
+      - prometheus
     command:
       [
         --config.file=/etc/prometheus/prometheus.yml,
@@ -338,7 +377,9 @@ services:
     volumes:
       - ./docker/prometheus:/etc/prometheus:ro
       - ${PROMETHEUS_TOKEN_FILE:-./docker/prometheus/token}:/etc/prometheus/token:ro
+      - metrics-secrets:/run/muster/metrics:ro
       - prometheus-data:/prometheus
+    depends_on: { secrets: { condition: service_completed_successfully } }
     healthcheck:
       {
         test: [CMD, wget, -q, -O, /dev/null, 'http://127.0.0.1:9090/-/ready'],
@@ -381,6 +422,8 @@ volumes:
   gossip-secrets:
   database-secrets:
   redis-secrets:
+  access-secrets:
+  metrics-secrets:
   accounts:
   coordinator-1-data:
   coordinator-2-data:

@@ -1,7 +1,7 @@
 /**
  * Makes the secrets that services of docker-compose.yml share, before any of them starts.
  *
- *   secrets.mjs         keeps what is there, and makes what is missing
+ *   secrets.mjs         keeps what is there, makes what is missing, and fails if a published port would be unprotected
  *   secrets.mjs show    prints what a program outside of the containers needs, as lines for its environment
  *
  * A value from the environment wins. Where PostgreSQL has data already and no secret is kept, the stack is older than
@@ -32,6 +32,23 @@ const SECRETS = [
   // There was none.
   { file: 'redis/password', variable: 'REDIS_PASSWORD', before: '', mode: EVERYBODY },
 ];
+
+const TOKEN_ROLES = {
+  operator: 'operator,name:operator',
+  agent: 'agent,name:agent',
+  services: 'agent,viewer,writer,gateway,service:gateway,service:producer,service:consumer,name:services',
+  metrics: 'metrics,name:prometheus',
+};
+/** These servers show or accept the cluster's data, and cannot ask for a token. */
+const WITHOUT_LOGIN = ['kafka', 'prometheus', 'jaeger', 'loki', 'alertmanager'];
+/** The passwords that everybody knows. */
+const PUBLIC_PASSWORDS = { postgres: 'muster', redis: '', grafana: 'admin' };
+
+/** The servers whose port is published beyond loopback, by the rule of access.sh. */
+const exposed = (env.BINDS ?? '')
+  .split(/\s+/)
+  .filter((bind) => bind !== '' && !/=(127\.[\d.]+|\[?::1\]?)$/.test(bind))
+  .map((bind) => bind.split('_')[0].toLowerCase());
 
 const kept = (file) => (existsSync(join(FOLDER, file)) ? readFileSync(join(FOLDER, file), 'utf8').trim() : null);
 
@@ -64,7 +81,41 @@ function make() {
   write('redis/redis.conf', password === '' ? '' : `requirepass ${JSON.stringify(password)}`, EVERYBODY);
   write('redis/url', redisUrl('redis:6379'), EVERYBODY);
   write('database/url', databaseUrl('postgres:5432'), EVERYBODY);
+  makeTokens();
   if (existsSync(ACCOUNTS)) makeOperator();
+}
+
+/** A stack that runs open gets them too, so that its services can be given theirs before it is closed. */
+function makeTokens() {
+  const lines = Object.entries(TOKEN_ROLES).map(([name, roles]) => {
+    const file = `access/${name}-token`;
+    if (kept(file) === null) write(file, randomBytes(BYTES).toString('hex'), OWNER_ONLY);
+    return `${roles} ${kept(file)}`;
+  });
+  write('access/roles', lines.join('\n'), OWNER_ONLY);
+  write('metrics/token', kept('access/metrics-token'), EVERYBODY);
+}
+
+/** Null if the server may be published beyond loopback. */
+function whyUnprotected(server) {
+  const variable = `${server.toUpperCase()}_BIND`;
+  const accepted = (env.PUBLISH_WITHOUT_LOGIN ?? '').split(/[\s,]+/);
+  if (WITHOUT_LOGIN.includes(server) && !accepted.includes(server))
+    return `${server} has no log-in, and ${variable} opens it to other machines. Remove ${variable}, or set PUBLISH_WITHOUT_LOGIN=${server} if everybody who reaches it is trusted.`;
+  const passwords = {
+    postgres: kept('database/password'),
+    redis: kept('redis/password'),
+    grafana: env.GRAFANA_PASSWORD,
+  };
+  if (server in passwords && passwords[server] === PUBLIC_PASSWORDS[server])
+    return `everybody knows the password of ${server}, and ${variable} opens it to other machines. Remove ${variable}, or choose ${server.toUpperCase()}_PASSWORD as docker/README.md describes.`;
+  return null;
+}
+
+function refuseUnprotectedPorts() {
+  const reasons = exposed.flatMap((server) => whyUnprotected(server) ?? []);
+  for (const reason of reasons) console.error(`Muster does not start: ${reason}`);
+  if (reasons.length > 0) process.exitCode = 1;
 }
 
 /** Somebody has to be the first who signs in. */
@@ -79,20 +130,31 @@ const login = (user, password) => (password === '' ? '' : `${user}:${encodeURICo
 const redisUrl = (address) => `redis://${login('', kept('redis/password'))}${address}`;
 const databaseUrl = (address) => `postgres://${login('muster', kept('database/password'))}${address}/muster`;
 
+/** A port that is published on every address is reached on loopback. */
+const reachable = (urls = '') => urls.replaceAll('//0.0.0.0:', '//127.0.0.1:');
+
 function show() {
+  const isOpen = exposed.length === 0 && env.REQUIRE_TOKENS !== 'true';
   const lines = {
     KAFKA_BROKERS: env.KAFKA_OUTSIDE,
-    MUSTER_CLUSTER_COORDINATORS: env.COORDINATORS_OUTSIDE,
+    MUSTER_CLUSTER_COORDINATORS: reachable(env.COORDINATORS_OUTSIDE),
     MUSTER_CLUSTER_SECRET: kept('cluster/secret'),
+    MUSTER_TOKEN: kept('access/agent-token'),
+    // For a producer or consumer on this machine, to which the containers are other machines.
+    ...(isOpen && { MUSTER_ACCESS_OPEN: 'true' }),
     MUSTER_NODE_ADVERTISE_HOST: 'host.docker.internal',
     DATABASE_URL: databaseUrl(env.POSTGRES_OUTSIDE),
     REDIS_URL: redisUrl(env.REDIS_OUTSIDE),
   };
   for (const [name, value] of Object.entries(lines)) console.log(`${name}=${value}`);
+  console.log(`# The operator's token is ${kept('access/operator-token')}`);
   const password = kept('accounts/operator-password');
   if (password !== null)
-    console.log(`# ${env.GATEWAY_OUTSIDE}/login takes the user "operator" with the password ${password}`);
+    console.log(`# ${reachable(env.GATEWAY_OUTSIDE)}/login takes the user "operator" with the password ${password}`);
 }
 
 if (process.argv[2] === 'show') show();
-else make();
+else {
+  make();
+  refuseUnprotectedPorts();
+}

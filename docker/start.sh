@@ -1,5 +1,5 @@
 #!/bin/bash
-# Starts a service of docker-compose.yml with what cannot stand there: secrets, which `secrets` made, and its zone.
+# Starts a service of docker-compose.yml with what cannot stand there: secrets, which `secrets` made, its access and its zone.
 set -euo pipefail
 
 # from_file VARIABLE FILE: unless it was given, and where this service has that file.
@@ -8,6 +8,8 @@ from_file() {
 }
 from_file DATABASE_URL database/url
 from_file REDIS_URL redis/url
+
+. "$(dirname "$0")/access.sh"
 
 # Replicas are spread over three zones by their number. It stands in the name that Docker's DNS has for their address, such as
 # muster-producer-2.muster_default.

@@ -14,8 +14,8 @@ alerting:
 
 scrape_configs:
   - job_name: muster
-    # For access.openMetrics: false. The file is empty unless PROMETHEUS_TOKEN_FILE names another.
-    authorization: { credentials_file: token }
+    # docker-compose.yml links the token here.
+    authorization: { credentials_file: /prometheus/token }
     dns_sd_configs:
       - { names: [coordinator], type: A, port: 8081, refresh_interval: 5s }
       - { names: [producer], type: A, port: 8082, refresh_interval: 5s }

@@ -91,9 +91,21 @@ describe_mode() {
   esac
 }
 
+# A compose stack that has made its own tokens hands the operator's to the scripts. It goes only to an address of that stack.
+take_compose_token() {
+  [ "$MODE" = compose ] || return 0
+  local token published
+  published=$(cd "$root" && $COMPOSE port haproxy 8080 2>/dev/null) || return 0
+  if is_this_machine; then [ "${published##*:}" = "${BASE_URL##*:}" ]; else [ "$published" = "${BASE_URL#*://}" ]; fi || return 0
+  token=$(cd "$root" && $COMPOSE exec -T gateway cat /run/muster/token 2>/dev/null </dev/null) || return 0
+  export MUSTER_TOKEN=$token
+}
+
 # Ends the script unless the cluster answers; prints where it is.
 require_cluster() {
   local code
+  find_out_mode
+  take_compose_token
   code=$(status -o /dev/null -w '%{http_code}') || {
     if [[ $code == 40[13] ]]; then
       echo "The cluster at $BASE_URL answers $code: set MUSTER_TOKEN to a token with the role viewer or operator." >&2
@@ -103,7 +115,6 @@ require_cluster() {
     echo 'Start one with `npm start` or `docker compose up -d --wait`, or set BASE_URL.' >&2
     exit "$EXIT_NO_CLUSTER"
   }
-  find_out_mode
   title "Cluster at $BASE_URL, $(describe_mode)"
 }
 

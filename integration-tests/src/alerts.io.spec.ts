@@ -79,7 +79,8 @@ withPrometheus('with Prometheus', () => {
   test.each([
     ['test', 'rules', 'alerts.test.yml'],
     ['test', 'rules', 'slow-alerts.test.yml'],
-    ['check', 'config', 'prometheus.yml'],
+    // The file of the token exists only in the container.
+    ['check', 'config', '--syntax-only', 'prometheus.yml'],
   ])('promtool %s %s %s succeeds', (...args) => {
     const { status, stdout, stderr } = spawnSync('promtool', args, { cwd: folder, encoding: 'utf8' });
     expect({ status, out: `${stdout}${stderr}` }).toEqual({ status: 0, out: expect.stringContaining('SUCCESS') });

@@ -88,14 +88,29 @@ describe('A11: the compose stack', () => {
     expect(compose.services['producer']).toHaveProperty('deploy.replicas', 2);
   });
 
-  test('only gateways are open to other machines unless it is said', () => {
+  test('no port is open to other machines unless it is said', () => {
     const ports = services.flatMap(([, service]) => service.ports ?? []);
     expect(
       ports.filter((port) => !/^\$\{[A-Z]+_(HOST|BIND):-127\.0\.0\.1\}:\$\{[A-Z0-9_]+_PORT:-\d+\}:\d+$/.test(port)),
-    ).toEqual(['${GATEWAY_PORT:-8080}:8080']);
+    ).toEqual([]);
     expect(ports.map((port) => Number(/_PORT:-(\d+)/.exec(port)?.[1])).sort((one, other) => one - other)).toEqual([
       3000, 5432, 6379, 8080, 8081, 8082, 8083, 8181, 8281, 8381, 9090, 9092,
     ]);
+  });
+
+  test('services and `secrets` know the address of every port, and none is published before `secrets` has agreed', () => {
+    const full = parse(readFileSync(repositoryFile('docker-compose.full.yml'), 'utf8'), {
+      merge: true,
+    }) as typeof compose;
+    const all = { ...compose.services, ...full.services };
+    const publishing = Object.values(all).filter(({ ports }) => ports !== undefined);
+    const variables = new Set(publishing.flatMap(({ ports = [] }) => ports.map((port) => /\w+/.exec(port)?.[0])));
+    const binds = [...variables].map((name) => `${name}=\${${name}:-127.0.0.1}`);
+    for (const service of Object.values(all).filter(isOwn))
+      expect(String(service.environment?.['BINDS']).split(' ').toSorted()).toEqual(binds.toSorted());
+    const waits = (service: Service | undefined): boolean =>
+      Object.keys(service?.depends_on ?? {}).some((name) => name === ONCE || waits(all[name]));
+    expect(publishing.filter((service) => !waits(service))).toEqual([]);
   });
 
   test('sessions in Redis are kept: on disk, and when it is full', () => {
@@ -130,6 +145,8 @@ describe('A11: the compose stack', () => {
   test.each([
     ['cluster', COORDINATORS],
     ['gossip', [...COORDINATORS, 'producer', 'consumer', 'gateway']],
+    ['access', [...COORDINATORS, 'producer', 'consumer', 'gateway']],
+    ['metrics', ['prometheus']],
     ['database', ['consumer', 'postgres']],
     ['redis', ['gateway', 'redis']],
   ])('secrets of the %s are seen by %j alone', (circle, names) => {

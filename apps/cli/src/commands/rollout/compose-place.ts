@@ -26,10 +26,10 @@ const ID_LENGTH = 12;
 const DOCKER = 'docker';
 /**
  * Queries a service from inside its container, since its address may be unreachable from outside. Takes no proxy, and
- * sends the token that the container's variables name.
+ * sends the token that the container's variables name, or else the one that `docker/access.sh` has chosen.
  */
 const ASK = [
-  'const { env } = process, file = env.MUSTER_ACCESS_TOKEN_FILE; ',
+  "const { env } = process, file = env.MUSTER_ACCESS_TOKEN_FILE || ['/run/muster/token'].find(fs.existsSync); ",
   "const token = (file ? fs.readFileSync(file, 'utf8') : env.MUSTER_ACCESS_TOKEN || env.MUSTER_TOKEN || '').trim(); ",
   "const headers = token ? { authorization: 'Bearer ' + token } : {}; ",
   "http.get('http://127.0.0.1:' + env.MUSTER_HTTP_PORT + process.argv[1], { agent: false, headers }, ",
