@@ -31,11 +31,11 @@ const LIMIT_MS = 90_000;
 const TEST_MS = 600_000;
 /** `raft.electionTimeoutMs`: what is shorter did not wait for an election after silence. */
 const ELECTION_MS = 500;
-const READS_UP_TO_4 = 'the agreed state has version 5, and this release reads it up to version 4';
+const READS_UP_TO_4 = 'the agreed state has version 6, and this release reads it up to version 4';
 /** Each release with the state version that it reads, and its words for a newer store, if there is one. */
 const RELEASES = [
-  [FIRST_RELEASE, 1, 'it has format 5, this build reads format 1: start the build that wrote it'],
-  [SECOND_RELEASE, 2, 'the agreed state has version 5, and this release reads it up to version 2'],
+  [FIRST_RELEASE, 1, 'it has format 6, this build reads format 1: start the build that wrote it'],
+  [SECOND_RELEASE, 2, 'the agreed state has version 6, and this release reads it up to version 2'],
   [THIRD_RELEASE, 4, READS_UP_TO_4],
   [FOURTH_RELEASE, 4, READS_UP_TO_4],
   [FIFTH_RELEASE, 4, READS_UP_TO_4],
@@ -197,7 +197,7 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
           await fleet.group.start(seat);
           await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
           expect(seat.output).toContain(refusal);
-          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 5');
+          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 6');
         });
         await upgraded(seat);
       },

@@ -1,8 +1,9 @@
-/** What state versions 3 to 5 add: the mark `failing`, checked members, problems, leases, and taken addresses. */
+/** What state versions 3 to 6 add: the mark `failing`, checked members, problems, leases, taken addresses, exclusions. */
 import { profileOf } from './membership.mjs';
 
 const HOUR_MS = 3_600_000;
 const ADDRESSES_FROM = 5;
+const EXCLUSIONS_FROM = 6;
 const CHECK = {
   intervalMs: 5000,
   timeoutMs: 2000,
@@ -21,6 +22,19 @@ export function liveOn(log, proposer, name) {
   problems(proposer, name);
   leases(log, proposer, name);
   if (log.release.versionMax >= ADDRESSES_FROM) addresses(proposer, name);
+  if (log.release.versionMax >= EXCLUSIONS_FROM) exclusions(log, proposer, name);
+}
+
+/** A service whose environment an operator has chosen, a member of another environment, and one without a token. */
+function exclusions(log, proposer, name) {
+  const service = `${name}-shop`;
+  for (const [nodeId, environment] of Object.entries({ stray: 'blue', adopted: 'green', tokenless: 'green' }))
+    proposer.healthy(`${name}-${nodeId}`, { service, httpUrl: null, tags: { 'muster-environment': environment } });
+  proposer.act(`${name}-adopted`, 'adopt');
+  for (const [nodeId, token] of Object.entries({ adopted: 'shown', tokenless: 'missing' })) {
+    const { incarnation, index } = log.machine.agreed.membership.member(`${name}-${nodeId}`).record;
+    proposer.act(`${name}-${nodeId}`, 'review', { incarnation, index, token });
+  }
 }
 
 /** Two services die behind one address, and a third takes it. */

@@ -27,6 +27,17 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
     await warning.waitFor({ state: 'detached' });
   });
 
+  test('the overview says why a member gets no requests, and how to adopt it', async () => {
+    const { page } = await open(browser, gateway.url);
+    const detail = 'it names the environment staging, and orders is in production';
+    const warning = page.getByText(`orders-1 gets no requests or leases: ${detail}.`);
+    standIn.change('orders-1', { excluded: { cause: 'environment', detail } });
+    await warning.waitFor();
+    expect(await page.getByText('muster adopt orders-1').count()).toBe(1);
+    standIn.change('orders-1', { excluded: undefined });
+    await warning.waitFor({ state: 'detached' });
+  });
+
   test('a service has the same shape in the overview and on the path', async () => {
     const { page } = await open(browser, gateway.url);
     const shapeIn = (name: RegExp) => page.getByRole('link', { name }).locator('i').getAttribute('class');

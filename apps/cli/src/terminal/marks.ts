@@ -1,6 +1,11 @@
 /** The marks of a member as they are listed. */
 import type { MemberRecord } from '@muster/contracts';
 
-/** `failing` has a field of its own in a record. An older coordinator sends no marks. */
-export const marksOf = ({ marks = [], failing }: Partial<Pick<MemberRecord, 'marks' | 'failing'>>): readonly string[] =>
-  failing === undefined ? marks : [...marks, 'failing'];
+type Marked = Partial<Pick<MemberRecord, 'marks' | 'failing' | 'excluded'>>;
+
+/** `failing` and `excluded` have fields of their own in a record. An older coordinator sends no marks. */
+export const marksOf = ({ marks = [], failing, excluded }: Marked): readonly string[] => [
+  ...marks,
+  ...(failing === undefined ? [] : ['failing']),
+  ...(excluded === undefined ? [] : ['excluded']),
+];

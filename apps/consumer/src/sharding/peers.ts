@@ -48,6 +48,7 @@ const membersSchema = z.object({
       status: z.string(),
       httpUrl: z.string().nullable(),
       healthScore: z.number(),
+      excluded: z.unknown().optional(),
     }),
   ),
 });
@@ -134,6 +135,7 @@ export class Peers {
 
   /** Keeps consumers that still answer, since a coordinator that has just started may not list them yet. */
   private withAnswering(listed: z.output<typeof membersSchema>['members']): Member[] {
+    const excluded = new Set(listed.filter((member) => member.excluded !== undefined).map(({ nodeId }) => nodeId));
     const living = listed.flatMap(({ nodeId, service, tags, status, httpUrl: url, healthScore }) =>
       !isOfOwnService('consumer', { service, tags }) || url === null || status === 'DOWN' || status === 'LEFT'
         ? []
@@ -142,6 +144,8 @@ export class Peers {
     const unlisted = this.answering.filter(
       (peer) => !living.some(({ nodeId, url }) => nodeId === peer.nodeId || url === peer.url),
     );
-    return [...living, ...unlisted.map(({ nodeId, url, healthScore }) => ({ nodeId, url, healthScore }))];
+    return [...living, ...unlisted.map(({ nodeId, url, healthScore }) => ({ nodeId, url, healthScore }))].filter(
+      ({ nodeId }) => !excluded.has(nodeId),
+    );
   }
 }

@@ -1,4 +1,4 @@
-/** `POST /cluster/members/:nodeId/{cordon,uncordon,drain,evict,forget}`: operator actions, accepted by any coordinator. */
+/** `POST /cluster/members/:nodeId/{cordon,uncordon,drain,evict,forget,adopt}`: operator actions, at any coordinator. */
 import { ApiAction, type ClusterRequest, Incoming, actionReason } from '@muster/cluster-api';
 import type { OperatorAction, OperatorResult } from '@muster/contracts';
 import { Allow, SMALL_BODY_BYTES, Access, speaksFor } from '@muster/service-host';
@@ -52,6 +52,14 @@ export class ActionsController {
   @ApiAction('forget')
   forget(@Incoming() request: ClusterRequest, @Param('nodeId') nodeId: string): Promise<OperatorResult> {
     return this.give('forget', nodeId, request);
+  }
+
+  @Post('adopt')
+  @Allow('operator-or-gateway', SMALL_BODY_BYTES)
+  @HttpCode(200)
+  @ApiAction('adopt')
+  adopt(@Incoming() request: ClusterRequest, @Param('nodeId') nodeId: string): Promise<OperatorResult> {
+    return this.give('adopt', nodeId, request);
   }
 
   /** Validates the body before forwarding to the leader. */

@@ -25,8 +25,8 @@ export class OperatorActions {
     const { isLeader, term } = this.cluster.leaderState();
     if (!isLeader) throw new NotNow('this coordinator has not caught up with the log yet');
     if (action === 'forget') this.refuseBeating(before);
-    // Evict and forget target this incarnation, not one that replaces it meanwhile. Marks apply to the node.
-    const incarnation = action === 'evict' || action === 'forget' ? { incarnation: before.incarnation } : {};
+    // Evict, forget and adopt target this incarnation, not one that replaces it meanwhile. Marks apply to the node.
+    const incarnation = ['evict', 'forget', 'adopt'].includes(action) ? { incarnation: before.incarnation } : {};
     const proposed = await this.cluster.propose({
       kind: action,
       term,

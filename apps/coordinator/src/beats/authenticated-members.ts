@@ -1,20 +1,18 @@
 /**
- * Tracks which members proved their identity with a token. The agreed state cannot show this: it may come from the bus,
- * which others can write to. Every coordinator receives every member's beats by direct lane or HTTP, so each tracks it
- * locally.
+ * Tracks which members proved their identity with a token. A heartbeat on the bus proves nothing, because others can
+ * write there. Every coordinator receives every member's beats by direct lane or HTTP, so each tracks it locally.
  */
 import type { Beat, MemberRecord } from '@muster/contracts';
-import { asAnnounced, type Registration } from '@muster/membership';
+import { type Identity, isSameIdentity, type Registration } from '@muster/membership';
 import type { Access } from '@muster/service-host';
-
-type Claim = Pick<Beat, 'incarnation' | 'service' | 'httpUrl' | 'tags'>;
 
 /** How long after a start members are given to connect their lanes again. Milliseconds. */
 const START_MS = 20_000;
 
 export class AuthenticatedMembers {
   private startEndsAtMs: number;
-  private readonly claims = new Map<string, Claim & { readonly authorization: string }>();
+  private readonly claims = new Map<string, Identity & { readonly authorization: string }>();
+  private readonly revoked = new Set<string>();
 
   constructor(
     private readonly access: Pick<Access, 'isOpen' | 'why'>,
@@ -31,6 +29,16 @@ export class AuthenticatedMembers {
     if (known === undefined && this.claims.size >= this.membersMax) return;
     if (known !== undefined && known.incarnation > incarnation) return;
     this.claims.set(nodeId, { incarnation, service, httpUrl, tags, authorization });
+    this.revoked.delete(nodeId);
+  }
+
+  hasShown(nodeId: string, identity: Identity): boolean {
+    const claim = this.claims.get(nodeId);
+    return claim !== undefined && isSameIdentity(claim, identity);
+  }
+
+  isRevoked(nodeId: string): boolean {
+    return this.revoked.has(nodeId);
   }
 
   /**
@@ -43,29 +51,22 @@ export class AuthenticatedMembers {
     if (registration !== undefined) return registration.isAuthenticated;
     const claim = this.claims.get(record.nodeId);
     if (claim === undefined && this.nowMs() < this.startEndsAtMs) return undefined;
-    return claim !== undefined && isSame(asAnnounced(claim), asAnnounced(record));
+    return claim !== undefined && isSameIdentity(claim, record);
   }
 
   /** Checks the recorded credentials again. Call when the tokens change. */
   judgeAgain(): void {
     // End the startup grace period: what gateways remember may be based on a revoked token.
     this.startEndsAtMs = Number.NEGATIVE_INFINITY;
-    for (const [nodeId, { authorization, service }] of this.claims)
-      if (this.access.why('agent', authorization, [{ nodeId, service }]) !== null) this.claims.delete(nodeId);
+    for (const [nodeId, { authorization, service }] of this.claims) {
+      if (this.access.why('agent', authorization, [{ nodeId, service }]) === null) continue;
+      this.claims.delete(nodeId);
+      this.revoked.add(nodeId);
+    }
   }
 
   forget(nodeId: string): void {
     this.claims.delete(nodeId);
+    this.revoked.delete(nodeId);
   }
-}
-
-function isSame(one: Claim, other: Claim): boolean {
-  const names = Object.keys(one.tags);
-  return (
-    one.incarnation === other.incarnation &&
-    one.service === other.service &&
-    one.httpUrl === other.httpUrl &&
-    names.length === Object.keys(other.tags).length &&
-    names.every((name) => one.tags[name] === other.tags[name])
-  );
 }

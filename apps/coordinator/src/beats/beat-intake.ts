@@ -40,6 +40,8 @@ type Outcome = 'accepted' | 'stale' | 'full';
 const UNKNOWN: KnownNode = { latestBeat: undefined, agreed: undefined };
 
 export class BeatIntake {
+  /** Returns a beat from the bus as it counts, or null if it does not count. */
+  screen: (beat: Beat) => Beat | null = (beat) => beat;
   private readonly decoder = new BeatDecoder();
 
   constructor(private readonly options: BeatIntakeOptions) {}
@@ -58,7 +60,7 @@ export class BeatIntake {
       }
     });
     this.options.metrics.beatsReceived('bus', beats.length);
-    const newest = newestBeats(beats);
+    const newest = newestBeats(beats.map(this.screen).filter((beat) => beat !== null));
     const own = newest.get(this.options.nodeId)?.beat.incarnation;
     if (own !== undefined && own === this.options.detection.incarnation(this.options.nodeId))
       this.options.canary.back(partition);

@@ -66,6 +66,8 @@ export interface DetectionOptions {
 export class Detection {
   /** Called with everything that the observer reports. */
   onNote: (note: Note) => void = () => undefined;
+  /** Adds to a command whether its members have shown a token. */
+  stamp: (command: Submission['command']) => Submission['command'] = (command) => command;
   private readonly runner: ObserverRunner;
   private readonly proposals = new Set<Promise<void>>();
   private readonly lateness: Lateness;
@@ -243,10 +245,10 @@ export class Detection {
 
   private async propose({ command, revise }: Submission): Promise<Settlement> {
     const { cluster, reports } = this.options;
-    const proposed = await cluster.propose(reports.explained(command), {
-      revise() {
+    const proposed = await cluster.propose(reports.explained(this.stamp(command)), {
+      revise: () => {
         const revised = revise();
-        return revised && reports.explained(revised);
+        return revised && reports.explained(this.stamp(revised));
       },
     });
     return { result: proposed.kind, outcome: proposed.kind === 'applied' ? proposed.outcome : null };

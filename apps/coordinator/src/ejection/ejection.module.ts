@@ -1,4 +1,4 @@
-/** While this coordinator leads, it tells outliers to fail their readiness probe. */
+/** While this coordinator leads, it tells outliers to fail their readiness probe, and excludes members without a token. */
 import { type Timer, TIMERS, type Timers } from '@muster/base';
 import { OutlierEjection } from '@muster/evidence';
 import { Lanes } from '@muster/lane-server';
@@ -6,10 +6,11 @@ import { Reports } from '@muster/reports';
 import { SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Inject, Module, type OnModuleDestroy, type OnModuleInit } from '@nestjs/common';
 import { Cluster } from '../agreement/cluster.js';
+import { TokenWatch } from './token-watch.js';
 
 const EVERY_MS = 1000;
 
-@Module({})
+@Module({ providers: [TokenWatch] })
 export class EjectionModule implements OnModuleInit, OnModuleDestroy {
   private timer: Timer | undefined;
   private ejection: OutlierEjection | undefined;

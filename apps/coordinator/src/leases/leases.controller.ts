@@ -19,6 +19,7 @@ import { AtLeader, NotNow } from '../leader/at-leader.js';
 import { type LeaseBatchAnswer, leaseBatchAnswerSchema, leaseBatchSchema } from '../leader/lease-batches.js';
 import { RAFT_CONTROL, type RaftControl } from '../leader/raft-control.js';
 import { Leases } from './leases.js';
+import { withoutStrays } from './strays.js';
 
 /** Room for the most steps with the longest names, each character escaped. */
 const BODY_BYTES = 1024 * 1024;
@@ -99,7 +100,9 @@ export class LeasesController {
     this.atLeader.requireFounded();
     const hindrance = cluster.leaderState().isLeader ? cluster.hindranceToLeases : null;
     if (hindrance !== null) throw new AppError('RAFT_REFUSED', hindrance, { statusCode: 409 });
-    const results = await leases.keeper.perform(leaseRequest, isUrgent);
+    const results = await withoutStrays(leaseRequest, cluster.membership, (allowed) =>
+      leases.keeper.perform(allowed, isUrgent),
+    );
     // Lease steps are idempotent, so a retry is safe.
     if (results === null) throw new NotNow('the steps were not agreed on');
     return { group: cluster.founding ?? '', results: [...results] };

@@ -47,6 +47,7 @@ const state = z.looseObject({
   time: z.looseObject({ term: count, unixMs: z.number(), offsetMs: z.number() }),
   members: z.array(member),
   brakes: z.array(brake),
+  environments: z.array(z.looseObject({ service: z.string(), name: z.string().nullable() })).optional(),
   changes: z.array(change),
   publishedIndex: count,
   outboxDropped: count,

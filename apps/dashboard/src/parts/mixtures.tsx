@@ -1,36 +1,26 @@
-/** Warns of environments or programs that are judged as one. */
-import { asSentence, capital, formatCount } from '@muster/explain';
-import { distinctMixtures, formatMixture, mixturesOf } from '@muster/membership';
-import { type ReactNode, useMemo } from 'react';
+/** Warns of members that get no requests, and of environments or programs that are judged as one. */
+import { type ComponentType, lazy, type ReactNode, Suspense, useMemo } from 'react';
+import { distinctMixtures, mixturesOf } from '@muster/membership';
 import { useMembers } from '../data/hooks.js';
-import styles from './mixtures.module.css';
-import { Section } from './page.js';
+import type { WarningsProps } from './mixture-warnings.js';
 
-const SHOWN_MAX = 3;
+/** Few clusters need the texts, so they are no part of the first load. */
+const Warnings = lazy<ComponentType<WarningsProps>>(() =>
+  import('./mixture-warnings.js').then(
+    ({ MixtureWarnings }) => ({ default: MixtureWarnings }),
+    () => ({ default: () => null }),
+  ),
+);
 
 export function Mixtures({ service }: { readonly service?: string }): ReactNode {
   const members = useMembers();
-  const mixtures = useMemo(() => distinctMixtures(mixturesOf(members, service)), [members, service]);
-  const groups = {
-    'Environments are mixed': mixtures.filter(({ kind }) => kind !== 'program'),
-    'Programs share a name': mixtures.filter(({ kind }) => kind === 'program'),
-  };
-  return Object.entries(groups).map(([title, own]) =>
-    own[0] === undefined ? null : (
-      <Section key={title} title={title}>
-        <div className={styles.mixture}>
-          {own.slice(0, SHOWN_MAX).map((one) => {
-            const { text } = formatMixture(one);
-            return <p key={text}>{one.service === undefined ? capital(text) : text}.</p>;
-          })}
-          {own.length > SHOWN_MAX ? (
-            <p>
-              <code>muster doctor</code> lists {formatCount(own.length - SHOWN_MAX, 'more case')}.
-            </p>
-          ) : null}
-          <p className={styles.remedy}>{asSentence(formatMixture(own[0]).remedy)}</p>
-        </div>
-      </Section>
-    ),
+  const [mixtures, excluded] = useMemo(() => {
+    const included = members.filter((member) => !member.excluded);
+    return [distinctMixtures(mixturesOf(included, service)), members.filter((member) => member.excluded)] as const;
+  }, [members, service]);
+  return mixtures.length + excluded.length === 0 ? null : (
+    <Suspense>
+      <Warnings {...{ mixtures, excluded, service }} />
+    </Suspense>
   );
 }

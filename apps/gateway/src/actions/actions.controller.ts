@@ -74,6 +74,13 @@ export class ActionsController {
     return this.forward(request, reply);
   }
 
+  @Post('members/:nodeId/adopt')
+  @Allow('operator', SMALL_BODY_BYTES)
+  @ApiAction('adopt')
+  adopt(@Req() request: Request, @Res() reply: Reply): Promise<void> {
+    return this.forward(request, reply);
+  }
+
   @Post('problems/mute')
   @Allow('operator', SMALL_BODY_BYTES)
   @ApiMute()

@@ -21,8 +21,8 @@ export async function carryOut(view: BackendView, path: string, body: unknown): 
   const { incarnation } = before;
   const beatsOnMs = action === 'forget' ? view.beatsOnMs(nodeId) : null;
   if (beatsOnMs !== null) throw stillBeats(nodeId, beatsOnMs);
-  // Evict and forget apply to this incarnation, not to one that replaces it meanwhile.
-  const about = action === 'evict' || action === 'forget' ? { incarnation } : {};
+  // Evict, forget and adopt apply to this incarnation, not to one that replaces it meanwhile.
+  const about = action === 'evict' || action === 'forget' || action === 'adopt' ? { incarnation } : {};
   const outcome = await withBackend(`it is not known whether ${nodeId} was ${PAST_TENSE[action]}`, () =>
     view.applyAction({ kind: action, nodeId, reason, ...about }),
   );

@@ -122,5 +122,6 @@ const consumersIn = (status: ClusterStatus | null): string[] =>
     .filter(
       (member) => isOfOwnService('consumer', member) && ['HEALTHY', 'DEGRADED', 'JOINING'].includes(member.status),
     )
+    .filter(({ excluded }) => excluded === undefined)
     .toSorted((one, other) => other.healthScore - one.healthScore)
     .flatMap(({ httpUrl }) => (httpUrl === null ? [] : [httpUrl.endsWith('/') ? httpUrl : `${httpUrl}/`]));

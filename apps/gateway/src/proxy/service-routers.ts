@@ -121,6 +121,9 @@ export class ServiceRouters {
   }
 }
 
-/** No route leads to one of Muster's own gateways, because the request would go round in a circle. */
+/**
+ * The tags of an excluded member neither expose its service nor make it sticky. No route leads to one of Muster's own
+ * gateways, because the request would go round in a circle.
+ */
 const isReachable = (member: MemberStatusView): member is Reachable =>
-  member.httpUrl !== null && !isOfOwnService('gateway', member);
+  member.httpUrl !== null && member.excluded === undefined && !isOfOwnService('gateway', member);

@@ -2,7 +2,7 @@ import type { MemberStatusView } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';
 import { memberOf } from '../../testing/members.js';
 import { rumourOf } from '../../testing/rumours.js';
-import { withGossip } from './gossip-overlay.js';
+import { withExclusions, withGossip } from './gossip-overlay.js';
 
 type Facts = Partial<MemberStatusView>;
 const shown = (agreed: Facts | null, rumour: Partial<Rumour>): MemberStatusView | null =>
@@ -38,4 +38,40 @@ test.each<[string, Facts | null, Partial<Rumour>]>([
   ['a newcomer without a boot number', null, { incarnation: Number.NaN }],
 ])('nothing changes by %s', (_, agreed, rumour) => {
   expect(shown(agreed, rumour)).toBeNull();
+});
+
+const inEnvironment = (name: string): Facts => ({ tags: { 'muster-environment': name } });
+const STRAY: Facts = {
+  ...inEnvironment('qa'),
+  excluded: { cause: 'environment', detail: '', environment: 'production' },
+};
+const ADDRESS: Facts = { httpUrl: 'http://a.invalid' };
+
+test.each<[string, Facts | null, Facts, string | undefined]>([
+  ['another environment', { status: 'DOWN', ...inEnvironment('prod') }, inEnvironment('staging'), 'environment'],
+  ['the environment of a listed stray', STRAY, inEnvironment('qa'), 'environment'],
+  ['the environment that only a listed stray still tells', STRAY, inEnvironment('production'), undefined],
+  ['the same environment', inEnvironment('prod'), inEnvironment('Production'), undefined],
+  ['no environment', inEnvironment('prod'), {}, undefined],
+  ['an environment for a new service', null, inEnvironment('staging'), undefined],
+])('a newcomer by gossip that names %s', (_, agreed, newcomer, cause) => {
+  const [member] = withExclusions([memberOf('b', newcomer)], agreed === null ? [] : [memberOf('a', agreed)], false);
+  expect(member?.excluded?.cause).toBe(cause);
+});
+
+test.each<[string, string, Facts, Facts, string | undefined]>([
+  ['a stranger is excluded', 'b', {}, {}, 'token'],
+  ['a new boot at another address is excluded', 'a', {}, { incarnation: 9, httpUrl: 'http://b.invalid' }, 'token'],
+  [
+    'a member without a token stays excluded',
+    'a',
+    { excluded: { cause: 'token', detail: '' } },
+    { incarnation: 9 },
+    'token',
+  ],
+  ['a new boot at the same address gets requests', 'a', {}, { incarnation: 9 }, undefined],
+  ['the same process gets requests', 'a', {}, { status: 'SUSPECT' }, undefined],
+])('with tokens and only gossip, %s', (_, nodeId, agreed, rumoured, cause) => {
+  const [before, after] = [memberOf('a', { ...ADDRESS, ...agreed }), memberOf(nodeId, { ...ADDRESS, ...rumoured })];
+  expect(withExclusions([after], [before], true)[0]?.excluded?.cause).toBe(cause);
 });

@@ -6,6 +6,13 @@
  */
 import { isLive, type MemberStatusView, memberStatusViewSchema } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';
+import {
+  afterNaming,
+  environmentIn,
+  exclusionOf,
+  likeliestEnvironment,
+  type ServiceEnvironment,
+} from '@muster/membership';
 
 /** Nobody has computed the score of a member that only gossip knows. */
 const UNKNOWN_SCORE = 50;
@@ -26,6 +33,42 @@ export function withGossip(agreed: MemberStatusView | null, rumour: Rumour, atUn
         return { ...member, marks: [...member.marks, 'draining' as const].toSorted() };
       return isNewBoot ? member : null;
   }
+}
+
+/**
+ * Applies the rule on exclusions to the members that only gossip knows. Gossip carries no token, so where tokens are
+ * required it brings back only a member that had shown one, with the same service and address.
+ */
+export function withExclusions(
+  rumoured: readonly MemberStatusView[],
+  agreed: readonly MemberStatusView[],
+  needsTokens: boolean,
+): MemberStatusView[] {
+  const known = new Map(agreed.map((member) => [member.nodeId, member]));
+  const agreedOf = Map.groupBy(agreed, ({ service }) => service);
+  return rumoured.map((member) => {
+    const { nodeId, incarnation, service, httpUrl, tags } = member;
+    const before = known.get(nodeId);
+    if (before?.incarnation === incarnation) return member;
+    const isBack = before?.service === service && before.httpUrl === httpUrl && before.excluded?.cause !== 'token';
+    const environment =
+      environmentAmong(agreedOf.get(service) ?? []) ??
+      likeliestEnvironment(rumoured.filter((other) => other.service === service));
+    const token = needsTokens && !isBack ? 'missing' : undefined;
+    const excluded = exclusionOf(member, afterNaming(environment, environmentIn(tags)), token);
+    return excluded === undefined ? member : { ...member, excluded };
+  });
+}
+
+/** The environment of a service as its agreed members show it; undefined if they do not. */
+function environmentAmong(members: readonly MemberStatusView[]): ServiceEnvironment | undefined {
+  const stray = members.find(({ excluded }) => excluded?.cause === 'environment');
+  const included = members.filter(({ excluded }) => excluded === undefined);
+  const named = included.filter(({ tags }) => environmentIn(tags) !== undefined);
+  if (stray === undefined && included.length === 0) return undefined;
+  const name = stray === undefined ? likeliestEnvironment(named).name : (stray.excluded?.environment ?? null);
+  // A gateway cannot tell whether an operator chose the name, so it replaces none.
+  return name === null ? { name } : { name, isChosen: true };
 }
 
 function newcomer(before: MemberStatusView | null, rumour: Rumour, atUnixMs: number): MemberStatusView | null {

@@ -7,7 +7,7 @@
 import { type ClusterStatus, isLive, type Logger, type MemberStatusView, type WatchMessage } from '@muster/contracts';
 import type { Rumour } from '@muster/gossip-node';
 import { Gauge, type Registry } from 'prom-client';
-import { withGossip } from './gossip-overlay.js';
+import { withExclusions, withGossip } from './gossip-overlay.js';
 import type { MembershipView, ViewListener } from './membership-view.js';
 
 /** How often gossip is polled while it updates the view. */
@@ -22,6 +22,8 @@ export interface GossipViewOptions {
   /** What gossip reports about each member, except this gateway. */
   readonly rumours: () => readonly Rumour[];
   readonly cluster: string;
+  /** Whether this gateway has tokens. It counts until the coordinators have said whether they require any. */
+  readonly hasTokens?: boolean;
   /** Time without a quorum after which gossip updates the view. Milliseconds. */
   readonly quorumDoubtMs: number;
   readonly metrics: Registry;
@@ -168,7 +170,7 @@ export class GossipView implements MembershipView {
     // failures that it sees.
     const isAlone = !rumours.some(({ is }) => is === 'alive');
     if (isAlone && this.changes === null) return null;
-    const changes = new Map<string, MemberStatusView>();
+    const rumoured: MemberStatusView[] = [];
     for (const rumour of rumours) {
       const isDoubted = nowMs - rumour.sinceMs < OBJECTION_MS || (isAlone && rumour.is === 'failed');
       const atUnixMs = Math.round(performance.timeOrigin + rumour.sinceMs);
@@ -176,9 +178,14 @@ export class GossipView implements MembershipView {
       // Gossip remembers the dead for longer than coordinators may.
       if (agreed === null && rumour.is !== 'alive' && this.changes?.has(rumour.nodeId) !== true) continue;
       const member = withGossip(agreed, isDoubted ? { ...rumour, is: 'alive' } : rumour, atUnixMs);
-      if (member !== null) changes.set(member.nodeId, member);
+      if (member !== null) rumoured.push(member);
     }
-    return changes;
+    const [all] = this.latest;
+    const needsTokens =
+      all.length === 0
+        ? this.options.hasTokens === true
+        : all.some(({ isAuthenticated }) => isAuthenticated !== undefined);
+    return new Map(withExclusions(rumoured, all, needsTokens).map((member) => [member.nodeId, member]));
   }
 
   private show(changes: Changes | null): void {
@@ -209,5 +216,12 @@ const textOf = (changes: Changes | null): string | null =>
   changes === null
     ? null
     : JSON.stringify(
-        [...changes.values()].map((one) => [one.nodeId, one.incarnation, one.status, one.marks, one.httpUrl]),
+        [...changes.values()].map((one) => [
+          one.nodeId,
+          one.incarnation,
+          one.status,
+          one.marks,
+          one.httpUrl,
+          one.excluded,
+        ]),
       );

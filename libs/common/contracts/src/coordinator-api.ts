@@ -31,7 +31,7 @@ export type KnownIncarnation = z.infer<typeof knownIncarnationSchema>;
 export const SPEAKS_FOR_HEADER = 'x-muster-speaks-for';
 
 /** What an operator can do to a member: `POST /cluster/members/:nodeId/<action>`. */
-export const OPERATOR_ACTIONS = ['cordon', 'uncordon', 'drain', 'evict', 'forget'] as const;
+export const OPERATOR_ACTIONS = ['cordon', 'uncordon', 'drain', 'evict', 'forget', 'adopt'] as const;
 export type OperatorAction = (typeof OPERATOR_ACTIONS)[number];
 /** @deprecated Use `OPERATOR_ACTIONS`. */
 export const OPERATOR_ORDERS = OPERATOR_ACTIONS;

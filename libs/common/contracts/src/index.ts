@@ -99,6 +99,7 @@ export {
   MEMBER_FORMAT,
   MEMBER_MARKS,
   MEMBER_STATUSES,
+  type Exclusion,
   type Failing,
   failingSchema,
   type MemberMark,

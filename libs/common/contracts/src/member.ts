@@ -48,6 +48,20 @@ export const failingSchema = z.object({
 });
 export type Failing = z.infer<typeof failingSchema>;
 
+/** Why a member is listed, but gets no requests and is in no discovery answer, not even as a last resort. */
+export const exclusionSchema = z.object({
+  /**
+   * `environment`: it names another environment than its service, and gets no leases either. `token`: tokens are
+   * required, and it has shown none. More may be added.
+   */
+  cause: z.string().min(1).max(32),
+  /** For people: `it names the environment staging, and shop is in production`. */
+  detail: z.string().max(512),
+  /** With the cause `environment`: that of its service. Absent if the members of the service name none. */
+  environment: z.string().optional(),
+});
+export type Exclusion = z.infer<typeof exclusionSchema>;
+
 export const memberRecordSchema = z.object({
   v: z.literal(1),
   nodeId: nodeIdSchema,
@@ -74,6 +88,8 @@ export const memberRecordSchema = z.object({
    * service. From version 5 of the agreed state on.
    */
   addressTakenBy: nodeIdSchema.optional(),
+  /** From version 6 of the agreed state on. */
+  excluded: exclusionSchema.optional(),
   /** The member has no agent, and coordinators check it. From version 3 of the agreed state on. */
   checked: checkedSchema.optional(),
   /** Wall time of the change to this status, by the coordinator that proposed it. Milliseconds since 1970. */

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { UNREACHED_WHYS } from './beat.js';
 import { checkSeenSchema } from './checked.js';
 import { incarnationSchema, nodeIdSchema, probeUrlSchema, urlSchema } from './identity.js';
-import { failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
+import { exclusionSchema, failingSchema, memberMarkSchema, memberStatusSchema } from './member.js';
 import { probeResultSchema } from './probe.js';
 
 /** What kind of evidence there is; see `docs/concepts/detection.md`. */
@@ -83,6 +83,7 @@ export const whySchema = z.object({
   marks: z.array(memberMarkSchema),
   /** The mark `failing`, with the present figures where this coordinator has them. */
   failing: failingSchema.optional(),
+  excluded: exclusionSchema.optional(),
   /** Sentences on what the member has reported: crashes, limits, failing routes and calls. Absent: nothing. */
   reported: z.array(z.string()).optional(),
   /** Null for a member that serves no HTTP. Absent where that is not known. */

@@ -10,7 +10,7 @@ export type Health = 'passing' | 'warning' | 'critical';
 
 /** A member's routing tier and weight. */
 export interface RoutingStatus {
-  /** `routable`, `braked`, `failing`, or another tier, which gets no traffic; null if it has left or lost its address. */
+  /** `routable`, `braked`, `failing`, or another tier, which gets no traffic; null if it never gets any. */
   readonly tier: string | null;
   /** Share of traffic in comparison to others. 0..1. */
   readonly weight: number;
@@ -34,7 +34,7 @@ export interface Instance {
   readonly weight: number;
 }
 
-/** Sorted by service and name, without members that have left or lost their address. */
+/** Sorted by service and name, without members that have left, are excluded or lost their address. */
 export function instancesOf(
   members: readonly MemberStatusView[],
   routingOf: (member: MemberStatusView) => RoutingStatus,

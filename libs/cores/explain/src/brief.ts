@@ -1,6 +1,7 @@
 /** A member in a list: the label of its state, and one sentence that says why. */
 import type { Failing, MemberMark, MemberStatus, MemberStatusView } from '@muster/contracts';
 import { type Cause, causeOf, KILLED_AFTER_STOP } from './cause.js';
+import { exclusionSentence } from './exclusions.js';
 import { lastWordsIn } from './last-words.js';
 import { markSentence } from './marks.js';
 import { asSentence, plain, formatSeconds, withStop } from './format.js';
@@ -11,7 +12,7 @@ import { isConsumerCheck, type Readings, formatSymptom, STUCK, type Symptom, wor
 export interface Listed
   extends
     Pick<MemberStatusView, 'status' | 'reason' | 'changedAtUnixMs'>,
-    Partial<Pick<MemberStatusView, 'marks' | 'failing' | 'httpUrl' | 'isUnknown'>>,
+    Partial<Pick<MemberStatusView, 'marks' | 'failing' | 'httpUrl' | 'isUnknown' | 'excluded'>>,
     Readings {
   /** Present for a checked member, which sends no heartbeats. */
   readonly checked?: object | undefined;
@@ -33,7 +34,7 @@ export const STATES = [
   'healthy',
 ] as const;
 /**
- * The label of a member's state, worst first in `STATES`. `out of rotation`: it runs, and a mark keeps requests away from it.
+ * The label of a member's state, worst first in `STATES`. `out of rotation`: it runs, and a mark or an exclusion keeps requests away from it.
  */
 export type State = (typeof STATES)[number];
 
@@ -48,20 +49,32 @@ const STATE_LABELS: Readonly<Record<MemberStatus, State>> = {
 };
 
 /** DOWN, SUSPECT and leaving take precedence over marks: a drained member that is DOWN is `down`. */
-export function stateOf({ status, marks = [], isUnknown }: Pick<Listed, 'status' | 'marks' | 'isUnknown'>): State {
+export function stateOf({
+  status,
+  marks = [],
+  isUnknown,
+  excluded,
+}: Pick<Listed, 'status' | 'marks' | 'isUnknown' | 'excluded'>): State {
   if (isUnknown && isRunning(status)) return 'unknown';
-  return isRunning(status) && marks.length > 0 ? 'out of rotation' : STATE_LABELS[status];
+  return isRunning(status) && (marks.length > 0 || excluded !== undefined) ? 'out of rotation' : STATE_LABELS[status];
 }
 
 /** The label of a member in a list: `failing` says more than `degraded`. */
-export function stateWord(member: Pick<Listed, 'status' | 'marks' | 'failing' | 'isUnknown'>): State | 'failing' {
+export function stateWord(
+  member: Pick<Listed, 'status' | 'marks' | 'failing' | 'isUnknown' | 'excluded'>,
+): State | 'failing' {
   const state = stateOf(member);
   return state === 'degraded' && member.failing !== undefined ? 'failing' : state;
 }
 
 /** Whether requests are sent to it. */
-export const isServing = ({ status, marks = [], failing }: Pick<Listed, 'status' | 'marks' | 'failing'>): boolean =>
-  isRunning(status) && marks.length === 0 && failing?.isOut !== true;
+export const isServing = ({
+  status,
+  marks = [],
+  failing,
+  excluded,
+}: Pick<Listed, 'status' | 'marks' | 'failing' | 'excluded'>): boolean =>
+  isRunning(status) && marks.length === 0 && excluded === undefined && failing?.isOut !== true;
 
 const isRunning = (status: MemberStatus): boolean =>
   status === 'HEALTHY' || status === 'DEGRADED' || status === 'JOINING';
@@ -122,8 +135,9 @@ function routingOf({ failing, httpUrl }: Listed): string {
   return failing?.isOut === true ? ' It gets no requests while others can take them.' : ' It gets fewer requests.';
 }
 
-/** An operator's mark takes precedence, because damping ends by itself. */
-function heldBack({ marks = [], marked }: Listed): string {
+/** An exclusion outlasts the marks. Among those an operator's takes precedence, because damping ends by itself. */
+function heldBack({ marks = [], marked, excluded }: Listed): string {
+  if (excluded !== undefined) return exclusionSentence(excluded);
   const first = (['draining', 'cordoned', 'damped'] as const).find((mark) => marks.includes(mark));
   return first === undefined ? '' : markSentence(first, marked);
 }

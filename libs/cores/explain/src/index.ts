@@ -14,6 +14,7 @@ export {
   formatShort,
   formatZone,
 } from './format.js';
+export { exclusionGroupsOf } from './exclusion-groups.js';
 export { briefly, isServing, type State, stateOf, STATES, stateWord } from './brief.js';
 export {
   causeOf,

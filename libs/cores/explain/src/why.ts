@@ -7,6 +7,7 @@ import { asCommand } from './advice.js';
 import { briefly, stateOf } from './brief.js';
 import { type Cause, causeOf, EVIDENCE_LABELS } from './cause.js';
 import { checkedLines } from './checked.js';
+import { exclusionRemedy, exclusionSentence } from './exclusions.js';
 import { lastWordsIn, NO_LAST_WORDS, withoutLastWords } from './last-words.js';
 import { markSentence } from './marks.js';
 import { formatCount, formatDuration, formatNames, formatSeconds, withStop } from './format.js';
@@ -35,9 +36,13 @@ const LEADERLESS = 'leaderless:';
 const SEEN_WELL: ReadonlySet<Evidence['class']> = new Set(['alive', 'overloaded', 'left', 'replaced', 'evicted']);
 
 function agreedSentence(given: Why, nowUnixMs: number): string {
-  const why = { ...given, checked: given.checks };
+  const { excluded } = given;
+  const why = { ...given, checked: given.checks, excluded: undefined };
   const { status, now, reason, marks, marked } = why;
-  const held = marks.map((mark) => markSentence(mark, marked)).join(' ');
+  const held = [
+    ...(excluded ? [exclusionSentence(excluded)] : []),
+    ...marks.map((mark) => markSentence(mark, marked)),
+  ].join(' ');
   const and = (sentence: string): string => `${sentence} ${held}`.trim();
   switch (status) {
     case 'HEALTHY':
@@ -234,9 +239,10 @@ export function whatToDo(why: Why, reader: Reader): string[] {
   const { nodeId, marks, status } = why;
   const lines = why.withheld.startsWith(LEADERLESS) ? ['Start the missing coordinators.'] : remedies(why);
   if (why.doubled?.isLive === true) lines.unshift('Two processes use this node id: give each its own node.id.');
+  const isGone = status === 'DOWN' || status === 'LEFT';
+  if (why.excluded && !isGone) lines.unshift(exclusionRemedy(why.excluded, reader.formatAction?.('adopt', nodeId)));
   if (reader.formatAction === undefined) return lines;
   // Draining ends with the process; a cordon is for the next one as well.
-  const isGone = status === 'DOWN' || status === 'LEFT';
   if (marks.includes('cordoned') || (marks.includes('draining') && !isGone))
     lines.push(`To send it requests again: ${asCommand(reader.formatAction('uncordon', nodeId))}`);
   if (isGone) lines.push(`To remove it from the list now: ${asCommand(reader.formatAction('forget', nodeId))}`);
@@ -330,7 +336,7 @@ const REMEDIES: ReadonlyArray<readonly [RegExp, string]> = [
 ];
 
 /** The state in a heading: `ledger-2 is suspected`. */
-export function titleOf(why: Pick<Why, 'nodeId' | 'status' | 'marks' | 'isUnknown'>): string {
+export function titleOf(why: Pick<Why, 'nodeId' | 'status' | 'marks' | 'isUnknown' | 'excluded'>): string {
   if (stateOf(why) === 'unknown') return `The state of ${why.nodeId} is unknown`;
   return why.status === 'LEFT' ? `${why.nodeId} has left` : `${why.nodeId} is ${stateOf(why)}`;
 }

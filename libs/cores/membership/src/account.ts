@@ -14,9 +14,9 @@ const BRAKE_LENGTH_MAX = 1024;
 
 /** The fields of a member's record that every explanation begins with. */
 export function recordFactsOf(record: MemberRecord): Pick<Why, keyof Why & keyof MemberRecord> {
-  const { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks, failing } = record;
+  const { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks, failing, excluded } = record;
   const facts = { nodeId, incarnation, status, reason, changedAtUnixMs, index, term, marks };
-  return failing === undefined ? facts : { ...facts, failing };
+  return { ...facts, ...(failing && { failing }), ...(excluded && { excluded }) };
 }
 
 export function accountOf(membership: Agreed, record: MemberRecord, nowUnixMs: number): Account {

@@ -33,6 +33,8 @@ export const HOLDS_FROM: Readonly<Record<Command['kind'], number>> = {
   register: 3,
   deregister: 3,
   maintain: 3,
+  review: 6,
+  adopt: 6,
 };
 
 /** Explains to an operator why the state version does not allow the command; null if it does. */

@@ -3,7 +3,7 @@
  * number), so it can be rejected if it is stale when applied. An operator action applies to the current member.
  */
 import type { Checked, Failing } from '@muster/contracts';
-import type { Profile, Registration } from './member.js';
+import type { Profile, Registration, TokenState } from './member.js';
 import type { MembershipRules } from './rules.js';
 
 interface CommandBase {
@@ -34,9 +34,9 @@ export type Fault = Omit<Failing, 'sinceUnixMs'>;
 
 export type MemberCommand =
   /** A beat came from an unknown node, a newer incarnation, or a member that is DOWN. */
-  | (About & { readonly kind: 'join'; readonly profile: Profile })
+  | (About & { readonly kind: 'join'; readonly profile: Profile; readonly token?: TokenState })
   /** The member announces another address or other tags. */
-  | (About & { readonly kind: 'describe'; readonly profile: Profile })
+  | (About & { readonly kind: 'describe'; readonly profile: Profile; readonly token?: TokenState })
   /** A joining member has met its admission conditions. */
   | (About & { readonly kind: 'admit' })
   | (About & { readonly kind: 'grade'; readonly to: 'HEALTHY' | 'DEGRADED' })
@@ -55,10 +55,10 @@ export type MemberCommand =
 
 /**
  * An operator action. `uncordon` also ends draining. `evict` is a DOWN that the same incarnation cannot refute.
- * `forget` drops a member that is DOWN or LEFT.
+ * `forget` drops a member that is DOWN or LEFT. `adopt` gives its service the environment that the member names.
  */
 export interface OperatorCommand extends CommandBase {
-  readonly kind: 'cordon' | 'uncordon' | 'drain' | 'evict' | 'forget';
+  readonly kind: 'cordon' | 'uncordon' | 'drain' | 'evict' | 'forget' | 'adopt';
   readonly nodeId: string;
   /** The action is rejected if the member's incarnation differs. Absent: any incarnation. */
   readonly incarnation?: number;
@@ -68,6 +68,17 @@ export interface OperatorCommand extends CommandBase {
 export interface NoteCommand extends CommandBase {
   readonly kind: 'note';
   readonly nodeId: string;
+}
+
+/** Records whether a member has shown a token, and brings its exclusion up to date. */
+export interface ReviewCommand extends CommandBase {
+  readonly kind: 'review';
+  readonly nodeId: string;
+  readonly incarnation: number;
+  /** The index of the record that the proposer judged. The command is rejected if the member has changed since. */
+  readonly index: number;
+  /** Absent: no token is required. */
+  readonly token?: TokenState;
 }
 
 /** Everything that is agreed about a checked member before it is checked. */
@@ -105,11 +116,15 @@ export interface RulesCommand extends CommandBase {
   readonly rules: MembershipRules;
 }
 
+/** A command about one member that is no verdict. */
+export type ActionCommand = OperatorCommand | NoteCommand | ReviewCommand | RegistrationCommand;
+
 /** A command that can be part of a `ManyCommand`. */
 export type SingleCommand =
   | MemberCommand
   | OperatorCommand
   | NoteCommand
+  | ReviewCommand
   | RegistrationCommand
   | BrakeCommand
   | ReleaseCommand

@@ -14,6 +14,9 @@ export {
   type SingleCommand,
   type SuspectCause,
 } from './command.js';
+export { afterNaming, likeliestEnvironment, type ServiceEnvironment } from './environments.js';
+export { exclusionOf, EXCLUSIONS_FROM, type Identity, isSameIdentity } from './exclusion.js';
+export { NO_TOKENS, Reviews, TOKEN_GRACE_MS, type TokenEvidence, unsignedBeat } from './reviews.js';
 export { DispensableCount, makeRoom } from './giving-way.js';
 export { hindranceTo, HOLDS_FROM } from './command-versions.js';
 export {
@@ -38,6 +41,7 @@ export { isStopped, servicesOf } from './service-status.js';
 export { type MembershipSnapshot } from './snapshot.js';
 export { fnv1a } from './hash.js';
 export { environmentIn, namespaceIn, programIn, releaseIn } from './origin.js';
+export { formatMixture } from './mixture-text.js';
 export * from './mixtures.js';
 export * from './own-services.js';
 export { countVoters, hindranceOf, ownHindranceOf, type VoterCount } from './voters.js';

@@ -45,7 +45,12 @@ export interface Member {
   readonly isInMaintenance?: true;
   /** Only for a member with an address. From state version 5 on. */
   readonly tenancy?: Tenancy;
+  /** Absent if no token was required of this process. From state version 6 on. */
+  readonly token?: TokenState;
 }
+
+/** Whether a process has shown a token for its name, service and address. */
+export type TokenState = 'shown' | 'missing';
 
 /** Since when, and with whom, a member has its address. */
 export interface Tenancy {

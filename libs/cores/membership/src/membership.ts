@@ -4,34 +4,40 @@
  * log. The history is also the outbox: changes after the published cursor are still to be published.
  */
 import type { Brake } from '@muster/contracts';
-import { AddressBook } from './address-book.js';
+import { AddressBook, type Revision } from './address-book.js';
 import { ADDRESS_RULE_FROM } from './address-rule.js';
-import { afterFailure } from './admission.js';
 import { AgreedClock } from './agreed-clock.js';
 import { Brakes, type Turn } from './brakes.js';
 import type { Change, OfServices, Unnumbered } from './change.js';
 import {
+  type ActionCommand,
   type BrakeCommand,
   type Command,
   type FailureClass,
   LEAVES_BRAKE,
   type MemberCommand,
-  type NoteCommand,
-  type OperatorCommand,
-  type RegistrationCommand,
   type ReleaseCommand,
   type SingleCommand,
 } from './command.js';
 import { HOLDS_FROM, unknownKindIn } from './command-versions.js';
-import { type DampingView, penaltyAt, reusableAtMs } from './damping.js';
+import type { DampingView } from './damping.js';
+import { dampingViewOf } from './damping-view.js';
+import { EXCLUSIONS_FROM } from './exclusion.js';
+import { ExclusionBook } from './exclusion-book.js';
 import { History } from './history.js';
 import { invariant } from './invariant.js';
 import { isGone, type Member } from './member.js';
 import { afterAction } from './operator.js';
-import { type Outcome, rejectIfStale, type SingleOutcome } from './outcome.js';
+import { type Outcome, reject, rejectIfStale, type SingleOutcome } from './outcome.js';
 import { registered } from './registration.js';
-import type { Rejection } from './rejection.js';
-import { type Forgetting, isReplaced, type Replacement, replacementOf, strengthOf } from './replacement.js';
+import {
+  type Forgetting,
+  forgettingOf,
+  isReplaced,
+  type Replacement,
+  replacementOf,
+  strengthOf,
+} from './replacement.js';
 import { isSameRules, type MembershipRules, rulesIn } from './rules.js';
 import { ServiceTally } from './service-tally.js';
 import { type MembershipSnapshot, type MembershipSnapshotV1, readable, upgraded } from './snapshot.js';
@@ -44,12 +50,13 @@ export interface Entry {
   readonly command: Command;
 }
 
-type ActionCommand = OperatorCommand | NoteCommand | RegistrationCommand;
+type Kept = { readonly member: Member['record']; readonly effect: OfServices };
 type Changed = Extract<SingleOutcome, { kind: 'changed' }>;
 
 export class Membership {
   private readonly members = new Map<string, Member>();
   private readonly addresses = new AddressBook(this.members);
+  readonly exclusions = new ExclusionBook(this.members);
   private readonly services: ServiceTally;
   private readonly brakesHeld: Brakes;
   private readonly clock: AgreedClock;
@@ -68,8 +75,8 @@ export class Membership {
   constructor(
     rules: MembershipRules,
     snapshot?: MembershipSnapshot | MembershipSnapshotV1,
-    /** The state version from which addresses can be taken. Lower it only where no replica applies the same entries. */
-    private readonly addressRuleFrom = ADDRESS_RULE_FROM,
+    /** No replica applies the same entries, so the rules on addresses and exclusions need not wait for a version. */
+    private readonly isAppliedOnce = false,
   ) {
     const state = snapshot === undefined ? undefined : upgraded(snapshot, rules);
     this.agreedRules = state?.rules ?? rules;
@@ -81,6 +88,7 @@ export class Membership {
     for (const member of state.members) this.members.set(member.record.nodeId, member);
     for (const member of state.members) this.addresses.replace(undefined, member);
     this.version = state.stateVersion ?? 1;
+    if (this.holds(EXCLUSIONS_FROM)) this.exclusions.open(state.environments);
     this.rulesIndex = state.rulesIndex;
     this.lastIndex = state.index;
     this.lastTerm = state.term;
@@ -110,6 +118,7 @@ export class Membership {
   /** Raises the state version, effective from the next entry. The version never falls. */
   raise(stateVersion: number): void {
     this.version = Math.max(this.version, stateVersion);
+    if (this.holds(EXCLUSIONS_FROM)) this.exclusions.open();
   }
 
   /** Newer rules check this version, so that a replayed entry has its original outcome. */
@@ -159,17 +168,7 @@ export class Membership {
   }
 
   damping(nodeId: string, nowUnixMs: number): DampingView {
-    const member = this.members.get(nodeId);
-    if (member === undefined) return { penalty: 0, isDamped: false, untilUnixMs: null, steadyMs: 0 };
-    const { record, damping, failuresUnixMs } = member;
-    const agreedMs = this.clock.at(nowUnixMs);
-    const isDamped = record.marks.includes('damped');
-    const penalty = penaltyAt(this.agreedRules, damping, agreedMs);
-    const untilUnixMs =
-      isDamped && penalty >= this.agreedRules.flapReuse
-        ? this.clock.unixMs(reusableAtMs(this.agreedRules, damping))
-        : null;
-    return { penalty, isDamped, untilUnixMs, steadyMs: afterFailure(this.agreedRules, failuresUnixMs).periodMs };
+    return dampingViewOf(this.members.get(nodeId), this.agreedRules, this.clock, nowUnixMs);
   }
 
   /** Members that have been DOWN or LEFT for so long that they may be forgotten, or were replaced. */
@@ -188,14 +187,7 @@ export class Membership {
     const member = this.members.get(nodeId);
     if (member === undefined || !isGone(member.record.status)) return null;
     const atUnixMs = member.record.changedAtUnixMs + this.agreedRules.reapAfterMs;
-    const replacement = this.replacementOf(member);
-    if (replacement === null) return { atUnixMs, others: null };
-    const { needed, healthy, fromMs, needsSuccessor } = replacement;
-    const isFull = healthy >= needed;
-    return {
-      atUnixMs: isFull ? Math.min(atUnixMs, this.clock.unixMs(fromMs)) : atUnixMs,
-      others: isFull && !needsSuccessor ? null : { needed, healthy },
-    };
+    return forgettingOf(this.replacementOf(member), atUnixMs, (agreedMs) => this.clock.unixMs(agreedMs));
   }
 
   /**
@@ -249,6 +241,7 @@ export class Membership {
       time: this.clock.snapshot(),
       members: [...this.members.values()],
       brakes: this.brakesHeld.snapshot(),
+      ...this.exclusions.snapshot(),
       ...this.history.snapshot(),
     };
   }
@@ -267,26 +260,36 @@ export class Membership {
     return { kind: 'noted' };
   }
 
-  /** Applies a command, and then what follows from it for the members at the same address. */
+  /** Applies a command, and then what follows from it for the members of the same service, and at the same address. */
   private applyOne(command: SingleCommand, seenTerm: number, term: number): SingleOutcome {
-    if (!('nodeId' in command) || this.version < this.addressRuleFrom) return this.applyAlone(command, seenTerm, term);
+    if (!('nodeId' in command) || !this.holds(ADDRESS_RULE_FROM)) return this.applyAlone(command, seenTerm, term);
     const before = this.member(command.nodeId);
     const outcome = this.applyAlone(command, seenTerm, term);
     if (outcome.kind !== 'changed') return outcome;
-    const step = { command, before, after: this.member(command.nodeId), nowMs: this.clock.nowMs };
-    const updates = this.addresses.revisionsAfter(step).flatMap(({ member, reason }) => {
+    const revise = ({ member, reason }: Revision): Change[] => {
       const record = reason === null ? member.record : { ...member.record, index: this.lastIndex, term };
-      this.members.set(record.nodeId, { ...member, record });
-      return reason === null ? [] : [this.number({ kind: 'updated', member: record, reason }, command.atUnixMs)];
-    });
-    return { ...outcome, also: [...outcome.also, ...updates] };
+      const effect = this.store(record.nodeId, { ...member, record });
+      return reason === null
+        ? []
+        : [this.number({ kind: 'updated', member: record, reason, ...effect }, command.atUnixMs)];
+    };
+    const ofService = this.exclusions.takeRevisions().flatMap(revise);
+    const step = { command, before, after: this.member(command.nodeId), nowMs: this.clock.nowMs };
+    return {
+      ...outcome,
+      also: [...outcome.also, ...ofService, ...this.addresses.revisionsAfter(step).flatMap(revise)],
+    };
+  }
+
+  private holds(fromVersion: number): boolean {
+    return this.isAppliedOnce || this.version >= fromVersion;
   }
 
   private applyAlone(command: SingleCommand, seenTerm: number, term: number): SingleOutcome {
     const stale = rejectIfStale(seenTerm, term);
     if (stale !== null) return stale;
     const { version } = this;
-    if (HOLDS_FROM[command.kind] > version)
+    if (!this.holds(HOLDS_FROM[command.kind]))
       return reject({ kind: 'not-yet', command: command.kind, holdsFrom: HOLDS_FROM[command.kind], version });
     this.clock.advance(command.atUnixMs, term);
     const at: At = {
@@ -301,7 +304,9 @@ export class Membership {
       case 'drain':
       case 'evict':
       case 'forget':
+      case 'adopt':
       case 'note':
+      case 'review':
         return this.applyAction(command, afterAction(this.member(command.nodeId), command, at), at);
       case 'register':
       case 'deregister':
@@ -345,8 +350,7 @@ export class Membership {
         return reject({ kind: 'braked', nodeId, zone: barrier.zone, untilUnixMs: at.unixMs(barrier.untilMs) });
       this.brakesHeld.removed(nodeId, zone, turn, at.agreedMs);
     }
-    const effect = this.store(nodeId, this.noted(before, next.member, at));
-    const { record: member } = next.member;
+    const { member, effect } = this.keep(before, next.member, command, at);
     if (command.kind === 'describe' || command.kind === 'mark')
       return this.changed({ kind: 'updated', member, reason: command.reason, ...effect }, command);
     const silenceMs = command.kind === 'suspect' || command.kind === 'down' ? command.silenceMs : null;
@@ -370,6 +374,12 @@ export class Membership {
     });
   }
 
+  /** Stores what a command has made of a member. */
+  private keep(before: Member | undefined, next: Member, command: SingleCommand, at: At): Kept {
+    const kept = this.noted(before, this.exclusions.screen(before, next, command), at);
+    return { member: kept.record, effect: this.store(kept.record.nodeId, kept) };
+  }
+
   /** Sets or removes a member, and returns what that does to the state of services. */
   private store(nodeId: string, member: Member | undefined): OfServices {
     const services = this.services.replace(this.members.get(nodeId)?.record, member?.record);
@@ -390,8 +400,7 @@ export class Membership {
     const before = this.members.get(nodeId);
     if (next.kind === 'rejected') return next;
     if (next.kind === 'forgotten') return this.forgotten(command, at);
-    const effect = this.store(nodeId, this.noted(before, next.member, at));
-    const { record: member } = next.member;
+    const { member, effect } = this.keep(before, next.member, command, at);
     const from = before?.record.status ?? null;
     if (from === member.status && before?.record.incarnation === member.incarnation)
       return this.changed({ kind: 'updated', member, reason, ...effect }, command);
@@ -487,8 +496,4 @@ export class Membership {
   private brakeOf(zone: string | null): Brake {
     return this.brakesHeld.view(zone, (agreedMs) => this.clock.unixMs(agreedMs));
   }
-}
-
-function reject(rejection: Rejection): SingleOutcome {
-  return { kind: 'rejected', rejection };
 }

@@ -1,4 +1,5 @@
-import { distinctMixtures, formatMixture, mixturesOf, type Tagged } from './mixtures.js';
+import { formatMixture } from './mixture-text.js';
+import { distinctMixtures, mixturesOf, type Tagged } from './mixtures.js';
 
 const member = (tags: Tagged['tags'], more: Partial<Tagged> = {}): Tagged => ({
   service: 'api',

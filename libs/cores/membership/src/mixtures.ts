@@ -23,7 +23,6 @@ const ORIGINS = {
   },
   program: ({ tags }: Tagged): string => `in ${programIn(tags) ?? 'an unknown program'}`,
 };
-const NAMED_MAX = 4;
 
 /** `in staging`, `outside Kubernetes`, `in dist/web.js`. */
 export const originOf = (member: Tagged, { kind }: Mixture): string => ORIGINS[kind](member);
@@ -68,21 +67,6 @@ export function mixtureAround(member: Tagged, mixtures: readonly Mixture[]): Mix
     service === undefined ? hasEnvironment(member) : service === member.service,
   );
   return own.find(({ kind }) => kind !== 'program') ?? own[0];
-}
-
-export function formatMixture({ kind, service, origins }: Mixture): Record<'text' | 'remedy', string> {
-  const named = origins.length > NAMED_MAX ? [...origins.slice(0, NAMED_MAX), 'elsewhere'] : origins;
-  const list = `${named.slice(0, -1).join(', ')} and ${named.at(-1)}`;
-  if (kind === 'program')
-    return {
-      text: `${service} is the name of different programs, ${list}`,
-      remedy:
-        'give each its own MUSTER_SERVICE; if they are a server and its worker, give both the tag muster-program=shared',
-    };
-  return {
-    text: `${service ?? 'this cluster'} has members ${list}`,
-    remedy: 'run one Muster for each environment; if these are one, give all the same MUSTER_ENVIRONMENT',
-  };
 }
 
 /** For lists: without the mixture of the cluster if that of a service says the same. */

@@ -1,15 +1,19 @@
 /**
- * Applies an operator action, or a note, to one member. Beats never make an action stale. An action that would change nothing is
+ * Applies an operator action, a note or a review to one member. Beats never make an action stale. An action that would change nothing is
  * rejected as `already`.
  */
 import type { MemberMark } from '@muster/contracts';
-import type { NoteCommand, OperatorCommand } from './command.js';
+import type { NoteCommand, OperatorCommand, ReviewCommand } from './command.js';
 import { withMark, withoutFailing, withoutMarks } from './marks.js';
 import { isGone, type Member } from './member.js';
 import type { Rejection } from './rejection.js';
 import type { At, Next } from './transition.js';
 
-export function afterAction(member: Member | undefined, command: OperatorCommand | NoteCommand, at: At): Next {
+export function afterAction(
+  member: Member | undefined,
+  command: OperatorCommand | NoteCommand | ReviewCommand,
+  at: At,
+): Next {
   const { nodeId, kind } = command;
   if (member === undefined) return reject({ kind: 'unknown-member', nodeId });
   const { record } = member;
@@ -23,8 +27,12 @@ export function afterAction(member: Member | undefined, command: OperatorCommand
     member: { ...of, record: { ...record, marks, index: at.index, term: at.term } },
   });
   switch (kind) {
+    // The exclusion that follows from `adopt` and `review` is set in `exclusion-book.ts`.
     case 'note':
+    case 'adopt':
       return marked(record.marks);
+    case 'review':
+      return command.index === record.index ? marked(record.marks) : already('changed');
     // Applies to dead members too: a cordon is meant to keep the next incarnation from serving.
     case 'cordon':
       // The operator takes the cordon over, so that the end of the maintenance does not lift it.

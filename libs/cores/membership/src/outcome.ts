@@ -29,3 +29,5 @@ export function changesOf(outcome: Outcome): readonly Change[] {
 export function rejectIfStale(seen: number, current: number): SingleOutcome | null {
   return seen < current ? { kind: 'rejected', rejection: { kind: 'stale-term', seen, current } } : null;
 }
+
+export const reject = (rejection: Rejection): SingleOutcome => ({ kind: 'rejected', rejection });

@@ -33,7 +33,7 @@ export function strengthOf(
   let inService = 0;
   let before = 0;
   for (const { record, standing, gone } of members) {
-    if (record.service !== service) continue;
+    if (record.service !== service || record.excluded !== undefined) continue;
     if (record.status === 'DOWN' && gone !== undefined && agreedMs - gone.atMs < replacedAfterMs)
       before = Math.max(before, gone.strength);
     const status = standing ?? record.status;
@@ -72,4 +72,19 @@ export interface Forgetting {
    * counts.
    */
   readonly others: { readonly needed: number; readonly healthy: number } | null;
+}
+
+/** `unixMs` converts agreed time to wall time. `atUnixMs`: when time alone removes the member. */
+export function forgettingOf(
+  replacement: Replacement | null,
+  atUnixMs: number,
+  unixMs: (agreedMs: number) => number,
+): Forgetting {
+  if (replacement === null) return { atUnixMs, others: null };
+  const { needed, healthy, fromMs, needsSuccessor } = replacement;
+  const isFull = healthy >= needed;
+  return {
+    atUnixMs: isFull ? Math.min(atUnixMs, unixMs(fromMs)) : atUnixMs,
+    others: isFull && !needsSuccessor ? null : { needed, healthy },
+  };
 }

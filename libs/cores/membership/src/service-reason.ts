@@ -1,4 +1,5 @@
 /** The reason for the state of a service, for people. */
+import { isGone } from './member.js';
 import { roleOf, type ServiceMember } from './service-role.js';
 
 export interface ServiceFacts {
@@ -22,6 +23,8 @@ const SEVERAL: ReadonlyMap<string, string> = new Map([
 ]);
 
 export function serviceReason({ members, faulty, expectedCount, servingCount }: ServiceFacts): string {
+  if (expectedCount === 0 && members.some(({ excluded, status }) => excluded !== undefined && !isGone(status)))
+    return 'only members of another environment are running';
   if (expectedCount === 0)
     return members.every(({ status }) => status === 'LEFT' || status === 'LEAVING')
       ? 'its members have shut down'

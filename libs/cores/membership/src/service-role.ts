@@ -4,6 +4,7 @@ import type { MemberRecord } from '@muster/contracts';
 /** The part of a record that says whether the member does its job. Older coordinators send no marks. */
 export interface Duty extends Pick<MemberRecord, 'status'>, Partial<Pick<MemberRecord, 'marks'>> {
   readonly failing?: { readonly isTotal: boolean } | undefined;
+  readonly excluded?: { readonly cause: string } | undefined;
 }
 
 export type ServiceMember = Duty & Pick<MemberRecord, 'nodeId' | 'service' | 'failing' | 'isReplaced'>;
@@ -34,6 +35,8 @@ export function roleOf(member: ServiceMember): Role {
   const condition = conditionOf(member);
   // An operator who takes a member out of service expects nothing of it, whatever becomes of its process.
   if (condition === 'off' || isReplaced === true || marks.some((mark) => mark !== 'damped')) return 'excused';
+  // A copy from another environment must neither hide an outage of the service nor impair it.
+  if (member.excluded?.cause === 'environment') return 'excused';
   if (condition === 'down') return status === 'JOINING' && marks.length === 0 ? 'starting' : 'failed';
   if (failing !== undefined) return 'faulty';
   return status === 'DEGRADED' ? 'weak' : 'well';

@@ -59,7 +59,8 @@ export class ServiceTally {
       healthyCount: 0,
     };
     service.counts[roleOf(member)] += by;
-    if (status === 'HEALTHY') service.healthyCount += by;
+    // An excluded member replaces nobody.
+    if (status === 'HEALTHY' && member.excluded === undefined) service.healthyCount += by;
     if (by === 1) {
       service.members.set(nodeId, member);
       if (status === 'DOWN' && isReplaced !== true) service.lost.add(nodeId);

@@ -4,6 +4,7 @@ import type { AgreedTime } from './agreed-clock.js';
 import type { BrakeState } from './brakes.js';
 import type { Change } from './change.js';
 import type { Command } from './command.js';
+import type { SavedEnvironment } from './exclusion-book.js';
 import type { HistoryState } from './history.js';
 import { type Member, UNDAMPED } from './member.js';
 import type { MembershipRules } from './rules.js';
@@ -21,6 +22,8 @@ export interface MembershipSnapshot extends HistoryState {
   readonly time: AgreedTime;
   readonly members: readonly Member[];
   readonly brakes: readonly BrakeState[];
+  /** The environment of each service. From state version 6 on, and in a shared backend. */
+  readonly environments?: readonly SavedEnvironment[];
 }
 
 /** What the first version wrote: no marks, brakes, penalties or rules. */

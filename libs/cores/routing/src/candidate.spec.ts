@@ -13,3 +13,11 @@ test.each(['SUSPECT', 'DOWN', 'LEAVING'] as const)(
 test('a member that has recovered gets requests, although an older gateway has left the field on it', () => {
   expect(tierOf({ ...member, status: 'HEALTHY', addressTakenBy: 'b' })).toBe('routable');
 });
+
+test.each(['HEALTHY', 'JOINING', 'SUSPECT', 'DOWN'] as const)(
+  'an excluded member that is %s is no last resort',
+  (status) => {
+    expect(tierOf({ ...member, status }, true)).not.toBeNull();
+    expect(tierOf({ ...member, status, excluded: { cause: 'a cause of a later release' } }, true)).toBeNull();
+  },
+);

@@ -9,6 +9,7 @@ export type Candidate = Pick<MemberStatusView, 'nodeId' | 'incarnation' | 'statu
   readonly marks: readonly MemberMark[];
   readonly failing?: Pick<Failing, 'isOut'> | undefined;
   readonly addressTakenBy?: string | undefined;
+  readonly excluded?: object | undefined;
 };
 
 /**
@@ -35,12 +36,12 @@ export type Tier = (typeof TIERS)[number];
 const WEIGHT_MIN = 0.05;
 
 /**
- * Null for a member that never gets a request: it has left, or its address leads to another service. `isBraked`: a brake
- * protects it from being declared dead.
+ * Null for a member that never gets a request: it has left, is excluded, or its address leads to another service.
+ * `isBraked`: a brake protects it from being declared dead.
  */
 export function tierOf(candidate: Candidate, isBraked = false): Exclude<Tier, 'ejected'> | null {
   const { status, marks, failing } = candidate;
-  if (hasLostAddress(candidate)) return null;
+  if (candidate.excluded !== undefined || hasLostAddress(candidate)) return null;
   switch (status) {
     case 'HEALTHY':
     case 'DEGRADED':

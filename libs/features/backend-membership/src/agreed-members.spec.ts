@@ -19,9 +19,9 @@ function storeInMemory(): SharedStore {
 const about = (service: string, atUnixMs: number) =>
   ({ nodeId: `${service}-1`, incarnation: 1, seq: 1, term: 1, atUnixMs, reason: 'seen' }) as const;
 
-function join(service: string, atUnixMs: number): SingleCommand {
+function join(service: string, atUnixMs: number, tags: Record<string, string> = {}): SingleCommand {
   const place = { zone: 'east', httpUrl: 'http://10.0.0.7:3000', probeUrl: null };
-  const profile = { service, tags: {}, resources: { cores: 1, memoryBytes: 1 }, ...place };
+  const profile = { service, tags, resources: { cores: 1, memoryBytes: 1 }, ...place };
   return { ...about(service, atUnixMs), kind: 'join', profile };
 }
 
@@ -35,4 +35,18 @@ test('gateways agree that the address of a dead member is taken, and keep their 
   await first.refresh();
   expect(first.membership.member('billing-1')?.record.addressTakenBy).toBe('admin-1');
   expect(first.membership.stateVersion).toBe(2);
+});
+
+test('a gateway that starts after all members were forgotten knows the environment of their service', async () => {
+  const store = storeInMemory();
+  const gateway = () => new AgreedMembers(store, membershipRules({ stabilisationMs: 0 }), () => {});
+  const first = gateway();
+  await first.propose(() => [join('shop', 1000, { 'muster-environment': 'blue' })]);
+  await first.propose(() => (['evict', 'forget'] as const).map((kind) => ({ ...about('shop', 2000), kind })));
+  const second = gateway();
+  await second.propose(() => [join('shop', 3000, { 'muster-environment': 'green' })]);
+  expect(second.membership.member('shop-1')?.record.excluded).toMatchObject({ environment: 'blue' });
+  await second.propose(() => [{ ...about('shop', 4000), kind: 'adopt' }]);
+  await first.refresh();
+  expect(first.membership.member('shop-1')?.record).not.toHaveProperty('excluded');
 });

@@ -6,14 +6,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Change,
-  Membership,
+  type Membership,
   type MembershipRules,
   type SingleCommand,
   type SingleOutcome,
 } from '@muster/membership';
 import type { SharedStore } from '@muster/shared-store';
 import { TERM } from '@muster/sightings';
-import { decodeMembers, encodeMembers, newMembership } from './members-codec.js';
+import { decodeMembers, encodeMembers, membershipFrom, newMembership } from './members-codec.js';
 
 const KEY = 'members';
 const TRIES_MAX = 50;
@@ -71,8 +71,7 @@ export class AgreedMembers {
   }
 
   private applied(commands: readonly SingleCommand[]): { next: Membership; outcomes: readonly SingleOutcome[] } {
-    // Only this gateway applies the entry, so the rule about addresses need not wait for a newer state version.
-    const next = new Membership(this.rules, this.current.snapshot(), this.current.stateVersion);
+    const next = membershipFrom(this.rules, this.current.snapshot());
     if (commands.length === 0) return { next, outcomes: [] };
     const atUnixMs = commands[0]?.atUnixMs ?? 0;
     const command = { kind: 'many', term: TERM, atUnixMs, commands } as const;

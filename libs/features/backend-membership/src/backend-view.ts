@@ -25,7 +25,9 @@ import {
   type Membership,
   type MembershipRules,
   nameSender,
+  NO_TOKENS,
   type OperatorCommand,
+  Reviews,
   type SingleCommand,
   type SingleOutcome,
 } from '@muster/membership';
@@ -390,6 +392,7 @@ export class BackendView {
       // Observations were not exchanged during the outage, so restart the silence timers.
       if (this.fault !== '') this.observations.doubt(performance.now());
       if (this.judge.commands(now()).length > 0) await this.agreed.propose(() => this.judge.commands(now()));
+      if (this.reviewsIn(this.members).length > 0) await this.agreed.propose((newest) => this.reviewsIn(newest));
       this.observations.forgetStrangers((id) => this.members.member(id) !== undefined, performance.now());
       this.duplicateIds.forgetOld(performance.now());
       this.fault = '';
@@ -399,6 +402,11 @@ export class BackendView {
         logger.warn({ fault }, 'the backend is unavailable: members stay as they are, and nothing is decided');
       this.fault = fault;
     }
+  }
+
+  /** Finds the members that an older gateway has stored. No heartbeat gets here without the token that is required. */
+  private reviewsIn(membership: Membership): SingleCommand[] {
+    return new Reviews(NO_TOKENS).due(membership, { term: TERM, atUnixMs: Date.now() }, performance.now());
   }
 
   /** A successful read makes the view fresh, even if writes fail, as on a full Redis. */

@@ -11,8 +11,12 @@ const STATE_VERSION = 2;
 /** Limit on the uncompressed size. */
 const STATE_BYTES_MAX = 64 * 1024 * 1024;
 
+/** Only one gateway applies each entry, so newer rules need not wait for a state version. */
+export const membershipFrom = (rules: MembershipRules, snapshot?: MembershipSnapshot): Membership =>
+  new Membership(rules, snapshot, true);
+
 export function newMembership(rules: MembershipRules): Membership {
-  const membership = new Membership(rules);
+  const membership = membershipFrom(rules);
   membership.raise(STATE_VERSION);
   return membership;
 }
@@ -22,8 +26,8 @@ export const encodeMembers = (membership: Membership): string =>
 
 /** `rules` applies to format 1, which stored none. */
 export function decodeMembers(text: string, rules: MembershipRules): Membership {
-  if (text.startsWith(FORMAT)) return new Membership(rules, unpack(text.slice(FORMAT.length)) as MembershipSnapshot);
-  if (text.startsWith(FIRST)) return new Membership(rules, upgraded(unpack(text.slice(FIRST.length)) as First, rules));
+  if (text.startsWith(FORMAT)) return membershipFrom(rules, unpack(text.slice(FORMAT.length)) as MembershipSnapshot);
+  if (text.startsWith(FIRST)) return membershipFrom(rules, upgraded(unpack(text.slice(FIRST.length)) as First, rules));
   throw new Error(
     `the backend holds members in the format '${text.slice(0, 10)}', and this release reads up to '${FORMAT.trim()}': upgrade this gateway, or give its cluster another cluster.name`,
   );

@@ -1,6 +1,7 @@
-/** The operator commands drain, cordon, uncordon and evict. `forget` shares `sendAction`. */
+/** The operator commands drain, cordon, uncordon, evict and adopt. `forget` shares `sendAction`. */
 import type { OperatorAction, OperatorRequest, OperatorResult } from '@muster/contracts';
-import { rewordStored } from '@muster/explain';
+import { plain, rewordStored } from '@muster/explain';
+import { environmentIn } from '@muster/membership';
 import { postAction } from '../../cluster-client/post-action.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -78,6 +79,12 @@ function sentence(
       return changed
         ? `${node} is draining: it finishes its current work and gets no new work. ${back}`
         : `${node} was already draining.`;
+    case 'adopt': {
+      const environment = environmentIn(member.tags);
+      return environment === undefined
+        ? `${member.service} now has no environment, like ${node}.`
+        : `${member.service} is now in ${plain(environment)}. Its members that name another environment get no requests or leases.`;
+    }
     case 'evict':
       return changed
         ? `${node} is evicted: it is DOWN, and must restart to join again.`

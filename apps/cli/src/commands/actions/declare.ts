@@ -1,4 +1,4 @@
-/** Declares the actions on members: `muster drain`, `cordon`, `uncordon`, `evict` and `forget`. */
+/** Declares the actions on members: `muster drain`, `cordon`, `uncordon`, `evict`, `adopt` and `forget`. */
 import type { Command } from 'commander';
 import type { CliContext } from '../../context.js';
 import type { ExitCode } from '../../exit-codes.js';
@@ -36,6 +36,7 @@ export function declareActions(program: Command, context: CliContext, done: (cod
   command('cordon', 'give a node no new work, even after restarts');
   command('uncordon', 'undo cordon and drain').alias('undrain');
   command('evict', 'declare a member DOWN; it must restart to join again');
+  command('adopt', 'give a service the environment that this member of it names');
   withClusterOptions(
     program
       .command('forget [nodes...]')

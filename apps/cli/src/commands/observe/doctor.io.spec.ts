@@ -239,3 +239,17 @@ test.each([
   const urls = await cluster({ member: { tags: { [tag]: 'a' } }, peer: { [tag]: 'b' } });
   expect(await visit.muster(['doctor', ...urls])).toMatchObject({ code: exitCode, out: expect.stringMatching(line) });
 });
+
+test('excluded members get one message, with the step that adopts them', async () => {
+  const excluded = { cause: 'environment', detail: 'it names the environment a, and consumer is in b' };
+  const member = { tags: { 'muster-environment': 'a' }, excluded };
+  const { code, out } = await visit.muster([
+    'doctor',
+    ...(await cluster({ member, peer: { 'muster-environment': 'b' } })),
+  ]);
+  expect(code).toBe(EXIT.unhealthy);
+  expect(out).toMatch(
+    /✗ environments +consumer-1 and peer get no requests or leases: each names [^]*muster adopt consumer-1/,
+  );
+  expect(out.match(/environments/g)).toHaveLength(1);
+});

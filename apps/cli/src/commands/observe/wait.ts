@@ -60,9 +60,13 @@ export function whyNotWell(
 ): string | null {
   if (!hasQuorum) return 'the coordinators have no majority';
   const members = Object.values(membership).filter(
-    ({ status, marks }) => status !== 'LEFT' && status !== 'LEAVING' && !marks.some((mark) => mark !== 'damped'),
+    ({ status, marks, excluded }) =>
+      excluded?.cause !== 'environment' &&
+      status !== 'LEFT' &&
+      status !== 'LEAVING' &&
+      !marks.some((mark) => mark !== 'damped'),
   );
-  const well = members.filter(({ status, marks }) => status === 'HEALTHY' && marks.length === 0);
+  const well = members.filter(({ status, marks, excluded }) => status === 'HEALTHY' && marks.length === 0 && !excluded);
   const wanted = count ?? 1;
   for (const service of services) {
     const { length } = well.filter((one) => one.service === service);

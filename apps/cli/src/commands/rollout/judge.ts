@@ -21,8 +21,8 @@ const FAILURES_MIN = 5;
 const FAILURES_BEYOND = 0.01;
 
 const isAbsent = ({ status }: MemberStatusView): boolean => status === 'DOWN' || status === 'SUSPECT';
-const isServing = ({ status, marks }: MemberStatusView): boolean =>
-  (status === 'HEALTHY' || status === 'DEGRADED') && marks.length === 0;
+const isServing = ({ status, marks, excluded }: MemberStatusView): boolean =>
+  (status === 'HEALTHY' || status === 'DEGRADED') && marks.length === 0 && excluded === undefined;
 
 /** Members other than `own` that have become SUSPECT or DOWN since `before`. */
 export function newlyMissed(before: Observation, now: Observation, own: string | null): readonly MemberStatusView[] {

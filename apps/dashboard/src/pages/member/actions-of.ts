@@ -48,18 +48,28 @@ export const ACTIONS: Readonly<Record<OperatorAction, ActionTexts>> = {
     done: 'is forgotten',
     undo: null,
   },
+  adopt: {
+    action: 'adopt',
+    button: 'Adopt',
+    means: 'Its service moves to the environment that it names. Members that name another get no requests or leases.',
+    done: 'now sets the environment of its service',
+    undo: null,
+  },
 };
 
 export function actionsFor({
   status,
   marks,
+  excluded,
 }: {
   readonly status: MemberStatus;
   readonly marks: readonly MemberMark[];
+  readonly excluded?: { readonly cause: string } | undefined;
 }): ActionTexts[] {
-  const { drain, cordon, uncordon, evict, forget } = ACTIONS;
+  const { drain, cordon, uncordon, evict, forget, adopt } = ACTIONS;
   // Draining ends with the process, but a cordon also applies after a restart.
   if (status === 'DOWN' || status === 'LEFT') return marks.includes('cordoned') ? [uncordon, forget] : [forget];
   if (marks.includes('draining') || marks.includes('cordoned')) return [uncordon, evict];
+  if (excluded?.cause === 'environment') return [adopt, evict];
   return status === 'LEAVING' ? [cordon, evict] : [drain, cordon, evict];
 }

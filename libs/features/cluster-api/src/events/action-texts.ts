@@ -26,6 +26,7 @@ export const PAST_TENSE: Readonly<Record<OperatorAction, string>> = {
   drain: 'drained',
   evict: 'evicted',
   forget: 'forgotten',
+  adopt: 'adopted',
 };
 
 export const unknownMember = (nodeId: string): AppError =>

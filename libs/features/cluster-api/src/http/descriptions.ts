@@ -67,6 +67,7 @@ const ACTIONS: Readonly<Record<OperatorAction, string>> = {
   drain: 'No new work for this process: it finishes what it has, and may be stopped then.',
   evict: 'Declares the process DOWN permanently; the node must restart to join again.',
   forget: 'Drops a member that is DOWN or LEFT, with its marks. Needs version 2 of the agreed state.',
+  adopt: 'Gives its service the environment that this member names. Needs version 6 of the agreed state.',
 };
 
 /** An operator action about a member. */

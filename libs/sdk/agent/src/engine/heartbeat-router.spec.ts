@@ -40,12 +40,14 @@ test('a lane that is opening for the first time is not reported as a fault', () 
   expect([seqs(carried), lanes]).toEqual([[1], []]);
 });
 
-test('a heartbeat that the bus has taken is not sent over the direct lanes', () => {
+test('a heartbeat that the bus has taken goes over the direct lanes only if it announces something new', () => {
   const { router, carried, posted, lanes } = routerWith();
-  router.hand(beat(1), 0);
-  router.confirmed(1, null, facts);
-  expect(posted).toMatchObject([{ kind: 'draft', beat: { seq: 1 } }]);
-  expect([carried, lanes]).toEqual([[], ['bus']]);
+  for (const sent of [beat(1), beat(2), beat(3, { tags: { version: '2' } }), beat(4, { tags: { version: '2' } })]) {
+    router.hand(sent, 0);
+    router.confirmed(sent.seq, null, facts);
+  }
+  expect(posted).toMatchObject([1, 2, 3, 4].map((seq) => ({ kind: 'draft', beat: { seq } })));
+  expect([seqs(carried), lanes]).toEqual([[1, 3], ['bus']]);
 });
 
 test("a heartbeat that the bus has refused goes over the direct lanes, with the main thread's facts", () => {

@@ -48,6 +48,8 @@ export class HeartbeatRouter {
    * Results that came too late for their heartbeat are kept for the next, because a busy main loop may always be late.
    */
   private missed: Pick<Beat, 'seq' | 'results'> | undefined;
+  /** What the lanes last announced. Only they carry the token, so a change must not wait for their next check. */
+  private shown = '';
 
   constructor(private readonly options: HeartbeatRouterOptions) {
     this.confirmMs = Math.min(CONFIRM_MS_MAX, Math.max(CONFIRM_MS_MIN, options.intervalMs / 2));
@@ -87,7 +89,11 @@ export class HeartbeatRouter {
     if (reason !== null) return this.carry(this.withMissed(beat), reason);
     const { lanes, note } = this.options;
     note.note('bus', '', beat);
-    if (lanes.isOpen && this.options.timers.nowMs() - lanes.lastAckMs > LANE_CHECK_MS) lanes.send(beat);
+    if (!lanes.isOpen) return;
+    const identity = JSON.stringify([beat.incarnation, beat.service, beat.httpUrl, beat.tags]);
+    if (identity === this.shown && this.options.timers.nowMs() - lanes.lastAckMs <= LANE_CHECK_MS) return;
+    if (!lanes.isOpening) this.shown = identity;
+    lanes.send(beat);
   }
 
   /** Handles a coordinator's answer to a heartbeat on a direct lane. */

@@ -28,8 +28,8 @@ export type Update =
       readonly scores: readonly (readonly [nodeId: string, healthScore: number])[];
     };
 
-/** `url` is null for a member that serves no HTTP. */
-export type Member = Omit<Instance, 'url'> & { readonly url: string | null };
+/** `url` is null for a member that serves no HTTP. An excluded member is no instance of its service. */
+export type Member = Omit<Instance, 'url'> & { readonly url: string | null; readonly isExcluded?: true };
 
 type Fields = Readonly<Record<string, unknown>>;
 /** Records, so that the compiler checks for completeness. */
@@ -101,6 +101,7 @@ function readMember(value: unknown): Member | null {
     incarnation: incarnation as number,
     service,
     ...addressOf(httpUrl),
+    ...(asFields(from['excluded']) !== null && { isExcluded: true }),
     zone: typeof zone === 'string' ? zone : '',
     tags: (asFields(tags) ?? {}) as Instance['tags'],
     status: status as MemberStatus,

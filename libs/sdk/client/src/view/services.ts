@@ -66,7 +66,7 @@ function atRpcUrl(member: Member): Instance[] {
 }
 
 function fill(service: string, route: ServiceRoute, view: ClusterView): void {
-  const members = [...view.members.values()].filter((member) => member.service === service);
+  const members = [...view.members.values()].filter((member) => member.service === service && !member.isExcluded);
   const withHttp = members.filter((member): member is Member & Instance => member.url !== null);
   const instances = withHttp.length > 0 ? withHttp : members.flatMap(atRpcUrl);
   route.selections = new WeakMap();

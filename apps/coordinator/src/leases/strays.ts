@@ -1,0 +1,37 @@
+/** Keeps leases from callers that name another environment than their service. */
+import type { LeaseRequest, LeaseResult, LeaseStep } from '@muster/contracts';
+import { afterNaming, environmentIn, exclusionOf, type Membership } from '@muster/membership';
+
+type Results = readonly LeaseResult[] | null;
+
+/** A stray goes on asking, so that it gets its turn once an operator has adopted it. Milliseconds. */
+const RETRY_MS = 5000;
+
+/** A stray may still release what it holds. A lease that it can no longer renew ends when its time is up. */
+export async function withoutStrays(
+  request: LeaseRequest,
+  membership: Pick<Membership, 'member' | 'exclusions'>,
+  perform: (request: LeaseRequest) => Promise<Results>,
+): Promise<Results> {
+  const reason = refusalOf(request, membership);
+  if (reason === null) return perform(request);
+  const released = await perform({ ...request, steps: request.steps.filter(({ kind }) => kind === 'release') });
+  if (released === null) return null;
+  const rest = [...released];
+  const resultOf = ({ kind }: LeaseStep): LeaseResult => {
+    if (kind === 'acquire') return { kind: 'later', reason, retryInMs: RETRY_MS };
+    return (kind === 'release' ? rest.shift() : undefined) ?? { kind: 'lost', reason };
+  };
+  return request.steps.map(resultOf);
+}
+
+function refusalOf(
+  { service, nodeId }: LeaseRequest,
+  membership: Pick<Membership, 'member' | 'exclusions'>,
+): string | null {
+  const record = membership.member(nodeId)?.record;
+  const tags = record?.service === service ? record.tags : {};
+  const environment = afterNaming(membership.exclusions.environmentOf(service), environmentIn(tags));
+  const excluded = exclusionOf({ service, tags }, environment);
+  return excluded === undefined ? null : `${nodeId} gets no lease: ${excluded.detail}`;
+}

@@ -1,0 +1,15 @@
+/** What is said of a member that is listed and gets nothing. */
+import type { Exclusion } from '@muster/contracts';
+import { asCommand } from './advice.js';
+import { plain, withStop } from './format.js';
+
+export const exclusionSentence = ({ cause, detail }: Exclusion): string =>
+  `It gets no requests${cause === 'environment' ? ' or leases' : ''}: ${withStop(plain(detail))}`;
+
+/** `adopt`: the command that adopts the member. Omit it where a button does that. */
+export function exclusionRemedy({ cause }: Exclusion, adopt?: string): string {
+  if (cause !== 'environment')
+    return 'Start it with an agent token in MUSTER_TOKEN, and let it reach the coordinators. Register a checked member again with a token.';
+  const step = adopt === undefined ? 'adopt it.' : `run ${asCommand(adopt)}`;
+  return `Point it at the Muster of its own environment, or correct its MUSTER_ENVIRONMENT. To move the service to that environment instead, ${step}`;
+}

@@ -1,0 +1,47 @@
+/** The only rule on which listed members get no requests and no discovery answers, and why. */
+import type { Exclusion, MemberRecord } from '@muster/contracts';
+import { afterNaming, isStray, type ServiceEnvironment } from './environments.js';
+import type { TokenState } from './member.js';
+import { environmentIn } from './origin.js';
+import { asAnnounced, markAsTeams } from './own-services.js';
+
+/** The state version from which members are excluded. */
+export const EXCLUSIONS_FROM = 6;
+
+/** What a token vouches for. A process that changes any of it must show its token again. */
+export type Identity = Pick<MemberRecord, 'incarnation' | 'service' | 'httpUrl' | 'tags'>;
+
+type Judged = Pick<MemberRecord, 'service' | 'tags'>;
+
+/** Undefined for a member that is not excluded. The environment comes first, because it also withholds leases. */
+export function exclusionOf(
+  { service, tags }: Judged,
+  environment: ServiceEnvironment | undefined,
+  token?: TokenState,
+): Exclusion | undefined {
+  const name = environmentIn(tags);
+  // A member whose name would replace the environment of its service lacks nothing but its token.
+  const lacksOnlyToken = token === 'missing' && !isStray(name, afterNaming(environment, name));
+  if (environment !== undefined && isStray(name, environment) && !lacksOnlyToken) {
+    const own =
+      environment.name === null ? `the members of ${service} name none` : `${service} is in ${environment.name}`;
+    const detail = `it names the environment ${name}, and ${own}`;
+    return { cause: 'environment', detail, ...(environment.name !== null && { environment: environment.name }) };
+  }
+  return token === 'missing' ? { cause: 'token', detail: `it has shown no valid token for ${service}` } : undefined;
+}
+
+/** Ignores what the cluster itself adds to the name and the tags of a member. */
+export function isSameIdentity(a: Identity, b: Identity): boolean {
+  if (a.incarnation !== b.incarnation || a.httpUrl !== b.httpUrl) return false;
+  return isSameName(a, b) || isSameName(markAsTeams(asAnnounced(a)), markAsTeams(asAnnounced(b)));
+}
+
+function isSameName(a: Judged, b: Judged): boolean {
+  const names = Object.keys(a.tags);
+  return (
+    a.service === b.service &&
+    names.length === Object.keys(b.tags).length &&
+    names.every((name) => a.tags[name] === b.tags[name])
+  );
+}
