@@ -20,7 +20,11 @@ const [AGENT, N1, VIEWER, OPERATOR, GATEWAY] = ['agent', 'agent-n1', 'viewer', '
 const folder = mkdtempSync(join(tmpdir(), 'muster-access-'));
 const rolesFile = join(folder, 'roles');
 const ROLES = `agent ${AGENT}\nagent:n1 ${N1}\nviewer ${VIEWER}\noperator ${OPERATOR}\n`;
-const TOKENS_AND_OPEN_READS = { MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_ACCESS_OPEN_READS: 'true' };
+const TOKENS_AND_OPEN_READS = {
+  MUSTER_ACCESS_ROLES_FILE: rolesFile,
+  MUSTER_ACCESS_OPEN_READS: 'true',
+  MUSTER_ACCESS_OPEN_METRICS: 'true',
+};
 const timers = useVirtualTime();
 beforeEach(() => writeFileSync(rolesFile, ROLES));
 afterEach(endAll);
@@ -88,7 +92,7 @@ test('a gateway gives orders for people, and for nobody else; only it may name t
 
 test('reading takes a token where that is set', async () => {
   const { json } = await start(undefined, {
-    MUSTER_ACCESS_ROLES_FILE: rolesFile,
+    ...TOKENS_AND_OPEN_READS,
     MUSTER_ACCESS_OPEN_READS: 'false',
   });
   const codes = async (path: string): Promise<number[]> =>
@@ -185,7 +189,7 @@ test('no route that reads shows a secret, except the snapshot to an operator', a
     json,
     until: becomes,
   } = await start(undefined, {
-    MUSTER_ACCESS_ROLES_FILE: rolesFile,
+    ...TOKENS_AND_OPEN_READS,
     MUSTER_CLUSTER_SECRET: secret,
     MUSTER_NOTIFY_WEBHOOK_URL: `${inbox.url}/${marker}`,
     MUSTER_NOTIFY_SLACK_URL: `${inbox.url}/slack/${marker}`,

@@ -254,7 +254,11 @@ describe('with one coordinator', () => {
     const folder = mkdtempSync(join(tmpdir(), 'muster-leases-'));
     const [rolesFile, token] = [join(folder, 'roles'), 'the-token-of-billing'];
     writeFileSync(rolesFile, `agent,service:billing ${token}\n`);
-    const { url } = await start(undefined, { MUSTER_ACCESS_ROLES_FILE: rolesFile, MUSTER_LEASES_PER_SERVICE_MAX: '1' });
+    const { url } = await start(undefined, {
+      MUSTER_ACCESS_ROLES_FILE: rolesFile,
+      MUSTER_ACCESS_OPEN_READS: 'true',
+      MUSTER_LEASES_PER_SERVICE_MAX: '1',
+    });
     const refusal = (text: string) => ({ code: 'LEASE_REFUSED', message: expect.stringContaining(text) });
     await expect(agentAt([url], 'n1').lease('a')).rejects.toMatchObject(refusal('takes a token'));
     await expect(agentAt([url], 'n2', { token, service: 'web' }).lease('a')).rejects.toMatchObject(

@@ -136,7 +136,7 @@ test('on the machine itself nobody has to sign in, and the gateway lends its tok
 });
 
 test('where reading is closed, people who are signed in read, also what only coordinators know', async () => {
-  const base = await gateway({ MUSTER_ACCESS_OPEN_METRICS: 'true' });
+  const base = await gateway();
   const { browser } = await signedIn(base, 'bob');
   const why = '/cluster/members/orders-1/why';
   for (const path of ['/cluster/status', why]) {
@@ -162,7 +162,7 @@ test('B4, B6, C1: where there are users and no tokens, the fleet is shown after 
 });
 
 test('where reading is closed, a live view ends with its session, and those of others go on', async () => {
-  const base = await gateway({ MUSTER_ACCESS_OPEN_READS: 'false' });
+  const base = await gateway({ MUSTER_ACCESS_OPEN_METRICS: 'true' });
   const [staying, leaving] = [await signedIn(base, 'ümit'), await signedIn(base, 'bob')];
   const kept = await staying.browser.get('/cluster/watch?detail=brief');
   const ended = await leaving.browser.get('/cluster/watch?detail=brief');

@@ -1,4 +1,5 @@
 /** `muster user`: edits the file of users, which gateways reload within a second. */
+import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
@@ -21,6 +22,7 @@ import { messageOf } from '@muster/base';
 import { variableOf } from '@muster/config';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
+import { SERVER_PORT, serverAt } from '../../local-cluster/running-servers.js';
 import { findHome } from '../../local-cluster/state-file.js';
 
 export interface UserOptions {
@@ -46,12 +48,15 @@ export interface AddOptions extends UserOptions, SecretChoice {
 
 const FILE_VARIABLE = 'MUSTER_ACCOUNTS_USERS_FILE';
 
-/** The users file that gateways read: the named one, else that in a container's or the local cluster's folder. */
+/** The users file that gateways read: the named one, else that of a container, the local cluster or a server. */
 export function usersFile({ env, cwd }: CliContext, { file, data }: UserOptions): string {
   const named = file ?? variableOf(env, FILE_VARIABLE);
   if (named !== null) return resolve(cwd, named);
   const folder = data === undefined ? variableOf(env, 'MUSTER_NODE_DATA_DIR') : null;
-  return join(folder === null ? findHome(cwd, data) : resolve(cwd, folder), 'users');
+  if (folder !== null) return join(resolve(cwd, folder), 'users');
+  const home = findHome(cwd, data);
+  const server = data === undefined && !existsSync(home) ? serverAt(env, SERVER_PORT) : null;
+  return join(server?.home ?? home, 'users');
 }
 
 export async function runUserAdd(context: CliContext, options: AddOptions): Promise<ExitCode> {
@@ -156,7 +161,7 @@ async function provenBy(
 
 async function writeSecret(path: string, password: string): Promise<void> {
   try {
-    await mkdir(dirname(path), { recursive: true });
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
     await writeFile(path, `${password}\n`, { mode: 0o600 });
   } catch (error) {
     throw new CliError(EXIT.failed, `the password cannot be written to ${path}: ${messageOf(error)}`);
