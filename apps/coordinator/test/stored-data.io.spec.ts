@@ -33,7 +33,7 @@ interface Expected {
 }
 
 /** The sets of formats 4 to 6 hold the coordinator's stores alone. */
-describe.each([...STORED_SETS, 4, 5])('the set %s', (set) => {
+describe.each([...STORED_SETS, 4, 5, 6])('the set %s', (set) => {
   const expected = expectedOf<Expected>(set, 'raft');
   /** Different from the agreed rules: reading stored data must not depend on local settings. */
   const rules = membershipRules({ stabilisationMs: 1 });
