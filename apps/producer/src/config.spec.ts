@@ -1,9 +1,9 @@
 import { ConfigError, loadConfig } from '@muster/config';
 import { producerSchema } from './config.js';
 
-test('five records a second are made up unless another rate is asked for, none at 0', () => {
-  expect(loadConfig(producerSchema, { env: {} }).producer.ratePerSecond).toBe(5);
-  expect(loadConfig(producerSchema, { env: { MUSTER_PRODUCER_RATE_PER_SECOND: '0' } }).producer.ratePerSecond).toBe(0);
+test('no records are made up unless a rate is asked for', () => {
+  expect(loadConfig(producerSchema, { env: {} }).producer.ratePerSecond).toBe(0);
+  expect(loadConfig(producerSchema, { env: { MUSTER_PRODUCER_RATE_PER_SECOND: '5' } }).producer.ratePerSecond).toBe(5);
 });
 
 const faults = [

@@ -10,8 +10,8 @@ export const PRODUCER_PORT_DEFAULT = 8082;
 const isEncoding = (label: string): boolean => label === 'auto' || decoderOf(label) !== null;
 
 const producer = z.strictObject({
-  ratePerSecond: z.number().min(0).max(100_000).default(5).meta({
-    doc: 'Sample log records generated per second. 0 generates none.',
+  ratePerSecond: z.number().min(0).max(100_000).default(0).meta({
+    doc: 'Sample log records generated per second. `npm start` and compose set it to 5.',
     unit: 'records/s',
     range: '0 to 100000',
     raising: 'More load on bus and database.',

@@ -23,6 +23,9 @@ describe('the settings of a service', () => {
   it.each<[string, Partial<KafkaSettings>, boolean]>([
     ['asked for', { tls: true }, true],
     ['meant, since a file is named', { tlsCaFile: '/ca.pem' }, true],
+    ['meant, since there is a password', { username: 'muster', password: 'secret' }, true],
+    ['meant, since there is a token', { saslMechanism: 'oauthbearer', tokenUrl: 'https://id.example' }, true],
+    ['declined in spite of a password', { username: 'muster', password: 'secret', tls: false }, false],
     ['not mentioned', {}, false],
   ])('encrypt when that is %s', (_, settings, isEncrypted) => {
     expect(kafkaOptions({ ...plain, ...settings }).tls !== false).toBe(isEncrypted);

@@ -61,17 +61,13 @@ export function serviceBus({ config: { bus, kafka }, host, batchRecordsMax }: Se
 
 export function kafkaOptions(settings: KafkaSettings): KafkaOptions {
   const { prefix, compression, replicationFactor } = settings;
-  return { prefix, compression, replicationFactor, tls: tlsOf(settings), sasl: saslOf(settings) };
+  const sasl = saslOf(settings);
+  return { prefix, compression, replicationFactor, tls: tlsOf(settings, sasl !== undefined), sasl };
 }
 
-function tlsOf({
-  tls,
-  tlsCaFile: caFile,
-  tlsCertFile: certFile,
-  tlsKeyFile: keyFile,
-  awsRegion,
-}: KafkaSettings): boolean | KafkaTlsFiles {
-  const isWanted = tls ?? (caFile ?? certFile ?? awsRegion) !== undefined;
+function tlsOf(settings: KafkaSettings, hasLogIn: boolean): boolean | KafkaTlsFiles {
+  const { tls, tlsCaFile: caFile, tlsCertFile: certFile, tlsKeyFile: keyFile } = settings;
+  const isWanted = tls ?? (hasLogIn || (caFile ?? certFile) !== undefined);
   return isWanted && { caFile, certFile, keyFile };
 }
 

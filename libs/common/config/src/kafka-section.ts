@@ -30,7 +30,7 @@ const fields = z.strictObject({
   }),
   tls: z.boolean().optional().meta({
     doc: 'Whether connections are encrypted.',
-    defaultDoc: 'true when one of the files below, or `kafka.awsRegion`, is set',
+    defaultDoc: 'true with a log-in, or when one of the files below is set',
   }),
   tlsCaFile: file(
     'PEM file of the CA certificates to trust for brokers; by default those of Node. Changes to this and the next two files apply from the next connection.',

@@ -26,7 +26,7 @@ const KEEP_ALIVE_MS = 10_000;
 const IDLE_IN_TRANSACTION_MS_MAX = 10_000;
 
 export async function openServer(settings: ServerSettings): Promise<OpenDatabase> {
-  const address = parseServerUrl(settings.url);
+  const address = parseServerUrl(settings.url, process.env['PGSSLMODE']);
   const reasons: string[] = [];
   let last: unknown;
   for (const { name, url } of address.hosts) {

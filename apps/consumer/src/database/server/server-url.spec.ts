@@ -61,3 +61,13 @@ test.each([
 ])('of %s the mode that wants no proof is %s', (url, mode) => {
   expect(modeWithoutProof(url)).toBe(mode);
 });
+
+test.each([
+  { query: '', variable: undefined, tried: [{ proof: 'none' }, 'off'] },
+  { query: '', variable: 'disable', tried: ['off'] },
+  { query: '', variable: 'verify-full', tried: [{ proof: 'name' }] },
+  { query: '', variable: 'no-verify', tried: [{ proof: 'none' }] },
+  { query: 'sslmode=disable', variable: 'require', tried: ['off'] },
+])('with "$query" in the URL and PGSSLMODE $variable, it tries $tried', ({ query, variable, tried }) => {
+  expect(parseServerUrl(`postgres://db/x?${query}`, variable).encryptions).toEqual(tried);
+});

@@ -10,8 +10,8 @@
 /** How the server is verified: not at all, by its certificate, or by certificate and host name. */
 export type Proof = 'none' | 'certificate' | 'name';
 
-/** One way to talk to a server: in the clear, through TLS, or as the driver finds it in its environment. */
-export type Encryption = 'off' | 'environment' | { readonly proof: Proof };
+/** One way to talk to a server: in the clear, or through TLS. */
+export type Encryption = 'off' | { readonly proof: Proof };
 
 export interface ServerUrl {
   /** One URL per host, in the order of attempts, with the parameters that are left to the driver. */
@@ -43,7 +43,8 @@ const OURS = /^(ssl.*|uselibpqcompat|target_session_attrs|schema|options|.*_time
 const TIMEOUTS = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout'] as const;
 const SCHEMA = /^[A-Za-z_][A-Za-z0-9_]{0,62}$/;
 
-export function parseServerUrl(text: string): ServerUrl {
+/** @param defaultMode The `sslmode` for a URL that says nothing about TLS, such as the value of `PGSSLMODE`. */
+export function parseServerUrl(text: string, defaultMode = ''): ServerUrl {
   const [, protocol = '', login = '', hostList = '', path = '', query = ''] = URL_PARTS.exec(text) ?? [];
   const pairs = query.split('&').filter((pair) => pair !== '');
   const params = new URLSearchParams(query);
@@ -55,7 +56,7 @@ export function parseServerUrl(text: string): ServerUrl {
   const { settings, rest: startOptions } = parseOptions(params.get('options') ?? '');
   return {
     hosts: hostList.split(',').map((name) => ({ name, url: `${protocol}${login}${name}${tail}` })),
-    encryptions: isSocket(hostList, params) ? ['off'] : encryptionsFor(params),
+    encryptions: isSocket(hostList, params) ? ['off'] : encryptionsFor(params, defaultMode),
     files: pick(params, ['sslrootcert', 'sslcert', 'sslkey']),
     ...pick(params, ['sslpassword', 'sslnegotiation']),
     schema,
@@ -114,7 +115,7 @@ export const toOptions = (settings: SessionSettings): string =>
 /** TLS without verification of the server, as in libpq. */
 const UNPROVED: Encryption = { proof: 'none' };
 
-function encryptionsFor(params: URLSearchParams): readonly Encryption[] {
+function encryptionsFor(params: URLSearchParams, defaultMode: string): readonly Encryption[] {
   const rootCert = params.get('sslrootcert') ?? '';
   const isLibpq = params.get('uselibpqcompat') === 'true';
   const mode = params.get('sslmode') ?? '';
@@ -135,18 +136,21 @@ function encryptionsFor(params: URLSearchParams): readonly Encryption[] {
     case 'no-verify':
       return [UNPROVED];
     case '':
-      return withoutMode(params);
+      return withoutMode(params, defaultMode);
     default:
       throw new UrlInvalid(`sslmode=${mode}, which is none of ${SSL_MODES.join(', ')}`);
   }
 }
 
-function withoutMode(params: URLSearchParams): readonly Encryption[] {
+function withoutMode(params: URLSearchParams, defaultMode: string): readonly Encryption[] {
   const ssl = params.get('ssl') ?? '';
   if (ssl === 'no-verify') return [UNPROVED];
   if (ssl === '0' || ssl === 'false') return ['off'];
   const isRequested =
     ssl !== '' || ['sslrootcert', 'sslcert', 'sslkey', 'sslnegotiation'].some((name) => params.has(name));
-  // Like psql, use TLS if the server requires it.
-  return isRequested ? [{ proof: 'name' }] : ['environment', UNPROVED];
+  // The driver verifies the server for all of these values of PGSSLMODE, and users may rely on that.
+  if (isRequested || ['prefer', 'require', 'verify-ca', 'verify-full'].includes(defaultMode)) return [{ proof: 'name' }];
+  if (defaultMode === 'disable') return ['off'];
+  // TLS is tried first, as psql does. The driver on its own would not encrypt.
+  return defaultMode === 'no-verify' ? [UNPROVED] : [UNPROVED, 'off'];
 }

@@ -4,12 +4,11 @@ import tls from 'node:tls';
 import { savedText } from '@muster/base';
 import type { Encryption, ServerUrl } from './server-url.js';
 
-type Ssl = boolean | tls.ConnectionOptions | undefined;
+type Ssl = boolean | tls.ConnectionOptions;
 
 /** Rereads the files on each call, because certificates are replaced while a service runs. */
 export function sslOption({ files, sslpassword }: ServerUrl, encryption: Encryption): Ssl {
   if (encryption === 'off') return false;
-  if (encryption === 'environment') return undefined;
   const { sslrootcert, sslcert, sslkey } = files;
   return {
     rejectUnauthorized: encryption.proof !== 'none',

@@ -68,7 +68,7 @@ export class KafkaLink {
     readonly settings: BusSettings,
     private readonly onChange: (state: BusStatus['state']) => void,
   ) {
-    const { tls, sasl } = settings.kafka;
+    const { sasl, tls = sasl !== undefined } = settings.kafka;
     this.#openSocket = socketOpener(tls, settings.logger);
     this.#logIn = sasl === undefined ? {} : { sasl: logInOf(sasl) };
     quickenKafkajs();

@@ -16,7 +16,7 @@ export interface KafkaOptions {
    * brokers are set to.
    */
   readonly replicationFactor?: number | undefined;
-  /** Encrypts connections; with files, in which a change is noticed at the next connection. Default false. */
+  /** Encrypts connections. A change in the files is noticed at the next connection. Default: true with `sasl`. */
   readonly tls?: boolean | KafkaTlsFiles | undefined;
   /** SASL authentication. Default: none, apart from any client certificate. */
   readonly sasl?: KafkaSasl | undefined;

@@ -36,7 +36,7 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
       if (this.failure === null && !this.isClosed)
         this.logger.warn(
           {},
-          `Kafka takes no heartbeats for ${prefixed}, so they go straight to the coordinators: ${messageOf(error)}`,
+          `Kafka takes no heartbeats for ${prefixed}, so they go straight to the coordinators: ${explain(error)}`,
         );
       this.failure = { error, untilMs: performance.now() + PAUSE_MS };
       throw error;
@@ -59,4 +59,11 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
     void this.producer?.then((producer) => producer.disconnect()).catch(() => undefined);
     this.producer = null;
   }
+}
+
+function explain(error: unknown): string {
+  const message = messageOf(error);
+  return /before secure TLS connection|wrong version number|packet length too long/.test(message)
+    ? `${message}; this port may not speak TLS: use one that does, or set heartbeat.kafka.ssl to false`
+    : message;
 }

@@ -17,6 +17,8 @@ export async function connectProducer({ brokers, ...config }: KafkaBeatOptions, 
     logLevel: logLevel.NOTHING,
     requestTimeout: REQUEST_MS_MAX,
     ...(config as object),
+    // A log-in implies TLS, because the password would otherwise travel in the clear.
+    ssl: config.ssl ?? Boolean(config.sasl),
     brokers: [...brokers.slice(first), ...brokers.slice(0, first)],
     // Sends are not retried, because the next heartbeat replaces a failed heartbeat.
     retry: { retries: 0 },

@@ -16,6 +16,7 @@ export interface KafkaBeatOptions {
   readonly brokers: readonly string[];
   /** This prefix must equal the cluster's setting `kafka.prefix`. Default: none. */
   readonly prefix?: string | undefined;
+  /** Default: true with `sasl`. */
   readonly ssl?: boolean | object | undefined;
   readonly sasl?: object | undefined;
   readonly clientId?: string | undefined;
