@@ -63,7 +63,8 @@ test.each([
       return `http://127.0.0.1:${port}`;
     };
     const databaseUrl = Object.assign(new URL(postgres.url), { port: cable.port }).href;
-    const [consumer] = [await start('consumer', { MUSTER_DATABASE_URL: databaseUrl }), await start('producer')];
+    const consumer = await start('consumer', { MUSTER_DATABASE_URL: databaseUrl });
+    await start('producer', { MUSTER_PRODUCER_RATE_PER_SECOND: '5' });
     const stored = () =>
       fetch(`${consumer}/logs/count`).then(
         async (answer) => ((await answer.json()) as { count: number }).count,

@@ -32,6 +32,7 @@ test('each migration belongs to a format', async () => {
       { name: 'FailingMembers1766900000000' },
       { name: 'ColumnGrants1767000000000' },
       { name: 'LogLookups1767100000000' },
+      { name: 'DatabaseId1767200000000' },
     ],
   ]);
   await database.stop();

@@ -22,6 +22,7 @@ import {
   nameSender,
   type Outcome,
 } from '@muster/membership';
+import type { KafkaOwnership } from '@muster/messaging';
 import type { ClientTls } from '@muster/net';
 import { probe, Reach, runCheck } from '@muster/prober';
 import { RaftGroup, SYSTEM_PLATFORM } from '@muster/raft-node';
@@ -38,6 +39,7 @@ import { AuthenticatedMembers } from './beats/authenticated-members.js';
 import { BeatIntake } from './beats/beat-intake.js';
 import { BeatRelay } from './beats/beat-relay.js';
 import { Canary } from './beats/canary.js';
+import { claimTopics } from './beats/claim-topics.js';
 import { askForCompactBeats } from './beats/compact-beats.js';
 import { HeartbeatPartitions } from './beats/heartbeat-partitions.js';
 import { ownBeats } from './beats/own-beats.js';
@@ -65,6 +67,7 @@ export interface CoordinatorParts {
   readonly nodeId: string;
   readonly httpUrl: string;
   readonly bus: MessageBus;
+  readonly kafka: KafkaOwnership;
   readonly metrics: Registry;
   readonly logger: Logger;
   readonly access: Access;
@@ -203,6 +206,10 @@ export class Coordinator {
     });
   }
 
+  get kafka(): KafkaOwnership {
+    return this.parts.kafka;
+  }
+
   /** Does not wait for a leader: everything but verdicts works without one. */
   async start(): Promise<void> {
     const { cluster } = this;
@@ -231,6 +238,7 @@ export class Coordinator {
     this.checker.start();
     this.membersFile?.start();
     if (this.parts.config.coordinator.beatFormat === 'compact') askForCompactBeats(cluster, this.lanes);
+    claimTopics(this.parts.nodeId, this);
     this.lanes.open();
     this.publisher.start();
     await this.agent.start();

@@ -4,7 +4,7 @@ import { systemTimers, TIMERS, type Timers } from '@muster/base';
 import { coordinatorAddresses } from '@muster/config';
 import type { MessageBus } from '@muster/contracts';
 import { Lanes } from '@muster/lane-server';
-import { MESSAGE_BUS, MessagingModule, serviceBus } from '@muster/messaging';
+import { coordinatorBus, type KafkaOwnership, MESSAGE_BUS, MessagingModule, WITHOUT_KAFKA } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
 import { Reach } from '@muster/prober';
 import { Reports } from '@muster/reports';
@@ -37,6 +37,13 @@ export interface OutsideParts {
   readonly discover?: () => Promise<readonly string[]>;
   /** For the coordinator, its agent, and Raft outside its thread. Default: the system's. */
   readonly timers: Timers;
+}
+
+/** The bus, and the claim on its topics. */
+const CONNECTION = Symbol('CONNECTION');
+interface Connection {
+  readonly bus: MessageBus;
+  readonly ownership: KafkaOwnership;
 }
 
 const CREDENTIALS: FactoryProvider[] = [
@@ -85,10 +92,22 @@ const PARTS = [
 export class CoreModule {
   static forRoot(outside: Partial<OutsideParts>): DynamicModule {
     const { timers = systemTimers } = outside;
-    const providers = [...CREDENTIALS, coordinatorOf(outside, timers), ...PARTS, { provide: TIMERS, useValue: timers }];
-    const messaging = MessagingModule.forRootAsync({
+    const connection: FactoryProvider = {
+      provide: CONNECTION,
       inject: [SERVICE_CONFIG, SERVICE_HOST],
-      useFactory: (config: CoordinatorConfig, host: ServiceHost) => outside.bus ?? makeBus(config, host),
+      useFactory: (config: CoordinatorConfig, host: ServiceHost): Connection =>
+        outside.bus === undefined ? connect(config, host) : { bus: outside.bus, ownership: WITHOUT_KAFKA },
+    };
+    const providers = [
+      ...CREDENTIALS,
+      connection,
+      coordinatorOf(outside, timers),
+      ...PARTS,
+      { provide: TIMERS, useValue: timers },
+    ];
+    const messaging = MessagingModule.forRootAsync({
+      inject: [CONNECTION],
+      useFactory: ({ bus }: Connection) => bus,
     });
     return { module: CoreModule, global: true, imports: [messaging], providers, exports: providers };
   }
@@ -99,7 +118,7 @@ const coordinatorOf = (
   timers: Timers,
 ): FactoryProvider => ({
   provide: Coordinator,
-  inject: [SERVICE_CONFIG, SERVICE_HOST, MESSAGE_BUS, Access, GroupCredentials, ClientTls],
+  inject: [SERVICE_CONFIG, SERVICE_HOST, MESSAGE_BUS, Access, GroupCredentials, ClientTls, CONNECTION],
   useFactory: (
     config: CoordinatorConfig,
     { nodeId, httpUrl, metrics, logger, health }: ServiceHost,
@@ -107,12 +126,14 @@ const coordinatorOf = (
     access: Access,
     credentials: GroupCredentials,
     clientTls: ClientTls,
+    { ownership }: Connection,
   ) =>
     open({
       config,
       nodeId,
       httpUrl,
       bus,
+      kafka: ownership,
       metrics,
       logger,
       access,
@@ -147,8 +168,8 @@ function endProcess(reason: string): void {
   });
 }
 
-function makeBus(config: CoordinatorConfig, host: ServiceHost): MessageBus {
-  return serviceBus({ config: { ...config, bus: { ...config.bus, url: absolute(config.bus.url) } }, host });
+function connect(config: CoordinatorConfig, host: ServiceHost): Connection {
+  return coordinatorBus({ config: { ...config, bus: { ...config.bus, url: absolute(config.bus.url) } }, host });
 }
 
 /** The path of an embedded bus is taken from the working directory, as other paths are. */

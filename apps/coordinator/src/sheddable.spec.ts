@@ -11,6 +11,7 @@ test.each([
   '/cluster/watch?detail=brief',
   '/cluster/coordinators',
   '/cluster/incarnations/a',
+  '/cluster/kafka',
   '/cluster/members/a/why?consistency=stale',
   '/raft/introduction',
 ])('%s never waits behind reads', (target) => {

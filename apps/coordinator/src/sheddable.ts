@@ -1,7 +1,7 @@
 /** Which reads a coordinator delays and refuses under overload (ADR 031). */
 
 /** Gateways route by the watch stream, and agents need the other two to join. */
-const FOR_MEMBERS = /^\/cluster\/(watch|coordinators|incarnations)([/?]|$)/;
+const FOR_MEMBERS = /^\/cluster\/(watch|coordinators|incarnations|kafka)([/?]|$)/;
 /** What a leader asks the other coordinators before some verdicts. */
 const FOR_VERDICTS = '/why?consistency=stale';
 

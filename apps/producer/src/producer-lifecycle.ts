@@ -79,7 +79,7 @@ export class ProducerLifecycle implements OnApplicationBootstrap, OnModuleDestro
         const fault = messageOf(error);
         if (fault !== this.topicsFault)
           this.host.logger.warn({ err: error }, 'the topic for logs cannot be made ready; trying again');
-        this.topicsFault = fault.slice(0, 200);
+        this.topicsFault = fault.slice(0, 400);
         await pause(backOffMs(RETRY, attempt), undefined, { signal }).catch(() => undefined);
       }
     }

@@ -2,7 +2,7 @@
 import { AgentModule, memberOptions } from '@muster/agent';
 import { coordinatorSource, tokenSource } from '@muster/config';
 import { gossipProvider } from '@muster/gossip-node';
-import { MessagingModule, serviceBus } from '@muster/messaging';
+import { memberBus, MessagingModule } from '@muster/messaging';
 import type { ServiceHost } from '@muster/service-host';
 import { type DynamicModule, Module } from '@nestjs/common';
 import type { ProducerConfig } from './config.js';
@@ -22,13 +22,14 @@ import { SyslogModule } from './syslog/syslog.module.js';
 })
 export class ProducerModule {
   static forRoot(config: ProducerConfig, host: ServiceHost): DynamicModule {
-    const bus = serviceBus({ config, host });
+    const token = tokenSource(config.access);
+    const bus = memberBus({ config, host }, token);
     const coordinators = coordinatorSource(config.cluster.coordinators);
     return {
       module: ProducerModule,
       imports: [
         MessagingModule.forRoot({ bus }),
-        AgentModule.forRoot(memberOptions({ config, host, bus, coordinators, token: tokenSource(config.access) })),
+        AgentModule.forRoot(memberOptions({ config, host, bus, coordinators, token })),
       ],
       providers: [gossipProvider(config, host)],
     };

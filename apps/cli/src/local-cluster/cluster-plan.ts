@@ -24,7 +24,7 @@ export interface ClusterPlanOptions {
   readonly gatewayCount: number;
   /** Added to every port. 0..50000. */
   readonly portOffset: number;
-  /** Log records each producer makes up. Per second, >= 0; null leaves it to the producer's default. */
+  /** Log records each producer makes up. Per second, >= 0; null leaves it to the producer's settings. */
   readonly ratePerSecond: number | null;
   /** Folder of the cluster's data. Absolute. */
   readonly home: string;
@@ -53,7 +53,7 @@ const PRODUCER_PORT = 8082;
 const PRODUCER_PORT_STEP = 10;
 const CONSUMER_PORT = 8083;
 const NODE_PORT = 8501;
-/** Matches the retention of the bus. A producer at its default rate makes 0.4 GB a day. */
+/** Matches the retention of the bus. A producer's five samples a second make 0.4 GB a day. */
 const LOGS_KEEP_HOURS = 72;
 const ZONES = ['zone-a', 'zone-b', 'zone-c'] as const;
 const LOOPBACK = '127.0.0.1';

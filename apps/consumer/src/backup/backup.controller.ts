@@ -7,7 +7,7 @@
 import { type BackupHead, EVENTS_TOPIC, type Imported, LOGS_TOPIC, type RestoreTarget } from '@muster/contracts';
 import { MessageBusStrategy } from '@muster/messaging';
 import { Allow, ApiJsonBody, ApiRefusals, AppError } from '@muster/service-host';
-import { Body, Controller, Get, HttpCode, Inject, Post } from '@nestjs/common';
+import { Body, Controller, Get, HttpCode, Inject, Post, UseGuards } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { z } from 'zod';
 import { Database } from '../database/database.js';
@@ -16,6 +16,7 @@ import { answered } from '../query/answers.js';
 import { Shards } from '../sharding/shards.js';
 import { Importer } from '../sink/importer.js';
 import { StoredOffsets } from '../sink/stored-offsets.js';
+import { GroupDatabaseGuard } from '../group/group-database.guard.js';
 import { backupHeadSchema, importedSchema, restoreBodies, restoreTargetSchema } from './schemas.js';
 
 /** The largest piece of a backup in one request. Bytes. */
@@ -33,6 +34,7 @@ export class BackupController {
   ) {}
 
   @Get('backup')
+  @UseGuards(GroupDatabaseGuard)
   @Allow('reader')
   @ApiOperation({ operationId: 'beginBackup', summary: 'What a backup holds beside records and events.' })
   @ApiOkResponse({ description: 'positions and history', standardSchema: backupHeadSchema })

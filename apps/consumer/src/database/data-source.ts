@@ -18,6 +18,7 @@ import { MemberLives1766800000000 } from './migrations/1766800000000-member-live
 import { FailingMembers1766900000000 } from './migrations/1766900000000-failing-members.js';
 import { ColumnGrants1767000000000 } from './migrations/1767000000000-column-grants.js';
 import { LogLookups1767100000000 } from './migrations/1767100000000-log-lookups.js';
+import { DatabaseId1767200000000 } from './migrations/1767200000000-database-id.js';
 
 /** Any number, the same in all replicas. */
 const MIGRATION_LOCK = 7_316_508_312;
@@ -43,6 +44,7 @@ export const SHARED_OPTIONS: PostgresDataSourceOptions = {
     FailingMembers1766900000000,
     ColumnGrants1767000000000,
     LogLookups1767100000000,
+    DatabaseId1767200000000,
   ],
   migrationsTableName: 'consumer_migration',
   installExtensions: false,

@@ -15,15 +15,17 @@ import {
   type StoredHistory,
 } from '@muster/history';
 import { Allow, ApiContract } from '@muster/service-host';
-import { Controller, Get, Inject, Param, Query } from '@nestjs/common';
+import { Controller, Get, Inject, Param, Query, UseGuards } from '@nestjs/common';
 import { accepted, answered } from '../query/answers.js';
 import { CallerGone } from '../query/caller-gone.js';
+import { GroupDatabaseGuard } from '../group/group-database.guard.js';
 import { parseMoment, parseName, parsePeriod } from './history-query.js';
 import { HistoryReader, type Subject } from './history-reader.js';
 
 const PATHS = historyPaths('');
 
 @Controller('history')
+@UseGuards(GroupDatabaseGuard)
 export class HistoryController {
   constructor(@Inject(HistoryReader) private readonly reader: HistoryReader) {}
 

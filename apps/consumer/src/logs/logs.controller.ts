@@ -1,7 +1,7 @@
 /** `GET /logs`, `GET /logs/count`, `GET /events`: what was stored. `GET /logs/databases`: where. */
 import { type ClusterEvent, logCountSchema, storedEventsSchema, storedLogsSchema } from '@muster/contracts';
 import { Allow, ApiParameters, ApiRefusals } from '@muster/service-host';
-import { Controller, Get, Inject, Query } from '@nestjs/common';
+import { Controller, Get, Inject, Query, UseGuards } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { accepted, answered } from '../query/answers.js';
 import { CallerGone } from '../query/caller-gone.js';
@@ -12,6 +12,7 @@ import { withFixedTimes } from '../query/times.js';
 import { type Overview, overviewSchema } from '../sharding/schemas.js';
 import { Shards } from '../sharding/shards.js';
 import type { Consistency } from '../sharding/spread-query.js';
+import { GroupDatabaseGuard } from '../group/group-database.guard.js';
 
 @Controller()
 @ApiRefusals(REFUSALS)
@@ -22,6 +23,7 @@ export class LogsController {
   ) {}
 
   @Get('logs')
+  @UseGuards(GroupDatabaseGuard)
   @Allow('reader')
   @ApiOperation({ operationId: 'listLogs', summary: 'Stored log records, newest first, in pages.' })
   @ApiParameters(...LOG_FILTERS, ...PAGE, CONSISTENCY)
@@ -39,6 +41,7 @@ export class LogsController {
   }
 
   @Get('logs/count')
+  @UseGuards(GroupDatabaseGuard)
   @Allow('reader')
   @ApiOperation({ operationId: 'countLogs', summary: 'How many stored log records match.' })
   @ApiParameters(...LOG_FILTERS, CONSISTENCY)
@@ -65,6 +68,7 @@ export class LogsController {
   }
 
   @Get('events')
+  @UseGuards(GroupDatabaseGuard)
   @Allow('reader')
   @ApiOperation({
     operationId: 'listEvents',

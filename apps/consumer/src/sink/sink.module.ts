@@ -12,6 +12,7 @@ import { LogUpkeep } from '../retention/log-upkeep.js';
 import { RetentionModule } from '../retention/retention.module.js';
 import { databaseTargetOf, workOf } from './batch-report.js';
 import { BatchWriter } from './batch-writer.js';
+import { DatabaseGate } from '../group/database-gate.js';
 import { EVENT_TABLE } from './event-table.js';
 import { Holdings } from './holdings.js';
 import { Importer } from './importer.js';
@@ -93,7 +94,7 @@ const writer = (provide: symbol, tableToken: symbol): FactoryProvider => ({
     },
     {
       provide: MessageBusStrategy,
-      inject: [SERVICE_CONFIG, SERVICE_HOST, MESSAGE_BUS, Agent, Database, PositionStore, Holdings],
+      inject: [SERVICE_CONFIG, SERVICE_HOST, MESSAGE_BUS, Agent, Database, PositionStore, Holdings, DatabaseGate],
       useFactory: (
         config: ConsumerConfig,
         host: ServiceHost,
@@ -102,7 +103,8 @@ const writer = (provide: symbol, tableToken: symbol): FactoryProvider => ({
         database: Database,
         positions: PositionStore,
         holdings: Holdings | null,
-      ) => strategyOf({ config, host, bus, agent, database, positions, holdings }),
+        gate: DatabaseGate,
+      ) => strategyOf({ config, host, bus, agent, database, positions, holdings, gate }),
     },
     {
       provide: Importer,

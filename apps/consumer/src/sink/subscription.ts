@@ -5,6 +5,7 @@ import { MessageBusStrategy } from '@muster/messaging';
 import type { ServiceHost } from '@muster/service-host';
 import { busGroupOf, type ConsumerConfig } from '../config.js';
 import type { Database } from '../database/database.js';
+import type { DatabaseGate } from '../group/database-gate.js';
 import type { Holdings } from './holdings.js';
 import type { PositionStore } from './position-store.js';
 
@@ -22,6 +23,7 @@ export interface SubscriptionParts {
   readonly database: Database;
   readonly positions: PositionStore;
   readonly holdings: Holdings | null;
+  readonly gate: DatabaseGate;
 }
 
 export function strategyOf({
@@ -32,6 +34,7 @@ export function strategyOf({
   database,
   positions,
   holdings,
+  gate,
 }: SubscriptionParts): MessageBusStrategy {
   const subscribe = agent.watchBus(bus, { patienceMs: stuckTimeoutMsOf(config) });
   const isMisnamed = (): boolean => holdings !== null && holdings.conflict !== null;
@@ -54,7 +57,7 @@ export function strategyOf({
     subscribe: async (options) => {
       // Rejects while the conflict lasts, and the strategy tries again.
       if (isMisnamed()) await holdings?.read();
-      return subscribe(options);
+      return gate.subscribe(subscribe, options);
     },
     logger: host.logger,
   });

@@ -9,10 +9,11 @@ import type { Registry } from 'prom-client';
 import type { ConsumerConfig } from '../config.js';
 import { Database } from '../database/database.js';
 import { DatabaseModule } from '../database/database.module.js';
+import { DatabaseGate } from '../group/database-gate.js';
 import { SinkMetrics } from '../sink/sink-metrics.js';
 import { SinkModule } from '../sink/sink.module.js';
 import { TOPICS } from '../sink/subscription.js';
-import { ConsumerState } from './consumer-state.js';
+import { type Check, ConsumerState } from './consumer-state.js';
 import { StatsController } from './stats.controller.js';
 
 @Module({
@@ -47,13 +48,18 @@ export class StatsModule implements OnModuleInit {
     private readonly health: HealthRegistry,
     private readonly agent: Agent,
     private readonly state: ConsumerState,
+    private readonly gate: DatabaseGate,
   ) {}
 
   onModuleInit(): void {
-    const { health, agent, state } = this;
+    const { health, agent, state, gate } = this;
     health.register('database', () => state.databaseCheck());
     health.register('bus', () => state.busCheck());
     agent.registerCheck('database', () => state.memberDatabaseCheck());
+    const groupCheck = (): Check => ({ ok: gate.conflict === null, detail: gate.conflict ?? '' });
+    health.register('group-database', groupCheck);
+    // Critical, so that gateways send no queries to a database that lacks the records.
+    agent.registerCheck('group-database', groupCheck, { critical: true });
     agent.registerCheck('lag', () => state.lagCheck());
   }
 }

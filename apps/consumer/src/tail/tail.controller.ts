@@ -13,6 +13,7 @@ import {
   Query,
   Req,
   Res,
+  UseGuards,
 } from '@nestjs/common';
 import { ApiHeader, ApiOkResponse, ApiOperation } from '@nestjs/swagger';
 import { Gauge, type Registry } from 'prom-client';
@@ -20,6 +21,7 @@ import { reasonOf } from '../database/error-facts.js';
 import { accepted, answered } from '../query/answers.js';
 import { parseLogFilter } from '../query/filters.js';
 import { LOG_FILTERS, REFUSALS } from '../query/parameters.js';
+import { GroupDatabaseGuard } from '../group/group-database.guard.js';
 import { Tail } from './tail.js';
 import { parseTailId } from './tail-rules.js';
 
@@ -50,6 +52,7 @@ export class TailController implements BeforeApplicationShutdown, OnApplicationS
   }
 
   @Get('logs/tail')
+  @UseGuards(GroupDatabaseGuard)
   @Allow('reader')
   @ApiOperation({ operationId: 'tailLogs', summary: 'New log records as server-sent events, in order of arrival.' })
   @ApiParameters(...LOG_FILTERS)

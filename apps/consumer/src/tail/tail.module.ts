@@ -1,6 +1,7 @@
 /** The live tail of log records. */
+import { tokenSource } from '@muster/config';
 import { LOGS_TOPIC } from '@muster/contracts';
-import { serviceBus } from '@muster/messaging';
+import { memberBus } from '@muster/messaging';
 import { SERVICE_CONFIG, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import { Module } from '@nestjs/common';
 import { type ConsumerConfig } from '../config.js';
@@ -23,7 +24,7 @@ import { TAIL_PARTS, TailController, type TailParts } from './tail.controller.js
         offsets: StoredOffsets,
         shards: Shards | null,
       ): TailParts => ({
-        connect: () => serviceBus({ config, host: { nodeId: `${nodeId}-tail`, logger } }),
+        connect: () => memberBus({ config, host: { nodeId: `${nodeId}-tail`, logger } }, tokenSource(config.access)),
         groupPrefix: `${config.consumer.group}.tail`,
         tailsMax: config.consumer.tailsMax,
         start: () => shards?.settledOffsets() ?? offsets.read(LOGS_TOPIC.name),

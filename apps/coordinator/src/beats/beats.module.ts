@@ -3,9 +3,10 @@ import { BeatReceiver, BeatsController } from '@muster/cluster-api';
 import { Module } from '@nestjs/common';
 import { HeartbeatsConsumer } from './heartbeats.consumer.js';
 import { HttpBeats } from './http-beats.js';
+import { KafkaUseController } from './kafka-use.controller.js';
 
 @Module({
-  controllers: [BeatsController, HeartbeatsConsumer],
+  controllers: [BeatsController, HeartbeatsConsumer, KafkaUseController],
   providers: [{ provide: BeatReceiver, useClass: HttpBeats }],
 })
 export class BeatsModule {}

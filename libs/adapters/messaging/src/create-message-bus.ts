@@ -3,7 +3,7 @@ import type { MessageBus } from '@muster/contracts';
 import { EmbeddedBus } from './embedded/embedded-bus.js';
 import { KafkaBus } from './kafka/kafka-bus.js';
 import type { MessageBusOptions } from './shared/options.js';
-import { PrefixedBus } from './shared/prefixed-bus.js';
+import { withPrefix } from './shared/prefixed-bus.js';
 
 /** What a bus URL means. */
 export type BusAddress =
@@ -30,10 +30,7 @@ export function createMessageBus(url: string, options: MessageBusOptions): Messa
   switch (address.kind) {
     case 'embedded':
       return new EmbeddedBus(address.socketPath, options);
-    case 'kafka': {
-      const bus = new KafkaBus(address.brokers, options);
-      const { prefix = '' } = options.kafka ?? {};
-      return prefix === '' ? bus : new PrefixedBus(bus, prefix);
-    }
+    case 'kafka':
+      return withPrefix(new KafkaBus(address.brokers, options), options.kafka?.prefix ?? '');
   }
 }

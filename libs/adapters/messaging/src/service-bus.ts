@@ -11,11 +11,13 @@ import { createMessageBus, parseBusUrl } from './create-message-bus.js';
 import { mskTokens } from './kafka/security/msk-tokens.js';
 import { tokenClient } from './kafka/security/token-client.js';
 import type { Compression, KafkaOptions, KafkaSasl, KafkaTlsFiles } from './shared/kafka-options.js';
+import type { MessageBusOptions } from './shared/options.js';
 import { TracedBus } from './shared/traced-bus.js';
 
 /** The section `kafka` of a configuration; each setting is described there. */
 export interface KafkaSettings {
   readonly prefix: string;
+  readonly owner?: string | undefined;
   readonly compression: Compression;
   readonly replicationFactor?: number | undefined;
   readonly tls?: boolean | undefined;
@@ -47,16 +49,22 @@ export interface ServiceBusParts {
 }
 
 /** Throws when a file that the settings name cannot be used. */
-export function serviceBus({ config: { bus, kafka }, host, batchRecordsMax }: ServiceBusParts): MessageBus {
-  const plain = createMessageBus(bus.url, {
+export function serviceBus(parts: ServiceBusParts): MessageBus {
+  return traced(createMessageBus(parts.config.bus.url, busOptionsOf(parts)), parts.host.tracer);
+}
+
+export const traced = (bus: MessageBus, tracer: Tracer | undefined): MessageBus =>
+  tracer === undefined ? bus : new TracedBus(bus, tracer);
+
+export function busOptionsOf({ config: { bus, kafka }, host, batchRecordsMax }: ServiceBusParts): MessageBusOptions {
+  return {
     clientId: host.nodeId,
     logger: host.logger,
     ...(host.metrics === undefined ? {} : { metrics: host.metrics }),
     ...(batchRecordsMax === undefined ? {} : { batchRecordsMax }),
     requestTimeoutMs: bus.requestTimeoutMs,
     kafka: parseBusUrl(bus.url).kind === 'kafka' ? kafkaOptions(kafka) : {},
-  });
-  return host.tracer === undefined ? plain : new TracedBus(plain, host.tracer);
+  };
 }
 
 export function kafkaOptions(settings: KafkaSettings): KafkaOptions {

@@ -14,6 +14,15 @@ const fields = z.strictObject({
       doc: 'Prefix of every topic and consumer group, such as `acme.`, so that several clusters can share one Kafka. Must be the same for all services of a cluster.',
       range: 'at most 100 characters',
     }),
+  owner: z
+    .string()
+    .regex(/^[A-Za-z0-9._-]{1,100}$/, 'must be 1 to 100 letters, digits, ".", "_" or "-"')
+    .optional()
+    .meta({
+      doc: 'Id under which this cluster [owns its topics](../operating/kafka.md#several-clusters-on-one-kafka). Never give two clusters the same.',
+      range: '1 to 100 characters',
+      defaultDoc: 'the id of the first group of coordinators',
+    }),
   compression: z
     .preprocess(lowerCase, z.enum(['none', 'gzip', 'snappy', 'lz4', 'zstd']))
     .prefault('none')

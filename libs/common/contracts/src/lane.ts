@@ -60,6 +60,8 @@ export const coordinatorMessageSchema = z.discriminatedUnion('kind', [
     isGone: z.boolean().optional(),
     /** Every coordinator of the group reads compact beats from the bus, and this one asks for them. */
     wantsCompactBeats: z.boolean().optional(),
+    /** The prefix of the Kafka topics that this coordinator reads; null if it reads none. Absent before release 2.0. */
+    kafkaPrefix: z.string().nullable().optional(),
     /** Number of running coordinators, not counting the welcomed node. */
     coordinatorCount: z.int().min(0).optional(),
   }),

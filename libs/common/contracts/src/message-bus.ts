@@ -54,6 +54,8 @@ export interface SubscribeOptions {
   readonly topics: readonly string[];
   /** Members of a group share the partitions. For "everybody reads everything" use a group of one's own. */
   readonly group: string;
+  /** A text about this member, which others can read with `groupLabels`. */
+  readonly label?: string;
   /** Where a group without committed offsets begins. */
   readonly from: 'earliest' | 'latest';
   /**
@@ -133,6 +135,8 @@ export interface MessageBus {
   partitionCount?(topic: string): Promise<number>;
   /** Needs no more than the right to write to the topic. Absent on the embedded bus, which cannot delete topics. */
   partitionOffsets?(at: TopicPartition): Promise<PartitionOffsets>;
+  /** The labels of the members that a group has now. Null while the bus cannot tell, as during a rebalance. */
+  groupLabels?(group: string): Promise<readonly string[] | null>;
   /**
    * Resolves when all in-sync replicas have every record. Rejects with a `BusError`; its `retriable` says whether the
    * same call may work later. Rejects at once with `BUS_BACKPRESSURE` when too much is waiting, and with `BUS_DOWN`

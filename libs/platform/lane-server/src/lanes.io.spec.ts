@@ -81,7 +81,7 @@ test('who says hello is welcomed with what is known of it, told what operators w
   const it = await start();
   const client = await it.welcomed();
   expect(client.heard).toEqual([
-    { v: 1, kind: 'welcome', coordinatorId: 'c1', knownIncarnation: 7 },
+    { v: 1, kind: 'welcome', coordinatorId: 'c1', knownIncarnation: 7, kafkaPrefix: null },
     { v: 1, kind: 'drain', isDraining: false, reason: '', index: 3 },
   ]);
   expect(it.seen.changes).toEqual(['n/7 open']);
@@ -96,7 +96,9 @@ test('our own agent, which finds us among the coordinators, is told who we are a
     () => client.heard,
     (heard) => heard.length > 0,
   );
-  expect(client.heard).toEqual([{ v: 1, kind: 'welcome', coordinatorId: 'c1', knownIncarnation: 7 }]);
+  expect(client.heard).toEqual([
+    { v: 1, kind: 'welcome', coordinatorId: 'c1', knownIncarnation: 7, kafkaPrefix: null },
+  ]);
   expect([it.seen.changes, it.lanes.nodeCount]).toEqual([[], 0]);
 });
 

@@ -73,6 +73,7 @@ export class Lanes implements LaneListener {
   private readonly origins = new LaneOrigins();
   private state: LaneRoom['state'] = 'starting';
   private wantsCompactBeats = false;
+  private kafkaPrefix: string | null = null;
 
   private readonly cutLog: CutLog;
 
@@ -153,7 +154,14 @@ export class Lanes implements LaneListener {
   askForCompactBeats(): void {
     if (this.wantsCompactBeats) return;
     this.wantsCompactBeats = true;
-    for (const lane of this.connected) if (lane.identity !== null) this.welcome(lane, lane.identity.nodeId);
+    this.welcomeAll();
+  }
+
+  /** Tells all agents the prefix of the Kafka topics that are read here; null if there are none. */
+  announceKafka(prefix: string | null): void {
+    if (this.kafkaPrefix === prefix) return;
+    this.kafkaPrefix = prefix;
+    this.welcomeAll();
   }
 
   /** Call after tokens changed. Closes the lanes whose token is no longer valid; their agents may reconnect. */
@@ -232,6 +240,10 @@ export class Lanes implements LaneListener {
     return this.options.whyNot(authorization, nodeId === undefined ? [] : [nodeId]) === null;
   }
 
+  private welcomeAll(): void {
+    for (const lane of this.connected) if (lane.identity !== null) this.welcome(lane, lane.identity.nodeId);
+  }
+
   private welcome(lane: Lane, nodeId: string): void {
     const { coordinatorId, isGone, coordinatorCount } = this.options;
     const knownIncarnation = this.options.knownIncarnation(nodeId);
@@ -241,6 +253,7 @@ export class Lanes implements LaneListener {
       kind: 'welcome',
       coordinatorId,
       knownIncarnation,
+      kafkaPrefix: this.kafkaPrefix,
       ...(wasLeft ? { isGone: true } : {}),
       ...(this.wantsCompactBeats ? { wantsCompactBeats: true } : {}),
       ...(coordinatorCount === undefined ? {} : { coordinatorCount: coordinatorCount(nodeId) }),

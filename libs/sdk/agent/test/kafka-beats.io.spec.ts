@@ -66,6 +66,16 @@ test.each([[{}], [{ brokers: [] }], [{ brokers: 'kafka:9092' }], [{ brokers: ['a
     expect(new Set(seen.map(({ partition }) => partition))).toEqual(new Set([partitionOf('billing-1', PARTITIONS)]));
   });
 
+  test('a log-in is not sent to a broker without TLS, and the warning names the option', async () => {
+    const { agent, lines } = agentOn({
+      brokers,
+      sasl: { mechanism: 'plain', username: 'billing', password: 'secret' },
+    });
+    await agent.start();
+    await until('it warns', () => lines.some((line) => line.startsWith('Kafka takes no heartbeats')));
+    expect(lines.join()).toContain('set heartbeat.kafka.ssl to false');
+  });
+
   test('a missing heartbeat topic is logged once and not created, and heartbeats flow once the topic exists', async () => {
     const prefix = `${randomUUID()}.`;
     const { agent, lines } = agentOn({ brokers, prefix });

@@ -18,7 +18,7 @@ import {
   tokenSource,
 } from '@muster/config';
 import { gossipOf } from '@muster/gossip-node';
-import { serviceBus } from '@muster/messaging';
+import { memberBus } from '@muster/messaging';
 import { z } from 'zod';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -42,7 +42,8 @@ export async function runNode(context: CliContext): Promise<ExitCode> {
   const say = (facts: object, message: string): void =>
     terminal.print(JSON.stringify({ time: context.nowUnixMs(), ...facts, msg: message }));
   const logger = { debug: () => {}, info: say, warn: say, error: say };
-  const bus = serviceBus({ config, host: { nodeId: config.node.id ?? 'node', logger } });
+  const token = tokenSource(config.access);
+  const bus = memberBus({ config, host: { nodeId: config.node.id ?? 'node', logger } }, token);
   const server = await listen(config.http.host, config.http.port, () => ({
     status: 'ok',
     service: 'node',
@@ -61,7 +62,7 @@ export async function runNode(context: CliContext): Promise<ExitCode> {
     probe: { port: config.node.probePort },
     bus,
     coordinators: coordinatorSource(config.cluster.coordinators),
-    token: tokenSource(config.access),
+    token,
     tls: config.tls,
     heartbeat: config.heartbeat,
     logger,

@@ -3,8 +3,9 @@
  *
  * Composition only: cluster-plan chooses the processes, local-cluster supervises them, and up-view prints.
  */
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { savedText } from '@muster/base';
 import { messageOf } from '@muster/base';
 import { watchCluster } from '../../cluster-client/watch-stream.js';
 import type { CliContext } from '../../context.js';
@@ -30,6 +31,9 @@ import { programsAt } from '../../local-cluster/programs.js';
 import { type ClusterState, DEFAULT_HOME, readState, removeState, writeState } from '../../local-cluster/state-file.js';
 import { controlHandler } from './up-control.js';
 import { UpView } from './up-view.js';
+
+/** Sample records of each producer, so that the page of a new cluster has something to show. */
+const SAMPLES_PER_SECOND = 5;
 
 export interface UpOptions {
   readonly coordinators: number;
@@ -63,7 +67,7 @@ export async function runUp(context: CliContext, options: UpOptions): Promise<Ex
       producerCount: options.producers,
       gatewayCount: options.gateways,
       portOffset: options.portOffset,
-      ratePerSecond: options.rate,
+      ratePerSecond: options.rate ?? (isRateConfigured(env) ? null : SAMPLES_PER_SECOND),
       home,
       busSocket: join(sockets.folder, 'bus.sock'),
       programOf: programs.pathOf,
@@ -93,6 +97,12 @@ function configVariable({ cwd, terminal }: CliContext, file: string | undefined)
   if (!existsSync(path))
     throw new CliError(EXIT.usage, `--config: there is no file ${path}; \`${terminal.command} init\` writes one`);
   return { MUSTER_CONFIG: path };
+}
+
+/** A rate in the user's environment or file takes precedence over that of a local cluster. */
+function isRateConfigured({ MUSTER_PRODUCER_RATE_PER_SECOND: rate, MUSTER_CONFIG: file }: CliContext['env']): boolean {
+  if (rate) return true;
+  return file !== undefined && existsSync(file) && /^[^#\n]*ratePerSecond/m.test(savedText(readFileSync(file)));
 }
 
 /** Turns file system errors into a `CliError` that suggests another folder. */

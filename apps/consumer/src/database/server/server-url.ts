@@ -149,7 +149,8 @@ function withoutMode(params: URLSearchParams, defaultMode: string): readonly Enc
   const isRequested =
     ssl !== '' || ['sslrootcert', 'sslcert', 'sslkey', 'sslnegotiation'].some((name) => params.has(name));
   // The driver verifies the server for all of these values of PGSSLMODE, and users may rely on that.
-  if (isRequested || ['prefer', 'require', 'verify-ca', 'verify-full'].includes(defaultMode)) return [{ proof: 'name' }];
+  if (isRequested || ['prefer', 'require', 'verify-ca', 'verify-full'].includes(defaultMode))
+    return [{ proof: 'name' }];
   if (defaultMode === 'disable') return ['off'];
   // TLS is tried first, as psql does. The driver on its own would not encrypt.
   return defaultMode === 'no-verify' ? [UNPROVED] : [UNPROVED, 'off'];

@@ -99,7 +99,10 @@ export class Broker {
       case REQUEST.hello:
         return this.#hello(connection, frame, facts);
       case REQUEST.ping:
-        return connection.answer(frame.id, {});
+        return connection.answer(
+          frame.id,
+          'group' in frame.facts ? { labels: this.#groups.get(facts.text('group'))?.labels() } : {},
+        );
       case REQUEST.ensure: {
         const specs = facts.topics('topics');
         for (const spec of specs) this.#ensure(spec);
@@ -196,6 +199,7 @@ export class Broker {
     const member: Member = {
       id: ++this.#memberIds,
       topics: new Set(topics),
+      label: 'label' in frame.facts ? facts.text('label') : undefined,
       connection,
       subscription,
       group,

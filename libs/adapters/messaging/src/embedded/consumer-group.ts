@@ -9,6 +9,7 @@ import { type GroupMember, shareOut } from './share-out.js';
 
 /** A group member and its notification callbacks. */
 export interface ConnectedMember extends GroupMember {
+  readonly label?: string | undefined;
   granted(partitions: readonly StoredPartition[]): void;
   revoke(partition: StoredPartition): void;
   lost(partition: StoredPartition): void;
@@ -35,6 +36,10 @@ export class ConsumerGroup {
 
   isEmpty(): boolean {
     return this.#seats.size === 0;
+  }
+
+  labels(): string[] {
+    return [...this.#seats.values()].flatMap(({ label }) => label ?? []);
   }
 
   /** Adds the member; returns how many partitions it will hold after the rebalance. */

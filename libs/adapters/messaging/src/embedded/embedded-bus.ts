@@ -82,6 +82,12 @@ export class EmbeddedBus implements MessageBus {
     return count;
   }
 
+  async groupLabels(group: string): Promise<readonly string[]> {
+    await this.#link.untilUp();
+    const { facts } = await this.#link.request(REQUEST.ping, { group });
+    return (facts['labels'] as readonly string[] | undefined) ?? [];
+  }
+
   async publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {
     try {
       if (this.#isClosed) throw new BusError('BUS_DOWN', false, 'the bus was closed by this process');

@@ -133,7 +133,7 @@ export class EmbeddedSubscription implements Subscription {
   }
 
   async #join(attempt: number): Promise<void> {
-    const { topics, group, from, positions } = this.options;
+    const { topics, group, label, from, positions } = this.options;
     const startAt = typeof positions === 'function' ? 'asked' : from;
     for (let failures = 0; attempt === this.#joins && !this.#isClosing; failures++) {
       try {
@@ -141,6 +141,7 @@ export class EmbeddedSubscription implements Subscription {
           subscription: this.id,
           topics,
           group,
+          label,
           startAt,
         });
         // A member that gets no partitions is ready too.

@@ -10,7 +10,8 @@ import type { Consumer, EachBatchPayload } from 'kafkajs';
 import type { LostRecords } from '../shared/lost-records.js';
 import { PeriodicCommits } from '../shared/periodic-commits.js';
 import { deferred, Signal } from '../shared/signal.js';
-import type { FencedClient } from './fenced-client.js';
+import type { FencedClient, KafkaLibrary } from './fenced-client.js';
+import { labelledAssigner } from './group-labels.js';
 import { byTopic, type HeldPartition, type HeldPartitions } from './held-partitions.js';
 import { isExpelled } from './kafka-errors.js';
 import type { KafkaLink } from './kafka-link.js';
@@ -19,6 +20,7 @@ import { startPositions } from './start-positions.js';
 export interface RunContext {
   readonly link: KafkaLink;
   readonly client: FencedClient;
+  readonly library: KafkaLibrary;
   readonly options: SubscribeOptions;
   readonly held: HeldPartitions;
   readonly lost: LostRecords;
@@ -68,6 +70,7 @@ export class ConsumerRun {
     this.crashed.catch(() => undefined);
     this.#consumer = context.client.kafka.consumer({
       groupId: context.options.group,
+      partitionAssigners: [labelledAssigner(context.library, context.options.label ?? '')],
       allowAutoTopicCreation: false,
       sessionTimeout: sessionTimeoutMs,
       rebalanceTimeout: Math.max(30_000, sessionTimeoutMs),

@@ -17,6 +17,7 @@ import { busMetrics, type BusMetrics } from '../shared/bus-metrics.js';
 import { deadLetterRecord, withoutValue } from '../shared/dead-letter.js';
 import { busSettings, type MessageBusOptions } from '../shared/options.js';
 import { withoutPrefix } from '../shared/prefixed-bus.js';
+import { readGroupLabels } from './group-labels.js';
 import { busErrorOf } from './kafka-errors.js';
 import { KafkaLink } from './kafka-link.js';
 import { KafkaPublisher } from './kafka-publisher.js';
@@ -62,6 +63,10 @@ export class KafkaBus implements MessageBus {
     });
   }
 
+  get link(): KafkaLink {
+    return this.#link;
+  }
+
   async ensureTopics(topics: readonly TopicSpec[]): Promise<void> {
     await this.#link.untilUp();
     const names = topics.map(({ name }) => name);
@@ -86,6 +91,10 @@ export class KafkaBus implements MessageBus {
     const found = partitions.find((offsets) => offsets.partition === partition);
     if (found === undefined) throw new BusError('BUS_FAILED', false, `${doing}: it has no partition ${partition}`);
     return { start: BigInt(found.low), end: BigInt(found.high) };
+  }
+
+  groupLabels(group: string): Promise<readonly string[] | null> {
+    return readGroupLabels(this.#link, group);
   }
 
   publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {

@@ -73,7 +73,10 @@ export const isForbidden = (error: unknown): boolean =>
 
 /** Advice for connection failures, by error message. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
-  [/before secure TLS connection|wrong version number|packet length too long/, 'this port may not speak TLS: use one that does, or set kafka.tls to false'],
+  [
+    /before secure TLS connection|wrong version number|packet length too long/,
+    'this port may not speak TLS: use one that does, or set kafka.tls to false',
+  ],
   [/unable to (verify|get)|self-signed/, 'name the authority of the brokers in kafka.tlsCaFile'],
   [
     /alert (bad certificate|certificate required|unknown ca)/,

@@ -138,6 +138,7 @@ export class KafkaSubscription implements Subscription {
     const run = new ConsumerRun({
       link,
       client,
+      library: await link.library(),
       options: this.options,
       held: this.#held,
       lost: this.#lost,

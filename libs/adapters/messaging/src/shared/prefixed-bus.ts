@@ -15,7 +15,10 @@ import {
   type TopicSpec,
 } from '@muster/contracts';
 
-type Whole = MessageBus & Required<Pick<MessageBus, 'partitionCount'>>;
+type Whole = MessageBus & Required<Pick<MessageBus, 'partitionCount' | 'groupLabels'>>;
+
+export const withPrefix = (bus: Whole, prefix: string): MessageBus =>
+  prefix === '' ? bus : new PrefixedBus(bus, prefix);
 
 export class PrefixedBus implements MessageBus {
   readonly partitionOffsets?: (at: TopicPartition) => Promise<PartitionOffsets>;
@@ -38,6 +41,10 @@ export class PrefixedBus implements MessageBus {
 
   partitionCount(topic: string): Promise<number> {
     return this.bus.partitionCount(this.#wire(topic));
+  }
+
+  groupLabels(group: string): Promise<readonly string[] | null> {
+    return this.bus.groupLabels(this.#wire(group));
   }
 
   publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {

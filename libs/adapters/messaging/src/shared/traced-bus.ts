@@ -24,6 +24,7 @@ export class TracedBus implements MessageBus {
   readonly kind: MessageBus['kind'];
   readonly partitionCount?: (topic: string) => Promise<number>;
   readonly partitionOffsets?: (at: TopicPartition) => Promise<PartitionOffsets>;
+  readonly groupLabels?: (group: string) => Promise<readonly string[] | null>;
   /** Called for each traced record with a key, before its batch is handled. */
   onReceived: (topic: string, key: string, span: Span) => void = () => undefined;
 
@@ -34,6 +35,7 @@ export class TracedBus implements MessageBus {
     this.kind = bus.kind;
     if (bus.partitionCount !== undefined) this.partitionCount = bus.partitionCount.bind(bus);
     if (bus.partitionOffsets !== undefined) this.partitionOffsets = bus.partitionOffsets.bind(bus);
+    if (bus.groupLabels !== undefined) this.groupLabels = bus.groupLabels.bind(bus);
   }
 
   publish(topic: string, records: readonly OutgoingRecord[]): Promise<void> {

@@ -124,6 +124,7 @@ export class Engine {
       shared: this.shared,
       timers,
       isOnBus: () => this.shared.get('laneInUse') === LANE_CODES.bus,
+      kafkaPrefix: setup.kafkaPrefix,
       onKnown: (known, coordinatorId, isGone) => this.noteKnown(known, coordinatorId, isGone),
       onTried: () => this.noteTried(),
       onAck: (beat, result) => this.acknowledged(beat, result),

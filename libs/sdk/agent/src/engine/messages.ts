@@ -43,6 +43,8 @@ export interface EngineSetup {
   readonly facts: MainFacts;
   /** These are the coordinators' base URLs, each ending with a slash. The message `coordinators` replaces them. */
   readonly coordinators: readonly string[];
+  /** This is the prefix of `heartbeat.kafka`, if there are coordinators that must confirm it. */
+  readonly kafkaPrefix?: string | undefined;
   /** These constants are passed in, because importing them from the contracts would double the worker's memory. */
   readonly wire: { readonly path: string; readonly protocol: string; readonly lineBytesMax: number };
   readonly probe: { readonly host: string; readonly advertiseHost: string; readonly port?: number | undefined } | null;

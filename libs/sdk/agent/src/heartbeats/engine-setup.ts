@@ -7,11 +7,18 @@ import { ownHeapLimitBytes } from '../vitals/near-limits.js';
 export const fixedSetup = (
   { v, nodeId, intervalMs, service, zone, tags, resources }: Beat,
   { httpUrl }: MainFacts,
-  { probe, rpcUrl, tls, vitalsOf, bus }: AgentOptions,
-): Pick<EngineSetup, 'identity' | 'probe' | 'tls' | 'vitalsOf' | 'beatsTogether' | 'heapLimitBytes'> => ({
+  { probe, rpcUrl, tls, vitalsOf, bus, heartbeat, coordinators }: AgentOptions,
+): Pick<
+  EngineSetup,
+  'identity' | 'probe' | 'tls' | 'vitalsOf' | 'beatsTogether' | 'heapLimitBytes' | 'kafkaPrefix'
+> => ({
   identity: { v, nodeId, intervalMs, service, zone, tags, resources },
   probe: probeHostsOf(probe, httpUrl ?? rpcUrl ?? null),
   tls,
+  kafkaPrefix:
+    heartbeat?.kafka && (typeof coordinators === 'function' || coordinators.length > 0)
+      ? (heartbeat.kafka.prefix ?? '')
+      : undefined,
   vitalsOf,
   heapLimitBytes: ownHeapLimitBytes(),
   // Members on the embedded bus send their heartbeats together, because it stores and delivers them in one batch then.

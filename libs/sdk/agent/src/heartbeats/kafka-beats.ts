@@ -8,6 +8,8 @@ type Producer = Awaited<ReturnType<typeof connectProducer>>;
 
 /** After a failure, heartbeats take the direct lanes for this long before Kafka is tried again. */
 const PAUSE_MS = 2000;
+const NOT_ALLOWED =
+  'no coordinator has confirmed that it reads these Kafka topics: heartbeat.kafka.prefix must be their kafka.prefix';
 
 export class KafkaBeats implements Pick<MessageBus, 'publish'> {
   private turn = 0;
@@ -18,10 +20,13 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
   constructor(
     private readonly options: KafkaBeatOptions,
     private readonly logger: Logger,
+    /** Without the word of its own coordinators, the agent could become a member of another cluster. */
+    private readonly isAllowed: () => boolean = () => true,
   ) {}
 
   async publish(...[topic, records]: Parameters<MessageBus['publish']>): Promise<void> {
     if (this.isClosed) throw new Error('the agent has stopped');
+    if (!this.isAllowed()) throw new Error(NOT_ALLOWED);
     if (this.failure !== null && performance.now() < this.failure.untilMs) throw this.failure.error;
     const prefixed = (this.options.prefix ?? '') + topic;
     const used = (this.producer ??= this.connect());

@@ -55,9 +55,10 @@ export class DirectLane {
   coordinatorId: string | null = null;
   /** This is true once a connection attempt has succeeded or failed. */
   hasTried = false;
-  /** This field and `coordinatorCount` hold what the coordinator said in its latest welcome. */
+  /** This field and the next two hold what the coordinator said in its latest welcome. */
   wantsCompactBeats = false;
   coordinatorCount: number | null = null;
+  kafkaPrefix: Welcome['kafkaPrefix'];
   private readonly backOff = new LaneBackOff();
   private connection: LaneConnection | null = null;
   /** Holds the time at which the lane opened, and is null while the lane is not open. */
@@ -203,6 +204,7 @@ export class DirectLane {
     const isAgain = this.isOpen;
     this.wantsCompactBeats = welcome.wantsCompactBeats === true;
     this.coordinatorCount = welcome.coordinatorCount ?? null;
+    this.kafkaPrefix = welcome.kafkaPrefix;
     if (!isAgain) {
       this.openedMs = this.options.timers.nowMs();
       this.ackMs = this.openedMs;

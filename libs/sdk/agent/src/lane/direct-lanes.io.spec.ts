@@ -379,3 +379,19 @@ describe('after a coordinator has asked to spread reconnects', () => {
     expect(await dialsWithin(100)).toBe(2);
   });
 });
+
+test('Kafka is allowed only while the coordinators read topics with its prefix, or are too old to say', async () => {
+  const [fake] = (await coordinators('c1')) as Pair;
+  const { shared, isOpenTo } = lanesTo(urlsOf([fake]), 'node-1', { kafkaPrefix: 'acme.' });
+  const isAllowed = (): boolean => shared.get('kafkaAllowed') === 1;
+  expect(isAllowed()).toBe(false);
+  await isOpenTo(1);
+  expect(isAllowed()).toBe(true);
+  for (const kafkaPrefix of [null, 'acme.', '', 'acme.']) {
+    fake.say({ v: 1, kind: 'welcome', coordinatorId: 'c1', knownIncarnation: null, kafkaPrefix });
+    await until(`it follows the prefix ${kafkaPrefix}`, () => isAllowed() === (kafkaPrefix === 'acme.'));
+  }
+  await fake.close();
+  await isOpenTo(0);
+  expect(isAllowed()).toBe(true);
+});

@@ -24,6 +24,8 @@ export interface DirectLanesOptions {
   readonly timers: Timers;
   /** Returns whether heartbeats reach the coordinators over the bus. By default they are assumed not to. */
   readonly isOnBus?: () => boolean;
+  /** The agent may use Kafka only if its coordinators read the topics with this prefix. Default: it always may. */
+  readonly kafkaPrefix?: string | undefined;
   /**
    * Each welcome and answer calls this with the incarnation that the coordinator knows. `isGone` means that the process
    * with that incarnation has ended.
@@ -292,6 +294,11 @@ export class DirectLanes implements LaneListener {
     const open = this.openLanes;
     // Without an open lane the bus gets JSON, because its readers are then unknown and every release reads JSON.
     this.options.shared.set('compactBeats', open.length > 0 && open.every((lane) => lane.wantsCompactBeats) ? 1 : 0);
+    const { kafkaPrefix } = this.options;
+    const isRead = (lane: DirectLane): boolean => lane.kafkaPrefix === undefined || lane.kafkaPrefix === kafkaPrefix;
+    // The last answer holds while no lane is open, because Kafka is then the only way to the coordinators.
+    if (kafkaPrefix === undefined || open.length > 0)
+      this.options.shared.set('kafkaAllowed', kafkaPrefix === undefined || open.some(isRead) ? 1 : 0);
     this.options.shared.set('lanesOpen', open.length);
     this.options.shared.set('lanesWanted', [...this.lanes.values()].filter(({ isAtRest }) => !isAtRest).length);
   }

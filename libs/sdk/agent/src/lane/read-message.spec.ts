@@ -58,6 +58,7 @@ const message = fc.oneof(
   fc.record({
     v,
     kind: fc.constant('welcome'),
+    kafkaPrefix: fc.constantFrom(undefined, null, '', 'acme.', 7),
     coordinatorId: likely(nodeId),
     knownIncarnation: likely(known),
     isGone: likely(fc.constantFrom(undefined, true, false)),

@@ -28,7 +28,8 @@ export function readCoordinatorMessage(line: string): CoordinatorMessage | null 
 }
 
 function welcome(from: Fields): CoordinatorMessage | null {
-  const { coordinatorId, knownIncarnation, isGone, wantsCompactBeats, coordinatorCount } = from;
+  const { coordinatorId, knownIncarnation, isGone, wantsCompactBeats, coordinatorCount, kafkaPrefix } = from;
+  if (kafkaPrefix !== null && !isText(kafkaPrefix)) return null;
   if (coordinatorCount !== undefined && !isCount(coordinatorCount, 0)) return null;
   if (!isNodeId(coordinatorId) || !isKnown(knownIncarnation)) return null;
   if (!isFlag(isGone) || !isFlag(wantsCompactBeats)) return null;
@@ -39,6 +40,7 @@ function welcome(from: Fields): CoordinatorMessage | null {
     knownIncarnation,
     ...(isGone === undefined ? {} : { isGone }),
     ...(wantsCompactBeats === undefined ? {} : { wantsCompactBeats }),
+    ...(kafkaPrefix === undefined ? {} : { kafkaPrefix }),
     ...(coordinatorCount === undefined ? {} : { coordinatorCount }),
   };
 }

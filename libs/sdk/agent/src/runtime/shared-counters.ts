@@ -20,6 +20,8 @@ const SLOTS = [
   'lanesWanted',
   /** `compactBeats` is 1 while the coordinators ask for the compact heartbeat format on the bus. */
   'compactBeats',
+  /** `kafkaAllowed` is 1 once the coordinators have said that they read the topics of `heartbeat.kafka`. */
+  'kafkaAllowed',
   'laneOpens',
   'sentDirect',
   'failedDirect',

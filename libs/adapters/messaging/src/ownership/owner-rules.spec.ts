@@ -1,0 +1,67 @@
+import type { Mark } from '../kafka/kafka-marks.js';
+import { OPEN, type Verdict } from '../shared/gate.js';
+import type { KafkaUse } from './kafka-use.js';
+import { judgeMember, type MemberFacts, UNDECIDED } from './owner-rules.js';
+
+const MARK: Mark = { owner: 'production', cluster: 'muster', clusterId: 'group-1' };
+const use = (state: KafkaUse['state'], owner: string | null = null, prefix = ''): KafkaUse => ({
+  state,
+  owner,
+  prefix,
+});
+const REFUSED: Verdict = { state: 'refused', reason: 'earlier' };
+
+function judge(facts: Partial<MemberFacts>, current = UNDECIDED): Verdict {
+  return judgeMember({ found: MARK, prefix: '', knownOwners: [], answer: 'unanswered', ...facts }, current) ?? current;
+}
+
+test.each<[string, Partial<MemberFacts>, Verdict['state']]>([
+  ['its coordinators own the topics', { answer: use('open', 'production') }, 'open'],
+  ['it remembers the owner, and no coordinator answers', { knownOwners: ['production'] }, 'open'],
+  [
+    'it remembers the owner, and its coordinators lost their disks',
+    { knownOwners: ['production'], answer: use('refused') },
+    'open',
+  ],
+  ['its coordinators are still starting', { answer: use('undecided') }, 'undecided'],
+  ['nobody has marked the topics, and no coordinator answers', { found: 'none' }, 'open'],
+  ['its coordinators are of an earlier release', { found: 'none', answer: 'unaware' }, 'open'],
+  ['its coordinators are about to mark the topics', { found: 'none', answer: use('undecided') }, 'undecided'],
+  ['its coordinators found others that leave no mark', { found: 'none', answer: use('refused') }, 'refused'],
+  [
+    'it may not read the mark, and its coordinators own the topics',
+    { found: 'hidden', answer: use('open', 'x') },
+    'open',
+  ],
+  ['it may not read the mark, and has used the topics before', { found: 'hidden', knownOwners: ['x'] }, 'open'],
+  ['it may not read the mark, and knows nothing', { found: 'hidden' }, 'refused'],
+  [
+    'it may not read the mark, and lacks the prefix of its coordinators',
+    { found: 'hidden', answer: use('open', 'x', 'a.') },
+    'refused',
+  ],
+])('where %s, a service with %j is %s', (_, facts, state) => {
+  expect(judge(facts).state).toBe(state);
+});
+
+test('no answer of its coordinators and no earlier verdict lets a service use the topics of another owner', () => {
+  const answers = [
+    'unanswered',
+    'unaware',
+    use('open', 'staging'),
+    use('open'),
+    use('refused'),
+    use('undecided'),
+  ] as const;
+  for (const answer of answers)
+    for (const knownOwners of [[], ['staging']])
+      for (const current of [OPEN, UNDECIDED, REFUSED]) {
+        const { state, reason } = judge({ answer, knownOwners }, current);
+        expect(state).not.toBe('open');
+        expect(reason).toMatch(state === 'refused' ? /kafka\.prefix/ : /checking/);
+      }
+});
+
+test('when Kafka loses the mark and no coordinator answers, every service goes on as before', () => {
+  for (const current of [OPEN, REFUSED]) expect(judge({ found: 'none' }, current)).toBe(current);
+});

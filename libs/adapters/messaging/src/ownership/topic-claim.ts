@@ -1,0 +1,81 @@
+/** Marks the topics for the cluster of a coordinator, unless another cluster has them. */
+import type { Logger } from '@muster/contracts';
+import { RIGHTS_HINT } from '../kafka/kafka-errors.js';
+import { OPEN, type Verdict } from '../shared/gate.js';
+import type { KafkaMarks, Mark } from '../kafka/kafka-marks.js';
+import type { OwnerMemory } from './owner-memory.js';
+import { chooseMark, UNDECIDED, USED_WITHOUT_MARK } from './owner-rules.js';
+
+/** Far less than the time after which Kafka forgets committed offsets. */
+const RENEW_EVERY_MS = 600_000;
+/** A service that speaks Kafka's protocol may accept a mark and not keep it. */
+const CLAIMS_MAX = 10;
+
+export interface CoordinatorGroup {
+  /** Null until the group is founded or joined. */
+  readonly clusterId: string | null;
+  /** The node ids of the other coordinators. */
+  readonly others: readonly string[];
+}
+
+export interface TopicClaimParts {
+  readonly marks: Pick<KafkaMarks, 'read' | 'write' | 'listReaders'>;
+  readonly memory: Pick<OwnerMemory, 'owner' | 'remember'>;
+  readonly group: () => CoordinatorGroup;
+  readonly cluster: string;
+  readonly configuredOwner: string | undefined;
+  readonly logger: Logger;
+}
+
+export class TopicClaim {
+  /** Null unless the mark on Kafka was last seen to be this cluster's. */
+  owner: string | null = null;
+  #writtenAtMs = -Infinity;
+  #hasSeenOtherMark = false;
+  #claims = 0;
+
+  constructor(private readonly parts: TopicClaimParts) {}
+
+  async judge(current: Verdict): Promise<Verdict | null> {
+    const { marks, memory, group, cluster, configuredOwner } = this.parts;
+    const { clusterId, others } = group();
+    if (clusterId === null) return null;
+    const found = await marks.read();
+    if (found === 'hidden') return this.#goUnmarked(current);
+    const wanted = chooseMark({ found, cluster, clusterId, configuredOwner, rememberedOwner: memory.owner });
+    if ('state' in wanted) {
+      this.owner = null;
+      this.#hasSeenOtherMark = true;
+      return wanted;
+    }
+    if (found === 'none') return this.#claim(wanted, others, current);
+    const isCurrent = found.owner === wanted.owner && found.clusterId === clusterId && found.cluster === cluster;
+    if (!isCurrent || performance.now() - this.#writtenAtMs > RENEW_EVERY_MS) await this.#write(wanted);
+    this.owner = wanted.owner;
+    memory.remember(wanted.owner);
+    return OPEN;
+  }
+
+  /** Kafka has no conditional write, so a first claim counts only when the next reading still shows it. */
+  async #claim(mark: Mark, others: readonly string[], current: Verdict): Promise<Verdict | null> {
+    // A mark vanishes with Kafka's data. Its owner writes it again, and must not have to race for it.
+    if (this.#hasSeenOtherMark && current.state === 'refused') return null;
+    // Coordinators of releases before 2.0 leave no mark.
+    if (current.state !== 'open' && (await this.parts.marks.listReaders()).some((nodeId) => !others.includes(nodeId)))
+      return USED_WITHOUT_MARK;
+    if (!(await this.#write(mark)) || ++this.#claims > CLAIMS_MAX) return this.#goUnmarked(current);
+    return current.state === 'open' ? OPEN : UNDECIDED;
+  }
+
+  async #write(mark: Mark): Promise<boolean> {
+    const isWritten = await this.parts.marks.write(mark);
+    this.#writtenAtMs = performance.now();
+    return isWritten;
+  }
+
+  #goUnmarked(current: Verdict): Verdict {
+    if (current.state !== 'open')
+      this.parts.logger.warn({}, `this coordinator cannot mark the Kafka topics as its cluster's. ${RIGHTS_HINT}`);
+    return OPEN;
+  }
+}
