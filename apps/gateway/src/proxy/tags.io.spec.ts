@@ -1,4 +1,5 @@
 /** Routes that choose members by their tags. */
+import type { MemberStatusView } from '@muster/contracts';
 import { memberOf } from '../../testing/members.js';
 import { ProxyUnderTest } from '../../testing/proxy-under-test.js';
 import { says, Upstream } from '../../testing/upstream.js';
@@ -20,11 +21,17 @@ afterEach(async () => {
   for (const close of open.splice(0)) await close();
 });
 
-async function shop() {
+/** `ofNewest`: further fields of the member with version 2. */
+async function shop(ofNewest: Partial<MemberStatusView> = {}) {
   const versions = ['1', '1', '2'];
   const upstreams = await Promise.all(versions.map((version) => Upstream.start(says(version))));
   const members = upstreams.map(({ url }, at) =>
-    memberOf(`shop-${at}`, { service: 'shop', httpUrl: url, tags: { version: versions[at] ?? '', expose: 'true' } }),
+    memberOf(`shop-${at}`, {
+      service: 'shop',
+      httpUrl: url,
+      tags: { version: versions[at] ?? '', expose: 'true' },
+      ...(at === 2 && ofNewest),
+    }),
   );
   const read = readRoutes(ROUTES);
   if (read.kind === 'unreadable') throw new Error(read.problems.join('; '));
@@ -56,4 +63,11 @@ test('a split follows the weights, and the other groups take over from one that 
   expect(Math.abs(((await count('/canary', 300))['2'] ?? 0) - 270)).toBeLessThan(29);
   await upstreams[2]?.kill();
   expect(await count('/canary', 5)).toEqual({ 1: 5 });
+});
+
+test('an excluded member gets no request, not even when all others fail', async () => {
+  const { proxy, upstreams, count } = await shop({ excluded: { cause: 'environment', detail: '' } });
+  expect(await count('/canary', 20)).toEqual({ 1: 20 });
+  for (const upstream of upstreams.slice(0, 2)) await upstream.kill();
+  for (const path of ['/canary', '/new']) expect((await proxy.ask(path)).status).toBeGreaterThanOrEqual(502);
 });

@@ -35,7 +35,7 @@ class Shop {
   }
 
   joining(nodeId: string, name: Name, token?: TokenState): MemberCommand {
-    const tags = name === null ? {} : { 'muster-environment': name };
+    const tags: Record<string, string> = name === null ? {} : { 'muster-environment': name };
     const own = { ...profile, service: 'shop', tags, httpUrl: `http://${nodeId}` };
     const about = command('join', { nodeId, incarnation: (this.boots += 1) });
     return { ...about, kind: 'join', profile: own, ...(token && { token }) };

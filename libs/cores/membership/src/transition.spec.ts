@@ -25,7 +25,7 @@ function after(status: MemberStatus, kind: Kind, said: Said = {}): string {
 
 type Kind = MemberCommand['kind'] | OperatorCommand['kind'];
 const isAction = (kind: Kind): kind is OperatorCommand['kind'] =>
-  kind === 'cordon' || kind === 'uncordon' || kind === 'drain' || kind === 'evict' || kind === 'forget';
+  ['cordon', 'uncordon', 'drain', 'evict', 'forget', 'adopt'].includes(kind);
 const same = Object.fromEntries(MEMBER_STATUSES.map((status) => [status, status]));
 
 /** For each command about the known incarnation, where it leads from each status; everything not listed is refused. */
@@ -42,6 +42,7 @@ const table: Record<Kind, Partial<Record<MemberStatus, string>>> = {
   left: { JOINING: 'LEFT', HEALTHY: 'LEFT', DEGRADED: 'LEFT', SUSPECT: 'LEFT', DOWN: 'LEFT', LEAVING: 'LEFT' },
   reap: { DOWN: 'too-early', LEFT: 'too-early' },
   cordon: same,
+  adopt: same,
   uncordon: Object.fromEntries(MEMBER_STATUSES.map((status) => [status, 'already'])),
   drain: { JOINING: 'JOINING', HEALTHY: 'HEALTHY', DEGRADED: 'DEGRADED', SUSPECT: 'SUSPECT' },
   evict: {
