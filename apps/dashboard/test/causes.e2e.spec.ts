@@ -29,12 +29,12 @@ describeInBrowser('causes', { count: 21, scene: 'cause' }, () => {
 
   test('the overview says why a member gets no requests, and how to adopt it', async () => {
     const { page } = await open(browser, gateway.url);
-    const detail = 'it names the environment staging, and orders is in production';
-    const warning = page.getByText(`orders-1 gets no requests or leases: ${detail}.`);
-    standIn.change('orders-1', { excluded: { cause: 'environment', detail } });
+    const detail = 'it names the environment staging, and billing is in production';
+    const warning = page.getByText(`billing-1 gets no requests or leases: ${detail}.`);
+    standIn.change('billing-1', { excluded: { cause: 'environment', detail } });
     await warning.waitFor();
-    expect(await page.getByText('muster adopt orders-1').count()).toBe(1);
-    standIn.change('orders-1', { excluded: undefined });
+    expect(await page.getByText('muster adopt billing-1').count()).toBe(1);
+    standIn.change('billing-1', { excluded: undefined });
     await warning.waitFor({ state: 'detached' });
   });
 
