@@ -16,23 +16,11 @@ const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 // Not in `node_modules`: below a folder of that name, the compiler cannot name the types of a release's own packages.
 const releases = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'muster', 'releases');
 
-/** Programs written for this release, and data stored by it, must keep working. */
-export const FIRST_RELEASE = 'bef4165';
-/** The same holds for these commits, which have no version number. */
-export const SECOND_RELEASE = '831d973a';
-export const THIRD_RELEASE = '28d27d14';
-export const FOURTH_RELEASE = '41f285a8';
-/** Release 1.2. */
-export const FIFTH_RELEASE = 'd11fb2c7';
-/** Release 1.3. */
-export const SIXTH_RELEASE = '6da033b6';
-/** Release 1.4. */
-export const SEVENTH_RELEASE = '6ed1d30e';
 /** Release 1.5, from which a rolling upgrade works. */
 export const PREVIOUS_RELEASE = 'a5598281';
 
 /** Resolves with the folder of the built release. Throws with what to do when the history does not hold it. */
-export async function pastRelease(commit = FIRST_RELEASE) {
+export async function pastRelease(commit = PREVIOUS_RELEASE) {
   const found = spawnSync('git', ['rev-parse', '--verify', '--quiet', `${commit}^{commit}`], {
     cwd: root,
     encoding: 'utf8',

@@ -9,7 +9,7 @@
  * commit gives the checkout the version that it has until the next release.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -33,9 +33,7 @@ const root = resolve(import.meta.dirname, '..');
 const CHANGELOG = 'CHANGELOG.md';
 const TEST_SCRIPTS = { 'test:all': '--all', 'test:long': '--long' };
 const SURFACE = join('tools', 'surface', 'main.mjs');
-const SURFACE_EXCEPTIONS = 'tools/surface/exceptions.json';
-const RELEASES = 'docs/releases';
-const surfaceOf = (version) => `${RELEASES}/surface-${version}.json`;
+const SURFACE_FILES = ['tools/surface/baseline.json', 'tools/surface/exceptions.json'];
 
 const say = (text) => console.log(text);
 const lines = (text) => text.split('\n').filter((line) => line !== '');
@@ -62,9 +60,7 @@ function readArguments() {
 }
 
 function inspectCheckout(wanted) {
-  const released = readdirSync(join(root, RELEASES)).flatMap(
-    (name) => /^surface-(\d+\.\d+\.\d+)\.json$/.exec(name)?.[1] ?? [],
-  );
+  const released = [...readChangelog().matchAll(/^## \[(\d+\.\d+\.\d+)\]/gm)].map(([, version]) => version);
   return {
     wanted,
     last: released.toSorted(compareVersions).at(-1),
@@ -116,18 +112,17 @@ function test() {
 
 /** Rolls back if any step up to the commit fails. */
 async function commitRelease(version, folder) {
-  const files = [...placesOfVersion(root), CHANGELOG, SURFACE_EXCEPTIONS];
+  const files = [...placesOfVersion(root), CHANGELOG, ...SURFACE_FILES];
   try {
     writeFileSync(join(root, CHANGELOG), withRelease(readChangelog(), version, today()));
     writeVersion(root, version);
-    const { status, stderr } = node([SURFACE, '--write', version]);
+    const { status, stderr } = node([SURFACE, '--write']);
     if (status !== 0) throw new Error(`the public surface could not be written: ${stderr.trim()}`);
     const packages = await writeArtifacts(root, folder, { version });
-    git('add', '--', ...files, surfaceOf(version));
+    git('add', '--', ...files);
     git('commit', '--quiet', '--message', `Release ${version}`);
     return packages;
   } catch (error) {
-    rmSync(join(root, surfaceOf(version)), { force: true });
     git('reset', '--quiet');
     git('checkout', '--quiet', 'HEAD', '--', ...files);
     throw new Error(`${error.message} (nothing is committed, and the files are as they were)`);
@@ -157,7 +152,7 @@ async function rehearse(version) {
     const missing = Object.keys(TEST_SCRIPTS).filter((script) => unpassed(script).length > 0);
     say('\nWithout --dry-run this would');
     if (missing.length > 0) say(`  run ${missing.map(nameOf).join(' and ')}`);
-    say(`  write ${version} into ${placesOfVersion(root).length} files, and ${surfaceOf(version)}`);
+    say(`  write ${version} into ${placesOfVersion(root).length} files, and a new baseline of the public surface`);
     say(`  give the ${CHANGELOG} a heading: ## [${version}] - ${today()}`);
     say(`  build the image muster:${version}`);
     say(`  commit "Release ${version}", tag v${version}, and commit "Begin ${versionAfter(version)}"\n`);

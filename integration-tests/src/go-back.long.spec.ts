@@ -1,5 +1,5 @@
 /**
- * A local cluster of the first release runs on with this build, and then with the first release again: Raft store, bus,
+ * A local cluster of the previous release runs on with this build, and then with that release again: Raft store, bus,
  * database and saved view are written by both, and each finds all that the other one kept.
  */
 import { type ChildProcess, execFileSync } from 'node:child_process';

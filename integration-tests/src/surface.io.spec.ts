@@ -76,7 +76,7 @@ test('what is taken from a build is found, each by its name', async () => {
   change(copy, 'apps/consumer/dist/sink/sink-metrics.js', `const labelNames = ['topic'];`, 'const labelNames = [];');
   const tool = repositoryFile('tools/surface/main.mjs');
   const { code, err } = await new Promise<{ code: unknown; err: string }>((done) =>
-    execFile(process.execPath, [tool, '0.1.0', copy], (error, _, stderr) => done({ code: error?.code, err: stderr })),
+    execFile(process.execPath, [tool, copy], (error, _, stderr) => done({ code: error?.code, err: stderr })),
   );
   const counters = ['batches_fenced', 'records_dead_letter', 'records_duplicate', 'records_stored', 'topics_recreated'];
   const losses = [
@@ -91,27 +91,29 @@ test('what is taken from a build is found, each by its name', async () => {
     'schemas logRecordSchema.producerId: is gone',
     'settings database.poolMax: default of consumer was 8, is 9',
   ];
-  // What was given up on purpose since that release is lost as well.
   expect({ code, lines: err.split('\n') }).toEqual({
     code: 1,
     lines: expect.arrayContaining(losses.map((loss) => `  - ${loss}`)),
   });
 });
 
-test('after a release, what was given up since a guarded commit is still excused, and nothing else', async () => {
-  const { exceptionsFor, unexcused } = (await load('exceptions.mjs')) as {
-    exceptionsFor: (losses: string[], exceptions: object[]) => object[];
+test('a loss needs an exception with a reason, and an exception needs its loss', async () => {
+  const { unexcused } = (await load('exceptions.mjs')) as {
     unexcused: (losses: string[], exceptions: object[]) => string[];
   };
-  const before = [
-    { loss: 'a', reason: 'it was wrong' },
-    { loss: ['b', 'c'], reason: 'it was refused' },
-  ];
-  const after = exceptionsFor(['c'], before);
-  expect(after).toEqual([{ loss: 'c', reason: 'it was refused' }]);
-  expect(unexcused(['c'], after)).toEqual([]);
-  expect(unexcused(['a', 'c'], after)).toEqual(['a']);
-  expect(unexcused(['c'], before)).toEqual(['a', 'b'].map((one) => expect.stringMatching(`^${one} .*not lost`)));
+  const exceptions = [{ loss: ['a', 'b'], reason: 'it was wrong' }];
+  expect(unexcused(['a', 'b', 'c'], exceptions)).toEqual(['c']);
+  expect(unexcused(['a'], exceptions)).toEqual([expect.stringMatching(/^b .*not lost/)]);
+  expect(unexcused(['a'], [{ loss: 'a' }])).toEqual([expect.stringContaining('without a reason')]);
+});
+
+test('only what the manual shows is promised, with the types that it takes and gives', async () => {
+  const { documentedPart } = (await load('documented.mjs')) as {
+    documentedPart: (surface: Surface, folder: string) => Surface;
+  };
+  const lines = { Agent: 'class', 'Agent new': '#agent.Unnamed', Unnamed: 'object', neverShown: 'function' };
+  const { agent = {} } = documentedPart({ agent: fromLines(lines) }, repositoryFile('.'));
+  expect(Object.keys(agent)).toEqual(['Agent', 'Unnamed']);
 });
 
 const nothing = { losses: [], additions: [] };

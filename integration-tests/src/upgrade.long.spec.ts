@@ -1,5 +1,5 @@
 /**
- * A cluster of an earlier release becomes one of this build, process by process, while clients write log records, ask
+ * A cluster of the previous release becomes one of this build, process by process, while clients write log records, ask
  * gateways and give orders. Old agents live beside new coordinators and the other way round, and one coordinator goes
  * back before it goes forward again.
  *
@@ -11,17 +11,7 @@ import { randomUUID } from 'node:crypto';
 import { renameSync, rmSync } from 'node:fs';
 import { ROOT, type Seat, until } from '@muster/test-cluster';
 import { findServer, type SearchResult, SERVER_KINDS } from '@muster/test-servers';
-import {
-  FIFTH_RELEASE,
-  FIRST_RELEASE,
-  FOURTH_RELEASE,
-  pastRelease,
-  PREVIOUS_RELEASE,
-  SECOND_RELEASE,
-  SEVENTH_RELEASE,
-  SIXTH_RELEASE,
-  THIRD_RELEASE,
-} from '../../tools/past-release.mjs';
+import { pastRelease, PREVIOUS_RELEASE } from '../../tools/past-release.mjs';
 import { Drill, tableOf } from './upgrade/drill.js';
 import { Fleet } from './upgrade/fleet.js';
 import type { Place } from './upgrade/place.js';
@@ -31,18 +21,6 @@ const LIMIT_MS = 90_000;
 const TEST_MS = 600_000;
 /** `raft.electionTimeoutMs`: what is shorter did not wait for an election after silence. */
 const ELECTION_MS = 500;
-const READS_UP_TO_4 = 'the agreed state has version 6, and this release reads it up to version 4';
-/** Each release with the state version that it reads, and its words for a newer store, if there is one. */
-const RELEASES = [
-  [FIRST_RELEASE, 1, 'it has format 6, this build reads format 1: start the build that wrote it'],
-  [SECOND_RELEASE, 2, 'the agreed state has version 6, and this release reads it up to version 2'],
-  [THIRD_RELEASE, 4, READS_UP_TO_4],
-  [FOURTH_RELEASE, 4, READS_UP_TO_4],
-  [FIFTH_RELEASE, 4, READS_UP_TO_4],
-  [SIXTH_RELEASE, 4, READS_UP_TO_4],
-  [SEVENTH_RELEASE, 5, null],
-  [PREVIOUS_RELEASE, 5, null],
-] as const;
 
 let name = '';
 let servers: readonly SearchResult[] = [];
@@ -115,10 +93,10 @@ async function saidWithoutData(seat: Seat): Promise<string> {
   return detail;
 }
 
-describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
+describe(`from commit ${PREVIOUS_RELEASE}`, () => {
   beforeAll(async () => {
     name = `upgrade-${randomUUID().slice(0, 8)}`;
-    old = await pastRelease(commit);
+    old = await pastRelease();
     servers = await Promise.all(SERVER_KINDS.map((kind) => findServer(kind, { env: process.env })));
     const urls = servers.flatMap((server) => (server.found ? [[server.kind, server.url]] : []));
     fleet = await Fleet.start({ servers: Object.fromEntries(urls), name, build: old });
@@ -160,7 +138,7 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
 
   const expectUpgradeRefusedFor = (nodeId: string) =>
     expect(fleet.muster('raft', 'upgrade', '--yes')).rejects.toThrow(
-      new RegExp(`'${nodeId}' .*reads .*up to version ${versionMax}`),
+      new RegExp(`'${nodeId}' .*reads .*up to version 5`),
     );
 
   test(
@@ -169,7 +147,7 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
       const seat = await follower();
       await restarted(seat);
       await takesOver(seat);
-      if (refusal !== null) await expectUpgradeRefusedFor(seat.nodeId);
+      await expectUpgradeRefusedFor(seat.nodeId);
       await upgraded(seat);
     },
     TEST_MS,
@@ -185,24 +163,23 @@ describe.each(RELEASES)('from commit %s', (commit, versionMax, refusal) => {
     TEST_MS,
   );
 
-  if (refusal !== null)
-    test(
-      'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
-      async () => {
-        await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
-        const seat = await follower();
-        await kept(`${seat.nodeId}: old build refused`, async () => {
-          await seat.stop();
-          seat.build = old;
-          await fleet.group.start(seat);
-          await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
-          expect(seat.output).toContain(refusal);
-          expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 6');
-        });
-        await upgraded(seat);
-      },
-      TEST_MS,
-    );
+  test(
+    'after the state has its new version, a coordinator of the old build is refused with a clear line, and harms nobody',
+    async () => {
+      await kept('state version: raised', () => fleet.muster('raft', 'upgrade', '--yes'));
+      const seat = await follower();
+      await kept(`${seat.nodeId}: old build refused`, async () => {
+        await seat.stop();
+        seat.build = old;
+        await fleet.group.start(seat);
+        await until('it to end by itself', LIMIT_MS, async () => (seat.isRunning ? undefined : true));
+        expect(seat.output).toContain('the agreed state has version 6, and this release reads it up to version 5');
+        expect(await saidWithoutData(seat)).toContain('start it with a release that reads version 6');
+      });
+      await upgraded(seat);
+    },
+    TEST_MS,
+  );
 
   test(
     'every record that was acknowledged is stored, exactly once',

@@ -2,7 +2,7 @@
  * Writes small stores with the code of a past release, and what that code reads back from them. For their purpose and
  * how to add a format, see `integration-tests/testdata/format-1/README.md`.
  *
- *   node_modules/.bin/node tools/stored-data/write.mjs [COMMIT] [FOLDER] [coordinator]
+ *   node_modules/.bin/node tools/stored-data/write.mjs COMMIT FOLDER [coordinator]
  *
  * With `coordinator`, it writes only the Raft store and the saved state. Needs GNU tar, and for the other stores
  * PostgreSQL with pg_dump, and Redis.
@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { constants, zstdCompressSync } from 'node:zlib';
-import { FIRST_RELEASE, pastRelease } from '../past-release.mjs';
+import { pastRelease } from '../past-release.mjs';
 import { writeBus } from './bus.mjs';
 import { writeConsumer } from './consumer.mjs';
 import { writeCoordinator } from './coordinator.mjs';
@@ -25,7 +25,8 @@ import { writeShared } from './shared.mjs';
 import { writeFollowed, writeView } from './small.mjs';
 import { inRelease } from './kinds.mjs';
 
-const [commit = FIRST_RELEASE, folder = 'integration-tests/testdata/format-1', only] = process.argv.slice(2);
+const [commit, folder, only] = process.argv.slice(2);
+if (folder === undefined) throw new Error('name the commit of a release, and the folder for its stores');
 if (only !== undefined && only !== 'coordinator') throw new Error(`'${only}' cannot be written alone: say coordinator`);
 /** Levels of `expected.json` that have a line for each value. */
 const LINES_DEEP = 4;

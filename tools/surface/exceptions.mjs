@@ -12,10 +12,3 @@ export function unexcused(losses, exceptions) {
     }),
   ];
 }
-
-/** The exceptions, reduced to these losses. */
-export const exceptionsFor = (losses, exceptions) =>
-  exceptions.flatMap(({ loss, reason }) => {
-    const kept = [loss].flat().filter((one) => losses.includes(one));
-    return kept.length === 0 ? [] : [{ loss: kept.length === 1 ? kept[0] : kept, reason }];
-  });

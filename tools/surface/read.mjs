@@ -25,9 +25,7 @@ export async function readSurface(folder) {
 
 /** tools/error-docs.mjs ensures that the page lists every code. */
 function errorsOf(folder) {
-  // Past releases have the page at the second path.
-  const places = [join(folder, 'docs', 'reference', 'errors.md'), join(folder, 'docs', 'errors.md')];
-  const page = readFileSync(places.find(existsSync), 'utf8');
+  const page = readFileSync(join(folder, 'docs', 'reference', 'errors.md'), 'utf8');
   const rows = [...page.matchAll(/^\| `([A-Z][A-Z0-9_]+)` \| ([^|]*) \|/gm)];
   return Object.fromEntries(rows.map(([, code, status]) => [code, shape(status.trim())]));
 }

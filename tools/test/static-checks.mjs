@@ -23,7 +23,7 @@ const REPOSITORY_CHECKS = {
 const SLOW_REPOSITORY_CHECKS = {
   'kubernetes/ is what its sources say': 'tools/kubernetes.mjs --check',
   'docs/api is what the services say': 'tools/api-docs.mjs --check',
-  'nothing public is lost since the releases': 'tools/surface/main.mjs',
+  'nothing public is lost since the last release': 'tools/surface/main.mjs',
 };
 
 /** One program for all projects reads the types of Node and of the packages once. The page has the browser's globals. */

@@ -3,9 +3,7 @@
  *
  * @minutes 13
  */
-import { execFileSync } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
-import { ROOT } from '@muster/test-cluster';
 import { eventually, freePort, until } from '@muster/testing';
 import type { Browser, Page } from 'playwright-core';
 import { launch, open, seriousFindings } from '../testing/browser.ts';
@@ -244,27 +242,6 @@ test('after a stream broke in the middle of a message nothing is missed, with on
   await page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
   expect(wire.count('snapshot')).toBeLessThanOrEqual(1);
 });
-
-test('an open page goes on when a load balancer moves it to a gateway of the first release', async () => {
-  const release = execFileSync(process.execPath, ['tools/past-release.mjs'], { cwd: ROOT, encoding: 'utf8' }).trim();
-  const { standIn, gateway } = await cluster(12, 'well');
-  const old = await runGateway([standIn.url], await freePort(), {}, release);
-  const wire = await Wire.to(gateway.url);
-  opened.push(
-    () => old.close(),
-    () => wire.close(),
-  );
-  const { page, complaints } = await open(browser, wire.url);
-  await heading(page, 'All 12 members are healthy.');
-  wire.cut();
-  wire.mend(old.url);
-  standIn.change('orders-2', { status: 'DOWN', reason: CRASHED, healthScore: 0, changedAtUnixMs: Date.now() });
-  await page.getByRole('link', { name: /orders-2.*Its process has ended/ }).click();
-  await heading(page, 'How we know');
-  await page.getByRole('link', { name: 'Coordinators' }).click();
-  await page.getByRole('alert').getByText('The coordinators could not be reached').waitFor();
-  expect(complaints.filter((line) => !line.startsWith('Failed to load resource'))).toEqual([]);
-}, 600_000);
 
 test('every filter is in the address, and survives a reload and the way back', async () => {
   const { gateway } = await cluster(120, 'failures');

@@ -89,7 +89,6 @@ export class Drill {
       await fleet.drain(node);
       await traffic.leaves(node.url);
     }
-    if (node instanceof Place && fleet.agents.includes(node)) await fleet.untilLaneToOldLeader(node);
     await fleet.restart(node, build);
   }
 

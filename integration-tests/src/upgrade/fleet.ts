@@ -3,17 +3,8 @@ import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type ClusterStatus, clusterStatusSchema, type Why } from '@muster/contracts';
-import {
-  type App,
-  CoordinatorGroup,
-  programOf,
-  ROOT,
-  scratchFolder,
-  type Seat,
-  SECRET,
-  until,
-} from '@muster/test-cluster';
+import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
+import { type App, CoordinatorGroup, programOf, scratchFolder, type Seat, SECRET, until } from '@muster/test-cluster';
 import { type OwnDatabase, ownDatabase, type ServerKind } from '@muster/test-servers';
 import { freePort } from '@muster/testing';
 import { repositoryFile } from '../repository.js';
@@ -132,19 +123,6 @@ export class Fleet {
       return isDraining && seen.every(({ membership }) => membership[nodeId]?.marks.includes('draining'))
         ? true
         : undefined;
-    });
-  }
-
-  /**
-   * Coordinators before 1.1.0 do not relay a leave, so a member without Kafka needs its own lane to the leader. That
-   * lane may open seconds after the coordinator has started.
-   */
-  async untilLaneToOldLeader({ nodeId }: Place): Promise<void> {
-    if (this.group.seats.every(({ build }) => build === ROOT)) return;
-    await until(`${nodeId} to have a lane to the leader`, LIMIT_MS, async () => {
-      const { url } = await this.group.leader(LIMIT_MS);
-      const answer = await fetch(`${url}/cluster/members/${nodeId}/why`, { signal: AbortSignal.timeout(ASK_MS_MAX) });
-      return ((await answer.json()) as Why).now?.lane === 'open' ? true : undefined;
     });
   }
 
