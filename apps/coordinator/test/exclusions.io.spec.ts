@@ -50,12 +50,18 @@ test('a member of another environment gets no lease, also after a restart, until
   expect((await first.send('/cluster/members/blue/evict', {})).code).toBe(200);
   expect((await first.send('/cluster/members/blue/forget', {})).code).toBe(200);
   await first.close();
-  const { overHttp, becomes, lease, send } = await coordinator();
+  const { overHttp, becomes, lease, send, status } = await coordinator();
   beating(shop('green', 'green'), overHttp);
   await becomes('green', 'environment');
   expect(await lease('green', { kind: 'acquire' })).toMatchObject({
     kind: 'later',
     reason: 'green gets no lease: it names the environment green, and shop is in blue',
+  });
+  expect((await status()).membership['green']?.excluded).toMatchObject({ environment: 'blue' });
+  const early = { service: 'shop', nodeId: 'no-member', environment: 'green' };
+  const steps = [{ kind: 'acquire', name: 'other', owner: 'it', requestId: 'it', ttlMs: 1000 }];
+  expect((await send('/cluster/leases/steps', { ...early, steps })).body).toMatchObject({
+    results: [{ kind: 'later' }],
   });
   beating(shop('blue-2', 'blue'), overHttp);
   await becomes('blue-2', undefined);

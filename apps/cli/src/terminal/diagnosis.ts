@@ -41,7 +41,6 @@ export function diagnose(
     ...ofReplicas(reports),
     ...ofLag(reports),
     ...ofAccess(status),
-    ...ofTokens(status),
     ...ofRefusedAgents(reports),
     ...ofOpenDoors(reports),
   ];
@@ -255,15 +254,6 @@ function ofLag(reports: readonly SelfReport[]): Finding[] {
 
 const TOKEN_REMEDY =
   'give them a token with the role agent; gateways and consumers also need viewer, and gateways writer if posting is closed: docs/operating/security.md';
-
-/** A member with a wrong token can still send its beats through the bus. */
-function ofTokens({ membership, hasQuorum }: ClusterStatus): Finding[] {
-  const refused = Object.values(membership).filter(
-    (member) => member.isAuthenticated === false && isServing(member) && member.tags['expose'] === 'true',
-  );
-  if (!hasQuorum || refused.length === 0) return [];
-  return [wrong('access', `no valid token came from ${nodesOf(refused)}`, TOKEN_REMEDY)];
-}
 
 /** An agent that is refused and has no bus never becomes a member, so only its address is known. */
 function ofRefusedAgents(reports: readonly SelfReport[]): Finding[] {

@@ -25,12 +25,14 @@ export async function withoutStrays(
   return request.steps.map(resultOf);
 }
 
+/** The caller's own word counts first, because it may ask before it has joined, or never join. */
 function refusalOf(
-  { service, nodeId }: LeaseRequest,
+  { service, nodeId, environment: named }: LeaseRequest,
   membership: Pick<Membership, 'member' | 'exclusions'>,
 ): string | null {
   const record = membership.member(nodeId)?.record;
-  const tags = record?.service === service ? record.tags : {};
+  const listedTags = record?.service === service ? record.tags : {};
+  const tags = named === undefined ? listedTags : { 'muster-environment': named };
   const environment = afterNaming(membership.exclusions.environmentOf(service), environmentIn(tags));
   const excluded = exclusionOf({ service, tags }, environment);
   return excluded === undefined ? null : `${nodeId} gets no lease: ${excluded.detail}`;

@@ -239,6 +239,7 @@ export class Views {
       ...(record.failing === undefined ? {} : { failing: record.failing }),
       ...(record.isReplaced === undefined ? {} : { isReplaced: record.isReplaced }),
       ...(record.addressTakenBy === undefined ? {} : { addressTakenBy: record.addressTakenBy }),
+      ...(record.excluded === undefined ? {} : { excluded: record.excluded }),
       ...(record.checked === undefined ? {} : { checked: record.checked }),
       changedAtUnixMs: record.changedAtUnixMs,
       index: record.index,

@@ -42,10 +42,11 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
     logger,
   });
   const cluster = config.cluster.name;
+  const hasTokens = config.access.rolesFile !== undefined;
   const view =
     gossip === null
       ? agreed
-      : new GossipView({ agreed, rumours: () => gossip.rumours(), cluster, quorumDoubtMs, metrics, logger });
+      : new GossipView({ agreed, rumours: () => gossip.rumours(), cluster, hasTokens, quorumDoubtMs, metrics, logger });
   const stored = new StoredEvents(tls, config.access.openReads ? undefined : token);
   const reads = new OverviewReads({
     nodeId: host.nodeId,

@@ -84,6 +84,8 @@ export const leaseRequestSchema = z.object({
   ...caller,
   /** The incarnation of the member that holds the lease in its own process. Without it, no crash frees the lease. */
   incarnation: incarnationSchema.optional(),
+  /** The environment that the caller names. Default: that of its member. */
+  environment: z.string().max(256).optional(),
   /** The `group` of the last answer that the caller got. */
   group: id.optional(),
   steps: z.array(leaseStepSchema).min(1).max(LEASE_STEPS_MAX),

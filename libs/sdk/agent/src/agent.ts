@@ -55,6 +55,7 @@ import { fixedSetup } from './heartbeats/engine-setup.js';
 import { firstBeat, requireTls, requireValid } from './heartbeats/first-beat.js';
 import { safely } from './hooks/guards.js';
 import { type HeldNodeId, heldOrGiven } from './identity/held-node-id.js';
+import { serviceOf } from './identity/origin.js';
 import { defaultNodeId, incarnationAt, incarnationBeyond } from './identity/incarnation.js';
 import { KafkaBeats } from './heartbeats/kafka-beats.js';
 import { LastBeats } from './heartbeats/last-beats.js';
@@ -358,7 +359,7 @@ export class Agent {
   private leaseClient(): LeaseClient {
     return leaseClientOverHttp({
       ...onTimers(this.timers),
-      holder: () => ({ service: this.latest.service, nodeId: this.nodeId, incarnation: this.currentIncarnation }),
+      holder: () => ({ ...serviceOf(this.latest), nodeId: this.nodeId, incarnation: this.currentIncarnation }),
       impairment: () => this.impairment(),
       errorMessages: this.options.errorMessages,
       quoteMessage,

@@ -82,7 +82,7 @@ export async function runLease(
   const token = tokenOf(context, flags);
   await coordinators.start();
   const client = leaseClientOverHttp({
-    holder: () => ({ service, nodeId }),
+    holder: () => ({ service, nodeId, environment: variableOf(context.env, 'MUSTER_ENVIRONMENT') ?? undefined }),
     coordinators: () => coordinators.urls,
     token: typeof token === 'function' ? token : () => token,
     tls: new ClientTls(tlsOf(context, flags)),

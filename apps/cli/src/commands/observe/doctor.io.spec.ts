@@ -211,10 +211,12 @@ test('a failing member is named with the cause', async () => {
   expect(out).toMatch(/consumer-1 is DEGRADED, failing: .*fails the check database: refused/);
 });
 
-test('an exposed member without a valid token is named', async () => {
-  const { code, out } = await doctor({ member: { isAuthenticated: false, tags: { expose: 'true' } } });
+test('a member without a valid token is named', async () => {
+  const { code, out } = await doctor({
+    member: { excluded: { cause: 'token', detail: 'it has shown no valid token' } },
+  });
   expect(code).not.toBe(0);
-  expect(out).toContain('no valid token came from consumer-1');
+  expect(out).toMatch(/✗ access +consumer-1 gets no requests: it has shown no valid token[^]*MUSTER_TOKEN/);
 });
 
 test('a closed port beside a failing check is blamed on the server, not on the announced address', async () => {

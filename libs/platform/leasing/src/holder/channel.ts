@@ -23,7 +23,7 @@ export interface LeaseTransport {
 export interface HolderOptions {
   readonly transport: LeaseTransport;
   /** Called for each request. */
-  readonly holder: () => Pick<LeaseRequest, 'service' | 'nodeId' | 'incarnation'>;
+  readonly holder: () => Pick<LeaseRequest, 'service' | 'nodeId' | 'incarnation' | 'environment'>;
   /** Why this instance should leave its jobs to others; null if it need not. Call `healthChanged` when that changes. */
   readonly impairment?: (() => 'check' | 'drain' | null) | undefined;
   readonly timers: Timers;

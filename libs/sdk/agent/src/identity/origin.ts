@@ -1,5 +1,5 @@
 /** Builds the tags that say which release a process runs, and in which environment. */
-import type { Beat } from '@muster/contracts';
+import type { Beat, LeaseRequest } from '@muster/contracts';
 import { isEnabled } from '../hooks/disabled.js';
 import type { AgentOptions } from '../options/options.js';
 import { attributeOf, type Environment, valueOf } from './variables.js';
@@ -77,3 +77,12 @@ export function originIn(tags: Tags): Tags | undefined {
   );
   return own.length === 0 ? undefined : Object.fromEntries(own);
 }
+
+/** Names the service and environment for a lease request, which may reach the coordinators before any heartbeat. */
+export const serviceOf = ({
+  service,
+  tags,
+}: Pick<Beat, 'service' | 'tags'>): Pick<LeaseRequest, 'service' | 'environment'> => ({
+  service,
+  environment: tags['muster-environment'],
+});
