@@ -66,17 +66,18 @@ else {
     async () => {
       await start('test-consumer');
       await untilSays('test-consumer', '/health/ready', /waits until its coordinators.*kafka\.prefix/);
-      for (const name of ['test-coordinator', 'test-producer']) await start(name);
+      for (const name of ['test-coordinator', 'test-producer', 'test-gateway']) await start(name);
       for (const name of ['test-coordinator', 'test-producer', 'test-consumer'])
         await untilSays(name, '/health/ready', /belong to another cluster.*kafka\.prefix/);
 
       expect([await post('test-producer'), await post('live-producer')]).toEqual([false, true]);
       await untilStored('live-consumer', 1);
       expect(await read('test-consumer', '/logs/count')).toContain('"count":0');
-      await untilSays('test-coordinator', '/cluster/status', /test-producer/);
+      for (const member of [/test-producer/, /test-gateway/])
+        await untilSays('test-coordinator', '/cluster/status', member);
       expect(await membersOf('live-coordinator')).toEqual(LIVE);
       expect((await membersOf('test-coordinator')).filter((name) => !name.startsWith('test-'))).toEqual([]);
-      await stop('test-coordinator', 'test-producer', 'test-consumer');
+      await stop('test-coordinator', 'test-producer', 'test-consumer', 'test-gateway');
     },
     3 * START_MS,
   );

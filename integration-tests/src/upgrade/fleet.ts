@@ -7,6 +7,7 @@ import { type ClusterStatus, clusterStatusSchema } from '@muster/contracts';
 import { type App, CoordinatorGroup, programOf, scratchFolder, type Seat, SECRET, until } from '@muster/test-cluster';
 import { type OwnDatabase, ownDatabase, type ServerKind } from '@muster/test-servers';
 import { freePort } from '@muster/testing';
+import kafkajs from 'kafkajs';
 import { repositoryFile } from '../repository.js';
 import { Place } from './place.js';
 
@@ -41,6 +42,7 @@ export class Fleet {
 
   /** Resolves when every member is well. */
   static async start({ servers, name, build }: FleetOptions): Promise<Fleet> {
+    if (servers.kafka !== undefined) await releaseTopics(servers.kafka);
     const data = scratchFolder('upgrade');
     const database = servers.postgres === undefined ? null : await ownDatabase(servers.postgres);
     const group = await CoordinatorGroup.start({
@@ -184,4 +186,16 @@ export class Fleet {
 async function statusAt(url: string): Promise<ClusterStatus> {
   const answer = await fetch(`${url}/cluster/status`, { signal: AbortSignal.timeout(ASK_MS_MAX) });
   return clusterStatusSchema.parse(await answer.json());
+}
+
+/** An earlier fleet may have marked the topics as its own. A prefix would not help, because the first release has none. */
+async function releaseTopics(brokers: string): Promise<void> {
+  const admin = new kafkajs.Kafka({ brokers: brokers.split(','), logLevel: kafkajs.logLevel.NOTHING }).admin();
+  const group = 'coordinator-_owner';
+  try {
+    await admin.connect();
+    if ((await admin.listGroups()).groups.some(({ groupId }) => groupId === group)) await admin.deleteGroups([group]);
+  } finally {
+    await admin.disconnect();
+  }
 }

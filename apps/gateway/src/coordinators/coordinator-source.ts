@@ -2,7 +2,7 @@
 import { memberOptions } from '@muster/agent';
 import { coordinatorSource as addressSource, tokenSource } from '@muster/config';
 import { gossipOf } from '@muster/gossip-node';
-import { serviceBus } from '@muster/messaging';
+import { memberBus } from '@muster/messaging';
 import { ClientTls } from '@muster/net';
 import type { ServiceHost } from '@muster/service-host';
 import type { GatewayConfig } from '../config.js';
@@ -23,7 +23,7 @@ export async function coordinatorSource(config: GatewayConfig, host: ServiceHost
   const tls = new ClientTls(config.tls);
   const token = tokenSource(config.access);
   const gossip = await gossipOf(config, host);
-  const bus = serviceBus({ config, host });
+  const bus = memberBus({ config, host }, token);
   const cache = await createViewCache({
     url: commonRedis(config.redis) ?? config.redis.url,
     dataDir: config.node.dataDir,

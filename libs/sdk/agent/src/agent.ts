@@ -130,7 +130,7 @@ export class Agent {
     );
     requireValid(completed(draft, this.facts));
     this.metrics = agentMetrics(options.metrics, this.shared);
-    this.kafka = kafka && new KafkaBeats(kafka, this.logger);
+    this.kafka = kafka && new KafkaBeats(kafka, this.logger, () => this.shared.get('kafkaAllowed') === 1);
     const bus = options.bus ?? this.kafka;
     this.bus = bus && new BusLane(bus, this.intervalMs, this.timers);
     this.listeners = new Listeners(options, this.logger, () => this.currentIncarnation);

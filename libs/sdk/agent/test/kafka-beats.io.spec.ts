@@ -13,13 +13,14 @@ afterEach(async () => {
   for (const close of closers.splice(0)) await close();
 });
 
-function agentOn(kafka: KafkaBeatOptions) {
+function agentOn(kafka: KafkaBeatOptions, coordinators: readonly string[] = []) {
   const lines: string[] = [];
-  const note = (_: object, text: string): void => void lines.push(text);
+  const note = ({ reason }: { reason?: unknown }, text: string): void =>
+    void lines.push(typeof reason === 'string' && reason !== '' ? `${text} (${reason})` : text);
   const agent = new Agent({
     nodeId: 'billing-1',
     service: 'billing',
-    coordinators: [],
+    coordinators,
     probe: false,
     heartbeat: { intervalMs: 200, kafka },
     logger: { debug: () => {}, info: note, warn: note, error: note },
@@ -74,6 +75,15 @@ test.each([[{}], [{ brokers: [] }], [{ brokers: 'kafka:9092' }], [{ brokers: ['a
     await agent.start();
     await until('it warns', () => lines.some((line) => line.startsWith('Kafka takes no heartbeats')));
     expect(lines.join()).toContain('set heartbeat.kafka.ssl to false');
+  });
+
+  test('an agent whose coordinators have not confirmed the topics sends nothing there', async () => {
+    const prefix = `${randomUUID()}.`;
+    const seen = await topicWith(prefix);
+    const { agent, lines } = agentOn({ brokers, prefix }, ['http://127.0.0.1:1']);
+    await agent.start();
+    await until('it says why', () => lines.some((line) => line.includes('no coordinator has confirmed')));
+    expect(seen).toEqual([]);
   });
 
   test('a missing heartbeat topic is logged once and not created, and heartbeats flow once the topic exists', async () => {
