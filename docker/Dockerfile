@@ -52,7 +52,9 @@ ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072
 # Where `muster server` listens unless it is told otherwise.
 ENV MUSTER_CLI_SERVER_HOST=::
 # Group 0 may write too, because OpenShift runs a container as an arbitrary user of that group.
-RUN mkdir -p /var/lib/muster /run/muster/cluster /run/muster/gossip /run/muster/database /run/muster/redis /run/muster/accounts /run/muster/access /run/muster/metrics && chown -R node:0 /var/lib/muster /run/muster && chmod -R g=u /var/lib/muster /run/muster && ln -s /app/docker/muster.sh /usr/local/bin/muster
+RUN mkdir -p /var/lib/muster /run/muster/cluster /run/muster/gossip /run/muster/database /run/muster/redis /run/muster/accounts /run/muster/access /run/muster/metrics && chown -R node:0 /var/lib/muster /run/muster && chmod -R g=u /var/lib/muster /run/muster && ln -s /app/apps/cli/bin/muster.mjs /usr/local/bin/muster
+# Comes first on the PATH. The program itself stays on the PATH too, so that its hints say `muster`.
+RUN ln -s /app/docker/muster.sh /usr/local/sbin/muster
 # So that commands find a server in the same container.
 RUN ln -s /var/lib/muster .muster
 COPY --from=runtime-packages /app ./
