@@ -26,7 +26,11 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
 
   async publish(...[topic, records]: Parameters<MessageBus['publish']>): Promise<void> {
     if (this.isClosed) throw new Error('the agent has stopped');
-    if (!this.isAllowed()) throw new Error(NOT_ALLOWED);
+    if (!this.isAllowed()) {
+      // A missing package is reported first, because no coordinator can remedy that.
+      await loadProducer();
+      throw new Error(NOT_ALLOWED);
+    }
     if (this.failure !== null && performance.now() < this.failure.untilMs) throw this.failure.error;
     const prefixed = (this.options.prefix ?? '') + topic;
     const used = (this.producer ??= this.connect());
@@ -54,10 +58,7 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
   }
 
   private async connect(): Promise<Producer> {
-    const loaded = await import('./kafka-producer.js').catch((cause: unknown) => {
-      throw new Error('heartbeat.kafka needs the package kafkajs: run npm install kafkajs', { cause });
-    });
-    return loaded.connectProducer(this.options, this.turn++);
+    return (await loadProducer()).connectProducer(this.options, this.turn++);
   }
 
   private disconnect(): void {
@@ -65,6 +66,11 @@ export class KafkaBeats implements Pick<MessageBus, 'publish'> {
     this.producer = null;
   }
 }
+
+const loadProducer = (): Promise<{ connectProducer: typeof connectProducer }> =>
+  import('./kafka-producer.js').catch((cause: unknown) => {
+    throw new Error('heartbeat.kafka needs the package kafkajs: run npm install kafkajs', { cause });
+  });
 
 function explain(error: unknown): string {
   const message = messageOf(error);
