@@ -223,9 +223,8 @@ groups:
           runbook: docs/operating/runbooks.md#mustersplitbrainsuspected
 
       - alert: MusterQuorumAtRisk
-        # Older releases export no raft_counts.
         expr: >-
-          (sum(raft_counts or raft_has_quorum * raft_is_voter) or vector(0)) <= floor(max(raft_voters) / 2) + 1
+          (sum(raft_counts) or vector(0)) <= floor(max(raft_voters) / 2) + 1
           and max(raft_voters) > 1
           unless on () ALERTS{alertstate="firing", alertname="MusterNoLeader"}
         for: 30s

@@ -7,6 +7,7 @@
  */
 import { Agent } from '@muster/agent';
 import { onTimers, type Timers } from '@muster/base';
+import { accessModeOf } from '@muster/config';
 import { isLive, type Logger, type MessageBus, type RaftPeer } from '@muster/contracts';
 import { type AgreedView, Observer, type ObserverOptions } from '@muster/evidence';
 import { formatSymptom, worstSymptom } from '@muster/explain';
@@ -87,9 +88,6 @@ export interface CoordinatorParts {
 const LAST_PUBLISH_MS = 2000;
 /** How long a probe may take. Milliseconds. */
 const PROBE_LIMIT_MS = { local: 500, lan: 500, wan: 1500 } as const;
-
-const EXPOSED =
-  'whoever reaches this port can change members: set access.rolesFile, or tls.clientCerts to require, or http.host to 127.0.0.1, or keep others away from the port (docs/operating/security.md)';
 
 export class Coordinator {
   readonly detection: Detection;
@@ -180,8 +178,7 @@ export class Coordinator {
     this.checker = this.checkerOf();
     this.restarts = restartWatchOf(parts, cluster, group);
     this.membersFile = this.membersFileOf();
-    const isExposed = parts.access.isOpen && config.tls.clientCerts !== 'require' && !isLoopback(config.http.host);
-    if (isExposed) logger.warn({ host: config.http.host }, EXPOSED);
+    const isExposed = accessModeOf(config) === 'open' && !isLoopback(config.http.host);
     parts.access.followMembers((id) => findAnnouncedService(this.cluster.membership.member(id)));
     // For a few seconds, a new member is listed beside the departed one whose place it takes.
     const listedMax = 2 * config.coordinator.membersMax;
@@ -299,8 +296,7 @@ export class Coordinator {
 
   private viewsOf(isExposed: boolean): Views {
     const { cluster, detection, timers, authenticated, checker } = this;
-    const isLoopbackOnly = isLoopback(this.parts.config.access.publishedOn ?? '');
-    return new Views(cluster, detection, timers, { isExposed, isLoopbackOnly, authenticated, checker });
+    return new Views(cluster, detection, timers, { isExposed, authenticated, checker });
   }
 
   private lanesOf(): Lanes {

@@ -287,14 +287,6 @@ test.each([
 });
 
 test.each([
-  ['127.0.0.1', true],
-  ['0.0.0.0', undefined],
-])('a coordinator whose port is published on %s says so', async (address, isLoopbackOnly) => {
-  const { status } = await start(undefined, { MUSTER_HTTP_HOST: '0.0.0.0', MUSTER_ACCESS_PUBLISHED_ON: address });
-  expect((await status()).isLoopbackOnly).toBe(isLoopbackOnly);
-});
-
-test.each([
   ['runs open beyond its machine', { MUSTER_HTTP_HOST: '0.0.0.0', MUSTER_ACCESS_OPEN: 'true' }, true],
   ['has tokens', { MUSTER_HTTP_HOST: '0.0.0.0', ...TOKENS_AND_OPEN_READS }, false],
   ['listens on this machine alone', {}, false],

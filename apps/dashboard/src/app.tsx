@@ -1,6 +1,6 @@
 /** Which address shows which page. */
 import type { ReactNode } from 'react';
-import { Redirect, Route, Router, Switch } from 'wouter';
+import { Route, Router, Switch } from 'wouter';
 import { Frame } from './frame/frame.js';
 import { LostPage } from './frame/lost.js';
 import { onDemand } from './frame/on-demand.js';
@@ -53,13 +53,6 @@ export const App = (): ReactNode => (
         </Route>
         <Route path="/coordinators" component={CoordinatorsPage} />
         <Route path="/gateways" component={HealthPage} />
-        {/* Addresses of earlier releases. */}
-        <Route path="/consumers">
-          <Redirect to="/groups" replace />
-        </Route>
-        <Route path="/health">
-          <Redirect to="/gateways" replace />
-        </Route>
         <Route component={LostPage} />
       </Switch>
     </Frame>

@@ -4,8 +4,7 @@ import { byNode, counted, GREEN_ABOVE_ZERO, half, lasting, perSecond, stat, wide
 const COORDINATOR = 'node_id=~"$coordinator"';
 /** One line for each coordinator. */
 const each = (expr) => [byNode(expr, COORDINATOR), '{{node_id}}'];
-/** Older releases export no `raft_counts`. */
-const COUNTING = 'sum(raft_counts or raft_has_quorum * raft_is_voter)';
+const COUNTING = 'sum(raft_counts)';
 const MORE_THAN_A_MAJORITY = `${COUNTING} - (floor(max(raft_voters) / 2) + 1)`;
 
 export const dashboard = {

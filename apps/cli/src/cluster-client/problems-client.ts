@@ -20,16 +20,6 @@ export async function readProblems(
   throw new CliError(EXIT.failed, 'the response is not a list of problems: check --url');
 }
 
-/** Refuses an older leader, whose 404 for the newer routes would look like a wrong address. */
-export async function readProblemsWithSilences(urls: readonly string[], token: Token): Promise<ClusterProblems> {
-  const known = await readProblems(urls, token);
-  if (known.silences !== undefined || known.receivers === null) return known;
-  throw new CliError(
-    EXIT.failed,
-    'the leader runs an older release, which has only mutes and no history: upgrade the coordinators',
-  );
-}
-
 export async function readProblemHistory(
   urls: readonly string[],
   token: Token,

@@ -121,10 +121,7 @@ export function describeRaft(
           : `${voters.length}: ${needed} have to agree, ${mayFail === 0 ? 'none' : mayFail} may fail`,
     ),
     ...(best.clusterId === null ? [] : [fact('id', best.clusterId)]),
-    // The first release reports no state version, since it supports only one.
-    ...(advice === null && best.stateVersion === undefined
-      ? []
-      : [fact('state', `version ${versions.stateVersion}${advice === null ? '' : `; ${advice}`}`)]),
+    fact('state', `version ${versions.stateVersion}${advice === null ? '' : `; ${advice}`}`),
     ...wrong.map((line) => fact('!', yellow(line))),
     ...(rows.length === 0 ? [] : ['', dim(titles), ...lines]),
   ];

@@ -12,7 +12,6 @@ import type { Detection } from '../detection/detection.js';
 import type { CoordinatorMetrics } from '../metrics/metrics.js';
 import type { AuthenticatedMembers } from './authenticated-members.js';
 import type { Canary } from './canary.js';
-import { redactedBeat } from './redacted-reports.js';
 
 export interface BeatIntakeOptions {
   readonly detection: Pick<Detection, 'received' | 'isNewBeat' | 'incarnation' | 'size'>;
@@ -117,7 +116,7 @@ export class BeatIntake {
       const isNewBeat = detection.isNewBeat(one.beat);
       if (!isNewBeat && nodeId !== ownId) metrics.beatRefused(lane, 'stale');
       outcomes.set(nodeId, isNewBeat ? 'accepted' : 'stale');
-      const beat = redactedBeat(this.options.amend?.(one.beat) ?? one.beat);
+      const beat = this.options.amend?.(one.beat) ?? one.beat;
       taken.push(beat === one.beat ? one : { ...one, beat });
     }
     detection.received(taken, lane, partition);

@@ -1,6 +1,6 @@
 /** Stuck members ask the leader here for their turn to apply a remedy. */
 import { Incoming, type ClusterRequest } from '@muster/cluster-api';
-import { remedyTurnSchema, describeIssues, remedyAskedSchema, type RemedyTurn } from '@muster/contracts';
+import { remedyTurnSchema, describeIssues, remedyRequestSchema, type RemedyTurn } from '@muster/contracts';
 import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/service-host';
 import { Body, Controller, HttpCode, Post } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation } from '@nestjs/swagger';
@@ -19,10 +19,10 @@ export class RemedyController {
   @Allow('agent', SMALL_BODY_BYTES)
   @HttpCode(200)
   @ApiOperation({ operationId: 'askForRemedyTurn', summary: 'For agents: may this stuck member apply its remedy now?' })
-  @ApiJsonBody(remedyAskedSchema)
+  @ApiJsonBody(remedyRequestSchema)
   @ApiOkResponse({ description: 'the answer, and the time until the next turn', standardSchema: remedyTurnSchema })
   remedy(@Incoming() request: ClusterRequest, @Body() body: unknown): Promise<RemedyTurn> {
-    const { data, error } = remedyAskedSchema.safeParse(body);
+    const { data, error } = remedyRequestSchema.safeParse(body);
     if (error !== undefined)
       throw new AppError('QUERY_INVALID', `the body must name nodeId and group: ${describeIssues(error)}`, {
         statusCode: 400,

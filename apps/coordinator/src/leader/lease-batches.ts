@@ -58,8 +58,7 @@ export class LeaseBatches {
         break;
       }
       const answers = leaseBatchAnswerSchema.safeParse(result.body).data?.answers;
-      // Fall back to single requests: an older leader lacks the batch route, and a refusal may concern only one
-      // request.
+      // Fall back to single requests, because a refusal may concern only one of them.
       for (const [at, { passed, resolve }] of batch.entries())
         resolve(answers?.length === batch.length ? { ...result, body: answers[at] } : this.send(passed, isOver));
     }

@@ -125,11 +125,7 @@ export class GroupActions {
         { statusCode: 400 },
       );
     const { to } = parsed.data;
-    try {
-      return await this.atLeader.perform(request, () => withHttpErrors(() => this.raft.upgrade(to)));
-    } catch (error) {
-      throw this.isOfOldLeader(error) ? this.oldLeader() : error;
-    }
+    return this.atLeader.perform(request, () => withHttpErrors(() => this.raft.upgrade(to)));
   }
 
   /** Runs locally, not on the leader: each coordinator has its own store. */
@@ -146,20 +142,6 @@ export class GroupActions {
       await withHttpErrors(work);
       return this.raft.status();
     });
-  }
-
-  /** A leader of the first release does not have this route. */
-  private isOfOldLeader(error: unknown): boolean {
-    return error instanceof AppError && error.code === 'NOT_FOUND' && !this.raft.isLeader();
-  }
-
-  private oldLeader(): AppError {
-    const leader = this.raft.leader();
-    return new AppError(
-      'RAFT_REFUSED',
-      `'${leader?.nodeId ?? 'the leader'}' leads, and reads the agreed state up to version 1: start it with a later release, then ask again`,
-      { statusCode: 409 },
-    );
   }
 
   private known(nodeId: string): void {

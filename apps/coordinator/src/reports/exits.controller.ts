@@ -7,7 +7,6 @@ import { Access, Allow, ApiJsonBody, AppError, SMALL_BODY_BYTES } from '@muster/
 import { Controller, HttpCode, Inject, Post } from '@nestjs/common';
 import { ApiNoContentResponse, ApiOperation } from '@nestjs/swagger';
 import { Cluster } from '../agreement/cluster.js';
-import { redactedExit } from '../beats/redacted-reports.js';
 import { Detection } from '../detection/detection.js';
 import { Leases } from '../leases/leases.js';
 import { ProblemInputs } from '../recording/problem-inputs.js';
@@ -36,7 +35,7 @@ export class ExitsController {
     this.access.check('agent', headers.authorization, [data]);
     const member = this.cluster.membership.member(data.nodeId)?.record;
     const service = member !== undefined && findOwnService(member) === data.service ? member.service : data.service;
-    this.inputs.take({ kind: 'exit', ...this.readClocks(), exit: redactedExit({ ...data, service }) });
+    this.inputs.take({ kind: 'exit', ...this.readClocks(), exit: { ...data, service } });
     this.detection.exitReported(data);
     this.leases.keeper.exitReported(data);
   }
@@ -52,8 +51,7 @@ export class ExitsController {
     if (error !== undefined)
       throw new AppError('QUERY_INVALID', `the body is no run report: ${describeIssues(error)}`, { statusCode: 400 });
     this.access.check('agent', headers.authorization, [data]);
-    const run = { ...data, ending: data.ending && redactedExit(data.ending) };
-    this.inputs.take({ kind: 'run', ...this.readClocks(), run });
+    this.inputs.take({ kind: 'run', ...this.readClocks(), run: data });
   }
 
   private readClocks(): Record<'nowMs' | 'nowUnixMs', number> {

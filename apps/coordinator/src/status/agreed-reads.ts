@@ -170,7 +170,7 @@ export class AgreedReads implements ClusterReads {
     const { hasQuorum, leaderId } = this.raft.status();
     const isChosen = (queryOf(request, 'consistency') ?? '') !== '';
     if (isChosen || !hasQuorum || leaderId === null) return this.reads.answer(request, here);
-    // Answer locally if the leader is stepping down or runs an older release.
+    // Answer locally if the leader is stepping down.
     return this.reads.answer(request, here, 'leader').catch(() => this.reads.answer(request, here));
   }
 

@@ -30,7 +30,6 @@ export interface Observations {
 export interface ViewsOptions {
   /** True if anybody who reaches this coordinator can change members. */
   readonly isExposed?: boolean;
-  readonly isLoopbackOnly?: boolean;
   readonly authenticated?: Pick<AuthenticatedMembers, 'holds'>;
   readonly checker?: Pick<Checker, 'seen'>;
 }
@@ -80,7 +79,6 @@ export class Views {
       ageMs: stamp?.ageMs ?? this.ageMs(),
       ...(stamp === undefined ? {} : { consistency: stamp.consistency, servedBy: stamp.servedBy }),
       ...(this.options.isExposed === true ? { isExposed: true } : {}),
-      ...(this.options.isExposed === true && this.options.isLoopbackOnly === true ? { isLoopbackOnly: true } : {}),
       brakes: [...this.cluster.membership.brakes()],
       clusterId: this.cluster.founding,
       // Must stay last: `slicedFrame` fills it.

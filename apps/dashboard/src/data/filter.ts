@@ -13,17 +13,11 @@ export interface Filter {
 
 const listIn = (value: string | null): string[] => (value ?? '').split(',').filter((part) => part !== '');
 
-/** The API's word is understood too, and so are the words in links that releases up to 1.4 have made. */
-const SYNONYMS = new Map<string, State>([
-  ['suspect', 'suspected'],
-  ['held-back', 'out of rotation'],
-  ['not-known', 'unknown'],
-]);
-
 const slugOf = (state: State): string => state.replaceAll(' ', '-');
 const stateIn = (word: string): State | undefined => {
   const plain = word.toLowerCase();
-  return SYNONYMS.get(plain) ?? STATES.find((state) => slugOf(state) === plain);
+  // The API's word is understood too.
+  return plain === 'suspect' ? 'suspected' : STATES.find((state) => slugOf(state) === plain);
 };
 
 export const readFilter = (params: URLSearchParams): Filter => ({

@@ -36,8 +36,6 @@ interface Read {
   readonly nextBefore: number | null;
   readonly missing: string | null;
 }
-/** Gateways of the previous release send neither `nextBefore` nor `missing`. */
-type EventsAnswer = Pick<PastEvents, 'events'> & Partial<PastEvents>;
 const NOTHING: Read = { events: [], nextBefore: null, missing: null };
 
 /** Changing `turn` reloads from the newest event. `filter` must be memoised. */
@@ -52,16 +50,15 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
       const own = new AbortController();
       controller.current = own;
       setIsAsking(true);
-      const answer = await ask<EventsAnswer>(pathOf(filter, limit, before), { signal: own.signal });
+      const answer = await ask<PastEvents>(pathOf(filter, limit, before), { signal: own.signal });
       if (own.signal.aborted) return;
       setIsAsking(false);
       setFault(answer.kind === 'fault' ? answer : null);
       if (answer.kind === 'fault') return;
-      const { events: received, nextBefore, missing = null } = answer.value;
-      const events = nextBefore === undefined ? onlyMeant(received, filter) : received;
+      const { events, nextBefore, missing } = answer.value;
       setRead((known) => ({
         events: before === null ? events : [...known.events, ...events],
-        nextBefore: nextBefore ?? null,
+        nextBefore,
         missing,
       }));
     },
@@ -75,13 +72,3 @@ export function usePast(filter: PastFilter, limit: number, turn: number): Past {
   const more = useCallback(() => void (nextBefore === null ? undefined : get(nextBefore)), [get, nextBefore]);
   return { events, fault, isAsking, hasMore: nextBefore !== null, missing: missing ?? '', more };
 }
-
-/** Gateways of the previous release ignore filters and return the oldest event first. */
-const onlyMeant = (events: readonly ClusterEvent[], filter: PastFilter): ClusterEvent[] =>
-  events
-    .filter(({ data }) =>
-      (['nodeId', 'service', 'zone', 'status'] as const).every(
-        (part) => (filter[part] ?? '') === '' || ('member' in data && data.member[part] === filter[part]),
-      ),
-    )
-    .toReversed();

@@ -1,7 +1,6 @@
 /** Types of the brief form of the live view, from the contract. */
 import type { BriefMember, BriefMessage as Message, BriefStatus } from '@muster/contracts';
 
-/** Fields that coordinators of the previous release do not send may be missing. */
 export type Member = BriefMember;
 export type { BriefStatus };
 export type BriefMessage = Message;

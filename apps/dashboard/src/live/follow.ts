@@ -11,7 +11,7 @@ function followTogether(tab: Tab): () => void {
   const worker = new SharedWorker(new URL('./shared.worker.ts', import.meta.url), { type: 'module', name: 'muster' });
   const { port } = worker;
   let again = (): void => send('again');
-  // An older gateway may lack the file of the worker, while they are updated one after the other.
+  // Each build names the file of the worker differently, so during an upgrade the next gateway may lack it.
   worker.addEventListener('error', () => (again = followAlone(tab)), { once: true });
   const send = (message: ToWorker): void => port.postMessage(message);
   port.addEventListener('message', ({ data }: MessageEvent<ToTab>) => tab(data));

@@ -2,7 +2,6 @@
  * The gateway's live stream, with automatic reconnection. The browser resumes a broken stream by itself; this class
  * reopens one that is silent or was refused.
  */
-import type { WatchMessage } from '@muster/contracts';
 import { atGateway } from '../paths.js';
 import type { BriefMessage } from './brief-message.js';
 import type { Link } from './link.js';
@@ -15,7 +14,7 @@ const LOST_AFTER_MS = 3000;
 const PAUSES_MS = [500, 1000, 2000, 5000];
 
 export interface StreamListener {
-  onMessage(message: WatchMessage | BriefMessage): void;
+  onMessage(message: BriefMessage): void;
   onLink(link: Link): void;
 }
 
@@ -68,7 +67,7 @@ export class GatewayStream {
         this.failures = 0;
         // Report the link first, so that the page leaves the signed-out state before it shows data.
         this.reportLink({ state: 'open' });
-        this.listener.onMessage(JSON.parse(data) as WatchMessage | BriefMessage);
+        this.listener.onMessage(JSON.parse(data) as BriefMessage);
       });
     source.addEventListener('error', () => {
       // Unless the source is closed, the browser is already reconnecting with the last event id.

@@ -1,6 +1,5 @@
 /** Shares one stream among tabs. A tab that joins later first gets a snapshot. */
 import { GatewayStream } from './gateway-stream.js';
-import { inBrief } from './in-brief.js';
 import type { Link, ToTab } from './link.js';
 import { View } from './view.js';
 
@@ -13,10 +12,9 @@ export class Hub {
   private receivedMs = 0;
   private readonly stream = new GatewayStream({
     onMessage: (message) => {
-      const brief = inBrief(message, (nodeId) => this.view.members.get(nodeId)?.healthScore);
-      this.view.take(brief);
+      this.view.take(message);
       this.receivedMs = performance.now();
-      this.broadcast({ kind: 'message', message: brief, quietMs: 0 });
+      this.broadcast({ kind: 'message', message, quietMs: 0 });
     },
     onLink: (link) => {
       this.link = link;

@@ -149,7 +149,7 @@ export class ActionsController {
     if (refusal !== null) throw new AppError(refusal.code, refusal.message, { statusCode: refusal.statusCode });
     if (person === null) return { headers: authorization === undefined ? {} : { authorization }, body };
     if (program === null) signIn.checkCsrf(session, request.headers['x-csrf-token']);
-    // Older coordinators know the name from the body only.
+    // A gateway without coordinators reads the name from the body, and so does the log of actions.
     return { headers: credentials.toSpeakFor(person.name), body: withBy(body, person.name) };
   }
 }

@@ -1,27 +1,16 @@
 /**
- * Answers the web page's queries by combining sources: past events (from coordinators, then from consumers), recent
- * history, problems and the list of coordinators. Other queries are forwarded unchanged.
- *
- * Coordinators of the previous release lack these routes, so the answers are then derived from their older ones.
+ * Answers the web page's queries by combining sources: past events (from coordinators, then from consumers),
+ * problems and the list of coordinators. Other queries are forwarded unchanged.
  */
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { messageOf } from '@muster/base';
-import { coordinatorsOf, minutesOf, NEWEST, pastQuery, type PastQuery } from '@muster/cluster-api';
-import {
-  type ClusterEvent,
-  clusterHistorySchema,
-  type CoordinatorsView,
-  eventPageSchema,
-  EVENTS_LIMIT_MAX,
-  type PastEvents,
-  pastEventsSchema,
-  raftStatusSchema,
-} from '@muster/contracts';
+import { coordinatorsOf, NEWEST, pastQuery, type PastQuery } from '@muster/cluster-api';
+import { type CoordinatorsView, type PastEvents, pastEventsSchema, raftStatusSchema } from '@muster/contracts';
 import { AppError, isLoopback } from '@muster/service-host';
 import type { ActionRequest, ConsistentAnswer, ConsistentReads } from '../view/consistent-reads.js';
 import type { MembershipView } from '../view/membership-view.js';
-import { historyFrom, type Kept, pastOf, problemsFrom } from '../view/overview-answers.js';
+import { problemsFrom } from '../view/overview-answers.js';
 import type { StoredEvents } from './stored-events.js';
 
 export interface OverviewReadsOptions {
@@ -38,8 +27,6 @@ class Refused extends Error {
     super(`answered ${answer.statusCode}`);
   }
 }
-
-const FORGOTTEN = 'coordinators no longer keep what happened before that';
 
 type Read = (path: string) => Promise<unknown>;
 
@@ -80,10 +67,6 @@ export class OverviewReads implements ConsistentReads {
         const past = pastQuery(path);
         return past === null ? null : (ask) => this.events(past, path, ask);
       }
-      case '/cluster/history': {
-        const minutes = minutesOf(path);
-        return (ask) => this.history(minutes, path, ask);
-      }
       case '/cluster/coordinators':
         return (ask) => this.coordinators(ask);
       default:
@@ -93,7 +76,7 @@ export class OverviewReads implements ConsistentReads {
 
   private async events(past: PastQuery, path: string, ask: Read): Promise<PastEvents> {
     const kept = await ask(path)
-      .then(async (body) => pastEventsSchema.safeParse(body).data ?? pastOf(past, await allKept(ask), FORGOTTEN))
+      .then((body) => pastEventsSchema.parse(body))
       .catch((error: unknown): PastEvents => {
         // Stored events remain available without coordinators.
         if (isUnanswered(error))
@@ -105,15 +88,6 @@ export class OverviewReads implements ConsistentReads {
       : this.options.stored.addTo(kept, past, this.options.view.status());
   }
 
-  private async history(minutes: number, path: string, ask: Read): Promise<object> {
-    try {
-      return clusterHistorySchema.parse(await ask(path));
-    } catch (error) {
-      if (!isUnknownRoute(error)) throw error;
-      return historyFrom(await allKept(ask), this.options.view.status(), minutes);
-    }
-  }
-
   /** Falls back to the view when no coordinator answers, because that is when people most need the problems. */
   private async problems(path: string, authorization: string | undefined): Promise<ConsistentAnswer> {
     const { reads, view, nodeId } = this.options;
@@ -123,7 +97,7 @@ export class OverviewReads implements ConsistentReads {
       if (isUnanswered(error)) return null;
       throw error;
     });
-    if (answer !== null && answer.statusCode !== 404 && answer.statusCode !== 503) return answer;
+    if (answer !== null && answer.statusCode !== 503) return answer;
     if (answer?.body instanceof Readable) answer.body.resume();
     return { statusCode: 200, headers: {}, body: problemsFrom(status, nodeId) };
   }
@@ -177,18 +151,3 @@ async function bodyOf(answer: ConsistentAnswer): Promise<unknown> {
 const isUnanswered = (error: unknown): boolean =>
   (error instanceof AppError && error.code === 'NO_COORDINATOR') ||
   (error instanceof Refused && error.answer.statusCode === 503);
-const isUnknownRoute = (error: unknown): boolean => error instanceof Refused && error.answer.statusCode === 404;
-/** Reads all events that a coordinator retains, by the paging that every release supports. */
-async function allKept(ask: Read): Promise<Kept> {
-  const events: ClusterEvent[] = [];
-  let missingUpToIndex: number | null = null;
-  for (let since = 0; ;) {
-    const page = eventPageSchema.parse(
-      await ask(`/cluster/events?format=json&since=${since}&limit=${EVENTS_LIMIT_MAX}`),
-    );
-    events.push(...page.events);
-    if (since === 0) ({ missingUpToIndex } = page);
-    if (page.events.length === 0 || page.nextSince <= since) return { events, missingUpToIndex };
-    since = page.nextSince;
-  }
-}

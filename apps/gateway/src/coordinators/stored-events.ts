@@ -91,7 +91,7 @@ export class StoredEvents {
     if (statusCode === 200) return answer;
     const { code, message = `answered ${statusCode}` } = refusalSchema.safeParse(answer).data ?? {};
     if (code === 'QUERY_INVALID' || code === 'HISTORY_UNKNOWN') throw new AppError(code, message, { statusCode });
-    throw new Error(code === 'NOT_FOUND' ? 'it runs an older release' : message);
+    throw new Error(message);
   }
 
   private async page(url: URL, rest: PastQuery): Promise<PastEvents> {

@@ -5,7 +5,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Brake, ErrorBody, MemberStatusView } from '@muster/contracts';
-import { listStandIns, listTakenNames, nameMembers } from '@muster/membership';
+import { listTakenNames, nameMembers } from '@muster/membership';
 import type { Finding } from '@muster/routing';
 import {
   type AnonymousCheck,
@@ -21,7 +21,7 @@ import { forwardedFilter } from '../access/forwarded.js';
 import { whyNotAllowed } from '../access/may-call.js';
 import { withoutOwnCookies } from '../access/own-cookies.js';
 import { closedTo, type Route } from '../routes/route.js';
-import { NO_TEAM_NAMES, type RouteTable } from '../routes/route-table.js';
+import type { RouteTable } from '../routes/route-table.js';
 import type { RouteSource } from '../routes/route-source.js';
 import { signInFor } from '../sign-in/next-target.js';
 import { type CallCount, CallTally } from './call-tally.js';
@@ -99,7 +99,7 @@ export class Proxy {
   private readonly metrics: ProxyMetrics;
   private readonly tunnels: Tunnels;
   private readonly dropForeignForwarded: (request: IncomingMessage) => void;
-  private teams = NO_TEAM_NAMES;
+  private takenNames: ReadonlySet<string> = new Set();
   private resolved: { readonly of: RouteTable; readonly table: RouteTable } | undefined;
 
   constructor(private readonly options: ProxyOptions) {
@@ -120,15 +120,14 @@ export class Proxy {
   /** The configured routes, with the names that Muster's own services have in the current view. */
   private get table(): RouteTable {
     const { table } = this.options.routes;
-    if (this.teams.takenNames.size === 0) return table;
-    if (this.resolved?.of !== table) this.resolved = { of: table, table: table.besideTeams(this.teams) };
+    if (this.takenNames.size === 0) return table;
+    if (this.resolved?.of !== table) this.resolved = { of: table, table: table.besideTeams(this.takenNames) };
     return this.resolved.table;
   }
 
   update(listed: readonly MemberStatusView[], brakes: readonly Brake[]): void {
     const members = nameMembers(listed);
-    const takenNames = listTakenNames(members);
-    this.teams = { takenNames, standIns: listStandIns(members, takenNames) };
+    this.takenNames = listTakenNames(members);
     this.resolved = undefined;
     this.sender.update(members, brakes);
     this.tunnels.update(members);

@@ -16,10 +16,6 @@ export type RouteMatch =
   | { readonly kind: 'ambiguous-path'; readonly reason: string }
   | { readonly kind: 'not-ours' };
 
-/** The names of Muster's own services that teams use, and those of them under which a team stands in for Muster. */
-export type TeamNames = Readonly<Record<'takenNames' | 'standIns', ReadonlySet<string>>>;
-export const NO_TEAM_NAMES: TeamNames = { takenNames: new Set(), standIns: new Set() };
-
 const OWN_PATH = new RegExp(`^(?:${OWN_PATHS.join('|')})(?:/|$)`);
 const SERVICE_NAME = /^[a-z][a-z0-9-]{0,62}$/;
 
@@ -31,12 +27,12 @@ export class RouteTable {
   constructor(
     private readonly own: readonly Route[] = [],
     private readonly builtIn = DEFAULT_ROUTES,
-    private readonly teams: TeamNames = NO_TEAM_NAMES,
+    private readonly takenNames: ReadonlySet<string> = new Set(),
   ) {
     const groups = new Map<string, Route[]>();
     const taken = new Set(own.map(({ prefix }) => prefix));
     for (const route of [...own, ...builtIn.filter(({ prefix }) => !taken.has(prefix))])
-      groups.set(route.prefix, [...(groups.get(route.prefix) ?? []), resolve(route, teams)]);
+      groups.set(route.prefix, [...(groups.get(route.prefix) ?? []), resolve(route, takenNames)]);
     this.groups = [...groups.values()].toSorted((one, other) => prefixOf(other).length - prefixOf(one).length);
   }
 
@@ -45,8 +41,8 @@ export class RouteTable {
   }
 
   /** Returns the table for a cluster in which teams use these names of Muster's own services. */
-  besideTeams(teams: TeamNames): RouteTable {
-    return new RouteTable(this.own, this.builtIn, teams);
+  besideTeams(takenNames: ReadonlySet<string>): RouteTable {
+    return new RouteTable(this.own, this.builtIn, takenNames);
   }
 
   match(method: string, url: string): RouteMatch {
@@ -74,7 +70,7 @@ export class RouteTable {
   /** The routes that match a path. They share one prefix. */
   private groupOf(path: string, isPlain = false): readonly Route[] | null {
     if (OWN_PATH.test(path)) return null;
-    const tagged = taggedRoute(path, this.teams.takenNames);
+    const tagged = taggedRoute(path, this.takenNames);
     for (const group of this.groups) {
       const prefix = prefixOf(group);
       // Longer prefixes were already checked, so the tagged route wins.
@@ -88,12 +84,10 @@ export class RouteTable {
 }
 
 /**
- * A built-in route leads to Muster's own service, or to its stand-in. An operator's route leads to the team's service of that name
+ * A built-in route leads to Muster's own service. An operator's route leads to the team's service of that name
  * if there is one. Muster's own services take no requests from other origins, whatever the route says.
  */
-function resolve(route: Route, teams: TeamNames): Route {
-  const hasStandIn = route.isBuiltIn === true && teams.standIns.has(route.service);
-  const { takenNames } = hasStandIn ? NO_TEAM_NAMES : teams;
+function resolve(route: Route, takenNames: ReadonlySet<string>): Route {
   const service = route.isBuiltIn === true ? nameOwnService(route.service, takenNames) : route.service;
   const ownService = findOwnServiceNamed(service, takenNames);
   return ownService === undefined ? route : { ...route, service, ownService, origins: undefined };

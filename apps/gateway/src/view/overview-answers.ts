@@ -24,11 +24,11 @@ export interface Kept {
   readonly missingUpToIndex: number | null;
 }
 
-export const pastOf = (past: PastQuery, { events, missingUpToIndex }: Kept, missing: string): PastEvents =>
+const pastOf = (past: PastQuery, { events, missingUpToIndex }: Kept, missing: string): PastEvents =>
   pageOf(past, events.toReversed(), missingUpToIndex ?? 0, missing);
 
-export function historyFrom({ events }: Kept, status: ClusterStatus | null, minutes: number): ClusterHistory {
-  const now = Object.values(status?.membership ?? {});
+function historyFrom({ events }: Kept, status: ClusterStatus, minutes: number): ClusterHistory {
+  const now = Object.values(status.membership);
   return historyOf({ turns: events.flatMap(turnOf), now, nowUnixMs: Date.now(), minutes });
 }
 

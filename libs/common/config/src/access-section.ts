@@ -21,7 +21,6 @@ export const access = z.strictObject({
   openMetrics: z.boolean().default(false).meta({
     doc: 'Lets anybody read `/metrics`, which names services, routes, queues and hosts. Set it at every service.',
   }),
-  publishedOn: z.string().min(1).optional().meta({ doc: 'Has no effect on access.' }),
   token: z
     .string()
     .regex(/^\S+$/, 'must have no blanks in it')

@@ -100,7 +100,7 @@ export const resultsSchema = z.object({
   failed: count,
   /** The most common HTTP status of recent failures. Absent if they were not HTTP responses. */
   status: httpStatus.optional(),
-  /** The part of `count` that was answered with 3xx other than 304. Absent: none, or an agent up to 1.2. */
+  /** The part of `count` that was answered with 3xx other than 304. Absent: none. */
   redirected: count.optional(),
   /** The same for 4xx. */
   refused: count.optional(),
@@ -132,11 +132,11 @@ export const resultsSchema = z.object({
   errors: errorCountsSchema.optional(),
   /** Every 5 s while a process with a Kafka client has work, or sends. */
   flows: topicFlowsSchema.optional(),
-  /** Its scheduled jobs, every 5 s and when one starts after a pause. Agents up to 1.4 send none. */
+  /** Its scheduled jobs, every 5 s and when one starts after a pause. */
   jobs: z.array(jobReportSchema).max(JOB_REPORTS_MAX).optional(),
   /** The Kafka consumers that are behind. Absent: none, or an agent that does not measure that. */
   backlogs: z.array(backlogSchema).max(BACKLOGS_MAX).optional(),
-  /** What its Kafka consumers hold, on a change and every 5 s. Empty: it has none. Agents up to 1.4 send none. */
+  /** What its Kafka consumers hold, on a change and every 5 s. Empty: it has none. */
   assignments: z.array(assignmentSchema).max(ASSIGNMENT_LIMITS.consumers).optional(),
   /** Whole each time: when it has changed other than in its counts, and every `PEERS_EVERY_MS`. */
   peers: peersSchema.optional(),

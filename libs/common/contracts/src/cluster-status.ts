@@ -70,8 +70,6 @@ export const clusterStatusSchema = z.object({
   servedBy: z.string().optional(),
   /** True if the coordinator listens beyond loopback and requires no token: whoever reaches it can change members. */
   isExposed: z.boolean().optional(),
-  /** With `isExposed`: it runs in a container whose port is published on loopback only. */
-  isLoopbackOnly: z.boolean().optional(),
   /** `gossip`: the gateway added information from gossip while it had no contact with a quorum. */
   source: z.literal('gossip').optional(),
   /** With `source`: how many of `totalNodes` take part in gossip. Nothing is learnt about the others. */

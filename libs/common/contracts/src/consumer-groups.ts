@@ -87,9 +87,6 @@ export const consumerGroupsSchema = z.object({
 export type ConsumerGroups = z.infer<typeof consumerGroupsSchema>;
 
 export const remedyRequestSchema = z.object({ nodeId: nodeIdSchema, group: z.string().min(1).max(1024) });
-// A copy, because the check of the public surface gives each schema object one name.
-/** @deprecated Use `remedyRequestSchema`. */
-export const remedyAskedSchema = z.object(remedyRequestSchema.shape);
 
 /** The answer to a stuck member that asks whether it may apply its remedy now. */
 export const remedyTurnSchema = z.object({ granted: z.boolean(), waitMs: z.number().min(0) });

@@ -33,10 +33,6 @@ export const SPEAKS_FOR_HEADER = 'x-muster-speaks-for';
 /** What an operator can do to a member: `POST /cluster/members/:nodeId/<action>`. */
 export const OPERATOR_ACTIONS = ['cordon', 'uncordon', 'drain', 'evict', 'forget', 'adopt'] as const;
 export type OperatorAction = (typeof OPERATOR_ACTIONS)[number];
-/** @deprecated Use `OPERATOR_ACTIONS`. */
-export const OPERATOR_ORDERS = OPERATOR_ACTIONS;
-/** @deprecated Use `OperatorAction`. */
-export type OperatorOrder = OperatorAction;
 
 /** The body of an operator action. Both fields are stored with the change, and shown in its explanation. */
 export const operatorRequestSchema = z.strictObject({

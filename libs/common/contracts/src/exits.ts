@@ -54,7 +54,7 @@ export const exitReportSchema = endingSchema.extend({
   /** The process ended before its first heartbeat. */
   isAtStart: z.boolean(),
   environment: environmentSchema.optional(),
-  /** Only for a process that ended at its start, and may have been a run. Agents up to 1.4 send none. */
+  /** Only for a process that ended at its start, and may have been a run. */
   run: runSchema.optional(),
 });
 export type ExitReport = z.infer<typeof exitReportSchema>;

@@ -10,7 +10,7 @@ const durationMs = amount.nullable();
 export const workFiguresSchema = z.object({
   count: amount,
   failed: amount,
-  /** Answered with 3xx other than 304. Absent: none, or a release up to 1.2. */
+  /** Answered with 3xx other than 304. Absent: none. */
   redirected: amount.optional(),
   /** The same for 4xx. */
   refused: amount.optional(),
@@ -133,9 +133,9 @@ export const performanceSchema = z.object({
   rows: z.array(performanceRowSchema),
   /** All calls of a service, by target, in the same order. */
   calls: z.array(performanceRowSchema),
-  /** The ten that take the most time. Absent: none, or a release up to 1.2. */
+  /** The ten that take the most time. Absent: none. */
   operations: z.array(operationRowSchema).optional(),
-  /** The scheduled jobs of a service as they are now, missed ones first. Absent: none, or a release up to 1.4. */
+  /** The scheduled jobs of a service as they are now, missed ones first. Absent: none. */
   jobs: z.array(jobStatusSchema).optional(),
   /** The latest first. */
   errors: z.array(errorKindSchema),

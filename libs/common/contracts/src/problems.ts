@@ -151,7 +151,7 @@ export const problemSchema = z.object({
   earlier: z.string().optional(),
   /** The key of the larger problem in which it was merged. */
   partOf: z.string().optional(),
-  /** Absent for jobs and for Muster itself. Older releases send none of the fields from here on. */
+  /** Absent for jobs and for Muster itself. A stored problem may lack the fields from here on. */
   cause: problemCauseSchema.optional(),
   /**
    * What is wrong with the cause, which tells two faults of it apart: `unavailable`, `address`, `auth`, `overload`, `timeout`,
@@ -164,12 +164,12 @@ export const problemSchema = z.object({
   fault: z.string().optional(),
   /**
    * A finer name for the fault, such as `unreachable`, `read-only` or `server-disk-full` where `fault` is `unavailable`.
-   * More may be added. Absent: not known, or sent by a release up to 1.3.
+   * More may be added. Absent: not known.
    */
   faultKind: z.string().optional(),
-  /** What users suffer, or that nobody is seen to: `40% of the requests of checkout fail.` Releases up to 1.2 send none. */
+  /** What users suffer, or that nobody is seen to: `40% of the requests of checkout fail.` */
   impact: z.string().optional(),
-  /** 10 at most. Absent: none, or sent by a release up to 1.2. */
+  /** 10 at most. Absent: none. */
   symptoms: z.array(problemSymptomSchema).optional(),
   /** The nearest first, 100 at most. Absent: none. */
   affected: z.array(affectedSchema).optional(),
@@ -238,7 +238,7 @@ export const clusterProblemsSchema = z.object({
   /** The latest closed ones, newest first. */
   closed: z.array(problemSchema),
   mutes: z.array(muteSchema),
-  /** All silences but the mutes, newest first. Absent where a gateway or a release up to 1.2 answers. */
+  /** All silences but the mutes, newest first. Absent where a gateway answers. */
   silences: z.array(silenceSchema).optional(),
   /** Null where a gateway answers from its own view: it notifies nobody, and knows no mutes. */
   receivers: z.array(receiverStatusSchema).nullable(),
@@ -259,7 +259,7 @@ export const muteResultSchema = z.object({
   mute: muteSchema.nullable(),
   /** Whether a problem with that key, or with that key among its aliases, is open. */
   isOpen: z.boolean(),
-  /** The receivers that have got that problem. Absent at the end of a mute, and in releases up to 1.3. */
+  /** The receivers that have got that problem. Absent at the end of a mute. */
   notifiedReceivers: z.array(z.string()).optional(),
   /** The key had a mute that ends later, and `mute` is that one, unchanged. Absent: false. */
   wasMutedForLonger: z.boolean().optional(),
@@ -298,10 +298,6 @@ export const testNotificationResultSchema = z.object({
   receivers: z.array(receiverStatusSchema.extend({ tookMs: z.int().min(0) })),
 });
 export type TestNotificationResult = z.infer<typeof testNotificationResultSchema>;
-/** @deprecated Use `testNotificationResultSchema`. */
-export const trialResultSchema = testNotificationResultSchema;
-/** @deprecated Use `TestNotificationResult`. */
-export type TrialResult = TestNotificationResult;
 
 /**
  * `worsened`: it has become critical or clearly larger, or has another fault. `reminder`: it is still open, has improved,
@@ -329,7 +325,7 @@ export const notificationSchema = z.object({
         link: z.string().nullable(),
       }),
     ),
-    /** Open problems beyond the limit of 200, which no message lists. Older releases do not send it. */
+    /** Open problems beyond the limit of 200, which no message lists. */
     omittedCount: z.int().min(0).optional(),
   }),
 });

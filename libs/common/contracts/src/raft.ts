@@ -46,7 +46,7 @@ export const raftPeerSchema = z.object({
   silentMs: z.number().min(0).nullable(),
   /** Round trip of a heartbeat, smoothed; null where only the leader knows. Milliseconds. */
   rttMs: z.number().min(0).nullable(),
-  /** The leader's verdict; null if the peer counts. Absent without a leader, and under one of an older release. */
+  /** The leader's verdict; null if the peer counts. Absent without a leader. */
   hindrance: hindranceSchema.nullable().optional(),
 });
 export type RaftPeer = z.infer<typeof raftPeerSchema>;

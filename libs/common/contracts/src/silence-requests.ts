@@ -42,7 +42,7 @@ export const silenceResultSchema = z.object({
   silence: silenceSchema,
   /** The keys of the open problems to which it applies now. */
   keys: z.array(z.string()),
-  /** The receivers that have got one of those problems. Releases up to 1.3 send none of the fields from here on. */
+  /** The receivers that have got one of those problems. */
   notifiedReceivers: z.array(z.string()).optional(),
   /** Other silences of the same kind and subject that overlap or continue it, or that hold after its end. Absent: none. */
   overlapping: z.array(silenceSchema).optional(),

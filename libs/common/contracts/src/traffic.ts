@@ -19,7 +19,7 @@ export const HISTOGRAMS_MAX = 32;
 export const USES_MAX = 8;
 /** Bucket `i` ends at `firstMs * 2 ** (i / perDoubling)`. The last one also holds all beyond its 49 minutes. */
 export const BUCKETS = { firstMs: 0.25, perDoubling: 2, count: 48 } as const;
-/** The scheme of a pattern or queue. Coordinators up to 1.1 ignore a target whose scheme has a hyphen. */
+/** The scheme of a pattern or queue. */
 export const DESTINATION = 'msg-dest';
 export const DIGEST_LENGTH = 6;
 export const SUBSCRIPTIONS_MAX = 250;
@@ -83,7 +83,7 @@ export const failuresSchema = z.object({
    * that could not get a reply and were not sent: `no-reply-partition` and `no-reply-subscription`.
    */
   code: z.string().min(1).max(64),
-  /** A `FailureClass`; more may be added. Agents up to 1.1 send none. */
+  /** A `FailureClass`; more may be added. */
   class: z.string().min(1).max(32).optional(),
   /**
    * Only for routes: the `to` of the call on which it failed, or for which it waited. Empty: its calls were followed,
@@ -102,7 +102,7 @@ export const failuresSchema = z.object({
    * sends that wait while later ones succeed.
    */
   topic: z.string().max(256).optional(),
-  /** Only with `topic`: the code is the error code with which a broker has answered. Agents up to 1.4 do not say so. */
+  /** Only with `topic`: the code is the error code with which a broker has answered. */
   isRefusal: z.boolean().optional(),
   /** Only with `isRefusal`: the handler of a topic that has made the latest refused send. Not known before Node 24. */
   sentBy: z.string().max(ROUTE_LENGTH_MAX).optional(),
@@ -167,7 +167,7 @@ export const callReportSchema = z.object({
   peer: z.string().max(TARGET_LENGTH_MAX).optional(),
   /**
    * While messages that await a reply fail or are overdue: the masked name of their pattern, and whether that is a Kafka
-   * topic. Agents up to 1.4 send none.
+   * topic.
    */
   destination: z.object({ name: z.string().min(1).max(256), isTopic: z.boolean() }).optional(),
   /** Calls that ended in the window, failed ones included. For `tcp`: connections. */
@@ -197,7 +197,7 @@ export const callReportSchema = z.object({
    * are overdue at an exhausted pool, and those that fail in the process. Absent: none.
    */
   local: z.object({ overdue: count.optional(), failures: failuresSchema.optional() }).optional(),
-  /** While some calls fail or are slow. Agents up to 1.2 send none of these three. */
+  /** While some calls fail or are slow. */
   troubled: z.array(troubledOperationSchema).max(TROUBLED_OPERATIONS_MAX).optional(),
   /** Those that have been open for 3 s. */
   transactions: z.array(openTransactionSchema).max(HOLDERS_MAX).optional(),
@@ -222,7 +222,7 @@ export type RouteReport = z.infer<typeof routeReportSchema>;
 export const waitingSchema = z.object({
   route: routeReportSchema.shape.route,
   via: failuresSchema.shape.via,
-  /** How many wait, and the age of the oldest. Agents up to 1.2 send neither. */
+  /** How many wait, and the age of the oldest. */
   n: count.optional(),
   ms: durationMs.optional(),
 });
@@ -255,9 +255,9 @@ export const histogramSchema = z.object({
   n: z.string().max(12 * BUCKETS.count),
   /** Those that failed. Absent: none. */
   failed: count.optional(),
-  /** Requests that were answered with 3xx other than 304. Absent: none, or an agent up to 1.2. */
+  /** Requests that were answered with 3xx other than 304. Absent: none. */
   redirected: count.optional(),
-  /** The same for 4xx, and for messages that got an error reply. Agents up to 1.4 count those as successes. */
+  /** The same for 4xx, and for messages that got an error reply. */
   refused: count.optional(),
   /** The status of most recent redirects and refusals. */
   status: z.int().min(300).max(499).optional(),

@@ -1,5 +1,5 @@
 /** What is wrong with a degraded member: the worst of its readings, as a part of a sentence. */
-import type { HealthGate, MemberStatusView, WorstTerm } from '@muster/contracts';
+import type { MemberStatusView, WorstTerm } from '@muster/contracts';
 import { plain, formatShare, formatShort } from './format.js';
 
 export type Symptom =
@@ -33,8 +33,6 @@ export const WELL_FROM = 80;
 export const STUCK = 'a consumer is stuck';
 /** Smaller losses are ignored. Share of the score. */
 const COST_MIN = 0.005;
-/** Terms that lower the whole score, not only their own share of it: at most by half. */
-const GATES = new Set(['heartbeat', 'errors', 'checks', 'served', 'speed']);
 
 /**
  * The term that lowers a member's score most; for `checks`, also the first failing check. Null if the score is good or
@@ -44,8 +42,7 @@ export function worstTerm({ healthScore = 0, healthTerms = [], healthGate, vital
   if (healthScore >= WELL_FROM) return null;
   const check = vitals?.checks.find(({ ok }) => !ok)?.name;
   if (healthTerms.length === 0) return check === undefined ? null : { term: 'checks', check };
-  const gate = healthGate === undefined ? gateIn(healthTerms) : healthGate;
-  const costOf = (name: string): number => (gate?.by === name ? 1 - gate.factor : 0);
+  const costOf = (name: string): number => (healthGate?.by === name ? 1 - healthGate.factor : 0);
   const costs = healthTerms.map(({ name, value, weight }) => ({
     term: name,
     cost: weight * (1 - value) + costOf(name),
@@ -57,14 +54,6 @@ export function worstTerm({ healthScore = 0, healthTerms = [], healthGate, vital
   // A busy process makes its host busy too, so the host is named only if the member itself does little.
   if (worst.term === 'cpu' && (vitals?.cpuProcess ?? 1) < (vitals?.cpuHost ?? 0) / 4) return { term: 'hostCpu' };
   return worst.term === 'checks' && check !== undefined ? { term: 'checks', check } : { term: worst.term };
-}
-
-/** Derives the gate from the terms, because older coordinators do not send it. */
-function gateIn(terms: MemberStatusView['healthTerms']): HealthGate | null {
-  const lowest = terms
-    .filter(({ name }) => GATES.has(name))
-    .reduce((least, one) => (one.value < least.value ? one : least), { name: '', value: 1 });
-  return lowest.value < 1 ? { factor: (1 + lowest.value) / 2, by: lowest.name } : null;
 }
 
 /** The reading that costs the member most of its score; null when nothing is known to be wrong. */

@@ -40,7 +40,7 @@ const hasEnvironment = ({ tags }: Tagged): boolean => environmentIn(tags) !== un
 const hasNamespace = ({ tags }: Tagged): boolean => namespaceIn(tags) !== undefined;
 
 function ofService(service: string, members: readonly Tagged[]): Mixture[] {
-  // Agents up to 1.2 name neither program nor place, and run beside newer ones during an upgrade.
+  // An agent in the application's code names no program, so its silence is no difference.
   const knowing = (has: (one: Tagged) => boolean): Tagged[] => members.filter((one) => has(one) || programIn(one.tags));
   // Members that name the same environment may run anywhere.
   const places = members.some(hasEnvironment)

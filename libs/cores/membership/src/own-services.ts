@@ -6,7 +6,6 @@
  * their service therefore keeps the two apart, and a cluster in which no team uses these names shows none of this.
  */
 import type { Beat, OwnerTag, OwnService } from '@muster/contracts';
-import { programIn } from './origin.js';
 
 type Named = Pick<Beat, 'service' | 'tags'>;
 type Listed = { readonly record: Named };
@@ -16,14 +15,9 @@ const OWNER_TAG: OwnerTag = 'muster-owner';
 const TAGS_MAX = 32;
 const PREFIX = 'muster-';
 
-/** Releases up to 1.4 do not send the tag, so their services are recognised by the checks that they always report. */
-const RELEASED_CHECKS: Readonly<Record<SharedName, readonly string[]>> = {
-  gateway: ['view'],
-  producer: ['bus'],
-  consumer: ['database', 'lag'],
-};
+const SHARED_NAMES: readonly string[] = ['gateway', 'producer', 'consumer'] satisfies SharedName[];
 
-const isSharedName = (name: string): name is SharedName => Object.hasOwn(RELEASED_CHECKS, name);
+const isSharedName = (name: string): name is SharedName => SHARED_NAMES.includes(name);
 
 /** Returns which of Muster's own services a listed member belongs to, or undefined for a member of a team. */
 export function findOwnService({ service, tags }: Named): OwnService | undefined {
@@ -45,16 +39,6 @@ export function listTakenNames(members: Iterable<Named>): ReadonlySet<string> {
   return names;
 }
 
-/**
- * Lists the names under which a team's members stand in for one of Muster's services that the cluster lacks. Released
- * programs may serve `/api/logs` in that way. An unchanged program under the preload never means to.
- */
-export function listStandIns(members: readonly Named[], takenNames: ReadonlySet<string>): ReadonlySet<string> {
-  const rulesOut = (member: Named, name: string): boolean =>
-    findOwnService(member) === name || (member.service === name && programIn(member.tags) !== undefined);
-  return new Set([...takenNames].filter((name) => !members.some((member) => rulesOut(member, name))));
-}
-
 /** Returns the name under which one of Muster's own services is listed. */
 export const nameOwnService = (name: string, takenNames: ReadonlySet<string>): string =>
   takenNames.has(name) ? PREFIX + name : name;
@@ -70,12 +54,10 @@ export const markAsTeams = <T extends Named>(member: T): T =>
 
 /** Returns a heartbeat as its sender is listed. */
 export function nameSender(beat: Beat, membership: { all(): Iterable<Listed> }): Beat {
-  const { service, tags, vitals } = beat;
+  const { service, tags } = beat;
   // Only the cluster gives the tag to a member with any other name, so that nobody poses as one of Muster's services.
   if (!isSharedName(service)) return withoutOwner(beat);
-  const hasReleasedChecks = RELEASED_CHECKS[service].every((name) => vitals.checks.some((it) => it.name === name));
-  const isOwn = tags[OWNER_TAG] === undefined ? hasReleasedChecks : tags[OWNER_TAG] === 'muster';
-  if (!isOwn) return markAsTeams(beat);
+  if (tags[OWNER_TAG] !== 'muster') return markAsTeams(beat);
   const takenNames = new Set<string>();
   for (const { record } of membership.all())
     if (record.service === service && takesOwnName(record)) takenNames.add(service);

@@ -13,7 +13,7 @@ export interface VoterCount {
   readonly mayFail: number;
 }
 
-/** Limits for the status of an older leader, which gives no verdict. */
+/** Limits for a status without the leader's verdict, as while there is no quorum. */
 const OLDER = { silentMs: 2000, lagMax: 100 };
 const SILENT: Hindrance = { kind: 'silent' };
 

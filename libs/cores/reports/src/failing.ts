@@ -4,7 +4,7 @@
  * streak is a run of failures with no success in between.
  */
 import type { CallReport, Failures, RouteReport } from '@muster/contracts';
-import { classifyFailure } from './legacy.js';
+import { classifyFailure } from './failure-class.js';
 import { LAST_FAILURE_MS, MANY_FAILURES, OVERDUE, QUIET_STREAK, STOPPED, STREAK } from './policy.js';
 
 /** Figures are the counts that one member reports for one route or one target. */

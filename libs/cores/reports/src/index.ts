@@ -85,7 +85,7 @@ export {
   type Judging,
   keepCallsToSameServers,
 } from './failing.js';
-export { classifyFailure, isConnectionLost, containsFailureMessage } from './legacy.js';
+export { classifyFailure } from './failure-class.js';
 export type { DeadLetterLoss } from './flows/dead-letters.js';
 export type { Loss, Rejection } from './losses/loss.js';
 export { computeGrownShare } from './learning/chance.js';

@@ -7,7 +7,7 @@ export interface Observation {
   readonly kinds: readonly string[];
 }
 
-/** This is assumed of an agent that declares nothing. Never add a kind here, because released agents do not see it. */
+/** This is assumed of a heartbeat that declares nothing, as most of the agent's do. A new kind must be declared. */
 const OF_RELEASED_AGENT: Observation = {
   runtime: 'node',
   kinds: [

@@ -4,7 +4,7 @@
  * inherit the count and the beginning of the outage.
  */
 import type { Results, RouteReport } from '@muster/contracts';
-import { classifyFailure } from './legacy.js';
+import { classifyFailure } from './failure-class.js';
 import { STOPPED } from './policy.js';
 
 /** Describes the part of a route's streak that came before its bug. */

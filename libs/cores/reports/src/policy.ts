@@ -1,7 +1,7 @@
 /**
  * This file holds the numbers that turn reports into problems and causes, each with its reason. The only
  * thresholds that rules add themselves are "most" and "more than one". Two kinds of number are declared where they
- * apply instead: limits on memory, and the guesses for old agents that do not say which call caused a failure.
+ * apply instead: limits on memory, and the guesses at the call that caused a failure, where the agent has not seen it.
  * Those guesses are no longer changed. Before you add a number, check whether the agent could report a fact that
  * makes the number unnecessary.
  */

@@ -46,23 +46,4 @@ export { type AgentOptions, type KafkaBeatOptions, type DrainListener } from './
 export { preloads, runs } from './preload/from-outside.js';
 export { type ProgramFacts, programs } from './heartbeats/program-facts.js';
 export { type PreloadStatus } from './preload/status.js';
-export { probe } from '@muster/prober';
-export { type ProbeFinding } from '@muster/prober';
-export { Reach } from '@muster/prober';
-export { LineSplitter } from '@muster/net';
-export type { ClientTlsOptions, TlsConnectOptions } from '@muster/net';
-export {
-  /** @deprecated `ClientTls` is meant for Muster's own services. An agent needs only its option `tls`. */
-  ClientTls,
-  /** @deprecated `tlsFault` is meant for Muster's own services. */
-  tlsFault,
-} from '@muster/net';
-export {
-  type HelperAnswer,
-  /** @deprecated Use `LaneUpdate`. */
-  type LaneUpdate as LaneNews,
-  type LaneUpdate,
-  /** @deprecated `Lanes` is the coordinator's end of the direct lanes, which a member does not need. */
-  Lanes,
-  type LanesOptions,
-} from '@muster/lane-server';
+export type { ClientTlsOptions } from '@muster/net';

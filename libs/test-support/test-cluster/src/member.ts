@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { Agent } from '@muster/agent';
+import { OWNER_TAG } from '@muster/contracts';
 import { createMessageBus } from '@muster/messaging';
 import { type Join, commandSchema, type MemberReport } from './member-messages.js';
 
@@ -47,6 +48,8 @@ async function join(command: Join): Promise<void> {
   const agent = new Agent({
     nodeId,
     service,
+    // A member that is called `consumer` passes for Muster's own, and so gets the requests for `/api/logs`.
+    tags: service === 'consumer' ? { [OWNER_TAG]: 'muster' } : {},
     zone,
     httpUrl: `http://${address}:${port}`,
     bus: createMessageBus(busUrl, { clientId: nodeId, logger: silent }),

@@ -31,7 +31,7 @@ export class LogApi {
         if (status !== 404) faults.push(`  ${base}: ${messageOf(error)}`);
       }
     }
-    const hint = faults.length === 0 ? ['`muster members` shows whether one runs; it may be of an older release.'] : [];
+    const hint = faults.length === 0 ? ['`muster members` shows whether one runs.'] : [];
     throw new CliError(EXIT.noCluster, ['no consumer answers.', ...faults, ...hint].join('\n'));
   }
 

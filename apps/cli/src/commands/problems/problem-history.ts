@@ -1,7 +1,7 @@
 /** `muster problems --history`: the problems of the last 30 days, and their noisiest sources. */
 import type { PastProblem, ProblemHistory } from '@muster/contracts';
 import { formatCount, formatSeconds, plain } from '@muster/explain';
-import { readProblemHistory, readProblemsWithSilences } from '../../cluster-client/problems-client.js';
+import { readProblemHistory, readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, urlsFor } from '../../options/cluster-urls.js';
@@ -22,7 +22,7 @@ export async function runProblemHistory(
   given?: string,
 ): Promise<ExitCode> {
   const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];
-  const known = await readProblemsWithSilences(urls, token);
+  const known = await readProblems(urls, token);
   const key = given === undefined ? '' : keyToShow(given.trim(), known);
   const history = await readProblemHistory(urls, token, {
     key,

@@ -14,7 +14,7 @@ import {
 import { readStatus } from '../../cluster-client/cluster-client.js';
 import { readDependencies } from '../../cluster-client/dependencies-client.js';
 import { postAction } from '../../cluster-client/post-action.js';
-import { readProblemsWithSilences } from '../../cluster-client/problems-client.js';
+import { readProblems } from '../../cluster-client/problems-client.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { type ClusterOptions, sameCluster, urlsFor } from '../../options/cluster-urls.js';
@@ -137,7 +137,7 @@ function doubtsAboutAddress(key: string, known: readonly CallTarget[]): string[]
 }
 
 const readKnown = (context: CliContext, options: ClusterOptions): Promise<ClusterProblems> =>
-  readProblemsWithSilences(urlsFor(context, options).toReversed(), tokenFor(context, options));
+  readProblems(urlsFor(context, options).toReversed(), tokenFor(context, options));
 
 async function post(context: CliContext, options: ClusterOptions, route: string, body: object): Promise<SilenceResult> {
   const [urls, token] = [urlsFor(context, options), tokenFor(context, options)];

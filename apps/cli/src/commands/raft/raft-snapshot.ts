@@ -205,7 +205,7 @@ function readSaved(path: string, name: string): SavedState {
   if (!looksSaved(saved))
     throw new CliError(EXIT.usage, `${name} is not a snapshot: it is not what \`muster raft snapshot save\` writes`);
   const digest = stateDigest(saved.state);
-  // Coordinators of earlier releases know only the digest that depends on the order of keys.
+  // Files that earlier releases have saved have only the digest that depends on the order of keys.
   if (digest === saved.digest || sortedStateDigest(saved.state) === saved.sortedDigest) return { ...saved, digest };
   const order = saved.sortedDigest === undefined ? ', or its keys were reordered' : '';
   throw new CliError(

@@ -64,7 +64,7 @@ async function fromLeader(url: string, token: Token): Promise<JsonAnswer> {
   return answer.status === 503 ? getJson(url, ANSWER_MS_MAX, { token }) : answer;
 }
 
-/** Empty if they cannot be read: earlier releases and clusters without coordinators have none. */
+/** Empty if they cannot be read: a cluster without coordinators has none. */
 async function leasesAt(url: string, token: Token): Promise<readonly LeaseView[]> {
   const answer = await getJson(`${url}/cluster/leases`, LEASES_MS_MAX, { token }).catch(() => null);
   const leases = (answer?.body as Partial<ClusterLeases> | null | undefined)?.leases;

@@ -1,4 +1,5 @@
 /** Whether this gateway's backend, its peers and the failover are sound, checked now. */
+import type { FleetHealth } from '@muster/contracts';
 import { type ReactNode, useState } from 'react';
 import { useAnswer, useEachSecond } from '../../data/hooks.js';
 import { byName } from '../../data/store.js';
@@ -9,14 +10,14 @@ import { Shape } from '../../parts/shape.js';
 import { Ago, formatAge } from '../../parts/time.js';
 import { signInLink } from '../../paths.js';
 import styles from './page.module.css';
-import { answerOf, type Checked, findingsOf, formatUptime, stateOfNode, unixMsOf } from './texts.js';
+import { answerOf, findingsOf, formatUptime, stateOfNode, unixMsOf } from './texts.js';
 
 const PATH = '/api/cluster/health-check';
 
 export function HealthPage(): ReactNode {
   // A fresh check repeats the write and read test. Otherwise the gateway returns its latest result.
   const [isFresh, setIsFresh] = useState(true);
-  const { value, fault, isAsking, again } = useAnswer<Checked>(`${PATH}?fresh=${isFresh}`);
+  const { value, fault, isAsking, again } = useAnswer<FleetHealth>(`${PATH}?fresh=${isFresh}`);
   const [shown, setShown] = useState(value);
   if (value !== undefined && value !== shown) setShown(value);
   const ask = (fresh: boolean): void => (fresh === isFresh ? again() : setIsFresh(fresh));
@@ -48,16 +49,16 @@ export function HealthPage(): ReactNode {
   );
 }
 
-function CheckedAt({ of: { checked_at: at, took_ms: took, sync } }: { readonly of: Checked }): ReactNode {
-  const atUnixMs = unixMsOf(at ?? sync.last_sync);
+function CheckedAt({ of: { checked_at: at, took_ms: took } }: { readonly of: FleetHealth }): ReactNode {
+  const atUnixMs = unixMsOf(at);
   const age = useEachSecond((now) => (now - atUnixMs < 1000 ? 'just now' : `${formatAge(now - atUnixMs)} ago`));
-  return `Checked ${age}${took === undefined ? '' : `, in ${took} ms`}.`;
+  return `Checked ${age}, in ${took} ms.`;
 }
 
-const inOrder = (nodes: Checked['nodes']): Checked['nodes'] =>
+const inOrder = (nodes: FleetHealth['nodes']): FleetHealth['nodes'] =>
   nodes.toSorted((a, b) => byName({ nodeId: a.node_id }, { nodeId: b.node_id }));
 
-const Result = ({ of }: { readonly of: Checked }): ReactNode => (
+const Result = ({ of }: { readonly of: FleetHealth }): ReactNode => (
   <Columns aside={<HowItWorks />}>
     <Section title="Findings">
       <ul className={styles.findings}>

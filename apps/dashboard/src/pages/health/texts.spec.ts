@@ -1,6 +1,7 @@
-import { answerOf, type Checked, findingsOf, formatUptime, unixMsOf } from './texts.js';
+import type { FleetHealth } from '@muster/contracts';
+import { answerOf, findingsOf, formatUptime, unixMsOf } from './texts.js';
 
-const node = (name: string, status: 'healthy' | 'offline' = 'healthy'): Checked['nodes'][number] => ({
+const node = (name: string, status: 'healthy' | 'offline' = 'healthy'): FleetHealth['nodes'][number] => ({
   node_id: name,
   status,
   last_heartbeat: '2026-11-26 10:20:35',
@@ -8,8 +9,10 @@ const node = (name: string, status: 'healthy' | 'offline' = 'healthy'): Checked[
   uptime: '2d',
   is_current: false,
 });
-const found = (more: Partial<Checked>): Checked => ({
+const found = (more: Partial<FleetHealth>): FleetHealth => ({
   overall: 'healthy',
+  checked_at: '2026-11-26T10:20:35.000Z',
+  took_ms: 5,
   backend: { connected: true, type: 'redis', latency_ms: 5, host: '10.0.0.9:6379', error: null },
   nodes: [node('a'), node('b'), node('c')],
   sync: {
@@ -22,12 +25,12 @@ const found = (more: Partial<Checked>): Checked => ({
   failover: { ready: true, healthy_nodes: 3, details: '' },
   ...more,
 });
-const failover = (healthy_nodes: number): Checked['failover'] => ({
+const failover = (healthy_nodes: number): FleetHealth['failover'] => ({
   ready: healthy_nodes > 1,
   healthy_nodes,
   details: '',
 });
-const lost: Checked['backend'] = {
+const lost: FleetHealth['backend'] = {
   connected: false,
   type: 'redis',
   latency_ms: null,
@@ -35,7 +38,7 @@ const lost: Checked['backend'] = {
   error: 'refused',
 };
 
-test.each<[Partial<Checked>, string]>([
+test.each<[Partial<FleetHealth>, string]>([
   [{}, 'The gateways are healthy. The cluster can lose 2 of 3 gateways.'],
   [
     { overall: 'degraded', failover: failover(1) },

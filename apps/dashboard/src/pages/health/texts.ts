@@ -2,14 +2,11 @@
 import type { FleetHealth } from '@muster/contracts';
 import { asSentence, formatCount, type State } from '@muster/explain';
 
-/** Gateways of the previous release do not report the time of the check. */
-export type Checked = Omit<FleetHealth, 'checked_at' | 'took_ms'> &
-  Partial<Pick<FleetHealth, 'checked_at' | 'took_ms'>>;
 type Node = FleetHealth['nodes'][number];
 
 const OVERALL = { healthy: 'healthy', degraded: 'degraded', critical: 'in a critical state' } as const;
 
-export function answerOf({ overall, backend, nodes, failover }: Checked): { headline: string; rest: string } {
+export function answerOf({ overall, backend, nodes, failover }: FleetHealth): { headline: string; rest: string } {
   const spare = Math.max(0, failover.healthy_nodes - 1);
   const rest = !backend.connected
     ? `${says({ ...backend, host: '' }, 'is', 'are')} not responding.`
@@ -37,7 +34,7 @@ const BACKENDS: Readonly<Record<string, readonly [string, isMany?: true]>> = {
 };
 
 /** `The Redis server at 10.0.0.9:6379 responds`. */
-function says({ type, host }: Checked['backend'], one: string, many: string): string {
+function says({ type, host }: FleetHealth['backend'], one: string, many: string): string {
   const [name, isMany] = BACKENDS[type] ?? [type];
   return `The ${name}${host === '' ? '' : ` at ${host}`} ${isMany === true ? many : one}`;
 }
@@ -49,7 +46,7 @@ export interface Finding {
   readonly more: string;
 }
 
-export function findingsOf({ backend, nodes, sync, failover }: Checked): Finding[] {
+export function findingsOf({ backend, nodes, sync, failover }: FleetHealth): Finding[] {
   return [
     {
       name: 'Backend',

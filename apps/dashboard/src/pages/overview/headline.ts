@@ -24,7 +24,7 @@ export interface Situation {
   readonly problems?: readonly Problem[] | undefined;
   readonly hasQuorum: boolean;
   readonly source?: 'gossip' | undefined;
-  /** Members that take part in gossip. Older gateways do not say. */
+  /** Members that take part in gossip. */
   readonly gossipNodes?: number | undefined;
   /** False where gateways keep the members in a shared backend. */
   readonly hasCoordinators: boolean;

@@ -21,7 +21,7 @@ const ACTIONS: readonly Action[] = [
 export function ProblemsPage(): ReactNode {
   const { value, fault, again } = useProblems();
   const hasQuorum = useHasQuorum();
-  // Older coordinators, and a cluster without any, have neither silences nor a history.
+  // A cluster without coordinators has neither silences nor a history.
   const hasHistory = value?.silences !== undefined;
   const history = useAnswer<ProblemHistory>(hasHistory ? HISTORY : null, HISTORY_EVERY_MS);
   // A problem that leaves the open ones shows up among the closed ones at once.

@@ -59,7 +59,7 @@ export function PerformanceSections({
 }): ReactNode {
   const [[params], [path]] = [useSearchParams(), useLocation()];
   const { value, fault } = answer;
-  // Older coordinators, and a cluster without any, have no figures.
+  // A cluster without coordinators has no figures.
   const faultLine = (
     <FaultLine
       fault={[404, 409].includes(fault?.statusCode ?? 0) ? null : fault}

@@ -34,7 +34,7 @@ export function SilenceActions({ of, all, onChange }: ActionsProps): ReactNode {
   const [kind, setKind] = useState<Action['kind'] | null>(null);
   const [result, setResult] = useState<SilenceResult | undefined>();
   const buttons = useRef<HTMLDivElement>(null);
-  // Older coordinators, and a cluster without any, have no silences.
+  // A cluster without coordinators has no silences.
   if (all?.silences === undefined) return null;
   if (session === null)
     return (

@@ -70,9 +70,8 @@ export class EmbeddedBus implements MessageBus {
   async ensureTopics(topics: readonly TopicSpec[]): Promise<void> {
     await this.#link.untilUp();
     const { facts } = await this.#link.request(REQUEST.ensure, { topics });
-    // Brokers of the first release send no counts; their topics are as specified.
-    const counts = facts['counts'] as readonly number[] | undefined;
-    topics.forEach(({ name, partitionCount }, at) => this.#partitionCounts.set(name, counts?.[at] ?? partitionCount));
+    const counts = facts['counts'] as readonly number[];
+    for (const [at, { name }] of topics.entries()) this.#partitionCounts.set(name, counts[at] as number);
   }
 
   /** Known for the topics that this bus has ensured. Partitions are never added. */

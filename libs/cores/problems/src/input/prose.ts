@@ -1,11 +1,11 @@
 /**
- * Extracts fields from sentences. The stored state and released agents provide some facts only as text, and this
+ * Extracts fields from sentences. The stored state, checks and crashes provide some facts only as text, and this
  * file is the only place in the diagnosis that reads such text. Give a new fact a field in the contracts instead
  * of a parser here.
  */
 import type { ConsumerGroup, Failures, Problem } from '@muster/contracts';
 import { causeOf, failedCheckIn, isOfFailedRequests, lastWordsIn, reasonsOf, stuckHandlerIn } from '@muster/explain';
-import { addressIn, type Crashes, isConnectionLost, containsFailureMessage } from '@muster/reports';
+import { addressIn, type Crashes } from '@muster/reports';
 import type { Watched } from './facts.js';
 
 /** Returns the way in which a member was lost, such as `ended`, `frozen`, `silent`, or `ordered` by an operator. */
@@ -42,6 +42,15 @@ const ADDRESS = /(?:[a-z\d][\w.-]{0,252}|::1):\d{2,5}\b/gi;
 const SOURCE_LINE = /\.(?:[cm]?[jt]sx?|py|go|java|kt|scala|rb|php|cs):|^\d+:/;
 const STARTS_WITH_IPV4 = /^[\d.]+:/;
 
+const CONNECTION_LOST =
+  /\bE(?:CONN[A-Z]+|PIPE|NOTFOUND|AI_AGAIN|TIMEDOUT|(?:HOST|NET)UNREACH)\b|fetch failed|socket hang up|terminating connection|connection (?:is |was )?(?:terminated|closed|lost|refused|error|timeout)|database system is|MaxRetriesPerRequest/i;
+
+/** The name of the error, before the colon, is ignored. */
+function containsFailureMessage(text: string, { error = '' }: Partial<Failures> = {}): boolean {
+  const separatorIndex = error.indexOf(': ');
+  return separatorIndex >= 0 && text.includes(error.slice(separatorIndex + 2));
+}
+
 const extractPort = (place: string): string => place.slice(place.lastIndexOf(':'));
 
 /**
@@ -72,7 +81,7 @@ export function parseMention(text = ''): Mention {
   return {
     place: places[0],
     fingerprint: places[0] ?? text.replace(/\d+/g, ''),
-    isOfConnection: isConnectionLost(text),
+    isOfConnection: CONNECTION_LOST.test(text),
     findUrlAmong(urls) {
       const fitting = new Set(urls.filter(places.length > 0 ? fitsByPort : fitsByProduct));
       const exact = urls.find((url) => places.includes(addressIn(url)?.place ?? ''));
@@ -106,14 +115,6 @@ export const isCauseNamedAfter = ({ cause }: Pick<Problem, 'cause'>, place: stri
 /** Returns the class at the start of an error message, such as `TypeError` or `java.io.IOException`, or else ''. */
 export const readErrorClass = ({ error = '' }: Pick<Failures, 'error'>): string =>
   /^\*?[\w$]+(?:\.[\w$]+)*(?=:|$)/.exec(error)?.[0] ?? '';
-
-/** Returns the error message only if the failure has no class. Agents up to version 1.1 send no class. */
-export const readUnclassifiedError = (failures: Failures): string | undefined =>
-  failures.class === undefined ? failures.error : undefined;
-
-/** True if a route's error message quotes the error of the calls. This works only for agents that send no class. */
-export const repeatsError = (routeFailures: Failures, callFailures: Failures | undefined): boolean =>
-  containsFailureMessage(readUnclassifiedError(routeFailures), callFailures);
 
 /** True if the text that release 1.3 has stored about an affected service says that the service has crashed. */
 export const readsAsCrashed = ({ effect }: { readonly effect: string }): boolean => effect.includes('crashed');

@@ -1,6 +1,6 @@
 /**
  * Guesses from the figures which calls a route has failed on, when the agent has not observed that. This is
- * needed for agents up to version 1.1, for swallowed errors before Node 24, and for requests that a circuit
+ * needed for swallowed errors before Node 24, and for requests that a circuit
  * breaker fails without making the call.
  *
  * Do not extend these guesses. To correct a wrong link, make the agent report the right link.
@@ -8,7 +8,6 @@
 import type { Failures } from '@muster/contracts';
 import { type Calls, CLEAR_SHARE, countFailuresOrStreak, ORDINARY_SHARE, sumBy, WINDOW_MS } from '@muster/reports';
 import { hasWaited, isBug, isErrorStatus, isPassedOn } from '../input/errors.js';
-import { readUnclassifiedError, repeatsError } from '../input/prose.js';
 import { countCalls, countRecentFailures, countSlowCalls } from '../symptoms/of-calls.js';
 import type { WorkSymptom } from '../symptoms/symptom.js';
 import type { MemberCalls } from './graph.js';
@@ -38,19 +37,17 @@ export function inferFailedCalls(
 ): MemberCalls[] {
   const { failures } = route;
   const fitting = memberCalls.filter((candidate) => couldExplain(candidate, route, hasTrouble));
-  const quoted = fitting.filter(({ calls }) => repeatsError(failures, calls.failures));
-  const best = quoted.length > 0 ? quoted : fitting;
-  const badCount = sumBy(best, ({ calls }) => countBadCalls(calls, failures));
+  const badCount = sumBy(fitting, ({ calls }) => countBadCalls(calls, failures));
   // A route that fails with the application's own error message is linked to calls only if there are nearly as many
   // failed or slow calls as there are such errors.
-  const isOwnError = !looksLikeCallFailure(failures) && quoted.length === 0 && failures.error !== undefined;
+  const isOwnError = !looksLikeCallFailure(failures) && failures.error !== undefined;
   if (isOwnError && badCount < NEARLY_ALL_SHARE * countSameErrors(route, memberRoutes) - 2) return [];
   // If the calls fail less than half as often as the route does, they explain the route only if every call fails. That
   // happens when a circuit breaker lets only a few calls through.
   const failedCount = countWindowFailures(failures);
-  if (badCount < failedCount / 2) return best.filter(({ symptom, calls }) => symptom.isFailing && doAllFail(calls));
-  const leastCount = Math.min(CLEAR_SHARE * failedCount, badCount / best.length);
-  return best.filter(({ calls }) => countBadCalls(calls, failures) >= leastCount);
+  if (badCount < failedCount / 2) return fitting.filter(({ symptom, calls }) => symptom.isFailing && doAllFail(calls));
+  const leastCount = Math.min(CLEAR_SHARE * failedCount, badCount / fitting.length);
+  return fitting.filter(({ calls }) => countBadCalls(calls, failures) >= leastCount);
 }
 
 /**
@@ -76,7 +73,6 @@ function couldExplain(
     hasTrouble(symptom.target.key) || symptom.isFailing || (calls.failures?.streak ?? 0) >= STREAK_MIN;
   const badShare = isConfirmed ? 1 : badCount / countCalls(calls);
   const isAboveOrdinary = badShare >= ORDINARY_SHARE;
-  if (repeatsError(failures, calls.failures)) return isAboveOrdinary;
   // Calls that fail at once cannot explain a route that times out.
   if (hasWaited(failures) && doFailAtOnce(calls)) return false;
 
@@ -99,7 +95,6 @@ const countSameErrors = (route: WorkSymptom, memberRoutes: readonly WorkSymptom[
   sumBy(memberRoutes, ({ failures }) => (isSameError(failures, route.failures) ? failures.failed : 0));
 
 function isSameError(a: Failures, b: Failures): boolean {
-  if (a.class === undefined) return readUnclassifiedError(a) === readUnclassifiedError(b);
   return a.class === b.class && a.code === b.code && a.at === b.at;
 }
 

@@ -65,7 +65,7 @@ function findBlame(failure: Failures, route: string, members: readonly Watched[]
   if (failure.via) return 'call';
   if (isThrownByService(failure, members, facts)) return 'error';
   const isHung = failure.code === 'hung';
-  if ((isHung || failure.code === 'abandoned') && areAllCallsSeenWell(failure, members, facts)) return 'hang';
+  if ((isHung || failure.code === 'abandoned') && areAllCallsSeenWell(members, facts)) return 'hang';
   // A hung message handler or job is blamed even if the agent cannot observe some of the member's calls. The unobserved
   // calls are often just the consumer's connection to its broker. If an observed server gave no answer, the agent would
   // have named that server.
@@ -84,22 +84,16 @@ function isThrownByService(failure: Failures, members: readonly Watched[], facts
 }
 
 /** True if the agents time every call of the members, and no call that work could wait for is slow or failing. */
-function areAllCallsSeenWell(failure: Failures, members: readonly Watched[], facts: Facts): boolean {
+function areAllCallsSeenWell(members: readonly Watched[], facts: Facts): boolean {
   if (isAnyBlindTo(members, ['calls', 'unfinished'], facts)) return false;
   return members.every((member) =>
     getFreshReport(member, facts)?.calls.every(({ to, slow, failures, isBackground }) => {
       const isTroubled = Boolean(slow || failures?.streak);
-      return isTimed(to, failure) && (isBackground || !isTroubled);
+      // The agent does not measure how long a plain TCP connection waits for a reply.
+      return !to.startsWith('tcp:') && (isBackground || !isTroubled);
     }),
   );
 }
-
-/**
- * True if the agent measures how long calls to the URL wait for a reply. Current agents measure everything except plain
- * TCP. Older agents, whose failures have no class, measure only HTTP, PostgreSQL and Redis.
- */
-const isTimed = (url: string, failure: Failures): boolean =>
-  failure.class === undefined ? /^(?:https?|postgres|redis):/.test(url) : !url.startsWith('tcp:');
 
 /** True if the given members fail requests that the other members of their service answer successfully. */
 function areOutliers(

@@ -1,7 +1,6 @@
 /** Judges the causes that lie in the requests, messages and jobs of a service. */
 import type { Failures, RouteReport } from '@muster/contracts';
 import { ALL_ROUTES, classifyFailure, findLargestGroup, isJob, findCommonestFailure } from '@muster/reports';
-import { isBug } from '../input/errors.js';
 import { type Facts, getFreshReport, extractKeyName } from '../input/facts.js';
 import { type Fault, isFault } from '../input/fault.js';
 import type { CauseOf } from '../links/cause.js';
@@ -21,8 +20,7 @@ function findWorkFault({ routes: [worstRoute = []], blame }: CauseOf<'work'>): F
   if (isJob(route)) return 'job';
   const failure = route === ANY_ROUTE ? undefined : findCommonestFailure(worstRoute);
   if (failure === undefined || ['call', 'outlier', 'unknown'].includes(blame)) return undefined;
-  // Agents up to release 1.1 send no class, so it is guessed from the error's text. Only the guess `bug` is reliable.
-  return failure.class !== undefined || isBug(failure) ? toFault(failure) : undefined;
+  return failure.class === undefined ? undefined : toFault(failure);
 }
 
 export const judgeWork: Judge<'work'> = (cause) => ({

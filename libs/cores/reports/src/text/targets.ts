@@ -12,7 +12,7 @@ import {
 } from '@muster/explain';
 import { DESTINATION } from '../addresses.js';
 import { countFailuresOrStreak, sumBy } from '../failing.js';
-import { buildMatchText, classifyFailure } from '../legacy.js';
+import { classifyFailure } from '../failure-class.js';
 import { findSystemByScheme } from '../systems.js';
 import {
   countCallingMembers,
@@ -142,7 +142,7 @@ function findStepPhrase(failing: readonly Calls[], error: Failures | undefined):
 }
 
 function findErrorPhrase(error: Failures): string | undefined {
-  const text = buildMatchText(error);
+  const text = `${error.code} `;
   return (
     findKnownError(error)?.state ??
     PHRASES_BY_CODE.find(([pattern]) => pattern.test(text))?.[1] ??

@@ -140,8 +140,7 @@ function read<T>(status: number, text: string, reader: Reader<T>): T {
   const body = jsonIn(text);
   const answer = status === 200 ? reader.safeParse(body).data : undefined;
   if (answer !== undefined) return answer;
-  if (status === 404 || status === 405)
-    throw new Error('it keeps no leases: it is no coordinator, or one of an older release');
+  if (status === 404 || status === 405) throw new Error('it keeps no leases: it is no coordinator');
   const { code, message } = (body ?? {}) as { readonly code?: unknown; readonly message?: unknown };
   if (code === 'NO_QUORUM') throw new NoMajority(NO_MAJORITY);
   const why =

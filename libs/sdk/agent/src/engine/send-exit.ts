@@ -30,7 +30,7 @@ const ANSWER_MS_MAX = 500;
 /** Once one coordinator has answered, the other coordinators get this much more time. */
 const OTHERS_MS_MAX = 100;
 
-/** Sends the report, and never rejects. An older coordinator answers 404, and so notices a crash without its reason. */
+/** Sends the report, and never rejects. */
 export async function sendExit({ report, coordinators, seeds, token, tls }: ExitDelivery): Promise<void> {
   const isKnown = coordinators.length > 0 || seeds === undefined;
   const urls = isKnown ? coordinators : (await discover(seeds, { token, tls, timeoutMs: ANSWER_MS_MAX })).urls;

@@ -8,7 +8,7 @@ export interface ClusterView {
   readonly nodes: readonly string[];
   /** The nodes to which the client sends commands. The list is empty until the client has found them. */
   readonly serving: readonly string[];
-  /** The address of the Sentinel after which agents up to 1.2 name the whole cluster. */
+  /** The address of the Sentinel that names the whole cluster. Stored mutes and baselines use that name. */
   readonly entry?: string | undefined;
 }
 

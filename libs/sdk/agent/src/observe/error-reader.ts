@@ -34,8 +34,8 @@ export class JavaScriptErrors implements ErrorReader {
     const gather = of === 'work' ? gatherEvidence : gatherCallEvidence;
     // A plain word is kept only as one of the agent's own codes, such as `abandoned`. As an error's code it may be data.
     const isOwnCode = hasShapeOfCode(code) && !listCauses(error).some((cause) => cause.code === code);
-    // The code is removed from the text, because coordinators of 1.1 look for a call's text in the errors of routes,
-    // which may quote it without the code.
+    // The code is removed from the text, because coordinators look for a call's text in a member's last words
+    // and checks, which may quote it without the code.
     const quote = (): string => redactedError(error, gather(error)).replace(` (${code})`, '');
     return {
       code: isOwnCode ? code : (harmlessCode(code) ?? errorClassOf(error)),

@@ -66,8 +66,6 @@ const RULES: Readonly<Record<keyof AgentOptions, Rule>> = {
 /** These options of a client cause no warning, because one object may configure both an agent and a client. */
 const OF_A_CLIENT = new Set(['url', 'timeoutMs', 'waitMs']);
 const REQUIRED = new Set(['service', 'coordinators']);
-/** These options accept null in the sense of "not given", because earlier releases did. */
-const NULLABLE = new Set('nodeId zone tags resources httpUrl heartbeat probe worker logger onIncarnation'.split(' '));
 /** Error messages never show the values of these options, because they may hold secrets. */
 const SECRET = new Set(['token', 'tls', 'bus']);
 
@@ -81,7 +79,7 @@ export function requireOptions(options: unknown): asserts options is AgentOption
     const value = options[name];
     const misspelt = name in options ? undefined : Object.keys(options).find((key) => stemOf(key) === stemOf(name));
     if (misspelt !== undefined) throw new Error(`the agent has no option ${misspelt}: write ${name}`);
-    const isLeftOut = value === undefined ? !REQUIRED.has(name) : value === null && NULLABLE.has(name);
+    const isLeftOut = value === undefined && !REQUIRED.has(name);
     if (!isLeftOut && !fits(value)) throw new Error(`${name} is ${describe(name, value)}: ${remedy}`);
   }
   const port = isFields(options['probe']) ? (options['probe']['port'] ?? 0) : 0;

@@ -13,7 +13,7 @@ import { requirePermissions } from '../engine/permissions.js';
 import { foundLibraries, installEarlyHooks } from '../integrations/list.js';
 import { disabledHooks, isEnabled, unknownHooksWarning } from '../hooks/disabled.js';
 import { before, onChannel, safely, type Undo } from '../hooks/guards.js';
-import { loadedFiles, prototypeOf, whenLoaded } from '../hooks/libraries.js';
+import { loadedFiles, whenLoaded } from '../hooks/libraries.js';
 import { onProcess } from '../hooks/process-events.js';
 import { onConsumer } from '../integrations/kafka-clients.js';
 import { noteFatal, reportLastWords, sendFailedStart } from '../exits/last-words.js';
@@ -153,12 +153,6 @@ export class Preload {
     };
     for (const frameworkFile of ['express/lib/express.js', 'fastify/fastify.js', 'koa/lib/application.js'])
       whenLoaded(frameworkFile, onFramework);
-    // `start` is wrapped too, because the agents of older releases do not announce themselves.
-    whenLoaded('muster-agent/index.cjs', (exports) =>
-      before(prototypeOf(exports, 'Agent'), 'start', ({ nodeId }: { nodeId: string }) => {
-        if (nodeId !== 'disabled') this.giveWay(OWN_AGENT);
-      }),
-    );
     if (!isEnabled('nestjs')) return;
     observeNest({
       from: kind === 'application' ? file : join(folder, 'package.json'),
