@@ -23,7 +23,7 @@ const WITHIN_LAYER = {
 /** Further imports within a layer that only tests may make. The charts are tested on the members that `problems` plays. */
 const WITHIN_LAYER_IN_TESTS = { problems: ['charts'] };
 /** npm packages that a layer may import. Other layers may import any that they declare. */
-export const PACKAGES = { common: ['zod', 'yaml'], cores: [] };
+export const PACKAGES = { common: ['zod', 'yaml', '@exodus/bytes'], cores: [] };
 
 /** `folder` is relative to the root. Benchmarks and integration tests count as test support. */
 export function layerOf(folder) {

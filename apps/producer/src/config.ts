@@ -2,12 +2,12 @@
 import { httpSection, sections } from '@muster/config';
 import { z } from 'zod';
 import { RECORD_MODES } from './follow/line-joiner.js';
-import { decoderOf } from './reader/encoding.js';
+import { encodingOf } from './reader/encoding.js';
 import { syslog } from './syslog/settings.js';
 
 export const PRODUCER_PORT_DEFAULT = 8082;
 
-const isEncoding = (label: string): boolean => label === 'auto' || decoderOf(label) !== null;
+const isEncoding = (label: string): boolean => label === 'auto' || encodingOf(label) !== null;
 
 const producer = z.strictObject({
   ratePerSecond: z.number().min(0).max(100_000).default(0).meta({
@@ -54,7 +54,7 @@ const producer = z.strictObject({
     .refine(isEncoding, 'must be auto or the name of an encoding, such as utf-8, windows-1251 or shift_jis')
     .default('auto')
     .meta({
-      doc: 'Encoding of the followed file. `auto` reads UTF-8, UTF-16 and, where a line is neither, Windows-1252.',
+      doc: 'Encoding of the followed file. `auto` is UTF-8. A byte order mark overrules it.',
     }),
   fileRecords: z.enum(RECORD_MODES).default('traces').meta({
     doc: 'What is one record of the followed file. `lines`: each line. `traces`: also a line with the stack trace that follows it, and indented JSON. `timed`: also all lines up to the next one that begins with a time.',

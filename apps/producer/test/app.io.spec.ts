@@ -147,6 +147,15 @@ test('the encoding that a header names is believed, and the query names the serv
   expect(find(ids[0] ?? '')).toMatchObject({ service: 'bar', message: 'café' });
 });
 
+test('a line that cannot be decoded refuses no batch, and the answer names charset', async () => {
+  const lines = '{"msg":"caf\xE9"}\n{"msg":"tea"}\n';
+  const post = (body: Buffer) => send({ name: '', body, headers: { 'content-type': json } }, '?service=bar');
+  const warning = expect.stringContaining('charset=');
+  expect(await (await post(Buffer.from(lines, 'latin1'))).json()).toMatchObject({ accepted: 2, warning });
+  expect(await (await post(Buffer.from(lines))).json()).toEqual({ accepted: 2, ids: expect.any(Array) });
+  expect(await (await post(Buffer.from(lines, 'utf16le'))).text()).toEqual(warning);
+});
+
 const strange: ReadonlyArray<Sent & { status: number; says: RegExp }> = [
   {
     name: 'more when it is unpacked',

@@ -43,14 +43,14 @@ class Scene {
     error: (_facts, message) => void this.warnings.push(message),
   };
 
-  start(lineBytesMax = 1000, rotatedQuietMs = 20): void {
+  start(lineBytesMax = 1000, rotatedQuietMs = 20, encoding = 'utf-8'): void {
     this.follower = new FileFollower({
       path: this.path,
       statePath: this.statePath,
       producerId: 'producer-1',
       service: 'files',
       lineBytesMax,
-      decoder: null,
+      encoding,
       records: 'traces',
       pollMs: 5,
       rotatedQuietMs,
@@ -323,11 +323,22 @@ describe('what a file is written in', () => {
     expect(scene.warnings).toEqual([]);
   });
 
-  test('Windows-1252 is read, and said once', async () => {
-    writeFileSync(scene.path, Buffer.from('caf\xE9\nf\xFCr\n', 'latin1'));
+  test('lines that cannot be decoded are kept, and the setting is named once', async () => {
+    writeFileSync(scene.path, Buffer.from('caf\xE9\nf\xFCr\nend\n', 'latin1'));
     scene.start();
-    expect(await scene.allOf(2)).toEqual(['café', 'für']);
-    expect(scene.warnings).toEqual([expect.stringMatching(/not in UTF-8.*producer\.fileEncoding/)]);
+    expect(await scene.allOf(3)).toEqual(['caf\uFFFD', 'f\uFFFDr', 'end']);
+    expect(scene.warnings).toEqual([expect.stringMatching(/cannot be decoded.*producer\.fileEncoding/)]);
+  });
+
+  test('UTF-16 without a mark goes on at the next line once the setting names it', async () => {
+    writeFileSync(scene.path, 'one\n', 'utf16le');
+    scene.start();
+    await scene.allOf(1);
+    await scene.stop();
+    expect(scene.warnings).toEqual([expect.stringContaining('producer.fileEncoding')]);
+    appendFileSync(scene.path, 'für\nend\n', 'utf16le');
+    scene.start(1000, 20, 'utf-16le');
+    expect((await scene.allOf(3)).slice(1)).toEqual(['für', 'end']);
   });
 
   test('a compressed file is refused, once, until another one takes its place', async () => {

@@ -6,7 +6,6 @@
  * interprets lines, and `rotation` finds rotated files.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { TextDecoder } from 'node:util';
 import { messageOf } from '@muster/base';
 import type { Logger, LogRecord } from '@muster/contracts';
 import { type FollowState, loadFollowState, saveFollowState } from './follow-state.js';
@@ -24,8 +23,8 @@ export interface FileFollowerOptions {
   readonly service: string;
   /** Longest line that is taken whole. Bytes. */
   readonly lineBytesMax: number;
-  /** Null detects the encoding. */
-  readonly decoder: TextDecoder | null;
+  /** The encoding of a file without a byte order mark. */
+  readonly encoding: string;
   readonly records: RecordMode;
   /** Polling interval while the file does not grow. Milliseconds. */
   readonly pollMs: number;
@@ -269,7 +268,8 @@ export class FileFollower {
 }
 
 const DOUBTS: Readonly<Record<Doubt, string>> = {
-  encoding: 'the file is not in UTF-8: read as Windows-1252; if that is wrong, set producer.fileEncoding',
+  encoding:
+    'a line cannot be decoded, and is kept with \uFFFD for its unreadable bytes: set producer.fileEncoding to the encoding of the file, such as windows-1252 or utf-16le',
   time: 'times in the file can be read in more than one way: such records get the time of their arrival',
 };
 

@@ -4,7 +4,7 @@ import { Module } from '@nestjs/common';
 import { type ProducerConfig } from '../config.js';
 import { LogPublisher } from '../publish/log-publisher.js';
 import { PublishModule } from '../publish/publish.module.js';
-import { decoderOf } from '../reader/encoding.js';
+import { encodingOf } from '../reader/encoding.js';
 import { FollowService } from './follow.service.js';
 
 @Module({
@@ -24,7 +24,7 @@ import { FollowService } from './follow.service.js';
           producerId: nodeId,
           service: producer.fileService,
           lineBytesMax: producer.fileLineBytesMax,
-          decoder: decoderOf(producer.fileEncoding),
+          encoding: encodingOf(producer.fileEncoding) ?? 'utf-8',
           records: producer.fileRecords,
           pollMs: producer.filePollMs,
           rotatedQuietMs: producer.fileRotatedQuietMs,

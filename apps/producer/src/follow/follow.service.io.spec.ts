@@ -33,7 +33,7 @@ async function follow(
     producerId: 'p',
     service: 's',
     lineBytesMax: 1000,
-    decoder: null,
+    encoding: 'utf-8',
     records: 'traces',
     pollMs: 5,
     rotatedQuietMs: 20,

@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { TextDecoder } from 'node:util';
 import { type BackOff, backOffMs } from '@muster/base';
 import { BusError, type Logger, type LogRecord } from '@muster/contracts';
 import { Gauge, type Registry } from 'prom-client';
@@ -17,8 +16,8 @@ export interface FollowServiceOptions {
   readonly producerId: string;
   readonly service: string;
   readonly lineBytesMax: number;
-  /** Null detects the encoding. */
-  readonly decoder: TextDecoder | null;
+  /** The encoding of a file without a byte order mark. */
+  readonly encoding: string;
   readonly records: RecordMode;
   readonly pollMs: number;
   readonly rotatedQuietMs: number;

@@ -93,6 +93,6 @@ test('every byte belongs to exactly one line', () => {
 
 test('after a restart, the line break before the position says whether a carriage return ends a line', () => {
   const linesAfter = (before: string) =>
-    new LineSplitter(9, 100, null, Buffer.from(before)).push(Buffer.from('a\rb\r'));
+    new LineSplitter(9, 100, 'utf-8', Buffer.from(before)).push(Buffer.from('a\rb\r'));
   expect([linesAfter('x\r').length, linesAfter('x\n').length]).toEqual([2, 0]);
 });

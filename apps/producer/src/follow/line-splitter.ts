@@ -7,7 +7,6 @@
  * A carriage return alone ends a line only before the first line feed. After that it belongs to its line, as in a
  * progress bar.
  */
-import type { WideEncoding } from '../reader/encoding.js';
 
 export interface Line {
   readonly bytes: Uint8Array;
@@ -17,8 +16,7 @@ export interface Line {
   readonly end: number;
   /** True when the end of the line was cut off. */
   readonly isCut: boolean;
-  /** Null for every encoding in which a line feed is one byte. */
-  readonly wide: WideEncoding | null;
+  readonly encoding: string;
 }
 
 const CARRIAGE_RETURN = 0x0d;
@@ -29,6 +27,9 @@ const BREAKS = {
   'utf-16le': { lineFeed: Buffer.from([0x0a, 0]), carriageReturn: Buffer.from([CARRIAGE_RETURN, 0]), width: 2 },
   'utf-16be': { lineFeed: Buffer.from([0, 0x0a]), carriageReturn: Buffer.from([0, CARRIAGE_RETURN]), width: 2 },
 } as const;
+
+export const isUtf16 = (encoding: string): encoding is 'utf-16le' | 'utf-16be' => encoding.startsWith('utf-16');
+const breaksOf = (encoding: string) => BREAKS[isUtf16(encoding) ? encoding : 'narrow'];
 
 export class LineSplitter {
   private held: Uint8Array[] = [];
@@ -46,12 +47,12 @@ export class LineSplitter {
   constructor(
     start: number,
     private readonly lineBytesMax: number,
-    private readonly wide: WideEncoding | null = null,
+    private readonly encoding = 'utf-8',
     before: Buffer = Buffer.alloc(0),
   ) {
     this.lineStart = start;
     this.position = start;
-    ({ lineFeed: this.lineFeed, carriageReturn: this.carriageReturn, width: this.width } = BREAKS[wide ?? 'narrow']);
+    ({ lineFeed: this.lineFeed, carriageReturn: this.carriageReturn, width: this.width } = breaksOf(encoding));
     this.ending =
       start === 0 ? 'unknown' : before.subarray(-this.width).equals(this.carriageReturn) ? 'return' : 'feed';
   }
@@ -134,7 +135,7 @@ export class LineSplitter {
       start: this.lineStart,
       end,
       isCut: this.isCut,
-      wide: this.wide,
+      encoding: this.encoding,
     };
     this.held = [];
     this.heldBytes = 0;

@@ -3,9 +3,9 @@
  * publishes nor saves state.
  */
 import { type FileHandle, open } from 'node:fs/promises';
-import type { TextDecoder } from 'node:util';
-import { binaryFormOf, type WideEncoding, wideEncodingOf } from '../reader/encoding.js';
-import { type Line, LineSplitter } from './line-splitter.js';
+import { getBOMEncoding } from '@exodus/bytes/encoding.js';
+import { binaryFormOf } from '../reader/encoding.js';
+import { isUtf16, type Line, LineSplitter } from './line-splitter.js';
 import { type FileFacts, isSameFile, type Place } from './rotation.js';
 
 const CHUNK_BYTES = 262_144;
@@ -25,8 +25,8 @@ export const anchorAt = ({ bytes, start }: Seen, offset: number): Buffer =>
 
 export interface OpenFileOptions {
   readonly lineBytesMax: number;
-  /** Null detects the encoding. */
-  readonly decoder: TextDecoder | null;
+  /** The encoding of a file without a byte order mark. */
+  readonly encoding: string;
 }
 
 export class OpenFile {
@@ -46,8 +46,11 @@ export class OpenFile {
     private head: Buffer,
   ) {
     this.modifiedUnixNs = modifiedUnixNs;
-    this.seen = { bytes: Buffer.from(anchor), start: offset - anchor.length };
-    this.splitter = new LineSplitter(offset, options.lineBytesMax, this.wideEncoding(head), this.seen.bytes);
+    const encoding = this.encodingOf(head);
+    // UTF-16 that was read as UTF-8 until now has left its offset in the middle of a line feed.
+    const stepBack = isUtf16(encoding) ? offset % 2 : 0;
+    this.seen = { bytes: Buffer.from(anchor.subarray(0, anchor.length - stepBack)), start: offset - anchor.length };
+    this.splitter = new LineSplitter(offset - stepBack, options.lineBytesMax, encoding, this.seen.bytes);
   }
 
   static async open(facts: FileFacts, place: Place, options: OpenFileOptions): Promise<OpenFile> {
@@ -102,7 +105,7 @@ export class OpenFile {
   /** Goes back to the beginning, after the file was rewritten. */
   rewind(): void {
     this.seen = { bytes: Buffer.alloc(0), start: 0 };
-    this.splitter = new LineSplitter(0, this.options.lineBytesMax, this.wideEncoding(this.head));
+    this.splitter = new LineSplitter(0, this.options.lineBytesMax, this.encodingOf(this.head));
     this.head = Buffer.alloc(0);
     this.largestSize = 0;
     this.modifiedUnixNs = 0n;
@@ -146,12 +149,11 @@ export class OpenFile {
     const form = binaryFormOf(chunk);
     if (form !== null) throw new Error(`${this.path} is ${form}: only text can be followed`);
     if (chunk[0] !== 0 || chunk[1] !== 0)
-      this.splitter = new LineSplitter(0, this.options.lineBytesMax, this.wideEncoding(chunk));
+      this.splitter = new LineSplitter(0, this.options.lineBytesMax, this.encodingOf(chunk));
   }
 
-  private wideEncoding(bytes: Buffer): WideEncoding | null {
-    const encoding = this.options.decoder?.encoding;
-    if (encoding === undefined) return wideEncodingOf(bytes);
-    return encoding === 'utf-16le' || encoding === 'utf-16be' ? encoding : null;
+  /** Lines are decoded one by one, so the mark at the beginning of the file must be applied to each. */
+  private encodingOf(head: Buffer): string {
+    return getBOMEncoding(head) ?? this.options.encoding;
   }
 }

@@ -1,5 +1,4 @@
 /** Turns the lines of one file into records: decodes them, joins them and assigns ids in file order. No I/O. */
-import { TextDecoder } from 'node:util';
 import type { LogRecord } from '@muster/contracts';
 import { placedId, unplacedId } from '../publish/record-id.js';
 import { decodeText } from '../reader/encoding.js';
@@ -16,10 +15,8 @@ export interface RecordMakerOptions {
   readonly producerId: string;
   /** Default service for lines that name none. */
   readonly service: string;
-  /** Null detects the encoding. */
-  readonly decoder: TextDecoder | null;
   readonly records: RecordMode;
-  /** Called when an encoding or a time is ambiguous, once per file and kind. */
+  /** Called when a line cannot be decoded or a time is ambiguous, once per file and kind. */
   readonly onDoubt: (doubt: Doubt, example: string) => void;
 }
 
@@ -36,7 +33,6 @@ interface SeenLine extends TextLine {
   readonly seen: Seen;
 }
 
-const WIDE = { 'utf-16le': new TextDecoder('utf-16le'), 'utf-16be': new TextDecoder('utf-16be') };
 const SOURCE_CHARS_MAX = 256;
 const EXAMPLE_CHARS_MAX = 60;
 /** The batch size of release 0.1.0. After an upgrade, its last batch may already be on the bus with old-style ids. */
@@ -64,9 +60,8 @@ export class RecordMaker {
   push(lines: readonly Line[], seen: Seen): Piece[] {
     const pieces: Piece[] = [];
     for (const line of lines) {
-      const decoder = this.options.decoder ?? (line.wide === null ? null : WIDE[line.wide]);
-      const { text, isGuess } = decodeText(line.bytes, decoder, line.isCut);
-      if (isGuess) this.doubt('encoding', text);
+      const { text, isDamaged } = decodeText(line.bytes, line.encoding, line.isCut);
+      if (isDamaged) this.doubt('encoding', text);
       const textLine = { text, start: line.start, end: line.end, isCut: line.isCut, seen };
       if (this.unplacedLines > 0) {
         this.unplacedLines--;

@@ -15,7 +15,8 @@ If one record of a request is invalid, none is taken. 202 means that the bus has
 * Numbers with more digits than a double holds are kept as text.
 * Lists and objects may be nested ${JSON_NESTING_MAX} levels deep.
 * A body may be packed (\`Content-Encoding\`: ${Object.keys(UNPACKERS).join(', ')}); the limit on bodies holds for what is
-  unpacked, too. \`charset\` of the \`Content-Type\` is believed; without it UTF-8, UTF-16 and Windows-1252 are recognised.
+  unpacked, too. A byte order mark names the encoding, or else \`charset\` of the \`Content-Type\`; the default is UTF-8.
+  Bytes that cannot be decoded become U+FFFD, and the answer has a \`warning\`.
 `.trim();
 
 const schema = requestSchema(logInputSchema);

@@ -23,6 +23,7 @@ export interface LogsAccepted {
   readonly accepted: number;
   /** In the order of the request. */
   readonly ids: readonly string[];
+  readonly warning?: string;
 }
 
 @Controller('logs')
@@ -56,25 +57,24 @@ export class LogsController {
   async take(@Body() body: unknown, @Query('service') service: unknown): Promise<LogsAccepted> {
     const received = jsonOf(body);
     const items = itemsOf(received);
-    if (items.kind !== 'items') throw errorOf(items);
+    if (items.kind !== 'items') throw errorOf(items, received);
     const context = this.contextOf(service);
-    const records = (): Iterable<LogRecord> => orThrow(takeIn(items, context));
+    const records = (): Iterable<LogRecord> => orThrow(takeIn(items, context), received);
     try {
-      const { bytes, claim } = received;
+      const { bytes, claim, warning } = received;
       const ids = await publishRequest(this.publisher, { origin: 'http', bytes: bytes.length, records, claim });
-      return { accepted: ids.length, ids };
+      return { accepted: ids.length, ids, ...(warning !== undefined && { warning }) };
     } catch (error) {
       throw withAdvice(error);
     }
   }
 
   private contextOf(service: unknown): IntakeContext {
-    const nowUnixMs = Date.now();
     return {
-      nowUnixMs,
+      nowUnixMs: Date.now(),
       producerId: this.host.nodeId,
       service: serviceOfQuery(service),
-      newId: () => timeOrderedId(nowUnixMs),
+      newId: timeOrderedId,
     };
   }
 }
@@ -90,13 +90,17 @@ function jsonOf(body: unknown): ReceivedBody {
   throw new AppError('UNSUPPORTED_MEDIA_TYPE', advice, { statusCode: 415 });
 }
 
-function* orThrow(records: Generator<LogRecord, Refusal | null>): Generator<LogRecord> {
+function* orThrow(records: Generator<LogRecord, Refusal | null>, body: ReceivedBody): Generator<LogRecord> {
   const refusal = yield* records;
-  if (refusal !== null) throw errorOf(refusal);
+  if (refusal !== null) throw errorOf(refusal, body);
 }
 
-const errorOf = ({ kind, reason }: Refusal): AppError =>
-  new AppError(kind === 'unreadable' ? 'BAD_REQUEST' : 'LOG_INPUT_INVALID', reason, { statusCode: 400 });
+const errorOf = ({ kind, reason }: Refusal, { warning }: ReceivedBody): AppError =>
+  new AppError(
+    kind === 'unreadable' ? 'BAD_REQUEST' : 'LOG_INPUT_INVALID',
+    warning === undefined ? reason : `${reason}; ${warning}`,
+    { statusCode: 400 },
+  );
 
 function serviceOfQuery(service: unknown): string | undefined {
   if (service === undefined) return undefined;

@@ -3,11 +3,13 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate, inflateRaw, zstdDecompress } from 'node:zlib';
-import { AppError, type Claim, roomToBuild } from '@muster/service-host';
+import { getBOMEncoding } from '@exodus/bytes/encoding.js';
+import { LogThrottle, unmappedIp } from '@muster/base';
+import { AppError, type Claim, roomToBuild, SERVICE_HOST, type ServiceHost } from '@muster/service-host';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { errorCode } from '../error-code.js';
 import { SMALL_BODY_BYTES, workBytesOf } from '../publish/publish-request.js';
-import { decoderOf, decodeText, wideEncodingOf } from '../reader/encoding.js';
+import { decodeText, encodingOf } from '../reader/encoding.js';
 
 export class ReceivedBody {
   constructor(
@@ -17,6 +19,8 @@ export class ReceivedBody {
     readonly form: 'json' | 'lines' | 'protobuf',
     /** Waits until the request may take this much more memory. */
     readonly claim: (bytes: number) => Promise<unknown> = () => Promise.resolve(),
+    /** For the sender, if some bytes could not be decoded. */
+    readonly warning?: string,
   ) {}
 }
 
@@ -40,7 +44,9 @@ export const PROTOBUF_TYPE = 'application/x-protobuf';
 const RATIO_USUAL = 16;
 /** A body that is not in UTF-8 is converted as a whole, to up to three times its size. Bytes. */
 const CONVERTED_BYTES_MAX = 8 * 1024 * 1024;
-const UTF8_MARK = Buffer.from('\uFEFF');
+const UTF8_MARK_BYTES = 3;
+const UNDECODED =
+  'the body has bytes that cannot be decoded: send UTF-8, or name the encoding in Content-Type, as in charset=windows-1252';
 
 type Unpack = (body: Buffer, options: { readonly maxOutputLength: number }) => Promise<Buffer>;
 
@@ -61,6 +67,8 @@ export const UNPACKERS: Readonly<Record<string, Unpack>> = {
 /** Bodies that announce a length above the limit are refused before they are read. */
 export function receiveBodies(app: NestFastifyApplication, bodyBytesMax: number): void {
   const server = app.getHttpAdapter().getInstance();
+  const { logger } = app.get<ServiceHost>(SERVICE_HOST);
+  const throttle = new LogThrottle();
   server.removeContentTypeParser('application/json');
   for (const [types, form] of [
     [[PROTOBUF_TYPE], 'protobuf'],
@@ -70,9 +78,12 @@ export function receiveBodies(app: NestFastifyApplication, bodyBytesMax: number)
     app.useBodyParser([...types], { bodyLimit: bodyBytesMax }, async (request: object, body: Buffer) => {
       const { raw } = request as { readonly raw: IncomingMessage };
       const { bytes, room } = await unpacked(raw, body, bodyBytesMax);
-      const plain = form === 'protobuf' ? bytes : utf8Of(bytes, raw.headers['content-type'] ?? '');
+      const { plain, isDamaged } =
+        form === 'protobuf' ? { plain: bytes, isDamaged: false } : utf8Of(bytes, raw.headers['content-type'] ?? '');
+      const admitted = isDamaged ? throttle.admit(UNDECODED, performance.now()) : null;
+      if (admitted !== null) logger.warn({ from: unmappedIp(raw.socket.remoteAddress), ...admitted }, UNDECODED);
       room.resize(workBytesOf(plain.length));
-      return new ReceivedBody(plain, form, (more) => roomToBuild(raw, more));
+      return new ReceivedBody(plain, form, (more) => roomToBuild(raw, more), isDamaged ? UNDECODED : undefined);
     });
   server.addHook('onRequest', (request, _reply, done) => {
     const bytes = Number(request.headers['content-length'] ?? 0);
@@ -121,21 +132,26 @@ async function unpacked(
 
 const CHARSET = /;\s*charset\s*=\s*"?([^\s;"]+)/i;
 
-function utf8Of(bytes: Buffer, contentType: string): Buffer {
-  const charset = CHARSET.exec(contentType)?.[1];
-  // Detect the encoding even if it is declared as UTF-8: most clients declare that without checking.
-  const decoder = charset === undefined || /^utf-?8$/i.test(charset) ? null : decoderOf(charset);
-  if (decoder === null && charset !== undefined && !/^utf-?8$/i.test(charset))
+function utf8Of(bytes: Buffer, contentType: string): { readonly plain: Buffer; readonly isDamaged: boolean } {
+  const charset = CHARSET.exec(contentType)?.[1] ?? 'utf-8';
+  const marked = getBOMEncoding(bytes);
+  const encoding = marked ?? encodingOf(charset);
+  if (encoding === null)
     throw new AppError('UNSUPPORTED_MEDIA_TYPE', `charset is ${JSON.stringify(charset)}: send UTF-8`, {
       statusCode: 415,
     });
-  if (decoder === null && wideEncodingOf(bytes) === null && isUtf8(bytes))
-    return UTF8_MARK.equals(bytes.subarray(0, UTF8_MARK.length)) ? bytes.subarray(UTF8_MARK.length) : bytes;
+  // UTF-8 is decoded record by record, so that a large body is never in memory twice.
+  if (encoding === 'utf-8')
+    return {
+      plain: bytes.subarray(marked === null ? 0 : UTF8_MARK_BYTES),
+      isDamaged: !isUtf8(bytes) || bytes.includes(0),
+    };
   if (bytes.length > CONVERTED_BYTES_MAX)
     throw new AppError(
       'BODY_TOO_LARGE',
       `the body is not in UTF-8 and has ${bytes.length} bytes, at most ${CONVERTED_BYTES_MAX} are converted: send UTF-8`,
       { statusCode: 413 },
     );
-  return Buffer.from(decodeText(bytes, decoder).text);
+  const { text, isDamaged } = decodeText(bytes, encoding);
+  return { plain: Buffer.from(text), isDamaged };
 }

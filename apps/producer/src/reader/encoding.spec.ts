@@ -1,43 +1,35 @@
 import fc from 'fast-check';
-import { binaryFormOf, decoderOf, decodeText, wideEncodingOf } from './encoding.js';
+import { binaryFormOf, decodeText, encodingOf } from './encoding.js';
 
 const latin1 = (text: string): Buffer => Buffer.from(text, 'latin1');
-const bigEndian = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
 
-const cases: ReadonlyArray<{ name: string; bytes: Buffer; text: string; isGuess?: boolean }> = [
-  { name: 'UTF-8', bytes: Buffer.from('für 日本'), text: 'für 日本' },
-  { name: 'UTF-8 with its mark', bytes: Buffer.from('\uFEFFfür'), text: 'für' },
-  { name: 'UTF-16 as PowerShell writes it', bytes: Buffer.from('\uFEFFfür', 'utf16le'), text: 'für' },
-  { name: 'UTF-16 without a mark', bytes: Buffer.from('für alle', 'utf16le'), text: 'für alle' },
-  { name: 'UTF-16 of plain letters', bytes: Buffer.from('hello', 'utf16le'), text: 'hello' },
-  { name: 'UTF-16, big end first', bytes: bigEndian('\uFEFFfür'), text: 'für' },
-  { name: 'UTF-16, big end first, without a mark', bytes: bigEndian('für alle'), text: 'für alle' },
-  { name: 'Windows-1252', bytes: latin1('caf\xE9 5 \x80'), text: 'café 5 €', isGuess: true },
-  { name: 'Windows-1252 with its letter at the end', bytes: latin1('caf\xE9'), text: 'café', isGuess: true },
-  { name: 'Windows-1252 before the end', bytes: latin1('f\xFCr'), text: 'für', isGuess: true },
-  { name: 'UTF-8 with a character cut off at the end', bytes: Buffer.from('5 €').subarray(0, -1), text: '5 \uFFFD' },
-  {
-    name: 'UTF-8 with a broken character in the middle',
-    bytes: Buffer.concat([Buffer.from('für '), latin1('\xE2\x82'), Buffer.from(' über')]),
-    text: 'für \uFFFD über',
-  },
-];
-test.each(cases)('$name', ({ bytes, text, isGuess = false }) => {
-  expect(decodeText(bytes, null)).toEqual({ text, isGuess });
+test.each([
+  ['windows-1252', latin1('caf\xE9 5 \x80'), 'café 5 €', false],
+  ['shift_jis', latin1('\x93\xFA\x96\x7B'), '日本', false],
+  ['windows-1251', Buffer.from('\uFEFFfür', 'utf16le'), 'für', false],
+  ['utf-8', latin1('caf\xE9'), 'caf\uFFFD', true],
+  ['utf-8', Buffer.from('ab', 'utf16le'), 'a\0b\0', true],
+])('as %s, case %# is decoded or called damaged', (encoding, bytes, text, isDamaged) => {
+  expect(decodeText(bytes, encoding)).toEqual({ text, isDamaged });
 });
 
-test('a named encoding is believed', () => {
-  expect(decodeText(latin1('\xCF\xF0'), decoderOf('windows-1251'))).toEqual({ text: 'Пр', isGuess: false });
-});
-
-test('any text in UTF-8 comes out as it went in, and no bytes make it throw', () => {
+test('text in UTF-8 is never called damaged, wherever it is cut', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'grapheme' }), (text) => {
-      fc.pre(!text.startsWith('\uFEFF') && wideEncodingOf(Buffer.from(text)) === null);
-      expect(decodeText(Buffer.from(text), null).text).toBe(text);
+    fc.property(fc.string({ unit: 'grapheme' }), fc.nat(20), (text, length) => {
+      fc.pre(!/[\uFEFF\uFFFD]/.test(text) && !text.includes('\0'));
+      expect(decodeText(Buffer.from(text), 'utf-8')).toEqual({ text, isDamaged: false });
+      expect(decodeText(Buffer.from(text).subarray(0, length), 'utf-8', true).isDamaged).toBe(false);
     }),
   );
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => typeof decodeText(bytes, null).text === 'string'));
+});
+
+test('only labels that can be decoded name an encoding', () => {
+  expect(['Latin1', 'utf-16', 'iso-2022-kr', 'utf-7'].map(encodingOf)).toEqual([
+    'windows-1252',
+    'utf-16le',
+    null,
+    null,
+  ]);
 });
 
 test('what is no text is named', () => {

@@ -32,7 +32,7 @@ test('a damaged line of any format becomes a record that consumers can read', ()
   const arrival = { ...context, producerId: 'p', source: undefined, service: 'lines', isCut: false };
   fc.assert(
     fc.property(damaged(fc, ...SAMPLES.map((line) => Buffer.from(line))), (bytes) => {
-      const reading = readLine(decodeText(bytes, null).text, context);
+      const reading = readLine(decodeText(bytes, 'utf-8').text, context);
       return isBlank(reading) || decodeLog(encodeLog(newRecord(reading, arrival))).kind === 'ok';
     }),
     { numRuns: 3000 },

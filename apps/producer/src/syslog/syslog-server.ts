@@ -32,6 +32,7 @@ const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 60_000 };
 /** Any web page can make a browser send this to a local port. */
 const HTTP_REQUEST = /^(?:GET|HEAD|POST|PUT|OPTIONS|PRI) [/*]\S*(?: HTTP\/|$)/;
 const TLS_HANDSHAKE = '\x16\x03';
+const NOT_UTF8 = 'a message is not in UTF-8, and is kept with \uFFFD for its unreadable bytes: set its sender to UTF-8';
 
 const DROPS = {
   'queue-full': 'UDP messages are dropped because the bus is slow or away; use TCP, or raise syslog.queueMax',
@@ -177,7 +178,8 @@ export class SyslogServer implements OnModuleInit, OnModuleDestroy {
   /** Null for a blank message. A header without text is kept. */
   private recordOf({ bytes, isCut }: Frame, address: string): LogRecord | null {
     const nowUnixMs = Date.now();
-    const { text } = decodeText(bytes, null, isCut);
+    const { text, isDamaged } = decodeText(bytes, 'utf-8', isCut);
+    if (isDamaged) this.warn(NOT_UTF8, { from: unmappedIp(address) });
     if (text.trim() === '') {
       this.drop('empty', address);
       return null;

@@ -4,7 +4,7 @@ export { isHarmlessWord } from './redaction/harmless-words.js';
 export { isSwitchedOff } from './is-switched-off.js';
 export { jsonIn } from './json-in.js';
 export { LogThrottle } from './log-throttle.js';
-export { savedText, withLineFeeds } from './saved-text.js';
+export { savedText, undecodedAt, withLineFeeds } from './saved-text.js';
 export { TickTimer, untilTickMs } from './shared-ticks.js';
 export { onTimers, sleepOn, systemTimers, type Timer, TIMERS, type Timers, timersIn } from './timers.js';
 export {

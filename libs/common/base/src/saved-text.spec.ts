@@ -7,10 +7,15 @@ const ENCODINGS: Readonly<Record<string, (text: string) => Uint8Array>> = {
   'UTF-16BE': (text) => Buffer.from(text, 'utf16le').swap16(),
 };
 
-test.each(Object.entries(ENCODINGS))('a file in %s is the same text with any mark and line end', (_, encode) => {
-  for (const mark of ['', '\uFEFF'])
-    for (const lineEnd of ['\n', '\r\n', '\r'])
-      expect(savedText(encode(mark + CLEAN.replaceAll('\n', lineEnd)))).toBe(CLEAN);
+test.each(Object.entries(ENCODINGS))('a file in %s with a mark is the same text with any line end', (_, encode) => {
+  for (const lineEnd of ['\n', '\r\n', '\r'])
+    expect(savedText(encode(`\uFEFF${CLEAN.replaceAll('\n', lineEnd)}`))).toBe(CLEAN);
+});
+
+test('another encoding is refused with its line, and a replacement character in UTF-8 is not', () => {
+  expect(() => savedText(Buffer.from(`a: 1\r\n${CLEAN}`, 'latin1'))).toThrow('line 2 is not in UTF-8');
+  expect(() => savedText(Buffer.from('a: 1', 'utf16le'))).toThrow('line 1 is not in UTF-8');
+  expect(savedText(Buffer.from('# Pr\uFFFDfung'))).toBe('# Pr\uFFFDfung');
 });
 
 test('one file may mix line ends, or be empty', () => {

@@ -1,16 +1,25 @@
-/**
- * Decodes a file that a person saved: UTF-8, or the UTF-16 that PowerShell and Notepad write, with or without a byte
- * order mark. Every line of the result ends in LF, whether it ended in LF, CRLF or CR.
- */
+/** Turns the files that people save into text. */
+import { isUtf8 } from 'node:buffer';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
+/**
+ * Reads UTF-8, or the UTF-16 with a byte order mark that PowerShell and Notepad write, and throws for anything else.
+ * Every line of the result ends in LF, whether it ended in LF, CRLF or CR.
+ */
 export function savedText(bytes: Uint8Array): string {
-  return withLineFeeds(new TextDecoder(encodingOf(bytes)).decode(bytes));
+  const text = withLineFeeds(legacyHookDecode(bytes));
+  const at = undecodedAt(text, bytes);
+  if (at === -1) return text;
+  throw new Error(`line ${text.slice(0, at).split('\n').length} is not in UTF-8: save the file as UTF-8`);
 }
 
 export const withLineFeeds = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 
-/** Without a byte order mark, the first character is taken to be ASCII, as in YAML 1.2, section 5.2. */
-function encodingOf([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : 'utf-8';
+/**
+ * The index at which `text` shows that `bytes` are in another encoding, or -1. A decoder puts U+FFFD for what it cannot
+ * read, and UTF-16 that is read as UTF-8 is full of NULs. Valid UTF-8 may contain a U+FFFD of its own.
+ */
+export function undecodedAt(text: string, bytes: Uint8Array): number {
+  const replacedAt = text.indexOf('\uFFFD');
+  return replacedAt === -1 || isUtf8(bytes) ? text.indexOf('\0') : replacedAt;
 }

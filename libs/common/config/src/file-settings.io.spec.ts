@@ -17,10 +17,7 @@ function load(content: string | Uint8Array, schema: z.ZodType = z.strictObject(s
 
 const CLEAN = 'failure:\n  timeoutMs: 20000\ngossip:\n  fanout: 4\nphi:\n  threshold: 6\n';
 const NESTED = 'cluster:\n  failure:\n    timeout: 20000\n  gossip:\n    fanout: 4\n  phi:\n    threshold: 6.0\n';
-const WIDE = [`\uFEFF${CLEAN}`, CLEAN].flatMap((text) => [
-  Buffer.from(text, 'utf16le'),
-  Buffer.from(text, 'utf16le').swap16(),
-]);
+const WIDE = [Buffer.from(`\uFEFF${CLEAN}`, 'utf16le'), Buffer.from(`\uFEFF${CLEAN}`, 'utf16le').swap16()];
 
 test.each([
   ['below cluster', NESTED],

@@ -9,7 +9,6 @@ export interface ListedLine {
 
 export const listedLines = (text: string): ListedLine[] =>
   text
-    .replace(/^\uFEFF/, '')
     .split(/\r\n|\r|\n/)
     .map((line, at) => ({ number: at + 1, text: line.trim() }))
     .filter((line) => line.text !== '' && !line.text.startsWith('#'));

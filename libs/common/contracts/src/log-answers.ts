@@ -8,6 +8,8 @@ export const logsAcceptedSchema = z.object({
   accepted: z.int().min(1),
   /** In the order of the request. */
   ids: z.array(z.string()),
+  /** Present if the records have U+FFFD in place of bytes that could not be decoded. */
+  warning: z.string().optional(),
 });
 
 export const storedLogSchema = logRecordSchema.omit({ v: true, timeUnixMs: true }).extend({ time: z.iso.datetime() });

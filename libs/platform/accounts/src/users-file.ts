@@ -73,5 +73,5 @@ function userIn(line: string): User | null {
   return role === undefined || name === null || !PROOF.test(proof) || rest.length > 0 ? null : { name, role, proof };
 }
 
-const linesOf = (text: string): string[] => text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/);
+const linesOf = (text: string): string[] => text.split(/\r\n|\r|\n/);
 const isRemark = (line: string): boolean => line.trim() === '' || line.trimStart().startsWith('#');

@@ -1,7 +1,8 @@
 /** `muster dlq list`, `show` and `retry`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { messageOf, savedText } from '@muster/base';
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { messageOf } from '@muster/base';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
 import { sameCluster } from '../../options/cluster-urls.js';
@@ -123,7 +124,5 @@ async function lettersCalled(box: DeadLetterQueue, ids: readonly string[]): Prom
 /** A file with a byte order mark is text, and becomes plain UTF-8. Any other may be binary, and stays as it is. */
 function correctionIn(file: string): Uint8Array {
   const bytes = readFileSync(file);
-  const isUtf16 = ['fffe', 'feff'].includes(bytes.toString('hex', 0, 2));
-  if (isUtf16) return Buffer.from(savedText(bytes));
-  return bytes.toString('utf8', 0, 3) === '\uFEFF' ? bytes.subarray(3) : bytes;
+  return getBOMEncoding(bytes) === null ? bytes : Buffer.from(legacyHookDecode(bytes));
 }

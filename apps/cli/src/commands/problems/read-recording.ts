@@ -1,6 +1,7 @@
 /** Reads a recording line by line into a replay. Any damage is one `CliError`. */
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { jsonIn, messageOf, redactStored } from '@muster/base';
 import { beatSchema, exitReportSchema, runReportSchema, recordingPageSchema } from '@muster/contracts';
 import { plain } from '@muster/explain';
@@ -70,7 +71,7 @@ async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string
   let rest = '';
   for await (const piece of bytes) {
     // Windows PowerShell writes UTF-16 for `>`.
-    decoder ??= new TextDecoder(piece[0] === 0xff ? 'utf-16le' : piece[0] === 0xfe ? 'utf-16be' : 'utf-8');
+    decoder ??= new TextDecoder(getBOMEncoding(piece) ?? 'utf-8');
     // A CR at the end of a piece waits for the next one, which may begin with its LF.
     const lines = (rest + decoder.decode(piece, { stream: true })).split(/\r\n|\r(?!$)|\n/);
     rest = lines.pop() ?? '';
