@@ -75,7 +75,7 @@ export class GeneratorService {
     const nowUnixMs = Date.now();
     const records = Array.from({ length: count }, (): LogRecord => ({
       v: 1,
-      id: timeOrderedId(nowUnixMs),
+      id: timeOrderedId(),
       producerId: this.options.producerId,
       ...this.generator.next(nowUnixMs),
     }));

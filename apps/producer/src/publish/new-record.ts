@@ -17,7 +17,7 @@ const ATTRIBUTE_CHARS = 6;
 export function newRecord(reading: Reading, arrival: Arrival): LogRecord {
   const line = fitted(reading, arrival);
   const source = String(arrival.source || line.service).slice(0, SOURCE_CHARS_MAX);
-  return { v: 1, id: timeOrderedId(arrival.nowUnixMs), source, producerId: arrival.producerId, ...line };
+  return { v: 1, id: timeOrderedId(), source, producerId: arrival.producerId, ...line };
 }
 
 /** The approximate size, for limits on memory. */

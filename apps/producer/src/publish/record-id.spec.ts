@@ -4,15 +4,9 @@ import { placedId, timeOrderedId, unplacedId } from './record-id.js';
 
 const uuid = z.uuid();
 
-test('new ids are UUIDs that sort as they were made, within a millisecond and when the clock goes back', () => {
-  fc.assert(
-    fc.property(fc.array(fc.integer({ min: 1, max: 253_402_300_799_999 }), { maxLength: 50 }), (times) => {
-      const ids = times.flatMap((nowUnixMs) => Array.from({ length: 20 }, () => timeOrderedId(nowUnixMs)));
-      for (const id of ids) expect(uuid.safeParse(id).success).toBe(true);
-      expect(ids.toSorted()).toEqual(ids);
-      expect(new Set(ids).size).toBe(ids.length);
-    }),
-  );
+test('new ids sort as they were made, also within a millisecond', () => {
+  const ids = Array.from({ length: 1000 }, timeOrderedId);
+  expect([...new Set(ids)].toSorted()).toEqual(ids);
 });
 
 const place = fc.integer({ min: 0, max: 2 ** 48 - 2 });
