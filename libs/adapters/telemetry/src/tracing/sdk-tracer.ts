@@ -1,63 +1,104 @@
-/**
- * The tracing port on the OpenTelemetry SDK. It samples before it makes a span, so that unsampled work pays for no
- * span.
- */
-import type { ReceivedHeaders, Span, SpanKind, Tracer } from '@muster/base';
+/** The tracing port on the tracer of the OpenTelemetry SDK. */
+import type { ReceivedHeaders, Span, SpanAttributes, SpanKind, Tracer } from '@muster/base';
 import * as otel from '@opentelemetry/api';
-import { parseTraceParent, TraceState } from '@opentelemetry/core';
-import { SamplingDecision, TraceIdRatioBasedSampler } from '@opentelemetry/sdk-trace';
-import { RandomIds } from './random-ids.js';
-import { RecordedSpan, type Recording } from './recorded-span.js';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import type { Resource } from '@opentelemetry/resources';
+import {
+  ParentBasedSampler,
+  type SpanLimits,
+  type SpanProcessor,
+  TraceIdRatioBasedSampler,
+  TracerProvider,
+} from '@opentelemetry/sdk-trace';
+import { reasonOf } from './sdk-parts.js';
 import type { Sampling } from './trace-settings.js';
 
-export class SdkTracer implements Tracer {
-  private readonly ids = new RandomIds();
-  /** The end of the `traceparent` of unsampled traces. No span has this id, so they can all share it. */
-  private readonly declinedEnd = `-${this.ids.spanId()}-00`;
-  private readonly byRatio: TraceIdRatioBasedSampler;
-  private readonly recording: Recording;
-  /** The id of the newest trace that began here. */
-  private traceId = '';
+/** What the spans of a service share. */
+export interface Recording {
+  readonly resource: Resource;
+  readonly processor: SpanProcessor;
+  readonly spanLimits: SpanLimits;
+}
 
-  constructor(
-    private readonly sampling: Sampling,
-    recording: Omit<Recording, 'ids'>,
-  ) {
-    this.byRatio = new TraceIdRatioBasedSampler(sampling.ratio);
-    this.recording = { ...recording, ids: this.ids };
+const KINDS: Readonly<Record<SpanKind, otel.SpanKind>> = {
+  internal: otel.SpanKind.INTERNAL,
+  server: otel.SpanKind.SERVER,
+  client: otel.SpanKind.CLIENT,
+  producer: otel.SpanKind.PRODUCER,
+  consumer: otel.SpanKind.CONSUMER,
+};
+const propagator = new W3CTraceContextPropagator();
+
+export class SdkTracer implements Tracer {
+  private readonly tracer: otel.Tracer;
+  private lastDeclined = otel.INVALID_SPAN_CONTEXT;
+
+  constructor({ ratio, followsParent }: Sampling, { processor, ...shared }: Recording) {
+    const root = new TraceIdRatioBasedSampler(ratio);
+    const sampler = followsParent ? new ParentBasedSampler({ root }) : root;
+    this.tracer = new TracerProvider({ ...shared, sampler, spanProcessors: [processor] }).getTracer('muster');
   }
 
-  start(name: string, kind: SpanKind, headers?: ReceivedHeaders): Span | null {
-    const traceparent = headers?.['traceparent'];
-    const parent = typeof traceparent === 'string' ? parseTraceParent(traceparent) : null;
-    if (parent === null) {
-      this.traceId = this.ids.traceId();
-      return this.ids.rankOfTraceId() < this.sampling.ratio ? this.record(name, kind) : null;
-    }
-    if (!this.isContinued(parent)) return null;
-    const tracestate = headers?.['tracestate'];
-    parent.isRemote = true;
-    if (typeof tracestate === 'string') parent.traceState = new TraceState(tracestate);
-    return this.record(name, kind, parent);
+  start(name: string, kind: SpanKind, headers: ReceivedHeaders = {}): Span | null {
+    const parent = propagator.extract(otel.ROOT_CONTEXT, headers, otel.defaultTextMapGetter);
+    const offsetMs = clockOffsetMs();
+    const span = this.tracer.startSpan(name, { kind: KINDS[kind], startTime: offsetMs + performance.now() }, parent);
+    if (span.isRecording()) return new SdkSpan(this.tracer, span, offsetMs);
+    this.lastDeclined = span.spanContext();
+    return null;
   }
 
   declined(): string {
-    return `00-${this.traceId}${this.declinedEnd}`;
+    return `00-${this.lastDeclined.traceId}-${this.lastDeclined.spanId}-00`;
+  }
+}
+
+class SdkSpan implements Span {
+  readonly traceId: string;
+  readonly spanId: string;
+
+  constructor(
+    private readonly tracer: otel.Tracer,
+    private readonly span: otel.Span,
+    /** Wall time minus monotonic time. A trace reads it once, so that children lie exactly within their parents. */
+    private readonly offsetMs: number,
+  ) {
+    ({ traceId: this.traceId, spanId: this.spanId } = span.spanContext());
   }
 
-  private isContinued({ traceId, traceFlags }: otel.SpanContext): boolean {
-    if (this.sampling.followsParent) return (traceFlags & otel.TraceFlags.SAMPLED) !== 0;
-    return this.byRatio.shouldSample(otel.ROOT_CONTEXT, traceId).decision === SamplingDecision.RECORD_AND_SAMPLED;
+  get isEnded(): boolean {
+    return !this.span.isRecording();
   }
 
-  private record(name: string, kind: SpanKind, parent?: otel.SpanContext): Span {
-    const trace = {
-      recording: this.recording,
-      traceId: parent?.traceId ?? this.traceId,
-      traceState: parent?.traceState,
-      clockOffsetMs: clockOffsetMs(),
-    };
-    return new RecordedSpan(trace, name, kind, parent);
+  headers(): Readonly<Record<string, string>> {
+    const headers = {};
+    propagator.inject(this.context(), headers, otel.defaultTextMapSetter);
+    return headers;
+  }
+
+  child(name: string, kind: SpanKind): Span {
+    const options = { kind: KINDS[kind], startTime: this.offsetMs + performance.now() };
+    return new SdkSpan(this.tracer, this.tracer.startSpan(name, options, this.context()), this.offsetMs);
+  }
+
+  set(attributes: SpanAttributes): Span {
+    this.span.setAttributes(attributes);
+    return this;
+  }
+
+  rename(name: string): Span {
+    this.span.updateName(name);
+    return this;
+  }
+
+  end(failure?: unknown): void {
+    if (this.isEnded) return;
+    if (failure !== undefined) this.span.setStatus({ code: otel.SpanStatusCode.ERROR, message: reasonOf(failure) });
+    this.span.end(this.offsetMs + performance.now());
+  }
+
+  private context(): otel.Context {
+    return otel.trace.setSpan(otel.ROOT_CONTEXT, this.span);
   }
 }
 
