@@ -1,5 +1,6 @@
 /** Determines a client's address behind proxies. */
 import { BlockList, isIP } from 'node:net';
+import ipaddr from 'ipaddr.js';
 
 /** Parses addresses and networks, such as `10.0.0.0/8`. Throws for anything else. */
 export function proxyList(proxies: readonly string[]): BlockList {
@@ -35,12 +36,8 @@ export const isProxy = (peer: string, proxies: BlockList): boolean => isListed(p
 /** The rate-limit key of an address. An IPv6 /64 counts as one, since it belongs to one customer. */
 export function sourceOf(address: string): string {
   if (isIP(address) !== 6) return address;
-  const [head = '', tail] = address.split('::', 2);
-  const front = head === '' ? [] : head.split(':');
-  const back = tail === undefined || tail === '' ? [] : tail.split(':');
-  const zeros = tail === undefined ? 0 : Math.max(0, 8 - front.length - back.length);
-  const groups = [...front, ...Array.from({ length: zeros }, () => '0'), ...back].slice(0, 4);
-  return `${groups.map((group) => Number.parseInt(group, 16).toString(16)).join(':')}::/64`;
+  const network = ipaddr.IPv6.parse(address.replace(/%.*$/, '')).parts.slice(0, 4);
+  return `${network.map((group) => group.toString(16)).join(':')}::/64`;
 }
 
 const isListed = (address: string, list: BlockList): boolean => {
