@@ -1,7 +1,6 @@
 /** Turns the changes of members into spans of time with one condition each. */
 import type { Condition, MemberChange, MemberStatus, Period } from '@muster/contracts';
 import { conditionOf } from '@muster/membership';
-import { groupBy } from './group-by.js';
 
 export interface StoredChange extends MemberChange {
   /** The group of coordinators that agreed on it. */
@@ -22,7 +21,7 @@ export interface Span extends Period {
 
 /** The spans of each member under each group of coordinators are adjacent and in order. */
 export function memberSpans(changes: readonly StoredChange[]): Span[] {
-  const chains = groupBy(changes, ({ nodeId, source }) => `${nodeId} ${source}`);
+  const chains = Map.groupBy(changes, ({ nodeId, source }) => `${nodeId} ${source}`);
   return [...chains.values()].flatMap(spansOfChain);
 }
 

@@ -10,7 +10,6 @@ import type {
 } from '@muster/contracts';
 import { availabilityOf, byName, worstFirst } from './availability.js';
 import { contains, coverageOf, overlapOf, type SeenTerm } from './coverage.js';
-import { groupBy } from './group-by.js';
 import { isGone, memberSpans, type Span, type StoredChange } from './member-spans.js';
 import { serviceSpans } from './service-spans.js';
 import { isIn, timelineOf } from './timeline.js';
@@ -34,7 +33,7 @@ const LISTED_DOWN_MS = 86_400_000;
 
 export function servicesHistory(stored: StoredHistory, query: HistoryQuery): ServicesHistory {
   const coverage = knownParts(stored, query);
-  const services = [...groupBy(memberSpans(stored.changes), ({ change }) => change.service)]
+  const services = [...Map.groupBy(memberSpans(stored.changes), ({ change }) => change.service)]
     .filter(([, spans]) => isListed(spans, coverage))
     .map(([name, spans]) => ({
       ...availabilityOf(name, timelineOf(serviceSpans(spans), coverage, query), query, query.stepCount),
@@ -106,7 +105,7 @@ function historyOf(name: string, spans: readonly Span[], stored: StoredHistory, 
 }
 
 const membersOf = (spans: readonly Span[], coverage: readonly SeenTerm[], query: HistoryQuery): Availability[] =>
-  [...groupBy(spans, ({ change }) => change.nodeId)]
+  [...Map.groupBy(spans, ({ change }) => change.nodeId)]
     .filter(([, own]) => isListed(own, coverage))
     .map(([name, own]) => availabilityOf(name, timelineOf(own, coverage, query), query, query.stepCount));
 

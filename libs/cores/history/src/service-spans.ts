@@ -3,7 +3,6 @@
  * down, also after an orderly shutdown, because its callers get no answer either way.
  */
 import type { Condition } from '@muster/contracts';
-import { groupBy } from './group-by.js';
 import type { Span, StoredChange } from './member-spans.js';
 
 interface Edge {
@@ -13,7 +12,7 @@ interface Edge {
 }
 
 export function serviceSpans(ofMembers: readonly Span[]): Span[] {
-  return [...groupBy(ofMembers, ({ change }) => change.source).values()].flatMap(sweep);
+  return [...Map.groupBy(ofMembers, ({ change }) => change.source).values()].flatMap(sweep);
 }
 
 function sweep(ofMembers: readonly Span[]): Span[] {

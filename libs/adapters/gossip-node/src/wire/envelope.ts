@@ -2,8 +2,8 @@
  * Message framing. Packets, from the outside in: label, encryption, checksum, compression, compound message. Streams:
  * label, encryption with its length, compression.
  */
+import { crc32 } from 'node:zlib';
 import type { Message } from '@muster/gossip';
-import { crc32 } from './crc32.js';
 import { Fields } from './fields.js';
 import { compress, expand } from './lzw.js';
 import { type KeyRing, SEAL_BYTES } from './key-ring.js';
