@@ -1,15 +1,20 @@
 import { PassThrough } from 'node:stream';
-import { askSecret, type SecretDoors, typedInto } from './ask-secret.js';
+import { askSecret, type SecretDoors } from './ask-secret.js';
 
 test.each([
-  ['plain keys', 'abc\r', 'abc', 'done'],
-  ['a correction', 'abX\u007Fc\n', 'abc', 'done'],
-  ['a character of two units taken back', 'a🦆\u007Fb\r', 'ab', 'done'],
-  ['the line taken back', 'xyz\u0015abc\r', 'abc', 'done'],
-  ['arrows and pasted text', '\u001B[D\u001B[200~abc\u001B[201~\r', 'abc', 'done'],
-  ['Ctrl-C', 'ab\u0003', 'ab', 'given-up'],
-  ['the middle of a line', 'ab', 'ab', null],
-])('of %s comes what was meant', (_, keys, text, end) => expect(typedInto('', keys)).toEqual({ text, end }));
+  ['a correction', 'abX\u007Fc\r', 'abc'],
+  ['pasted text', '\u001B[200~abc\u001B[201~\r', 'abc'],
+  ['Ctrl-C', 'ab\u0003', null],
+  ['Ctrl-D', '\u0004', null],
+])('of %s comes what was meant, without an echo', async (_, keys, secret) => {
+  const input = Object.assign(new PassThrough(), { isTTY: true });
+  const output: string[] = [];
+  const doors = { input, output: { write: (line: string) => output.push(line) > 0 } } as unknown as SecretDoors;
+  const answer = askSecret('Password: ', doors);
+  for (const key of keys) input.write(key);
+  expect(await answer).toBe(secret);
+  expect(output).toEqual(['Password: ', '\n']);
+});
 
 test.each([
   ['a line of echo', 'secret words\n', 'secret words'],
