@@ -1,6 +1,7 @@
 /** Follows the live tail. It uses `fetch`, because `EventSource` hides why a stream was refused. */
 import type { StoredLog } from '@muster/contracts';
 import { asSentence } from '@muster/explain';
+import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { type Fault, refusalIn } from '../../data/requests.js';
 import { atGateway } from '../../paths.js';
 import { formatFault } from './texts.js';
@@ -31,19 +32,14 @@ export function followTail(filter: string, listener: TailListener): () => void {
     timer = setTimeout(work, ms);
   };
   const expectData = (): void => after(SILENCE_MS_MAX, () => connection.abort());
-  const take = (frame: string): void => {
-    const field = (name: string): string =>
-      frame
-        .split('\n')
-        .find((line) => line.startsWith(`${name}: `))
-        ?.slice(name.length + 2) ?? '';
-    if (field('id') === '') return;
+  const take = ({ id = '', event, data: json }: EventSourceMessage): void => {
+    if (id === '') return;
     if (lastId === '') listener.onStart();
-    lastId = field('id');
+    lastId = id;
     failures = 0;
-    const data: unknown = JSON.parse(field('data'));
-    if (field('event') === 'log') listener.onRecord(data as StoredLog);
-    else if (field('event') === 'pulse') listener.onTrouble(asSentence((data as { fault: string | null }).fault ?? ''));
+    const data: unknown = JSON.parse(json);
+    if (event === 'log') listener.onRecord(data as StoredLog);
+    else if (event === 'pulse') listener.onTrouble(asSentence((data as { fault: string | null }).fault ?? ''));
   };
   const read = async (): Promise<Fault | null> => {
     const headers: Record<string, string> = lastId === '' ? {} : { 'last-event-id': lastId };
@@ -55,13 +51,12 @@ export function followTail(filter: string, listener: TailListener): () => void {
     if (!response.ok || response.body === null)
       return { kind: 'fault', ...refusalIn(await response.text(), response.status) };
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-    for (let rest = ''; ;) {
+    const parser = createParser({ onEvent: take });
+    for (;;) {
       const { value } = await reader.read();
       if (value === undefined || isStopped) return null;
       expectData();
-      const frames = (rest + value).split('\n\n');
-      rest = frames.pop() ?? '';
-      for (const frame of frames) take(frame);
+      parser.feed(value);
     }
   };
   const connect = async (): Promise<void> => {
