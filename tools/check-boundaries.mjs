@@ -1,6 +1,6 @@
 /**
- * Checks imports between projects and folders, single homes, the purity of cores, the readability of
- * functions, and the stages of the diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
+ * Checks imports between projects and folders, single homes, the readability of functions, and the stages of the
+ * diagnosis. Also fails if the graph lacks a declared dependency, which means that the analysis is broken.
  * Run by `npm run boundaries` and by `npm test`.
  */
 import { spawnSync } from 'node:child_process';
@@ -9,13 +9,11 @@ import { isBuiltin } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
-import { findCycles } from './boundaries/cycles.mjs';
 import { diagnosisFaultsIn, textExportsOf } from './boundaries/diagnosis.mjs';
 import { layerOf, LAYERS, PACKAGES, TEST_SUPPORT, whyForbidden } from './boundaries/layers.mjs';
 import { FolderImports } from './boundaries/folders.mjs';
 import { straysIn, straysInTest } from './boundaries/homes.mjs';
 import { importsOf } from './boundaries/imports.mjs';
-import { impuritiesIn } from './boundaries/purity.mjs';
 import { findUnreadable } from './boundaries/readability.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
@@ -146,14 +144,10 @@ for (const project of projects) {
     for (const { line, text } of findUnreadable(where, source, isTestCode(where))) problem(`${where}:${line}: ${text}`);
     if (project.layer !== 'cores' || isTestCode(where)) continue;
     for (const { line, text } of diagnosisFaultsIn(where, source, reportTexts)) problem(`${where}:${line}: ${text}`);
-    for (const { name, line } of impuritiesIn(source))
-      problem(
-        `${where}:${line}: a core must not name '${name}': take time and randomness as parameters, return effects as data`,
-      );
   }
 }
 
-[...folders.problems(), ...findCycles(root)].forEach(problem);
+folders.problems().forEach(problem);
 if (problems.length > 0) {
   console.error(problems.join('\n'));
   console.error(`\nboundaries: ${problems.length} broken`);

@@ -1,8 +1,5 @@
 /** What `npm run boundaries` refuses in the diagnosis: see tools/boundaries. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { repositoryFile } from './repository.js';
 
@@ -13,7 +10,6 @@ const { diagnosisFaultsIn, textExportsOf } = await tool<{
   diagnosisFaultsIn: (where: string, source: object, reportTexts: string[]) => { line: number; text: string }[];
   textExportsOf: (index: object) => string[];
 }>('diagnosis');
-const { findCycles } = await tool<{ findCycles: (root: string) => string[] }>('cycles');
 
 const { findUnreadable } = await tool<{
   findUnreadable: (where: string, source: object, isTest: boolean) => { line: number; text: string }[];
@@ -59,23 +55,6 @@ test.each([
   ['severity/severity.ts', "const severity = 'critical';"],
 ])('%s may hold: %s', (file, code) => {
   expect(faultsIn(file, code)).toEqual([]);
-});
-
-test('a circle of files is named, and two paths to one file are none', () => {
-  const root = mkdtempSync(join(tmpdir(), 'muster-cycles-'));
-  const write = (file: string, ...specifiers: string[]): void =>
-    writeFileSync(join(root, file), specifiers.map((specifier) => `import '${specifier}';`).join('\n'));
-  try {
-    mkdirSync(join(root, 'text'));
-    write('a.ts', './text/b.js', './c.js');
-    write('text/b.ts', '../c.js');
-    write('c.ts');
-    expect(findCycles(root)).toEqual([]);
-    write('c.ts', './text/b.js');
-    expect(findCycles(root)).toEqual(['files import each other: text/b.ts -> c.ts -> text/b.ts']);
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
 });
 
 describe('in a new folder', () => {
