@@ -3,8 +3,8 @@ import { BOX, type Edge, layoutOf } from './layout.js';
 const edgesOf = (text: string): Edge[] => text.split(' ').map((pair) => ({ from: pair.charAt(0), to: pair.charAt(1) }));
 const isTopic = (id: string): boolean => id === 'T';
 
-test('a callee stands right of all its callers, and topics stand last', () => {
-  const { places } = layoutOf(edgesOf('ab ac bc aT'), isTopic);
+test('a callee stands right of all its callers, and a topic right of its readers', () => {
+  const { places } = layoutOf(edgesOf('ab ac bc cT'), isTopic);
   const byColumn = [...places].toSorted(([, one], [, other]) => one.x - other.x);
   expect(byColumn.map(([id]) => id)).toEqual(['a', 'b', 'c', 'T']);
   expect(new Set(byColumn.map(([, { x }]) => x)).size).toBe(4);
@@ -23,9 +23,10 @@ test('boxes lie inside the picture and apart, and a line that skips a column pas
     expect(boxes.filter(({ x, y }) => x === box.x && Math.abs(y - box.y) < BOX.height)).toEqual([box]);
   }
   const passages = lines
-    .flatMap(({ path }) => [...path.matchAll(/(\d+)H(\d+)(?=C)/g)])
+    .flatMap(({ path }) => [...path.matchAll(/(-?[\d.]+)H([\d.]+)(?=C)/g)])
     .map(([, y, right]) => ({ x: Number(right) - BOX.width, y: Number(y) }));
   expect(passages.length).toBeGreaterThan(3);
+  expect(passages.filter(({ y }) => y <= 0 || y >= height)).toEqual([]);
   for (const { x, y } of passages)
     expect(boxes.filter((box) => box.x === x && y >= box.y && y <= box.y + BOX.height)).toEqual([]);
 });
