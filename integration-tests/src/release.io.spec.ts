@@ -118,7 +118,8 @@ test('the packages work beside each other in a project of somebody else', async 
     const manifest = JSON.parse(readFileSync(join(modules, '@muster/agent/package.json'), 'utf8')) as object;
     expect(manifest).toMatchObject({ version: '7.8.9', dependencies: { '@muster/contracts': '7.8.9' } });
     expect(manifest).not.toHaveProperty(['dependencies', '@muster/base']);
-    for (const name of ['zod', 'prom-client']) symlinkSync(repositoryFile(`node_modules/${name}`), join(modules, name));
+    for (const name of ['zod', 'prom-client', '@exodus'])
+      symlinkSync(repositoryFile(`node_modules/${name}`), join(modules, name));
     const program = `import { Agent } from '@muster/agent'; import { decodeBeat } from '@muster/contracts';
       const agent = new Agent({ service: 'billing', nodeId: 'billing-1', coordinators: ['http://127.0.0.1:1'] });
       await agent.start(); console.log(agent.nodeId, typeof decodeBeat); await agent.stop();`;

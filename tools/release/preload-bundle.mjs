@@ -1,5 +1,5 @@
 /** Bundles the preload as one CommonJS file that needs nothing beside it. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { inAscii } from '../bundle/adapt.mjs';
@@ -31,7 +31,9 @@ export async function bundlePreload(root, file) {
     writeFileSync(join(folder, 'contracts.cjs'), asText(contracts.code));
     // Not minified: Node prints the line from which an uncaught error was thrown.
     const { code, modules } = await inOneFile(folder, 'entry.cjs', { minify: false, intro: CLOCK });
-    const licences = licencesOf(packagesIn(Object.keys({ ...modules, ...contracts.modules }))).replaceAll(/^/gm, '// ');
+    const ofAgent = readFileSync(join(folder, 'LICENCES.txt'), 'utf8');
+    const ofOthers = licencesOf(packagesIn(Object.keys({ ...modules, ...contracts.modules })));
+    const licences = `${ofAgent}\n${ofOthers}`.replaceAll(/^/gm, '// ');
     writeFileSync(file, inAscii(`// The preload of muster-agent. Apache-2.0.\n${code}\n${licences}\n`));
   } finally {
     rmSync(folder, { recursive: true, force: true });
