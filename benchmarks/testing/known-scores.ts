@@ -9,12 +9,14 @@ import { RECORDINGS, Runs } from '../src/corpus/runs.js';
 import type { Message } from '../src/corpus/score/messages.js';
 import { scoreOf } from '../src/corpus/score/score.js';
 
+/** Agents of release 1.1.1 do not classify their failures, so their recordings only have to open. */
+export const UNSCORED = '1.1.1';
 const OF_SAGA = ['saga/caught-constraint', 'saga/topic-dries-up', 'saga/hot-partition'];
 
 /** Lists the recordings for which `npm test` has time: a cross-section, and those of older agents. */
 export function listQuickRecordings(): [folder: string, pair: string][] {
   const isQuick = (folder: string, pair: string): boolean =>
-    folder !== 'current' || QUICK.includes(pair) || OF_SAGA.includes(pair);
+    folder === 'current' ? QUICK.includes(pair) || OF_SAGA.includes(pair) : folder !== UNSCORED;
   return readdirSync(RECORDINGS).flatMap((folder) =>
     [...new Runs(join(RECORDINGS, folder)).read().keys()]
       .filter((pair) => isQuick(folder, pair))

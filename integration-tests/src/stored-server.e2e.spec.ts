@@ -70,25 +70,6 @@ test(
 );
 
 test(
-  'the last words that an agent of release 1.1.0 sends are redacted',
-  async () => {
-    const path = '/cluster/members/billing';
-    const billing = await server.join('billing');
-    const incarnation = Number(/"incarnation":(\d+)/.exec(await server.read(path))?.[1]);
-    const ending = { cause: 'exception', error: 'Error: no jane.roe@163.example', isAtStart: false };
-    const { status } = await fetch(`http://127.0.0.1:${server.port + 1}/cluster/exits`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ nodeId: 'billing', service: 'billing', incarnation, ...ending }),
-    });
-    expect(status).toBe(204);
-    process.kill(billing.pid, 'SIGKILL');
-    expect(await server.answers(path, 'last words')).toContain('Error: no …@…');
-  },
-  WAIT_MS,
-);
-
-test(
   'an operator erases the texts through the gateway',
   async () => {
     await server.muster(['erase-texts', '--all', '--url', server.url]).succeeds(WAIT_MS);

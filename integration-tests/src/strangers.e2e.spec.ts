@@ -14,7 +14,7 @@ const START_MS = 180_000;
 const KINDS = ['coordinator', 'gateway', 'gateway without coordinators', 'producer', 'consumer'] as const;
 type Kind = (typeof KINDS)[number];
 type Urls = Partial<Record<Kind, string>>;
-const programFor = (kind: Kind): string => kind.split(' ')[0] ?? '';
+const programFor = (kind: Kind) => (kind === 'gateway without coordinators' ? 'gateway' : kind);
 
 /** By `SERVICE METHOD PATH`. */
 const DECIDED = new Map(

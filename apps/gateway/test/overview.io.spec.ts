@@ -1,9 +1,8 @@
-/** The web page's queries beyond the live view, also with coordinators of the previous release. */
+/** The web page's queries beyond the live view. */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import {
   type ClusterEvent,
-  clusterHistorySchema,
   clusterProblemsSchema,
   coordinatorsViewSchema,
   pastEventsSchema,
@@ -50,18 +49,12 @@ const event = (index: number, to: 'DOWN' | 'HEALTHY', minutesAgo: number): Clust
   };
 };
 
-/** Answers like the previous release: events by `since` only, and no history or coordinators routes. */
-function older(fake: FakeCoordinator, events: readonly ClusterEvent[], missingUpToIndex: number | null): void {
+/** Answers like a coordinator that keeps these events, newest first, and has forgotten those before them. */
+function keep(fake: FakeCoordinator, kept: readonly ClusterEvent[]): void {
   fake.answer = (path, response) => {
-    const url = new URL(path, 'http://here');
-    const since = Number(url.searchParams.get('since') ?? 0);
-    if (url.pathname === '/cluster/events')
-      return say(response, {
-        events: events.filter(({ id }) => Number(id.split('/')[2]) > since),
-        nextSince: Math.max(since, 10),
-        missingUpToIndex: since < (missingUpToIndex ?? 0) ? missingUpToIndex : null,
-      });
-    return say(response, { statusCode: 404, code: 'NOT_FOUND', message: 'there is no such route' }, 404);
+    const events = kept.slice(0, Number(new URL(path, 'http://here').searchParams.get('limit') ?? kept.length));
+    const nextBefore = events.length < kept.length ? (events.at(-1)?.data.member.index ?? null) : null;
+    say(response, { events, nextBefore, missing: nextBefore === null ? 'the rest is forgotten' : null });
   };
 }
 
@@ -85,7 +78,7 @@ async function consumer(items: readonly ClusterEvent[]): Promise<{ url: string; 
 test('past events go back beyond what coordinators keep, to where consumers store them', async () => {
   const stored = await consumer([event(6, 'DOWN', 30), event(5, 'HEALTHY', 40)]);
   const fake = await all.coordinator(['consumer-1', { httpUrl: stored.url }]);
-  older(fake, [event(8, 'HEALTHY', 20), event(10, 'DOWN', 1)], 7);
+  keep(fake, [event(10, 'DOWN', 1), event(8, 'HEALTHY', 20)]);
   const running = await all.gateway([fake.url]);
   await until('ready', isReady(running));
   const page = pastEventsSchema.parse(await get(running, '/cluster/events?format=json&before=11&limit=3&nodeId=a'));
@@ -114,7 +107,7 @@ test('history comes from the next consumer when the best one fails, and so does 
 
 test('where no consumer answers the list says where it ends, and why', async () => {
   const fake = await all.coordinator(['consumer-1', { httpUrl: 'http://127.0.0.1:1' }]);
-  older(fake, [event(8, 'HEALTHY', 20)], 7);
+  keep(fake, [event(8, 'HEALTHY', 20)]);
   const running = await all.gateway([fake.url]);
   await until('ready', isReady(running));
   expect(await get(running, '/cluster/events?format=json&before=11')).toMatchObject({
@@ -128,18 +121,6 @@ test('where no consumer answers the list says where it ends, and why', async () 
     nextBefore: null,
     missing: expect.stringContaining('none of them answers'),
   });
-});
-
-test('the last hour is counted from what an older coordinator tells', async () => {
-  const fake = await all.coordinator(['a', { status: 'DOWN' }]);
-  older(fake, [event(8, 'HEALTHY', 5), event(10, 'DOWN', 2)], 7);
-  const running = await all.gateway([fake.url]);
-  await until('ready', isReady(running));
-  const { down } = clusterHistorySchema.parse(await get(running, '/cluster/history?minutes=10'));
-  expect(down).toHaveLength(10);
-  // A minute may end while we ask.
-  expect(down.map((count) => count ?? '-').join('')).toMatch(/^-{3,4}0{3}1{3,4}$/);
-  expect(await get(running, '/cluster/history?minutes=-1')).toMatchObject({ statusCode: 400, code: 'QUERY_INVALID' });
 });
 
 test('coordinators are told as their leader knows them, and as silent when none answers', async () => {
@@ -176,9 +157,9 @@ test('coordinators are told as their leader knows them, and as silent when none 
   });
 });
 
-test('problems come from the view where coordinators are too old to know them, or do not answer', async () => {
+test('problems come from the view where coordinators have no leader, or do not answer', async () => {
   const fake = await all.coordinator(['a', { status: 'DOWN', reason: 'process is gone' }], ['b', {}]);
-  fake.answer = (_, response) => say(response, { statusCode: 404, code: 'NOT_FOUND', message: 'no such route' }, 404);
+  fake.answer = (_, response) => say(response, { statusCode: 503, code: 'NO_LEADER', message: 'no leader' }, 503);
   const running = await all.gateway([fake.url]);
   await until('ready', isReady(running));
   const problems = async () => clusterProblemsSchema.parse(await get(running, '/cluster/problems'));

@@ -5,12 +5,17 @@
  */
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { expectKnownScore, listQuickRecordings } from '../../testing/known-scores.js';
+import { expectKnownScore, listQuickRecordings, UNSCORED } from '../../testing/known-scores.js';
 import { PAIRS } from './pairs.js';
 import { RECORDINGS, Runs } from './runs.js';
 
 test.each(listQuickRecordings())('in the recordings %s, %s has its known score', (folder, pair) => {
   expectKnownScore(folder, pair);
+});
+
+test('the recordings of the oldest agents open, and their faults are reported', () => {
+  const runs = new Runs(join(RECORDINGS, UNSCORED));
+  expect([...runs.read().keys()].flatMap((pair) => runs.replay(pair))).not.toEqual([]);
 });
 
 test('every pair has a recording', () => {

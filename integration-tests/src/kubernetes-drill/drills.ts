@@ -1,24 +1,15 @@
 /** What each drill does to a running installation. Requests, verdicts and messages are judged around it. */
 import assert from 'node:assert/strict';
 import { isReady, nameOf, output } from '@muster/test-cluster';
-import { repositoryFile } from '../repository.js';
 import { COORDINATORS, type Installation } from './installation.js';
 import { coordinatorsBeforeGateways, type Harm } from './judge.js';
 import { oomKill, oomKillFailing, outlier } from './plain-service.js';
 
 export type Drill = (installation: Installation, image: string) => Promise<Harm | void>;
 
-export const OLD_RELEASE = '831d973a';
-/** That release knows neither the roles `writer` and `metrics` nor `service:`. */
-const OLD_TOKENS = { gateway: 'agent,viewer,gateway', producer: 'agent', consumer: 'agent,viewer', metrics: 'viewer' };
+export const OLD_RELEASE = 'a5598281';
 
-export async function installOld(installation: Installation, image: string): Promise<void> {
-  const hello = await output('git', ['-C', repositoryFile('.'), 'show', `${OLD_RELEASE}:kubernetes/example/hello.mjs`]);
-  await installation.deploy(image, { secrets: { tokens: OLD_TOKENS }, probePort: 0, notifications: {} });
-  await installation.deployHello(image, hello);
-}
-
-export async function installNew(installation: Installation, image: string): Promise<void> {
+export async function installExample(installation: Installation, image: string): Promise<void> {
   await installation.deploy(image, { podFacts: { namespaces: [installation.namespace.name] } });
   await installation.deployHello(image);
 }
@@ -26,13 +17,11 @@ export async function installNew(installation: Installation, image: string): Pro
 const upgrade: Drill = async (installation, image) => {
   const { appliedIndex, stateVersion: oldVersion } = await installation.raft();
   const { roles: _roles, ...secrets } = await installation.secrets();
-  await installation.deploy(image, { secrets: { tokens: OLD_TOKENS } });
-  await installation.deployHello(image);
+  await installExample(installation, image);
   await installation.settled();
   const { changes } = await installation.changesSince(appliedIndex);
   assert.deepEqual(coordinatorsBeforeGateways(changes), COORDINATORS, 'a gateway was upgraded before a coordinator');
   await installation.muster('raft', 'upgrade', '--yes');
-  await installation.deploy(image);
   const { stateVersion, stateVersionMax } = await installation.raft();
   assert(stateVersion === stateVersionMax && stateVersion !== oldVersion, `the state version is ${stateVersion}`);
   const kept = await installation.secrets();

@@ -46,7 +46,7 @@ export class Installation {
   }
 
   /** Three pods of `kubernetes/hello`. `source` replaces its program. */
-  async deployHello(image: string, source?: string): Promise<void> {
+  async deployHello(image: string): Promise<void> {
     const read = (name: string): string => readFileSync(repositoryFile(`kubernetes/hello/${name}`), 'utf8');
     const [deployment, budget] = parseAllDocuments(read('hello.yaml')).map((one) => one.toJS() as Deployment);
     const container = deployment?.spec?.template.spec?.containers[0];
@@ -54,7 +54,7 @@ export class Installation {
     deployment.spec.replicas = 3;
     container.image = image;
     container.resources.requests['cpu'] = HELLO_CPU;
-    await this.namespace.apply([configMap('hello', { 'hello.mjs': source ?? read('hello.mjs') }), deployment, budget]);
+    await this.namespace.apply([configMap('hello', { 'hello.mjs': read('hello.mjs') }), deployment, budget]);
     await this.namespace.rolledOut('deployment/hello');
   }
 

@@ -1,7 +1,7 @@
 /** `npm run drill:kubernetes`: harms an installation of the chart under load, in the cluster that kubectl is set to. */
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { DRILLS, installNew, installOld, OLD_RELEASE } from './drills.js';
+import { DRILLS, installExample, OLD_RELEASE } from './drills.js';
 import { Installation } from './installation.js';
 import { faultsOf, textOf } from './judge.js';
 import { installShop, SHOP_DRILLS } from './shop.js';
@@ -108,14 +108,14 @@ async function allPass(context: string, names: readonly string[]): Promise<boole
   const namespace = new Namespace(context, interrupt.signal);
   const files = (flags.values ?? []).map((file) => resolve(process.env['INIT_CWD'] ?? '.', file));
   const installation = new Installation(namespace, files);
-  const [install, image] = names.includes('upgrade') ? [installOld, flags['old-image']] : [installNew, flags.image];
+  const image = names.includes('upgrade') ? flags['old-image'] : flags.image;
   console.log(`installing ${image} in the namespace ${namespace.name} of ${context}`);
   await namespace.create();
   let isPassed = true;
   try {
     if (names.some(isOfShop)) await installShop(installation, image, flags['shop-image']);
     else {
-      await install(installation, image);
+      await installExample(installation, image);
       await installation.settled();
       await installation.startWitness(flags.image);
     }

@@ -13,7 +13,7 @@ afterEach(() => rmSync(cwd, { recursive: true, force: true }));
 
 const COMPOSE = 'http://coordinator-1:8081,http://coordinator-2:8081';
 const asked = (env: CliContext['env'], url: string[] = []): readonly string[] =>
-  urlsFor({ env, cwd } as CliContext, { url, data: undefined, json: false });
+  urlsFor({ env, cwd } as CliContext, { url, data: undefined });
 
 test.each([
   [{ MUSTER_CLUSTER_COORDINATORS: COMPOSE }, ['http://coordinator-1:8081', 'http://coordinator-2:8081']],

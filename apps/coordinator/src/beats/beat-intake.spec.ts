@@ -126,18 +126,3 @@ test('our own beat that comes back is the canary of its partition, unless it is 
   expect(canaries).toEqual([5]);
   expect(refused).toEqual([]);
 });
-
-test('the errors that an agent of release 1.1.0 sends are handed on redacted', () => {
-  const { it, received } = intake();
-  const resultsWith = (error: string): Beat['results'] => {
-    const failures = { failed: 1, streak: 1, streakMs: 0, lastMs: 0, code: '500', error };
-    return {
-      count: 1,
-      failed: 1,
-      routes: [{ route: 'GET /mail', n: 1, failures }],
-      calls: [{ to: 'tcp://mail:25', n: 1, ms: 1, failures }],
-    };
-  };
-  it.fromLane({ ...beat({ seq: 1 }), results: resultsWith('Error: no jane@163.example') });
-  expect(received[0]?.beat.results).toEqual(resultsWith('Error: no …@…'));
-});

@@ -31,7 +31,3 @@ test('a link to a filtered list is one that the filter reads', () => {
   expect(query).toBe('?status=down,suspected&service=search');
   expect(readFilter(new URLSearchParams(query))).toMatchObject({ states: ['down', 'suspected'], services: ['search'] });
 });
-
-test('a link of release 1.4 selects the same members', () => {
-  expect(readFilter(new URLSearchParams('status=held-back,not-known')).states).toEqual(['out of rotation', 'unknown']);
-});

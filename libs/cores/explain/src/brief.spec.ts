@@ -63,6 +63,7 @@ const cases: ReadonlyArray<readonly [string, Partial<Listed>, string]> = [
       reason: score,
       vitals: vitals({ errorRate: 0.12 }),
       healthTerms: [term('cpu', 0.2), term('errors', 0.4)],
+      healthGate: { factor: 0.7, by: 'errors' },
     },
     '12% of its operations fail. It gets fewer requests.',
   ],

@@ -20,7 +20,6 @@ const vitals: MemberStatusView['vitals'] = {
 
 test.each([
   ['a check that fails', { factor: 0.75, by: 'checks' }, 'the check "db" fails: connection refused'],
-  ['the same, of a coordinator that does not tell gates', undefined, 'the check "db" fails: connection refused'],
   ['load, where nothing lowers the whole score', null, 'its CPU is 97% busy'],
   ['a loop that is stuck, which has no term', { factor: 0.5, by: 'moving' }, 'its event loop is blocked'],
 ])('the worst reading is what costs most of the score: %s', (_, healthGate, sentence) => {

@@ -3,18 +3,17 @@ import fc from 'fast-check';
 import { asAnnounced, findOwnService, isOwnMember, nameMembers, nameSender } from './own-services.js';
 
 const SHARED = ['gateway', 'producer', 'consumer'];
-const RELEASED_CHECKS = ['view', 'bus', 'database', 'lag'].map((name) => ({ name, ok: true }));
 
 const sender = fc
   .record({
     service: fc.constantFrom(...SHARED, 'web'),
-    origin: fc.constantFrom('team', 'muster', 'released muster'),
+    origin: fc.constantFrom('team', 'muster'),
     tagCount: fc.constantFrom(0, 1, 31),
   })
   .map(({ service, origin, tagCount }) => {
     const own = Object.fromEntries(Array.from({ length: tagCount }, (_, at) => [`tag-${at}`, 'x']));
     const tags = origin === 'muster' ? { ...own, 'muster-owner': 'muster' } : own;
-    const beat = { service, tags, vitals: { checks: origin === 'released muster' ? RELEASED_CHECKS : [] } } as Beat;
+    const beat = { service, tags } as Beat;
     return { beat, own, isOurs: origin !== 'team' && service !== 'web' };
   });
 

@@ -20,7 +20,6 @@ async function cluster(facts: {
   /** The HTTP status of a program that has no readiness report. */
   readonly readyStatus?: number;
   readonly isExposed?: boolean;
-  readonly isLoopbackOnly?: boolean;
   readonly lag?: number;
   /** Metrics in addition to those of a healthy service. */
   readonly metrics?: string;
@@ -34,7 +33,7 @@ async function cluster(facts: {
 }) {
   const raft = await FakeRaft.start();
   visit.afterwards(() => raft.stop());
-  const { status = 'HEALTHY', marks = [], isReady = true, isExposed = false, isLoopbackOnly, lag = 0 } = facts;
+  const { status = 'HEALTHY', marks = [], isReady = true, isExposed = false, lag = 0 } = facts;
   const url = await visit.serve(({ path }) => {
     if (path === '/health/ready' && facts.readyStatus !== undefined) return [facts.readyStatus, 'plain text'];
     if (path === '/health/ready')
@@ -68,7 +67,6 @@ async function cluster(facts: {
             healthyNodes: 1,
             hasQuorum: true,
             isExposed,
-            isLoopbackOnly,
             membership: {
               'consumer-1': member,
               ...(facts.peer && { peer: { ...member, nodeId: 'peer', tags: facts.peer } }),
@@ -121,7 +119,6 @@ test.each([
     /✗ topics +cluster\.membership is missing, or hidden from .*→ create it/,
   ],
   [{ metrics: 'coordinator_agent_refused{address="10.0.0.7"} 1' }, /✗ access +agents at 10\.0\.0\.7 are refused/],
-  [{ isExposed: true }, /✗ access .*→ set tokens/],
 ])('%j is told with what to do', async (facts, line) => {
   expect(await visit.muster(['doctor', ...(await cluster(facts))])).toMatchObject({
     code: EXIT.unhealthy,
@@ -129,10 +126,10 @@ test.each([
   });
 });
 
-test('open access that is published on loopback only is a note', async () => {
-  expect(await visit.muster(['doctor', ...(await cluster({ isExposed: true, isLoopbackOnly: true }))])).toMatchObject({
+test('access that was opened by a setting is a note', async () => {
+  expect(await visit.muster(['doctor', ...(await cluster({ isExposed: true }))])).toMatchObject({
     code: EXIT.ok,
-    out: expect.stringMatching(/✓ access +open to the host .*→ set tokens before/),
+    out: expect.stringMatching(/✓ access +open by access\.open.*→ keep others away, or set tokens/),
   });
 });
 

@@ -56,10 +56,6 @@ test.each([
   expect(await run(line)).toEqual({ code: EXIT.usage, text: expect.stringContaining(text), posted: [] });
 });
 
-test('an older leader is not asked for a silence', async () => {
-  expect(await run('ack web', { silences: undefined })).toMatchObject({ code: EXIT.failed, posted: [] });
-});
-
 test.each([
   [{ silenced: silence }, EXIT.ok, 'Silenced as expected by ada: old [2J'],
   [{ silenced: { ...silence, kind: 'recurring' } }, EXIT.unhealthy, 'Not sent again'],

@@ -8,7 +8,12 @@ const HERE = { remoteAddress: '::ffff:127.0.0.1', localAddress: '::ffff:127.0.0.
 const THERE = { remoteAddress: '203.0.113.9', localAddress: '203.0.113.1' };
 
 function codeOf(settings: object, allow: GuardedAudience, socket: object, headers = {}, method = 'GET') {
-  const config = { http: { host: '::', port: 0, names: ['muster.example'] }, node: {}, ...settings } as HostedConfig;
+  const config = {
+    http: { host: '::', port: 0, names: ['muster.example'] },
+    node: {},
+    log: {},
+    ...settings,
+  } as HostedConfig;
   return anonymousCheck(config, 'gateway', silent)(allow, { method, socket, headers } as IncomingMessage)?.code ?? null;
 }
 

@@ -18,22 +18,22 @@ export function anonymousCheck(config: HostedConfig, service: string, logger: Lo
   const ownNames = ownNamesOf(config);
   const throttle = new LogThrottle();
   const localOnly = `this ${service} has no tokens, so it serves only its own machine: set access.rolesFile there, or access.open if everybody who reaches it is trusted (docs/operating/security.md)`;
-  const refuse = (code: string, message: string, { socket }: IncomingMessage): AppError => {
+  const refuse = (refusal: AppError, { socket }: IncomingMessage): AppError => {
     const address = unmappedIp(socket.remoteAddress);
-    const due = throttle.admit(code, performance.now());
-    if (due !== null) logger.warn({ address, ...due }, `a caller was refused: ${message}`);
-    return new AppError(code, message, { statusCode: 403 });
+    const due = throttle.admit(refusal.code, performance.now());
+    if (due !== null) logger.warn({ address, ...due }, `a caller was refused: ${refusal.message}`);
+    return refusal;
   };
   return (allow, request) => {
     const { method = '', headers, socket } = request;
     const isCertified = mode === 'certificates' && 'authorized' in socket && socket.authorized === true;
     if (mode !== 'open' && !isCertified && !isOpenedBy(access, allow) && !isLocal(request))
-      return refuse('LOCAL_ONLY', localOnly, request);
+      return refuse(new AppError('LOCAL_ONLY', localOnly, { statusCode: 403 }), request);
     // DNS rebinding fails over HTTPS. Changes and upgrades are checked for every route, by their `Origin`.
     if (!isRead(method) || headers.upgrade !== undefined || 'encrypted' in socket) return null;
     // A browser always names a host.
     const foreign = headers.host ? whyForeignHost(headers.host, ownNames) : null;
-    return foreign === null ? null : refuse('FOREIGN_PAGE', foreign, request);
+    return foreign === null ? null : refuse(new AppError('FOREIGN_PAGE', foreign, { statusCode: 403 }), request);
   };
 }
 
