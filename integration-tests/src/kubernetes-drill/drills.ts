@@ -1,6 +1,6 @@
 /** What each drill does to a running installation. Requests, verdicts and messages are judged around it. */
 import assert from 'node:assert/strict';
-import { isReady, nameOf, output } from '@muster/test-cluster';
+import { isReady, nameOf } from '@muster/test-cluster';
 import { COORDINATORS, type Installation } from './installation.js';
 import { coordinatorsBeforeGateways, type Harm } from './judge.js';
 import { oomKill, oomKillFailing, outlier } from './plain-service.js';
