@@ -16,6 +16,11 @@ test.each([
   expect(output).toEqual(['Password: ', '\n']);
 });
 
+test('a password that cannot be decoded is refused', async () => {
+  const input = new PassThrough().end(Buffer.from('für\n', 'latin1'));
+  await expect(askSecret('', { input } as unknown as SecretDoors)).rejects.toThrow('not in UTF-8');
+});
+
 test.each([
   ['a line of echo', 'secret words\n', 'secret words'],
   ['a file of Windows', '\uFEFFsecret\r\nmore\r\n', 'secret'],

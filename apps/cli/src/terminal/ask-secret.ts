@@ -1,6 +1,7 @@
 /** Reads a secret line, typed without echo or piped in. */
 import { createInterface } from 'node:readline';
 import { savedText } from '@muster/base';
+import { CliError, EXIT } from '../exit-codes.js';
 
 export interface SecretDoors {
   readonly input: NodeJS.ReadStream;
@@ -22,7 +23,11 @@ async function piped(input: NodeJS.ReadStream): Promise<string> {
     bytes = Buffer.concat([bytes, piece as Buffer]);
     if (bytes.includes('\n') || bytes.length > INPUT_BYTES_MAX) break;
   }
-  return savedText(bytes).split('\n', 1)[0] ?? '';
+  try {
+    return savedText(bytes).split('\n', 1)[0] ?? '';
+  } catch {
+    throw new CliError(EXIT.usage, 'the password is not in UTF-8: pipe it in as UTF-8, or type it');
+  }
 }
 
 /** Without an output, `readline` edits the line and echoes nothing. */
@@ -38,5 +43,8 @@ async function typed(
   );
   lines.close();
   output.write('\n');
+  // With TERM=dumb, `readline` leaves keys such as backspace in the line.
+  if (secret !== null && /\p{Cc}/u.test(secret))
+    throw new CliError(EXIT.usage, 'the password has a control key in it: type it again, without corrections');
   return secret;
 }

@@ -5,8 +5,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { savedText } from '@muster/base';
-import { messageOf } from '@muster/base';
+import { messageOf, savedText } from '@muster/base';
 import { watchCluster } from '../../cluster-client/watch-stream.js';
 import type { CliContext } from '../../context.js';
 import { CliError, EXIT, type ExitCode } from '../../exit-codes.js';
@@ -102,7 +101,12 @@ function configVariable({ cwd, terminal }: CliContext, file: string | undefined)
 /** A rate in the user's environment or file takes precedence over that of a local cluster. */
 function isRateConfigured({ MUSTER_PRODUCER_RATE_PER_SECOND: rate, MUSTER_CONFIG: file }: CliContext['env']): boolean {
   if (rate) return true;
-  return file !== undefined && existsSync(file) && /^[^#\n]*ratePerSecond/m.test(savedText(readFileSync(file)));
+  if (file === undefined || !existsSync(file)) return false;
+  try {
+    return /^[^#\n]*ratePerSecond/m.test(savedText(readFileSync(file)));
+  } catch (error) {
+    throw new CliError(EXIT.usage, `${file} cannot be read: ${messageOf(error)}`);
+  }
 }
 
 /** Turns file system errors into a `CliError` that suggests another folder. */
