@@ -53,7 +53,7 @@ const event = (index: number, to: 'DOWN' | 'HEALTHY', minutesAgo: number): Clust
 function keep(fake: FakeCoordinator, kept: readonly ClusterEvent[]): void {
   fake.answer = (path, response) => {
     const events = kept.slice(0, Number(new URL(path, 'http://here').searchParams.get('limit') ?? kept.length));
-    const nextBefore = events.length < kept.length ? (events.at(-1)?.data.member.index ?? null) : null;
+    const nextBefore = events.length < kept.length ? Number(events.at(-1)?.id.split('/')[2]) : null;
     say(response, { events, nextBefore, missing: nextBefore === null ? 'the rest is forgotten' : null });
   };
 }
