@@ -60,7 +60,7 @@ export function tokenSource({ token, tokenFile }: z.output<typeof access>): () =
 }
 
 function tokenIn(text: string): string {
-  const token = text.replace(/^\uFEFF/, '').trim();
+  const token = text.trim();
   if (token.length >= TOKEN_CHARACTERS_MIN && !/\s/.test(token)) return token;
   throw new Error(`it must hold one token of at least ${TOKEN_CHARACTERS_MIN} characters, and nothing else`);
 }

@@ -11,9 +11,8 @@ function codeOf(settings: object, allow: GuardedAudience, socket: object, header
   const config = {
     http: { host: '::', port: 0, names: ['muster.example'] },
     node: {},
-    log: {},
     ...settings,
-  } as HostedConfig;
+  } as unknown as HostedConfig;
   return anonymousCheck(config, 'gateway', silent)(allow, { method, socket, headers } as IncomingMessage)?.code ?? null;
 }
 
